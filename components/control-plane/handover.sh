@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Whom the kubelet of a control plane asks while that joins: another API server, until the one beside it serves. So its
 # Node, its pods and their network come up while this machine's etcd still gets its data. Sourced, never run.
-load kube record control-plane/sign control-plane/learner
+load kube record control-plane/sign control-plane/learner etcd-turn
 
 # What the kubelet goes by in the end; and that it never came to that.
 HANDOVER_OWN=$INPUT/kubelet.conf HANDOVER_FAILED=$INPUT/handover-failed

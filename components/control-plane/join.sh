@@ -15,7 +15,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load etcd record encryption approver software dissolving control-plane/room control-plane/sign addons
+load etcd etcd-turn record encryption approver software dissolving control-plane/room control-plane/sign addons
 load control-plane/disk control-plane/handover control-plane/spread foreign ranges
 
 # use_ready_server NODE: kubeadm asks for some things once. Behind a load balancer that does not ask for /readyz it may

@@ -6,7 +6,7 @@
 # after 7 s, and serves nobody meanwhile (publishV3 in
 # https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/server.go). Here it gets its data in a start of its own,
 # and so serves at once. And it gets its vote when it does; kubeadm gives it as soon as the log is in step.
-load etcd images
+load etcd etcd-turn images
 
 # What kubeadm would write of it, and the metrics of its first start.
 LEARNER=$INPUT/learner
@@ -46,9 +46,8 @@ learner_add() {
 # learner_name_members NODE PEER_URL: a first start looks for the members that there are.
 learner_name_members() {
   local members
-  members=$(etcd_members) || return 1
-  members=$(awk -F'|' -v node="$1" -v url="$2" '{ print ($4 == url ? node : $3) "=" $4 }' <<<"$members" | sort)
-  sed -i "s|^\( *- --initial-cluster\)=.*|\1=$(paste -sd, <<<"$members")\n\1-state=existing|" "$LEARNER/etcd.yaml"
+  members=$(etcd_initial_cluster "$1" "$2") || return 1
+  sed -i "s|^\( *- --initial-cluster\)=.*|\1=$members\n\1-state=existing|" "$LEARNER/etcd.yaml"
 }
 
 # learner_fill NODE: its first start, with the program and the flags of its manifest, until it has what the others have.

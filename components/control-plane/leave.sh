@@ -16,7 +16,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load node leaving dissolving pods reset
+load node leaving dissolving pods reset etcd-turn
 
 # The API that is asked: of a control plane that stays.
 ELSEWHERE=$INPUT/elsewhere.conf

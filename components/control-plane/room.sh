@@ -5,7 +5,7 @@
 # answer would be a quorum with the new one, which counts as a voter that is away: 4 of 5 are enough, 2 of 3 are not
 # (isConnectedToQuorumAfterAddingNewMemberSince in
 # https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/util.go).
-load etcd etcd-lost admitted
+load etcd etcd-turn etcd-lost admitted
 
 # Voters that do not answer: of each its id and its name.
 ROOM_AWAY=$INPUT/away

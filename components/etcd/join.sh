@@ -11,7 +11,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load instance member dissolving etcd-software
+load instance member dissolving etcd-software etcd-turn
 
 # At the initial bootstrap there is no quorum to ask. A member that has an unstarted slot for this machine, in a cluster
 # in which nobody was ever up, names it: nothing was written there yet, so a start with state "new" can lose nothing.
@@ -86,9 +86,7 @@ add_learner() {
     begin "adding $name to etcd"
     poll 120 "etcd to take a learner" try_add "$name"
   fi
-  # A member that never started has no name yet; only this machine's can be in that state, for changes go by turns.
-  cluster=$(etcd_members | awk -F'|' -v name="$name" -v url="$(member_peer_url "$name")" \
-    '{ printf "%s%s=%s", sep, $4 == url ? name : $3, $4; sep = "," }')
+  cluster=$(etcd_initial_cluster "$name" "$(member_peer_url "$name")")
   member_first_start existing "$cluster"
   poll 300 "$name to catch up and get its vote" member_is_voter "$name"
   etcd_release

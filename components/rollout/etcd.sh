@@ -13,7 +13,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load member rollback etcd-software snapshots quota dissolving
+load member rollback etcd-software snapshots quota dissolving etcd-turn
 
 # fits_the_others: whether the programs that are there go together with every member.
 fits_the_others() {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Part of a roll-out: the static pods of a control plane, one after the other, etcd under the guard of the quorum.
 # Sourced, never run.
-load node etcd etcd-lost kube rollback rollout/manifests
+load node etcd etcd-turn etcd-lost kube rollback rollout/manifests
 
 # The pods that are changed, the one that was last, and the directories of the logs that each had before: a pod of
 # another manifest has another one.

@@ -10,7 +10,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load member node
+load member node etcd-turn
 
 # Machines of the list that have left: by a run that failed, after which the list was set back, or by hand. To the stack
 # they have joined.

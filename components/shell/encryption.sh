@@ -6,7 +6,7 @@
 # that a Secret is still under. Joins come before the roll-out, and that before Secrets are written again (rollout.ts);
 # apart from that, API servers are asked what they have loaded, and etcd what is in it. They notice a changed file by
 # themselves, within a minute; none is started again for it.
-load node etcd kube
+load node etcd kube admitted
 
 ENCRYPTION_FILE=$NODE_SECURITY/encryption.yaml
 # What is configured, and where there are several keys the same with the second one first: all are read, and nobody

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Voters of etcd that are lost: they were taken off the list, and do not answer. As long as they are members, etcd
 # counts on them, and may spare no other one for a moment. Sourced, never run.
-load etcd admitted
+load etcd etcd-turn admitted
 
 # etcd_lost_remove [ID]: takes them out, one after the other, but for that. One that was never in a list is none of
 # ours: the list may be that of a backup, or of a cluster that was adopted in part.

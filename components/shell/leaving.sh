@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # How a control plane leaves the cluster: what the one that leaves does, and another in its stead. Sourced, never run.
 # The caller sees to it that the API that is asked is that of a control plane which stays.
-load etcd etcd-lost kube node drain admitted
+load etcd etcd-turn etcd-lost kube node drain admitted
 
 # Seconds that the drain of one may take.
 LEAVING_DRAIN=300

@@ -11,7 +11,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load etcd pods
+load etcd etcd-turn pods
 
 # status_of URL KEY: a number of what a member says of itself.
 status_of() {

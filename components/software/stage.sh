@@ -12,7 +12,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load software etcd
+load software etcd etcd-turn
 
 # Is there where a machine got its software from here, and somebody else is to make a node of it.
 FOR_OTHERS=$STATE/for-others

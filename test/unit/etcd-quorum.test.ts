@@ -24,7 +24,7 @@ const programs = {
 };
 
 /** Runs lines where these are members. */
-function asked(of: Member[], lines: string, input: Record<string, string> = {}, libraries = ["etcd"]) {
+function asked(of: Member[], lines: string, input: Record<string, string> = {}, libraries = ["etcd-turn"]) {
   const text = of.map(memberLine).join("");
   const { read, ...ended } = shell(lines, {
     libraries,

@@ -103,7 +103,7 @@ esac
   );
   chmodSync(join(bin, "etcdctl"), 0o755);
   const components = join(__dirname, "../../components");
-  const script = `set -euo pipefail\n. ${components}/shell/load.sh\nload etcd\netcd_use https://a:2379\n${lines}\n`;
+  const script = `set -euo pipefail\n. ${components}/shell/load.sh\nload etcd-turn\netcd_use https://a:2379\n${lines}\n`;
   const env = { ...process.env, PATH: `${bin}:${process.env.PATH}` };
   const { status, stdout, stderr } = spawnSync("bash", ["-c", script], { encoding: "utf8", timeout: 20_000, env });
   return { status, stdout: stdout.trim(), stderr };

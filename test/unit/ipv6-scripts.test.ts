@@ -41,7 +41,7 @@ describe("etcd on this machine is asked", () => {
   });
   test("for the cluster's lock, too", () => {
     const { stdout, stderr } = shell('MANIFESTS=$there; etcd_hold 5; cat "$ETCD_HELD"', {
-      libraries: ["etcd"],
+      libraries: ["etcd-turn"],
       before: `echo '    - --listen-client-urls=https://[::1]:2379,https://[2001:db8::11]:2379' >"$there/etcd.yaml"`,
       programs: { etcdctl: 'echo "$1"' },
     });

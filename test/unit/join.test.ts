@@ -126,7 +126,7 @@ test("a member is not removed while another machine's learner is in flight; the 
       `etcd_members() { cat $INPUT/list; }
        etcd_ctl() { echo "$*" >>$there/calls; }
        etcd_try_remove ${id}`,
-      { libraries: ["etcd"], input: { list: `${members.join("\n")}\n` } },
+      { libraries: ["etcd-turn"], input: { list: `${members.join("\n")}\n` } },
     );
   const refused = removal("c3", [cp1, cp2, cp3]);
   expect(refused.status).toBe(1);

@@ -70,7 +70,7 @@ until mkdir $there/lock 2>/dev/null; do sleep 0.1; done
 trap 'echo free >>$there/events; rmdir $there/lock; exit' TERM
 echo "kubeadm-ha/etcd/1"; echo held >>$there/events; while :; do sleep 0.1; done`;
 const hold = (lines: string, programs: Record<string, string> = { etcdctl: holder }) =>
-  shell(`etcd_use https://a:2379,https://c:2379\n${lines}\n`, { libraries: ["etcd"], programs });
+  shell(`etcd_use https://a:2379,https://c:2379\n${lines}\n`, { libraries: ["etcd-turn"], programs });
 /** Until what went on beside the lines has ended, too. */
 const wait = "for i in {1..50}; do [ -e $there/lock ] || break; sleep 0.1; done";
 
@@ -94,7 +94,7 @@ describe("the lock of the cluster", () => {
     ["is killed by its limit", "kill -TERM $$; sleep 1"],
   ])("is free when the shell that holds it %s", (_, end) => {
     const { read, stderr } = hold(`bash -euc '
-      . $0; INPUT=$1 there=$2; load etcd; etcd_hold 20; ${end}' "$ROOMS/shell/load.sh" $INPUT $there || true
+      . $0; INPUT=$1 there=$2; load etcd-turn; etcd_hold 20; ${end}' "$ROOMS/shell/load.sh" $INPUT $there || true
       ${wait}`);
     expect(read("events"), stderr).toBe("held\nfree\n");
   });

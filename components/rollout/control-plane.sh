@@ -76,11 +76,13 @@ publish() {
   record_note_current
 }
 
-# api_servers_read: those of machines that stay; a line "NODE IMAGE" each.
+# api_servers_read: those of control planes that stay; a line "NODE IMAGE" each. Any kubelet may tell of a pod with
+# their label, and with any text for its image.
 api_servers_read() {
-  kube -n kube-system get pods -l component=kube-apiserver \
-    -o 'jsonpath={range .items[*]}{.spec.nodeName} {.spec.containers[0].image}{"\n"}{end}' >"$INPUT/pods" &&
-    admitted_only <"$INPUT/pods" >"$INPUT/api-servers"
+  local each='{{.spec.nodeName}} {{printf "%q" (index .spec.containers 0).image}}{{"\n"}}' nodes
+  nodes=$(admitted_control_planes) || return 1
+  kube -n kube-system get pods -l component=kube-apiserver -o "go-template={{range .items}}$each{{end}}" |
+    tr -d '"' | awk 'NR == FNR { stays[$1]; next } $1 in stays' <(echo "$nodes") - >"$INPUT/api-servers"
 }
 
 publish_configuration() {

@@ -64,7 +64,7 @@ afterAll(() => api.stop());
 /** What lines of bash print that ask this cluster. */
 function asked(lines: string, ...libraries: string[]): string {
   const { status, stdout, stderr } = shell(
-    `export HOME=$there; cd $there; kube() { ${kubectl} --server=${api.url} "$@"; }
+    `export HOME=$there; cd $there; server=${api.url}; kube() { ${kubectl} --server=$server "$@"; }
      ${lines}`,
     { libraries: ["kube", ...libraries] },
   );
@@ -97,6 +97,22 @@ test("pods that are to move, and those of cluster DNS, are no others", () => {
   const deleted = `${own("control-plane/spread.sh", "spread_dns")}
     logged() { echo "$*"; }; spread_dns cp-2`;
   expect(asked(deleted)).toBe("join kube -n kube-system delete pod --wait=false --ignore-not-found coredns-1\n");
+});
+
+test("a worker's pod is no API server that the upgrade of addons would wait for", async ({ onTestFinished }) => {
+  const server = (nodeName: string, image: string) => ({
+    ...pod("kube-system", `kube-apiserver-${nodeName}`, "Node"),
+    spec: { nodeName, containers: [{ image }] },
+  });
+  const other = await Api.start({
+    "api/v1/nodes": [node],
+    "api/v1/namespaces/kube-system/pods": [server("cp-1", "a:v1.37.2"), server("worker-1", "a:v1.0.0\ncp-1 a:v1.0.0")],
+  });
+  onTestFinished(() => other.stop());
+  const read = `${own("rollout/control-plane.sh", "api_servers_read")}
+    admitted_read() { printf 'cp-1\\nworker-1\\n' >$ADMITTED; }
+    server=${other.url} api_servers_read; cat $INPUT/api-servers`;
+  expect(asked(read, "admitted")).toBe("cp-1 a:v1.37.2\n");
 });
 
 test("a request for a certificate is one line to who approves them", () => {

@@ -59,8 +59,9 @@ export class Roster extends pulumi.ComponentResource {
     const workers = members.flatMap(({ machines }) => machines);
     const files = rosterFiles(controlPlanes, pools, schedulable);
     const departed = departures(name, args, inside(this, opts));
-    // A machine whose place is given back to it after a run that failed may have left by then.
-    const listed = noted(`${name}-list`, controlPlanes.map(instanceOf), { parent: this });
+    const nodes = files.apply((all) => fingerprint(workers.join(","), ...Object.entries(all).flat()));
+    // What is taken back after a run that failed may have happened by then: a machine has left, a Node has its taint.
+    const listed = noted(`${name}-list`, [...controlPlanes.map(instanceOf), nodes], { parent: this });
     onAny(
       `${name}-settle`,
       {
@@ -69,11 +70,7 @@ export class Roster extends pulumi.ComponentResource {
         args: [workers.join(","), `${drainLimit}`],
         input: pulumi.all([files, args.leave.input]).apply(([files, leave]) => ({ ...files, ...leave })),
         deadline,
-        replaceOn: [
-          files.apply((all) => fingerprint(workers.join(","), ...Object.entries(all).flat())),
-          args.told,
-          listed,
-        ],
+        replaceOn: [nodes, args.told, listed],
       },
       { parent: this, dependsOn: departed },
     );

@@ -97,6 +97,11 @@ test("the roster is settled again for another list, whoever the control planes a
   expect(settle.inputs.triggers).toEqual([print, "lab-admission-admit-id", print]);
 });
 
+test("Nodes are settled again where a change of theirs is taken back after a run that failed: the state has it before", () => {
+  const [nodes] = named("lab-roster-settle").inputs.triggers as string[];
+  expect(named("lab-roster-list").inputs.triggers).toContain(nodes);
+});
+
 test("how many leave is not known here: the whole has time for the drains of forty, each with its own limit", () => {
   const settle = named("lab-roster-settle");
   const [, each] = / (\d+) # remote\/on-any\.sh /.exec(String(settle.inputs.create)) ?? [];

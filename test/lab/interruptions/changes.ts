@@ -109,7 +109,7 @@ const grown: Interrupted = {
 const labelled: Interrupted = {
   name: "a worker gets a label",
   edit: (lab) => setWorkers(lab, [{ ...lab.another("worker-1", 31), labels: { "example.com/colour": "blue" } }]),
-  interruptions: [at(roster, "beginning", shows(/roster-settle deleting original/), memoryFull, "cp-1")],
+  interruptions: [at(roster, "beginning", shows(/roster-list creating replacement/), memoryFull, "cp-1")],
 };
 
 /** One control plane goes, and another comes. */

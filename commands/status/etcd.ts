@@ -45,7 +45,7 @@ export function etcdReport({ machines, listed }: Facts): EtcdReport | undefined 
   const voters = members.filter(({ learner }) => !learner);
   const healthy = found.filter((each) => each.healthy && voters.some(({ id }) => id === each.id)).length;
   const quorum = quorumOf(voters.length);
-  const nameOf = ({ id, name }: EtcdFacts["members"][number]) => name || id;
+  const nameOf = ({ id, name }: EtcdFacts["members"][number]) => name || hex(id);
   const addresses = listed.map(({ address }) => address);
   const leading = members.find(({ id }) => id === leader);
   return {
@@ -58,10 +58,15 @@ export function etcdReport({ machines, listed }: Facts): EtcdReport | undefined 
     quotaBytes: found[0].quota,
     unlisted: members
       .filter(({ peer }) => !addresses.includes(hostOf(peer)))
-      .map((member) => ({ name: nameOf(member), id: BigInt(member.id).toString(16), peer: member.peer })),
+      .map((member) => ({ name: nameOf(member), id: hex(member.id), peer: member.peer })),
     learners: members.filter(({ learner }) => learner).map(nameOf),
     errors: [...new Set(found.flatMap(({ errors }) => errors))],
   };
+}
+
+/** A member's id as etcdctl and etcd's log have it; its gateway for JSON tells it in decimal. */
+function hex(id: string): string {
+  return BigInt(id).toString(16);
 }
 
 function hostOf(url: string): string {

@@ -121,16 +121,14 @@ describe("what is found, and how bad it is", () => {
     [
       "a member that no list names, and one without a vote",
       "degraded",
-      (c) => {
-        // Of all of them.
-        c.machines["cp-1"].etcd?.members.push({
-          id: "255",
-          name: "old",
-          peer: "https://10.0.0.99:2380",
-          learner: true,
-        });
-      },
-      ["etcd: the member old (https://10.0.0.99:2380) is in no list", "etcd: old has no vote yet"],
+      (c) => c.machines["cp-1"].etcd?.members.push({ id: "255", name: "old", peer: "https://a:2380", learner: true }),
+      ["etcd: the member old (https://a:2380) is in no list", "etcd: old has no vote yet"],
+    ],
+    [
+      "a member that never started, by the id that etcdctl takes",
+      "degraded",
+      (c) => c.machines["cp-1"].etcd?.members.push({ id: "255", name: "", peer: "https://a:2380", learner: true }),
+      ["etcd: the member ff (https://a:2380) is in no list", "etcd: ff has no vote yet"],
     ],
     [
       "a Node that no list names",

@@ -52,8 +52,11 @@ unpack() {
 }
 
 # plain_go ARGUMENT...: go without the settings of the caller's own projects (a vendor directory, a workspace, a fixed
-# toolchain).
-plain_go() { env GOFLAGS= GOWORK=off GOTOOLCHAIN=auto CGO_ENABLED="${GO_CGO:-0}" go "$@"; }
+# toolchain). The compiler writes nothing for debuggers, which the linker would drop, and tidies its memory less often:
+# together a seventh of a build's time.
+plain_go() {
+  env GOFLAGS=-gcflags=all=-dwarf=false GOGC=300 GOWORK=off GOTOOLCHAIN=auto CGO_ENABLED="${GO_CGO:-0}" go "$@"
+}
 
 # go_build DIR MODULE VERSION NAME=PACKAGE...: static binaries into DIR. GO_LDFLAGS, GO_CGO=1 and GO_REPLACE (lines of
 # go.mod) where needed. The build has a module of its own that requires this module alone: version selection then gives

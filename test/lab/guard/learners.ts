@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import type { Any, Lab } from "../../support/lab";
-import { poll, run } from "../../support/process";
+import { poll, Running } from "../../support/process";
 import { stepText } from "../../support/step";
 import { hasVoters } from "../cluster/members";
 import { shows } from "../interruptions/interrupt";
@@ -64,12 +64,20 @@ export function guardsLearners(lab: Lab, belongings: Belongings): void {
 /** Ends when etcd has begun on a machine, and whoever gives it its vote is not to go on there: it stays a learner. */
 const learning = `until test -d /var/lib/etcd/member; do sleep 0.05; done; pkill -STOP -f ${step}`;
 
-/** A person has a control plane leave, and gives up after some seconds; gives what the step said. */
+/** A person has a control plane leave, and gives up once it says that it waits for etcd; gives what the step said. */
 async function leaveByHand(lab: Lab, machine: string): Promise<string> {
   const ca = await lab.on(machine, "cat /etc/kubernetes/pki/ca.crt");
   const input = stepText("control-plane/leave.sh", { "pki/ca.crt": ca, "etcd-data-dir": "/var/lib/etcd\n" });
-  const command = [lab.facts.engine, "exec", "-i", lab.container(machine), "timeout", "20", "bash", "-s", "--"];
-  const { status, output } = await run([...command, machine, "keep"], { input });
+  // It hands a signal on to all that the step has started.
+  const byHand = ["timeout", "200", "bash", "-s", "--", machine, "keep"];
+  const exec = [lab.facts.engine, "exec", "-i", lab.container(machine)];
+  const leave = new Running([...exec, ...byHand], { input, deadline: 240 });
+  await poll(`${machine} to wait for etcd`, 220, () => {
+    if (!leave.over) expect(leave.output).toContain("still waiting for an etcd that can spare");
+  });
+  expect(leave.over, leave.output).toBe(false);
+  await lab.on(machine, `pkill -TERM -xf '${byHand.join(" ")}'`);
+  const { status, output } = await leave.ended;
   expect(status, output).not.toBe(0);
   return output;
 }

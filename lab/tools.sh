@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # The Pulumi engine, its language hosts for Node and YAML and the two provider plugins, in the cache. Sourced.
 
+PULUMI_RELEASE=https://github.com/pulumi/pulumi/releases/download/v$PULUMI
+PULUMI_ARCHIVE=$PULUMI_RELEASE/pulumi-v$PULUMI-linux-${ARCH/amd64/x64}.tar.gz
+
 # tools_are_there: all that tools_install guarantees.
 tools_are_there() {
   [[ -e $CACHE/pulumi/$PULUMI && -e $CACHE/pulumi-yaml/$PULUMI_YAML ]] &&
@@ -16,8 +19,14 @@ tools_install() {
   plugin_install tls "$PULUMI_TLS"
 }
 
+# pulumi_download DIR PROGRAM...: of the vendor's release; fails where that cannot be had.
+pulumi_download() {
+  local programs=("${@:2}")
+  unpack "$1" "$PULUMI_ARCHIVE" "$PULUMI_RELEASE/pulumi-$PULUMI-checksums.txt" "${programs[@]/#/pulumi/}"
+}
+
 pulumi_get() {
-  local dir=$1 installed version base=https://github.com/pulumi/pulumi/releases/download/v$PULUMI
+  local dir=$1 installed version
   local module=github.com/pulumi/pulumi variable=github.com/pulumi/pulumi/sdk/v3/go/common/version.Version
   if installed=$(command -v pulumi) && command -v pulumi-language-nodejs >/dev/null; then
     version=$(PULUMI_SKIP_UPDATE_CHECK=true pulumi version)
@@ -27,8 +36,7 @@ pulumi_get() {
       return
     fi
   fi
-  unpack "$dir" "$base/pulumi-v$PULUMI-linux-${ARCH/amd64/x64}.tar.gz" "$base/pulumi-$PULUMI-checksums.txt" \
-    pulumi/pulumi pulumi/pulumi-language-nodejs && return
+  pulumi_download "$dir" pulumi pulumi-language-nodejs && return
   say "building pulumi $PULUMI and its Node host from Go modules (3 to 4 min)"
   GO_LDFLAGS="-X $variable=v$PULUMI" go_build "$dir" $module/pkg/v3 "v$PULUMI" pulumi=$module/pkg/v3/cmd/pulumi
   GO_LDFLAGS="-X $variable=$PULUMI_NODEJS" go_build "$dir" $module/sdk/v3 "v$PULUMI_NODEJS" \

@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { plannedBy } from "../support/component-package";
 import { Consumer, compilers, described, planned, sdk } from "../support/consumer";
+import { sshKey } from "../support/fixtures";
 import { labEnvironment, root } from "../support/place";
+import { exampleConfig } from "../support/preview";
 import { output } from "../support/process";
 
 describe.each(["22", "24"])("on Node %s", (version) => {
@@ -65,5 +67,30 @@ test("installed as a link, its lines preview a cluster", async () => {
     expect(await planned(project)).toEqual({ create: described });
   } finally {
     project.end();
+  }
+});
+
+test("Pulumi writes an SDK for Python of the installed package, and a program previews a cluster by it", async (context) => {
+  const host = (await output([join(root, "test/support/python-host.sh")], { deadline: 1_200 })).trim();
+  context.skip(
+    host === "",
+    "Pulumi's host for Python is not installed, and neither its release nor micromamba is at hand",
+  );
+  const installed = new Consumer("installed", await labEnvironment("package"));
+  const programs = join(installed.directory, "node_modules/.bin");
+  const project = installed.beside("python", `${host}:${programs}`);
+  try {
+    await installed.install();
+    project.copy(join(root, "examples/python"), ".");
+    // What `pulumi package add` does; an older host cannot put the SDK among a program's requirements.
+    await project.does("package", "gen-sdk", join(programs, "pulumi-resource-kubeadm-ha"), "--language=python");
+    await project.run(["python3", "-m", "venv", "venv"]);
+    await project.run(["venv/bin/pip", "install", "--quiet", "--requirement=requirements.txt", "./sdk/python"]);
+    await project.stack("prod", exampleConfig("python"));
+    await project.secret("sshPrivateKey", sshKey);
+    expect(JSON.parse(await project.does("preview", "--json")).changeSummary).toEqual({ create: described });
+  } finally {
+    project.end();
+    installed.end();
   }
 });

@@ -1,0 +1,34 @@
+"""Three control planes with a load balancer in front of them, by the SDK that Pulumi writes for the component package."""
+
+import pulumi
+import pulumi_kubeadm_ha as kubeadm_ha
+
+config = pulumi.Config()
+
+
+def machines(key: str) -> list[kubeadm_ha.MachineArgs]:
+    return [
+        kubeadm_ha.MachineArgs(
+            name=machine["name"],
+            address=machine["address"],
+            ssh={
+                "user": config.get("user"),
+                "private_key": config.require_secret("sshPrivateKey"),
+                "host_key": machine["hostKey"],
+            },
+        )
+        for machine in config.require_object(key)
+    ]
+
+
+cluster = kubeadm_ha.KubeadmCluster(
+    pulumi.get_stack(),
+    kubernetes_version="1.37.2",
+    control_planes=machines("controlPlanes"),
+    load_balancers=machines("loadBalancers"),
+    install={"mode": kubeadm_ha.InstallMode.PACKAGES},
+)
+
+pulumi.export("endpoint", cluster.endpoint)
+pulumi.export("caCertificate", cluster.ca_certificate)
+pulumi.export("kubeconfig", cluster.kubeconfig)

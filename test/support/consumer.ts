@@ -129,7 +129,7 @@ async function pack(directory: string): Promise<string> {
 /** What README.md begins with. */
 export const readmeLines = readmeBlock("In a program of your own", "ts");
 
-/** How many resources the cluster has that README.md and the examples in YAML and Python describe, its program included. */
+/** How many resources the cluster has that README.md, examples/yaml and python describe, its program included. */
 export const described = 60;
 
 /** How many resources the lines of README.md would make, on machines that are not there. */

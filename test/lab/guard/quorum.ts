@@ -27,9 +27,12 @@ export function guardsQuorum(lab: Lab, belongings: Belongings): void {
       await lab.kubectl(["create", "configmap", `written-before-${machine}-left`]);
       const { members } = await lab.etcd(machine, "member", "list");
       expect(members.map(({ name }: Any) => name).sort()).toEqual(all);
-    } finally {
-      await cure(up);
+    } catch (error) {
+      // For the next test's sake; what a cure expects of a run that went wrong would hide why it did.
+      await cure(up).catch(() => {});
+      throw error;
     }
+    await cure(up);
     const { status, output } = await up.ended;
     expect(status, output).toBe(0);
     await isSettled(lab);
@@ -51,10 +54,13 @@ export function guardsQuorum(lab: Lab, belongings: Belongings): void {
   });
 
   test("one whose disk is full does not count, and is named; nor does anybody leave while a person has etcd's lock", async () => {
+    // What it acknowledged after the copy was made it would have forgotten, which is another fault.
+    await lab.on("cp-1", "pkill -STOP -x etcd");
     const cure = await diskFull("/var/lib/etcd").strike(lab, "cp-1", undefined as never);
     await lab.on("cp-1", "pkill -KILL -x etcd");
     await replaced("cp-2", /cp-1 does not answer/, async (up) => {
       const person = lab.on("cp-3", `${etcdctl} lock kubeadm-ha/etcd sleep 600`, { deadline: 900 }).catch(() => {});
+      await poll("the person to have the lock", 60, () => lab.on("cp-3", "pgrep -fx 'sleep 600'"));
       await cure();
       // The kubelet would wait for up to five minutes by now before it starts etcd again.
       await lab.on("cp-1", "pkill -KILL -x etcd || true; systemctl restart kubelet");

@@ -56,7 +56,8 @@ export const machineKilled: Fault = {
 
 /**
  * The file system of a directory is full until the run has ended. A machine of the lab has its files on the disk of the
- * machine that is the lab, so that a small one with what is there comes in between.
+ * machine that is the lab, so that a small one with what is there comes in between. Room that files have set aside does
+ * not come along: with that of its log, etcd goes on for as long as its database has free pages.
  */
 export function diskFull(directory: string): Fault {
   const away = "/mnt/full";
@@ -67,7 +68,7 @@ export function diskFull(directory: string): Fault {
       await lab.on(
         machine,
         `mkdir -p ${away} ${directory} && mount -t tmpfs -o size=256m,mode=755 tmpfs ${away}
-        cp -a ${directory}/. ${away}/ && head -c 4096 /dev/zero >${away}/.filler && ${fill}
+        cp -a --sparse=always ${directory}/. ${away}/ && head -c 4096 /dev/zero >${away}/.filler && ${fill}
         mount --bind ${away} ${directory}`,
       );
       return () =>

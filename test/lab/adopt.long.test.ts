@@ -85,7 +85,8 @@ describe.each([
   test("from then on a change reaches it as any other cluster", async () => {
     const { ignorePreflightErrors } = labOptions(lab.facts);
     lab.configure({ cluster: { install: labInstall(lab.facts), ignorePreflightErrors } });
-    const traffic = await trafficDuring(lab, () => lab.up(), { again: true });
+    // API servers with kubeadm's own flags end without notice, and their HAProxy sends clients to them 2 s longer.
+    const traffic = await trafficDuring(lab, () => lab.up(), { again: true, after: 3 });
     expect(traffic.failed).toEqual([]);
     expect(traffic.lost).toEqual([]);
     for (const name of lab.controlPlanes)

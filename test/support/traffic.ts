@@ -31,9 +31,13 @@ const objects = "/api/v1/namespaces/default/configmaps";
 /**
  * Ten reads and ten writes a second through the load balancer while something is done, half of them on connections that
  * are kept and half on new ones. With `again` one that fails is sent once more, on a connection of its own, as any
- * client would do; otherwise none is.
+ * client would do, at once or `after` so many seconds; otherwise none is.
  */
-export async function trafficDuring(lab: Lab, cause: () => Promise<unknown>, { again = false } = {}): Promise<Traffic> {
+export async function trafficDuring(
+  lab: Lab,
+  cause: () => Promise<unknown>,
+  { again = false, after = 0 } = {},
+): Promise<Traffic> {
   const run = `traffic-${Date.now()}`;
   const kept = new https.Agent({ keepAlive: true });
   const failed: string[] = [];
@@ -59,6 +63,7 @@ export async function trafficDuring(lab: Lab, cause: () => Promise<unknown>, { a
       await ask(agent);
     } catch (error) {
       note(repeated)(error);
+      if (after > 0) await pause(after * 1000);
       // What was written although its answer was lost is there.
       await ask(false).catch((more) => (/status 409/.test(`${more}`) ? acknowledged.push(name) : note(failed)(more)));
     }

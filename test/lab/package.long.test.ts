@@ -88,7 +88,7 @@ test("Pulumi writes an SDK for Python of the installed package, and a program pr
     await project.run(["venv/bin/pip", "install", "--quiet", "--requirement=requirements.txt", "./sdk/python"]);
     await project.stack("prod", exampleConfig("python"));
     await project.secret("sshPrivateKey", sshKey);
-    expect(await project.changes()).toEqual({ create: described });
+    expect(JSON.parse(await project.does("preview", "--json")).changeSummary).toEqual({ create: described });
   } finally {
     project.end();
     installed.end();

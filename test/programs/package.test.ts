@@ -91,7 +91,7 @@ describe("the package, in somebody else's project", () => {
         program.write("Pulumi.yaml", yaml.replace("node_modules/kubeadm-ha/dist/plugin", plugin()));
         await program.stack("prod");
         await program.secret("sshPrivateKey", sshKey);
-        expect(await program.changes()).toEqual({ create: described });
+        expect(JSON.parse(await program.does("preview", "--json")).changeSummary).toEqual({ create: described });
         const wrong = yaml
           .replace("192.0.2.12", "192.0.2.11")
           .replace(`kubernetesVersion: ${kubernetes}`, "kubernetesVersion: 1.9");
@@ -117,7 +117,7 @@ describe("the package, in somebody else's project", () => {
         program.write("Pulumi.yaml", outputs);
         await program.stack("prod");
         await program.secret("sshPrivateKey", "not used");
-        expect(await program.changes()).toEqual({ create: described + 1 });
+        expect(JSON.parse(await program.does("preview", "--json")).changeSummary).toEqual({ create: described + 1 });
       } finally {
         program.end();
       }

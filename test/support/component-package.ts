@@ -34,7 +34,7 @@ export async function plannedBy(folder: string, project: string, env: NodeJS.Pro
       program.write("Pulumi.yaml", yaml.replace(/^plugins:\n( .*\n)+/m, ""));
       await program.stack("prod");
       await program.secret("sshPrivateKey", sshKey);
-      return program.changes();
+      return JSON.parse(await program.does("preview", "--json")).changeSummary;
     } finally {
       program.end();
     }

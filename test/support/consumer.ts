@@ -78,11 +78,6 @@ export class Consumer {
     return stdout;
   }
 
-  /** How many resources a preview would create, change or leave as they are. */
-  async changes(): Promise<Record<string, number>> {
-    return JSON.parse(await this.does("preview", "--json")).changeSummary;
-  }
-
   /** Makes a stack, with a configuration of the project's own. */
   async stack(name: string, values: Record<string, unknown> = {}): Promise<void> {
     await this.does("stack", "init", name);
@@ -146,7 +141,7 @@ export async function planned(project: Consumer): Promise<unknown> {
     options: { install: { mode: "packages" } },
     sshPrivateKey: sshKey,
   });
-  return project.changes();
+  return JSON.parse(await project.does("preview", "--json")).changeSummary;
 }
 
 /** The first block of code in a language below a heading of README.md. */

@@ -69,6 +69,8 @@ drain_node() {
       fail "$node could not be drained in $2 s; left on it: $(drain_left_on "$node")" "pods that may be moved" \
         "$(printf '%s' "see 'kubectl get poddisruptionbudgets --all-namespaces'; " \
           "'pulumi up' goes on with the drain, and $node stays cordoned until then")"
+    # A drain that is refused fails at once.
+    sleep 1
   done
 }
 

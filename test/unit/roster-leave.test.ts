@@ -39,10 +39,10 @@ describe("workers that are in no list", () => {
   test("stay where a disruption budget does not let their pods go, and it is said which", () => {
     const { status, stderr, changed } = settle({
       inPools: "w-2",
-      kubectl: "case $words in drain*) sleep 0.3; exit 1 ;; esac",
+      kubectl: "case $words in drain*) exit 1 ;; esac",
     });
     expect(status).toBe(1);
-    expect(changed).not.toContain(gone("w-2"));
+    expect(changed, "once a second, however soon it fails").toEqual([...marked("w-2"), drain("w-2"), drain("w-2")]);
     expect(stderr).toContain(`error: w-2 could not be drained in 1 s; left on it: default/web 
   expected: pods that may be moved
   to do: see 'kubectl get poddisruptionbudgets --all-namespaces'; 'pulumi up' goes on with the drain, and w-2 stays cordoned until then

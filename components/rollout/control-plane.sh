@@ -128,6 +128,7 @@ reconcile() {
   # etcd's own tools come with its manifest, which an interrupted run may have put in place after the packages.
   [ "$SOFTWARE_WAY" != packages ] || [ -z "$NODE_ETCD_DATA" ] || images_take_etcdctl "$(images_of_member)"
   pods=$(static_pods_changed)
+  pods=${pods//$'\n'/, }
   approver_run
   begin "waiting for $node to be up"
   static_pods_show "$node"

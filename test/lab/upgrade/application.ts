@@ -21,8 +21,15 @@ const manifest = {
           metadata: { labels: selector.matchLabels },
           spec: {
             ...echoPod(),
-            // Who is told to end serves until nobody sends it anything more.
-            containers: [{ ...container, lifecycle: { preStop: { sleep: { seconds: 5 } } } }],
+            containers: [
+              {
+                ...container,
+                // Who asks for no processor gets what is left, which beside an API server that starts is nothing.
+                resources: { requests: { cpu: "250m" } },
+                // Who is told to end serves until nobody sends it anything more.
+                lifecycle: { preStop: { sleep: { seconds: 5 } } },
+              },
+            ],
             tolerations: [{ key: "node-role.kubernetes.io/control-plane", operator: "Exists" }],
             topologySpreadConstraints: [
               {

@@ -39,8 +39,7 @@ test("one minor version up: clients need one try more at most, none loses what i
     },
     { again: true },
   );
-  const again = `of ${traffic.requests} requests tried again: ${traffic.repeated.join(", ") || "none"}`;
-  console.log(`${(Date.now() - begun) / 1000} s; the application away for ${away} s at most; ${again}`);
+  console.log(`${(Date.now() - begun) / 1000} s; the application away for ${away} s at most`);
   expect(away).toBeLessThan(1);
   expect(traffic.failed).toEqual([]);
   expect(traffic.lost).toEqual([]);

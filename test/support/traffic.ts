@@ -20,9 +20,8 @@ export interface Traffic {
  * again. A write that comes while etcd's leadership moves is dropped by etcd (docs/reliability.md), however the move
  * begins; and HTTP/1.1, unlike what client-go speaks, has no word for a connection that is about to be closed.
  */
-export function expectUnnoticed({ requests, failed, repeated, lost }: Traffic): void {
+export function expectUnnoticed({ failed, repeated, lost }: Traffic): void {
   expect({ failed, lost }).toEqual({ failed: [], lost: [] });
-  if (repeated.length > 0) console.log(`of ${requests} requests tried again: ${repeated.join(", ")}`);
   expect(repeated.length, repeated.join("\n")).toBeLessThanOrEqual(2);
 }
 
@@ -48,7 +47,7 @@ export async function trafficDuring(
   const send = async (number: number) => {
     const agent = number % 4 < 2 ? kept : (false as const);
     const name = `${run}-${number}`;
-    const begun = new Date().toISOString();
+    const begun = new Date();
     const ask = async (by: https.Agent | false) => {
       if (number % 2 === 0) return request(lab, by, "GET", "/api/v1/namespaces/default");
       const metadata = { name, labels: { run } };
@@ -56,7 +55,7 @@ export async function trafficDuring(
       acknowledged.push(name);
     };
     const note = (list: string[]) => (error: unknown) => {
-      list.push(`${begun} ${agent ? "kept" : "new"} ${error}`);
+      list.push(`${begun.toISOString()} +${Date.now() - begun.getTime()} ms ${agent ? "kept" : "new"} ${error}`);
     };
     if (!again) return ask(agent).catch(note(failed));
     try {
@@ -82,6 +81,8 @@ export async function trafficDuring(
     await Promise.all(pending);
     kept.destroy();
   }
+  // How it began tells more than how a second try ended.
+  if (repeated.length > 0) console.log(`of ${pending.length} requests tried again: ${repeated.join(", ")}`);
   const list = await lab.get("configmaps", "-n", "default", `--selector=run=${run}`);
   const there = new Set(list.items.map(({ metadata }: Any) => metadata.name));
   return { requests: pending.length, failed, repeated, lost: acknowledged.filter((name) => !there.has(name)) };

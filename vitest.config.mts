@@ -20,6 +20,9 @@ export default defineConfig({
   test: {
     reporters: ["default", "./test/support/totals.ts"],
     globalSetup: "./test/support/scratch.ts",
+    // Node's pipes are sockets, and the outermost bash takes one for a remote login: it would read ~/.bashrc, with
+    // whatever that prints, costs and does to PATH, and not BASH_ENV. So none of the tests' is the outermost.
+    env: { SHLVL: "1" },
     // By itself, vitest leaves one processor out.
     maxWorkers: availableParallelism(),
     projects: [

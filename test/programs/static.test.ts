@@ -30,7 +30,7 @@ describe("a static stack without make", () => {
     const key = join(directory, "id_ed25519");
     await output(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key]);
     await output(["pulumi", "stack", "init", "prod"], { cwd: clone, env });
-    await output(["bash", "-c", `pulumi config set --secret sshPrivateKey <${key}`], { cwd: clone, env });
+    await output(["bash", "--norc", "-c", `pulumi config set --secret sshPrivateKey <${key}`], { cwd: clone, env });
   });
   afterAll(() => rmSync(directory, { recursive: true }));
 
@@ -43,7 +43,7 @@ describe("a static stack without make", () => {
         deadline: 300,
       })
     ).split("\n");
-    const { status, output: printed } = await run(["bash", "-c", "node --version && pulumi preview"], {
+    const { status, output: printed } = await run(["bash", "--norc", "-c", "node --version && pulumi preview"], {
       cwd: clone,
       env: { ...env, PATH: `${dirname(node)}:${env.PATH}` },
       deadline: 300,

@@ -3,6 +3,11 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
+/** For the environment of a bash in which no time passes but by `sleep`. */
+export const sleepClock = { BASH_ENV: join(__dirname, "clock.sh") };
+/** For that of one whose script times what timeout(1) ends, which goes by the clock on the wall. */
+export const wallClock = { BASH_ENV: "" };
+
 /** A directory of one run of bash, which sees of this machine its programs, and stand-ins before them. */
 export class Sandbox {
   /** The directory. */
@@ -31,7 +36,7 @@ export class Sandbox {
     }
   }
 
-  /** Runs bash, for MILLISECONDS at most. */
+  /** Runs bash, for `timeout` milliseconds at most; by {@link sleepClock} unless `env` has another one. */
   run(
     words: string[],
     { input, env = {}, timeout }: { input?: string; env?: Record<string, string>; timeout: number },
@@ -40,7 +45,7 @@ export class Sandbox {
       input,
       encoding: "utf8",
       timeout,
-      env: { ...process.env, PATH: `${join(this.there, "bin")}:${process.env.PATH}`, ...env },
+      env: { ...process.env, PATH: `${join(this.there, "bin")}:${process.env.PATH}`, ...sleepClock, ...env },
     });
     return { status, stdout, stderr, read: (path: string) => this.read(path) };
   }

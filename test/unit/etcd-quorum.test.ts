@@ -81,7 +81,7 @@ describe("a learner", () => {
   test("that does not answer for less than a minute is, too", () => {
     const { status, stdout, events } = asked(of, `${later(50)} etcd_quorum_after_removal b2`);
     expect({ status, events }).toEqual({ status: 1, events: "" });
-    expect(stdout).toMatch(/is a learner that has not answered for 5\d s \(removed after 60\)\)\n$/);
+    expect(stdout).toMatch(/is a learner that has not answered for 50 s \(removed after 60\)\)\n$/);
   });
 
   test("that answers, and whose machine was taken off the list, is given up like that", () => {

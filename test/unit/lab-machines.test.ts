@@ -17,17 +17,18 @@ beforeEach(() => {
 const script = "lab/container.sh";
 const sources = shellSources(script, { path: join(root, "lab/machines"), as: "lab" });
 
-/** container.sh as a step of one second, with the engine that a test has made. */
-function machines(engine: string, ...args: string[]) {
-  const [verb, action, ...words] = args;
+/** container.sh as a step of so many seconds, with the engine that a test has made. */
+function machinesWithin(deadline: number, engine: string, [verb, action, ...words]: string[]) {
   const { status, stderr } = spawnSync("bash", ["-s", "--", verb, action, engine, "x", ...words], {
-    input: renderStep({ script, sources, input: {}, deadline: 1 }),
+    input: renderStep({ script, sources, input: {}, deadline }),
     encoding: "utf8",
     timeout: 20_000,
     env: { ...process.env, PATH: `${join(home.path, "bin")}:${process.env.PATH}`, PULUMI_BACKEND_URL: "file:///state" },
   });
   return { status, stderr };
 }
+
+const machines = (engine: string, ...args: string[]) => machinesWithin(15, engine, args);
 
 test.each(["podman", "docker"])("a network of %s that has other addresses is refused, and stays as it is", (engine) => {
   const subnets = engine === "podman" ? ".Subnets" : ".IPAM.Config";
@@ -69,7 +70,7 @@ test.each([
   ["machine", "down", "cp-1", "10.89.40.11", "image", "/bundle"],
 ])("an engine that hangs ends the step with a word on it: %s %s", (...args) => {
   home.program("podman", "exec sleep 60");
-  const { status, stderr } = machines("podman", ...args);
+  const { status, stderr } = machinesWithin(1, "podman", args);
   expect(status).toBe(1);
   expect(stderr).toMatch(/^error: 'podman (network|container) inspect' has not ended in the [01] s of this step$/m);
   expect(stderr).toContain("to do: see whether 'podman info' answers");

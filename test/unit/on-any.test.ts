@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { renderStep } from "../../components/remote/render";
 import { shellSources } from "../../components/remote/sources";
-import { Sandbox } from "../support/sandbox";
+import { Sandbox, wallClock } from "../support/sandbox";
 
 const names = ["cp-1", "cp-2", "cp-3"];
 
@@ -9,7 +9,7 @@ const names = ["cp-1", "cp-2", "cp-3"];
  * Runs the script with an ssh of these lines, to which `$machine` is the one that is asked. `limit`: seconds that it
  * may take there. `begun`: how long ago it began to ask, as far as it knows.
  */
-function ask(lines: string, { limit = 30, begun = 0 } = {}) {
+function ask(lines: string, { limit = 30, begun = 0, clock = {} } = {}) {
   const sandbox = new Sandbox({ ssh: `machine=$(basename "$PWD"); echo "$machine" >>$there/asked\n${lines}` });
   const files = names.flatMap((name) => [
     [`${name}/ssh_config`, "Host machine\n"],
@@ -25,7 +25,7 @@ function ask(lines: string, { limit = 30, begun = 0 } = {}) {
   const ended = sandbox.run(["-s", "--", "roster/roster.sh"], {
     input: renderStep({ script, sources: shellSources(script), input, deadline: 300 }),
     timeout: 20_000,
-    env: { SECONDS: `${begun}` },
+    env: { CLOCK: `${begun}`, ...clock },
   });
   return { ...ended, asked: ended.read("asked").trim().split("\n") };
 }
@@ -80,7 +80,7 @@ error: no machine could do it: ${reasons}
 });
 
 test("one that hangs is ended at its limit, and named", () => {
-  const { status, stderr, asked } = ask("exec sleep 60", { limit: 1 });
+  const { status, stderr, asked } = ask("exec sleep 60", { limit: 1, clock: wallClock });
   expect({ status, asked }).toEqual({ status: 1, asked: ["cp-1"] });
   expect(stderr).toBe(
     "error: cp-1 did not end the step in 1 s\n  to do: look at that machine; 'pulumi up' tries again\n",

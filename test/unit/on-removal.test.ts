@@ -1,22 +1,26 @@
 import { expect, test } from "vitest";
 import { renderStep } from "../../components/remote/render";
 import { shellSources } from "../../components/remote/sources";
-import { Sandbox } from "../support/sandbox";
+import { Sandbox, wallClock } from "../support/sandbox";
 
 const script = "remote/on-removal.sh";
 
 /** Runs the script with an ssh of these lines. */
 const takeLeave = (lines: string, ...more: string[]) => run(shellSources(script), lines, ...more);
 
+const hanging = "exec sleep 60";
+
 function run(sources: Readonly<Record<string, string>>, lines: string, ...more: string[]) {
+  // One that ends by itself has all the time that a busy machine needs.
+  const [deadline, env] = lines === hanging ? [2, wallClock] : [15, {}];
   const input = renderStep({
     script,
     sources,
     input: { ssh_config: "Host machine\n", step: "what is to be done\n" },
-    deadline: 2,
+    deadline,
   });
   const words = ["-s", "--", "lb-2", "do it there", "bash -s # leave", ...more];
-  return new Sandbox({ ssh: lines }).run(words, { input, timeout: 20_000 });
+  return new Sandbox({ ssh: lines }).run(words, { input, env, timeout: 20_000 });
 }
 
 test("a machine that can be reached runs the step, by nothing but the files that came with it", () => {
@@ -30,7 +34,7 @@ test("a machine that can be reached runs the step, by nothing but the files that
 
 test.each([
   ["is dead", "exit 255", 255],
-  ["does not answer", "exec sleep 60", 124],
+  ["does not answer", hanging, 124],
 ])("one that %s holds nobody up, and it is said what to do", (_, lines, status) => {
   expect(takeLeave(lines)).toMatchObject({
     status: 0,
@@ -49,7 +53,7 @@ test.each([1, 2, 75, 130])(
 
 test.each([
   ["is dead", "exit 255", 255],
-  ["does not answer", "exec sleep 60", 124],
+  ["does not answer", hanging, 124],
   ["does not even end", "exit 137", 137],
 ])("one that %s holds nobody up even so", (_, lines, status) => {
   expect(takeLeave(lines, "insist")).toMatchObject({

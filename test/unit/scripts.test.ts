@@ -7,6 +7,7 @@ import { renderStep } from "../../components/remote/render";
 import { again } from "../../components/remote/sources";
 import { fingerprint, noteChosen, secretFingerprint } from "../../components/values/fingerprint";
 import { quote } from "../../components/values/shell-words";
+import { sleepClock } from "../support/sandbox";
 import { shell } from "../support/shell";
 
 const library = join(__dirname, "../../components/shell/load.sh");
@@ -17,7 +18,7 @@ function bash(lines: string, env: Record<string, string> = {}) {
   const { status, stdout, stderr } = spawnSync("bash", ["-c", script], {
     encoding: "utf8",
     timeout: 20_000,
-    env: { ...process.env, ...env },
+    env: { ...process.env, ...sleepClock, ...env },
   });
   return { status, stdout, stderr };
 }
@@ -37,9 +38,8 @@ describe("poll", () => {
   });
 
   test("says what it waits for where that takes long", () => {
-    // Once unset, SECONDS is a variable like others: no time passes but by `sleep`.
     const { stderr } = bash(
-      `unset SECONDS; SECONDS=0; sleep() { SECONDS=$((SECONDS + 4)); }; poll 30 "the moon" bash -c 'echo still cheese; exit 1'`,
+      `sleep() { SECONDS=$((SECONDS + 4)); }; poll 30 "the moon" bash -c 'echo still cheese; exit 1'`,
     );
     expect(stderr).toBe(
       "still waiting for the moon; last seen: still cheese\nerror: waited 32 s for the moon; last seen: still cheese\n",
@@ -47,11 +47,9 @@ describe("poll", () => {
   });
 
   test("never waits longer than the step's deadline", () => {
-    const start = Date.now();
     const { status, stderr } = bash(`poll 60 "the moon" false`, { DEADLINE: "1" });
     expect(status).toBe(1);
-    expect(stderr).toMatch(/^error: waited \d s for the moon\n$/);
-    expect(Date.now() - start).toBeLessThan(10_000);
+    expect(stderr).toBe("error: waited 1 s for the moon\n");
   });
 });
 
@@ -62,11 +60,8 @@ test("the backstop's signal says what was going on", () => {
 });
 
 test("the backstop's signal says what a wait saw last, and nothing of a wait that is over", () => {
-  const look = `look() { if [ -e $1 ]; then sleep 5; else touch $1; echo still cheese; return 1; fi; }`;
-  const waiting = bash(
-    `${look}; (sleep 1; kill -TERM $$; pkill -P $$ sleep) & poll 60 "the moon" look "$(mktemp -u)"`,
-    { DEADLINE: "9" },
-  );
+  const look = `look() { if [ -e $1 ]; then kill -TERM $$; else touch $1; echo still cheese; return 1; fi; }`;
+  const waiting = bash(`${look}; poll 60 "the moon" look "$(mktemp -u)"`, { DEADLINE: "9" });
   expect(waiting.status).toBe(124);
   expect(waiting.stderr).toContain("the deadline of 9 s ran out while waiting for the moon; last seen: still cheese\n");
   expect(bash(`${look}; poll 9 "the moon" echo cheese; kill -TERM $$; sleep 1`).stderr).not.toContain("cheese");
@@ -177,7 +172,7 @@ test("a step on a machine sees nothing of what the session brings along", () => 
     LANG: "de_DE.UTF-8",
     BASH_FUNC_x: "() { :; }",
   };
-  const out = execFileSync("bash", ["-c", "bash -s; rm -f /run/kubeadm-ha/test-session.lock"], {
+  const out = execFileSync("bash", ["--norc", "-c", "bash -s; rm -f /run/kubeadm-ha/test-session.lock"], {
     input: text,
     encoding: "utf8",
     timeout: 20_000,
@@ -243,4 +238,9 @@ test("a fingerprint tells texts apart by where they end, too", () => {
 test("a script may say why its text alone has it run again", () => {
   const script = "#!/usr/bin/env bash\n# Again: a rule that was left behind\n# Again and again\nset -e # Again: no\n";
   expect(again({ "host/prepare.sh": script, "shell/load.sh": "# nothing\n" })).toEqual(["a rule that was left behind"]);
+});
+
+test("in a test no time passes but by sleep, whoever has started the tests", () => {
+  const lines = "command sleep 1; echo $SECONDS; sleep 0.5; sleep 0.5; echo $SECONDS";
+  expect(shell(lines, {})).toMatchObject({ stdout: "0\n1\n", stderr: "" });
 });

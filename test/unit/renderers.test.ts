@@ -71,10 +71,7 @@ test.each([
   expect(env[0]).toEqual({ name: "NODE_IPS", valueFrom: { fieldRef: { fieldPath: "status.hostIPs" } } });
   const addresses = podCidr.startsWith("fd") ? "fd00::1,10.0.0.1" : "10.0.0.1,fd00::1";
   const line = command[2].split("} &\n")[1].replace("exec /opt/bin/flanneld", "echo");
-  const told = execFileSync(command[0], [command[1], line], {
-    env: { ...process.env, NODE_IPS: addresses },
-    encoding: "utf8",
-  });
+  const told = execFileSync(command[0], [command[1], line], { env: { NODE_IPS: addresses }, encoding: "utf8" });
   expect(told).toBe(`--ip-masq --kube-subnet-mgr ${flags}\n`);
 });
 

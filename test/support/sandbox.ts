@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
 /** For the environment of a bash in which no time passes but by `sleep`. */
-export const sleepClock = { BASH_ENV: join(__dirname, "clock.sh") };
+const sleepClock = { BASH_ENV: join(__dirname, "clock.sh") };
 /** For that of one whose script times what timeout(1) ends, which goes by the clock on the wall. */
 export const wallClock = { BASH_ENV: "" };
 

@@ -7,21 +7,11 @@ import { renderStep } from "../../components/remote/render";
 import { again } from "../../components/remote/sources";
 import { fingerprint, noteChosen, secretFingerprint } from "../../components/values/fingerprint";
 import { quote } from "../../components/values/shell-words";
-import { sleepClock } from "../support/sandbox";
 import { shell } from "../support/shell";
 
 const library = join(__dirname, "../../components/shell/load.sh");
 
-/** Runs lines of bash with lib.sh. */
-function bash(lines: string, env: Record<string, string> = {}) {
-  const script = `set -euo pipefail\n. ${library}\nLOGS=${mkdtempSync(join(tmpdir(), "logs-"))} STATE=$LOGS/state\n${lines}\n`;
-  const { status, stdout, stderr } = spawnSync("bash", ["-c", script], {
-    encoding: "utf8",
-    timeout: 20_000,
-    env: { ...process.env, ...sleepClock, ...env },
-  });
-  return { status, stdout, stderr };
-}
+const bash = (lines: string, env: Record<string, string> = {}) => shell(lines, { env });
 
 describe("poll", () => {
   test("goes on as soon as the command succeeds", () => {
@@ -47,9 +37,11 @@ describe("poll", () => {
   });
 
   test("never waits longer than the step's deadline", () => {
+    const start = Date.now();
     const { status, stderr } = bash(`poll 60 "the moon" false`, { DEADLINE: "1" });
     expect(status).toBe(1);
     expect(stderr).toBe("error: waited 1 s for the moon\n");
+    expect(Date.now() - start).toBeLessThan(10_000);
   });
 });
 
@@ -242,5 +234,5 @@ test("a script may say why its text alone has it run again", () => {
 
 test("in a test no time passes but by sleep, whoever has started the tests", () => {
   const lines = "command sleep 1; echo $SECONDS; sleep 0.5; sleep 0.5; echo $SECONDS";
-  expect(shell(lines, {})).toMatchObject({ stdout: "0\n1\n", stderr: "" });
+  expect(bash(lines)).toMatchObject({ stdout: "0\n1\n", stderr: "" });
 });

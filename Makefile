@@ -5,9 +5,7 @@ MAKEFLAGS += --no-print-directory
 BIN := node_modules/.bin
 MODULES := node_modules/.package-lock.json
 
-LONG = $(patsubst test/lab/%.long.test.ts,%,$(wildcard test/lab/*.long.test.ts))
-
-.PHONY: help up preview status backup drill replace down kubeconfig doctor lab check test test-all bench
+.PHONY: help up preview status backup drill replace down kubeconfig doctor lab check test e2e test-all bench
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -46,13 +44,14 @@ lab: ## engine, Pulumi, images and binaries of the lab, in the cache
 check: $(MODULES) ## types, style and shell
 	@npm run --silent check
 
-test: lab $(MODULES) check ## the tests, on real clusters; what takes longest is left to `make test-all`
-	@echo "left to 'make test-all': $(LONG)"
-	@eval "$$(lab/env)" && $(BIN)/vitest run --project unit --project doubles --project programs --project lab
+test: $(MODULES) ## linters, unit and integration tests, and one smoke cluster
+	@test/run check unit integration smoke
 
-test-all: lab $(MODULES) check ## every test
-	@echo "beyond 'make test': $(LONG)"
-	@eval "$$(lab/env)" && $(BIN)/vitest run
+e2e: $(MODULES) ## one suite of test/suites.txt (SUITE=upgrade)
+	@test/run $(SUITE)
+
+test-all: $(MODULES) ## every test, including all suites (several hours)
+	@test/run --all
 
 bench: lab $(MODULES) ## the time to a cluster, against the same done by hand; and what previews cost
 	@test/bench/run

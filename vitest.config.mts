@@ -1,24 +1,14 @@
 import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 
-/** Tests on clusters. */
-const lab = (name: string, files: { include: string[]; exclude?: string[] }) => ({
-  extends: true as const,
-  test: {
-    name,
-    ...files,
-    // Clusters are made one after the other: two at once share the processors, and both are late.
-    fileParallelism: false,
-    // A roll-out takes each control plane in its turn.
-    testTimeout: 1_500_000,
-    hookTimeout: 1_500_000,
-    sequence: { groupOrder: name === "lab" ? 3 : 4 },
-  },
-});
+/** Set by test/run: the folder for this tier's reports. */
+const results = process.env.KUBEADM_HA_RESULTS;
 
 export default defineConfig({
   test: {
-    reporters: ["default", "./test/support/totals.ts"],
+    reporters: ["default", ...(results ? ["junit"] : []), "./test/support/totals.ts"],
+    outputFile: results && { junit: join(results, "junit.xml") },
     globalSetup: "./test/support/scratch.ts",
     // Node's pipes are sockets, and the outermost bash takes one for a remote login: it would read ~/.bashrc, with
     // whatever that prints, costs and does to PATH, and not BASH_ENV. So none of the tests' is the outermost.
@@ -57,17 +47,27 @@ export default defineConfig({
         extends: true,
         test: {
           // The engine, kubeadm, containerd and etcd as they are, and no cluster.
-          name: "programs",
-          include: ["test/programs/*.test.ts"],
+          name: "integration",
+          include: ["test/integration/*.test.ts"],
           globalSetup: "./test/support/compiled.ts",
           testTimeout: 900_000,
           hookTimeout: 900_000,
           sequence: { groupOrder: 2 },
         },
       },
-      lab("lab", { include: ["test/lab/*.test.ts"], exclude: ["**/*.long.test.ts"] }),
-      // What does not fit in 35 minutes on two processors; `make test-all` runs them, too.
-      lab("lab-long", { include: ["test/lab/*.long.test.ts"] }),
+      {
+        extends: true,
+        test: {
+          name: "e2e",
+          include: ["test/e2e/*.test.ts"],
+          // Two clusters at once compete for the CPUs, which is slower than one after the other.
+          fileParallelism: false,
+          // A rollout updates one control-plane node at a time.
+          testTimeout: 1_500_000,
+          hookTimeout: 1_500_000,
+          sequence: { groupOrder: 3 },
+        },
+      },
     ],
   },
 });

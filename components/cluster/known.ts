@@ -20,7 +20,7 @@ export interface Known {
   kubeProxy: string[];
 }
 
-/** By minor version; test/lab/known.long.test.ts writes them, and compares them with the programs. */
+/** By minor version; test/e2e/known.test.ts writes them, and compares them with the programs. */
 const tables: { [minor: string]: Known | undefined } = {
   "1.35": known135,
   "1.36": known136,

@@ -6,6 +6,7 @@ import { stringify } from "yaml";
 import type { LabFacts } from "../../lab/machines/facts";
 import { administrator } from "./administrator";
 import { killContainers, mountsOf, remainsOf, removeContainer } from "./container";
+import { saveMachineLogs } from "./machine-logs";
 import { type Any, configOf, type StackConfig } from "./model";
 import { freeNetwork } from "./networks";
 import { fingerprint, labEnvironment, root } from "./place";
@@ -86,11 +87,16 @@ export class Lab {
   /** Takes away everything, whatever state it is in; fails where something is left. */
   async end(): Promise<void> {
     const mounts = await mountsOf((...args) => this.engine(...args), this.stack);
-    await this.down();
+    await this.saveLogs().finally(() => this.down());
     const left = await this.remains(mounts);
     if (left.length > 0) throw new Error(`left behind: ${left.join(", ")}`);
     rmSync(this.file, { force: true });
     rmSync(this.secrets, { recursive: true, force: true });
+  }
+
+  /** Saves the machines' logs for test/run, which keeps them if the run fails. */
+  saveLogs(): Promise<void> {
+    return saveMachineLogs((...args) => this.engine(...args), this.stack);
   }
 
   /** `lab/down`. */

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { imagesIn } from "../lab/packages/images";
+import { imagesIn } from "../e2e/packages/images";
 import { labEnvironment } from "./place";
 import { output, run } from "./process";
 

@@ -2,7 +2,7 @@ import { createReadStream, existsSync, statSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import https from "node:https";
 import type { AddressInfo } from "node:net";
-import type { Images } from "../lab/packages/images";
+import type { Images } from "../e2e/packages/images";
 import { type Authority, newAuthority } from "./authority";
 import { servingCertificate } from "./issuer";
 

@@ -1,31 +1,43 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Reporter, TestModule } from "vitest/node";
 
+type Errors = readonly { message?: string }[];
+
+/** The name of a failure, followed by the last 40 lines of its errors. */
+function failure(name: string, errors: Errors = []): string {
+  const lines = errors.flatMap(({ message = "" }) => message.trimEnd().split("\n")).slice(-40);
+  return [`FAILED ${name}`, ...lines.map((line) => `  ${line}`)].join("\n");
+}
+
 /**
- * Prints the totals as the very last line, `N passed, N failed`, exactly so that any CI can read it. Above it, the
- * tests that were skipped, with their reasons; those that somebody left out by a filter have none.
+ * Ends the output with skipped tests, failures and the line `N passed, N failed`. Under test/run, which adds up several
+ * tiers, failures and totals go to the folder `KUBEADM_HA_RESULTS` instead.
  */
 export default class Totals implements Reporter {
-  onTestRunEnd(modules: readonly TestModule[], errors: readonly unknown[]): void {
-    const count = { passed: 0, failed: 0 };
-    const skipped: (string | undefined)[] = [];
+  onTestRunEnd(modules: readonly TestModule[], errors: Errors): void {
+    let passed = 0;
+    const failures = errors.map((error) => failure("outside of any test", [error]));
+    const skipped: string[] = [];
     for (const module of modules) {
-      const tests = [...module.children.allTests()];
-      for (const test of tests) {
+      const file = module.relativeModuleId;
+      for (const test of module.children.allTests()) {
         const result = test.result();
-        if (result.state === "skipped") skipped.push(result.note && `skipped: ${test.fullName} (${result.note})`);
-        else if (result.state !== "pending") count[result.state]++;
+        if (result.state === "passed") passed++;
+        if (result.state === "failed") failures.push(failure(`${file} > ${test.fullName}`, result.errors));
+        if (result.state === "skipped" && result.note) skipped.push(`skipped: ${test.fullName} (${result.note})`);
       }
-      // A file that could not even be collected is a failure that no test stands for.
-      if (module.state() === "failed" && !tests.some((t) => t.result().state === "failed")) count.failed++;
+      // An import or a hook that fails belongs to no test.
+      const hookErrors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
+      if (hookErrors.length > 0) failures.push(failure(file, hookErrors));
     }
-    count.failed += errors.length;
-    const reasons = skipped.filter((line) => line !== undefined);
-    const others = skipped.length - reasons.length;
-    const lines = [
-      ...reasons,
-      ...(others > 0 ? [`skipped without a reason: ${others}`] : []),
-      `${count.passed} passed, ${count.failed} failed`,
-    ];
-    process.once("exit", () => process.stdout.write(`${lines.join("\n")}\n`));
+    const text = (lines: string[]) => lines.map((line) => `${line}\n`).join("");
+    const results = process.env.KUBEADM_HA_RESULTS;
+    if (results) {
+      writeFileSync(join(results, "totals"), `${passed} ${failures.length}\n`);
+      writeFileSync(join(results, "failures.txt"), text(failures));
+    }
+    const summary = results ? [] : [...failures, `${passed} passed, ${failures.length} failed`];
+    process.once("exit", () => process.stdout.write(text([...skipped, ...summary])));
   }
 }

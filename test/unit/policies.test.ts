@@ -9,7 +9,7 @@ import type { Any } from "../support/model";
 import { kubernetes } from "../support/place";
 import { recordStack } from "../support/urns";
 
-// test/programs/policies.test.ts has the engine ask them.
+// test/integration/policies.test.ts has the engine ask them.
 
 beforeAll(() => {
   // The program loads its part on AWS by a `require` of its own, which knows nothing of vitest.

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { all } from "../lab/interruptions/changes";
-import { merged, type Row, rowsOf, table } from "../lab/interruptions/table";
+import { creations, removals } from "../e2e/interruptions/changes";
+import { merged, type Row, rowsOf, table } from "../e2e/interruptions/table";
 import { root } from "../support/place";
 
 const row = (step: string, seconds: string): Row => ({
@@ -30,7 +30,7 @@ test("a later run's rows take the place of an earlier one's, and the others stay
 test("the page has every interruption that the suite has, and no other", () => {
   const page = readFileSync(join(root, "docs/reliability.md"), "utf8");
   const [published] = page.slice(page.indexOf("| step |")).trimEnd().split("\n\n", 1);
-  const known = all.flatMap(({ interruptions }) => interruptions);
+  const known = [...creations, ...removals].flatMap(({ interruptions }) => interruptions);
   const key = ({ step, when, fault }: { step: string; when: string; fault: string }) => `${step}, ${when}, ${fault}`;
   expect(rowsOf(published.split("\n")).map(key).sort()).toEqual(
     known.map((each) => key({ ...each, fault: each.fault.name })).sort(),

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { containerdConfig } from "../../components/software/containerd";
 import { type Registry as Known, registryDirectory, registryFiles } from "../../components/software/registries";
-import type { Images } from "../lab/packages/images";
+import type { Images } from "../e2e/packages/images";
 import { kubernetes, labEnvironment } from "../support/place";
 import { output, poll, Running, run } from "../support/process";
 import { Registry } from "../support/registry";

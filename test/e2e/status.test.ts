@@ -11,6 +11,6 @@ describe("kubeadm-ha status", () => {
   });
   afterAll(() => lab.end());
   tellsStatus(lab);
-  // Neither cluster.test.ts nor kubeadm-certs.long.test.ts has this way round.
+  // Neither cluster.test.ts nor kubeadm-certs.test.ts has this way round.
   refusesMode(lab, "kubeadm");
 });

@@ -7,7 +7,7 @@ import { fingerprint, labEnvironment, root } from "../support/place";
 import { type Ended, output, poll, run } from "../support/process";
 
 // What care for etcd's data does with a real etcd: three members in one container, no cluster. What several machines do
-// together is in backup.long.test.ts.
+// together is in backup.test.ts.
 const container = `test-snapshots-${fingerprint(root)}`;
 let env: NodeJS.ProcessEnv;
 let engine: string;
@@ -29,7 +29,7 @@ beforeAll(async () => {
   const facts = JSON.parse(readFileSync(env.KUBEADM_HA_LAB ?? "", "utf8"));
   engine = facts.engine;
   await removeContainer((...args) => output([engine, ...args], { env }), container).catch(() => {});
-  const volumes = [`${join(root, "test/programs/snapshots")}:/t:ro`, `${join(root, "components")}:/from:ro`];
+  const volumes = [`${join(root, "test/integration/snapshots")}:/t:ro`, `${join(root, "components")}:/from:ro`];
   const mounts = [...volumes, `${facts.bundle.path}/bin:/e:ro`].flatMap((volume) => ["-v", volume]);
   const path = "PATH=/usr/local/bin:/e:/usr/sbin:/usr/bin:/sbin:/bin";
   await output(

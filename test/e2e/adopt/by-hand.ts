@@ -81,7 +81,7 @@ export class MadeByHand {
 export async function makeEtcd(lab: Lab, machines: { address: string }[], env: NodeJS.ProcessEnv): Promise<string[]> {
   const { engine, bundle } = lab.facts;
   const addresses = machines.map(({ address }) => address);
-  const made = ["test/lab/adopt/etcd-by-hand.sh", engine, lab.stack, basename(bundle.path), ...addresses];
+  const made = ["test/e2e/adopt/etcd-by-hand.sh", engine, lab.stack, basename(bundle.path), ...addresses];
   await output(made, { cwd: root, env, deadline: 300 });
   return addresses.map((address) => `https://${address}:2379`);
 }

@@ -16,7 +16,7 @@ import { type YesMachine, YesMachines } from "../support/yes-machines";
 // so is the state that the previews begin with. The machines are doubles that run nothing and say that all went well:
 // what is tested is the plan, not what comes of it.
 //
-// `npx vitest run test/programs/golden.test.ts -u` writes the files anew.
+// `npx vitest run test/integration/golden.test.ts -u` writes the files anew.
 
 const machines = new YesMachines();
 const known = new Map<string, YesMachine>();

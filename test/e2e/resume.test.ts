@@ -85,7 +85,7 @@ describe("a run that is interrupted again and again", () => {
   isWhole(lab);
 });
 
-// `interruptions.long.test.ts` has the others.
+// The interruptions suites cover the other faults.
 test("a control plane that takes the place of another one comes and goes to the end, whatever interrupts it", async () => {
   const { machines } = lab.config;
   const belongings = new Belongings();

@@ -1,10 +1,10 @@
-import { expect } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import type { Lab } from "../../support/lab";
 import type { Ended } from "../../support/process";
 import type { Fault } from "./faults";
 import { interrupted, type Moment } from "./interrupt";
 import { type Belongings, isSettled } from "./settled";
-import { publish, type Row } from "./table";
+import { publish, type Row, table } from "./table";
 
 /** One thing that goes wrong. */
 export interface Interruption {
@@ -36,6 +36,18 @@ export interface Interrupted {
   args?: (lab: Lab) => Promise<string[]>;
   /** What goes wrong, in a run of its own each. */
   interruptions: Interruption[];
+}
+
+/** One test per change, on one cluster. `KUBEADM_HA_PUBLISH=1` writes the results to docs/reliability.md. */
+export function resumesEach(lab: Lab, changes: Interrupted[], belongings: Belongings): void {
+  describe("one more up completes a change after any interruption", () => {
+    const rows: Row[] = [];
+    afterAll(() => console.log(table(rows).join("\n")));
+    test.each(changes)("$name", async (change) => {
+      rows.push(...(await endsWell(lab, change, belongings)));
+      await belongings.add(lab);
+    });
+  });
 }
 
 /** Goes through it; the cluster has what it had, and the machines of the list. */

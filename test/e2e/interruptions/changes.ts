@@ -131,13 +131,11 @@ const exchange = (gone: string, come: typeof cp4, ...interruptions: Interruption
   interruptions,
 });
 
-/** All of it, in one life of a cluster. A run that may do without the machine is the last one of its change. */
-export const all: Interrupted[] = [
-  creation,
-  givenUp,
-  replacedInPlace,
-  changedSettings,
-  exchanged,
+/** The first half of a cluster's life. A run that can succeed without the machine is the last run of its change. */
+export const creations: Interrupted[] = [creation, givenUp, replacedInPlace, changedSettings, exchanged];
+
+/** The second half. It starts with the control-plane nodes cp-1, cp-2 and cp-4. */
+export const removals: Interrupted[] = [
   grown,
   labelled,
   exchange("cp-4", cp5, at(leave, "beginning", shows(/draining cp-4/), connectionCut, "cp-4")),
@@ -160,7 +158,7 @@ export const all: Interrupted[] = [
   },
 ];
 
-/** Of all that, what every run of the tests has time for. */
+/** A short selection, for resume.test.ts. */
 export const few = exchange(
   "cp-3",
   cp4,

@@ -47,6 +47,7 @@ describe("a cluster on machines that somebody else made", () => {
     await lab.up();
   });
   afterAll(async () => {
+    await lab.saveLogs();
     // With the machines: one that is in use stays.
     await lab.engine("network", "rm", "--force", network);
     await lab.end();

@@ -7,7 +7,7 @@ import { replacesMachines } from "./external-etcd/losses";
 import { hasWorkers } from "./external-etcd/workers";
 
 // One cluster for all of it, from gentle to rough: each part leaves it whole for the next.
-// external-etcd-members.long.test.ts has its load balancers' address at length; here it moves when one is lost.
+// external-etcd-members.test.ts has its load balancers' address at length; here it moves when one is lost.
 describe("a cluster with an external etcd", () => {
   const lab = new Lab("external-etcd", "lab-external-etcd");
   let brought: Brought;

@@ -5,7 +5,7 @@ import { trafficDuring } from "../support/traffic";
 import { Belongings, isSettled } from "./interruptions/settled";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
-// upgrade.long.test.ts has the one before, and whatever interrupts it; others have an external etcd, and packages.
+// upgrade-chain.test.ts has the one before, and whatever interrupts it; others have an external etcd, and packages.
 const before = "1.36.5";
 const lab = new Lab("upgrade");
 const belongings = new Belongings();

@@ -10,7 +10,7 @@ describe("a cluster", () => {
     // of Secrets and the settled roster; HAProxy on the load balancer.
     dials: { "cp-1": 9, "cp-2": 4, "cp-3": 4, "lb-1": 1 },
     keys: 9,
-    // kubeadm-certs.long.test.ts has each of them killed, and here the first is lost besides.
+    // kubeadm-certs.test.ts has each of them killed, and here the first is lost besides.
     victims: ["cp-2"],
     // So does that one; resume.test.ts has a control plane come for another.
     grows: false,

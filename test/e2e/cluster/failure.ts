@@ -13,19 +13,23 @@ export function survives(lab: Lab, victims: string[]): void {
       // An answer that is slow is one: the machine of the test may be busy.
       const { gap, failures } = await askMeanwhile(lab, () => lab.kill(victim), { patience: 10_000 });
       expect(gap, failures.join("\n")).toBeLessThan(5);
-
-      const started = Date.now();
-      await lab.engine("container", "start", lab.container(victim));
-      await poll(`${victim} to be back`, 180, async () => {
-        // A Node stays Ready for 40 s after its kubelet's last word; only a renewed lease is news.
-        const { spec } = await lab.get("lease", victim, "-n", "kube-node-lease");
-        expect(Date.parse(spec.renewTime)).toBeGreaterThan(started);
-        await knowsVoters(lab, lab.members.includes(victim) ? victim : lab.members[0], lab.members);
-        expect(await states(lab)).toHaveProperty(victim, 2);
-      });
-      await lab.kubectl(["wait", "--for=condition=Ready", "--timeout=90s", "nodes", "--all"], { deadline: 100 });
+      await restart(lab, victim);
     });
   }
+}
+
+/** Starts a killed control-plane machine, and waits until it is a Ready node, an etcd voter and a backend again. */
+export async function restart(lab: Lab, victim: string): Promise<void> {
+  const started = Date.now();
+  await lab.engine("container", "start", lab.container(victim));
+  await poll(`${victim} to be back`, 180, async () => {
+    // A Node stays Ready for 40 s after its kubelet stops, so only a renewed lease shows that it is back.
+    const { spec } = await lab.get("lease", victim, "-n", "kube-node-lease");
+    expect(Date.parse(spec.renewTime)).toBeGreaterThan(started);
+    await knowsVoters(lab, lab.members.includes(victim) ? victim : lab.members[0], lab.members);
+    expect(await states(lab)).toHaveProperty(victim, 2);
+  });
+  await lab.kubectl(["wait", "--for=condition=Ready", "--timeout=90s", "nodes", "--all"], { deadline: 100 });
 }
 
 /** What becomes of it when the first control plane, where it began, is lost. */

@@ -1,0 +1,14 @@
+import { afterAll, beforeAll } from "vitest";
+import { Lab } from "../support/lab";
+import { creations } from "./interruptions/changes";
+import { resumesEach } from "./interruptions/run";
+import { Belongings } from "./interruptions/settled";
+
+// Faults at the beginning, in the middle and at the end of creation, a replacement, a rollout and a join.
+
+const lab = new Lab("interruptions-create");
+
+beforeAll(() => lab.begin());
+afterAll(() => lab.end());
+
+resumesEach(lab, creations, new Belongings());

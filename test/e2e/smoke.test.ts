@@ -1,0 +1,79 @@
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { mountsOf } from "../support/container";
+import { Lab } from "../support/lab";
+import { poll } from "../support/process";
+import { isDone } from "./cluster/again";
+import { savesEtcd } from "./cluster/backup";
+import { deployEcho, type EchoPod } from "./cluster/echo";
+import { restart, survivesItsFirst } from "./cluster/failure";
+import { isWhole } from "./cluster/kubernetes";
+import { carriesPods } from "./cluster/network";
+
+// The one cluster of `make test`: three control-plane nodes, a load balancer and a worker, from creation to destroy.
+vi.setConfig({ testTimeout: 420_000, hookTimeout: 420_000 });
+
+const lab = new Lab("smoke");
+let created: string;
+
+beforeAll(async () => {
+  await lab.begin();
+  lab.workers.push("worker-1");
+  lab.configure({ machines: { workerPools: [{ name: "general", machines: [lab.another("worker-1", 31)] }] } });
+  created = await lab.up();
+});
+afterAll(() => lab.end());
+
+describe("after creation", () => {
+  isWhole(lab);
+  isDone(lab);
+
+  test("the run verified the network of every node, and has nothing to warn about", () => {
+    expect(created).toContain("pod traffic and cluster DNS work on 4 nodes");
+    expect(created).not.toContain("warning: ");
+  });
+
+  test("neither the output nor the state shows a private key", async () => {
+    expect(created).not.toContain("PRIVATE KEY");
+    expect((await lab.pulumi("stack", "export")).stdout).not.toContain("PRIVATE KEY");
+  });
+});
+
+describe("pod traffic and DNS", () => {
+  let pods: EchoPod[];
+  beforeAll(async () => {
+    pods = await deployEcho(lab);
+  });
+  carriesPods(lab, () => pods);
+
+  test("flannel started once on every node, although its iptables is a wrapper that rewrites links", async () => {
+    const { items } = await lab.get("pods", "-n", "kube-flannel");
+    expect(items.map(({ status }) => status.containerStatuses[0].restartCount)).toEqual([0, 0, 0, 0]);
+    const inFlannel = ["-n", "kube-flannel", "exec", "daemonset/flannel", "--", "sh", "-c"];
+    const links = await lab.kubectl([...inFlannel, "test -x /usr/sbin/iptables-wrapper && readlink /usr/sbin/iptables"]);
+    expect(links).toMatch(/xtables-(nft|legacy)-multi/);
+    expect(await lab.on("worker-1", "iptables -t nat -S FLANNEL-POSTRTG")).toContain("MASQUERADE");
+  });
+});
+
+test("the API accepts writes while a control-plane node is down, and the node recovers", async () => {
+  await lab.kubectl(["create", "configmap", "before"]);
+  await lab.kill("cp-2");
+  const during = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "during" } });
+  await poll("a write to succeed", 60, () =>
+    lab.kubectl(["--request-timeout=10s", "apply", "-f", "-"], { input: during }),
+  );
+  await restart(lab, "cp-2");
+  expect((await lab.get("configmap", "before", "during")).items).toHaveLength(2);
+});
+
+survivesItsFirst(lab);
+
+describe("backup", () => savesEtcd(lab));
+
+test("destroy leaves nothing", async () => {
+  const mounts = await mountsOf((...args) => lab.engine(...args), lab.stack);
+  await lab.saveLogs();
+  const { status, output } = await lab.pulumi("destroy", "--yes", "--skip-preview");
+  expect(status, output).toBe(0);
+  expect(await lab.remains(mounts)).toEqual([]);
+});

@@ -81,6 +81,21 @@ describe("dialling", () => {
     await other.stop();
   });
 
+  test("offers only the pinned host key's algorithm, so Ed25519 and ECDSA connect and RSA does not", async () => {
+    const server = await Sshd.start("ecdsa", "rsa");
+    const { ecdsa, rsa } = server.otherHostKeys;
+    const pinned = (hostKey: unknown) =>
+      provider.create(COMMAND, on({ create: "true" }, { ...server.connection, hostKey, dialErrorLimit: 1 }));
+    try {
+      await pinned(server.connection.hostKey);
+      await pinned(ecdsa.public);
+      await expect(pinned(rsa.public)).rejects.toThrow(/no common algorithm for host key.*\[ssh-rsa\]/);
+      expect(server.commands).toHaveLength(2);
+    } finally {
+      await server.stop();
+    }
+  });
+
   test("a refused key is retried like any other failure, and the error shows no key", async () => {
     const other = await Sshd.start();
     const error = await provider

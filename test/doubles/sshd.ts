@@ -11,6 +11,8 @@ import { newSshKey } from "../support/ssh-key.js";
 export class Sshd {
   private readonly server: Server;
   private readonly hostKey = newSshKey();
+  /** The server's other host keys. As in OpenSSH 8.8 and later, the RSA key works only with SHA-2. */
+  readonly otherHostKeys: Record<string, { private: string; public: string }>;
   private readonly userKey = newSshKey();
   private readonly open = new Set<Connection>();
 
@@ -19,10 +21,13 @@ export class Sshd {
   readonly commands: string[] = [];
   readonly forwarded: string[] = [];
 
-  private constructor() {
+  private constructor(types: string[]) {
+    this.otherHostKeys = Object.fromEntries(types.map((type) => [type, newSshKey("", type)]));
+    const hostKeys = [this.hostKey, ...Object.values(this.otherHostKeys)].map((key) => key.private);
+    const algorithms = { serverHostKey: ["ssh-ed25519", "ecdsa-sha2-nistp256", "rsa-sha2-512", "rsa-sha2-256"] };
     const user = ssh2.utils.parseKey(this.userKey.public);
     if (user instanceof Error) throw user;
-    const protocol = new ssh2.Server({ hostKeys: [this.hostKey.private] }, (client) => {
+    const protocol = new ssh2.Server({ hostKeys, algorithms }, (client) => {
       this.connections++;
       this.open.add(client);
       client.on("close", () => this.open.delete(client));
@@ -48,8 +53,8 @@ export class Sshd {
     this.server = createServer({ noDelay: true }, (socket) => protocol.injectSocket(socket));
   }
 
-  static async start(): Promise<Sshd> {
-    const sshd = new Sshd();
+  static async start(...otherHostKeyTypes: string[]): Promise<Sshd> {
+    const sshd = new Sshd(otherHostKeyTypes);
     await new Promise<void>((resolve) => sshd.server.listen(0, "127.0.0.1", resolve));
     return sshd;
   }

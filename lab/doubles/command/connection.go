@@ -154,8 +154,8 @@ func retry[T any](ctx context.Context, what string, limit int, attempt func() (T
 }
 
 // clientConfig holds the credentials that the connection names. Timeout bounds the TCP connect alone.
-// The algorithms are left to x/crypto, whose first choice among a server's host keys need not be the pinned one:
-// a machine whose key is pinned must have that one only, or an ECDSA one.
+// Like the original, it offers only the algorithm that is named like the pinned key's type. For an RSA key that is
+// ssh-rsa (SHA-1), which OpenSSH 8.8 and later disable.
 func (c *Hop) clientConfig() (*ssh.ClientConfig, error) {
 	config := &ssh.ClientConfig{
 		User:            *c.User,
@@ -168,6 +168,7 @@ func (c *Hop) clientConfig() (*ssh.ClientConfig, error) {
 			return nil, fmt.Errorf("hostKey is not a line of authorized_keys format: %w", err)
 		}
 		config.HostKeyCallback = ssh.FixedHostKey(key)
+		config.HostKeyAlgorithms = []string{key.Type()}
 	}
 	if c.PrivateKey != nil {
 		signer, err := c.signer()

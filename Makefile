@@ -2,15 +2,14 @@
 STACK ?= lab
 export STACK
 MAKEFLAGS += --no-print-directory
-BIN := node_modules/.bin
 MODULES := node_modules/.package-lock.json
 
-.PHONY: help up preview status backup drill replace down kubeconfig doctor lab check test e2e test-all bench
+.PHONY: ready help up preview status backup drill replace down kubeconfig doctor lab check test e2e test-all bench
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-up: lab $(MODULES) ## a cluster as stacks/Pulumi.$STACK.yaml describes it (STACK=lab)
+up: ready ## a cluster as stacks/Pulumi.$STACK.yaml describes it (STACK=lab)
 	@lab/pulumi up --yes --skip-preview
 	@echo "kubectl: eval \"\$$(make kubeconfig$(patsubst %, STACK=%,$(filter-out lab,$(STACK))))\""
 
@@ -55,6 +54,10 @@ test-all: $(MODULES) ## every test, including all suites (several hours)
 
 bench: lab $(MODULES) ## the time to a cluster, against the same done by hand; and what previews cost
 	@test/bench/run
+
+# npm installs while the lab is built.
+ready:
+	@$(MAKE) --jobs=2 lab $(MODULES)
 
 $(MODULES): package-lock.json
 	@npm ci --ignore-scripts --no-audit --no-fund --loglevel=error

@@ -1,7 +1,21 @@
 # shellcheck shell=bash
 # The bundle that machines are prepared from: binaries, CNI plugins, image archives, and a checksum of each. Sourced.
 
-# bundle_ensure: guarantees $(bundle_path).
+CNI=cni-$CNI_PLUGINS
+
+# bundle_start_binaries: starts a job for each upstream project that the bundle needs. The binaries of one project and
+# version are downloaded or built once, and linked into every bundle that holds them.
+bundle_start_binaries() {
+  ! bundle_path >/dev/null || return 0
+  say "getting the binaries for Kubernetes $KUBERNETES (1 min if they can be downloaded, else 10 to 30 min)"
+  job_start make_once "$CACHE/bin/kubernetes-$KUBERNETES" kubernetes_get
+  job_start make_once "$CACHE/bin/etcd-$ETCD" etcd_get
+  job_start make_once "$CACHE/bin/containerd-$CONTAINERD" containerd_get
+  job_start make_once "$CACHE/bin/$CNI" cni_get
+  images_can_be_pulled || images_start_binaries
+}
+
+# bundle_ensure: guarantees $(bundle_path). Needs the binaries and the machine image.
 bundle_ensure() {
   local content
   bundle_path >/dev/null && return
@@ -13,22 +27,18 @@ bundle_ensure() {
   ln -sfn "$content" "$CACHE/bundle/$(bundle_key)"
 }
 
-# bundle_make DIR: fills it. The binaries of one upstream project and version are made once and linked into every bundle
-# that holds them.
+# bundle_make DIR: fills it. SUBSTITUTES lists what did not come from upstream's releases.
 bundle_make() {
   local dir=$1 set
-  say "making the bundle for Kubernetes $KUBERNETES (20 s, and up to 9 min for what has to be built first)"
-  make_once "$CACHE/bin/kubernetes-$KUBERNETES" kubernetes_get
-  make_once "$CACHE/bin/etcd-$ETCD" etcd_get
-  make_once "$CACHE/bin/containerd-$CONTAINERD" containerd_get
-  make_once "$CACHE/bin/cni-$CNI_PLUGINS-$CNI_FLANNEL" cni_get
+  say "assembling the bundle for Kubernetes $KUBERNETES (20 s)"
   mkdir "$dir/bin" "$dir/cni" "$dir/images"
   for set in kubernetes-$KUBERNETES etcd-$ETCD containerd-$CONTAINERD; do
     cp -l "$CACHE/bin/$set"/* "$dir/bin"
   done
-  cp -l "$CACHE/bin/cni-$CNI_PLUGINS-$CNI_FLANNEL"/* "$dir/cni"
+  cp -l "$CACHE/bin/$CNI"/* "$dir/cni"
+  built_here "$CACHE/bin"/{"kubernetes-$KUBERNETES","etcd-$ETCD","containerd-$CONTAINERD","$CNI"} >"$dir/SUBSTITUTES"
   debian_get | tar -x -C "$dir/bin"
-  images_make "$dir/images"
+  images_make "$dir"
   (cd "$dir" && find bin cni images -type f | LC_ALL=C sort | xargs sha256sum >SHA256SUMS)
 }
 
@@ -89,7 +99,6 @@ cni_get() {
     go_build "$1" $module "v$CNI_PLUGINS" {bridge=$module/plugins/main/bridge,loopback=$module/plugins/main/loopback} \
       {host-local=$module/plugins/ipam/host-local,portmap=$module/plugins/meta/portmap}
   fi
-  go_build "$1" $module "v$CNI_FLANNEL" flannel=$module/plugins/meta/flannel # a second of work wherever it is done
 }
 
 # debian_get: runc, and what backups are encrypted and copied with, of the machines' own distribution, since they are

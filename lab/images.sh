@@ -6,35 +6,50 @@
 
 REGISTRY=registry.k8s.io
 FLANNEL_IMAGE=ghcr.io/flannel-io/flannel:v$FLANNEL
+COREDNS_BUILD=coredns-$COREDNS-$(key "$LAB/coredns")
 
-# images_make DIR: kubernetes.tar and flannel.tar.
+images_can_be_pulled() { registry $REGISTRY && registry ghcr.io; }
+
+# images_start_binaries: starts a job for each binary that the lab's own images need.
+images_start_binaries() {
+  job_start make_once "$CACHE/bin/kubernetes-images-$KUBERNETES" kubernetes_images_get
+  job_start make_once "$CACHE/bin/$COREDNS_BUILD" coredns_get
+  job_start make_once "$CACHE/bin/flannel-$FLANNEL" flannel_get
+  job_start make_once "$CACHE/bin/flannel-plugin-$CNI_FLANNEL" flannel_plugin_get
+  job_start make_once "$CACHE/bin/pause-$(key "$LAB/pause")" pause_get
+}
+
+# images_make BUNDLE: images/kubernetes.tar, images/flannel.tar, and cni/flannel, which upstream ships in an image.
 images_make() {
-  local dir=$1 name
-  if registry $REGISTRY && registry ghcr.io && images_pull "$dir/flannel.tar" "$FLANNEL_IMAGE" &&
+  local dir=$1/images name plugin=ghcr.io/flannel-io/flannel-cni-plugin:v$FLANNEL_PLUGIN
+  if images_can_be_pulled && images_pull "$dir/flannel.tar" "$FLANNEL_IMAGE" &&
     images_pull "$dir/kubernetes.tar" \
       $REGISTRY/kube-{apiserver,controller-manager,scheduler,proxy}":v$KUBERNETES" \
-      $REGISTRY/{"etcd:$ETCD_IMAGE","pause:$PAUSE","coredns/coredns:v$COREDNS"}; then
+      $REGISTRY/{"etcd:$ETCD_IMAGE","pause:$PAUSE","coredns/coredns:v$COREDNS"} &&
+    "$ENGINE" run --rm --network none "$plugin" cat /flannel >"$1/cni/flannel" 2>>"$LOG"; then
+    chmod 755 "$1/cni/flannel"
     return
   fi
-  make_once "$CACHE/bin/kubernetes-images-$KUBERNETES" kubernetes_images_get
-  make_once "$CACHE/bin/coredns-$COREDNS" coredns_get
-  make_once "$CACHE/bin/flannel-$FLANNEL" flannel_get
-  make_once "$CACHE/bin/pause-$(key "$LAB/pause")" pause_get
-  say "assembling container images (20 s)"
+  images_start_binaries
+  jobs_await
+  cp -lf "$CACHE/bin/flannel-plugin-$CNI_FLANNEL/flannel" "$1/cni"
+  echo "container images and flannel's CNI plugin: assembled by the lab" >>"$1/SUBSTITUTES"
   apt_install zstd
   local work bin=$CACHE/bin servers=$CACHE/bin/kubernetes-images-$KUBERNETES
   work=$(mktemp -d "$CACHE/tmp/XXXXXX")
   mkdir "$work"/{kubernetes,flannel}
   packet_filter_layer >"$work/packet-filter.tar"
+  flannel_layer >"$work/flannel-tools.tar"
   for name in kube-apiserver kube-controller-manager kube-scheduler; do
     image "$work/kubernetes" "$REGISTRY/$name:v$KUBERNETES" "/usr/local/bin/$name" "$servers/$name"
   done
   image "$work/kubernetes" "$REGISTRY/kube-proxy:v$KUBERNETES" /usr/local/bin/kube-proxy "$servers/kube-proxy" \
     "$work/packet-filter.tar"
   image "$work/kubernetes" "$REGISTRY/etcd:$ETCD_IMAGE" /usr/local/bin/etcd "$bin/etcd-$ETCD/etcd"
-  image "$work/kubernetes" "$REGISTRY/coredns/coredns:v$COREDNS" /coredns "$bin/coredns-$COREDNS/coredns"
+  image "$work/kubernetes" "$REGISTRY/coredns/coredns:v$COREDNS" /coredns "$bin/$COREDNS_BUILD/coredns"
   image "$work/kubernetes" "$REGISTRY/pause:$PAUSE" /pause "$bin/pause-$(key "$LAB/pause")/pause"
-  image "$work/flannel" "$FLANNEL_IMAGE" /opt/bin/flanneld "$bin/flannel-$FLANNEL/flanneld" "$work/packet-filter.tar"
+  image "$work/flannel" "$FLANNEL_IMAGE" /opt/bin/flanneld "$bin/flannel-$FLANNEL/flanneld" \
+    "$work"/{packet-filter,flannel-tools}.tar
   archive "$work/kubernetes" "$dir/kubernetes.tar"
   archive "$work/flannel" "$dir/flannel.tar"
 }
@@ -58,8 +73,8 @@ images_pull() {
   logged "$ENGINE" save "${options[@]}" -o "$1" "${@:2}"
 }
 
-# image LAYOUT REFERENCE ENTRYPOINT BINARY [LAYER]: adds an image to an OCI image layout: BINARY at the path ENTRYPOINT,
-# on LAYER or on nothing. Layers are compressed with zstd: importing costs a quarter less time than of plain ones, and a
+# image LAYOUT REFERENCE ENTRYPOINT BINARY [LAYER...]: adds an image to an OCI image layout: BINARY at ENTRYPOINT,
+# on top of the LAYERs. Layers are compressed with zstd: importing costs a quarter less time than of plain ones, and a
 # quarter of the bytes.
 image() {
   local layout=$1 reference=$2 entrypoint=$3 work layer diff_ids=() layers=() config type=application/vnd.oci.image
@@ -109,6 +124,9 @@ deterministic_tar() { tar --sort=name --mtime=@0 --owner=0 --group=0 --numeric-o
 # libraries they load, and a shell, cp, sleep and timeout for hooks; a tar to standard output.
 packet_filter_layer() { in_machine "$(<"$LAB/packet-filter.sh")"; }
 
+# flannel_layer: the tools that upstream's flannel image has besides; a tar to standard output.
+flannel_layer() { in_machine "wrapper=$(base64 -w 0 "$LAB/flannel/iptables-wrapper.sh"); $(<"$LAB/flannel/layer.sh")"; }
+
 kubernetes_images_get() {
   say "building the Kubernetes servers $KUBERNETES (4 to 5 min)"
   kubernetes_build "$1" kube-{apiserver,controller-manager,scheduler,proxy}
@@ -116,18 +134,25 @@ kubernetes_images_get() {
 
 coredns_get() {
   say "building CoreDNS $COREDNS (90 s)"
-  go_build "$1" github.com/coredns/coredns "v$COREDNS" coredns=github.com/coredns/coredns
+  GO_MAIN=$LAB/coredns/main.go go_build "$1" github.com/coredns/coredns "v$COREDNS" coredns=.
 }
 
 flannel_get() {
   say "building flannel $FLANNEL (50 s)"
   # Its UDP backend is C on amd64.
   apt_install gcc libc6-dev
-  GO_CGO=1 GO_LDFLAGS='-extldflags "-static"' go_build "$1" github.com/flannel-io/flannel "v$FLANNEL" \
-    flanneld=github.com/flannel-io/flannel
+  # The release of Tencent's SDK that flannel requires cannot be downloaded everywhere, so an earlier one stands in.
+  # Only flannel's TencentVPC backend uses it.
+  local sdk=github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/vpc
+  GO_REPLACE="replace $sdk => $sdk v1.0.1136" GO_CGO=1 GO_LDFLAGS='-extldflags "-static"' \
+    go_build "$1" github.com/flannel-io/flannel "v$FLANNEL" flanneld=github.com/flannel-io/flannel
+}
+
+flannel_plugin_get() {
+  local module=github.com/containernetworking/plugins
+  go_build "$1" $module "v$CNI_FLANNEL" flannel=$module/plugins/meta/flannel
 }
 
 pause_get() {
-  say "building pause (1 s)"
-  logged plain_go build -trimpath -ldflags '-s -w' -o "$1/pause" "$LAB/pause/pause.go"
+  go_compile build -trimpath -ldflags '-s -w' -o "$1/pause" "$LAB/pause/pause.go"
 }

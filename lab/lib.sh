@@ -104,8 +104,12 @@ apt_install() {
   command -v apt-get >/dev/null ||
     die "packages missing: ${missing[*]}, and there is no apt-get; install them with this system's package manager"
   say "installing ${missing[*]} (up to 1 min)"
-  logged apt-get -o DPkg::Lock::Timeout=300 update
-  logged env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y --no-remove "${missing[@]}"
+  {
+    # `apt-get update` does not wait for another job of the setup.
+    flock 8
+    logged apt-get -o DPkg::Lock::Timeout=300 update
+    logged env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y --no-remove "${missing[@]}"
+  } 8>"$CACHE/apt.lock"
 }
 
 # shell_scripts: every bash script that git tracks, one a line: *.sh, and whatever else starts with bash's shebang.
@@ -120,8 +124,8 @@ shell_scripts() {
 # replaces every machine made from the old one, so its name depends on nothing else.
 machine_key() { echo "$DEBIAN-$(key "$LAB/machine")"; }
 bundle_key() {
-  local made_from=("$RELEASES" "$LAB"/{machine,pause,versions.sh,sources.sh,machine.sh,artifacts.sh,images.sh})
-  echo "$KUBERNETES-$(key "${made_from[@]}" "$LAB/packet-filter.sh")"
+  local scripts=("$LAB"/{versions,sources,machine,artifacts,images,packet-filter}.sh)
+  echo "$KUBERNETES-$(key "$RELEASES" "$LAB"/{machine,pause,coredns,flannel} "${scripts[@]}")"
 }
 
 # bundle_path: a bundle is called after its content; the name by what it was made from is a link. So a change that makes

@@ -58,11 +58,20 @@ plain_go() {
   env GOFLAGS=-gcflags=all=-dwarf=false GOGC=300 GOWORK=off GOTOOLCHAIN=auto CGO_ENABLED="${GO_CGO:-0}" go "$@"
 }
 
-# go_build DIR MODULE VERSION NAME=PACKAGE...: static binaries into DIR. GO_LDFLAGS, GO_CGO=1 and GO_REPLACE (lines of
-# go.mod) where needed. The build has a module of its own that requires this module alone: version selection then gives
-# the dependencies of its release and no newer ones.
+# go_compile ARGUMENT...: plain_go for a build. Only one runs at a time, because each uses all CPUs and much memory.
+go_compile() {
+  {
+    flock 8
+    logged plain_go "$@"
+  } 8>"$CACHE/compile.lock"
+}
+
+# go_build DIR MODULE VERSION NAME=PACKAGE...: static binaries into DIR. Optional: GO_LDFLAGS, GO_CGO=1, GO_REPLACE
+# (lines of go.mod) and GO_MAIN (a source file, which is the package "."). The build has a module of its own that
+# requires this module alone: version selection then gives the dependencies of its release and no newer ones.
 go_build() {
-  local dir=$1 work target
+  local dir=$1 work target package names=("${@:4}") packages=("${@:4}")
+  names=("${names[@]%%=*}") packages=("${packages[@]#*=}")
   go_suits ||
     die "Go is ${GO_FOUND:-not installed}, and builds what cannot be downloaded here:" \
       "install Go $GO_MINIMUM or later (go.dev/dl)"
@@ -70,12 +79,26 @@ go_build() {
   {
     # With its patch: Go 1.21 and 1.22 look for a toolchain of just this name.
     printf 'module build\n\ngo 1.24.0\n\nrequire %s %s\n' "$2" "$3"
-    printf 'tool %s\n' "${@:4}" | sed 's/ .*=/ /'
+    [[ -n ${GO_MAIN:-} ]] || printf 'tool %s\n' "${packages[@]}"
     printf '%s\n' "${GO_REPLACE:-}"
   } >"$work/go.mod"
+  [[ -z ${GO_MAIN:-} ]] || cp "$GO_MAIN" "$work"
   logged plain_go -C "$work" mod tidy
+  # All in one call, so that one binary is linked while the next is compiled.
+  go_compile -C "$work" build -trimpath -ldflags "-s -w ${GO_LDFLAGS:-}" -o "$work/out/" "${packages[@]}"
   for target in "${@:4}"; do
-    say "  ${target%%=*}"
-    logged plain_go -C "$work" build -trimpath -ldflags "-s -w ${GO_LDFLAGS:-}" -o "$dir/${target%%=*}" "${target#*=}"
+    # Go names a binary after the last part of its package that is not a major version.
+    package=$(plain_go -C "$work" list "${target#*=}" | sed -E 's#/v[0-9]+$##')
+    mv "$work/out/${package##*/}" "$dir/${target%%=*}"
+  done
+  printf '%s\n' "${names[@]}" >>"$dir/.built"
+  say "built ${names[*]} after $SECONDS s"
+}
+
+# built_here DIR...: one line for each binary in these folders that go_build made.
+built_here() {
+  local dir
+  for dir; do
+    [[ ! -f $dir/.built ]] || sed 's/$/: built from Go modules/' "$dir/.built"
   done
 }

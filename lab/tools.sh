@@ -1,20 +1,19 @@
 # shellcheck shell=bash
-# The Pulumi engine, its language hosts for Node and YAML and the two provider plugins, in the cache. Sourced.
+# The Pulumi engine, its language host for Node and the two provider plugins, in the cache. Sourced.
 
 PULUMI_RELEASE=https://github.com/pulumi/pulumi/releases/download/v$PULUMI
 PULUMI_ARCHIVE=$PULUMI_RELEASE/pulumi-v$PULUMI-linux-${ARCH/amd64/x64}.tar.gz
 
 # tools_are_there: all that tools_install guarantees.
 tools_are_there() {
-  [[ -e $CACHE/pulumi/$PULUMI && -e $CACHE/pulumi-yaml/$PULUMI_YAML ]] &&
+  [[ -e $CACHE/pulumi/$PULUMI ]] &&
     plugin_is_current command "$PULUMI_COMMAND" && plugin_is_current tls "$PULUMI_TLS"
 }
 
-# tools_install: guarantees $CACHE/pulumi/$PULUMI/{pulumi,pulumi-language-nodejs}, the YAML host in
-# $CACHE/pulumi-yaml/$PULUMI_YAML and both plugins in $CACHE/pulumi-home.
+# tools_install: guarantees $CACHE/pulumi/$PULUMI/{pulumi,pulumi-language-nodejs}, and both plugins in
+# $CACHE/pulumi-home.
 tools_install() {
   make_once "$CACHE/pulumi/$PULUMI" pulumi_get
-  make_once "$CACHE/pulumi-yaml/$PULUMI_YAML" yaml_get
   plugin_install command "$PULUMI_COMMAND"
   plugin_install tls "$PULUMI_TLS"
 }
@@ -42,20 +41,6 @@ pulumi_get() {
   GO_LDFLAGS="-X $variable=$PULUMI_NODEJS" go_build "$dir" $module/sdk/v3 "v$PULUMI_NODEJS" \
     pulumi-language-nodejs-built=$module/sdk/v3/nodejs/cmd/pulumi-language-nodejs
   cp "$LAB/node-host" "$dir/pulumi-language-nodejs"
-}
-
-yaml_get() {
-  local dir=$1 installed module=github.com/pulumi/pulumi-yaml version=v$PULUMI_YAML
-  if installed=$(command -v pulumi-language-yaml); then
-    say "using the installed $installed"
-    ln -s "$installed" "$dir"
-    return
-  fi
-  unpack "$dir" "https://$module/releases/download/$version/pulumi-language-yaml-$version-linux-$ARCH.tar.gz" \
-    "https://$module/releases/download/$version/pulumi-language-yaml_${PULUMI_YAML}_checksums.txt" \
-    pulumi-language-yaml && return
-  say "building Pulumi's YAML host from a Go module (1 min)"
-  go_build "$dir" $module "$version" pulumi-language-yaml=$module/cmd/pulumi-language-yaml
 }
 
 # plugin_install NAME VERSION: a double is replaced when its sources change; what came from the vendor stays.
@@ -95,5 +80,7 @@ plugin_get() {
 
 doubles_build() {
   say "the plugins of Pulumi's vendor cannot be downloaded here: building the lab's doubles of them (1 to 2 min)"
-  logged "$LAB/doubles/build" "$1"
+  # The same flags as Pulumi's own build, so that Go reuses the packages that both have.
+  go_compile -C "$LAB/doubles" build -trimpath -ldflags '-s -w' -o "$1/" ./cmd/...
+  say "built the doubles after $SECONDS s"
 }

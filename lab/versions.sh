@@ -18,8 +18,9 @@ COREDNS=$(release coredns)
 PAUSE=$(release pause)
 CONTAINERD=2.2.2
 CNI_PLUGINS=1.9.1
-CNI_FLANNEL=0.9.1          # the last release of containernetworking/plugins that holds plugins/meta/flannel
-FLANNEL=$(release flannel) # what releases after 0.26.7 depend on cannot be had as modules
+FLANNEL=$(release flannel)
+FLANNEL_PLUGIN=$(release flannelPlugin)
+CNI_FLANNEL=0.9.1 # stands in for it: the last release of containernetworking/plugins that holds plugins/meta/flannel
 DEBIAN=bookworm
 
 PULUMI=3.259.0

@@ -1,4 +1,4 @@
-# The tests of this repository: what needs no machine for every pull request, real clusters for what is merged.
+# The tests of this repository: linters and unit tests, and the smoke cluster on upstream's own releases.
 name: test
 on:
   pull_request:
@@ -28,12 +28,11 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm ci --ignore-scripts
       - run: npm run check
-      - run: npm run test:unit
+      - run: npm test
 
-  clusters:
-    if: github.event_name != 'pull_request'
+  smoke:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 60
     permissions:
       contents: read
     steps:
@@ -43,4 +42,8 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
           node-version: 24
-      - run: sudo env "PATH=$PATH" make test # machines are system containers, which only root may start
+      # Machines are system containers, which only root may start.
+      - run: sudo env "PATH=$PATH" make lab
+      - name: The providers, binaries and images are upstream's, not the lab's substitutes
+        run: sudo env "PATH=$PATH" lab/substitutes
+      - run: sudo env "PATH=$PATH" make e2e SUITE="integration smoke"

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import releases from "../../components/cluster/releases.json";
-import { Consumer, sdk } from "../support/consumer";
+import { Consumer, provideYamlHost, sdk } from "../support/consumer";
 import { type Any, Lab } from "../support/lab";
 import { labEnvironment, minor, root } from "../support/place";
 import { exampleConfig } from "../support/preview";
@@ -15,6 +15,7 @@ const lab = new Lab("languages");
 let project: Consumer;
 
 beforeAll(async () => {
+  await provideYamlHost();
   await lab.begin();
   project = new Consumer("languages", await labEnvironment(lab.stack));
   await project.install();

@@ -2,7 +2,7 @@ import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { plannedBy } from "../support/component-package";
-import { Consumer, compilers, described, planned, readmeLines } from "../support/consumer";
+import { Consumer, compilers, described, planned, provideYamlHost, readmeLines } from "../support/consumer";
 import { sshKey } from "../support/fixtures";
 import { kubernetes, labEnvironment, root } from "../support/place";
 import { output, Running } from "../support/process";
@@ -13,6 +13,7 @@ const compiler = join(root, "node_modules/.bin/tsc");
 
 describe("the package, in somebody else's project", () => {
   beforeAll(async () => {
+    await provideYamlHost();
     env = await labEnvironment("package");
     project = new Consumer("elsewhere", env);
     await project.install(...compilers);

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, vi } from "vitest";
-import { Consumer } from "./consumer";
+import { Consumer, provideYamlHost } from "./consumer";
 import { sshKey } from "./fixtures";
 import { root } from "./place";
 import { output, Running } from "./process";
@@ -12,6 +12,7 @@ import { output, Running } from "./process";
  * PROJECT, loads it.
  */
 export async function plannedBy(folder: string, project: string, env: NodeJS.ProcessEnv): Promise<unknown> {
+  await provideYamlHost();
   await output(["npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"], {
     cwd: folder,
     deadline: 600,

@@ -117,6 +117,11 @@ export class Consumer {
   }
 }
 
+/** Installs Pulumi's language host for YAML programs, unless the lab has it already. */
+export async function provideYamlHost(): Promise<void> {
+  await output([join(root, "lab/yaml-host")], { deadline: 800 });
+}
+
 /** The tarball of the package, in a directory. */
 async function pack(directory: string): Promise<string> {
   const packed = await output(["npm", "pack", "--json", "--silent", `--pack-destination=${directory}`], {
@@ -130,7 +135,7 @@ async function pack(directory: string): Promise<string> {
 export const readmeLines = readmeBlock("In a program of your own", "ts");
 
 /** How many resources the cluster has that README.md, examples/yaml and python describe, its program included. */
-export const described = 60;
+export const described = 62;
 
 /** How many resources the lines of README.md would make, on machines that are not there. */
 export async function planned(project: Consumer): Promise<unknown> {

@@ -22,7 +22,9 @@ export class LabHome {
 
   /** Runs lines of bash with what the lab's scripts share, and gives what they print. */
   bash(lines: string, env: Record<string, string> = {}): string {
-    const parts = ["lib", "sources", "engine", "prune"].map((name) => `. ${join(root, "lab", `${name}.sh`)}`);
+    const parts = ["lib", "parallel", "sources", "engine", "prune"].map(
+      (name) => `. ${join(root, "lab", `${name}.sh`)}`,
+    );
     const script = ["set -euo pipefail", ...parts, lines].join("\n");
     return execFileSync("bash", ["-c", script], {
       encoding: "utf8",

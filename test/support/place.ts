@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
+import releases from "../../components/cluster/releases.json";
 import { output } from "./process";
 
 /** This clone. */
@@ -14,6 +15,9 @@ export const kubernetes: string = parse(readFileSync(join(root, "stacks/Pulumi.l
 
 /** Its minor version, e.g. `1.37`. */
 export const minor = kubernetes.replace(/\.\d+$/, "");
+
+/** The default flannel image, which the lab's bundle holds. */
+export const flannelImage = `ghcr.io/flannel-io/flannel:v${releases[minor].flannel}`;
 
 /** The environment of `lab/env` in which Pulumi runs here. */
 export async function labEnvironment(stack: string): Promise<NodeJS.ProcessEnv> {

@@ -1,4 +1,5 @@
 import type { Any, Lab } from "../../support/lab";
+import { flannelImage } from "../../support/place";
 
 /** A pod that says the name of its node to whoever connects to port 8080, and then logs a line. */
 export interface EchoPod {
@@ -37,7 +38,7 @@ export function echoPod(families = ["IPv4"]) {
   const answer = 'echo -n "$NODE"; echo "$NODE was asked" >&2';
   const container = {
     name: "echo",
-    image: "ghcr.io/flannel-io/flannel:v0.26.7",
+    image: flannelImage,
     imagePullPolicy: "Never",
     command: ["bash", "-c", `echo "$NODE listens"; exec socat ${listen},fork,reuseaddr SYSTEM:'${answer}'`],
     env: [{ name: "NODE", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }],

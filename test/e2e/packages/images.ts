@@ -1,7 +1,9 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import releases from "../../../components/cluster/releases.json";
 import type { Any } from "../../support/lab";
+import { minor } from "../../support/place";
 import { output } from "../../support/process";
 
 /** A registry's content: manifests by `name:tag` and by digest, blobs as files. */
@@ -100,7 +102,7 @@ export async function readImages(root: string, bundle: string): Promise<Images> 
       );
       if (archive === "flannel.tar") {
         const plugin = await withFile(manifest, "flannel", join(bundle, "cni/flannel"));
-        publish("ghcr.io/flannel-io/flannel-cni-plugin:v1.6.2-flannel1", mediaType, plugin);
+        publish(`ghcr.io/flannel-io/flannel-cni-plugin:v${releases[minor].flannelPlugin}`, mediaType, plugin);
       }
     }
   }

@@ -27,13 +27,14 @@ look_at_software() {
   [ ! -e /var/lib/kubeadm-ha/member ] || [ -e /var/lib/kubeadm-ha/adopted ] || echo ours
 }
 
-# host-key TYPE KEY, of the files that sshd has; of the type that clients ask for first.
+# host-key TYPE KEY, of the files that sshd has; Ed25519 if there is one. RSA comes last, because
+# Pulumi's provider can use it only with SHA-1.
 look_at_host_key() {
   local file type keys=""
   for file in $(sshd -T 2>/dev/null | awk '$1 == "hostkey" { print $2 }'); do
     keys+=$(ssh-keygen -y -f "$file" 2>/dev/null || true)$'\n'
   done
-  for type in ecdsa-sha2 ssh-rsa ssh-ed25519; do
+  for type in ssh-ed25519 ecdsa-sha2 ssh-rsa; do
     if [[ $keys == *"$type"* ]]; then
       awk -v type="$type" 'index($1, type) == 1 { print "host-key", $1, $2; exit }' <<<"$keys"
       return

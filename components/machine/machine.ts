@@ -45,8 +45,8 @@ export interface SshArgs {
    */
   privateKeyPassphrase?: pulumi.Input<string>;
   /**
-   * The machine's public host key, one line as in `/etc/ssh/ssh_host_ecdsa_key.pub`. It is checked at every connection.
-   * Where a machine has several kinds, it shows its ECDSA key, or else its RSA key.
+   * The machine's public host key, one line as in `/etc/ssh/ssh_host_ed25519_key.pub`. It is checked at every
+   * connection. ECDSA works too. RSA works only if sshd enables `ssh-rsa` (SHA-1), which OpenSSH 8.8 and later do not.
    */
   hostKey: pulumi.Input<string>;
   /**
@@ -75,8 +75,8 @@ export interface MachineArgs {
   /** Where SSH connects to. */
   address: pulumi.Input<string>;
   /**
-   * Where the other machines of the cluster reach it: node address, API server and etcd. An IP address where the
-   * machine is a Node; SSH may connect to a name all the same.
+   * Where the other machines of the cluster reach it: node address, API server and etcd. Set it if `address` is a DNS
+   * name, or a public address that a cloud translates: a node needs an IP address of one of its own interfaces.
    * @default address
    */
   privateAddress?: pulumi.Input<string>;

@@ -11,7 +11,7 @@ export interface StaticMachine {
   name: string;
   /** Where SSH connects to. */
   address: string;
-  /** Where the other machines reach it, if that is another address. */
+  /** Where the other machines reach it, if `address` is a DNS name or a public address that a cloud translates. */
   privateAddress?: string;
   /** Where they reach it by the other family of addresses. */
   secondAddress?: string;
@@ -20,8 +20,8 @@ export interface StaticMachine {
   /** The port of sshd, if it is not that of all. */
   port?: number;
   /**
-   * The public host key, one line: `ssh-keyscan -t ecdsa ADDRESS`, compared with what the machine's console says.
-   * Ed25519 is for machines that have no other: clients ask for ECDSA and RSA first.
+   * The public host key, one line: `ssh-keyscan -t ed25519 ADDRESS`, compared with what the machine's console shows.
+   * ECDSA works too. RSA works only if sshd enables `ssh-rsa` (SHA-1), which OpenSSH 8.8 and later do not.
    */
   hostKey: string;
   /**

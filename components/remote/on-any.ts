@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machine/machine";
 import { hereStep } from "./here";
 import { reach } from "./reach";
+import { forwardWarnings } from "./reports";
 
 /** One thing to be done for the cluster, on whichever of its control planes is alive. */
 export interface OnAnyArgs {
@@ -44,9 +45,10 @@ export function onAny(name: string, args: OnAnyArgs, opts: pulumi.CustomResource
     // The machine's own limit, and what it takes to get there.
     limit: `${deadline + 60}\n`,
   }));
-  return hereStep(
+  const command = hereStep(
     name,
     { script: "remote/on-any.sh", args: [script, ...args.args], input, deadline: deadline + 180, replaceOn, reads },
     { ...opts, additionalSecretOutputs: ["stdout", "stderr"], ignoreChanges: ["create", "stdin"] },
   );
+  return forwardWarnings(command);
 }

@@ -6,6 +6,8 @@ import { sshPort } from "../values/ports";
 import { plainSshKey } from "../values/private-key";
 import { remembered } from "../values/remembered";
 import { commandLine, renderStep } from "./render";
+import { forwardWarnings } from "./reports";
+import { warnOfRsaHostKeys } from "./rsa-host-key";
 import { again, shellSources, sourcesFingerprint } from "./sources";
 
 /** One thing to be done on one machine, in one SSH connection. */
@@ -21,6 +23,11 @@ export interface StepArgs {
    * root only. Secrets go here, and nowhere else.
    */
   input: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * More input files, whose change does not repeat the step. They serve checks that matter only for a new machine.
+   * @default none
+   */
+  untracked?: pulumi.Input<Record<string, string>>;
   /** The step's one deadline in seconds. */
   deadline: number;
   /**
@@ -58,16 +65,18 @@ export function step(name: string, args: StepArgs, opts: pulumi.CustomResourceOp
   const run = (words: string[]) =>
     typeof user === "string" ? line(words)(user) : pulumi.output(user).apply(line(words));
   const instanceId = instanceOf(args.machine);
-  return new remote.Command(
+  const command = new remote.Command(
     name,
     {
       connection: connectionOf(args.machine),
       create: run([args.script, ...args.args]),
       // A secret before it is rendered, not after: every wrapping of an Output is one more to make.
-      stdin: pulumi.secret([args.input, instanceId] as const).apply(([files, instanceId]) => {
-        const input = { ...files, name: `${args.machine.name}\n`, "instance-id": `${instanceId}\n` };
-        return renderStep({ script: args.script, sources, input, instanceId, deadline: args.deadline });
-      }),
+      stdin: pulumi
+        .secret([args.input, args.untracked, instanceId] as const)
+        .apply(([files, untracked, instanceId]) => {
+          const input = { ...files, ...untracked, name: `${args.machine.name}\n`, "instance-id": `${instanceId}\n` };
+          return renderStep({ script: args.script, sources, input, instanceId, deadline: args.deadline });
+        }),
       triggers: args.replaceOn ?? [
         args.args.join(" "),
         instanceId,
@@ -89,6 +98,7 @@ export function step(name: string, args: StepArgs, opts: pulumi.CustomResourceOp
       transformations: [onlyUsed],
     },
   );
+  return forwardWarnings(command);
 }
 
 /** What tells a reader of a preview which file of a step's input changes. */
@@ -114,12 +124,14 @@ const onlyUsed: pulumi.ResourceTransformation = ({ props, opts }) => ({
 });
 
 /** How the provider reaches a machine, the same for all its steps. */
-export const connectionOf = remembered(({ address, ssh: { proxy, dialErrorLimit, ...login } }: MachineArgs) =>
-  pulumi.secret({
-    ...hopOf({ host: address, ...login }, dialErrorLimit),
+export const connectionOf = remembered((machine: MachineArgs) => {
+  warnOfRsaHostKeys(machine);
+  const { proxy, dialErrorLimit, ...login } = machine.ssh;
+  return pulumi.secret({
+    ...hopOf({ host: machine.address, ...login }, dialErrorLimit),
     proxy: proxy && hopOf(proxy, dialErrorLimit),
-  }),
-);
+  });
+});
 
 /**
  * The options of a step inside a component. What the component waits for its steps wait for: `dependsOn` of a component

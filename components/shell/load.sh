@@ -9,7 +9,7 @@
 #
 # A step is started as `bash <room>/<step>.sh ARGUMENT…` with its input files in `input/` beside the room's folder.
 # It ends 0 only when its work is done, and can be run again at any time. Progress and errors are short lines on
-# standard error, never a secret; standard output stays empty, so that nothing of it lands in the state. Where a step
+# standard error, never a secret; standard output lands in the state, and has only the lines of `report`. Where a step
 # is there to be read, its header says what it prints.
 #
 # A function of a library has the library's name before its own; those of this file alone have none, nor do a step's
@@ -64,6 +64,15 @@ say() {
 begin() {
   doing="$*" seen=""
   say "$@"
+}
+
+# report TEXT…: a result, on standard output and with the time, for remote/reports.ts. warn TEXT…: a warning as such.
+report() {
+  printf '[%s] %s\n' "$(date -u +%FT%TZ)" "${*//[[:cntrl:]]/ }" || true
+}
+
+warn() {
+  report "warning: $*"
 }
 
 # fail FOUND [EXPECTED] [FIX]: ends the step with what was found, what was expected and what to do about it.
@@ -231,11 +240,11 @@ difference() {
   comm -23 "$1" "$2" | paste -sd, | sed 's/,/, /g'
 }
 
-# require_programs PROGRAM…: fails with all of them that are missing.
+# [FIX=TEXT] require_programs PROGRAM…: fails with all of them that are missing.
 require_programs() {
   local program missing=""
   for program; do
     command -v "$program" >/dev/null || missing+=" $program"
   done
-  [ -z "$missing" ] || fail "not installed on $(hostname):$missing" "all of: $*"
+  [ -z "$missing" ] || fail "not installed on $(hostname):$missing" "all of: $*" "${FIX:-}"
 }

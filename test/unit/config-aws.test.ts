@@ -172,7 +172,7 @@ describe("what EC2 would refuse, or what would not hold a zone's loss", () => {
     const behind = withMachines({ bastion: undefined, ssh, sshCidrs: ["10.9.0.0/24"] });
     expect(problems({ ...behind, sshProxyPrivateKey: sshKey }).slice(1)).toEqual([
       '  machines.ssh.proxy.host: "bastion example" is neither an IP address nor a DNS name',
-      `  machines.ssh.proxy.hostKey: "SHA256:abc" is not a public host key; expected: one line such as "ecdsa-sha2-nistp256 AAAA…", 'cat /etc/ssh/ssh_host_ecdsa_key.pub' on the machine prints it`,
+      `  machines.ssh.proxy.hostKey: "SHA256:abc" is not a public host key; expected: one line such as "ssh-ed25519 AAAA…", 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine prints it`,
     ]);
   });
   test("data of etcd beside its volume", () => {

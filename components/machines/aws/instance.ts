@@ -51,7 +51,8 @@ export interface AwsInstanceArgs {
    */
   refusesPublicAddress?: boolean;
   /**
-   * Whether pods of the machine reach its metadata service, and with it the machine's credentials and user data.
+   * Whether all pods of the machine reach its metadata service, which has the machine's credentials and user data.
+   * Pods with `hostNetwork` always do.
    * @default false
    */
   metadataForPods?: boolean;

@@ -26,7 +26,6 @@ export function userData(boot: FirstBoot): string {
       hostname: boot.hostname,
       preserve_hostname: false,
       manage_etc_hosts: "localhost",
-      // ECDSA is what the SSH client of Pulumi's command provider asks for first.
       ssh_deletekeys: true,
       ssh_keys: { ecdsa_private: boot.hostKey.private, ecdsa_public: boot.hostKey.public.trim() },
       ssh_authorized_keys: boot.authorizedKeys.map((key) => key.trim()),

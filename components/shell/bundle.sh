@@ -138,21 +138,39 @@ bundle_runtime() {
 # A file for each archive of images that was imported, with their names.
 BUNDLE_IMPORTED=$CONTAINERD_DATA/kubeadm-ha
 
-# bundle_import: the bundle's images, unless they are there. Of those that nothing uses yet, the kubelet makes room on a
-# disk that fills.
-bundle_import() {
-  local file sum marker there
-  bundle_use
+# bundle_missing_archives, after bundle_use: a line "SUM FILE" for each image archive that containerd lacks images of.
+# The kubelet removes unused images when the disk fills.
+bundle_missing_archives() {
+  local file sum there
   there=$([ ! -d "$BUNDLE_IMPORTED" ] || ctr -n k8s.io images list -q)
   while read -r sum file; do
+    if [ -f "$BUNDLE_IMPORTED/$sum" ] && ! grep -qvxF "$there" "$BUNDLE_IMPORTED/$sum"; then continue; fi
+    echo "$sum $file"
+  done < <(awk '$2 ~ /^images\// { print $1, $2 }' "$BUNDLE_FILES/SHA256SUMS")
+}
+
+# bundle_images, after bundle_use: the names of the images that were imported from this bundle.
+bundle_images() {
+  local file
+  for file in "${!BUNDLE_SUMS[@]}"; do
+    [[ $file != images/* ]] || cat "$BUNDLE_IMPORTED/${BUNDLE_SUMS[$file]}" 2>/dev/null || true
+  done
+}
+
+# bundle_import: the bundle's images, unless they are there.
+bundle_import() {
+  local file sum marker missing
+  bundle_use
+  missing=$(bundle_missing_archives)
+  [ -n "$missing" ] || return 0
+  while read -r sum file; do
     marker=$BUNDLE_IMPORTED/$sum
-    if [ -f "$marker" ] && ! grep -qvxF "$there" "$marker"; then continue; fi
     begin "importing ${file#images/}"
     bundle_fetch "$file"
     logged prepare bundle_unpack "$BUNDLE_FILES/$file" || fail "containerd could not import $file of the bundle"
     mkdir -p "${marker%/*}"
     sed -n 's/^unpacking \([^ ]*\) .*/\1/p' "$WORK/unpacked" >"$marker"
-  done < <(awk '$2 ~ /^images\// { print $1, $2 }' "$BUNDLE_FILES/SHA256SUMS")
+  done <<<"$missing"
 }
 
 # bundle_unpack FILE: by ctr itself (--local), in half the time of the transfer service that it asks otherwise.

@@ -113,6 +113,28 @@ containerd_check() {
       "take cri out of disabled_plugins in /etc/containerd/config.toml there, and restart containerd"
 }
 
+containerd_version() {
+  containerd --version | awk '{ sub(/^v/, "", $3); sub(/[^0-9.].*/, "", $3); print $3 }'
+}
+
+# containerd_warn_unsupported KUBERNETES_VERSION WAY: by the table "Kubernetes Support" in containerd's RELEASES.md.
+containerd_warn_unsupported() {
+  local found oldest fix supported=(2.2.0)
+  [ "${1%.*}" != 1.35 ] || supported=(1.7.28 2.1.5 2.2.0)
+  found=$(containerd_version)
+  is_older "$found" "${supported[-1]}" || return 0
+  for oldest in "${supported[@]}"; do
+    [ "${found%.*}" != "${oldest%.*}" ] || is_older "$found" "$oldest" || return 0
+  done
+  case $2 in
+    packages) fix="Set install.containerd: docker and install.containerdVersion (docs/hosts.md#containerd)" ;;
+    bundle) fix="Put a supported version into the bundle" ;;
+    *) fix="Upgrade containerd on that machine" ;;
+  esac
+  warn "$(hostname) has containerd $found, which the containerd project does not support with Kubernetes ${1%.*}. \
+Supported: ${supported[*]/%/+}. $fix."
+}
+
 containerd_answers() {
   ctr --connect-timeout 2s version
 }

@@ -66,7 +66,8 @@ etcd_software_install() {
 # etcd_software_check: prints the version of what is there; fails where that will not do.
 etcd_software_check() {
   local found
-  require_programs "${ETCD_PROGRAMS[@]}" curl
+  FIX="install them, or set install.mode: packages and install.etcdArchive to have etcd installed" \
+    require_programs "${ETCD_PROGRAMS[@]}" curl
   # 3.6 renamed flags that ours are among.
   found=$(etcd --version | awk '/^etcd Version/ { print $3 }')
   [[ $found =~ ^3\.([6-9]|[1-9][0-9]) ]] || fail "etcd on $(hostname) is $found" "3.6 or later" \

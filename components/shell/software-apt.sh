@@ -65,7 +65,8 @@ software_apt_keyring() {
   read -r file keyring < <(software_apt_others "$1") || true
   if [ -z "$file" ]; then
     echo "$3"
-  elif [ -f "$keyring" ] && [ "$(software_packages_fingerprint "$keyring")" = "$2" ]; then
+  elif [ -f "$keyring" ] && [ "$(software_keys_fingerprint "$keyring")" = "$2" ]; then
+    [ -z "$(software_keys_expired "$keyring")" ] || software_apt_refresh_keyring "$keyring" "$3"
     echo "$keyring"
   else
     fail "$file of $(hostname) has $1 already, with ${keyring:-no keyring of its own}" \
@@ -74,10 +75,23 @@ software_apt_keyring() {
   fi
 }
 
+# software_apt_refresh_keyring KEYRING KEY: replaces an expired copy of KEY. apt tells the format by the file's name.
+software_apt_refresh_keyring() {
+  say "refreshing the expired key $1"
+  if [[ $1 == *.asc ]]; then cat "$2"; else software_keys_gpg --dearmor <"$2"; fi >"$WORK/keyring" ||
+    fail "cannot convert the key for $1: $(tail -n 1 "$WORK/gpg")"
+  put "$WORK/keyring" "$1" 0644
+}
+
+# software_apt_key_file kubernetes|docker: the keyring that apt checks this repository with.
+software_apt_key_file() {
+  sed -n 's/^Signed-By: //p' "$APT_SOURCES/kubeadm-ha-$1.sources" 2>/dev/null || true
+}
+
 # software_apt_add_kubernetes URL FINGERPRINT: URL without the folder of the format.
 software_apt_add_kubernetes() {
   local key=$APT_KEYRINGS/kubeadm-ha-kubernetes.asc
-  software_packages_fetch_key "the Kubernetes packages" "$1/deb/Release.key" "$2" "$key"
+  software_keys_fetch "the Kubernetes packages" "${KUBERNETES_KEY_URL:-$1/deb/Release.key}" "$2" "$key"
   key=$(software_apt_keyring "$1/deb/" "$2" "$key")
   software_apt_repository kubeadm-ha-kubernetes "$1/deb/" / "" "$key"
 }
@@ -91,7 +105,7 @@ software_apt_add_docker() {
     debian | ubuntu) ;;
     *) fail "Docker has no packages for $ID" "debian or ubuntu" "install.containerd: distribution" ;;
   esac
-  software_packages_fetch_key "Docker's packages" "$1/$ID/gpg" "$2" "$key"
+  software_keys_fetch "Docker's packages" "${DOCKER_KEY_URL:-$1/$ID/gpg}" "$2" "$key"
   key=$(software_apt_keyring "$1/$ID" "$2" "$key")
   software_apt_repository kubeadm-ha-docker "$1/$ID" "$VERSION_CODENAME" stable "$key"
 }

@@ -39,10 +39,28 @@ software_dnf_repository() {
   place "$file" "$DNF_REPOSITORIES/$1.repo" || true
 }
 
+# software_dnf_key_file kubernetes|docker
+software_dnf_key_file() {
+  echo "$DNF_KEYS/kubeadm-ha-$1"
+}
+
+# software_dnf_refresh_imported FINGERPRINT KEY: rpm keeps its own copy of a key, and dnf does not update that copy.
+software_dnf_refresh_imported() {
+  local id=${1,,} imported
+  # rpm names a key by the last eight digits of its fingerprint, and from version 6 on by all of them.
+  for imported in "gpg-pubkey-${id: -8}" "gpg-pubkey-$id"; do
+    rpm -q --qf '%{DESCRIPTION}\n' "$imported" >"$WORK/imported" || continue
+    [[ -n $(software_keys_expired "$WORK/imported") && -z $(software_keys_expired "$2") ]] || continue
+    { packages_unlocked rpm --erase --allmatches "$imported" && packages_unlocked rpm --import "$2"; } ||
+      fail "cannot replace the expired key $imported on $(hostname)" "" "see $LOGS/packages.log there"
+  done
+}
+
 # software_dnf_add_kubernetes URL FINGERPRINT: URL without the folder of the format.
 software_dnf_add_kubernetes() {
   local key=$DNF_KEYS/kubeadm-ha-kubernetes
-  software_packages_fetch_key "the Kubernetes packages" "$1/rpm/repodata/repomd.xml.key" "$2" "$key"
+  software_keys_fetch "the Kubernetes packages" "${KUBERNETES_KEY_URL:-$1/rpm/repodata/repomd.xml.key}" "$2" "$key"
+  software_dnf_refresh_imported "$2" "$key"
   software_dnf_repository kubeadm-ha-kubernetes "$1/rpm/" "$key" "kubeadm kubelet kubectl cri-tools kubernetes-cni"
 }
 
@@ -59,7 +77,8 @@ software_dnf_add_docker() {
         "install.containerd: distribution"
       ;;
   esac
-  software_packages_fetch_key "Docker's packages" "$1/$system/gpg" "$2" "$key"
+  software_keys_fetch "Docker's packages" "${DOCKER_KEY_URL:-$1/$system/gpg}" "$2" "$key"
+  software_dnf_refresh_imported "$2" "$key"
   software_dnf_repository kubeadm-ha-docker "$1/$system/"'$releasever/$basearch/stable' "$key" containerd.io
 }
 

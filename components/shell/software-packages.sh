@@ -3,7 +3,7 @@
 # Sourced, never run.
 # Input: software/sources.env (repositories, fingerprints of their keys, whose containerd), software/containerd-2.toml
 # and software/containerd-3.toml (for containerd 1 and 2), software/05-kubeadm-ha.conf (for the kubelet's unit).
-load packages containerd software-apt software-dnf
+load packages containerd software-keys software-apt software-dnf
 
 # Which of them were held before the first of ours.
 SOFTWARE_PACKAGES_HELD=$STATE/held-before
@@ -13,33 +13,29 @@ software_packages() {
   "software_${PACKAGES}_$1" "${@:2}"
 }
 
-# software_packages_fetch_key NAME URL FINGERPRINT FILE: brings the key of a repository, if it is that key and holds no
-# other.
-software_packages_fetch_key() {
-  local found
-  proxied curl -fsSL --retry 3 --max-time 60 -o "$WORK/key" "$2" 2>"$WORK/curl" ||
-    fail "could not fetch the key of $1 from $2: $(tail -n 1 "$WORK/curl")" "" \
-      "see that $(hostname) reaches it; install.proxy names a proxy"
-  found=$(software_packages_fingerprint "$WORK/key")
-  [ "$found" = "$3" ] ||
-    fail "the key of $1 at $2 has the fingerprint ${found:-of no key at all}; nothing was installed" "$3" \
-      "find out whose key that is; if the repository's key was changed, put its fingerprint into the configuration"
-  # What was looked at, and no more: apt takes for a key what gpg passes over.
-  software_packages_gpg --import "$WORK/key" || true
-  software_packages_gpg --armor --export "$3" >"$WORK/key.asc" || true
-  [ -s "$WORK/key.asc" ] || fail "gpg on $(hostname) does not take the key of $1: $(tail -n 1 "$WORK/gpg")"
-  place "$WORK/key.asc" "$4" || true
+# software_packages_add kubernetes VERSION, software_packages_add docker: the repository with its key.
+software_packages_add() {
+  local key=DOCKER_KEY_${PACKAGES^^}
+  case $1 in
+    kubernetes) software_packages add_kubernetes "$KUBERNETES_REPOSITORY/v$(cut -d. -f1,2 <<<"$2")" "$KUBERNETES_KEY" ;;
+    docker) software_packages add_docker "$DOCKER_REPOSITORY" "${!key}" ;;
+  esac
 }
 
-# software_packages_gpg WORD…: with a keyring that goes with the step.
-software_packages_gpg() {
-  GNUPGHOME=$WORK gpg --batch --quiet --no-autostart "$@" 2>"$WORK/gpg"
-}
-
-# software_packages_fingerprint FILE: of the keys in it.
-software_packages_fingerprint() {
-  software_packages_gpg --show-keys --with-colons "$1" |
-    awk -F: '$1 == "pub" { primary = 1 } $1 == "fpr" && primary { print $10; primary = 0 }' | xargs || true
+# software_packages_refresh_keys VERSION: downloads a key again if the machine's copy has expired. Nothing has to be
+# installed now, so a failure is only a warning.
+software_packages_refresh_keys() {
+  local repository key
+  software_packages_use
+  for repository in kubernetes docker; do
+    key=$(software_packages key_file "$repository")
+    [[ -f $key && -n $(software_keys_expired "$key") ]] || continue
+    begin "refreshing the expired key $key"
+    attempt software_packages_add "$repository" "$1"
+    # shellcheck disable=SC2154  # of load.sh
+    [ "$attempted" = 0 ] ||
+      warn "the signing key $key on $(hostname) has expired and could not be refreshed (docs/hosts.md#signing-keys)"
+  done
 }
 
 # software_packages_containerd: which package, unless one is there already.
@@ -94,12 +90,13 @@ software_packages_use() {
 
 # software_packages_install VERSION
 software_packages_install() {
-  local version=$1 containerd tools=() tool docker_key
+  local version=$1 containerd tools=() tool
   software_packages_use
   software_packages_note_held
   containerd=$(software_packages_containerd)
   if software_packages_in_place "$version" "$containerd"; then
     say "the packages of Kubernetes $version and $containerd are in place"
+    software_packages_refresh_keys "$version"
   else
     software_packages_refuse_hidden "$version"
     for tool in curl gpg; do
@@ -111,13 +108,10 @@ software_packages_install() {
         ;;
     esac
     [ "${#tools[@]}" = 0 ] || packages_install "${tools[@]}"
-    software_packages add_kubernetes "$KUBERNETES_REPOSITORY/v${version%.*}" "$KUBERNETES_KEY"
+    software_packages_add kubernetes "$version"
     software_packages_containerd_in_place "$containerd" || {
       begin "installing $containerd"
-      if [ "$containerd" = containerd.io ]; then
-        docker_key=DOCKER_KEY_${PACKAGES^^}
-        software_packages add_docker "$DOCKER_REPOSITORY" "${!docker_key}"
-      fi
+      [ "$containerd" != containerd.io ] || software_packages_add docker
       software_packages install_containerd "$containerd" "$CONTAINERD_VERSION"
     }
     begin "installing kubeadm, kubelet and kubectl $version"
@@ -151,7 +145,7 @@ software_packages_refuse_hidden() {
 # software_packages_unpack_kubeadm VERSION DIRECTORY: into that directory, while another one is installed.
 software_packages_unpack_kubeadm() {
   software_packages_use
-  software_packages add_kubernetes "$KUBERNETES_REPOSITORY/v${1%.*}" "$KUBERNETES_KEY"
+  software_packages_add kubernetes "$1"
   begin "fetching kubeadm $1"
   software_packages unpack_kubeadm "$1" "$2"
 }
@@ -159,7 +153,7 @@ software_packages_unpack_kubeadm() {
 # software_packages_config: the file for the containerd that is there.
 software_packages_config() {
   local found
-  found=$(containerd --version | awk '{ sub(/^v/, "", $3); print $3 }')
+  found=$(containerd_version)
   case $found in
     1.[6-9].*) echo "$INPUT/software/containerd-2.toml" ;;
     2.*) echo "$INPUT/software/containerd-3.toml" ;;
@@ -218,7 +212,7 @@ software_packages_restore() {
   [ -f "$1" ] && ! cmp -s "$1" <(software_packages_versions) || return 0
   # With dnf somebody may have brought a later kubeadm already.
   minor=$(sed -nE 's/^kubelet ([0-9]+:)?([0-9]+\.[0-9]+).*/\2/p' "$1")
-  [ -z "$minor" ] || software_packages add_kubernetes "$KUBERNETES_REPOSITORY/v$minor" "$KUBERNETES_KEY"
+  [ -z "$minor" ] || software_packages_add kubernetes "$minor"
   mapfile -t versions < <(tr ' ' '\n' <"$1")
   software_packages reinstall "${versions[@]}"
 }

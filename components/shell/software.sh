@@ -69,9 +69,17 @@ software_is_to_come() {
   [ "$SOFTWARE_WAY" != preinstalled ] && [ "$(software_version) $(software_kubelet_version)" != "$1 $1" ]
 }
 
-# software_bring VERSION: what a node is to have beside what it runs with, before it gets another version.
+# software_has_news VERSION: whether software_bring has anything to do.
+software_has_news() {
+  ! software_is_to_come "$1" || return 0
+  [ "$SOFTWARE_WAY" = bundle ] || return 1
+  bundle_use
+  [ -n "$(bundle_missing_archives)" ]
+}
+
+# software_bring VERSION: what a node needs beside what it runs with, before it gets a new version or a new bundle.
 software_bring() {
-  software_is_to_come "$1" || return 0
+  software_has_news "$1" || return 0
   software_use_kubeadm "$1"
   software_images "$1"
 }
@@ -124,12 +132,18 @@ software_check() {
   # What a worker does not need, no package brings.
   [ "$SOFTWARE_WAY" = bundle ] || [ -f "$INPUT/software/images.env" ] ||
     programs=(kubeadm kubelet kubectl containerd ctr runc)
-  require_programs "${programs[@]}"
+  FIX=$(software_missing_fix) require_programs "${programs[@]}"
   found=$(software_version)
   [ "$found" = "$1" ] || fail "kubeadm on $(hostname) is $found" "$1" "$(software_fix)"
   systemctl is-enabled --quiet kubelet ||
     fail "the kubelet of $(hostname) is not enabled" "" "systemctl enable kubelet"
   [ "$SOFTWARE_WAY" != preinstalled ] || containerd_check
+  containerd_warn_unsupported "$1" "$SOFTWARE_WAY"
+}
+
+software_missing_fix() {
+  [ "$SOFTWARE_WAY" = preinstalled ] || return 0
+  echo "set install.mode: packages to have them installed. The default mode, preinstalled, installs nothing"
 }
 
 # software_version: of Kubernetes, as the programs are.

@@ -84,6 +84,9 @@ export function packageSources(install: SoftwareValues["install"]): string {
     DOCKER_REPOSITORY: trimmed(install.containerdRepository ?? "https://download.docker.com/linux"),
     DOCKER_KEY_APT: fingerprint(install.containerdKeyFingerprint ?? "9DC858229FC7DD38854AE2D88D81803C0EBFCD88"),
     DOCKER_KEY_DNF: fingerprint(install.containerdKeyFingerprint ?? "060A61C51B558A7F742B77AAC52FEB6B621E9F35"),
+    // Only if set: a new line in this file would repeat the steps on every existing node.
+    ...(install.keyUrl && { KUBERNETES_KEY_URL: install.keyUrl }),
+    ...(install.containerdKeyUrl && { DOCKER_KEY_URL: install.containerdKeyUrl }),
   };
   return Object.entries(values)
     .map(([name, value]) => `${name}=${quote(value)}\n`)

@@ -75,6 +75,11 @@ export interface InstallOptions {
    */
   keyFingerprint?: string;
   /**
+   * Packages: the URL of that key. Set it if the repository serves an expired copy. The fingerprint is still checked.
+   * @default the key in the repository of the cluster's minor version
+   */
+  keyUrl?: string;
+  /**
    * Packages: whose containerd; `docker` is the package containerd.io.
    * @default what is installed; else the distribution's, and Docker's on RHEL and its rebuilds, which have none
    */
@@ -95,6 +100,11 @@ export interface InstallOptions {
    * @default Docker's: 9DC858229FC7DD38854AE2D88D81803C0EBFCD88 (apt), 060A61C51B558A7F742B77AAC52FEB6B621E9F35 (dnf)
    */
   containerdKeyFingerprint?: string;
+  /**
+   * Packages: the URL of that key. Set it if the repository serves an expired copy. The fingerprint is still checked.
+   * @default the key in `containerdRepository`
+   */
+  containerdKeyUrl?: string;
   /**
    * Proxies on the way to repositories, bundle and registries.
    * @default none

@@ -29,7 +29,8 @@ refuse_others() {
 # writes its log at once, clients notice nothing of it. One that is down, as an interrupted run may leave it, keeps no
 # lock, and is not part of that majority.
 bring() {
-  ! software_is_to_come "$1" || [ ! -f "$MANIFESTS/etcd.yaml" ] || ! etcd_comes_up 20 || etcd_hold 6000
+  software_has_news "$1" || return 0
+  [ ! -f "$MANIFESTS/etcd.yaml" ] || ! etcd_comes_up 20 || etcd_hold 6000
   software_bring "$1"
   etcd_release
 }
@@ -40,6 +41,8 @@ main() {
   if [ -f "$STATE/member" ]; then
     use_work
     bring "$version"
+    [ "$SOFTWARE_WAY" != packages ] || software_packages_refresh_keys "$version"
+    [ "$SOFTWARE_WAY" != preinstalled ] || containerd_warn_unsupported "$version" preinstalled
     say "$(hostname) is a node already; its roll-out brings what is to change"
     return
   fi

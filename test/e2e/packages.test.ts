@@ -52,6 +52,15 @@ test("a key with another fingerprint is refused before anything is installed", a
   }
 });
 
+test("an expired key is refused with its date and the setting for its URL", async () => {
+  lab.configure({ cluster: { install: { ...install, keyUrl: "http://packages.test/expired.key" } } });
+  const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
+  expect(status, output).not.toBe(0);
+  expect(output).toMatch(
+    /error: the signing key of .* at http:\/\/packages.test\/expired.key expired on 2024-01-02\n.*\n.*install\.keyUrl/,
+  );
+});
+
 test("whoever holds the lock of the package manager is waited for", async () => {
   const machines = lab.config.machines.controlPlanes.map((machine: Any, i: number) => ({
     ...machine,
@@ -61,8 +70,8 @@ test("whoever holds the lock of the package manager is waited for", async () => 
     providerId: `lab:///zone-${i + 1}/${machine.name}`,
   }));
   lab.configure({ machines: { controlPlanes: machines }, cluster: { install, cloudProvider: "external" } });
-  // Somebody has installed Kubernetes on this one before, by the vendor's instructions.
-  const theirs = readFileSync(join(root, `k8s/v${minor}/deb/Release.key`), "utf8");
+  // Somebody has installed Kubernetes on this one before, by the vendor's instructions. Their key has expired.
+  const theirs = readFileSync(join(root, "expired.key"), "utf8");
   await lab.on(
     "cp-3",
     `cat >/usr/share/keyrings/theirs.asc <<'KEY'\n${theirs}\nKEY
@@ -83,6 +92,9 @@ test("whoever holds the lock of the package manager is waited for", async () => 
   await lab.on("cp-2", "kill $(cat /run/holder)");
   const { status, output } = await up.ended;
   expect(status, output).toBe(0);
+  expect(output.slice(output.indexOf("Diagnostics:"))).toContain(
+    "warning: the cluster needs a cloud controller manager",
+  );
   await lab.up("--expect-no-changes");
 });
 

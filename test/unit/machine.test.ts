@@ -185,7 +185,7 @@ describe.each([
 });
 
 test("Docker has no packages for Amazon Linux", () => {
-  const { status, stderr } = bash(`software_packages_fetch_key() { echo fetched >&2; }
+  const { status, stderr } = bash(`software_keys_fetch() { echo fetched >&2; }
 .() { ID=amzn; }
 software_dnf_add_docker https://download.docker.com/linux F`);
   expect(status).toBe(1);

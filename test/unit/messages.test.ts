@@ -38,6 +38,7 @@ describe("the software of a machine", () => {
     const { status, stderr } = check({}, "command() { return 1; }; ");
     expect(status).toBe(1);
     expect(stderr).toMatch(/^error: not installed on \S+: kubeadm kubelet .*\n {2}expected: all of: kubeadm kubelet /);
+    expect(stderr).toContain("to do: set install.mode: packages");
   });
 
   test("programs of another version than is configured", () => {

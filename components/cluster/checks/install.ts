@@ -13,10 +13,12 @@ const keysOf: Record<InstallMode, (keyof InstallOptions)[]> = {
   packages: [
     "repository",
     "keyFingerprint",
+    "keyUrl",
     "containerd",
     "containerdVersion",
     "containerdRepository",
     "containerdKeyFingerprint",
+    "containerdKeyUrl",
     "selinuxPermissive",
     "etcdArchive",
     "etcdArchiveSha256",
@@ -92,7 +94,7 @@ function archiveChecks(
 }
 
 function packageChecks(install: Known<InstallOptions>, check: Check): void {
-  for (const key of ["repository", "containerdRepository"] as const) {
+  for (const key of ["repository", "keyUrl", "containerdRepository", "containerdKeyUrl"] as const) {
     const address = install[key];
     check(address === undefined || isHttpAddress(address), key, `"${address}" is not an http(s) address`);
   }

@@ -76,6 +76,23 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
     expect(await lab.on(machine, "cat /etc/containerd/config.toml")).toBe("version = 3\n");
   });
 
+  test("an expired copy of the key is refreshed, in its file and in rpm's database", async () => {
+    const file = "/etc/pki/rpm-gpg/kubeadm-ha-kubernetes";
+    const expiredCopies = () =>
+      lab.on(
+        machine,
+        `{ cat ${file}; rpm -q --qf '%{DESCRIPTION}\\n' gpg-pubkey; } | gpg --show-keys | grep -c expired || true`,
+      );
+    await lab.on(
+      machine,
+      `rpm --erase --allmatches gpg-pubkey; rpm --import /srv/expired.key; cp /srv/expired.key ${file}`,
+    );
+    expect(await expiredCopies()).toBe("2\n");
+    const { done, said } = await prepare(fingerprint);
+    expect(done, said).toBe(true);
+    expect(await expiredCopies()).toBe("0\n");
+  });
+
   test("another run finds all in place", async () => {
     await lab.on(machine, "mv /srv /srv.gone");
     const { done, said } = await prepare(fingerprint);

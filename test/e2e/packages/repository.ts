@@ -12,6 +12,7 @@ import {
 import { dirname, join } from "node:path";
 import { minorOf } from "../../../components/cluster/versions";
 import { output } from "../../support/process";
+import { newSigningKey } from "../../support/signing-key";
 
 /** A package as the repository has it. */
 interface Package {
@@ -96,18 +97,10 @@ function dockerPackages(bundle: string): Package[] {
 /**
  * Makes repositories as pkgs.k8s.io and download.docker.com have them, below `root`, of what is in bundles, by the
  * version of each, signed with a key made for it. Beside the versions that are wanted they list others, which nobody
- * can fetch.
+ * can fetch. `expired.key` is an expired copy of the key.
  */
 export async function makeRepositories(root: string, bundles: { [version: string]: string }): Promise<Repository> {
-  await output(["bash", "-c", "source lab/lib.sh && apt_install gpg gpg-agent"], { deadline: 300 });
-  const home = mkdtempSync(join(root, "gnupg-"));
-  chmodSync(home, 0o700);
-  const gpg = (...args: string[]) =>
-    output(["gpg", "--homedir", home, "--batch", "--yes", "--pinentry-mode", "loopback", "--passphrase", "", ...args]);
-  await gpg("--quick-generate-key", "kubeadm-ha test", "ed25519", "sign", "1d");
-  const listed = await gpg("--list-keys", "--with-colons");
-  const [, fingerprint] = /^fpr:+([0-9A-F]{40}):/m.exec(listed) ?? [];
-  const key = await gpg("--armor", "--export");
+  const { fingerprint, expired, valid: key, gpg } = await newSigningKey();
   const arch = (await output(["dpkg", "--print-architecture"])).trim();
   const publish = async (folder: string, release: string, pool: string, packages: Package[], others: Package[]) => {
     const built = await Promise.all(packages.map((each) => build(join(root, folder), pool, arch, each)));
@@ -142,6 +135,7 @@ export async function makeRepositories(root: string, bundles: { [version: string
     fake("containerd.io", "99.0.0-1"),
   ]);
   place(join(root, "docker/debian/gpg"), key);
+  place(join(root, "expired.key"), expired);
   return { fingerprint };
 }
 

@@ -54,6 +54,10 @@ package() {
   rpmbuild -bb --quiet -D "_rpmdir $folder" -D '_rpmfilename %{NAME}-%{VERSION}-%{RELEASE}.rpm' "$WORK/$name.spec" >&2
 }
 
+fingerprint() {
+  gpg --list-keys --with-colons | awk -F: '$1 == "fpr" { print $10; exit }'
+}
+
 main() {
   local version=$1 each folder
   export DEBIAN_FRONTEND=noninteractive GNUPGHOME=$WORK/gnupg
@@ -72,7 +76,10 @@ main() {
     package containerd.io "$each" "$DOCKER" /usr/bin/{containerd,containerd-shim-runc-v2,ctr,runc} \
       $UNITS/containerd.service
   done
-  gpg --batch --quiet --pinentry-mode loopback --passphrase '' --quick-generate-key test rsa3072 sign 1d
+  local unattended=(--batch --quiet --pinentry-mode loopback --passphrase '')
+  gpg "${unattended[@]}" --faked-system-time '20240101T120000!' --quick-generate-key test rsa3072 sign 1d
+  gpg --armor --export >/srv/expired.key
+  gpg "${unattended[@]}" --quick-set-expire "$(fingerprint)" 1d
   for folder in "$KUBERNETES" "$DOCKER"; do
     GPG_TTY='' rpmsign --addsign -D '__gpg /usr/bin/gpg' -D '_gpg_name test' "$folder"/*.rpm >&2
     createrepo_c -q "$folder" >&2
@@ -84,7 +91,7 @@ main() {
   rm /etc/os-release
   printf 'ID=rocky\nVERSION_ID=9.5\n' >/etc/os-release
   mv /usr/bin/apt-get /usr/bin/hidden
-  gpg --list-keys --with-colons | awk -F: '$1 == "fpr" { print $10; exit }'
+  fingerprint
 }
 
 main "$@" </dev/null

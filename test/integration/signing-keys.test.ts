@@ -1,0 +1,114 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { packageSources } from "../../components/software/files";
+import { InstallMode, type InstallOptions } from "../../components/software/options";
+import { shell } from "../support/shell";
+import { newSigningKey, type SigningKey } from "../support/signing-key";
+
+// The real gpg and curl, with files as the repository. test/e2e/packages.test.ts has the real apt and dnf.
+
+let key: SigningKey;
+beforeAll(async () => {
+  key = await newSigningKey();
+});
+
+const served = "repository/v1.37/deb/Release.key";
+const ours = "keyrings/kubeadm-ha-kubernetes.asc";
+const source = { "sources/kubeadm-ha-kubernetes.sources": `Signed-By: HERE/${ours}\n` };
+const add = "software_packages_use; software_packages_add kubernetes 1.37.2";
+
+/** Runs lines on a machine with these files. HERE in a file or an option stands for their folder. */
+function machine(lines: string, files: Record<string, string>, options: Partial<InstallOptions> = {}) {
+  const install = { mode: InstallMode.Packages, repository: "file://HERE/repository", keyFingerprint: key.fingerprint };
+  const ended = shell(
+    `grep -rlw HERE "$INPUT" | xargs sed -i "s|\\bHERE/|$INPUT/|g"
+     chmod 700 "$WORK"
+     APT_KEYRINGS=$INPUT/keyrings APT_SOURCES=$INPUT/sources APT_LIST=$INPUT/none
+     ${lines}`,
+    {
+      libraries: ["software-packages"],
+      input: { ...files, "software/sources.env": packageSources({ ...install, ...options }) },
+      programs: { "apt-get": "", dpkg: "" },
+    },
+  );
+  const isValid = (file: string) =>
+    /^pub:[^e]/m.test(
+      execFileSync(
+        "gpg",
+        ["--homedir", join(ended.there, "work"), "--show-keys", "--with-colons", join(ended.there, "input", file)],
+        { encoding: "utf8" },
+      ),
+    );
+  return { ...ended, isValid };
+}
+
+test("an expired key is refused with its date and the setting, and is not installed", () => {
+  const { status, stderr, read } = machine(add, { [served]: key.expired });
+  expect(status).toBe(1);
+  expect(stderr).toMatch(/^error: .*Release\.key expired on 2024-01-02\n.*\n.*install\.keyUrl/);
+  expect(read(`input/${ours}`)).toBe("");
+});
+
+test("with dnf it is a warning, because older versions of rpm accept an expired key", () => {
+  const fetch = `PACKAGES=dnf; software_keys_fetch "Docker's packages" file://$INPUT/key ${key.fingerprint} $INPUT/${ours}`;
+  const { status, stdout } = machine(fetch, { key: key.expired });
+  expect(status).toBe(0);
+  expect(stdout).toMatch(/warning: .* expired on 2024-01-02.*install\.containerdKeyUrl/);
+});
+
+test("keyUrl supplies the extended key", () => {
+  const { status, stderr, isValid } = machine(
+    add,
+    { [served]: key.expired, new: key.valid },
+    { keyUrl: "file://HERE/new" },
+  );
+  expect(status, stderr).toBe(0);
+  expect(isValid(ours)).toBe(true);
+});
+
+test("the key at keyUrl still needs the pinned fingerprint", async () => {
+  const { status, stderr } = machine(add, { new: (await newSigningKey()).valid }, { keyUrl: "file://HERE/new" });
+  expect(status).toBe(1);
+  expect(stderr).toContain(`expected: ${key.fingerprint}`);
+});
+
+test("a repository's outdated copy does not replace the machine's extended copy", () => {
+  const { status, stderr, isValid } = machine(add, { [served]: key.expired, [ours]: key.valid });
+  expect(status, stderr).toBe(0);
+  expect(isValid(ours)).toBe(true);
+});
+
+test.each([
+  ["theirs.asc", "cat", true],
+  ["theirs.gpg", "software_keys_gpg --dearmor", false],
+])("the expired keyring %s of the machine's own source is refreshed in its format", (file, convert, armored) => {
+  const { status, stderr, isValid, read } = machine(`${convert} <$INPUT/old >$INPUT/${file}; ${add}`, {
+    [served]: key.valid,
+    old: key.expired,
+    "sources/theirs.list": `deb [signed-by=HERE/${file}] file://HERE/repository/v1.37/deb/ /\n`,
+  });
+  expect(status, stderr).toBe(0);
+  expect(isValid(file)).toBe(true);
+  expect(read(`input/${file}`).startsWith("-----BEGIN")).toBe(armored);
+});
+
+describe("a node that has its packages", () => {
+  const refresh = "software_packages_refresh_keys 1.37.2";
+
+  test("refreshes its expired copy", () => {
+    const { status, stderr, isValid } = machine(refresh, { ...source, [served]: key.valid, [ours]: key.expired });
+    expect(status, stderr).toBe(0);
+    expect(isValid(ours)).toBe(true);
+  });
+
+  test("only warns if no valid copy is available", () => {
+    const { status, stdout } = machine(refresh, { ...source, [served]: key.expired, [ours]: key.expired });
+    expect(status).toBe(0);
+    expect(stdout).toMatch(/warning: .*kubeadm-ha-kubernetes\.asc .* has expired/);
+  });
+
+  test("downloads nothing while its copy is valid", () => {
+    expect(machine(refresh, { ...source, [ours]: key.valid })).toMatchObject({ status: 0, stdout: "", stderr: "" });
+  });
+});

@@ -1,10 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { Host, HostRole } from "../host/host";
+import { Host, type HostNetwork, HostRole } from "../host/host";
 import type { MachineArgs } from "../machine/machine";
 import { softwareFiles } from "../software/files";
 import { InstallMode, type InstallOptions } from "../software/options";
 import type { Registry } from "../software/registries";
 import { EtcdSoftware, etcdWay, Software } from "../software/software";
+import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, vxlanPort } from "../values/ports";
 import { type Release, sandboxImage } from "./versions";
 
 /** What {@link prepareNodes} is given. */
@@ -50,6 +51,20 @@ export function nodeSoftware({ release, install, imageRepository }: PrepareArgs)
   return { controlPlane: files(true), worker: files(false) };
 }
 
+const etcdPorts = [`${etcdClientPort}/tcp`, `${etcdPeerPort}/tcp`];
+
+/** What control-plane nodes and workers need of their network. `flannelCidrs` is undefined without flannel. */
+export function nodeNetworks(
+  stackedEtcd: boolean,
+  flannelCidrs?: string,
+): Record<"controlPlane" | "worker", HostNetwork> {
+  const ports = [`${kubeletPort}/tcp`, ...(flannelCidrs === undefined ? [] : [`${vxlanPort}/udp`])];
+  return {
+    controlPlane: { ports: [`${apiPort}/tcp`, ...(stackedEtcd ? etcdPorts : []), ...ports], flannelCidrs },
+    worker: { ports, flannelCidrs },
+  };
+}
+
 /** A machine that is made ready. */
 export interface Prepared<Programs> {
   /** Its operating system: the first that is done there, by who reaches it. */
@@ -65,6 +80,7 @@ export function prepareNodes(
   files: Files,
   { kubernetesVersion, install, endpointName }: PrepareArgs,
   parent: pulumi.ComponentResourceOptions,
+  network?: HostNetwork,
 ): Prepared<Software>[] {
   return machines.map((machine) => {
     const host = new Host(
@@ -73,6 +89,7 @@ export function prepareNodes(
         machine,
         way: install.mode,
         looksUp: endpointName,
+        network,
         ...hostOptions(install),
         selinuxPermissive: install.mode === InstallMode.Packages ? (install.selinuxPermissive ?? false) : undefined,
       },
@@ -98,7 +115,7 @@ export function prepareEtcd(
   return machines.map((machine) => {
     const host = new Host(
       `${name}-${machine.name}`,
-      { machine, role: HostRole.Etcd, way, ...hostOptions(install) },
+      { machine, role: HostRole.Etcd, way, network: { ports: etcdPorts }, ...hostOptions(install) },
       parent,
     );
     const after = { ...parent, dependsOn: host };

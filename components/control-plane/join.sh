@@ -85,7 +85,7 @@ prune_etcd() {
 # took it out while it was away, and its data are of no use. One that serves is a member.
 was_removed() {
   local members url
-  ! kube_ready_at "$2" || return 1
+  ! kube_ready_at "$2" 2>/dev/null || return 1
   url=$(sed -n 's/^ *- --initial-advertise-peer-urls=//p' "$MANIFESTS/etcd.yaml" 2>/dev/null) || return 1
   [ -n "$url" ] && [ -n "$NODE_ETCD_DATA" ] && others_of "$1" >/dev/null 2>&1 || return 1
   etcd_use_nodes <"$INPUT/others"

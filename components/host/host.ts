@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress, type MachineArgs } from "../machine/machine";
 import { inside, step } from "../remote/step";
+import { isIp } from "../values/addresses";
 import { formerly } from "../values/identity";
 import { type ProxyOptions, proxyFiles } from "../values/proxy";
 
@@ -47,6 +48,22 @@ export interface HostArgs {
    * @default none
    */
   looksUp?: pulumi.Input<string>;
+  /**
+   * What the machine's role needs of its network.
+   * @default nothing is checked
+   */
+  network?: HostNetwork;
+}
+
+/** What a machine's network has to allow before it joins. Its cluster addresses are checked too. */
+export interface HostNetwork {
+  /** The ports that its firewall has to accept, such as `6443/tcp`. */
+  ports: string[];
+  /**
+   * The pod CIDRs of flannel, which needs br_netfilter and a firewall that forwards them.
+   * @default flannel does not run there
+   */
+  flannelCidrs?: string;
 }
 
 /**
@@ -63,7 +80,14 @@ export class Host extends pulumi.ComponentResource {
     );
     step(
       `${name}-prepare`,
-      { machine, script: "host/prepare.sh", args: [role, way], input: hostInput(args, role), deadline: 900 },
+      {
+        machine,
+        script: "host/prepare.sh",
+        args: [role, way],
+        input: hostInput(args, role),
+        untracked: args.network && networkFiles(machine, args.network),
+        deadline: 900,
+      },
       inside(this, opts),
     );
     this.registerOutputs();
@@ -79,6 +103,21 @@ function hostInput(args: HostArgs, role: HostRole): pulumi.Input<Record<string, 
     ...(name === undefined ? {} : { "looks-up": `${name}\n` }),
     ...(addresses.some((address) => address?.includes(":")) ? { ipv6: "" } : {}),
   }));
+}
+
+function networkFiles(
+  machine: MachineArgs,
+  { ports, flannelCidrs }: HostNetwork,
+): pulumi.Output<Record<string, string>> {
+  return pulumi.all([clusterAddress(machine), machine.secondAddress]).apply((all): Record<string, string> => {
+    // etcd behind a DNS name listens on every address.
+    const addresses = all.filter((address) => address !== undefined && isIp(address));
+    return {
+      ports: ports.join(" "),
+      ...(addresses.length === 0 ? {} : { addresses: addresses.join("\n") }),
+      ...(flannelCidrs === undefined ? {} : { "flannel-cidrs": flannelCidrs }),
+    };
+  });
 }
 
 function hostFiles(args: HostArgs): Record<string, string> {

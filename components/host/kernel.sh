@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# What the kernel has to offer pods. Sourced, never run. Input: ipv6, where the machine has an address of it.
+# What the kernel has to offer pods. Sourced, never run. Input: ipv6, if the machine has an IPv6 address;
+# flannel-cidrs, if flannel is to run on it.
 
 # kernel_settings WAY: with packages, modules may be installed that the kernel lacks.
 # https://kubernetes.io/docs/setup/production-environment/container-runtimes/#prerequisite-ipv4-forwarding-optional
@@ -15,6 +16,10 @@ kernel_settings() {
   printf '%s = 1\n' net.ipv4.ip_forward net.bridge.bridge-nf-call-iptables net.bridge.bridge-nf-call-ip6tables \
     >"$INPUT/sysctl.conf"
   if [ ! -e /proc/sys/net/bridge/bridge-nf-call-iptables ]; then
+    [ ! -f "$INPUT/flannel-cidrs" ] ||
+      fail "the kernel $(uname -r) of $(hostname) cannot load br_netfilter" "that module; flannel exits without it" \
+        "install the modules of the running kernel (kernel-modules-extra on RHEL, linux-modules-extra on Ubuntu), or \
+update the kernel and reboot; in a container, run 'modprobe br_netfilter' on its host"
     # A kernel without br_netfilter: pods of one node then reach each other's Services only through another node.
     say "note: the kernel offers no br_netfilter"
     sed -i '/bridge-nf/d' "$INPUT/sysctl.conf"

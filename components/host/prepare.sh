@@ -7,6 +7,7 @@
 #
 # Input, where configured: proxy.env, no-time-sync, swap-in-containers, selinux (refuse or permit, what becomes of one
 # that enforces), looks-up (a name that the machine has to find an address for), ipv6 (a node has an address of it).
+# For the checks of a new machine: addresses, ports, flannel-cidrs.
 # Guarantees: what is in place is not touched. Says nothing of a version of Kubernetes, and restarts nothing of it.
 # Which instance this machine is by now is noted at its end, before one leaves whose place it takes.
 set -euo pipefail
@@ -14,7 +15,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load boot clock node packages host/swap host/kernel host/selinux host/resolver
+load boot clock node packages firewall host/address host/swap host/kernel host/selinux host/resolver
 
 # Before another one leaves whose place it takes.
 refuse_taken() {
@@ -29,12 +30,20 @@ refuse_taken() {
   fi
 }
 
+# A machine that is in the cluster has proven its network, and is not refused for a rule that is not understood here.
+check_network() {
+  [ -f "$INPUT/ports" ] && [ ! -e "$NODE_MARKER" ] && [ ! -e "$STATE/etcd" ] || return 0
+  address_require_local
+  firewall_require "$(cat "$INPUT/ports")" "$(cat "$INPUT/flannel-cidrs" 2>/dev/null || true)"
+}
+
 main() {
   local role=$1 way=$2
   refuse_taken "$role"
   setpriv --pdeathsig TERM true 2>/dev/null ||
     fail "util-linux on $(hostname) is too old" "2.33 or later, as RHEL 9, Debian 11 and Ubuntu 20.04 have it"
   boot_await
+  check_network
   if [ "$role" = node ]; then
     if [ -f "$INPUT/looks-up" ]; then resolver_await "$(cat "$INPUT/looks-up")"; fi
     if [ -f "$INPUT/selinux" ]; then selinux_await "$(cat "$INPUT/selinux")"; fi

@@ -16,7 +16,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load before boot clock instance load-balancer/haproxy load-balancer/nginx load-balancer/keepalived
+load before boot clock firewall instance load-balancer/haproxy load-balancer/nginx load-balancer/keepalived
 
 # A kernel without IPv6 has no socket for it.
 without_ipv6() {
@@ -51,6 +51,7 @@ main() {
   instance_refuse_other_role "a load balancer" member "a node of a cluster" etcd "a member of an external etcd"
   refuse_taken "$kind"
   refuse_used "$kind"
+  [ -e "$SERVICE_OWNER" ] || firewall_require 6443/tcp
   place "$INPUT/owner" "$SERVICE_OWNER" || true
   # Their packages start them.
   for service in "${SERVICE_ALL[@]}"; do before_note_enabled "$service"; done

@@ -37,7 +37,7 @@ mend_etcd_servers() {
   for url in ${wanted//,/ }; do
     [[ ",$present," != *",$url,"* ]] || return 0
   done
-  ! kube_ready_at "$1" || return 0
+  ! kube_ready_at "$1" 2>/dev/null || return 0
   begin "telling the API server of $(hostname) where its etcd is"
   sed "s|^\( *- --etcd-servers=\).*|\1$wanted|" "$manifest" >"$INPUT/kube-apiserver.yaml"
   place "$INPUT/kube-apiserver.yaml" "$manifest" 0600 || true

@@ -48,7 +48,7 @@ etcd_quorum_learner() {
   [ -z "$ETCD_QUORUM_TURN" ] || limit=10
   if ! etcd_quorum_is_listed "${2%%,*}"; then
     how="has been in no list"
-  elif etcd_curl -o /dev/null "${2%%,*}/version"; then
+  elif etcd_curl -o /dev/null "${2%%,*}/version" 2>/dev/null; then
     [ -n "$ETCD_QUORUM_TURN" ] || { rm -f "$since" && echo "answers" && return; }
     how="has had no vote" limit=60
   fi

@@ -74,7 +74,7 @@ etcd_comes_up() {
 # speaking it.
 etcd_curl() {
   curl -q -sS --http1.1 --max-time 3 --cacert "$ETCD_PKI/ca.crt" --cert "$ETCD_PKI/healthcheck-client.crt" \
-    --key "$ETCD_PKI/healthcheck-client.key" "$@" 2>/dev/null
+    --key "$ETCD_PKI/healthcheck-client.key" "$@"
 }
 
 # etcd_refuse_leap VERSION: fails where a member is too old to be among others of that version. 3.7 goes together with

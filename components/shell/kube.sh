@@ -63,22 +63,22 @@ kube_curl() {
   local server own=$INPUT/administrator.pem
   server=$(sed -n 's/^ *server: //p' "$KUBE_CONFIG" 2>/dev/null) || return 1
   (umask 077 && kube_identity "$KUBE_CONFIG" >"$own")
-  curl -q -sS --max-time 10 --cacert "$PKI/ca.crt" --cert "$own" "${@:2}" "$server$1" 2>/dev/null
+  curl -q -sS --max-time 10 --cacert "$PKI/ca.crt" --cert "$own" "${@:2}" "$server$1"
 }
 
 # kube_require_here: ends the step with status 75 where this machine does not serve the cluster now whose CA is in the
 # input: another one is asked then (on-any.sh). It may have been given to another cluster meanwhile.
 kube_require_here() {
-  local end=$((SECONDS + 5))
+  local error end=$((SECONDS + 5))
   cmp -s "$INPUT/pki/ca.crt" "$PKI/ca.crt" && [ -f "$KUBE_CONFIG" ] || exit 75
   # One that is busy is not ready for a moment.
-  until kube_curl /readyz -f -o /dev/null; do
-    [ "$SECONDS" -lt "$end" ] || exit 75
+  until error=$(kube_curl /readyz -f -o /dev/null 2>&1); do
+    [ "$SECONDS" -lt "$end" ] || { say "the API is not ready for $(hostname): $error" && exit 75; }
     sleep 0.5
   done
 }
 
-# kube_ready_at ADDRESS: whether the API server there is ready.
+# kube_ready_at ADDRESS: whether the API server there is ready. If not, curl's error is on standard error.
 kube_ready_at() {
   kube_curl_at "$1" /readyz >/dev/null
 }
@@ -88,7 +88,7 @@ kube_ready_at() {
 # network may write the addresses.
 kube_curl_at() {
   curl -q -fsS --max-time 5 --cacert "$PKI/ca.crt" --connect-to "kubernetes:6443:$(url_host "$1"):6443" \
-    "https://kubernetes:6443$2" "${@:3}" 2>/dev/null
+    "https://kubernetes:6443$2" "${@:3}"
 }
 
 # kube_server_at ADDRESS: what sed -E makes of a kubeconfig so that it asks the API server there, by that name.

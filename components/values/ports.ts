@@ -13,6 +13,9 @@ export const etcdMetricsPort = 2381;
 /** The port of a kubelet. */
 export const kubeletPort = 10250;
 
+/** The UDP port of flannel's VXLAN tunnels. */
+export const vxlanPort = 8472;
+
 /** The port of sshd, unless a machine has another one. */
 export const sshPort = 22;
 

@@ -19,7 +19,8 @@ describe("a machine that cannot do it leaves it to another one, and nothing is d
       files,
       programs: { kubeadm, ...programs },
     });
-    expect({ status, stdout, stderr, asked: read("asked") }).toEqual({ status: 75, stdout: "", stderr: "", asked: "" });
+    expect({ status, stdout, asked: read("asked") }).toEqual({ status: 75, stdout: "", asked: "" });
+    expect(stderr).toMatch(programs === away ? /^the API is not ready for .*\n$/ : /^$/);
   });
 });
 

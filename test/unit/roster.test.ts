@@ -215,7 +215,7 @@ test.each([
 test("a machine that serves no cluster leaves it to another one", () => {
   expect(settle({ answers: false })).toMatchObject({
     status: 75,
-    stderr: "",
+    stderr: expect.stringMatching(/^the API is not ready for .*\n$/),
     changed: [],
   });
 });

@@ -1,0 +1,126 @@
+#!/usr/bin/env bash
+# Checks firewalld and ufw, and never changes them: the firewall is the machine owner's policy. Sourced, never run.
+# A configuration that is too complex to evaluate here passes; network/verify.sh tests real pod traffic afterwards.
+
+# firewall_require PORTS [POD_CIDRS]: fails with the commands to run if a firewall closes one of the PORTS, such as
+# "6443/tcp 8472/udp", or does not forward the traffic of the comma-separated POD_CIDRS.
+firewall_require() {
+  local ports=$1 cidrs=${2:-}
+  if command -v firewall-cmd >/dev/null && firewall-cmd --state >/dev/null 2>&1; then
+    firewall_check_firewalld "$ports" "${cidrs//,/ }"
+  fi
+  if command -v ufw >/dev/null && [[ $(ufw status) == "Status: active"* ]]; then
+    firewall_check_ufw "$ports" "${cidrs//,/ }"
+  fi
+}
+
+# firewall_refuse FIREWALL BLOCKED COMMAND…
+firewall_refuse() {
+  fail "$1 on $(hostname) blocks ${2%, }" "a firewall that allows the cluster's traffic" \
+    "run these commands there as root, then 'pulumi up'. They open the ports to every source; narrow them to the \
+cluster's machines and API clients if the network is not private.$(printf '\n    %s' "${@:3}")"
+}
+
+# firewall_check_firewalld PORTS CIDRS
+firewall_check_firewalld() {
+  local zone port cidr blocked="" commands=()
+  zone=$(firewall_zone)
+  [ "$(firewall-cmd --permanent --zone="$zone" --get-target)" != ACCEPT ] || return 0
+  for port in $1; do
+    ! firewall_firewalld_may_open "$zone" "$port" "$2" || continue
+    blocked+="port $port, " commands+=("firewall-cmd --permanent --zone=$zone --add-port=$port")
+  done
+  for cidr in $2; do
+    # The permanent configuration is the one in force after a reboot.
+    ! { firewall_firewalld_may_forward "$cidr" && firewall_firewalld_may_forward "$cidr" --permanent; } || continue
+    blocked+="pod traffic ($cidr), " commands+=("firewall-cmd --permanent --zone=trusted --add-source=$cidr")
+  done
+  [ -z "$blocked" ] || firewall_refuse firewalld "$blocked" "${commands[@]}" "firewall-cmd --reload"
+}
+
+# firewall_zone: the zone of the interface with the machine's address, or else of the default route.
+firewall_zone() {
+  local address link
+  address=$(head -n 1 "$INPUT/addresses" 2>/dev/null) || true
+  if [ -n "$address" ]; then
+    link=$(ip -o address show to "$address" | awk 'NR == 1 { print $2 }')
+  else
+    link=$(ip route show default | sed -n '1s/.* dev \([^ ]*\).*/\1/p')
+  fi
+  firewall-cmd --get-zone-of-interface="$link" 2>/dev/null || firewall-cmd --get-default-zone
+}
+
+# firewall_firewalld_may_open ZONE PORT CIDRS: false only if nothing in the configuration could open the port.
+firewall_firewalld_may_open() {
+  local zones word
+  ! firewall-cmd --quiet --zone="$1" --query-port="$2" || return 0
+  # A service, such as kube-control-plane, shows its ports only in the kernel's rules.
+  [[ ! $({ nft list table inet firewalld || iptables-save; } 2>/dev/null) =~ [^0-9.]${2%/*}[^0-9.] ]] || return 0
+  [ -z "$(firewall-cmd --zone="$1" --list-rich-rules)" ] || return 0
+  # Other machines may belong to another zone, by their source address or by another interface.
+  zones=$(firewall-cmd --get-active-zones |
+    awk -v zone="$1" '/^[^ ]/ { other = $1 != zone; next } other { $1 = ""; print }')
+  for word in $zones; do
+    [[ " $3 lo docker0 cni0 flannel.1 " == *" $word "* ]] || return 0
+  done
+  return 1
+}
+
+# firewall_firewalld_may_forward CIDR [--permanent]: firewalld rejects traffic from flannel.1 to cni0 unless a zone or
+# a policy accepts it.
+firewall_firewalld_may_forward() {
+  local zones policies sources
+  zones=$(firewall-cmd "${@:2}" --list-all-zones)
+  # Before 0.9, firewalld has no policies.
+  policies=$(firewall-cmd "${@:2}" --list-all-policies 2>/dev/null) || true
+  [[ $zones$policies != *flannel* && $policies != *"$1"* ]] || return 0
+  [ "$(firewall-cmd --permanent --get-target)" != ACCEPT ] || return 0
+  sources=$(awk '$1 == "target:" { accepts = $2 == "ACCEPT" }
+    accepts && $1 == "sources:" { $1 = ""; print }' <<<"$zones")
+  [[ $sources != *ipset:* ]] || return 0
+  # firewalld itself is written in Python.
+  # shellcheck disable=SC2086  # one argument per source
+  python3 - "$1" $sources <<'PYTHON'
+import ipaddress, sys
+def covers(source, pods):
+    try:
+        return pods.subnet_of(ipaddress.ip_network(source, strict=False))
+    except (TypeError, ValueError):  # the other address family, or a MAC address
+        return False
+sys.exit(not any(covers(source, ipaddress.ip_network(sys.argv[1])) for source in sys.argv[2:]))
+PYTHON
+}
+
+# firewall_check_ufw PORTS CIDRS: flannel appends its own rules that accept pod traffic. They take effect before ufw's
+# default forward policy "deny", but after the rule that implements "reject".
+firewall_check_ufw() {
+  local rules port cidr blocked="" commands=()
+  rules=$(iptables -S && { ip6tables -S 2>/dev/null || true; })
+  for port in $1; do
+    ! firewall_ufw_may_open "$port" <<<"$rules" || continue
+    blocked+="port $port, " commands+=("ufw allow $port")
+  done
+  if grep -qE '^-A ufw6?-reject-forward ' <<<"$rules" &&
+    ! grep -qE '^-A ufw6?-user-forward .* ACCEPT$' <<<"$rules"; then
+    for cidr in $2; do
+      blocked+="pod traffic ($cidr), " commands+=("ufw route allow from $cidr" "ufw route allow to $cidr")
+    done
+  fi
+  [ -z "$blocked" ] || firewall_refuse ufw "$blocked" "${commands[@]}"
+}
+
+# firewall_ufw_may_open PORT: whether the rules on standard input accept it, from any source.
+firewall_ufw_may_open() {
+  awk -v port="${1%/*}" -v protocol="${1#*/}" '
+    function value(pattern) { for (i = 1; i < NF; i++) if ($i ~ pattern) return $(i + 1); return "" }
+    /^-P INPUT ACCEPT/ && NR == 1 { open = 1 }
+    $1 == "-A" && $NF ~ /^(ACCEPT|ufw6?-user-limit-accept)$/ && (value("^-p$") == "" || value("^-p$") == protocol) {
+      count = split(value("^--dports?$"), ranges, ",")
+      if (count == 0 && $2 ~ /-user-input$/) open = 1
+      for (r = 1; r <= count; r++) {
+        last = split(ranges[r], ends, ":")
+        if (port + 0 >= ends[1] + 0 && port + 0 <= ends[last] + 0) open = 1
+      }
+    }
+    END { exit !open }'
+}

@@ -9,22 +9,24 @@ config:
     ssh:
       user: admin # with sudo that asks for no password; root needs none
     controlPlanes:
-      # hostKey: cat /etc/ssh/ssh_host_ecdsa_key.pub, on the machine itself
+      # hostKey: cat /etc/ssh/ssh_host_ed25519_key.pub, on the machine itself
+      # If a cloud translates `address`, add `privateAddress` to every machine: docs/own-machines.md
       - name: cp-1
         address: 192.0.2.11
-        hostKey: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBE3/TqNA8Kgj8V0/TwGrYurg5dpXnMuFH4253+hMWLKze4mQOnQOHuFy2nk6bnnVYOX3+b0FihKigEM+1vpGUQo=
+        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF
       - name: cp-2
         address: 192.0.2.12
-        hostKey: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBECyRBEmQd143U+TtskZDdRuAJkZTVpEJXt++tbvn/RoPaHtoCRESMs0OqaI9dPv1zFNr+WArAvL8RWuyp6NwRQ=
+        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFqitD6NfWgc8Aq/t6jilyC8w5+3FBBxVJrY5wBAOQOi
       - name: cp-3
         address: 192.0.2.13
-        hostKey: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBDuvvwiIKi0QEzCTobhDP1BWO5PBSs0Ft5Ao6x0SeZAnJBRQmAZRmUUBQjpmwnauJsQ7c5vGXE4WsQw69sICrrs=
+        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINKvDan44exx7hcKEVizc3g+F0fdF7lvlgbUdy0muCYJ
     loadBalancers:
       - name: lb-1
         address: 192.0.2.10
-        hostKey: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBDG8oCCU63gSalF7IGqIxzz6nsb3BMcDDRghLKzoIPAl8Avw6mjb8/OlQ2ymO1O/e/gK2NXefYNZ0Lf+2dvDq5k=
+        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ5hOtsjYRVwPUqgjF5of6uwDVl0p00YS2245p80VWbl
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
     extraSans: [api.example.com]
     install:
       mode: packages # with apt or dnf; bundle and preinstalled are in docs/hosts.md
+      containerd: docker # the containerd of Debian 12 and 13 is too old for this Kubernetes

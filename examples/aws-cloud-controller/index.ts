@@ -2,14 +2,16 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { type Chart, cloudController, diskDriver } from "./charts";
+import { type Chart, cloudController, controllerTag, diskDriver } from "./charts";
 
 // The stack that made the cluster, with cluster.cloudProvider: external and a providerId for each machine.
 const config = new pulumi.Config();
 const cluster = new pulumi.StackReference(config.require("clusterStack"));
 const kubeconfig = cluster.requireOutput("kubeconfig").apply(String);
 
-const controller = install(cloudController(config.require("clusterName")));
+const clusterName = config.require("clusterName");
+const imageTag = config.get("controllerTag") ?? cluster.requireOutput("version").apply(controllerTag);
+const controller = install(cloudController(clusterName, imageTag));
 // Its controller is an ordinary pod, which no Node takes before the cloud controller manager has seen to it.
 install(diskDriver(), [controller]);
 
@@ -22,7 +24,7 @@ function install(chart: Chart, dependsOn: pulumi.Resource[] = []): local.Command
       create: `bash -s -- install ${words.join(" ")}`,
       delete: `bash -s -- uninstall ${chart.name}`,
       stdin: readFileSync(join(__dirname, "helm.sh"), "utf8"),
-      environment: { KUBECONFIG_TEXT: pulumi.secret(kubeconfig), VALUES: chart.values },
+      environment: { KUBECONFIG_TEXT: pulumi.secret(kubeconfig), VALUES: pulumi.jsonStringify(chart.values) },
     },
     { dependsOn, deleteBeforeReplace: true },
   );

@@ -4,7 +4,7 @@ config:
   kubeadm-hosts:kubernetesVersion: 1.37.2
   kubeadm-hosts:user: admin # with sudo that asks for no password; root needs none
   kubeadm-hosts:controlPlanes:
-    # hostKey: cat /etc/ssh/ssh_host_ecdsa_key.pub, on the machine itself
-    - { name: cp-1, address: 192.0.2.11, hostKey: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBE3/TqNA8Kgj8V0/TwGrYurg5dpXnMuFH4253+hMWLKze4mQOnQOHuFy2nk6bnnVYOX3+b0FihKigEM+1vpGUQo= }
+    # hostKey: cat /etc/ssh/ssh_host_ed25519_key.pub, on the machine itself
+    - { name: cp-1, address: 192.0.2.11, hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF }
   kubeadm-hosts:workers:
-    - { name: node-1, address: 192.0.2.31, hostKey: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBECyRBEmQd143U+TtskZDdRuAJkZTVpEJXt++tbvn/RoPaHtoCRESMs0OqaI9dPv1zFNr+WArAvL8RWuyp6NwRQ= }
+    - { name: node-1, address: 192.0.2.31, hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFqitD6NfWgc8Aq/t6jilyC8w5+3FBBxVJrY5wBAOQOi }

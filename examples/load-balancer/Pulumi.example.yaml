@@ -3,9 +3,9 @@
 #   pulumi config set caCertificate < ca.crt    # /etc/kubernetes/pki/ca.crt of any control plane
 config:
   load-balancer:machines:
-    # hostKey: cat /etc/ssh/ssh_host_ecdsa_key.pub, on the machine itself
-    - { name: lb-1, address: 192.0.2.8, hostKey: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBE3/TqNA8Kgj8V0/TwGrYurg5dpXnMuFH4253+hMWLKze4mQOnQOHuFy2nk6bnnVYOX3+b0FihKigEM+1vpGUQo= }
-    - { name: lb-2, address: 192.0.2.9, hostKey: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBECyRBEmQd143U+TtskZDdRuAJkZTVpEJXt++tbvn/RoPaHtoCRESMs0OqaI9dPv1zFNr+WArAvL8RWuyp6NwRQ= }
+    # hostKey: cat /etc/ssh/ssh_host_ed25519_key.pub, on the machine itself
+    - { name: lb-1, address: 192.0.2.8, hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF }
+    - { name: lb-2, address: 192.0.2.9, hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFqitD6NfWgc8Aq/t6jilyC8w5+3FBBxVJrY5wBAOQOi }
   load-balancer:virtualAddress: 192.0.2.10
   load-balancer:controlPlanes:
     - { name: cp-1, address: 192.0.2.11 }

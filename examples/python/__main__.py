@@ -26,7 +26,7 @@ cluster = kubeadm_ha.KubeadmCluster(
     kubernetes_version="1.37.2",
     control_planes=machines("controlPlanes"),
     load_balancers=machines("loadBalancers"),
-    install={"mode": kubeadm_ha.InstallMode.PACKAGES},
+    install={"mode": kubeadm_ha.InstallMode.PACKAGES, "containerd": kubeadm_ha.ContainerdSource.DOCKER},
 )
 
 pulumi.export("endpoint", cluster.endpoint)

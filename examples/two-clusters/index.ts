@@ -1,7 +1,7 @@
 // Two clusters in one program. One gets: two control planes of three machines each, which share nothing but the stack;
 // whatever is made of a cluster is called after it, so that machines of both may have the same names.
 import * as pulumi from "@pulumi/pulumi";
-import { InstallMode, KubeadmCluster, type StaticMachine, staticMachines } from "kubeadm-ha";
+import { ContainerdSource, InstallMode, KubeadmCluster, type StaticMachine, staticMachines } from "kubeadm-ha";
 
 const config = new pulumi.Config();
 const ssh = { user: config.get("user"), privateKey: config.requireSecret("sshPrivateKey") };
@@ -12,7 +12,7 @@ function cluster(name: string): KubeadmCluster {
     kubernetesVersion: config.require("kubernetesVersion"),
     controlPlanes: staticMachines(lists.controlPlanes, ssh),
     loadBalancers: staticMachines(lists.loadBalancers, ssh),
-    install: { mode: InstallMode.Packages },
+    install: { mode: InstallMode.Packages, containerd: ContainerdSource.Docker },
   });
 }
 

@@ -14,11 +14,11 @@ config:
     type: string
     secret: true
 variables:
-  # cat /etc/ssh/ssh_host_ecdsa_key.pub, on the machine itself
-  cp-1: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBE3/TqNA8Kgj8V0/TwGrYurg5dpXnMuFH4253+hMWLKze4mQOnQOHuFy2nk6bnnVYOX3+b0FihKigEM+1vpGUQo=
-  cp-2: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBECyRBEmQd143U+TtskZDdRuAJkZTVpEJXt++tbvn/RoPaHtoCRESMs0OqaI9dPv1zFNr+WArAvL8RWuyp6NwRQ=
-  cp-3: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBDuvvwiIKi0QEzCTobhDP1BWO5PBSs0Ft5Ao6x0SeZAnJBRQmAZRmUUBQjpmwnauJsQ7c5vGXE4WsQw69sICrrs=
-  lb-1: ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBDG8oCCU63gSalF7IGqIxzz6nsb3BMcDDRghLKzoIPAl8Avw6mjb8/OlQ2ymO1O/e/gK2NXefYNZ0Lf+2dvDq5k=
+  # cat /etc/ssh/ssh_host_ed25519_key.pub, on the machine itself
+  cp-1: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF
+  cp-2: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFqitD6NfWgc8Aq/t6jilyC8w5+3FBBxVJrY5wBAOQOi
+  cp-3: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINKvDan44exx7hcKEVizc3g+F0fdF7lvlgbUdy0muCYJ
+  lb-1: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ5hOtsjYRVwPUqgjF5of6uwDVl0p00YS2245p80VWbl
 resources:
   prod:
     type: kubeadm-ha:index:KubeadmCluster
@@ -32,6 +32,7 @@ resources:
         - { name: lb-1, address: 192.0.2.10, ssh: { privateKey: "${sshPrivateKey}", hostKey: "${lb-1}" } }
       install:
         mode: packages
+        containerd: docker
 outputs:
   endpoint: ${prod.endpoint}
   caCertificate: ${prod.caCertificate}

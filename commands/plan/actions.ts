@@ -92,6 +92,7 @@ const all = {
   },
   "leave-pool": { says: "Drain, and leave, one after the other", drains: true },
   settle: { says: "Settle labels, taints and provider IDs of Nodes" },
+  "verify-network": { says: "Verify pod traffic and cluster DNS" },
   "end-balancer": { says: "End the load balancer, which gives up a shared address", clients: cut },
   reset: { says: "Let go: reset, unless the machine itself is deleted" },
   "destroy-machine": { says: "Destroy the machine" },

@@ -96,6 +96,7 @@ export const meanings: Record<string, Record<string, Meaning | Meaning[]>> = {
   },
   Init: { init: { done: "init", lost: "all that is in" } },
   Network: { flannel: { done: "network" } },
+  NetworkCheck: { verify: { done: "verify-network" } },
   // Who may be a Node follows from who joins and who leaves.
   Admission: { admit: nothing },
   ControlPlane: { join: { done: "join" }, leave: { left: "leave-for-another", gone: "reset" } },

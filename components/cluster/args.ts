@@ -51,6 +51,12 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   endpointName?: pulumi.Input<string>;
   /**
+   * The server of the exported kubeconfig, as `host` or `host:port`. Set it if clients reach the load balancer at a
+   * different address than the nodes do, such as a cloud's public address. You can change it at any time.
+   * @default the endpoint that the nodes use
+   */
+  kubeconfigEndpoint?: pulumi.Input<string>;
+  /**
    * How machines get container runtime, kubelet, kubeadm and images.
    * @default nothing is installed: mode preinstalled
    */

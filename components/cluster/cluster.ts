@@ -7,6 +7,7 @@ import { balance } from "../load-balancer/load-balancer";
 import { LoadBalancerKind } from "../load-balancer/options";
 import type { MachineArgs } from "../machine/machine";
 import { Cni, Network, namespacesOf } from "../network/network";
+import { NetworkCheck } from "../network/verify";
 import { EncryptionKeys } from "../pki/encryption-keys";
 import { Inventory } from "../remote/inventory";
 import { lifeOf } from "../remote/life";
@@ -25,7 +26,8 @@ import { joinCredentials, revoke } from "./credentials";
 import { endpointOf } from "./endpoint";
 import { etcdOnMachines } from "./etcd";
 import { formerCluster, formerEtcdPki, formerWorkers } from "./former";
-import { nodeSoftware, prepareNodes } from "./hosts";
+import { nodeNetworks, nodeSoftware, prepareNodes } from "./hosts";
+import { exportedKubeconfig, warnIfUnreachable } from "./kubeconfig";
 
 /** A highly available Kubernetes control plane, made with kubeadm on machines that are there. */
 export class KubeadmCluster extends pulumi.ComponentResource {
@@ -53,15 +55,17 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     // Machines, all at once.
     const prepared = { kubernetesVersion, release, install, imageRepository, endpointName };
     const software = nodeSoftware(prepared);
-    const prepare = (machines: MachineArgs[], files: typeof software.worker) =>
-      prepareNodes(name, machines, files, prepared, parent);
-    const ready = prepare(controlPlanes, software.controlPlane);
+    const externalEtcd = etcdMachines.length > 0;
+    const { podCidr } = clusterRanges(args);
+    const needs = nodeNetworks(!externalEtcd && !args.etcdEndpoints, cni === Cni.Flannel ? podCidr : undefined);
+    const prepare = (machines: MachineArgs[], role: "controlPlane" | "worker") =>
+      prepareNodes(name, machines, software[role], prepared, parent, needs[role]);
+    const ready = prepare(controlPlanes, "controlPlane");
     const hosts = ready.map(({ software }) => software);
-    const workerHosts = prepare(workerMachines, software.worker).map(({ software }) => software);
+    const workerHosts = prepare(workerMachines, "worker").map(({ software }) => software);
 
     // CAs, etcd and load balancers need no API server.
     const backup = backupFiles(args.backup, install, args.certificates);
-    const externalEtcd = etcdMachines.length > 0;
     const ca = clusterCertificates(name, { ...life, ready: hosts[0], externalEtcd, authorities, protect }, parent);
     const { caCertificate } = ca;
     const etcd = externalEtcd
@@ -129,13 +133,19 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const nodes = [...controlPlanes, ...workerMachines];
     const admission = new Admission(`${name}-admission`, { ...told, controlPlanes, nodes }, made);
     // What a join waits for comes before it: the engine does so many steps at once, and joins may be all of them.
-    const joinable: pulumi.Resource[] = [init, admission];
-    if (cni === Cni.Flannel) {
-      const { podCidr } = clusterRanges(args);
-      const pluginImage = install.mode === InstallMode.Packages ? release.flannelPlugin : undefined;
-      const where = { ...told, machines: controlPlanes, endpoint };
-      joinable.push(new Network(`${name}-network`, { ...where, podCidr, image: release.flannel, pluginImage }, made));
-    }
+    const flannel = {
+      ...told,
+      machines: controlPlanes,
+      endpoint,
+      podCidr,
+      image: release.flannel,
+      pluginImage: release.flannelPlugin,
+      install,
+      softwareFiles: software.worker,
+      software: [...hosts, ...workerHosts],
+    };
+    const network = cni === Cni.Flannel ? [new Network(`${name}-network`, flannel, made)] : [];
+    const joinable = [init, admission, ...network];
 
     // Who joins, joins first.
     const credentials = joinCredentials(name, { ...life, workers: workerMachines, hosts, ca, etcdEndpoints }, made);
@@ -191,11 +201,22 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     // A destroy also has to tell who is in the cluster by the last run that came to its end, and in no list any more.
     dissolution(`${name}-roster`, controlPlanes, [roster], kept, caCertificate);
 
+    // Finally, verify the result as a user would.
+    const exported = exportedKubeconfig(kubeconfig, args.kubeconfigEndpoint);
+    const repeatOn = [...network.map(({ revision }) => revision), args.kubeconfigEndpoint ?? "", generation];
+    const check = new NetworkCheck(
+      `${name}-network-check`,
+      { controlPlanes, nodes, cni, dnsDomain: args.dnsDomain ?? "cluster.local", caCertificate, repeatOn },
+      { ...parent, dependsOn: roster },
+    );
+    if (!pulumi.runtime.isDryRun())
+      pulumi.all([exported, check.ran]).apply(([text, ran]) => (ran ? warnIfUnreachable(text, this) : undefined));
+
     this.endpoint = endpoint;
     this.caCertificate = ca.trusted;
     // Whoever uses the kubeconfig thereby waits for every control plane. Before there is a cluster it is not known: a
     // provider would ask for one in a preview.
-    this.kubeconfig = pulumi.all([kubeconfig, init.init.id, ...up]).apply(([text]) => text);
+    this.kubeconfig = pulumi.all([exported, init.init.id, ...up]).apply(([text]) => text);
     this.registerOutputs({ endpoint, caCertificate: ca.trusted, kubeconfig: this.kubeconfig });
   }
 }

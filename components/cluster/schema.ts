@@ -27,7 +27,7 @@ export const laterOptions = [
   /^install\.registries\[\d+\]\.(ca|username|password)$/,
   /^backup\.(copyTo\.\w+|recipients(\[\d+\])?)$/,
   /^extraSans(\[\d+\])?$/,
-  /^endpointName$/,
+  /^(endpointName|kubeconfigEndpoint)$/,
   /^security\.oidc\.(issuerUrl|clientId|caCertificate)$/,
 ];
 
@@ -38,6 +38,7 @@ export const clusterSchema = z.strictObject({
   etcdEndpoints: z.array(text).optional(),
   controlPlaneEndpoint: text.optional(),
   endpointName: text.optional(),
+  kubeconfigEndpoint: text.optional(),
   install: z
     .strictObject({
       mode: z.enum(InstallMode),
@@ -47,10 +48,12 @@ export const clusterSchema = z.strictObject({
       swapInContainers: z.boolean().optional(),
       repository: text.optional(),
       keyFingerprint: text.optional(),
+      keyUrl: text.optional(),
       containerd: z.enum(ContainerdSource).optional(),
       containerdVersion: text.optional(),
       containerdRepository: text.optional(),
       containerdKeyFingerprint: text.optional(),
+      containerdKeyUrl: text.optional(),
       proxy: proxySchema.optional(),
       registryMirrors: z.record(text, text).optional(),
       registries: z

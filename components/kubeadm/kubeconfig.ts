@@ -1,4 +1,4 @@
-import { stringify } from "yaml";
+import { parse, stringify } from "yaml";
 
 /** What a kubeconfig with one cluster and one user holds. */
 export interface KubeconfigValues {
@@ -49,6 +49,28 @@ export function kubeconfig(values: KubeconfigValues): string {
     },
     { version: "1.1", lineWidth: 0 },
   );
+}
+
+/**
+ * The same kubeconfig with a different server, given as `host:port`. Clients verify the name `kubernetes`, which every
+ * API server's certificate has, so no certificate has to change.
+ */
+export function withServer(text: string, endpoint: string): string {
+  const config = parse(text);
+  Object.assign(config.clusters[0].cluster, { server: `https://${endpoint}`, "tls-server-name": "kubernetes" });
+  return stringify(config, { version: "1.1", lineWidth: 0 });
+}
+
+/** Where the first cluster of a kubeconfig is, and how clients verify it. */
+export function clusterOf(text: string): { host: string; port: number; caCertificate: string; serverName?: string } {
+  const [{ cluster }] = parse(text).clusters;
+  const { hostname, port } = new URL(cluster.server);
+  return {
+    host: hostname.replace(/^\[|\]$/g, ""),
+    port: Number(port || 443),
+    caCertificate: Buffer.from(cluster["certificate-authority-data"], "base64").toString(),
+    serverName: cluster["tls-server-name"],
+  };
 }
 
 function base64(text?: string): string | undefined {

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machine/machine";
 import { onAny } from "../remote/on-any";
-import { inside } from "../remote/step";
+import { after, inside } from "../remote/step";
 import { fingerprint } from "../values/fingerprint";
 import { formerly } from "../values/identity";
 import { flannelManifest } from "./flannel/flannel";
@@ -20,11 +20,14 @@ export interface NetworkArgs {
   podCidr: string;
   /** The flannel image, with its tag. */
   image: string;
-  /**
-   * The image that brings flannel's CNI plugin to the machines.
-   * @default none: they have it
-   */
-  pluginImage?: string;
+  /** The image with flannel's CNI plugin. It is used in the mode `packages`, because no package has the plugin. */
+  pluginImage: string;
+  /** How the nodes get their software; structurally `InstallOptions`. */
+  install: { mode: string; sha256?: string };
+  /** What a node's software is installed from, as softwareFiles renders it. */
+  softwareFiles: pulumi.Input<Record<string, string>>;
+  /** What installs the software of each node. */
+  software: pulumi.Resource[];
   /** Where the API is reached, as `host:port`. */
   endpoint: pulumi.Input<string>;
   /**
@@ -37,35 +40,48 @@ export interface NetworkArgs {
 /** Namespaces whose pods on a node tell that it is up; none where no network makes nodes Ready. */
 export const namespacesOf: Record<Cni, string[]> = { flannel: ["kube-system", "kube-flannel"], none: [] };
 
+/** What apply.sh needs to find the flannel image of a bundle. The other files may hold registry passwords. */
+const neededSoftwareFiles = ["software/way", "software/bundle.env", "proxy.env"];
+
 /** The pod network: flannel over VXLAN. */
 export class Network extends pulumi.ComponentResource {
+  /** Changes whenever the manifest is applied again. */
+  readonly revision: pulumi.Output<string>;
+
   constructor(name: string, args: NetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { podCidr, image } = args;
+    const { podCidr, image, install } = args;
     super(
       "kubeadm-ha:index:Network",
       name,
       { podCidr, image },
       pulumi.mergeOptions(opts, formerly("kubeadm-ha:network:Network")),
     );
-    const manifest = pulumi.output(args.endpoint).apply((endpoint) => flannelManifest({ ...args, endpoint }));
+    const pluginImage = install.mode === "packages" ? args.pluginImage : undefined;
+    const manifest = pulumi
+      .output(args.endpoint)
+      .apply((endpoint) => flannelManifest({ podCidr, image, pluginImage, endpoint }));
+    // A bundle decides which flannel runs, so every node imports a new bundle before the manifest names its image.
+    const bundle = install.mode === "bundle" ? [install.sha256 ?? ""] : [];
+    this.revision = manifest.apply((text) => fingerprint(text, podCidr, ...bundle));
     onAny(
       `${name}-flannel`,
       {
         machines: args.machines,
         script: "network/apply.sh",
         args: ["flannel", podCidr],
-        input: {
-          endpoint: pulumi.output(args.endpoint).apply((endpoint) => `${endpoint}\n`),
-          "manifest.yaml": manifest,
-          "pki/ca.crt": args.caCertificate,
-        },
+        input: pulumi
+          .all([args.softwareFiles, args.endpoint, manifest, args.caCertificate])
+          .apply(([software, endpoint, text, ca]) => ({
+            ...Object.fromEntries(Object.entries(software).filter(([path]) => neededSoftwareFiles.includes(path))),
+            endpoint: `${endpoint}\n`,
+            image,
+            "manifest.yaml": text,
+            "pki/ca.crt": ca,
+          })),
         deadline: 400,
-        replaceOn: [
-          manifest.apply((text) => fingerprint(text, podCidr)),
-          ...(args.generation === undefined ? [] : [args.generation]),
-        ],
+        replaceOn: [this.revision, ...(args.generation === undefined ? [] : [args.generation])],
       },
-      inside(this, opts),
+      after(inside(this, opts), ...(bundle.length > 0 ? args.software : [])),
     );
     this.registerOutputs();
   }

@@ -82,15 +82,15 @@ addons_publish_proxy() {
     [[ $settings > $(addons_proxy_began) ]] || return 0
     kube_make -n kube-system rollout restart daemonset/kube-proxy
   fi
-  poll 300 "kube-proxy to run on every node" addons_proxy_follows
+  poll 300 "kube-proxy to run on every node" addons_rolled_out kube-system kube-proxy
 }
 
-# Whether the new kube-proxy is on every node, or on enough of them to be known to work: one node comes after the other,
-# and that goes on by itself. It does not go past a node that is away until that is out of the cluster.
-addons_proxy_follows() {
+# addons_rolled_out NAMESPACE DAEMONSET: whether its new pods are on every node, or on enough nodes to be known to work.
+# Kubernetes continues the rollout one node at a time, but stops at an unreachable node until that node is removed.
+addons_rolled_out() {
   local told generation seen updated nodes ready='{.status.conditions[?(@.type=="Ready")].status}'
-  kube -n kube-system rollout status daemonset/kube-proxy --timeout=5s && return
-  told=$(kube -n kube-system get daemonset kube-proxy \
+  kube -n "$1" rollout status "daemonset/$2" --timeout=5s && return
+  told=$(kube -n "$1" get daemonset "$2" \
     -o 'jsonpath={.metadata.generation} {.status.observedGeneration} {.status.updatedNumberScheduled}') || return 1
   read -r generation seen updated <<<"$told"
   nodes=$(kube get nodes -o "jsonpath={range .items[*]}{.metadata.name} $ready{\"\n\"}{end}") || return 1

@@ -7,8 +7,8 @@ import { aCluster } from "./cluster/suite";
 describe("a cluster", () => {
   aCluster(new Lab("cluster"), {
     // Prepare, software, join and roll-out on each; on the first besides: init, the network, who is admitted, the keys
-    // of Secrets and the settled roster; HAProxy on the load balancer.
-    dials: { "cp-1": 9, "cp-2": 4, "cp-3": 4, "lb-1": 1 },
+    // of Secrets, the settled roster and the network check; HAProxy on the load balancer.
+    dials: { "cp-1": 10, "cp-2": 4, "cp-3": 4, "lb-1": 1 },
     keys: 9,
     // kubeadm-certs.test.ts has each of them killed, and here the first is lost besides.
     victims: ["cp-2"],

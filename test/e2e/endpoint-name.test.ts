@@ -5,7 +5,7 @@ import { everyBackEndIsUp } from "./cluster/balancer";
 import { provideMachines, resolve } from "./static-up/machines";
 
 const lab = new Lab("endpoint-name");
-const endpointName = "api.example.com";
+const endpointName = "api.cluster.test";
 let provide: (machine: Any) => Promise<Any>;
 let second: Any;
 
@@ -41,7 +41,7 @@ test("a cluster that has a name for its endpoint keeps it", async () => {
   const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
   undo();
   expect(status).not.toBe(0);
-  expect(output).toContain("api.example.com");
+  expect(output).toContain("api.cluster.test");
   // The state has noted what was asked for.
   expect(await lab.up()).not.toContain("command:");
   await lab.up("--expect-no-changes");

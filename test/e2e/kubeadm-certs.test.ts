@@ -7,7 +7,7 @@ describe("a cluster whose certificates kubeadm shares", () => {
   aCluster(new Lab("kubeadm-certs", "lab-kubeadm-certs"), {
     // As in mode pulumi, and: a download on each; on the first the CA, the upload, the administrator and the end of the
     // upload. On the worker: prepare, software, join and roll-out.
-    dials: { "cp-1": 14, "cp-2": 5, "cp-3": 5, "lb-1": 1, "worker-1": 4 },
+    dials: { "cp-1": 15, "cp-2": 5, "cp-3": 5, "lb-1": 1, "worker-1": 4 },
     keys: 6,
     besides: keepsAuthorities,
   });

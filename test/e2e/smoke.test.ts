@@ -49,7 +49,10 @@ describe("pod traffic and DNS", () => {
     const { items } = await lab.get("pods", "-n", "kube-flannel");
     expect(items.map(({ status }) => status.containerStatuses[0].restartCount)).toEqual([0, 0, 0, 0]);
     const inFlannel = ["-n", "kube-flannel", "exec", "daemonset/flannel", "--", "sh", "-c"];
-    const links = await lab.kubectl([...inFlannel, "test -x /usr/sbin/iptables-wrapper && readlink /usr/sbin/iptables"]);
+    const links = await lab.kubectl([
+      ...inFlannel,
+      "test -x /usr/sbin/iptables-wrapper && readlink /usr/sbin/iptables",
+    ]);
     expect(links).toMatch(/xtables-(nft|legacy)-multi/);
     expect(await lab.on("worker-1", "iptables -t nat -S FLANNEL-POSTRTG")).toContain("MASQUERADE");
   });

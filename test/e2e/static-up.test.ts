@@ -12,7 +12,7 @@ const lab = new Lab("static-up");
 const network = `${lab.stack}-private`;
 /** A machine that is called by its full domain name. */
 const full = "cp-3.example.com";
-const endpointName = "api.example.com";
+const endpointName = "api.cluster.test";
 const privateAddresses: Record<string, string> = {};
 
 /**
@@ -70,7 +70,7 @@ describe("a cluster on machines that somebody else made", () => {
 
   describe("is whole after its first up", () => isWhole(lab));
   describe("is done once", () => {
-    isDoneOnce(lab, { "cp-1": 9, "cp-2": 4, [full]: 4, "lb-1": 1 });
+    isDoneOnce(lab, { "cp-1": 10, "cp-2": 4, [full]: 4, "lb-1": 1 });
     isDone(lab);
   });
 

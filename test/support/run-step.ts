@@ -13,6 +13,8 @@ export interface StepRun {
   programs?: Record<string, string>;
   /** Files that are there before, by path below the directory of the run. */
   files?: Record<string, string>;
+  /** Lines of bash that run after the loader, before the step. */
+  prelude?: string;
   /** Seconds. */
   deadline?: number;
   /**
@@ -46,6 +48,7 @@ export function runStep(script: string, run: StepRun) {
       `${name}=${path}`,
       `${name}=${join(sandbox.there, name.toLowerCase())}`,
     );
+  sources["shell/load.sh"] += run.prelude ?? "";
   if (sources["shell/kube.sh"])
     sources["shell/kube.sh"] = sources["shell/kube.sh"].replace(
       "/etc/kubernetes/admin.conf",

@@ -93,6 +93,7 @@ export const elsewhere: Record<string, string> = {
   loadBalancer: "HAProxy, NGINX and keepalived",
   controlPlaneEndpoint: "every configuration names one",
   endpointName: "every configuration names one",
+  kubeconfigEndpoint: "clients of the exported kubeconfig",
   etcdEndpoints: "a cluster has either these or settings of etcd",
   install: "the scripts that install",
   backup: "the scripts that save etcd",

@@ -39,7 +39,9 @@ test("every step waits for what it needs, and for nothing else", () => {
     "lab-cp-3-stage": ["lab-cp-3-prepare", "lab-machines-cp-3"],
     "lab-lb-1-configure": [...machines, balancer],
     "lab-init": ["lab-cp-1-stage", "lab-dissolve", "lab-lb-1-configure", ...machines, balancer],
-    "lab-network-flannel": ["lab-init", ...machines, balancer],
+    // The bundle decides which flannel runs.
+    "lab-network-flannel": ["lab-cp-1-stage", "lab-cp-2-stage", "lab-cp-3-stage", "lab-init", ...machines, balancer],
+    "lab-network-check-verify": [...machines, balancer, "lab-roster-depart", "lab-roster-settle"],
     "lab-admission-admit": ["lab-init", ...machines],
     // Whose place a machine takes has left before it joins, and not before that is there.
     "lab-cp-1-leave": ["lab-cp-1-prepare", "lab-machines-cp-1"],

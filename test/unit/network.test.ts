@@ -6,14 +6,18 @@ const endpoint = "10.0.0.10:6443";
 const kubeadm = initConfiguration({ name: "cp-1", address: "10.0.0.11" }, endpoint, { kubernetesVersion: "1.36.3" });
 const record = `0123\n${kubeadm.split("---\n")[1]}`;
 
+const image = "ghcr.io/flannel-io/flannel:v0.28.11";
+const manifest = `image: ${image}\n`;
+
 /** Applies a manifest to a cluster that was made with 10.244.0.0/16 at that endpoint; gives what was applied. */
-function apply(podCidr: string, at: string, curl = "exit 0") {
+function apply(podCidr: string, at: string, { curl = "exit 0", way = "packages", images = "" } = {}) {
   const { read, ...ended } = runStep("network/apply.sh", {
     args: ["flannel", podCidr],
-    input: { endpoint: `${at}\n`, "manifest.yaml": "the manifest\n" },
+    input: { endpoint: `${at}\n`, image, "manifest.yaml": manifest, "software/way": way },
     files: { record },
     programs: {
       curl,
+      ctr: `printf "%s\\n" ${images}`,
       kubectl: `case "\${*:4}" in
   "-n kube-system get configmap kubeadm-config "*) cat $there/record ;;
   "apply --server-side --force-conflicts --validate=false -f "*) cat "\${@: -1}" >$there/applied ;;
@@ -30,7 +34,7 @@ describe("the manifest of the pod network", () => {
       status: 0,
       stdout: "",
       stderr: "applying flannel\n",
-      applied: "the manifest\n",
+      applied: manifest,
     });
   });
 
@@ -55,7 +59,25 @@ error: the cluster was made with ${found}
     });
   });
 
-  test("is left to another control plane where the API server does not answer", () => {
-    expect(apply("10.244.0.0/16", endpoint, "exit 1")).toEqual({ status: 75, stdout: "", stderr: "", applied: "" });
+  test("is left to another control plane where the API server does not answer, with curl's error", () => {
+    const { status, stderr, applied } = apply("10.244.0.0/16", endpoint, {
+      curl: "echo 'curl: (7) refused' >&2; exit 7",
+    });
+    expect({ status, applied }).toEqual({ status: 75, applied: "" });
+    expect(stderr).toContain("curl: (7) refused");
+  });
+
+  // test/e2e/first-run.test.ts has the same for a bundle.
+  test.each([
+    ["preinstalled", ["v0.26.7", "v0.9.1"], "v0.26.7"],
+    ["preinstalled", ["v0.26.7", "v0.28.11", "v0.29.0"], "v0.28.11"],
+    ["preinstalled", [], "v0.28.11"],
+    ["packages", ["v0.26.7"], "v0.28.11"],
+  ])("in mode %s, on nodes with flannel %j, names %s", (way, tags, expected) => {
+    const images = [...tags.map((tag) => `flannel:${tag}`), "flannel-cni-plugin:v1.6.2"];
+    const names = images.map((name) => `ghcr.io/flannel-io/${name}`).join(" ");
+    const { applied, stdout } = apply("10.244.0.0/16", endpoint, { way, images: names });
+    expect(applied).toBe(`image: ghcr.io/flannel-io/flannel:${expected}\n`);
+    expect(stdout.includes("warning: ")).toBe(applied !== manifest);
   });
 });

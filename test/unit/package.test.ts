@@ -78,7 +78,7 @@ test("every property and every type is described, with its default, in words of 
 test("keys and kubeconfigs are secrets", () => {
   const found = types().flatMap(([type, properties]) =>
     Object.entries(properties ?? {})
-      .filter(([name]) => /privateKey|kubeconfig|password/i.test(name))
+      .filter(([name]) => /privateKey|kubeconfig$|password/i.test(name))
       .map(([name, property]: [string, Any]) => ({ name: `${type}.${name}`, secret: property.secret })),
   );
   expect(found.length).toBeGreaterThan(3);

@@ -75,6 +75,14 @@ test.each([
   expect(told).toBe(`--ip-masq --kube-subnet-mgr ${flags}\n`);
 });
 
+test("flannel has upstream's security context, because its image rewrites links at start", () => {
+  const { spec } = parseAllDocuments(flannelManifest({ podCidr: "10.0.0.0/16", image: "f:v1", endpoint: "e:6443" }))
+    .map((document) => document.toJS())
+    .find((object) => object.kind === "DaemonSet").spec.template;
+  const upstream = { privileged: false, capabilities: { add: ["NET_ADMIN", "NET_RAW"] } };
+  expect(spec.containers[0].securityContext).toEqual(upstream);
+});
+
 test("flannel brings its CNI plugin to machines that have none", () => {
   const values = {
     podCidr: "10.244.0.0/16",

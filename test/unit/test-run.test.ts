@@ -59,7 +59,9 @@ describe("test/run", () => {
   });
 
   test("counts a failed hook and a failed linter as failures", async () => {
-    expect((await tiers("hook")).output).toMatch(/\nFAILED test\/e2e\/hook.test.ts\n {2}no cluster\n0 passed, 1 failed\n$/);
+    expect((await tiers("hook")).output).toMatch(
+      /\nFAILED test\/e2e\/hook.test.ts\n {2}no cluster\n0 passed, 1 failed\n$/,
+    );
     home.program("npm", "echo bad style; exit 2");
     expect((await tiers("check", "good")).output).toMatch(/\nFAILED check .*\nbad style\n0 passed, 1 failed\n$/);
   });

@@ -4,7 +4,7 @@ import { placedMachines } from "../../machine/machine-lists";
 import { addressProblem, contains, isHost, isIp, isReachable, isSameHost } from "../../values/addresses";
 import { apiPort } from "../../values/ports";
 import type { Problem } from "../../values/problems";
-import { socketHost } from "../../values/socket-address";
+import { isSocketAddress, socketHost, wholeEndpoint } from "../../values/socket-address";
 import type { ClusterPlan, Paths } from "./plan";
 
 /** Where clients reach the API: load balancers of this cluster, or an endpoint that the user brings. */
@@ -13,6 +13,7 @@ export function endpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     ...countProblems(plan, paths),
     ...ownEndpointProblems(plan, paths),
     ...endpointNameProblems(plan, paths),
+    ...kubeconfigEndpointProblems(plan, paths),
     ...optionProblems(plan, paths),
   ];
 }
@@ -115,6 +116,13 @@ function endpointNameProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   if (own !== undefined)
     return problem(`is ${own.path}, one machine; expected: a name that leads to the load balancers`);
   return [];
+}
+
+function kubeconfigEndpointProblems({ options: { kubeconfigEndpoint } }: ClusterPlan, paths: Paths): Problem[] {
+  if (kubeconfigEndpoint === undefined || isSocketAddress(wholeEndpoint(kubeconfigEndpoint))) return [];
+  const examples = `203.0.113.10, api.example.com:${apiPort}`;
+  const message = `"${kubeconfigEndpoint}" is neither a host nor host:port; examples: ${examples}`;
+  return [{ path: `${paths.options}kubeconfigEndpoint`, message }];
 }
 
 /** Each option of the load balancers, next to the cluster's machines and ranges of addresses. */

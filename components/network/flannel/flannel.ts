@@ -16,15 +16,19 @@ export interface FlannelValues {
 }
 
 const namespace = "kube-flannel";
-/** Whatever the cluster's defaults are: it has the host's network, and may change it. */
+/** Upstream sets only `enforce`. The cluster's defaults would otherwise audit and warn about every flannel pod. */
 const podSecurity = Object.fromEntries(
   ["enforce", "audit", "warn"].map((mode) => [`pod-security.kubernetes.io/${mode}`, "privileged"]),
 );
 const labels = { app: "flannel", "k8s-app": "flannel" };
 
+const onLinux = {
+  nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/os", operator: "In", values: ["linux"] }] }],
+};
+
 const cniConfig = {
   name: "cbr0",
-  // As upstream has it: the newest that every release of the flannel plugin speaks.
+  // Upstream has 1.0.0, which the older flannel plugin in existing bundles does not support.
   cniVersion: "0.3.1",
   plugins: [
     { type: "flannel", delegate: { hairpinMode: true, isDefaultGateway: true } },
@@ -33,17 +37,18 @@ const cniConfig = {
 };
 
 /**
- * The plugin's configuration makes a node Ready, and the plugin asks for the node's subnet: in place before that, it
- * costs each pod of a new node a failed start, which the kubelet repeats some 12 s later. The container does it itself:
- * hooks and startup probes are lost where the kubelet is started again in the middle of them.
+ * Upstream installs the CNI configuration with an init container. That makes the node Ready before flanneld has written
+ * the subnet, so each pod of a new node fails to start once and waits about 12 s. Here the main container copies it
+ * afterwards: a hook or a startup probe would be lost if the kubelet restarted meanwhile. `sh`, `cp` and `sleep` are
+ * BusyBox's in upstream's Alpine image.
  */
 const configurePlugin = `{ until test -f /run/flannel/subnet.env &&
   cp -f /etc/kube-flannel/cni-conf.json /etc/cni/net.d/10-flannel.conflist
 do sleep 0.2; done; } &`;
 
 /**
- * flannel with the VXLAN back end, as plain manifests. The CNI plugin itself is on the machines already, unless an
- * image is to bring it; a node becomes Ready when flannel has a subnet for its pods, and the plugin is told of it.
+ * flannel with the VXLAN backend. It follows Documentation/kube-flannel.yml of flannel-io/flannel, and each difference
+ * has its reason next to it. The objects' names and labels differ only because existing clusters have them.
  */
 export function flannelManifest(values: FlannelValues): string {
   const metadata = { name: "flannel", namespace, labels };
@@ -102,9 +107,8 @@ function networksOf(podCidr: string): object {
 }
 
 /**
- * flanneld takes the node by the address at which the other nodes know it, not by the default route's as it would by
- * itself. Of two it finds the interface by that of IPv4, and knows that of IPv6 only if it is told; the interface has
- * to have both.
+ * Upstream lets flanneld use the interface of the default route. `--iface` selects the interface with the node's
+ * address instead, which may be a private one. On a dual-stack node, that interface needs both addresses.
  */
 function flanneld(podCidr: string): { line: string; name: string; fieldPath: string } {
   const flanneld = "exec /opt/bin/flanneld --ip-masq --kube-subnet-mgr";
@@ -138,16 +142,17 @@ function daemonSet({ podCidr, image, endpoint, pluginImage }: FlannelValues, con
   };
   return {
     selector: { matchLabels: { app: "flannel" } },
-    updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1 } },
     template: {
-      // Pods read the configuration when they start: another one has to start them again.
+      // Not upstream: the annotation restarts the pods for a new configuration, which they read only at start.
       metadata: { labels, annotations: { "kubeadm-ha/config": config } },
       spec: {
+        affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: onLinux } },
         hostNetwork: true,
         priorityClassName: "system-node-critical",
         serviceAccountName: "flannel",
-        // It must come up on a node that is not Ready for want of a network, whatever else it is tainted with.
+        // Upstream tolerates only NoSchedule, but a worker pool with a NoExecute taint needs a pod network too.
         tolerations: [{ operator: "Exists" }],
+        // Upstream always installs the plugin. A bundle or a preinstalled node has it, and may have no registry.
         initContainers: pluginImage ? [installPlugin] : undefined,
         containers: [
           {
@@ -158,20 +163,21 @@ function daemonSet({ podCidr, image, endpoint, pluginImage }: FlannelValues, con
               env(addresses.name, addresses.fieldPath),
               env("POD_NAME", "metadata.name"),
               env("POD_NAMESPACE", "metadata.namespace"),
-              // Not by the Service's address: that works only once kube-proxy does, and flannel would crash until then.
+              // Upstream uses the Service's address, with which flanneld crashes until kube-proxy runs.
               { name: "KUBERNETES_SERVICE_HOST", value: host },
               { name: "KUBERNETES_SERVICE_PORT", value: port },
               { name: "EVENT_QUEUE_DEPTH", value: "5000" },
+              { name: "CONT_WHEN_CACHE_NOT_READY", value: "false" },
             ],
+            // Upstream's probes are left out. They need port 8081 on every node, which may be taken, and /readyz, which
+            // the flannel 0.26 in existing bundles lacks. network/verify.sh tests real traffic instead.
             resources: { requests: { cpu: "100m", memory: "50Mi" } },
-            securityContext: {
-              allowPrivilegeEscalation: false,
-              readOnlyRootFilesystem: true,
-              capabilities: { drop: ["ALL"], add: ["NET_ADMIN", "NET_RAW"] },
-            },
+            // Keep the root file system writable: the image's iptables is a wrapper that rewrites links in /usr/sbin.
+            securityContext: { privileged: false, capabilities: { add: ["NET_ADMIN", "NET_RAW"] } },
             volumeMounts: [mounts.run, mounts.config, mounts.cni, mounts.lock],
           },
         ],
+        // Upstream leaves it to the container runtime to create missing directories.
         volumes: [
           { name: "run", hostPath: { path: "/run/flannel", type: "DirectoryOrCreate" } },
           { name: "cni", hostPath: { path: "/etc/cni/net.d", type: "DirectoryOrCreate" } },

@@ -1,0 +1,47 @@
+import { connect } from "node:tls";
+import * as pulumi from "@pulumi/pulumi";
+import { clusterOf, withServer } from "../kubeadm/kubeconfig";
+import { wholeEndpoint } from "../values/socket-address";
+
+/** The administrator's kubeconfig as it is exported: with `kubeconfigEndpoint` as its server, if that is set. */
+export function exportedKubeconfig(
+  kubeconfig: pulumi.Output<string>,
+  kubeconfigEndpoint?: pulumi.Input<string>,
+): pulumi.Output<string> {
+  if (kubeconfigEndpoint === undefined) return kubeconfig;
+  return pulumi
+    .all([kubeconfig, kubeconfigEndpoint])
+    .apply(([text, endpoint]) => (endpoint ? withServer(text, wholeEndpoint(endpoint)) : text));
+}
+
+/**
+ * Warns if the machine that runs Pulumi cannot reach the API with the kubeconfig. It is not an error, because a cluster
+ * behind a bastion is often meant to be private.
+ */
+export async function warnIfUnreachable(kubeconfig: string, cluster: pulumi.Resource): Promise<void> {
+  const problem = await connectionProblem(kubeconfig);
+  if (problem === undefined) return;
+  // The addresses are left out, because they may be secrets.
+  await pulumi.log.warn(
+    `the exported kubeconfig does not work from this machine: connecting to its server failed (${problem}). If the ` +
+      "load balancer has an address that this machine can reach, such as a public one, set kubeconfigEndpoint to it " +
+      "and allow the API's TCP port there. Otherwise use the kubeconfig from the cluster's network, or through a VPN " +
+      "or an SSH tunnel.",
+    cluster,
+  );
+}
+
+/** The code of the error that a TLS handshake with the kubeconfig's server ends with; undefined if it succeeds. */
+export function connectionProblem(kubeconfig: string, timeout = 5_000): Promise<string | undefined> {
+  const { host, port, caCertificate, serverName } = clusterOf(kubeconfig);
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, ca: caCertificate, servername: serverName, timeout });
+    const end = (problem?: string): void => {
+      socket.destroy();
+      resolve(problem);
+    };
+    socket.once("secureConnect", () => end());
+    socket.once("timeout", () => end("ETIMEDOUT"));
+    socket.once("error", (error: NodeJS.ErrnoException) => end(error.code ?? error.name));
+  });
+}

@@ -1,0 +1,78 @@
+#!/usr/bin/env bash
+# Short-lived pods that test the pod network, one per node. They use flannel's image, which every node has, and its
+# BusyBox. Sourced, never run.
+load kube
+
+PROBE_NAMESPACE=kube-flannel
+PROBE_SELECTOR=app=kubeadm-ha-network-check
+PROBE_PORT=8080
+# The exit code of a probe whose image lacks the tools.
+PROBE_NO_TOOLS=127
+
+# probe_manifest NODE IMAGE: a pod that answers each connection with the name of its node. It has no priority class,
+# because a full node would evict a workload for it.
+probe_manifest() {
+  cat <<POD
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: network-check-$1
+  namespace: $PROBE_NAMESPACE
+  labels: {${PROBE_SELECTOR/=/: }}
+spec:
+  nodeName: "$1"
+  tolerations: [{operator: Exists}]
+  restartPolicy: Never
+  activeDeadlineSeconds: $DEADLINE
+  terminationGracePeriodSeconds: 0
+  automountServiceAccountToken: false
+  securityContext: {runAsNonRoot: true, runAsUser: 65534, seccompProfile: {type: RuntimeDefault}}
+  containers:
+    - name: probe
+      image: $2
+      command:
+        - sh
+        - -c
+        - |
+          command -v nc && command -v nslookup || exit $PROBE_NO_TOOLS
+          while true; do nc -l -p $PROBE_PORT -e echo $1 || sleep 1; done
+      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+POD
+}
+
+# probe_create NODE…: prints the API server's error if it fails.
+probe_create() {
+  local node image
+  image=$(kube -n "$PROBE_NAMESPACE" get daemonset flannel -o 'jsonpath={.spec.template.spec.containers[0].image}') ||
+    return 1
+  for node; do probe_manifest "$node" "$image"; done | kube_apply -f - >/dev/null
+}
+
+probe_delete_all() {
+  kube -n "$PROBE_NAMESPACE" delete pods --selector "$PROBE_SELECTOR" --wait=false >/dev/null
+}
+
+# probe_list: one line per probe, "NODE PHASE EXIT_CODE ADDRESS…"; the exit code is - for a container that has not
+# exited. A kubelet writes these fields, so the template escapes them.
+# shellcheck disable=SC2016  # a variable of the template
+probe_list() {
+  local template='{{range .items}}{{.spec.nodeName}} {{urlquery .status.phase}} {{$code := "-"}}'
+  template+='{{range .status.containerStatuses}}{{with .state.terminated}}{{$code = .exitCode}}{{end}}{{end}}{{$code}}'
+  template+='{{range .status.podIPs}} {{urlquery .ip}}{{end}}{{"\n"}}{{end}}'
+  kube -n "$PROBE_NAMESPACE" get pods --selector "$PROBE_SELECTOR" -o "go-template=$template" | sed 's/%3A/:/g'
+}
+
+# probe_last_event NODE: why its probe does not start.
+probe_last_event() {
+  kube -n "$PROBE_NAMESPACE" get events --field-selector "involvedObject.name=network-check-$1,type=Warning" \
+    -o 'go-template={{range .items}}{{printf "%q\n" .message}}{{end}}' | tail -n 1 | cut -c1-400
+}
+
+# probe_run NODE COMMAND…: runs it in the node's probe, for 4 s at most. Prints its output, then "exit STATUS". Without
+# that line, the command could not be started.
+probe_run() {
+  # shellcheck disable=SC2016  # for the shell in the pod
+  timeout 20 kubectl --kubeconfig "$KUBE_CONFIG" -n "$PROBE_NAMESPACE" exec "network-check-$1" -- \
+    sh -c 'timeout 4 "$@" </dev/null 2>&1; echo "exit $?"' sh "${@:2}" 2>&1 </dev/null || true
+}

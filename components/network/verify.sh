@@ -1,0 +1,221 @@
+#!/usr/bin/env bash
+# Verifies that pods reach pods on other nodes and cluster DNS, or reports what the cluster still needs.
+#
+#   verify.sh flannel|none
+#
+# Input: nodes (their names, one per line), dns-domain, pki/ca.crt. Run on any control-plane node.
+# The nodes form a ring: a pod on each node connects to the pod on the next node, and queries cluster DNS.
+# Guarantees: its pods are removed again. A node that is not Ready is skipped with a warning.
+# shellcheck disable=SC2016  # conditions for awk
+set -euo pipefail
+
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# shellcheck source=components/shell/load.sh
+. "$here/../shell/load.sh"
+load kube addons network/probe
+
+# The listed nodes, one per line: "NAME READY", followed by "uninitialized" until a cloud controller has initialized it.
+NODES=$INPUT/node-states
+# The probes on Ready nodes, as probe_list prints them.
+PROBES=$INPUT/probes
+# One file per check: NAME.passed, or NAME.failed with the problem and the likely cause on a line each.
+RESULTS=$INPUT/results
+# Seconds for which a failed check is repeated. Routes and Service rules reach a new node within seconds, but a node
+# that has just failed stays Ready for 50 s.
+PATIENCE=75
+
+read_nodes() {
+  local template='{{range .items}}{{.metadata.name}} '
+  template+='{{range .status.conditions}}{{if eq .type "Ready"}}{{urlquery .status}}{{end}}{{end}}'
+  template+='{{range .spec.taints}}'
+  template+='{{if eq .key "node.cloudprovider.kubernetes.io/uninitialized"}} uninitialized{{end}}{{end}}{{"\n"}}{{end}}'
+  kube_ask get nodes -o "go-template=$template" >"$INPUT/all-nodes"
+  awk 'NR == FNR { listed[$1]; next } $1 in listed' "$INPUT/nodes" "$INPUT/all-nodes" >"$NODES"
+}
+
+# names CONDITION FILE: the first word of each line that meets the awk condition, separated by spaces.
+names() {
+  awk "$1 { print \$1 }" "$2" | paste -sd' '
+}
+
+read_probes() {
+  read_nodes
+  poll 120 "the API server to list the network check's pods" list_probes
+  awk 'NR == FNR { if ($2 == "True") ready[$1]; next } $1 in ready' "$NODES" "$INPUT/all-probes" >"$PROBES"
+}
+
+list_probes() {
+  probe_list >"$INPUT/all-probes"
+}
+
+# start_probes: fails without ending the step if an admission policy rejects the pods.
+start_probes() {
+  local error pending end=$((SECONDS + 60))
+  # An interrupted run may have left some.
+  poll 120 "the API server to delete the pods of an earlier network check" probe_delete_all
+  trap 'probe_delete_all || true' EXIT
+  # shellcheck disable=SC2046  # one argument per node
+  until error=$(probe_create $(names '$2 == "True"' "$NODES") 2>&1); do
+    if [[ $error =~ [Ff]orbidden|denied ]]; then
+      warn "the pod network was not verified, because the cluster rejects the test pods: ${error%%$'\n'*}"
+      return 1
+    fi
+    [ "$SECONDS" -lt "$end" ] || fail "cannot create the pods that verify the network: $error"
+    sleep 1
+  done
+  end=$((SECONDS + 180))
+  while read_probes; do
+    pending=$(awk '$2 == "Pending" || ($2 == "Running" && NF < 4) { print $1; exit }' "$PROBES")
+    [ -n "$pending" ] || return 0
+    [ "$SECONDS" -lt "$end" ] ||
+      fail "a test pod does not start on $pending: $(probe_last_event "$pending")" "a node that runs pods" \
+        "inspect the flannel pod of that node: kubectl -n kube-flannel get pods -o wide"
+    sleep 0.5
+  done
+}
+
+# check_exec NODE OUTPUT: prints the problem and fails if the command did not run in the probe.
+check_exec() {
+  [[ $'\n'$2 != *$'\n'"exit "* ]] || return 0
+  echo "the API server cannot run a command in a pod on $1: $(tail -n 1 <<<"$2" | cut -c1-300)"
+  echo "allow TCP port 10250 from the control-plane nodes to $1, and check that its kubelet runs"
+  return 1
+}
+
+# check_traffic FROM TO ADDRESS
+check_traffic() {
+  local output
+  output=$(probe_run "$1" nc "$3" "$PROBE_PORT")
+  check_exec "$1" "$output" || return 1
+  ! grep -qxF -- "$2" <<<"$output" || return 0
+  if [[ $output == *"exit 1" ]]; then
+    echo "a pod on $1 cannot reach a pod on $2: the connection to $3 was rejected"
+    echo "a host firewall on $1 or $2 probably rejects forwarded traffic; allow the pod CIDR (docs/hosts.md#firewalls)"
+  else
+    echo "a pod on $1 cannot reach a pod on $2: the connection to $3 timed out"
+    echo "a firewall or security group probably drops flannel's VXLAN traffic; allow UDP port 8472 between $1 and $2"
+  fi
+  return 1
+}
+
+# check_dns NODE SERVER ADDRESS: the name of the Service `kubernetes` has to resolve to ADDRESS.
+check_dns() {
+  local output
+  output=$(probe_run "$1" nslookup "kubernetes.default.svc.$(cat "$INPUT/dns-domain")." "$2")
+  check_exec "$1" "$output" || return 1
+  ! grep -qxF "Address: $3" <<<"$output" || return 0
+  echo "a pod on $1 gets no answer from cluster DNS at $2; CoreDNS runs on: $(dns_nodes)"
+  echo "CoreDNS, or kube-proxy on $1, is probably not running; check 'kubectl -n kube-system get pods -o wide'. \
+If both run, allow UDP port 8472 between these nodes"
+  return 1
+}
+
+dns_nodes() {
+  local nodes
+  nodes=$(kube -n kube-system get pods -l k8s-app=kube-dns -o 'jsonpath={.items[*].spec.nodeName}') || true
+  echo "${nodes:-no node}"
+}
+
+# start_check NAME COMMAND…: in the background, at most eight at a time, unless it has passed already.
+start_check() {
+  local result=$RESULTS/$1
+  [ ! -e "$result.passed" ] || return 0
+  while [ "$(jobs -pr | wc -l)" -ge 8 ]; do wait -n || true; done
+  { ! "${@:2}" >"$result.failed" || mv "$result.failed" "$result.passed"; } &
+}
+
+start_traffic_checks() {
+  local from to address addresses
+  # Each running probe with its successor; the last with the first.
+  while read -r from to _ _ addresses; do
+    for address in $addresses; do start_check "$from-$address" check_traffic "$from" "$to" "$address"; done
+  done < <(awk '$2 == "Running" { node[++n] = $1; line[n] = $0 }
+    END { for (i = 1; n > 1 && i <= n; i++) print node[i], line[i % n + 1] }' "$PROBES")
+}
+
+# start_dns_checks SERVER ADDRESS
+start_dns_checks() {
+  local node
+  for node in $(names '$2 == "Running"' "$PROBES"); do start_check "$node-dns" check_dns "$node" "$@"; done
+}
+
+# await_checks COMMAND…: repeats the checks that it starts until all have passed, or fails with their problems.
+await_checks() {
+  local failed end="" problems
+  mkdir -p "$RESULTS"
+  while true; do
+    "$@"
+    wait
+    failed=("$RESULTS"/*.failed)
+    [ -e "${failed[0]}" ] || return 0
+    end=${end:-$((SECONDS + PATIENCE))}
+    [ "$SECONDS" -lt "$end" ] || break
+    rm "${failed[@]}"
+    sleep 1
+    read_probes
+  done
+  problems=$(head -qn 1 "${failed[@]:0:3}" | paste -sd';' | sed 's/;a pod/; a pod/g')
+  [ "${#failed[@]}" -le 3 ] || problems+="; $((${#failed[@]} - 3)) more checks failed"
+  fail "$problems" "pods that reach each other and cluster DNS" "$(sed -n 2p "${failed[0]}"); then run 'pulumi up'"
+}
+
+# service_address NAMESPACE NAME: prints nothing if there is no such Service.
+service_address() {
+  kube_ask -n "$1" get service "$2" --ignore-not-found -o 'jsonpath={.spec.clusterIP}'
+}
+
+verify_flannel() {
+  local server api skipped verified="pod traffic and cluster DNS work"
+  begin "verifying pod traffic between nodes"
+  poll 600 "flannel to run on every node" addons_rolled_out kube-flannel flannel
+  read_nodes
+  start_probes || return 0
+  if [ -n "$(names "\$3 == $PROBE_NO_TOOLS" "$PROBES")" ]; then
+    warn "the pod network was not verified, because the flannel image has no nc or nslookup; use upstream's image"
+    return
+  fi
+  await_checks start_traffic_checks
+
+  server=$(service_address kube-system kube-dns)
+  api=$(service_address default kubernetes)
+  [ -n "$server" ] || warn "cluster DNS was not verified, because there is no Service kube-dns in kube-system"
+  # CoreDNS does not tolerate the taint of an uninitialized node.
+  if [ -n "$server" ] && [ -n "$(names '$3 != "uninitialized"' "$NODES")" ]; then
+    begin "verifying cluster DNS"
+    await_checks start_dns_checks "$server" "$api"
+  else
+    verified="pod traffic works"
+  fi
+
+  skipped=$(awk 'FILENAME == ARGV[1] { if ($2 == "Running") done[$1]; next } !($1 in done) { print $1 }' \
+    "$PROBES" "$INPUT/nodes" | paste -sd' ')
+  [ -z "$skipped" ] || warn "the pod network was not verified on nodes that are not Ready or rejected the pod: $skipped"
+  report "$verified on $(grep -c ' Running ' "$PROBES") nodes"
+}
+
+report_missing_cni() {
+  local waiting
+  waiting=$(names '$2 != "True"' "$NODES")
+  if [ -z "$waiting" ]; then
+    report "all nodes are Ready; pod traffic is not verified with cni: none"
+  else
+    warn "the cluster needs a pod network (cni: none). Install a CNI plugin with the exported kubeconfig. Until it \
+runs, these nodes are not Ready and run no ordinary pods, including CoreDNS: $waiting"
+  fi
+}
+
+report_missing_cloud_controller() {
+  local waiting
+  waiting=$(names '$3 == "uninitialized"' "$NODES")
+  [ -z "$waiting" ] ||
+    warn "the cluster needs a cloud controller manager (cloudProvider: external). Install it with the exported \
+kubeconfig. Until it has initialized them, these nodes run no ordinary pods, including CoreDNS: $waiting"
+}
+
+main() {
+  kube_require_here
+  if [ "$1" = flannel ]; then verify_flannel; else read_nodes && report_missing_cni; fi
+  report_missing_cloud_controller
+}
+
+main "$@" </dev/null

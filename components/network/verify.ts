@@ -1,0 +1,50 @@
+import * as pulumi from "@pulumi/pulumi";
+import { instanceOf, type MachineArgs } from "../machine/machine";
+import { onAny } from "../remote/on-any";
+import { newReports } from "../remote/reports";
+import { inside } from "../remote/step";
+import { fingerprint } from "../values/fingerprint";
+import type { Cni } from "./network";
+
+/** The arguments of {@link NetworkCheck}. */
+export interface NetworkCheckArgs {
+  /** The control-plane nodes. Any of them can run the check. */
+  controlPlanes: MachineArgs[];
+  /** All nodes, including the control-plane nodes. */
+  nodes: MachineArgs[];
+  /** The pod network. */
+  cni: Cni;
+  /** The cluster's DNS domain. */
+  dnsDomain: string;
+  /** The cluster CA's certificate in PEM. */
+  caCertificate: pulumi.Input<string>;
+  /** Values whose change repeats the check, besides the nodes. */
+  repeatOn: pulumi.Input<string>[];
+}
+
+/** Verifies pod traffic between nodes and cluster DNS, or warns about what the user still has to install. */
+export class NetworkCheck extends pulumi.ComponentResource {
+  /** Whether the check ran during this update. Resolves when the check has finished. */
+  readonly ran: pulumi.Output<boolean>;
+
+  constructor(name: string, args: NetworkCheckArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("kubeadm-ha:index:NetworkCheck", name, {}, opts);
+    const { nodes, cni } = args;
+    const names = nodes.map((node) => `${node.name}\n`).join("");
+    const checked = pulumi.all([...nodes.map(instanceOf), ...args.repeatOn]);
+    const verify = onAny(
+      `${name}-verify`,
+      {
+        machines: args.controlPlanes,
+        script: "network/verify.sh",
+        args: [cni],
+        input: { nodes: names, "dns-domain": `${args.dnsDomain}\n`, "pki/ca.crt": args.caCertificate },
+        deadline: 1800,
+        replaceOn: [checked.apply((values) => fingerprint(cni, names, ...values))],
+      },
+      inside(this, opts),
+    );
+    this.ran = newReports(verify).apply((lines) => lines.length > 0);
+    this.registerOutputs();
+  }
+}

@@ -209,14 +209,14 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       { controlPlanes, nodes, cni, dnsDomain: args.dnsDomain ?? "cluster.local", caCertificate, repeatOn },
       { ...parent, dependsOn: roster },
     );
-    if (!pulumi.runtime.isDryRun())
-      pulumi.all([exported, check.ran]).apply(([text, ran]) => (ran ? warnIfUnreachable(text, this) : undefined));
+    const checked = warnIfUnreachable(exported, check.ran, this);
 
     this.endpoint = endpoint;
     this.caCertificate = ca.trusted;
     // Whoever uses the kubeconfig thereby waits for every control plane. Before there is a cluster it is not known: a
     // provider would ask for one in a preview.
     this.kubeconfig = pulumi.all([exported, init.init.id, ...up]).apply(([text]) => text);
-    this.registerOutputs({ endpoint, caCertificate: ca.trusted, kubeconfig: this.kubeconfig });
+    // `checked` has no value. It keeps a component package running until the warning is logged.
+    this.registerOutputs({ endpoint, caCertificate: ca.trusted, kubeconfig: this.kubeconfig, checked });
   }
 }

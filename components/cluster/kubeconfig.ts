@@ -15,10 +15,21 @@ export function exportedKubeconfig(
 }
 
 /**
- * Warns if the machine that runs Pulumi cannot reach the API with the kubeconfig. It is not an error, because a cluster
- * behind a bastion is often meant to be private.
+ * If `due`, warns when the machine that runs Pulumi cannot reach the API with the kubeconfig. It is not an error,
+ * because a cluster behind a bastion is often meant to be private. Does nothing in a preview.
  */
-export async function warnIfUnreachable(kubeconfig: string, cluster: pulumi.Resource): Promise<void> {
+export function warnIfUnreachable(
+  kubeconfig: pulumi.Output<string>,
+  due: pulumi.Output<boolean>,
+  cluster: pulumi.Resource,
+): pulumi.Output<void> | undefined {
+  if (pulumi.runtime.isDryRun()) return undefined;
+  return pulumi
+    .unsecret(pulumi.all([kubeconfig, due]))
+    .apply(async ([text, due]) => (due ? check(text, cluster) : undefined));
+}
+
+async function check(kubeconfig: string, cluster: pulumi.Resource): Promise<void> {
   const problem = await connectionProblem(kubeconfig);
   if (problem === undefined) return;
   // The addresses are left out, because they may be secrets.

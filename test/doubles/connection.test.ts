@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { isSecret, Provider, secret, UNKNOWN, type Values } from "../support/provider.js";
+import { newSshKey } from "../support/ssh-key.js";
 import { closedPort, Sshd } from "./sshd.js";
 
 const COMMAND = "command:remote:Command";
@@ -82,8 +83,10 @@ describe("dialling", () => {
   });
 
   test("offers only the pinned host key's algorithm, so Ed25519 and ECDSA connect and RSA does not", async () => {
-    const server = await Sshd.start("ecdsa", "rsa");
-    const { ecdsa, rsa } = server.otherHostKeys;
+    const server = await Sshd.start("ecdsa");
+    const { ecdsa } = server.otherHostKeys;
+    // ssh2 offers ssh-rsa for any RSA key, unlike OpenSSH. So the server has none, and the error shows the offer.
+    const rsa = newSshKey("", "rsa");
     const pinned = (hostKey: unknown) =>
       provider.create(COMMAND, on({ create: "true" }, { ...server.connection, hostKey, dialErrorLimit: 1 }));
     try {

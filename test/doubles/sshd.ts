@@ -11,7 +11,7 @@ import { newSshKey } from "../support/ssh-key.js";
 export class Sshd {
   private readonly server: Server;
   private readonly hostKey = newSshKey();
-  /** The server's other host keys. As in OpenSSH 8.8 and later, the RSA key works only with SHA-2. */
+  /** The server's other host keys. */
   readonly otherHostKeys: Record<string, { private: string; public: string }>;
   private readonly userKey = newSshKey();
   private readonly open = new Set<Connection>();
@@ -24,10 +24,9 @@ export class Sshd {
   private constructor(types: string[]) {
     this.otherHostKeys = Object.fromEntries(types.map((type) => [type, newSshKey("", type)]));
     const hostKeys = [this.hostKey, ...Object.values(this.otherHostKeys)].map((key) => key.private);
-    const algorithms = { serverHostKey: ["ssh-ed25519", "ecdsa-sha2-nistp256", "rsa-sha2-512", "rsa-sha2-256"] };
     const user = ssh2.utils.parseKey(this.userKey.public);
     if (user instanceof Error) throw user;
-    const protocol = new ssh2.Server({ hostKeys, algorithms }, (client) => {
+    const protocol = new ssh2.Server({ hostKeys }, (client) => {
       this.connections++;
       this.open.add(client);
       client.on("close", () => this.open.delete(client));

@@ -3,6 +3,8 @@ import { dirname, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { clusterSchema } from "./components/cluster/schema";
+import { giveUpSchema } from "./components/machine/members";
+import { isConfigSecret } from "./components/remote/sdk-internals";
 import { type Problem, problemText } from "./components/values/problems";
 import { explain, type SchemaError, schemaErrors, without } from "./components/values/schema-errors";
 import { environmentProblems, semanticProblems } from "./config/checks";
@@ -12,8 +14,6 @@ import { namedProblems, type SecretText, secretTexts, withoutTexts, writtenIn } 
 import { machinesSchema } from "./sources";
 
 const authority = z.strictObject({ certificate: z.string(), privateKey: z.string() });
-const notGivenUp = ({ input }: { input?: unknown }) =>
-  `"${input}" is not a machine's name and address; example: "cp-2 10.0.0.12"`;
 /** The whole configuration. */
 export const configSchema = z.strictObject({
   machines: machinesSchema.describe("The machines, by their roles in the cluster."),
@@ -22,8 +22,7 @@ export const configSchema = z.strictObject({
     .strictObject({ cluster: authority.optional(), etcd: authority.optional(), frontProxy: authority.optional() })
     .optional()
     .describe("Custom CAs, each a certificate with its key. Default: all CAs are made."),
-  giveUp: z
-    .array(z.string().regex(/^\S+ \S+$/, { error: notGivenUp }))
+  giveUp: giveUpSchema
     .optional()
     .describe(
       "Machines that are lost, each as `name address`: lets a list pass that keeps no majority. Default: none.",
@@ -67,9 +66,6 @@ export function readConfig(): Config & { secrets: SecretText[] } {
     throw new pulumi.RunError(withoutTexts(error.message, secrets));
   }
 }
-
-/** Whether the stack's file has a secret in a key, at whatever depth. The SDK has it, and does not say so. */
-const { isConfigSecret } = pulumi.runtime as unknown as { isConfigSecret(key: string): boolean };
 
 /**
  * The values of a stack's file, which holds objects and lists as JSON and everything else as text, and what could not

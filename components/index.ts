@@ -9,7 +9,7 @@ export * from "./kubeadm/options";
 export * from "./kubeadm/security-options";
 export { LoadBalancers, type LoadBalancersArgs } from "./load-balancer/load-balancers";
 export { LoadBalancerKind, type LoadBalancerOptions } from "./load-balancer/options";
-export type { ApiServerArgs, MachineArgs, SshArgs, SshProxyArgs } from "./machine/machine";
+export type { ApiServerArgs, AwsPlacement, MachineArgs, SshArgs, SshProxyArgs } from "./machine/machine";
 export * from "./machine/worker-pool";
 export { type StaticMachine, type StaticSsh, staticMachines } from "./machines/static";
 export { Cni } from "./network/network";

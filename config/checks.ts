@@ -17,8 +17,16 @@ export function semanticProblems(config: Config, known: string[] = []): Problem[
   const source = sourceOf(machines);
   const controlPlaneEndpoint =
     cluster.controlPlaneEndpoint ?? (source.bringsEndpoint?.(machines) ? laterEndpoint : undefined);
+  const placements = source.placements?.(machines) ?? {};
+  const placed = (list: { name: string }[]) => list.map((machine) => ({ ...machine, aws: placements[machine.name] }));
+  const lists = {
+    controlPlanes: placed(machines.controlPlanes),
+    loadBalancers: placed(machines.loadBalancers),
+    etcd: placed(machines.etcd),
+    workerPools: machines.workerPools.map((pool) => ({ ...pool, machines: placed(pool.machines) })),
+  };
   const problems = [
-    ...validate({ ...machines, options: { ...cluster, controlPlaneEndpoint, authorities } }, configPaths),
+    ...validate({ ...lists, options: { ...cluster, controlPlaneEndpoint, authorities } }, configPaths),
     ...source.checks(machines, config),
   ];
   return problems.filter(

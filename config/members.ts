@@ -1,47 +1,22 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { InstallMode } from "../components";
-import { problemText } from "../components/values/problems";
-import { socketHost } from "../components/values/socket-address";
+import type { KubeadmClusterArgs } from "../components";
+import { type ClusterRecord, stackContexts } from "../components/cluster/guard";
+import { previousOutputs } from "../components/remote/sdk-internals";
 import type { Config } from "../config";
 import { sourceOf } from "../sources";
-import { judgeEndpoint, judgeMembers, judgeNewcomers, judgeVersion } from "./present";
 
-type Lists = Pick<Config, "machines" | "cluster" | "giveUp">;
+type Lists = Pick<Config, "machines" | "cluster">;
 
-/** Refuses lists and versions that no cluster would live through that is there, and tells what is let pass. */
-export async function refuseByMembers(config: Lists): Promise<void> {
-  const { members, version, endpoint } = (await present()) ?? {};
-  const listed = membersOf<string>(config, config.machines.controlPlanes, config.machines.etcd);
-  const judged = [judgeMembers(members, listed, config.giveUp)];
-  if (endpoint !== undefined && members?.generation === listed.generation)
-    judged.push(judgeEndpoint(endpoint, hostOf(config)));
-  if (version !== undefined && members?.generation === listed.generation) {
-    const { kubernetesVersion: wanted, install } = config.cluster;
-    judged.push(judgeVersion(version, wanted));
-    if (version !== wanted && install?.mode !== InstallMode.Packages)
-      judged.push(judgeNewcomers(members.controlPlanes, listed.controlPlanes, version));
-  }
-  const [problems, notes] = [judged.flatMap((each) => each.problems), judged.flatMap((each) => each.notes)];
-  if (problems.length > 0) throw new pulumi.RunError(problemText(problems));
-  for (const note of notes) await pulumi.log.warn(note);
-}
-
-/** Where clients are to reach the API, as far as it is known before a source makes machines, and which key says so. */
-function hostOf({ machines, cluster }: Lists): { path: string; host?: string } {
-  const { controlPlaneEndpoint, endpointName, loadBalancer } = cluster;
-  if (controlPlaneEndpoint !== undefined)
-    return { path: "cluster.controlPlaneEndpoint", host: socketHost(controlPlaneEndpoint.toLowerCase()) };
-  if (endpointName !== undefined) return { path: "cluster.endpointName", host: endpointName };
-  const { virtualAddress } = loadBalancer ?? {};
-  if (virtualAddress !== undefined) return { path: "cluster.loadBalancer.virtualAddress", host: virtualAddress };
-  const [first] = machines.loadBalancers as { address?: string; privateAddress?: string }[];
-  return { path: "machines.loadBalancers", host: first?.privateAddress ?? first?.address };
+/** Makes the cluster's guards name configuration keys, and lets them fall back on the stack's outputs. */
+export function inStack(args: KubeadmClusterArgs, config: Lists): KubeadmClusterArgs {
+  const paths = { machines: "machines.", options: "cluster." };
+  stackContexts.set(args, { paths, formerRecord: () => formerRecord(config, args.generation ?? "1") });
+  return args;
 }
 
 /**
- * Who is in the cluster, of these lists: the output `members`, which tells the next run of this one. Addresses are
- * those of the lists: a source that makes machines knows them later than a configuration is judged. Pure.
+ * The stack output `members`.
  */
 export function membersOf<Address>(
   { machines, cluster: { generation = "1" } }: Lists,
@@ -69,20 +44,35 @@ const shape = z.object({
   endpoint: z.string().optional(),
 });
 
-/**
- * Who was in the cluster after the last `up` of this stack in which all joined, the version that this was for, and
- * where clients reach it: its outputs `members`, `version` and `endpoint`; undefined where there are none. The engine
- * has that at hand. A StackReference of the stack to itself would have to know what the backend calls it, read it from
- * there, and put all outputs, the kubeconfig among them, into the state once more.
- */
-async function present(): Promise<z.infer<typeof shape> | undefined> {
-  const urn = await urnOfStack();
-  if (urn === undefined) return undefined;
-  const found = await pulumi.runtime.invoke("pulumi:pulumi:getResource", { urn });
-  return shape.safeParse(found?.state).data;
-}
-
-async function urnOfStack(): Promise<string | undefined> {
+/** The stack's outputs `members`, `version` and `endpoint` as a record, if the previous update left them. */
+async function formerRecord({ machines, cluster }: Lists, generation: string): Promise<ClusterRecord | undefined> {
   const stack = pulumi.runtime.getStackResource();
-  return stack && new Promise((resolve) => stack.urn.apply(resolve));
+  const outputs = stack === undefined ? {} : await previousOutputs(stack);
+  if (outputs.members === undefined) return undefined;
+  const parsed = shape.safeParse(outputs);
+  if (!parsed.success)
+    throw new pulumi.RunError(
+      "the stack outputs members, version and endpoint cannot be read, so this update cannot be checked\n" +
+        `  found: unexpected content in ${parsed.error.issues.map(({ path }) => path.join(".")).join(", ")}\n` +
+        "  expected: outputs that kubeadm-ha has written\n" +
+        "  to do: use the version that last updated the stack, or remove members from the outputs with " +
+        "'pulumi state edit'",
+    );
+  const { members, version, endpoint } = parsed.data;
+  // The outputs have the configured generation, and kinds in the source's own notation. Only a difference matters.
+  if (members.generation !== (cluster.generation ?? "1")) return undefined;
+  const kinds = sourceOf(machines).kinds?.(machines) ?? {};
+  const converted = (machines: z.infer<typeof list>) =>
+    machines.map(({ name, address, kind = kinds[name] }) => ({
+      name,
+      address,
+      kind: kind === kinds[name] ? undefined : "changed",
+    }));
+  return {
+    generation,
+    controlPlanes: converted(members.controlPlanes),
+    etcd: converted(members.etcd),
+    version,
+    endpoint: endpoint === undefined ? undefined : { address: endpoint },
+  };
 }

@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as exported from "../components";
-import { urnOf } from "../components/remote/urn";
+import { urnOf } from "../components/remote/sdk-internals";
 import { problemText, withoutTrace } from "../components/values/problems";
 import { type Property, settled, settledObject, type Types } from "./arguments";
+import { markSecretOptions } from "./secret-options";
 
 type Component = new (name: string, args: unknown, opts: pulumi.ComponentResourceOptions) => pulumi.ComponentResource;
 
@@ -21,6 +22,8 @@ export class ComponentPackage implements pulumi.provider.Provider {
   constructor(readonly schema: string) {
     this.known = JSON.parse(schema);
     this.version = this.known.version;
+    for (const { properties } of Object.values(this.known.types)) markSecretOptions(properties, false);
+    for (const { inputProperties } of Object.values(this.known.resources)) markSecretOptions(inputProperties, false);
   }
 
   /** Makes a component. Fails with all that is wrong with its arguments, before anything is made. */

@@ -4,6 +4,7 @@ import { getPulumiComponents } from "@pulumi/pulumi/provider/experimental/provid
 import { generateSchema } from "@pulumi/pulumi/provider/experimental/schema.js";
 import ts from "typescript";
 import type { Property } from "./arguments";
+import { markSecretOptions } from "./secret-options";
 
 /** The package.json of the package. */
 interface Manifest {
@@ -53,6 +54,8 @@ export function packageSchema(root: string, manifest: Manifest, exported: object
   const { program } = analyzer as unknown as { program: ts.Program };
   // TypeScript has slashes on every system.
   const docs = documentation(program, dirname(main).replaceAll("\\", "/"), exported);
+  for (const type of Object.values(schema.types)) if ("properties" in type) markSecretOptions(type.properties, true);
+  for (const resource of Object.values(schema.resources)) markSecretOptions(resource.inputProperties, true);
   const waiting = typesWithOutputs(schema.types);
 
   for (const [token, resource] of Object.entries(schema.resources)) {

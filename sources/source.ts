@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
-import type { KubeadmClusterArgs, MachineArgs } from "../components";
+import type { AwsPlacement, KubeadmClusterArgs, MachineArgs } from "../components";
 import type { MachineLists } from "../components/machine/machine-lists";
 import type { Problem } from "../components/values/problems";
 import type { SshKeys } from "./ssh";
@@ -21,6 +21,12 @@ export interface MachineSource<Schema extends z.ZodType> {
    * @default nothing
    */
   kinds?(machines: z.infer<Schema>): { [machine: string]: string };
+  /**
+   * What the machines will have as {@link MachineArgs.aws}, by name, so that the cluster's checks of it run together
+   * with all others.
+   * @default nothing
+   */
+  placements?(machines: z.infer<Schema>): { [machine: string]: AwsPlacement };
   /** Makes or finds the machines. `stack` is the name of what is made. */
   machines(stack: string, machines: z.infer<Schema>, around: AroundMachines): SourcedMachines;
 }
@@ -32,6 +38,8 @@ type Roles = Pick<KubeadmClusterArgs, "controlPlanes" | "loadBalancers" | "etcdM
 export interface AroundMachines extends SshKeys {
   /** The key `cluster`. */
   cluster: Omit<KubeadmClusterArgs, keyof Roles | "authorities">;
+  /** The key `giveUp`. */
+  giveUp?: string[];
   /** The configuration of Pulumi's providers, such as `aws:region`. */
   providers: { [key: string]: string };
 }

@@ -92,4 +92,10 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    * @default "1"
    */
   generation?: string;
+  /**
+   * Machines that are permanently lost, each as `name address`, such as `cp-2 10.0.0.12`. Allows one update to remove
+   * or replace them although no majority stays. The machines still check etcd's quorum.
+   * @default none
+   */
+  giveUp?: string[];
 }

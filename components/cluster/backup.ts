@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CertificateMode, type CertificateOptions } from "../kubeadm/certificate-options";
 import { known } from "../machine/known";
+import { hideConfigSecrets } from "../remote/secrets";
 import { type Backup, snapshotFiles } from "../snapshots/files";
 import type { BackupOptions } from "../snapshots/options";
 import { InstallMode, type InstallOptions } from "../software/options";
@@ -37,7 +38,7 @@ export function refuseUnfit(options: BackupOptions, settled: Backup): void {
 }
 
 /** The options as everybody may see them. */
-export function withoutKeys(options: BackupOptions): BackupOptions {
+function withoutKeys(options: BackupOptions): BackupOptions {
   if (options.copyTo === undefined) return options;
   const { privateKey, secretAccessKey, ...copyTo } = options.copyTo;
   return { ...options, copyTo };
@@ -46,9 +47,9 @@ export function withoutKeys(options: BackupOptions): BackupOptions {
 /** The arguments of a component as everybody may see them. */
 export function shownOf<Args extends { install?: InstallOptions; backup?: BackupOptions }>(args: Args): Args {
   const { install, backup } = args;
-  return {
+  return hideConfigSecrets({
     ...args,
     ...(install ? { install: withoutPasswords(install) } : {}),
     ...(backup ? { backup: withoutKeys(backup) } : {}),
-  };
+  });
 }

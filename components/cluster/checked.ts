@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { placeProblems, sshProblems } from "../machine/checks";
 import { known, laterProblems } from "../machine/known";
 import { listProblems, placed, placedMachines, poolLists } from "../machine/machine-lists";
+import { giveUpSchema } from "../machine/members";
 import { addressesOf, sharedAddress, takeNames, takenNames } from "../machine/names";
 import { machineShapeProblems } from "../machine/schema";
 import { customCasSchema } from "../pki/schema";
@@ -12,6 +13,7 @@ import type { KubeadmClusterArgs } from "./args";
 import { laterEndpoint } from "./checks/plan";
 import { clusterNames } from "./names";
 import { clusterSchema, laterOptions } from "./schema";
+import { checkLaterOptions, type WithPlainOptions, withoutLaterOptions } from "./secret-options";
 import { validate } from "./validate";
 import { type Release, releaseOf } from "./versions";
 
@@ -24,13 +26,32 @@ const inputs = [
   /^(controlPlanes|loadBalancers|etcdMachines|workerPools)\[/,
 ];
 
-const optionsSchema = clusterSchema.extend({ authorities: customCasSchema });
+const optionsSchema = clusterSchema.extend({ authorities: customCasSchema, giveUp: giveUpSchema.optional() });
 
-/**
- * The tested companions of the version, for a cluster of that name below PARENT; throws one error with every
- * problem, before any resource is registered.
- */
-export function checkedRelease(name: string, args: KubeadmClusterArgs, parent?: pulumi.Resource): Release {
+/** What the validation of a cluster's arguments yields. */
+export interface Checked {
+  /** The tested companions of the version. */
+  release: Release;
+  /** Rejects if options that are resolved later turn out to be invalid. */
+  validated: Promise<void>;
+}
+
+/** Validates a cluster's arguments, and throws one error with every problem before any resource is registered. */
+export function checkCluster(name: string, args: KubeadmClusterArgs, parent?: pulumi.Resource): Checked {
+  const title = `KubeadmCluster "${name}"`;
+  const problemsOf = (given: WithPlainOptions<KubeadmClusterArgs>) => clusterProblems(name, given, parent);
+  const problems = problemsOf(withoutLaterOptions(args));
+  const release = problems.length === 0 ? releaseOf(args.kubernetesVersion) : undefined;
+  if (release === undefined) throw withoutTrace(new pulumi.RunError(problemText(problems, title)));
+  return { release, validated: checkLaterOptions(title, args, problemsOf) };
+}
+
+/** Every problem of the arguments. If there is none, the cluster's names are reserved. */
+function clusterProblems(
+  name: string,
+  args: WithPlainOptions<KubeadmClusterArgs>,
+  parent?: pulumi.Resource,
+): Problem[] {
   const {
     controlPlanes,
     loadBalancers = [],
@@ -40,13 +61,11 @@ export function checkedRelease(name: string, args: KubeadmClusterArgs, parent?: 
     authorities,
     ...plain
   } = known(args);
-  const refuse = (problems: Problem[]) =>
-    withoutTrace(new pulumi.RunError(problemText(problems, `KubeadmCluster "${name}"`)));
   const later = laterProblems(args, inputs);
   const laterLists = later.filter(({ path }) => /^(controlPlanes|loadBalancers|etcdMachines|workerPools)$/.test(path));
-  if (laterLists.length > 0) throw refuse(laterLists);
+  if (laterLists.length > 0) return laterLists;
   const noLists = listProblems({ controlPlanes, loadBalancers, etcdMachines: etcd, ...poolLists(workerPools) });
-  if (noLists.length > 0) throw refuse(noLists);
+  if (noLists.length > 0) return noLists;
   const options = { ...plain, authorities, controlPlaneEndpoint };
   const plan = { controlPlanes, loadBalancers, etcd, workerPools, options };
   const paths = { machines: "", options: "" };
@@ -75,8 +94,6 @@ export function checkedRelease(name: string, args: KubeadmClusterArgs, parent?: 
     path: path.replace(/^etcd(?=\[|$)/, "etcdMachines"),
     message: message.replace(/\betcd(?=\[)/g, "etcdMachines"),
   }));
-  const release = problems.length === 0 ? releaseOf(args.kubernetesVersion) : undefined;
-  if (release === undefined) throw refuse(problems);
-  takeNames(cluster);
-  return release;
+  if (problems.length === 0) takeNames(cluster);
+  return problems;
 }

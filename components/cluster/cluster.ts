@@ -21,11 +21,12 @@ import { Worker } from "../workers/workers";
 import type { KubeadmClusterArgs } from "./args";
 import { backupFiles, shownOf } from "./backup";
 import { clusterCertificates } from "./certificates";
-import { checkedRelease } from "./checked";
+import { checkCluster } from "./checked";
 import { joinCredentials, revoke } from "./credentials";
 import { endpointOf } from "./endpoint";
 import { etcdOnMachines } from "./etcd";
 import { formerCluster, formerEtcdPki, formerWorkers } from "./former";
+import { clusterGuard } from "./guard";
 import { nodeNetworks, nodeSoftware, prepareNodes } from "./hosts";
 import { exportedKubeconfig, warnIfUnreachable } from "./kubeconfig";
 
@@ -39,14 +40,24 @@ export class KubeadmCluster extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
 
   constructor(name: string, args: KubeadmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
-    const release = checkedRelease(name, args, opts?.parent);
-    const { controlPlanes, loadBalancers = [], workerPools = [], etcdMachines = [], authorities, ...plain } = args;
+    const { release, validated } = checkCluster(name, args, opts?.parent);
+    const {
+      controlPlanes,
+      loadBalancers = [],
+      workerPools = [],
+      etcdMachines = [],
+      authorities,
+      giveUp,
+      ...plain
+    } = args;
     const { kubernetesVersion, cni = Cni.Flannel, imageRepository, security, protect, generation = "1" } = args;
     const { install = { mode: InstallMode.Preinstalled }, endpointName, schedulable = false } = args;
     const shown = { ...shownOf(plain), cni };
     super("kubeadm-ha:index:KubeadmCluster", name, shown, pulumi.mergeOptions(lifeOf(opts), formerly(formerCluster)));
-    const parent = { parent: this };
     const { endpoint, alsoAt } = endpointOf(args);
+    const guard = clusterGuard(name, args, { endpoint, validated }, this);
+    const { removals } = guard;
+    const parent = { parent: this, dependsOn: guard.passed };
     const workers = workerPools.flatMap((pool) => pool.machines.map((machine) => ({ pool, machine })));
     const workerMachines = workers.map(({ machine }) => machine);
     const namespaces = namespacesOf[cni];
@@ -82,17 +93,16 @@ export class KubeadmCluster extends pulumi.ComponentResource {
             protect,
             generation,
             former: formerEtcdPki(name, this, opts),
+            removals,
           },
           parent,
         )
       : undefined;
     const etcdEndpoints = etcd?.cluster.endpoints ?? args.etcdEndpoints;
     const { proxy, timeSync } = install;
-    const { loadBalancers: balancers, shared: address } = balance(
-      name,
-      { ...args.loadBalancer, machines: loadBalancers, controlPlanes, caCertificate: ca.trusted, proxy, timeSync },
-      parent,
-    );
+    const balanced = { machines: loadBalancers, controlPlanes, caCertificate: ca.trusted, proxy, timeSync, removals };
+    const balancing = balance(name, { ...args.loadBalancer, ...balanced }, parent);
+    const { loadBalancers: balancers, shared: address } = balancing;
 
     const keys = encryptionKeys(security);
     const names = keys.filter((key) => key !== identity);
@@ -107,6 +117,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       etcdEndpoints,
       etcdTag: release.etcd,
       encryptionKeys: encryption.keys,
+      removals,
     };
 
     // How each of them leaves is known before anything is made of one, whatever becomes of the rest.
@@ -119,7 +130,11 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const leaves = [...members.map(({ leave }) => leave), ...balancers, ...(address ? [address] : [])];
     // Where machines make the CA themselves, it is known too late.
     const known = ca.pki && caCertificate;
-    const dissolved = dissolution(name, controlPlanes, leaves, kept, known);
+    const dissolved = dissolution(
+      name,
+      { machines: controlPlanes, before: [...leaves, ...balancing.leaves], caCertificate: known },
+      kept,
+    );
 
     // The cluster. `kubeadm init` reaches its own API server through the endpoint; the other hosts may still be getting
     // their software.
@@ -162,14 +177,15 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       ({ pool, machine }, i) =>
         new Worker(
           `${name}-${machine.name}`,
-          { ...worker, machine, pool, discovery: credentials.discovery[machine.name] },
+          { ...worker, machine, pool, removals, discovery: credentials.discovery[machine.name] },
           { ...parent, dependsOn: [...joinable, workerHosts[i], ...credentials.forWorkers, ...settled] },
         ),
     );
     const all = [...members, ...joined];
     revoke(name, { ...life, credentials, joined: all }, parent);
 
-    formerWorkers(name, controlPlanes[0], this, opts);
+    const former = formerWorkers(name, { machine: controlPlanes[0], removals }, this, opts);
+    guard.recordAfter([...up, ...(etcd?.cluster.joined ?? []), former.then(({ urn }) => urn)]);
 
     // Then what lives is changed, and who is not in the lists any more leaves.
     const rollout = new Rollout(
@@ -199,7 +215,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       pulumi.mergeOptions(parent, { dependsOn: rollout.turns }),
     );
     // A destroy also has to tell who is in the cluster by the last run that came to its end, and in no list any more.
-    dissolution(`${name}-roster`, controlPlanes, [roster], kept, caCertificate);
+    dissolution(name, { suffix: "-roster", machines: controlPlanes, before: [roster], caCertificate }, kept);
 
     // Finally, verify the result as a user would.
     const exported = exportedKubeconfig(kubeconfig, args.kubeconfigEndpoint);

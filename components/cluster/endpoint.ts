@@ -4,6 +4,7 @@ import { clusterAddress } from "../machine/machine";
 import { apiPort } from "../values/ports";
 import { socketAddress, wholeEndpoint } from "../values/socket-address";
 import type { KubeadmClusterArgs } from "./args";
+import type { Paths } from "./checks/plan";
 
 /** Where the API of a cluster is. */
 export interface Endpoint {
@@ -11,6 +12,17 @@ export interface Endpoint {
   endpoint: pulumi.Output<string>;
   /** Hosts of load balancers at which they reach it besides; these may change. */
   alsoAt: pulumi.Input<string>[];
+}
+
+/** The argument that decides a cluster's endpoint. */
+export function endpointPath(
+  { controlPlaneEndpoint, endpointName, loadBalancer }: KubeadmClusterArgs,
+  paths: Paths,
+): string {
+  if (controlPlaneEndpoint !== undefined) return `${paths.options}controlPlaneEndpoint`;
+  if (endpointName !== undefined) return `${paths.options}endpointName`;
+  if (loadBalancer?.virtualAddress !== undefined) return `${paths.options}loadBalancer.virtualAddress`;
+  return `${paths.machines}loadBalancers`;
 }
 
 /** Where the API of a cluster is, whoever runs what is in front of it. */

@@ -8,6 +8,7 @@ import { addressLines, type MachineArgs } from "../machine/machine";
 import type { Authority } from "../pki/authority";
 import { EtcdCertificates } from "../pki/etcd";
 import { noted } from "../remote/noted";
+import type { Removal, Removals } from "../remote/on-removal";
 import type { RolloutMachine } from "../rollout/rollout";
 import { dissolution } from "../roster/dissolution";
 import { Members } from "../roster/members";
@@ -37,6 +38,8 @@ export interface EtcdOnMachinesArgs {
   generation: string;
   /** What the certificates were known by. */
   former?: pulumi.Input<string>[];
+  /** Registers the removal of each machine. */
+  removals: Removals;
 }
 
 /** An etcd on machines of its own, without the turns in which living members change: the roll-out has those. */
@@ -68,7 +71,8 @@ export function etcdOnMachines(
     machines,
     hosts: ready.map(({ host }) => host),
     software: ready.map(({ software }) => software),
-    first: (leaves: pulumi.Resource[]) => dissolution(`${name}-etcd`, machines, leaves, { ...parent, protect }),
+    first: (before: Removal[]) => dissolution(name, { suffix: "-etcd", machines, before }, { ...parent, protect }),
+    removals: args.removals,
     certificates: certificates.members,
     options,
     flags: etcdFlags({ tlsMinVersion: args.tlsMinVersion }),

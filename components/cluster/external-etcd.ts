@@ -6,6 +6,7 @@ import { placeProblems, reachProblems, sshProblems } from "../machine/checks";
 import { known, laterProblems } from "../machine/known";
 import type { MachineArgs } from "../machine/machine";
 import { listProblems, placed } from "../machine/machine-lists";
+import { giveUpSchema } from "../machine/members";
 import { addressesOf, derived, type NamedComponent, namesOf, takeNames, takenNames } from "../machine/names";
 import { machineShapeProblems } from "../machine/schema";
 import { customCa } from "../pki/authority";
@@ -17,16 +18,17 @@ import { inside } from "../remote/step";
 import { Rollout } from "../rollout/rollout";
 import type { BackupOptions } from "../snapshots/options";
 import { InstallMode, type InstallOptions } from "../software/options";
-import { withoutPasswords } from "../software/registries";
 import { type Problem, problemText, withoutTrace } from "../values/problems";
 import { shapeProblems } from "../values/schema-errors";
-import { backupFiles, withoutKeys } from "./backup";
+import { backupFiles, shownOf } from "./backup";
 import { backupProblems } from "./checks/backup";
 import { etcdProblems } from "./checks/etcd";
 import { flagProblems } from "./checks/flags";
 import { installProblems } from "./checks/install";
 import { etcdOnMachines } from "./etcd";
+import { Guard } from "./guard";
 import { clusterSchema, laterOptions } from "./schema";
+import { checkLaterOptions, type WithPlainOptions, withoutLaterOptions } from "./secret-options";
 import { securitySchema } from "./security-schema";
 
 /** The arguments of {@link ExternalEtcd}. */
@@ -74,6 +76,12 @@ export interface ExternalEtcdArgs {
    * @default "1"
    */
   generation?: string;
+  /**
+   * Machines that are permanently lost, each as `name address`, such as `cp-2 10.0.0.12`. Allows one update to remove
+   * or replace them although no majority stays. The machines still check etcd's quorum.
+   * @default none
+   */
+  giveUp?: string[];
 }
 
 /**
@@ -94,8 +102,11 @@ export class ExternalEtcd extends pulumi.ComponentResource {
   readonly clientKey: pulumi.Output<string>;
 
   constructor(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentResourceOptions) {
-    const problems = argumentProblems(args, () => named(name, args, opts));
-    if (problems.length > 0) throw withoutTrace(new pulumi.RunError(problemText(problems, `ExternalEtcd "${name}"`)));
+    const title = `ExternalEtcd "${name}"`;
+    const problemsOf = (given: WithPlainOptions<ExternalEtcdArgs>) =>
+      argumentProblems(given, () => named(name, given, opts));
+    const problems = problemsOf(withoutLaterOptions(args));
+    if (problems.length > 0) throw withoutTrace(new pulumi.RunError(problemText(problems, title)));
     takeNames(named(name, args, opts));
     const { machines, install = preinstalled, authority, generation = "1" } = args;
     super(
@@ -103,13 +114,15 @@ export class ExternalEtcd extends pulumi.ComponentResource {
       name,
       {
         machines: machines.map((machine) => machine.name),
-        etcd: args.etcd,
-        install: withoutPasswords(install),
-        backup: args.backup && withoutKeys(args.backup),
+        ...shownOf({ etcd: args.etcd, install, backup: args.backup }),
       },
       lifeOf(opts),
     );
-    const parent = inside(this, opts);
+    const paths = { controlPlanes: "", etcd: "machines" };
+    const wanted = { generation, controlPlanes: [], etcd: machines, giveUp: args.giveUp };
+    const validated = checkLaterOptions(title, args, problemsOf);
+    const guard = new Guard(`${name}-etcd`, { ...wanted, title, paths, validated }, this);
+    const parent = pulumi.mergeOptions(inside(this, opts), { dependsOn: guard.passed });
     const { cluster, certificates, members, turns } = etcdOnMachines(
       name,
       {
@@ -119,9 +132,11 @@ export class ExternalEtcd extends pulumi.ComponentResource {
         options: args.etcd,
         authority: authority && customCa(authority),
         backup: backupFiles(args.backup, install),
+        removals: guard.removals,
       },
       parent,
     );
+    guard.recordAfter(cluster.joined);
     new Rollout(
       `${name}-rollout`,
       { etcd: turns, controlPlanes: [], workers: [], pki: {}, encryptionKeys: [], namespaces: [] },
@@ -145,7 +160,11 @@ const inputs = [/^machines\[/, ...laterOptions, /^authority\.(certificate|privat
 
 const optionsSchema = clusterSchema
   .pick({ install: true, etcd: true, backup: true, certificates: true, protect: true, generation: true })
-  .extend({ tlsMinVersion: securitySchema.shape.tlsMinVersion, authority: customCaSchema.optional() });
+  .extend({
+    tlsMinVersion: securitySchema.shape.tlsMinVersion,
+    authority: customCaSchema.optional(),
+    giveUp: giveUpSchema.optional(),
+  });
 
 function named(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
   const machines = placed(known(args.machines), "machines");
@@ -163,7 +182,7 @@ function named(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentReso
   };
 }
 
-function argumentProblems(args: ExternalEtcdArgs, component: () => NamedComponent): Problem[] {
+function argumentProblems(args: WithPlainOptions<ExternalEtcdArgs>, component: () => NamedComponent): Problem[] {
   const { machines, authority, ...options } = known(args);
   const { etcd, install, backup, certificates } = options;
   const paths = { machines: "", options: "" };

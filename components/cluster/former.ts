@@ -1,6 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machine/machine";
 import { formerStep } from "../remote/former";
+import type { Removals } from "../remote/on-removal";
+import { refuseReplacement } from "../remote/unguarded";
 
 /** The type of the cluster in version 0.1. */
 export const formerCluster = "kubeadm-ha:cluster:KubeadmCluster";
@@ -33,12 +35,15 @@ export function formerEtcdPki(name: string, cluster: pulumi.Resource, opts?: pul
  */
 export function formerWorkers(
   name: string,
-  machine: MachineArgs,
+  { machine, removals }: { machine: MachineArgs; removals: Removals },
   cluster: pulumi.Resource,
   opts?: pulumi.ComponentResourceOptions,
-): void {
+): Promise<pulumi.Resource> {
   const pools: [string, string] = [`${name}-workers`, "kubeadm-ha:workers:WorkerPools"];
   const settle: [string, string] = [`${name}-workers-settle`, "command:remote:Command"];
   const aliases = formerUrns([pools, settle], name, cluster, opts);
-  formerStep(`${name}-former`, machine, { parent: cluster, aliases });
+  return removals.unguarded.then((stored) => {
+    const migration = stored.some((each) => each.name === settle[0]) && refuseReplacement(settle[0], "every worker");
+    return formerStep(`${name}-former`, machine, { parent: cluster, aliases, ...migration });
+  });
 }

@@ -7,6 +7,7 @@ import { addressesOf, derived, type NamedComponent, namesOf, takeNames, takenNam
 import { machineShapeProblems } from "../machine/schema";
 import { agentProblems } from "../remote/agent";
 import { lifeOf } from "../remote/life";
+import { hideConfigSecrets } from "../remote/secrets";
 import { inside } from "../remote/step";
 import type { InstallOptions } from "../software/options";
 import { withoutPasswords } from "../software/registries";
@@ -71,7 +72,7 @@ export class KubeadmHosts extends pulumi.ComponentResource {
         kubernetesVersion,
         controlPlanes: names(controlPlanes),
         workers: names(workers),
-        install: withoutPasswords(install),
+        install: hideConfigSecrets(withoutPasswords(install)),
       },
       lifeOf(opts),
     );

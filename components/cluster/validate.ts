@@ -1,4 +1,5 @@
 import type { Problem } from "../values/problems";
+import { awsFitProblems } from "./checks/aws";
 import { backupProblems } from "./checks/backup";
 import { certificateProblems } from "./checks/certificates";
 import { componentConfigProblems } from "./checks/component-configs";
@@ -37,6 +38,7 @@ const checks = [
   familyProblems,
   workerProblems,
   certificateProblems,
+  awsFitProblems,
 ];
 
 export { agentProblems } from "../remote/agent";

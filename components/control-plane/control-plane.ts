@@ -8,7 +8,7 @@ import { controlPlanePatches, patchFiles } from "../kubeadm/patches";
 import { securityFiles } from "../kubeadm/security";
 import { clusterAddress, instanceOf, type MachineArgs } from "../machine/machine";
 import { nodeOf } from "../machine/node";
-import { onRemoval } from "../remote/on-removal";
+import type { Removal, Removals } from "../remote/on-removal";
 import { inside, step } from "../remote/step";
 import { chainFile } from "../values/certificates";
 import { formerly } from "../values/identity";
@@ -69,6 +69,8 @@ export interface ControlPlaneMachineArgs extends ControlPlaneArgs {
   namespaces: string[];
   /** What is done first on the machine: one that cannot be reached takes nobody's place. */
   host: pulumi.Resource;
+  /** Registers the machine's removal. */
+  removals: Removals;
 }
 
 /**
@@ -116,7 +118,7 @@ export class Init extends pulumi.ComponentResource {
  */
 export class ControlPlane extends pulumi.ComponentResource {
   /** What it does when its place goes; there before there is a cluster. */
-  readonly leave: pulumi.Resource;
+  readonly leave: Removal;
 
   constructor(
     private readonly name: string,
@@ -131,7 +133,7 @@ export class ControlPlane extends pulumi.ComponentResource {
       pulumi.mergeOptions(opts, formerly("kubeadm-ha:control-plane:Member")),
     );
     const { args: words, ...leave } = leaveStep(args);
-    this.leave = onRemoval(
+    this.leave = args.removals.onRemoval(
       `${name}-leave`,
       {
         ...leave,

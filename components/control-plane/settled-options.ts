@@ -1,13 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ControlPlaneOptions } from "../kubeadm/options";
-import type { SettledOptions } from "../kubeadm/settled-options";
+import type { SecretOption, SettledInputs } from "../kubeadm/settled-options";
+import { resolveOptions } from "../remote/secrets";
 
 /** What options take from other resources, once it is known; the rest of them stays where it is, machines included. */
-export function settledOptions({
-  extraSans,
-  security,
-}: ControlPlaneOptions): pulumi.Output<{ [Key in "extraSans" | "security"]: SettledOptions[Key] }> {
+export function settledOptions(
+  options: ControlPlaneOptions,
+): pulumi.Output<{ [Key in SecretOption | "extraSans" | "security"]: SettledInputs[Key] }> {
+  const { extraSans, security, apiServer, controllerManager, scheduler, etcd, patches } = options;
+  const mayBeSecret = resolveOptions({ apiServer, controllerManager, scheduler, etcd, patches });
   return pulumi
-    .all([extraSans, security?.oidc])
-    .apply(([extraSans, oidc]) => ({ extraSans, security: security && { ...security, oidc } }));
+    .all([extraSans, security?.oidc, mayBeSecret])
+    .apply(([extraSans, oidc, rest]) => ({ ...rest, extraSans, security: security && { ...security, oidc } }));
 }

@@ -2,7 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
 import type { EtcdOptions } from "../kubeadm/etcd-options";
 import { addressLines, clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machine/machine";
-import { leaveWords, onRemoval } from "../remote/on-removal";
+import { leaveWords, type Removal, type Removals } from "../remote/on-removal";
+import { hideConfigSecrets, resolveOptions } from "../remote/secrets";
 import { step } from "../remote/step";
 import { formerly } from "../values/identity";
 import { below } from "../values/shell-words";
@@ -17,7 +18,9 @@ export interface EtcdClusterArgs {
   /** What brings etcd to each of them, in the same order. */
   software: pulumi.Resource[];
   /** What is to be there before the first of them is a member, given how they leave. */
-  first: (leaves: pulumi.Resource[]) => pulumi.Resource;
+  first: (leaves: Removal[]) => pulumi.Resource;
+  /** Registers the removal of each machine. */
+  removals: Removals;
   /** The files of `/etc/kubernetes/pki/etcd` on each of them, in the same order: PEM by file name. Secrets. */
   certificates: pulumi.Input<{ [file: string]: string }>[];
   /** What can be tuned. */
@@ -51,13 +54,13 @@ export class EtcdCluster extends pulumi.ComponentResource {
     super(
       "kubeadm-ha:index:EtcdCluster",
       name,
-      { members: names, options },
+      { members: names, options: hideConfigSecrets(options) },
       pulumi.mergeOptions(opts, formerly("kubeadm-ha:etcd:EtcdCluster")),
     );
     this.endpoints = clusterAddresses(machines).apply((list) => list.map(clientUrl));
     const files = etcdFiles(args);
     const leaves = machines.map((machine, i) =>
-      onRemoval(
+      args.removals.onRemoval(
         `${name}-${machine.name}-leave`,
         {
           machine,
@@ -112,10 +115,11 @@ export function etcdFiles(
   args: EtcdClusterArgs,
   programs: Record<string, string> = {},
 ): pulumi.Output<Record<string, string>>[] {
-  const { machines, certificates, options, flags } = args;
+  const { machines, certificates, flags } = args;
+  const resolved = resolveOptions(args.options);
   return machines.map((machine, i) =>
-    pulumi.all([clusterAddress(machine), certificates[i]]).apply(
-      ([address, pki]): Record<string, string> => ({
+    pulumi.all([clusterAddress(machine), certificates[i], resolved]).apply(
+      ([address, pki, options]): Record<string, string> => ({
         members: `${machine.name} ${address}\n`,
         "data-dir": `${options?.dataDir ?? defaultDataDir}\n`,
         "etcd.service": etcdUnit({ name: machine.name, address }, options, flags),

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { defaultDataDir, tuningFlags } from "../kubeadm/etcd-flags";
-import type { EtcdOptions } from "../kubeadm/etcd-options";
+import type { SettledEtcd } from "../kubeadm/settled-options";
 import { etcdClientPort, etcdMetricsPort, etcdPeerPort } from "../values/ports";
 import { socketAddress } from "../values/socket-address";
 
@@ -26,7 +26,7 @@ export function clientUrl({ address }: EtcdMachine): string {
  */
 export function etcdUnit(
   machine: EtcdMachine,
-  options: EtcdOptions = {},
+  options: SettledEtcd = {},
   flagsOfAll: Record<string, string> = {},
 ): string {
   const flags = Object.entries({

@@ -1,3 +1,5 @@
+import type * as pulumi from "@pulumi/pulumi";
+
 /** What etcd's history is cut by. */
 export const AutoCompactionMode = { Periodic: "periodic", Revision: "revision" } as const;
 export type AutoCompactionMode = (typeof AutoCompactionMode)[keyof typeof AutoCompactionMode];
@@ -43,13 +45,13 @@ export interface EtcdOptions {
    */
   dataDir?: string;
   /**
-   * Further flags by name without the leading dashes.
+   * Further flags by name without the leading dashes. A value may be a secret.
    * @default none
    */
-  extraArgs?: { [flag: string]: string };
+  extraArgs?: pulumi.Input<{ [flag: string]: pulumi.Input<string> }>;
   /**
-   * Variables of its environment by name, such as `GOMEMLIMIT`. What etcd has a flag for is set by that.
+   * Environment variables by name, such as `GOMEMLIMIT`. A value may be a secret. Use `extraArgs` for what has a flag.
    * @default none
    */
-  extraEnvs?: { [name: string]: string };
+  extraEnvs?: pulumi.Input<{ [name: string]: pulumi.Input<string> }>;
 }

@@ -41,20 +41,20 @@ export interface ExtraVolume {
 /** Extra settings of one control plane component. */
 export interface ComponentOptions {
   /**
-   * Flags by name without the leading dashes, e.g. `{ "audit-log-maxage": "30" }`.
+   * Flags by name without the leading dashes, e.g. `{ "audit-log-maxage": "30" }`. A value may be a secret.
    * @default none
    */
-  extraArgs?: { [flag: string]: string };
+  extraArgs?: pulumi.Input<{ [flag: string]: pulumi.Input<string> }>;
   /**
    * Paths of the machine that its pod sees besides those that kubeadm and this package mount.
    * @default none
    */
   extraVolumes?: ExtraVolume[];
   /**
-   * Variables of its environment by name. They are in kubeadm's configuration in the cluster, as flags are.
+   * Environment variables by name. A value may be a secret. Like flags, they are in the ConfigMap `kubeadm-config`.
    * @default none
    */
-  extraEnvs?: { [name: string]: string };
+  extraEnvs?: pulumi.Input<{ [name: string]: pulumi.Input<string> }>;
 }
 
 /**
@@ -76,8 +76,8 @@ export interface Patch {
    * @default PatchType.Strategic
    */
   type?: PatchType;
-  /** The patch, as YAML or JSON. */
-  patch: string;
+  /** The patch, as YAML or JSON. It may be a secret. */
+  patch: pulumi.Input<string>;
 }
 
 /** When a standby controller-manager or scheduler takes over. Durations are like `15s` or `1m30s`. */
@@ -157,7 +157,7 @@ export interface ControlPlaneOptions {
    * Patches for what kubeadm writes.
    * @default none
    */
-  patches?: Patch[];
+  patches?: pulumi.Input<Patch[]>;
   /**
    * Where images come from.
    * @default "registry.k8s.io"

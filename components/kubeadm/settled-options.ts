@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { ControlPlaneOptions } from "./options";
+import type { EtcdOptions } from "./etcd-options";
+import type { ComponentOptions, ControlPlaneOptions, Patch } from "./options";
 import type { SecurityOptions } from "./security-options";
 
 /** What API servers are secured with, once it is known. */
@@ -7,8 +8,28 @@ export type SettledSecurity = Omit<SecurityOptions, "oidc"> & {
   oidc?: pulumi.Unwrap<NonNullable<SecurityOptions["oidc"]>>;
 };
 
-/** Options once it is known what they take from other resources. */
-export type SettledOptions = Omit<ControlPlaneOptions, "extraSans" | "security"> & {
+/** A component's options with their inputs resolved. */
+export type SettledComponent = pulumi.Unwrap<ComponentOptions>;
+
+/** etcd's options with their inputs resolved. */
+export type SettledEtcd = pulumi.Unwrap<EtcdOptions>;
+
+/** A patch with its text resolved. */
+export type SettledPatch = pulumi.Unwrap<Patch>;
+
+/** The options that may contain inputs, resolved. */
+export interface SettledInputs {
   extraSans?: string[];
   security?: SettledSecurity;
-};
+  apiServer?: SettledComponent;
+  controllerManager?: SettledComponent;
+  scheduler?: SettledComponent;
+  etcd?: SettledEtcd;
+  patches?: SettledPatch[];
+}
+
+/** The options whose flags, variables or texts may be secrets. */
+export type SecretOption = "apiServer" | "controllerManager" | "scheduler" | "etcd" | "patches";
+
+/** Options once it is known what they take from other resources. */
+export type SettledOptions = Omit<ControlPlaneOptions, keyof SettledInputs> & SettledInputs;

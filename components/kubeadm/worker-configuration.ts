@@ -6,6 +6,7 @@ import { kubeletConfiguration, networking } from "./cluster-configuration";
 import { discoveryKubeconfig, documents, joined, nodeRegistration, timeouts } from "./configuration";
 import type { ControlPlaneOptions } from "./options";
 import { patchesDirectory, patchFiles } from "./patches";
+import type { SettledInputs } from "./settled-options";
 
 /** The label by which a pool's workers are known. */
 export const poolLabel = "kubeadm-ha/pool";
@@ -20,8 +21,11 @@ export interface WorkerNode {
   taints: Taint[];
 }
 
+/** Options with their patches resolved. */
+export type WorkerOptions = ControlPlaneOptions & Pick<SettledInputs, "patches">;
+
 /** What `kubeadm join` reads on a worker. Taints are there from the first moment, so that no pod slips in. */
-export function workerConfiguration(worker: WorkerNode, options: ControlPlaneOptions): string {
+export function workerConfiguration(worker: WorkerNode, options: WorkerOptions): string {
   return documents({
     apiVersion: "kubeadm.k8s.io/v1beta4",
     kind: "JoinConfiguration",
@@ -36,7 +40,7 @@ export function workerConfiguration(worker: WorkerNode, options: ControlPlaneOpt
  * What the roll-out of a worker reads: as far as it concerns a kubelet what `kubeadm init` would, and nothing else of
  * the cluster. Taints are among what a Node is registered with.
  */
-export function workerKubeadm(node: Node, endpoint: string, options: ControlPlaneOptions): string {
+export function workerKubeadm(node: Node, endpoint: string, options: WorkerOptions): string {
   const own = documents(
     {
       apiVersion: "kubeadm.k8s.io/v1beta4",
@@ -61,7 +65,7 @@ export function workerKubeadm(node: Node, endpoint: string, options: ControlPlan
 const kubeletPart = remembered((options: ControlPlaneOptions) => documents(kubeletConfiguration(options)));
 
 /** The patches of a worker: of its kubelet's configuration, and none of a control plane's. */
-export function workerPatches({ patches = [] }: ControlPlaneOptions): Record<string, string> {
+export function workerPatches({ patches = [] }: Pick<SettledInputs, "patches">): Record<string, string> {
   return patchFiles(patches.filter(({ target }) => target === "kubeletconfiguration"));
 }
 

@@ -1,6 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machine/machine";
-import { onRemoval } from "../remote/on-removal";
+import type { Removal, Removals } from "../remote/on-removal";
+
+/** Stops the load balancer of a removed machine. */
+export const leaveScript = "load-balancer/leave.sh";
 
 /** The load balancer of a machine. */
 interface Owned {
@@ -13,6 +16,8 @@ interface Owned {
    * @default none
    */
   virtualAddress?: string;
+  /** Registers the removal. */
+  removals: Removals;
 }
 
 /**
@@ -22,14 +27,14 @@ interface Owned {
  */
 export function letGo(
   name: string,
-  { machine, component, virtualAddress }: Owned,
+  { machine, component, virtualAddress, removals }: Owned,
   opts: pulumi.CustomResourceOptions,
-): void {
-  onRemoval(
+): Removal {
+  return removals.onRemoval(
     name,
     {
       machine,
-      script: "load-balancer/leave.sh",
+      script: leaveScript,
       args: [machine.name, ...(virtualAddress === undefined ? [] : [virtualAddress])],
       input: { component: pulumi.interpolate`${component}\n` },
       deadline: 120,

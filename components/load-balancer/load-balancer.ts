@@ -3,8 +3,9 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machine/machine";
 import { noted } from "../remote/noted";
+import type { Removal, Removals } from "../remote/on-removal";
+import { urnOf } from "../remote/sdk-internals";
 import { inside, step } from "../remote/step";
-import { urnOf } from "../remote/urn";
 import { formerly } from "../values/identity";
 import { apiPort } from "../values/ports";
 import { proxyFiles } from "../values/proxy";
@@ -12,7 +13,7 @@ import { socketAddress } from "../values/socket-address";
 import type { Backend } from "./backend";
 import { downState, haproxyConfig } from "./haproxy";
 import { keepalivedConfig } from "./keepalived";
-import { letGo } from "./let-go";
+import { leaveScript, letGo } from "./let-go";
 import type { LoadBalancersArgs } from "./load-balancers";
 import { nginxConfig } from "./nginx";
 import { LoadBalancerKind } from "./options";
@@ -28,15 +29,19 @@ interface LoadBalancerArgs extends Omit<LoadBalancersArgs, "machines"> {
    * Another value each time that the settings were others, whatever became of that run: one that failed may have begun.
    */
   settings: pulumi.Input<string>;
+  /** Registers the machine's removal. */
+  removals: Removals;
 }
 
 /** A load balancer in front of the API servers. It needs no API server to come up. */
 class LoadBalancer extends pulumi.ComponentResource {
   /** Known in a preview, and yet only there once the machine runs it as configured. */
   readonly configured: pulumi.Output<string>;
+  /** Stops the load balancer when its machine is removed, unless the machine shares an address or is deleted too. */
+  readonly leave?: Removal;
 
   constructor(name: string, args: LoadBalancerArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { machine, kind = LoadBalancerKind.HaProxy, virtualAddress } = args;
+    const { machine, kind = LoadBalancerKind.HaProxy, virtualAddress, removals } = args;
     const names = args.controlPlanes.map(({ name }) => name);
     super(
       "kubeadm-ha:index:LoadBalancer",
@@ -67,9 +72,11 @@ class LoadBalancer extends pulumi.ComponentResource {
       inside(this, opts),
     );
     this.configured = configure.urn;
-    // One of two gives up their address, too (virtual-address.ts). A machine that goes itself leaves nothing behind.
-    if (virtualAddress === undefined && !machine.disposable)
-      letGo(`${name}-leave`, { machine, component: urnOf(this) }, { parent: this, dependsOn: configure });
+    // A machine that shares an address has its removal in virtual-address.ts.
+    const owned = { machine, component: urnOf(this), removals };
+    if (virtualAddress === undefined && machine.disposable) void removals.withoutRemoval(leaveScript, machine);
+    else if (virtualAddress === undefined)
+      this.leave = letGo(`${name}-leave`, owned, { parent: this, dependsOn: configure });
     this.registerOutputs();
   }
 }
@@ -80,10 +87,16 @@ interface Balancing {
   loadBalancers: LoadBalancer[];
   /** What they have in common, where they share an address. They give that up when this goes. */
   shared?: VirtualAddress;
+  /** What stops them when their machines are removed. */
+  leaves: Removal[];
 }
 
 /** All load balancers of a cluster, and what they have in common. */
-export function balance(name: string, args: LoadBalancersArgs, opts: pulumi.ComponentResourceOptions): Balancing {
+export function balance(
+  name: string,
+  args: LoadBalancersArgs & Pick<LoadBalancerArgs, "removals">,
+  opts: pulumi.ComponentResourceOptions,
+): Balancing {
   const { machines, virtualAddress, ...rest } = args;
   const shared =
     virtualAddress === undefined
@@ -93,11 +106,12 @@ export function balance(name: string, args: LoadBalancersArgs, opts: pulumi.Comp
   const loadBalancers = machines.map((machine) => {
     const peers = machines.filter((other) => other !== machine);
     const balancer = { ...rest, virtualAddress, machine, peers, settings };
-    const loadBalancer = new LoadBalancer(`${name}-${machine.name}`, balancer, opts);
-    shared?.onRemoval(machine, loadBalancer);
-    return loadBalancer;
+    return new LoadBalancer(`${name}-${machine.name}`, balancer, opts);
   });
-  return { loadBalancers, shared };
+  const leaves = loadBalancers.flatMap(
+    (loadBalancer, i) => shared?.onRemoval(machines[i], loadBalancer, args.removals) ?? loadBalancer.leave ?? [],
+  );
+  return { loadBalancers, shared, leaves };
 }
 
 /**

@@ -16,6 +16,8 @@ import {
 import { machineShapeProblems } from "../machine/schema";
 import { agentProblems } from "../remote/agent";
 import { lifeOf } from "../remote/life";
+import { type Removal, Removals } from "../remote/on-removal";
+import { StateRecord } from "../remote/record";
 import { inside } from "../remote/step";
 import { noCertificate, readCertificates } from "../values/certificates";
 import { checks, type Problem, problemText, withoutTrace } from "../values/problems";
@@ -77,13 +79,29 @@ export class LoadBalancers extends pulumi.ComponentResource {
       { machines: names(machines), controlPlanes: names(controlPlanes), kind, virtualAddress },
       lifeOf(opts),
     );
-    const { loadBalancers } = balance(name, { ...args, caCertificate }, inside(this, opts));
+    // The record is empty: it only shows that the state has no delete commands of an earlier version.
+    const record = new StateRecord(`${name}-balancers`, z.object({}), this);
+    const removals = new Removals(record.previous);
+    const { loadBalancers, leaves } = balance(name, { ...args, caCertificate, removals }, inside(this, opts));
+    removalsOf.set(this, leaves);
+    record.write({}, removals.updated());
     this.endpoint = pulumi
       .all([endpointAt(machines[0], virtualAddress), ...loadBalancers.map((balancer) => balancer.configured)])
       .apply(([endpoint]) => endpoint);
     this.registerOutputs({ endpoint: this.endpoint });
   }
+
+  /** Makes `dependsOn` of this component include the removals, which are registered after the constructor returns. */
+  protected override async initialize(): Promise<object> {
+    // Pulumi calls this from `super`. Awaiting lets the constructor finish first.
+    await Promise.resolve();
+    await Promise.all(removalsOf.get(this) ?? []);
+    return {};
+  }
 }
+
+/** Not a field, because a component package treats every field as an output. */
+const removalsOf = new WeakMap<LoadBalancers, Removal[]>();
 
 const optionsSchema = loadBalancerSchema.extend({ proxy: proxySchema.optional(), timeSync: z.boolean().optional() });
 const expectedCa = "the certificate of the cluster's CA in PEM, /etc/kubernetes/pki/ca.crt on any control plane";

@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import type { MachineArgs } from "../machine/machine";
-import { urnOf } from "../remote/urn";
+import type { Removal, Removals } from "../remote/on-removal";
+import { urnOf } from "../remote/sdk-internals";
 import { formerly } from "../values/identity";
 import { letGo } from "./let-go";
 
@@ -43,13 +44,13 @@ export class VirtualAddress extends pulumi.ComponentResource {
    * Has a machine give the address up when it is removed. That comes after its load balancer was configured: there it
    * is noted which machine this is now, and one that was removed in name alone goes on.
    */
-  onRemoval(machine: MachineArgs, loadBalancer: pulumi.Resource): void {
+  onRemoval(machine: MachineArgs, loadBalancer: pulumi.Resource, removals: Removals): Removal {
     // Where the address itself goes, as with the whole cluster, a machine that goes, too, need not be told.
     const deletedWith = machine.disposable ? this.key : undefined;
     const opts = { parent: this, deletedWith, dependsOn: [loadBalancer] };
-    letGo(
+    return letGo(
       `${this.name}-${machine.name}-farewell`,
-      { machine, component: urnOf(loadBalancer), virtualAddress: this.address },
+      { machine, component: urnOf(loadBalancer), virtualAddress: this.address, removals },
       opts,
     );
   }

@@ -20,7 +20,10 @@ export function judgedBy<T>(output: pulumi.Output<T>, value: unknown): pulumi.Ou
   return output;
 }
 
-const isLater = (part: unknown) => pulumi.Output.isInstance(part) || part instanceof Promise;
+/** Whether a value is an Output or a Promise. */
+export function isLater(part: unknown): boolean {
+  return pulumi.Output.isInstance(part) || part instanceof Promise;
+}
 
 /** Where something inside a value is known only later: `kubelet.maxPods`. */
 function laterIn(path: string, value: unknown): string[] {

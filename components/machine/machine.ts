@@ -61,6 +61,22 @@ export interface SshArgs {
   dialErrorLimit?: number;
 }
 
+/** Where and how AwsMachines runs a machine. A cluster checks its options and its changes against this. */
+export interface AwsPlacement {
+  /** The EC2 instance type. */
+  instanceType: string;
+  /** The CPU architecture: `x86_64` or `arm64`. */
+  architecture: string;
+  /** The availability zone. */
+  zone: string;
+  /** The ID of an existing subnet, or the CIDR of a new one. */
+  subnet: string;
+  /** The CIDR of the VPC. */
+  vpcCidr: string;
+  /** Whether a Network Load Balancer is in front of the control-plane nodes. */
+  networkLoadBalancer: boolean;
+}
+
 /**
  * One machine, whoever made it. Data only: this is where every source of machines (lab, static, a cloud) ends,
  * and all that the other rooms know of a machine.
@@ -125,6 +141,11 @@ export interface MachineArgs {
    * @default false
    */
   disposable?: boolean;
+  /**
+   * Set by AwsMachines.
+   * @default none
+   */
+  aws?: AwsPlacement;
   /** How to reach it by SSH. */
   ssh: SshArgs;
 }
@@ -159,6 +180,11 @@ export function clusterAddresses(machines: ApiServerArgs[]): pulumi.Output<{ nam
 /** The same as scripts read it: a line `NAME ADDRESS` for each. */
 export function addressLines(machines: MachineArgs[]): pulumi.Output<string> {
   return clusterAddresses(machines).apply((list) => list.map(({ name, address }) => `${name} ${address}\n`).join(""));
+}
+
+/** The properties whose change makes EC2 stop or replace the instance. Empty for any other machine. */
+export function kindOf({ aws }: Pick<MachineArgs, "aws">): string {
+  return aws === undefined ? "" : `${aws.instanceType} in ${aws.zone}, ${aws.subnet}`;
 }
 
 /** What tells this machine from another one of its name. */

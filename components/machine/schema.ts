@@ -22,6 +22,16 @@ const machineSchema = z.strictObject({
   providerId: later,
   dnsNames: z.array(later).optional(),
   disposable: z.boolean().optional(),
+  aws: z
+    .strictObject({
+      instanceType: text,
+      architecture: text,
+      zone: text,
+      subnet: text,
+      vpcCidr: text,
+      networkLoadBalancer: z.boolean(),
+    })
+    .optional(),
   ssh: z
     .strictObject({
       ...login,

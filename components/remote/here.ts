@@ -64,6 +64,6 @@ export function hereStep(name: string, args: HereStepArgs, opts: pulumi.CustomRe
     },
     // Only where there is something to delete: whatever uses what such a step prints, as a provider does a kubeconfig,
     // would be deleted before it, with all that the provider has made.
-    { ...opts, deleteBeforeReplace: args.delete !== undefined, hideDiffs: ["stdin"] },
+    { deleteBeforeReplace: args.delete !== undefined, ...opts, hideDiffs: ["stdin"] },
   );
 }

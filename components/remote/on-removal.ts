@@ -1,11 +1,13 @@
-import type { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, type MachineArgs } from "../machine/machine";
 import { hereStep } from "./here";
+import { listing, listingKey, listWithoutCommand } from "./listed";
 import { loginOf } from "./login";
 import { commandLine, renderStep } from "./render";
+import { knownValue, urnOf } from "./sdk-internals";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
+import { refuseReplacement, type UnguardedCommand, unguardedCommands } from "./unguarded";
 
 /** What a machine is to do when the stack lets go of it. */
 export interface OnRemovalArgs {
@@ -37,34 +39,90 @@ export function leaveWords({ name, disposable = false }: MachineArgs): string[] 
   return [name, disposable ? "keep" : "reset"];
 }
 
-/**
- * Runs a script on a machine once it is no longer part of the stack, or once another machine has its place. The
- * `delete` of a step cannot do this: it fails where the machine is dead, and every later run with it. So this is done
- * by ssh(1) of the machine that Pulumi runs on, and what cannot be done where a machine is away is only said.
- */
-export function onRemoval(name: string, args: OnRemovalArgs, opts: pulumi.CustomResourceOptions): local.Command {
-  const { machine, script, deadline, insists = false } = args;
-  const { ssh } = machine;
-  const instanceId = instanceOf(machine);
+/** The resource whose deletion removes a machine. It is registered once the state has been checked for old commands. */
+export type Removal = Promise<pulumi.Resource>;
+
+/** Registers what the machines of one component run when they are removed. */
+export class Removals {
+  private readonly all: Removal[] = [];
+  /** The delete commands of earlier versions that the state still holds. */
+  readonly unguarded: Promise<UnguardedCommand[]>;
+
+  /**
+   * @param record The component's record. A component that has one has no old delete commands in the state.
+   * @param giveUp Machines that are lost, as `name address`. Their old delete commands may run.
+   */
+  constructor(
+    record: Promise<unknown>,
+    private readonly giveUp: string[] = [],
+  ) {
+    this.unguarded = record.then((found) => (found === undefined ? unguardedCommands() : []));
+  }
+
+  /**
+   * Runs a script on a machine when the machine is no longer listed, a different machine takes its place, or the stack
+   * is destroyed. If Pulumi deletes the resource for any other reason, nothing runs (listed.ts).
+   *
+   * The `delete` of a step cannot do this, because it fails on an unreachable machine and blocks every later update. So
+   * the local ssh(1) runs the script, and an unreachable machine only causes a message.
+   */
+  onRemoval(name: string, args: OnRemovalArgs, opts: pulumi.CustomResourceOptions): Removal {
+    const { machine, script, deadline, insists = false } = args;
+    const listed = listing(name, opts.parent, [listingKey(script, machine)]);
+    const { command, files } = remoteStep(args);
+    const removal = this.migrationOptions(name, machine).then((migration) => {
+      const resource = hereStep(
+        name,
+        {
+          script: "remote/on-removal.sh",
+          delete: command.apply((line) => [machine.name, args.fix, line, ...(insists ? ["insist"] : [])]),
+          input: pulumi.all([files, listed.input]).apply(([files, listed]) => ({ ...files, ...listed })),
+          deadline: deadline + 30,
+          replaceOn: [instanceOf(machine)],
+        },
+        pulumi.mergeOptions(opts, { ...migration, dependsOn: listed.written }),
+      );
+      listed.registered(resource);
+      return resource;
+    });
+    this.all.push(removal);
+    return removal;
+  }
+
+  /** Resolves when Pulumi has created or updated every removal so far. */
+  updated(): Promise<string>[] {
+    return this.all.map((removal) => removal.then(urnOf));
+  }
+
+  /** For a listed machine that needs no removal now: one that is still in the state must not run. */
+  withoutRemoval(script: string, machine: MachineArgs): Promise<void> {
+    return listWithoutCommand(listingKey(script, machine));
+  }
+
+  private async migrationOptions(name: string, machine: MachineArgs): Promise<pulumi.CustomResourceOptions> {
+    const unguarded = await this.unguarded;
+    if (unguarded.length === 0 || this.giveUp.some((entry) => entry.startsWith(`${machine.name} `))) return {};
+    const instance = await knownValue(instanceOf(machine));
+    const stored = unguarded.find((each) => each.instance === instance);
+    // With a different instance the machine really is replaced, and the old command is right.
+    if (stored === undefined) return {};
+    // A trigger in the old notation stays until the next update, which can replace the resource safely.
+    const ignoreChanges = stored.trigger === instance ? undefined : ["triggers"];
+    return { ...refuseReplacement(name, machine.name), ignoreChanges };
+  }
+}
+
+/** The command that the machine runs, and the local files with which ssh(1) sends it there. */
+function remoteStep({ machine, script, deadline, ...args }: OnRemovalArgs) {
   const sources = shellSources(script);
-  const run = pulumi
-    .output(ssh.user ?? "root")
+  const command = pulumi
+    .output(machine.ssh.user ?? "root")
     .apply((user) => commandLine(user, deadline, [script, ...args.args], sourcesFingerprint(sources)));
-  const input = pulumi
-    .all([loginOf(machine), instanceId, args.input ?? {}])
+  const files = pulumi
+    .all([loginOf(machine), instanceOf(machine), args.input ?? {}])
     .apply(([{ login, proxy }, instanceId, files]) => {
       const input = { ...files, "instance-id": `${instanceId}\n` };
       return { ...sshFiles(login, proxy), step: renderStep({ script, sources, input, instanceId, deadline }) };
     });
-  return hereStep(
-    name,
-    {
-      script: "remote/on-removal.sh",
-      delete: run.apply((line) => [machine.name, args.fix, line, ...(insists ? ["insist"] : [])]),
-      input,
-      deadline: deadline + 30,
-      replaceOn: [instanceId],
-    },
-    opts,
-  );
+  return { command, files };
 }

@@ -145,7 +145,10 @@ export function inside(
 }
 
 /** The same options for what waits for these, too. */
-export function after(opts: pulumi.CustomResourceOptions, ...more: pulumi.Resource[]): pulumi.CustomResourceOptions {
+export function after(
+  opts: pulumi.CustomResourceOptions,
+  ...more: pulumi.Input<pulumi.Resource>[]
+): pulumi.CustomResourceOptions {
   return pulumi.mergeOptions(opts, { dependsOn: more });
 }
 

@@ -4,14 +4,14 @@
 #
 #   dissolution.sh NAMES     (for the reader of a preview)
 #
-# Input: see remote/reach.ts, with the step `dissolve`. Guarantees: machines that cannot be reached are not waited for
-# longer than some 10 s; one that can be, and does not take it, makes this fail.
+# Input: see remote/listed.sh, and remote/reach.ts with the step `dissolve`. An unreachable machine is skipped after
+# about 10 s. If the step fails on a reachable machine, this script fails.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load remote/ssh
+load remote/listed remote/ssh
 
 # tell NAME
 tell() {
@@ -25,6 +25,10 @@ tell() {
 
 main() {
   local name told=() failed=0
+  if listed_still; then
+    say "the machines are still listed; the cluster is left as it is"
+    return
+  fi
   ssh_require
   while read -r name; do
     tell "$name" &

@@ -1,7 +1,20 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machine/machine";
 import { hereStep } from "../remote/here";
+import { listing, listingKey } from "../remote/listed";
 import { reach } from "../remote/reach";
+
+/** The arguments of {@link dissolution}. */
+export interface DissolutionArgs {
+  /** Distinguishes the teardown steps of one cluster. */
+  suffix?: string;
+  /** The machines that are notified. */
+  machines: MachineArgs[];
+  /** The resources that a destroy deletes only after this one. */
+  before: pulumi.Input<pulumi.Resource>[];
+  /** The cluster CA's certificate, if it is known by then. */
+  caCertificate?: pulumi.Input<string>;
+}
 
 /**
  * Where all of these machines go with their cluster, none asks the others before it does: this is deleted before their
@@ -10,21 +23,29 @@ import { reach } from "../remote/reach";
  * of one machine that would take the whole cluster with it (`--target-dependents`).
  */
 export function dissolution(
-  name: string,
-  machines: MachineArgs[],
-  leaves: pulumi.Resource[],
+  cluster: string,
+  { suffix = "", machines, before, caCertificate }: DissolutionArgs,
   opts: pulumi.CustomResourceOptions,
-  caCertificate?: pulumi.Input<string>,
 ): pulumi.Resource {
+  const name = `${cluster}${suffix}-dissolve`;
+  const keys = machines.map((machine) => listingKey(`dissolve${suffix}`, machine));
+  const listed = listing(name, opts.parent, keys);
   const input = caCertificate === undefined ? undefined : { "pki/ca.crt": caCertificate };
-  return hereStep(
-    `${name}-dissolve`,
+  const files = reach(machines, { dissolve: { script: "roster/dissolve.sh", args: () => [], input, deadline: 30 } });
+  const resource = hereStep(
+    name,
     {
       script: "roster/dissolution.sh",
       delete: [machines.map((machine) => machine.name).join(",")],
-      input: reach(machines, { dissolve: { script: "roster/dissolve.sh", args: () => [], input, deadline: 30 } }),
+      input: pulumi.all([files, listed.input]).apply(([files, listed]) => ({ ...files, ...listed })),
       deadline: 120,
     },
-    { ...opts, protect: opts.protect ?? true, dependsOn: leaves },
+    {
+      ...opts,
+      protect: opts.protect ?? true,
+      dependsOn: listed.written.then<pulumi.Input<pulumi.Resource>[]>(() => before),
+    },
   );
+  listed.registered(resource);
+  return resource;
 }

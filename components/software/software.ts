@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machine/machine";
+import { hideConfigSecrets } from "../remote/secrets";
 import { inside, step } from "../remote/step";
 import { proxyFiles } from "../values/proxy";
 import { InstallMode, type InstallOptions } from "./options";
@@ -30,7 +31,7 @@ export class Software extends pulumi.ComponentResource {
     super(
       "kubeadm-ha:index:Software",
       name,
-      { machine: machine.name, kubernetesVersion, install: withoutPasswords(install) },
+      { machine: machine.name, kubernetesVersion, install: hideConfigSecrets(withoutPasswords(install)) },
       opts,
     );
     const stage = step(
@@ -62,7 +63,12 @@ export interface EtcdSoftwareArgs {
 export class EtcdSoftware extends pulumi.ComponentResource {
   constructor(name: string, args: EtcdSoftwareArgs, opts?: pulumi.ComponentResourceOptions) {
     const { machine, install } = args;
-    super("kubeadm-ha:index:EtcdSoftware", name, { machine: machine.name, install: withoutPasswords(install) }, opts);
+    super(
+      "kubeadm-ha:index:EtcdSoftware",
+      name,
+      { machine: machine.name, install: hideConfigSecrets(withoutPasswords(install)) },
+      opts,
+    );
     step(
       `${name}-stage`,
       {

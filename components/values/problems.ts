@@ -6,6 +6,9 @@ export interface Problem {
   message: string;
 }
 
+/** Stands for a secret in a message. */
+export const hidden = "[secret]";
+
 /** Leaves a problem where something is not so. */
 export type Check = (ok: boolean, path: string, message: string) => void;
 

@@ -1,13 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ControlPlaneOptions } from "../kubeadm/options";
-import { workerConfiguration, workerKubeadm, workerPatches } from "../kubeadm/worker-configuration";
+import type { SettledPatch } from "../kubeadm/settled-options";
+import { type WorkerOptions, workerConfiguration, workerKubeadm, workerPatches } from "../kubeadm/worker-configuration";
 import { instanceOf, type MachineArgs } from "../machine/machine";
 import { nodeOf, registered } from "../machine/node";
 import type { WorkerPool } from "../machine/worker-pool";
 import { onAny } from "../remote/on-any";
-import { leaveWords, onRemoval } from "../remote/on-removal";
+import { leaveWords, type Removals } from "../remote/on-removal";
+import { resolveOptions } from "../remote/secrets";
 import { after, inside, step } from "../remote/step";
 import { formerly } from "../values/identity";
+import { remembered } from "../values/remembered";
 import { below } from "../values/shell-words";
 
 /** The arguments of {@link Worker}. */
@@ -30,6 +33,8 @@ export interface WorkerArgs {
   software: pulumi.Input<{ [path: string]: string }>;
   /** What can be tuned. */
   options: ControlPlaneOptions;
+  /** Registers the machine's removal. */
+  removals: Removals;
 }
 
 /** One worker: joined, its Node Ready. */
@@ -49,7 +54,7 @@ export class Worker extends pulumi.ComponentResource {
       pulumi.mergeOptions(opts, formerly("kubeadm-ha:workers:Worker")),
     );
     this.files = workerFiles(args);
-    const former = onRemoval(
+    const former = args.removals.onRemoval(
       `${name}-leave`,
       {
         machine,
@@ -85,11 +90,16 @@ export class Worker extends pulumi.ComponentResource {
         machine,
         script: "workers/join.sh",
         args: [machine.name, args.namespaces.join(",")],
-        input: pulumi.all([this.files, nodeOf(machine), args.discovery]).apply(([files, node, discovery]) => ({
-          ...files,
-          "join.yaml": workerConfiguration({ node, pool: pool.name, taints: pool.taints ?? [] }, options),
-          "discovery.conf": discovery,
-        })),
+        input: pulumi
+          .all([this.files, nodeOf(machine), args.discovery, patchesOf(options)])
+          .apply(([files, node, discovery, patches]) => ({
+            ...files,
+            "join.yaml": workerConfiguration(
+              { node, pool: pool.name, taints: pool.taints ?? [] },
+              withPatches(options, patches),
+            ),
+            "discovery.conf": discovery,
+          })),
         deadline: 900,
         // What it joins with is new in every run, and of use only to the one that really joins. A machine that is
         // another joins again.
@@ -104,13 +114,21 @@ export class Worker extends pulumi.ComponentResource {
 /** What the scripts of a worker read: all that is configured of this machine, and nothing of any other. */
 function workerFiles(args: WorkerArgs): pulumi.Output<Record<string, string>> {
   const { machine, options } = args;
-  return pulumi.all([nodeOf(registered(machine)), args.endpoint, args.caCertificate, args.software]).apply(
-    ([node, endpoint, caCertificate, software]): Record<string, string> => ({
+  const later = [args.endpoint, args.caCertificate, args.software, patchesOf(options)] as const;
+  return pulumi.all([nodeOf(registered(machine)), ...later]).apply(
+    ([node, endpoint, caCertificate, software, patches]): Record<string, string> => ({
       address: `${node.address}\n`,
-      "kubeadm.yaml": workerKubeadm(node, endpoint, options),
+      "kubeadm.yaml": workerKubeadm(node, endpoint, withPatches(options, patches)),
       "pki/ca.crt": caCertificate,
-      ...below("patches", workerPatches(options)),
+      ...below("patches", workerPatches({ patches })),
       ...software,
     }),
   );
+}
+
+const patchesOf = remembered(({ patches }: ControlPlaneOptions) => resolveOptions(patches));
+
+/** Without patches this is the same object, for which the renderers have cached what all workers share. */
+function withPatches(options: ControlPlaneOptions, patches?: SettledPatch[]): WorkerOptions {
+  return options.patches === undefined ? (options as WorkerOptions) : { ...options, patches };
 }

@@ -1,13 +1,14 @@
 import { createRequire } from "node:module";
 import * as pulumi from "@pulumi/pulumi";
-import { type BackupCopyOptions, CloudProvider } from "../../components";
+import { type AwsPlacement, type BackupCopyOptions, CloudProvider } from "../../components";
 import { type Known, known } from "../../components/machine/known";
-import { type AwsMachinesArgs, awsDefaults, type MadeMachines } from "../../components/machines/aws/options";
-import { place, subnetCidrs } from "../../components/machines/aws/placement";
+import { kindOf } from "../../components/machine/machine";
+import type { AwsMachinesArgs, MadeMachines } from "../../components/machines/aws/options";
+import { place, placementOf } from "../../components/machines/aws/placement";
 import { byRole, type MachineSource, named } from "../source";
 import { proxyKey } from "../ssh";
 import { awsArgs, awsChecks } from "./checks";
-import { awsSchema } from "./schema";
+import { type AwsConfig, awsSchema } from "./schema";
 
 /** Machines made on EC2. */
 export const awsSource: MachineSource<typeof awsSchema> = {
@@ -15,28 +16,28 @@ export const awsSource: MachineSource<typeof awsSchema> = {
   checks: awsChecks,
   bringsEndpoint: (aws) => aws.networkLoadBalancer !== undefined && aws.loadBalancers.length === 0,
   // EC2 stops an instance for another type, and makes it anew for another processor, zone or subnet.
-  kinds: (aws) => {
-    const { cidr = awsDefaults.cidr, privateSubnets } = aws.network ?? {};
-    const subnet = (zone: string) => privateSubnets?.[zone] ?? subnetCidrs(cidr, aws.zones.indexOf(zone)).private;
-    return Object.fromEntries(
-      place(awsArgs("", aws)).map(({ name, zone, instanceType }) => [
-        name,
-        `${instanceType} in ${zone}, ${subnet(zone)}`,
-      ]),
-    );
-  },
-  machines(stack, aws, { cluster, ...keys }) {
+  kinds: (config) =>
+    Object.fromEntries(Object.entries(placements(config)).map(([name, aws]) => [name, kindOf({ aws })])),
+  placements,
+  machines(stack, aws, { cluster, giveUp, ...keys }) {
     const { machines, endpoint, bastion } = makeMachines(`${stack}-aws`, {
       ...awsArgs(stack, aws),
       proxy: aws.ssh && { ...aws.ssh.proxy, ...proxyKey(keys) },
       // `none` is a value, too, and gives no machine the cloud's permissions.
       cloudProvider: cluster.cloudProvider === CloudProvider.External,
       protect: cluster.protect,
+      generation: cluster.generation,
+      giveUp,
       backupsTo: backupsTo(known(cluster.backup?.copyTo)),
     });
     return { ...byRole(aws, named(machines)), defaults: { controlPlaneEndpoint: endpoint }, bastion };
   },
 };
+
+function placements(aws: AwsConfig): { [machine: string]: AwsPlacement } {
+  const args = awsArgs("", aws);
+  return Object.fromEntries(place(args).map((machine) => [machine.name, placementOf(args, machine)]));
+}
 
 /** Where machines copy backups to by their own role. */
 function backupsTo({ url = "", endpoint, accessKeyId }: Partial<Known<BackupCopyOptions>> = {}): string | undefined {

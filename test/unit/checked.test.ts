@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect, test } from "vitest";
 import type { KubeadmClusterArgs } from "../../components";
-import { checkedRelease } from "../../components/cluster/checked";
+import { checkCluster } from "../../components/cluster/checked";
 import { hostKey } from "../support/fixtures";
 
-const release = (given: KubeadmClusterArgs) => checkedRelease("prod", given);
+const release = (given: KubeadmClusterArgs) => checkCluster("prod", given).release;
 
 const ssh = { privateKey: pulumi.secret("KEY"), hostKey };
 const later = pulumi.output(Promise.resolve("10.0.0.1"));

@@ -41,7 +41,7 @@ test("ranges of IPv6, which its machines have no addresses of", () => {
   expect(problems({ ...raw, cluster: { ...raw.cluster, ...ranges } }).slice(1)).toEqual(
     Object.entries(ranges).map(
       ([key, range]) =>
-        `  cluster.${key}: "${range}" has IPv6, and machines.source aws makes machines with IPv4 addresses alone; give one range of IPv4, or bring machines of your own (machines.source static)`,
+        `  cluster.${key}: "${range}" includes IPv6, but the machines on AWS have only IPv4 addresses; use one IPv4 CIDR, or machines that you create yourself`,
     ),
   );
 });
@@ -49,7 +49,7 @@ test("ranges of IPv6, which its machines have no addresses of", () => {
 test("API servers that a Network Load Balancer could not check", () => {
   const security = { tlsMinVersion: "TLS1.3" };
   expect(problems({ ...raw, cluster: { ...raw.cluster, security } }).slice(1)).toEqual([
-    expect.stringContaining("cluster.security.tlsMinVersion: TLS1.3, which health checks of a Network Load Balancer"),
+    expect.stringContaining("cluster.security.tlsMinVersion: the health checks of a Network Load Balancer"),
   ]);
 });
 
@@ -102,7 +102,7 @@ describe("what EC2 would refuse, or what would not hold a zone's loss", () => {
     ],
     [
       { network: { cidr: "10.96.0.0/16" } },
-      'machines.network.cidr: "10.96.0.0/16" overlaps serviceCidr "10.96.0.0/12"; they must have no address in common',
+      'cluster.serviceCidr: "10.96.0.0/12" overlaps the VPC\'s network.cidr "10.96.0.0/16"; change one of them',
     ],
     [
       { bastion: { allowedCidrs: ["203.0.113.7"] } },
@@ -164,7 +164,7 @@ describe("what EC2 would refuse, or what would not hold a zone's loss", () => {
     const mixed = withMachines({ instanceTypes: { worker: "m7g.large" } });
     expect(problems(mixed)).toEqual([]);
     expect(only({ ...mixed, cluster: { ...raw.cluster, install } })).toBe(
-      "cluster.install.mode: bundle, and instance types with x86_64 and arm64 processors; a bundle is for one kind; set mode: packages, or choose instance types of one kind",
+      "cluster.install.mode: a bundle is for one architecture, but the instance types are x86_64 and arm64; set mode: packages, or choose instance types with one architecture",
     );
   });
   test("a bastion that is there, but not so", () => {
@@ -177,7 +177,7 @@ describe("what EC2 would refuse, or what would not hold a zone's loss", () => {
   });
   test("data of etcd beside its volume", () => {
     expect(only({ ...raw, cluster: { ...raw.cluster, etcd: { dataDir: "/data/etcd" } } })).toBe(
-      'cluster.etcd.dataDir: "/data/etcd" is not on the volume that etcd\'s machines have for it; allowed: /var/lib/etcd, or below',
+      'cluster.etcd.dataDir: "/data/etcd" is not on the etcd volume of the machines on AWS; allowed: /var/lib/etcd, or a folder below it',
     );
   });
   test("keys that nobody asks for", () => {

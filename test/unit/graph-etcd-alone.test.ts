@@ -62,6 +62,7 @@ test("an etcd alone has the steps that it has in a cluster, and none of Kubernet
     ...ofEach((name) => [`Host store-${name}`]),
     "Members store-members",
     "Rollout store-rollout",
+    "StateRecord store-etcd-record",
   ]);
 });
 

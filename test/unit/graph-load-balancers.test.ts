@@ -1,3 +1,4 @@
+import { local } from "@pulumi/command";
 import { beforeAll, expect, test } from "vitest";
 import { LoadBalancers, type LoadBalancersArgs } from "../../components";
 import { newAuthority } from "../support/authority";
@@ -32,6 +33,7 @@ test("one stands in front of control planes of which only names and addresses ar
   const { graph, endpoint } = await made({});
   expect(graph.map((r) => `${r.parent} > ${r.type} ${r.name}`)).toEqual([
     " > kubeadm-ha:index:LoadBalancers api",
+    "api > kubeadm-ha:index:StateRecord api-balancers-record",
     "api > kubeadm-ha:index:LoadBalancer api-lb-8",
     "api > command:local:Command api-balancers-settings",
     "api-lb-8 > command:remote:Command api-lb-8-configure",
@@ -48,12 +50,21 @@ test("two share an address, which is the endpoint", async () => {
   const { graph, endpoint } = await made({ machines: [lb(8), lb(9)], virtualAddress: "10.0.0.10", kind: "nginx" });
   expect(endpoint).toBe("10.0.0.10:6443");
   expect(graph.filter((r) => r.parent === "api").map((r) => `${r.type} ${r.name}`)).toEqual([
+    "kubeadm-ha:index:StateRecord api-balancers-record",
     "command:local:Command api-balancers-settings",
     "kubeadm-ha:index:VirtualAddress api-virtual-address",
     "kubeadm-ha:index:LoadBalancer api-lb-8",
     "kubeadm-ha:index:LoadBalancer api-lb-9",
   ]);
   expect(named(graph, "api-lb-9-configure").clear.stdin).toContain("unicast_src_ip 10.0.0.9\n");
+});
+
+test("a resource that depends on the component also depends on its removal, which is registered later", async () => {
+  const program = () => {
+    const args = { machines: [lb(8)], controlPlanes: [{ name: "cp-1", address: "10.0.0.1" }], caCertificate: ca };
+    new local.Command("client", {}, { dependsOn: new LoadBalancers("api", args) });
+  };
+  expect(named(await recordProgram(program, { config: {} }), "client").dependencies).toContain("api-lb-8-leave");
 });
 
 test("a machine of a source of machines is a control plane, too: it is reached at its private address", async () => {

@@ -36,8 +36,8 @@ const rooms = readdirSync(join(root, "components"), { withFileTypes: true })
 /** Who may import what, beside itself. */
 const allowed: Record<string, string[]> = {
   "index.ts": ["config", "sources", "components"],
-  "config.ts": ["config", "sources", "cluster", "values"],
-  config: ["config.ts", "sources", "components", "cluster", "values"],
+  "config.ts": ["config", "sources", "cluster", "remote", ...leaves],
+  config: ["config.ts", "sources", "components", "cluster", "remote", "values"],
   sources: ["lab", "components", "machines", "kubeadm", ...leaves],
   lab: ["components", "remote", "kubeadm", "software", ...leaves],
   examples: ["components"],
@@ -111,10 +111,14 @@ describe("who may import what", () => {
     expect(users.filter((file) => !["remote", "examples"].includes(place(file)))).toEqual([]);
   });
 
-  test("only config.ts reads the configuration", () => {
+  test("only config.ts reads the configuration, apart from the AWS region and the search for secrets", () => {
     const readers = typescript.filter((file) => /new pulumi\.Config|allConfig/.test(text(file)));
     // An example is a program of its own.
-    expect(readers.filter((file) => !file.startsWith("examples/"))).toEqual(["config.ts"]);
+    expect(readers.filter((file) => !file.startsWith("examples/"))).toEqual([
+      "components/machines/aws/guard.ts",
+      "components/remote/secrets.ts",
+      "config.ts",
+    ]);
   });
 });
 
@@ -147,7 +151,9 @@ test("no line is over 120 columns; in tests, no line of a comment", () => {
 
 test("component types are what a component package registers: kubeadm-ha:index:<Class>", () => {
   for (const file of typescript.filter((name) => name.startsWith("components/") || name.startsWith("lab/"))) {
-    const classes = [...text(file).matchAll(/class (\w+) extends pulumi\.ComponentResource/g)].map(([, name]) => name);
+    const classes = [...text(file).matchAll(/class (\w+)(?:<\w+>)? extends pulumi\.ComponentResource/g)].map(
+      ([, name]) => name,
+    );
     const tokens = [...text(file).matchAll(/super\(\s*"([^"]+)"/g)].map(([, token]) => token);
     expect(tokens, file).toEqual(classes.map((name) => `kubeadm-ha:index:${name}`));
   }

@@ -1,5 +1,5 @@
 import { defaultDataDir } from "../../kubeadm/etcd-flags";
-import type { EtcdOptions } from "../../kubeadm/etcd-options";
+import type { SettledEtcd } from "../../kubeadm/settled-options";
 import { checks, type Problem } from "../../values/problems";
 import { durationSeconds } from "./options";
 import type { ClusterPlan, Paths } from "./plan";
@@ -76,7 +76,7 @@ export function etcdProblems({ etcd: machines, options }: EtcdPlan, paths: Paths
 }
 
 /** The rules are etcd's own: https://etcd.io/docs/v3.6/tuning/, https://etcd.io/docs/v3.6/op-guide/configuration/ */
-function tuningProblems(etcd: EtcdOptions): Problem[] {
+function tuningProblems(etcd: SettledEtcd): Problem[] {
   const { problems, check } = checks();
   for (const key of ["heartbeatInterval", "electionTimeout", "quotaBackendBytes", "snapshotCount"] as const)
     check((etcd[key] ?? 1) > 0, key, `${etcd[key]} is not above zero`);

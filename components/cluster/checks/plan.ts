@@ -1,3 +1,4 @@
+import type { SecretOption, SettledInputs } from "../../kubeadm/settled-options";
 import type { Known } from "../../machine/known";
 import type { MachineArgs, SshArgs } from "../../machine/machine";
 import type { MachineLists } from "../../machine/machine-lists";
@@ -11,7 +12,10 @@ type KnownMachine = Pick<MachineArgs, "name"> &
 /** What can be judged before anything is touched. */
 export interface ClusterPlan extends MachineLists<KnownMachine> {
   /** What the cluster is given apart from its machines. */
-  options: Known<Omit<KubeadmClusterArgs, "controlPlanes" | "loadBalancers" | "etcdMachines" | "workerPools">>;
+  options: Known<
+    Omit<KubeadmClusterArgs, "controlPlanes" | "loadBalancers" | "etcdMachines" | "workerPools" | SecretOption>
+  > &
+    Pick<SettledInputs, SecretOption>;
 }
 
 /** Stands for an endpoint that is there, but known only when its load balancer is. */

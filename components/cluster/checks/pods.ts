@@ -1,5 +1,6 @@
-import { type ComponentOptions, type ExtraVolume, HostPathType } from "../../kubeadm/options";
+import { type ExtraVolume, HostPathType } from "../../kubeadm/options";
 import { apiServerVolumes } from "../../kubeadm/security";
+import type { SettledComponent } from "../../kubeadm/settled-options";
 import { isDnsLabel } from "../../values/addresses";
 import { checks, type Problem } from "../../values/problems";
 import type { ClusterPlan, Paths } from "./plan";
@@ -20,7 +21,7 @@ export function podProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
   const { apiServer, controllerManager, scheduler, security } = options;
   const kubeconfig = (file: string) => ["kubeconfig", `/etc/kubernetes/${file}.conf`];
   const ofApiServer = apiServerVolumes(security).map(({ name, mountPath }) => [name, mountPath]);
-  const of = (name: string, component: ComponentOptions | undefined, mounted: string[][]) => [
+  const of = (name: string, component: SettledComponent | undefined, mounted: string[][]) => [
     ...volumeProblems(component?.extraVolumes ?? [], mounted, `${paths.options}${name}.extraVolumes`),
     ...variableProblems(component?.extraEnvs ?? {}, `${paths.options}${name}.extraEnvs`),
   ];

@@ -8,11 +8,12 @@ import { type Problem, problemText, withoutTrace } from "../../values/problems";
 import { AwsBalancer } from "./balancer";
 import { AwsBastion } from "./bastion";
 import { awsProblems } from "./checks";
+import { AwsGuard } from "./guard";
 import { AwsInstance } from "./instance";
 import { machineNames } from "./names";
 import { AwsNetwork } from "./network";
 import { type AwsMachinesArgs, type AwsRole, AwsScheme, awsDefaults, type MadeMachines } from "./options";
-import { type Placed, place } from "./placement";
+import { type Placed, place, placementOf } from "./placement";
 import { AwsProfiles } from "./profiles";
 import { bastionAddress, rulePlan } from "./rules";
 import { AwsSecurity } from "./security";
@@ -42,7 +43,8 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       { cluster, zones, image, machines: placed.map(plainly) },
       pulumi.mergeOptions(opts, formerly("kubeadm-ha:machines:AwsMachines")),
     );
-    const parent = { parent: this };
+    const guard = new AwsGuard(name, args, this);
+    const parent = { parent: this, dependsOn: guard.passed };
 
     const network = new AwsNetwork(`${name}-network`, { ...args.network, zones, cluster, tags }, parent);
     const { vpcId, natAddresses, routes } = network;
@@ -64,7 +66,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       parent,
     );
     // A machine is worth nothing before it has its way out and may be reached; a destroy goes the other way.
-    const inPlace = { ...parent, dependsOn: [...routes, ...security.rules] };
+    const inPlace = pulumi.mergeOptions(parent, { dependsOn: [...routes, ...security.rules] });
     const clientKey = new tls.PrivateKey(`${name}-client-key`, { algorithm: "ED25519" }, parent);
     const rootVolumeSize = args.rootVolumeSize ?? awsDefaults.rootVolumeSize;
     const named = (machine: string) => ({
@@ -144,7 +146,9 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       // A control plane is reached by others once the load balancer knows it.
       address: pulumi.all([machine.instance.privateIp, attached[machine.name]]).apply(([address]) => address),
       dnsNames: args.cloudProvider ? [machine.instance.privateDns] : undefined,
+      aws: placementOf(args, machine),
     }));
+    guard.recordAfter(this.machines);
     this.registerOutputs();
   }
 }

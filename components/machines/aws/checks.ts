@@ -20,6 +20,16 @@ export function awsProblems(args: AwsMachinesArgs, paths: string): Problem[] {
   return problems;
 }
 
+/** Refuses zones outside the provider's region, if that is known. */
+export function regionProblems(zones: string[], region: string | undefined, paths: string): Problem[] {
+  const wanted = zones[0]?.slice(0, -1);
+  if (region === undefined || wanted === undefined || wanted === region) return [];
+  const message =
+    `${zones.join(", ")} are not of ${region}, the region of the AWS provider; ` +
+    `pulumi config set aws:region ${wanted}`;
+  return [{ path: `${paths}zones`, message }];
+}
+
 /** The lists of machines, with the keys they are configured by. */
 function lists(args: AwsMachinesArgs) {
   const { controlPlanes, etcd = [], workers = [], loadBalancers = [] } = args;
@@ -111,7 +121,7 @@ function typeProblems(args: AwsMachinesArgs, expect: Check): void {
 }
 
 /** The kinds of processors among machines. */
-export function processorsOf(machines: Placed[]): string[] {
+function processorsOf(machines: Placed[]): string[] {
   return [...new Set(machines.map(({ instanceType }) => architectureOf(instanceType)))];
 }
 

@@ -174,6 +174,17 @@ export interface AwsMachinesArgs {
    */
   protect?: boolean;
   /**
+   * Machines that are permanently lost, each as `name address`. Allows one update to change or remove more of them than
+   * quorum permits. Pass the same list to the cluster.
+   * @default none
+   */
+  giveUp?: string[];
+  /**
+   * The cluster's `generation`. An update that changes it may replace all machines.
+   * @default "1"
+   */
+  generation?: string;
+  /**
    * Tags of everything that is made.
    * @default none
    */

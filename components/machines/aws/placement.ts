@@ -1,4 +1,6 @@
 import ipaddr from "ipaddr.js";
+import type { AwsPlacement } from "../../machine/machine";
+import { architectureOf } from "./images";
 import type { AwsMachine, AwsMachinesArgs, AwsRole } from "./options";
 import { awsDefaults } from "./options";
 
@@ -47,6 +49,21 @@ export function place(args: AwsMachinesArgs): Placed[] {
     ...of(args.workers, "worker", types.worker, false),
     ...of(args.loadBalancers, "load-balancer", types.loadBalancer, false),
   ];
+}
+
+/** What a cluster needs to know about a placed machine. */
+export function placementOf(args: AwsMachinesArgs, { instanceType, zone }: Placed): AwsPlacement {
+  const { cidr = awsDefaults.cidr, privateSubnets } = args.network ?? {};
+  // The arguments may not have been validated yet.
+  const created = ipaddr.IPv4.isValidCIDR(cidr) ? subnetCidrs(cidr, args.zones.indexOf(zone)).private : "";
+  return {
+    instanceType,
+    architecture: architectureOf(instanceType),
+    zone,
+    subnet: privateSubnets?.[zone] ?? created,
+    vpcCidr: cidr,
+    networkLoadBalancer: args.networkLoadBalancer !== undefined,
+  };
 }
 
 /** The zones that a VPC has room for, with a private and a public subnet each. */

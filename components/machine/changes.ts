@@ -1,28 +1,9 @@
-import { plainHost } from "../components/values/addresses";
-import type { Problem } from "../components/values/problems";
-import { quorumOf } from "../components/values/quorum";
-import { socketHost } from "../components/values/socket-address";
-import { versionStep } from "../components/values/version-step";
-
-/** A machine as one run knows it of another. */
-export interface Member {
-  /** Its name. */
-  name: string;
-  /** Where it is; a configuration that leaves that to a cloud does not say. */
-  address?: string;
-  /** What it is, where one of another kind is another machine, or is off for a while: of those that a cloud makes. */
-  kind?: string;
-}
-
-/** Who is in a cluster, or is to be. */
-export interface Members {
-  /** Another value is another cluster, to which nobody belongs yet. */
-  generation: string;
-  /** The control planes. */
-  controlPlanes: Member[];
-  /** The machines of an external etcd; none where it is stacked. */
-  etcd: Member[];
-}
+import { plainHost } from "../values/addresses";
+import { hidden, type Problem } from "../values/problems";
+import { quorumOf } from "../values/quorum";
+import { socketHost } from "../values/socket-address";
+import { versionStep } from "../values/version-step";
+import type { Member, Members } from "./members";
 
 /** What is wrong with lists, by who is in the cluster already, and what is to be said of `giveUp`. */
 export interface Judgement {
@@ -36,15 +17,22 @@ export interface Judgement {
  * `giveUp` lifts that for machines that are lost. It names each with its address, so that it is spent once they are
  * gone. Pure.
  */
-export function judgeMembers(present: Members | undefined, listed: Members, giveUp: string[] = []): Judgement {
+export function judgeMembers(
+  present: Members | undefined,
+  listed: Members,
+  giveUp: string[] = [],
+  paths: Record<"controlPlanes" | "etcd", string>,
+): Judgement {
   const same = present?.generation === listed.generation;
   const lists = same
     ? ([
-        ["machines.controlPlanes", "control planes", present.controlPlanes, listed.controlPlanes],
-        ["machines.etcd", "machines of etcd", present.etcd, listed.etcd],
+        [paths.controlPlanes, "control planes", present.controlPlanes, listed.controlPlanes],
+        [paths.etcd, "machines of etcd", present.etcd, listed.etcd],
       ] as const)
     : [];
-  const judged = lists.map(([path, what, before, after]) => judge({ path, what, before, after, giveUp }));
+  const all = [present, listed].flatMap((each) => [...(each?.controlPlanes ?? []), ...(each?.etcd ?? [])]);
+  const shown = (entry: string) => (all.some(({ secretAddress }) => secretAddress) ? withoutAddress(entry) : entry);
+  const judged = lists.map(([path, what, before, after]) => judge({ path, what, before, after, giveUp, shown }));
   const leaving = judged.flatMap((each) => each.leaving);
   return {
     problems: judged.flatMap(({ problem }) => problem ?? []),
@@ -52,7 +40,7 @@ export function judgeMembers(present: Members | undefined, listed: Members, give
       ...judged.flatMap(({ note }) => note ?? []),
       ...giveUp
         .filter((entry) => !leaving.includes(entry))
-        .map((entry) => `giveUp: "${entry}" has no effect, for no such machine leaves; take it out`),
+        .map((entry) => `giveUp: "${shown(entry)}" has no effect, for no such machine leaves; take it out`),
     ],
   };
 }
@@ -61,8 +49,7 @@ export function judgeMembers(present: Members | undefined, listed: Members, give
  * Judges a version of Kubernetes by that of the last run. Whether an older one may come back the machines know: it may
  * as long as none works with the newer one. Pure.
  */
-export function judgeVersion(present: string, wanted: string): Judgement {
-  const path = "cluster.kubernetesVersion";
+export function judgeVersion(present: string, wanted: string, path: string): Judgement {
   const step = versionStep(present, wanted);
   const next = present.replace(/^1\.(\d+)\..*/, (_, minor) => `1.${Number(minor) + 1}.x`);
   const leap = `"${wanted}" leaves out a minor version: the cluster has ${present}; allowed: that minor's, and ${next}`;
@@ -75,17 +62,22 @@ export function judgeVersion(present: string, wanted: string): Judgement {
   };
 }
 
-/**
- * Judges where clients are to reach the API by where they do: it is in every kubeconfig, and never changes. PATH is the
- * key that names the host, as far as a configuration knows it. Pure.
- */
-export function judgeEndpoint(present: string, { path, host: wanted }: { path: string; host?: string }): Judgement {
-  const now = socketHost(present);
-  if (now === undefined || wanted === undefined || plainHost(now) === plainHost(wanted))
-    return { problems: [], notes: [] };
+/** An endpoint as `host:port`. */
+interface Endpoint {
+  address: string;
+  /** Whether messages must leave it out. */
+  secret?: boolean;
+}
+
+/** Refuses a different endpoint, because the endpoint is in every kubeconfig. */
+export function judgeEndpoint(present: Endpoint, wanted: Endpoint, path: string): Judgement {
+  const normal = ({ address }: Endpoint) =>
+    `${plainHost((socketHost(address) ?? address).toLowerCase())} ${address.split(":").pop()}`;
+  if (normal(present) === normal(wanted)) return { problems: [], notes: [] };
+  const [before, after] = [present, wanted].map(({ address }) => (present.secret || wanted.secret ? hidden : address));
   const message =
-    `clients reach the API at ${present}, and would at "${wanted}"; this never changes in a cluster's life: put the ` +
-    "address or the name back, also for another machine in its place (cluster.endpointName is for the next cluster)";
+    `clients reach the API at ${before}, and would at "${after}"; this never changes in a cluster's life: put the ` +
+    "address or the name back, also for another machine in its place (endpointName is for the next cluster)";
   return { problems: [{ path, message }], notes: [] };
 }
 
@@ -93,13 +85,13 @@ export function judgeEndpoint(present: string, { path, host: wanted }: { path: s
  * Tells of machines that are to join a cluster which is to get another version: they join with the one that it has,
  * which is the former one until a control plane is through with the other, and no bundle has both. Pure.
  */
-export function judgeNewcomers(present: Member[], listed: Member[], version: string): Judgement {
-  const isThere = ({ name, address }: Member) =>
-    present.some((member) => member.name === name && (address === undefined || member.address === address));
-  const newcomers = listed.filter((member) => !isThere(member));
+export function judgeNewcomers(present: Member[], listed: Member[], version: string, path: string): Judgement {
+  const newcomers = listed.filter(
+    (member) => !present.some((old) => old.name === member.name && !differs(old, member)),
+  );
   if (newcomers.length === 0) return { problems: [], notes: [] };
   const note =
-    `machines.controlPlanes: ${namesOf(newcomers)} cannot join with another cluster.kubernetesVersion than the ` +
+    `${path}: ${namesOf(newcomers)} cannot join with another kubernetesVersion than the ` +
     `cluster has (${version}, unless an upgrade has begun); go in two runs of 'pulumi up', first the machines`;
   return { problems: [], notes: [note] };
 }
@@ -110,16 +102,21 @@ interface List {
   before: readonly Member[];
   after: readonly Member[];
   giveUp: string[];
+  /** An entry of `giveUp` as a message may show it. */
+  shown(entry: string): string;
 }
 
-function judge({ path, what, before, after, giveUp }: List) {
-  const now = new Map(after.map((member) => [member.name, member]));
-  const isAnother = ({ name, ...before }: Member) => {
-    const { address = before.address, kind = before.kind } = now.get(name) ?? {};
-    return address !== before.address || kind !== (before.kind ?? kind);
-  };
-  const gone = before.filter(({ name }) => !now.has(name));
-  const replaced = before.filter(isAnother);
+/** Whether two members of the same name are different machines. */
+function differs(before: Member, after: Member): boolean {
+  const changed = (field: "instance" | "address" | "kind") =>
+    before[field] !== undefined && after[field] !== undefined && before[field] !== after[field];
+  // A machine keeps its instance ID when only its public address changes.
+  return changed("kind") || changed(before.instance === undefined ? "address" : "instance");
+}
+
+function judge({ path, what, before, after, giveUp, shown }: List) {
+  const gone = before.filter(({ name }) => !after.some((member) => member.name === name));
+  const replaced = before.filter((old) => after.some((member) => member.name === old.name && differs(old, member)));
   const stay = before.filter((member) => !gone.includes(member) && !replaced.includes(member));
   const leaving = [...gone, ...replaced].map(lineOf);
   const needed = quorumOf(before.length);
@@ -131,7 +128,7 @@ function judge({ path, what, before, after, giveUp }: List) {
   const message =
     `${wrong}; before: ${namesOf(before)}; after: ${namesOf(after)}; go in several runs of 'pulumi up', one machine ` +
     "after the other; where they are lost for good, and etcd is not, or where they live and have new host keys " +
-    `alone: giveUp with ${missing.map(quoted).join(", ")}`;
+    `alone: giveUp with ${missing.map(shown).map(quoted).join(", ")}`;
   return { leaving, problem: { path, message } };
 }
 
@@ -160,5 +157,6 @@ function lineOf({ name, address }: Member): string {
   return address === undefined ? name : `${name} ${address}`;
 }
 
+const withoutAddress = (entry: string) => `${entry.split(" ")[0]} ${hidden}`;
 const namesOf = (members: readonly Member[]) => members.map(({ name }) => name).join(", ");
 const quoted = (text: string) => `"${text}"`;

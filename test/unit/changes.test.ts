@@ -1,7 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { judgeEndpoint, judgeMembers, judgeVersion, type Member } from "../../config/present";
+import * as changes from "../../components/machine/changes";
+import type { Member } from "../../components/machine/members";
 import { staticConfig } from "../support/fixtures";
 import { only, problems } from "../support/problems";
+
+const paths = { controlPlanes: "machines.controlPlanes", etcd: "machines.etcd" };
+const judgeMembers = (before, after, giveUp = []) => changes.judgeMembers(before, after, giveUp, paths);
+const judgeVersion = (before, after) => changes.judgeVersion(before, after, "cluster.kubernetesVersion");
 
 /** Machines by name; `cp-1@7` is one at another address. */
 const list = (names: string): Member[] =>
@@ -118,11 +123,19 @@ describe("giveUp", () => {
 
 test("where clients reach the API never changes, however it is written", () => {
   const path = "cluster.loadBalancer.virtualAddress";
-  const judged = (host?: string, present = "[2001:db8::10]:6443") => judgeEndpoint(present, { path, host }).problems;
-  expect([judged(), judged("2001:DB8:0::10"), judged("API.example.com", "api.example.com:6443")]).toEqual([[], [], []]);
-  expect(judged("2001:db8::20")).toEqual([
-    { path, message: expect.stringContaining('would at "2001:db8::20"; this never changes') },
-  ]);
+  const judged = (address: string, present = "[2001:db8::10]:6443") =>
+    changes.judgeEndpoint({ address: present }, { address }, path).problems;
+  expect([judged("[2001:DB8:0::10]:6443"), judged("API.example.com:6443", "api.example.com:6443")]).toEqual([[], []]);
+  for (const other of ["[2001:db8::20]:6443", "[2001:db8::10]:443"])
+    expect(judged(other)).toEqual([
+      { path, message: expect.stringContaining(`would at "${other}"; this never changes`) },
+    ]);
+});
+
+test("a machine with the same instance ID is the same machine at a new public address", () => {
+  const at = (subnet: number) =>
+    [1, 2, 3].map((i) => ({ name: `cp-${i}`, address: `10.0.${subnet}.${i}`, instance: `i-${i}` }));
+  expect(judgeMembers(members(at(0)), members(at(1))).problems).toEqual([]);
 });
 
 describe("a version of Kubernetes", () => {

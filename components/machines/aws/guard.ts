@@ -1,0 +1,65 @@
+// Refuses changes that would stop or replace too many instances at once. EC2 does that without asking the cluster.
+
+import * as pulumi from "@pulumi/pulumi";
+import { judgeMembers } from "../../machine/changes";
+import { kindOf, type MachineArgs } from "../../machine/machine";
+import { type Member, type Members, membersSchema } from "../../machine/members";
+import { StateRecord } from "../../remote/record";
+import { knownValue } from "../../remote/sdk-internals";
+import { type Problem, problemText, withoutTrace } from "../../values/problems";
+import { regionProblems } from "./checks";
+import type { AwsMachinesArgs, AwsRole } from "./options";
+import { place, placementOf } from "./placement";
+
+/** Compares the arguments of AwsMachines with its record and with the provider's region. */
+export class AwsGuard {
+  /** Resolves if the change is accepted. Every instance depends on it. */
+  readonly passed: Promise<pulumi.Resource[]>;
+  private readonly record: StateRecord<Members>;
+
+  constructor(
+    private readonly name: string,
+    private readonly args: AwsMachinesArgs,
+    parent: pulumi.Resource,
+  ) {
+    this.record = new StateRecord(name, membersSchema, parent);
+    this.passed = Promise.all([this.record.previous, regionOf(parent)]).then(([previous, region]) => {
+      const paths = { controlPlanes: "controlPlanes", etcd: "etcd" };
+      const { problems } = judgeMembers(previous, this.members(), args.giveUp, paths);
+      this.refuse([...regionProblems(args.zones, region, ""), ...problems]);
+      return [];
+    });
+  }
+
+  /** Updates the record once the instances exist. */
+  recordAfter(machines: MachineArgs[]): void {
+    const addresses = pulumi.output(Object.fromEntries(machines.map(({ name, address }) => [name, address])));
+    const members = addresses.apply((known) => this.members(known));
+    this.record.write(members, [this.passed, ...machines.map(({ instanceId }) => instanceId)]);
+  }
+
+  private members(addresses: Record<string, string> = {}): Members {
+    const { args } = this;
+    const withRole = (role: AwsRole): Member[] =>
+      place(args)
+        .filter((machine) => machine.role === role)
+        .map((machine) => ({
+          name: machine.name,
+          address: addresses[machine.name],
+          kind: kindOf({ aws: placementOf(args, machine) }),
+        }));
+    return { generation: args.generation ?? "1", controlPlanes: withRole("control-plane"), etcd: withRole("etcd") };
+  }
+
+  private refuse(problems: Problem[]): void {
+    if (problems.length > 0)
+      throw withoutTrace(new pulumi.RunError(problemText(problems, `AwsMachines "${this.name}"`)));
+  }
+}
+
+/** The region that is configured for a component's AWS provider, if any. */
+async function regionOf(component: pulumi.Resource): Promise<string | undefined> {
+  const provider = component.getProvider("aws:ec2/instance:Instance") as { region?: pulumi.Output<string> } | undefined;
+  if (provider === undefined) return new pulumi.Config("aws").get("region");
+  return provider.region && knownValue(provider.region);
+}

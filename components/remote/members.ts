@@ -1,0 +1,25 @@
+import * as pulumi from "@pulumi/pulumi";
+import { instanceOf, kindOf, type MachineArgs } from "../machine/machine";
+import type { Member } from "../machine/members";
+import { knownValue } from "./sdk-internals";
+
+/** Differs from every instance ID. Pulumi plans to replace whatever depends on a value that a preview does not know. */
+const unknownInstance = "";
+
+/** The members as far as plain values describe them. */
+export function plainMembers(machines: MachineArgs[]): Member[] {
+  return machines.map((machine) => ({ name: machine.name, kind: kindOf(machine) }));
+}
+
+/** The members, once their addresses and instance IDs are resolved. */
+export function resolvedMembers(machines: MachineArgs[]): Promise<Member[]> {
+  return Promise.all(
+    machines.map(async (machine) => ({
+      name: machine.name,
+      kind: kindOf(machine),
+      address: await knownValue(machine.address),
+      secretAddress: await pulumi.isSecret(pulumi.output(machine.address)),
+      instance: (await knownValue(instanceOf(machine))) ?? unknownInstance,
+    })),
+  );
+}

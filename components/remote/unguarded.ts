@@ -1,0 +1,60 @@
+// Versions 0.1 and 0.2 stored delete commands that act whenever Pulumi deletes their resource. An update replaces the
+// command in place. Until then, replacing the resource would run the old command.
+
+import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { fingerprint } from "../values/fingerprint";
+import { plainHostKey } from "../values/host-key";
+import { storedOutputs } from "./sdk-internals";
+
+const commandSchema = z.object({ delete: z.string(), stdin: z.string(), triggers: z.array(z.unknown()).optional() });
+
+/** A delete command of an earlier version. */
+export interface UnguardedCommand {
+  /** The resource's name. */
+  name: string;
+  /** Its stored trigger. For the removal of a machine, that is the instance ID as it was written then. */
+  trigger: string;
+  /** The instance ID as it is written now. */
+  instance: string;
+}
+
+/** Finds these commands in the stack's state. */
+export async function unguardedCommands(): Promise<UnguardedCommand[]> {
+  const stored = await storedOutputs().catch(async (error: Error) => {
+    await pulumi.log.warn(
+      `cannot read the stack's state (${error.message}). If kubeadm-ha 0.2 or earlier last updated this stack, make ` +
+        "no other change in this update: replacing a '-leave' resource would reset its machine",
+    );
+    return [];
+  });
+  return stored.flatMap(([urn, outputs]) => {
+    const { stdin = "", triggers = [] } = commandSchema.safeParse(outputs).data ?? {};
+    const [, script] = /(remote\/on-removal|remote\/farewell|workers\/pools)\.sh/.exec(stdin) ?? [];
+    if (script === undefined || stdin.includes("remote/listed.sh")) return [];
+    const trigger = `${triggers[0]}`;
+    const instance = script === "remote/farewell" ? withoutKeyComment(trigger) : trigger;
+    return [{ name: urn.split("::")[3], trigger, instance }];
+  });
+}
+
+/** The instance ID of a static machine is its address and host key. Version 0.1 included the key's comment. */
+function withoutKeyComment(instance: string): string {
+  const [address, ...hostKey] = instance.split(" ");
+  return hostKey.length === 0 ? instance : `${address} ${plainHostKey(hostKey.join(" "))}`;
+}
+
+/** Options that let Pulumi update a resource, and stop its replacement before anything is deleted. */
+export function refuseReplacement(resource: string, affected: string): pulumi.CustomResourceOptions {
+  const refuse = (): never => {
+    throw new Error(
+      `this update would replace "${resource}", and its delete command from an earlier version of kubeadm-ha would ` +
+        `remove ${affected}. Undo the change, run 'pulumi up' once to update the command, then make the change again`,
+    );
+  };
+  const name = `kubeadm-ha-keep-${fingerprint(resource, affected)}`;
+  return {
+    deleteBeforeReplace: false,
+    hooks: { beforeCreate: [new pulumi.ResourceHook(name, refuse, { onDryRun: true })] },
+  };
+}

@@ -1,0 +1,81 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type Any, Lab } from "../support/lab";
+import { type Edit, Library, libraryMachine, withSecrets } from "../support/library";
+import { trafficDuring } from "../support/traffic";
+import { hasVoters } from "./cluster/members";
+import { provideMachines } from "./static-up/machines";
+
+// Edits that replace or delete Pulumi resources while the machines stay, in a user's program on static machines.
+
+const lab = new Lab("intent");
+let library: Library;
+let worker: Any;
+
+function cluster(each = (machine) => machine): Edit {
+  const list = (machines) => machines.map((machine) => each(libraryMachine(machine, lab.config.sshPrivateKey ?? "")));
+  const { controlPlanes, loadBalancers } = lab.configured;
+  const machines = {
+    controlPlanes: list(controlPlanes),
+    loadBalancers: list(loadBalancers),
+    workerPools: [{ name: "general", machines: list([worker]) }],
+  };
+  return { args: { ...lab.config.cluster, ...machines, protect: false }, provider: "explicit" };
+}
+
+/** What changes if a node is drained, marked, reset or restarted, or a member or the load balancer is stopped. */
+async function identities() {
+  const { items } = await lab.get("nodes");
+  const processes =
+    "pgrep -lx 'etcd|kube-apiserver|kubelet|haproxy'; ls /var/lib/kubeadm-ha/dissolving 2>/dev/null || true";
+  return {
+    nodes: items.map(({ metadata, spec }: Any) => [metadata.name, metadata.uid, spec.unschedulable]),
+    members: (await lab.etcd("cp-1", "member", "list")).members,
+    processes: await Promise.all([...lab.machines, worker.name].map((machine) => lab.on(machine, processes))),
+  };
+}
+
+async function leavesEverythingUntouched(update: () => Promise<unknown>): Promise<void> {
+  const before = await identities();
+  const { requests, failed, lost } = await trafficDuring(lab, update);
+  expect(requests).toBeGreaterThan(20);
+  expect({ failed, lost }).toEqual({ failed: [], lost: [] });
+  expect(await identities()).toEqual(before);
+  await hasVoters(lab, lab.controlPlanes);
+}
+
+beforeAll(async () => {
+  await lab.begin();
+  const listed = lab.another("worker-1", 31);
+  worker = await (await provideMachines(lab, []))(listed);
+  library = await Library.begin();
+  await library.up(cluster());
+  lab.trust(await library.project.does("stack", "output", "kubeconfig", "--show-secrets"));
+});
+afterAll(async () => {
+  library?.end();
+  await lab.end();
+});
+
+test.each([
+  ["addresses and instance IDs become secrets", () => cluster(withSecrets)],
+  ["they become plain again", () => cluster()],
+  ["--replace selects the removals", () => cluster(), "--replace=**-leave", "--replace=**-dissolve"],
+  ["the provider is replaced", () => cluster(), "--replace=**::explicit"],
+])("nothing is touched when %s", async (_, edit, ...flags) => {
+  await leavesEverythingUntouched(async () => expect(await library.up(edit(), ...flags)).toContain("still listed"));
+});
+
+test("nothing is touched when the component is renamed without an alias, and the edit is undone", async () => {
+  await leavesEverythingUntouched(async () => {
+    // The new component has a new CA, which the machines refuse.
+    await expect(library.up({ ...cluster(), name: "renamed" })).rejects.toThrow(/another (cluster|CA)/);
+    expect(await library.up(cluster())).toContain("still listed");
+  });
+});
+
+test("a destroy still resets every machine", async () => {
+  await library.destroy();
+  const left = `pgrep -lx 'etcd|kube-apiserver|kubelet|haproxy' || true
+    ls -d /etc/kubernetes/* /var/lib/kubeadm-ha 2>/dev/null || true`;
+  for (const machine of [...lab.machines, worker.name]) expect(await lab.on(machine, left), machine).toBe("");
+});

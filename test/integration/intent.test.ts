@@ -1,0 +1,125 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { newAuthority } from "../support/authority";
+import { type Edit, Library, libraryMachine, withSecrets } from "../support/library";
+import { newSshKey } from "../support/ssh-key";
+import { YesMachines } from "../support/yes-machines";
+
+// Which edits make a machine leave, with the real engine. The machines are doubles that record the scripts they get.
+
+const machines = new YesMachines();
+const key = newSshKey();
+const all = {};
+let library: Library;
+
+/** The scripts that stop, drain or reset a machine, or that switch its quorum checks off. */
+const removals = () => machines.scripts.filter((script) => /(leave|dissolve)\.sh$/.test(script)).sort();
+const times = (count: number, script: string) => Array(count).fill(script);
+
+beforeAll(async () => {
+  const names = ["lb-1", "lb-2", "cp-1", "cp-2", "cp-3", "etcd-1", "etcd-2", "etcd-3", "w-1", "w-2", "spare"];
+  for (const [i, name] of names.entries()) all[name] = libraryMachine(await machines.start(name, 70 + i), key.private);
+});
+beforeEach(() => machines.forget());
+afterAll(() => machines.stop());
+
+describe("a cluster with every role, unprotected", () => {
+  const cluster = (each = (machine) => machine, workers = ["w-1", "w-2"]): Edit => {
+    const list = (...names: string[]) => names.map((name) => each(all[name]));
+    return {
+      args: {
+        kubernetesVersion: "1.36.3",
+        protect: false,
+        controlPlanes: list("cp-1", "cp-2", "cp-3"),
+        etcdMachines: list("etcd-1", "etcd-2", "etcd-3"),
+        loadBalancers: list("lb-1", "lb-2"),
+        loadBalancer: { virtualAddress: "10.0.0.200" },
+        workerPools: [{ name: "general", machines: list(...workers) }],
+      },
+    };
+  };
+  beforeAll(async () => {
+    library = await Library.begin();
+    await library.up({ ...cluster(), provider: "explicit" });
+  });
+  afterAll(() => library?.end());
+
+  const withDelete = ["leave", "farewell", "dissolve", "depart"];
+  test.each([
+    ["the provider is replaced", () => ({ ...cluster(), provider: "explicit" }), "--replace=**::explicit"],
+    ["addresses and instance IDs become secrets", () => cluster(withSecrets)],
+    ["they become plain again", () => cluster()],
+    [
+      "--replace selects everything with a delete command",
+      () => cluster(),
+      ...withDelete.map((name) => `--replace=**-${name}`),
+    ],
+    ["--target-replace selects one removal", () => cluster(), "--target-replace=**::prod-w-1-leave"],
+    ["the component gets a new name and parent", () => ({ ...cluster(), name: "renamed", parent: "site" })],
+  ])("no machine leaves when %s", async (_, edit, ...flags) => {
+    // The message shows that a delete command did run.
+    expect(await library.up(edit(), ...flags)).toContain("still listed");
+    expect(removals()).toEqual([]);
+  });
+
+  test("after a rename with an alias, a worker that is no longer listed leaves", async () => {
+    const renamed = { name: "prod", parent: "site" };
+    await library.up({ ...cluster(), ...renamed, alias: "renamed" });
+    expect(removals()).toEqual([]);
+    await library.up({ ...cluster(undefined, ["w-1"]), ...renamed });
+    expect(removals()).toEqual(["workers/leave.sh"]);
+  });
+
+  test("a machine leaves before a different one joins in its place, whatever else the update replaces", async () => {
+    const replaced = (machine) => withSecrets(machine.name === "cp-3" ? { ...all.spare, name: "cp-3" } : machine);
+    await library.up({ ...cluster(replaced, ["w-1"]), parent: "site" });
+    expect(removals()).toEqual(["control-plane/leave.sh"]);
+    expect(machines.scripts.lastIndexOf("control-plane/join.sh")).toBeGreaterThan(
+      machines.scripts.indexOf("control-plane/leave.sh"),
+    );
+  });
+
+  test("every machine leaves in a destroy that runs the program", async () => {
+    await library.destroy("--run-program");
+    expect(removals()).toEqual([
+      ...times(3, "control-plane/leave.sh"),
+      ...times(3, "etcd/leave.sh"),
+      ...times(2, "load-balancer/leave.sh"),
+      ...times(9, "roster/dissolve.sh"),
+      "workers/leave.sh",
+    ]);
+  });
+});
+
+describe("a load balancer on its own", () => {
+  let caCertificate: string;
+  const balancer = (machine = all["lb-1"]): Edit => ({
+    type: "LoadBalancers",
+    args: { machines: [machine], controlPlanes: [{ name: "cp-1", address: "10.0.0.1" }], caCertificate },
+  });
+  beforeAll(async () => {
+    caCertificate = (await newAuthority()).certificate;
+    library = await Library.begin();
+  });
+  beforeEach(async () => {
+    await library.up(balancer());
+    machines.forget();
+  });
+  afterAll(() => library?.end());
+
+  test("keeps running when its machine becomes disposable", async () => {
+    expect(await library.up(balancer({ ...all["lb-1"], disposable: true }))).toContain("lb-1 is still listed");
+    expect(removals()).toEqual([]);
+  });
+
+  test("stops when the component is removed from the program", async () => {
+    await library.up({});
+    expect(removals()).toEqual(["load-balancer/leave.sh"]);
+  });
+
+  test("under the Automation API, survives a rename and stops in a later destroy by the same process", async () => {
+    const [update, destroy] = (await library.project.run([process.execPath, "inline.js"])).split("= destroy");
+    expect(update).toContain("lb-1 is still listed");
+    expect(destroy).not.toContain("still listed");
+    expect(removals()).toEqual(["load-balancer/leave.sh"]);
+  });
+});

@@ -1,5 +1,5 @@
 import type { DrawnCluster, Mark } from "./drawn";
-import { marks } from "./marks";
+import { marks, styleOf } from "./marks";
 import { type Box, pageOf, type Row } from "./rows";
 import { type Area, type Shape, svg } from "./svg";
 
@@ -115,7 +115,7 @@ function textsOf({ name, note, badge, mark }: Box): { text: string; as: string }
   return [
     { text: name, as: "name" },
     ...(note ? [{ text: note, as: "soft" }] : []),
-    ...(badge ? [{ text: badge, as: `badge ${mark}-word` }] : []),
+    ...(badge && mark ? [{ text: badge, as: `badge ${styleOf(mark)}-word` }] : []),
   ];
 }
 
@@ -124,7 +124,7 @@ function boxShapes(box: Box, area: Area): Shape[] {
   const [x, middle] = middleOf(area);
   const first = middle - ((texts.length - 1) * line) / 2 + 5;
   return [
-    { area, as: box.mark ?? "box" },
+    { area, as: box.mark ? styleOf(box.mark) : "box" },
     ...texts.map(({ text, as }, i) => ({
       text: fitting(text, area.width - 12, as === "name" ? letter.name : letter.note),
       x,
@@ -146,7 +146,7 @@ function legendShapes(used: Mark[], y: number): Shape[] {
     const at = x;
     x += 50 + text.length * letter.note;
     return [
-      { area: { x: at, y: y - 11, width: 22, height: 14 }, as: mark },
+      { area: { x: at, y: y - 11, width: 22, height: 14 }, as: styleOf(mark) },
       { text, x: at + 30, y, as: "soft start" },
     ];
   });

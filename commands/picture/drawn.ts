@@ -6,7 +6,7 @@ import { type Seat, seatsOf } from "../plan/seats";
 import { type Component, inputsOf, partsOf } from "../plan/steps";
 
 /** What becomes of something; nothing where it stays as it is. */
-export type Mark = "new" | "gone" | "replaced" | "changed";
+export type Mark = "new" | "gone" | "replaced" | "changed" | "unknown";
 
 /** A machine, or a load balancer that is none of ours. */
 export interface Drawn {
@@ -71,7 +71,7 @@ function drawnCluster(cluster: Component, parts: Component[], seats: Seat[], eve
   return {
     name,
     ...(kubernetesVersion === undefined ? {} : { version: `${kubernetesVersion}` }),
-    front: frontOf(cluster, parts, events),
+    front: frontOf(cluster, parts, seats, events),
     controlPlanes: seated("ControlPlane"),
     etcd,
     voters: [voters.filter(({ before }) => before).length, voters.filter(({ after }) => after).length],
@@ -83,10 +83,11 @@ function drawnCluster(cluster: Component, parts: Component[], seats: Seat[], eve
 const byName = (a: { name: string }, b: { name: string }) => a.name.localeCompare(b.name, "en", { numeric: true });
 
 /** What becomes of a machine that has a place before or after. */
-function markOf({ machine, before, after, joins }: Seat, events: Event[]): Mark | undefined {
+function markOf({ machine, before, after, joins, uncertain }: Seat, events: Event[]): Mark | undefined {
   if (!before) return "new";
   if (!after) return "gone";
   if (joins) return "replaced";
+  if (uncertain) return "unknown";
   const restarts = events.some(
     ({ action, machines }) =>
       (actions[action].member === "restarts" || action === "rollout-pool") && machines.includes(machine),
@@ -100,7 +101,7 @@ const yourOwn: Drawn = { name: "your own" };
 const kinds: Record<string, string> = { haproxy: "HAProxy", nginx: "NGINX" };
 
 /** The cluster's own load balancers, the cloud's, or somebody else's. */
-function frontOf(cluster: Component, parts: Component[], events: Event[]): DrawnCluster["front"] {
+function frontOf(cluster: Component, parts: Component[], seats: Seat[], events: Event[]): DrawnCluster["front"] {
   const { endpointName, controlPlaneEndpoint } = inputsOf(cluster);
   const own = parts.filter(({ urn }) => classOf(urn) === "LoadBalancer");
   const [aws] = parts.filter(({ urn }) => classOf(urn) === "AwsBalancer");
@@ -116,12 +117,9 @@ function frontOf(cluster: Component, parts: Component[], events: Event[]): Drawn
         .map((part): Drawn => {
           const name = `${inputsOf(part).machine}`;
           const happens = events.filter(({ machines }) => machines.includes(name)).map(({ action }) => action);
-          const living = happens.includes("balance-anew")
-            ? "replaced"
-            : happens.includes("reload")
-              ? "changed"
-              : undefined;
-          return { name, mark: opMark(part) ?? living };
+          const seat = seats.find(({ machine, role }) => machine === name && role === "LoadBalancer");
+          const changes = happens.includes("balance-anew") || happens.includes("reload");
+          return { name, mark: opMark(part) ?? (seat && markOf(seat, events)) ?? (changes ? "changed" : undefined) };
         })
         .sort(byName),
     };

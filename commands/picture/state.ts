@@ -25,8 +25,9 @@ export function readState(text: string): Preview {
   return {
     resources: resources
       .filter((each) => !each.delete)
-      .map(({ urn, delete: _, ...state }) => ({ urn, op: "same", before: state, after: state })),
+      .map(({ urn, delete: _, ...state }) => ({ urn, op: "same", before: state, after: state, diff: [] })),
     leftOut: 0,
     errors: 0,
+    hasDependencies: true,
   };
 }

@@ -12,6 +12,8 @@ interface Action {
   clients?: string;
   /** What waits for this although this seems to wait for that: a machine goes after the last thing that it does. */
   precedes?: string;
+  /** Whether its steps are spread over the run. The order ignores them, because they would form cycles. */
+  spread?: boolean;
 }
 
 const watches = "An API server that ends serves requests to their end, and clients begin watches anew at another one.";
@@ -20,6 +22,14 @@ const cut = "Connections by way of a load balancer that ends are cut; where anot
 
 /** All there are, in the order of a cluster's life: what nothing else puts in order stands in this one. */
 const all = {
+  "unknown-generation": {
+    says: "Unknown: if the generation is different, a new, empty cluster is created",
+    spread: true,
+  },
+  "unknown-machine": {
+    says: "Unknown: if the machine is different, the old machine is removed and the new machine takes its place",
+    spread: true,
+  },
   surroundings: { says: "Make or change what machines stand in: network, rules, load balancer" },
   "leave-for-another": {
     says: "Drain, and leave: another machine takes the place",
@@ -58,6 +68,9 @@ const all = {
   share: { says: "Share certificates with machines that join" },
   join: { says: "Join as control plane", member: "joins" },
   "join-pool": { says: "Join as worker" },
+  "record-machine": {
+    says: "Record the machine's identity, which version 0.1 did not store; an existing member stays in the cluster",
+  },
   "remove-members": { says: "Leave etcd", member: "leaves" },
   "rollout-etcd": {
     says: "Roll out what changed, one after the other; etcd restarts where it differs",
@@ -96,6 +109,7 @@ const all = {
   "end-balancer": { says: "End the load balancer, which gives up a shared address", clients: cut },
   reset: { says: "Let go: reset, unless the machine itself is deleted" },
   "destroy-machine": { says: "Destroy the machine" },
+  rerun: { says: "During the run: rerun completed steps with unchanged settings", spread: true },
 } satisfies Record<string, Action>;
 
 /** The name of one. */

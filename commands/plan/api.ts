@@ -2,29 +2,62 @@ import { type ActionName, actions } from "./actions";
 import type { Event } from "./events";
 import type { Seat } from "./seats";
 import type { Step } from "./steps";
+import { membersOf, stoppedBy, type Voters } from "./voters";
 
 /** What becomes of a cluster's API meanwhile. */
 export interface Api {
-  /** Whether it `stays` up, `comes` to be, `goes`, or is out of reach for a while (`interrupted`). */
-  state: "stays" | "comes" | "goes" | "interrupted";
+  /**
+   * Whether the API stays up (`stays`), is created (`comes`), is destroyed (`goes`), or is temporarily unavailable
+   * (`interrupted`). The state is `unknown` if the preview does not show enough.
+   */
+  state: "stays" | "comes" | "goes" | "interrupted" | "unknown";
   /** What clients notice. */
   clients: string[];
 }
 
+/** What the plan has found for one cluster. */
+interface Findings {
+  steps: Step[];
+  events: Event[];
+  seats: Seat[];
+  /** The figures of etcd at each event; empty if they are unknown. */
+  etcd: Voters[];
+  /** Whether the preview succeeded and the effect of every step is known. */
+  understood: boolean;
+  /** Whether the preview includes unchanged resources. */
+  complete: boolean;
+}
+
 /** That, as far as it depends on what happens to the cluster. */
-export function apiOf(steps: Step[], events: Event[], seats: Seat[]): Api {
+export function apiOf({ steps, events, seats, etcd, understood, complete }: Findings): Api {
   const init = steps.find(({ component, key }) => component.name === "Init" && key === "init");
+  if (init?.op === "create") return { state: "comes", clients: [] };
+  if (init?.op === "delete" || init?.cause === "different") return { state: "goes", clients: [] };
+  const has = (action: ActionName) => events.some((event) => event.action === action);
   const machines = (action: ActionName) => events.find((event) => event.action === action)?.machines ?? [];
   /** How many machines of this role stop. */
   const stopping = (role: Seat["role"]) =>
     seats.filter((seat) => seat.role === role && machines("machine-stops").includes(seat.machine)).length;
   const noticed = events.filter(({ action }) => action !== "machine-stops" || stopping("ControlPlane") > 0);
   const clients = [...new Set(noticed.flatMap(({ action }) => actions[action].clients ?? []))];
-  if (init?.op === "create") return { state: "comes", clients: [] };
-  if (init?.op === "replace" || init?.op === "delete") return { state: "goes", clients: [] };
   // Where two share an address, one at a time may be away.
   const spare = steps.some(({ component }) => component.name === "VirtualAddress") ? 1 : 0;
   const moved = machines("balance-anew").length + stopping("LoadBalancer");
-  const ended = spare === 0 && events.some(({ action }) => action === "end-balancer");
-  return { state: moved > spare || ended ? "interrupted" : "stays", clients };
+  const members = membersOf(seats);
+  const overQuorum = events.filter((event, i) => i < etcd.length && stoppedBy(event, members) > etcd[i].mayFail[0]);
+  if (moved > spare || (spare === 0 && has("end-balancer")) || overQuorum.some(isStop))
+    return { state: "interrupted", clients };
+  // A rollout restarts only what differs on the machine, and a preview does not inspect machines.
+  if (overQuorum.length > 0) return { state: "unknown", clients: [...clients, noSpareVoter] };
+  const workers = seats.filter(({ role }) => role === "Worker").map(({ machine }) => machine);
+  const unknown =
+    !understood ||
+    has("unknown-generation") ||
+    machines("unknown-machine").some((machine) => !workers.includes(machine)) ||
+    (!complete && has("machine-stops"));
+  return { state: unknown ? "unknown" : "stays", clients };
 }
+
+const isStop = ({ action }: Event) => action === "machine-stops";
+
+const noSpareVoter = "If an etcd member restarts, etcd has no quorum until the member is back.";

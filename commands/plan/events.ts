@@ -17,8 +17,10 @@ export interface Event {
 export function eventsOf(steps: Step[], seats: Seat[]): { events: Event[]; unknown: Step[] } {
   const found = steps.map((step) => ({ step, happens: happenings(step, seats) }));
   const actionsBy = new Map(found.map(({ step, happens = [] }) => [step.urn, happens.map(({ action }) => action)]));
-  const before = actionsBefore(steps, actionsBy);
-  const events = inOrder(Object.keys(actions) as ActionName[], waitsOf(actionsBy, before)).map((action): Event => {
+  const ordered = new Map([...actionsBy].map(([urn, names]) => [urn, names.filter((name) => !actions[name].spread)]));
+  const waits = waitsOf(ordered, actionsBefore(steps, ordered));
+  for (const name of [...actionsBy.values()].flat()) if (!waits.has(name)) waits.set(name, new Set());
+  const events = inOrder(Object.keys(actions) as ActionName[], waits).map((action): Event => {
     const same = found.filter(({ step }) => actionsBy.get(step.urn)?.includes(action));
     const machines = same.flatMap(({ happens = [] }) =>
       happens.flatMap((each) => (each.action === action ? each.machines : [])),

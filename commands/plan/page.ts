@@ -6,15 +6,16 @@ import type { Voters } from "./voters";
 export type Block = { heading: string } | { bold: string } | { text: string } | { rows: string[][] };
 
 /** A plan as a page: what is destroyed for good comes first. */
-export function pageOf({ clusters, others, leftOut, failed }: Plan): Block[] {
+export function pageOf({ clusters, others, leftOut, failed, ordered }: Plan): Block[] {
   const lost = clusters.flatMap((cluster) => cluster.lost.map(({ what, name }) => `${what} ${code(name)}`));
   const changes = clusters.length > 0 || Object.keys(others).length > 0;
   return [
     ...(failed ? [{ bold: "The preview failed: this is no whole plan. Its own output says why." }] : []),
     ...(lost.length > 0 ? [{ bold: `Destroyed for good: ${lost.sort().join(", ")}.` }] : []),
     ...(changes || failed ? [] : [{ text: "Nothing changes." }]),
-    ...clusters.flatMap(clusterBlocks),
+    ...clusters.flatMap((cluster) => clusterBlocks(cluster, failed)),
     ...otherBlocks(others),
+    ...(!ordered && clusters.some(({ events }) => events.length > 1) ? [{ text: unordered }] : []),
     ...(leftOut > 0
       ? [
           {
@@ -27,6 +28,10 @@ export function pageOf({ clusters, others, leftOut, failed }: Plan): Block[] {
   ];
 }
 
+const unordered =
+  "The order of the rows is unknown, because an event log has no dependencies. The table shows the usual order. " +
+  "`pulumi preview --json --show-sames` includes the dependencies.";
+
 const kinds: Record<string, string> = {
   KubeadmCluster: "Cluster",
   ExternalEtcd: "etcd",
@@ -35,7 +40,7 @@ const kinds: Record<string, string> = {
   Pki: "Certificates",
 };
 
-function clusterBlocks(cluster: ClusterPlan): Block[] {
+function clusterBlocks(cluster: ClusterPlan, failed: boolean): Block[] {
   const { name, kind, refused, version, configured, drained, events, unknown } = cluster;
   const lines = [
     ...(version ? [`Kubernetes: ${version.before} → ${version.after}.`] : []),
@@ -49,11 +54,24 @@ function clusterBlocks(cluster: ClusterPlan): Block[] {
     ...(unknown.length > 0
       ? [{ bold: `This version of kubeadm-ha does not know what comes of ${unknown.map(code).join(", ")}.` }]
       : []),
+    ...events.flatMap(uncertainty),
     ...(lines.length > 0 ? [{ text: lines.join("\n") }] : []),
-    events.length > 0
-      ? { rows: rowsOf(events) }
-      : { text: "Nothing is done on any machine: the stack only notes something for later." },
+    ...(events.length > 0 ? [{ rows: rowsOf(events) }] : []),
+    ...(events.length === 0 && unknown.length === 0 && !failed
+      ? [{ text: "Nothing is done on any machine: the stack only notes something for later." }]
+      : []),
   ];
+}
+
+function uncertainty({ action, machines }: ClusterPlan["events"][number]): Block[] {
+  const reason = "is secret or is only known during the run";
+  if (action === "unknown-generation")
+    return [{ bold: `Unknown whether the cluster is replaced: its generation ${reason}.` }];
+  if (action === "unknown-machine")
+    return [
+      { bold: `Unknown whether these machines are replaced: ${machinesText(machines)}. Their identity ${reason}.` },
+    ];
+  return [];
 }
 
 function apiLine({ api }: ClusterPlan): string[] {
@@ -63,6 +81,7 @@ function apiLine({ api }: ClusterPlan): string[] {
     comes: "The API comes to be.",
     goes: "The API goes.",
     interrupted: "The API is out of reach for a while.",
+    unknown: "Whether the API stays up is unknown.",
   };
   return [[states[api.state], ...api.clients].join(" ")];
 }

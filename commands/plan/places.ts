@@ -1,4 +1,4 @@
-import type { Preview } from "./preview";
+import type { Preview, State } from "./preview";
 
 /** What a URN tells of a resource. */
 interface Urn {
@@ -25,6 +25,23 @@ export function parseUrn(urn: string): Urn {
 /** The class of one of our components, e.g. `ControlPlane`; undefined for anything else. */
 export function classOf(urn: string): string | undefined {
   return /^kubeadm-ha:[\w-]+:(\w+)$/.exec(parseUrn(urn).type)?.[1];
+}
+
+/**
+ * Gives our components their current types. Version 0.1 had one module per folder, and a resource that is deleted
+ * during the upgrade still names its parents by those types.
+ */
+export function withCurrentTypes(preview: Preview): Preview {
+  const current = (urn: string) => urn.replaceAll(/(::|\$)kubeadm-ha:[\w-]+:(?=\w+(::|\$))/g, "$1kubeadm-ha:index:");
+  const state = (each?: State) =>
+    each && { ...each, parent: current(each.parent), dependencies: each.dependencies.map(current) };
+  const resources = preview.resources.map((each) => ({
+    ...each,
+    urn: current(each.urn),
+    before: state(each.before),
+    after: state(each.after),
+  }));
+  return { ...preview, resources };
 }
 
 /**

@@ -6,10 +6,10 @@ import { type Loss, lossesOf } from "./happenings";
 import { differing } from "./inputs";
 import { classOf, parseUrn } from "./places";
 import type { Preview } from "./preview";
-import { seatsOf } from "./seats";
+import { type Seat, seatsOf } from "./seats";
 import { type Component, inputsOf, partsOf, type Step } from "./steps";
 import { versionOf } from "./triggers";
-import { type Voters, votersAt } from "./voters";
+import { membersOf, type Voters, votersAt } from "./voters";
 
 /** What a preview would do to a cluster, or to a part of one that stands alone. */
 export interface ClusterPlan {
@@ -43,6 +43,8 @@ export interface Plan {
   leftOut: number;
   /** Whether the preview failed, and may lack anything. */
   failed: boolean;
+  /** Whether the order of events comes from the preview's dependencies. If not, it is only the usual order. */
+  ordered: boolean;
 }
 
 /** The plan of a preview. */
@@ -59,16 +61,18 @@ export function planOf(preview: Preview): Plan {
         owner,
         steps.filter((each) => each.owner === owner),
         components.filter((each) => each.owner === owner),
-        preview.leftOut === 0,
+        preview,
       ),
     ),
     others: byOp,
     leftOut: preview.leftOut,
     failed: preview.errors > 0,
+    ordered: preview.hasDependencies,
   };
 }
 
-function clusterPlan(owner: string, steps: Step[], components: Component[], complete: boolean): ClusterPlan {
+function clusterPlan(owner: string, steps: Step[], components: Component[], preview: Preview): ClusterPlan {
+  const complete = preview.leftOut === 0;
   const component = components.find(({ urn }) => urn === owner);
   const { name } = parseUrn(owner);
   const kind = classOf(owner) ?? "";
@@ -77,20 +81,32 @@ function clusterPlan(owner: string, steps: Step[], components: Component[], comp
   const { events: found, unknown } = eventsOf(steps, seats);
   const events = found.map((event) => upgraded(event, version));
   const { etcdEndpoints } = inputsOf(component);
-  const hasEtcd = etcdEndpoints === undefined && seats.some(({ role }) => role !== "Worker");
-  const etcd = complete && hasEtcd ? votersAt(events, seats) : [];
+  const hasEtcd = etcdEndpoints === undefined && membersOf(seats).length > 0;
+  const counted = complete && hasEtcd && !hidesVoters(events, seats);
+  const etcd = counted ? votersAt(events, seats) : [];
+  const understood = unknown.length === 0 && preview.errors === 0;
   return {
     name,
     kind,
     lost: steps.flatMap((step) => lossesOf(step, name)),
     refused: refusals(events, etcd, version),
-    ...(kind === "KubeadmCluster" && { api: apiOf(steps, events, seats) }),
+    ...(kind === "KubeadmCluster" && { api: apiOf({ steps, events, seats, etcd, understood, complete }) }),
     drained: events.filter(({ action }) => actions[action].drains).flatMap(({ machines }) => machines),
     ...(version && { version }),
     configured: configuredOtherwise(component, components).filter((path) => !version || path !== versionKey),
     events: events.map((event, i) => ({ ...event, etcd: etcd[i] })),
     unknown: unknown.map(({ urn }) => titleOf(urn)),
   };
+}
+
+/** Whether the number of voters depends on an event that is unknown. */
+function hidesVoters(events: Event[], seats: Seat[]): boolean {
+  const members = membersOf(seats).map(({ machine }) => machine);
+  return events.some(
+    ({ action, machines }) =>
+      action === "unknown-generation" ||
+      (action === "unknown-machine" && machines.some((machine) => members.includes(machine))),
+  );
 }
 
 /** What of the cluster's own configuration differs, and what of labels and taints of pools that were there and stay. */

@@ -23,6 +23,8 @@ export interface Resource {
   before?: State;
   /** Absent where it is deleted. */
   after?: State;
+  /** The input paths that the provider reports as changed. Empty if Pulumi did not ask the provider. */
+  diff: string[];
 }
 
 /** What a preview says. */
@@ -33,6 +35,8 @@ export interface Preview {
   leftOut: number;
   /** How many errors it ended with. */
   errors: number;
+  /** Whether the preview records dependencies. An event log does not. */
+  hasDependencies: boolean;
 }
 
 // What is empty in Go is null here, or absent.
@@ -42,12 +46,15 @@ const state = z.object({
   inputs: z.record(z.string(), z.unknown()).nullish(),
 });
 const diagnostic = z.object({ severity: z.string().nullish() });
+const detailedDiff = z.record(z.string(), z.unknown()).nullish();
 const counts = z.record(z.string(), z.number()).nullish();
 
 /** What `pulumi preview --json` prints. */
 const digest = z.object({
   steps: z
-    .array(z.object({ op: z.string(), urn: z.string(), oldState: state.nullish(), newState: state.nullish() }))
+    .array(
+      z.object({ op: z.string(), urn: z.string(), oldState: state.nullish(), newState: state.nullish(), detailedDiff }),
+    )
     .nullish(),
   changeSummary: counts,
   diagnostics: z.array(diagnostic).nullish(),
@@ -57,7 +64,9 @@ const digest = z.object({
 const event = z.object({
   sequence: z.number(),
   resourcePreEvent: z
-    .object({ metadata: z.object({ op: z.string(), urn: z.string(), old: state.nullish(), new: state.nullish() }) })
+    .object({
+      metadata: z.object({ op: z.string(), urn: z.string(), old: state.nullish(), new: state.nullish(), detailedDiff }),
+    })
     .nullish(),
   summaryEvent: z.object({ resourceChanges: counts }).nullish(),
   diagnosticEvent: diagnostic.nullish(),
@@ -73,11 +82,14 @@ export async function previewIn(file: string): Promise<Preview> {
 export function readPreview(text: string): Preview {
   const { data } = digest.safeParse(json(text));
   if (data?.changeSummary || data?.diagnostics)
-    return preview(
-      (data.steps ?? []).map(({ op, urn, oldState, newState }) => resource(op, urn, oldState, newState)),
-      data.changeSummary,
-      data.diagnostics,
-    );
+    return {
+      ...preview(
+        (data.steps ?? []).map((step) => resource(step, step.oldState, step.newState)),
+        data.changeSummary,
+        data.diagnostics,
+      ),
+      hasDependencies: true,
+    };
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   const { data: events } = z.array(event).min(1).safeParse(lines.map(json));
   if (events === undefined)
@@ -86,11 +98,14 @@ export function readPreview(text: string): Preview {
         "'pulumi preview --json --show-sames' prints, and nothing else",
     );
   const steps = events.flatMap(({ resourcePreEvent }) => resourcePreEvent?.metadata ?? []);
-  return preview(
-    steps.map((step) => resource(step.op, step.urn, step.old, step.new)),
-    events.find(({ summaryEvent }) => summaryEvent)?.summaryEvent?.resourceChanges,
-    events.flatMap(({ diagnosticEvent }) => diagnosticEvent ?? []),
-  );
+  return {
+    ...preview(
+      steps.map((step) => resource(step, step.old, step.new)),
+      events.find(({ summaryEvent }) => summaryEvent)?.summaryEvent?.resourceChanges,
+      events.flatMap(({ diagnosticEvent }) => diagnosticEvent ?? []),
+    ),
+    hasDependencies: false,
+  };
 }
 
 function json(text: string): unknown {
@@ -103,10 +118,12 @@ function json(text: string): unknown {
 
 type Read = z.infer<typeof state> | null | undefined;
 
-function resource(op: string, urn: string, before: Read, after: Read): Resource {
+type Operation = { op: string; urn: string; detailedDiff?: z.infer<typeof detailedDiff> };
+
+function resource({ op, urn, detailedDiff }: Operation, before: Read, after: Read): Resource {
   const whole = (part: Read) =>
     part ? { parent: part.parent ?? "", dependencies: part.dependencies ?? [], inputs: part.inputs ?? {} } : undefined;
-  return { urn, op, before: whole(before), after: whole(after) };
+  return { urn, op, before: whole(before), after: whole(after), diff: Object.keys(detailedDiff ?? {}) };
 }
 
 function preview(steps: Resource[], summary: z.infer<typeof counts>, said: z.infer<typeof diagnostic>[] | null = []) {
@@ -123,16 +140,20 @@ function preview(steps: Resource[], summary: z.infer<typeof counts>, said: z.inf
 }
 
 /**
- * The steps of one resource as one: a replacement has up to three, and all have one more where the state was refreshed
- * before, which changes nothing.
+ * Merges the operations on one resource. A replacement has up to three. With `--refresh`, the result of the refresh
+ * comes first, as `refresh`, `update` or `delete`. That has already happened, so the last operation counts.
  */
 function together(all: Resource[]): Resource {
-  const changes = all.filter(({ op }) => op !== "refresh");
-  const steps = changes.length > 0 ? changes : all.map((step) => ({ ...step, op: "same" }));
+  const replacement = all.filter(({ op }) => op.includes("replace"));
+  if (replacement.length === 0) {
+    const last = all.filter(({ op }) => op !== "refresh").pop();
+    return last ?? { ...all[0], op: "same" };
+  }
   return {
-    urn: steps[0].urn,
-    op: steps.some(({ op }) => op.includes("replace")) ? "replace" : steps[0].op,
-    before: steps.find(({ before }) => before)?.before,
-    after: steps.find(({ after }) => after)?.after,
+    urn: replacement[0].urn,
+    op: "replace",
+    before: replacement.find(({ before }) => before)?.before,
+    after: replacement.find(({ after }) => after)?.after,
+    diff: [...new Set(replacement.flatMap(({ diff }) => diff))],
   };
 }

@@ -11,17 +11,20 @@ export interface Seat {
   after: boolean;
   /** Whether it joins in this run. */
   joins: boolean;
+  /** Whether the preview hides if the machine is replaced. */
+  uncertain: boolean;
 }
 
 const roles = ["ControlPlane", "EtcdCluster", "Worker", "LoadBalancer"] as const;
 
 /** Who has one, before and after: a machine gets it by its join, or as a load balancer. */
 export function seatsOf(steps: Step[]): Seat[] {
-  return steps.flatMap(({ component, key, machine, op, before, after }) => {
+  return steps.flatMap(({ component, key, machine, op, cause, before, after }) => {
     const role = roles.find((each) => each === component.name);
     const joined = /^(?:(.+)-)?(?:join|configure)$/.exec(key);
     if (role === undefined || joined === null) return [];
-    const joins = op === "create" || op === "replace";
-    return [{ machine: machine ?? joined[1], role, before: before !== undefined, after: after !== undefined, joins }];
+    const joins = op === "create" || cause === "different";
+    const listed = { before: before !== undefined, after: after !== undefined };
+    return [{ machine: machine ?? joined[1], role, ...listed, joins, uncertain: cause === "unknown" }];
   });
 }

@@ -1,5 +1,7 @@
-import { classOf, ownerOf, parentsIn, parseUrn } from "./places";
+import { type Cause, withCauses } from "./causes";
+import { classOf, ownerOf, parentsIn, parseUrn, withCurrentTypes } from "./places";
 import type { Preview, Resource } from "./preview";
+import type { Comparison } from "./values";
 
 type Inputs = Record<string, unknown>;
 
@@ -13,6 +15,10 @@ export interface Step extends Resource {
   key: string;
   /** The machine that the component is called after. */
   machine?: string;
+  /** For a replaced step: whether its subject changes. */
+  cause?: Cause;
+  /** For a replaced remote step: whether its arguments or files change. */
+  settings?: Comparison;
 }
 
 /** What the steps of our components are made of; whatever else is in one was put there by the program. */
@@ -38,18 +44,23 @@ interface Parts {
 }
 
 /** Sorts resources by whose they are. */
-export function partsOf(preview: Preview): Parts {
+export function partsOf(read: Preview): Parts {
+  const preview = withCurrentTypes(read);
   const parentOf = parentsIn(preview);
   const resources = new Map(preview.resources.map((resource) => [resource.urn, resource]));
   const parts: Parts = { steps: [], components: [], others: [] };
   for (const resource of preview.resources) {
+    // A Record only stores data in the state for later runs.
+    if (classOf(resource.urn) === "Record") continue;
     const owner = ownerOf(resource.urn, parentOf);
     if (owner !== undefined && classOf(resource.urn) !== undefined) parts.components.push({ ...resource, owner });
     else if (owner !== undefined && ours.test(parseUrn(resource.urn).type))
       parts.steps.push(stepOf(resource, owner, parentOf(resource.urn), resources));
     else parts.others.push(resource);
   }
-  return withMachines(parts);
+  const { steps, ...rest } = withMachines(parts);
+  const owners = [...new Set(steps.map(({ owner }) => owner))];
+  return { ...rest, steps: owners.flatMap((owner) => withCauses(steps.filter((step) => step.owner === owner))) };
 }
 
 function stepOf(resource: Resource, owner: string, parent: string, resources: Map<string, Resource>): Step {

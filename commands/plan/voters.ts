@@ -9,14 +9,27 @@ export interface Voters {
   voters: number[];
   /** How many of them have to agree. */
   quorum: number[];
-  /** How many more may fail; one that restarts counts as failed meanwhile. */
+  /** How many more may fail; one that restarts counts as failed meanwhile. Never negative. */
   mayFail: number[];
+}
+
+/** The seats of etcd's members: on dedicated machines if there are any, otherwise on the control-plane nodes. */
+export function membersOf(seats: Seat[]): Seat[] {
+  const role = seats.some((seat) => seat.role === "EtcdCluster") ? "EtcdCluster" : "ControlPlane";
+  return seats.filter((seat) => seat.role === role);
+}
+
+/** How many members of etcd an event stops at the same time. */
+export function stoppedBy({ action, machines }: Event, members: Seat[]): number {
+  if (actions[action].member !== "restarts") return 0;
+  const count = members.filter(({ machine }) => machines.includes(machine)).length;
+  // Nothing makes EC2 stop instances one at a time.
+  return action === "machine-stops" ? count : Math.min(1, count);
 }
 
 /** The voters of etcd at each event: those before the run, and what each event makes of them. */
 export function votersAt(events: Event[], seats: Seat[]): Voters[] {
-  const role = seats.some((seat) => seat.role === "EtcdCluster") ? "EtcdCluster" : "ControlPlane";
-  const members = seats.filter((seat) => seat.role === role);
+  const members = membersOf(seats);
   const leaving = new Set(
     events.flatMap(({ action, machines }) => (actions[action].member === "leaves" ? machines : [])),
   );
@@ -26,11 +39,12 @@ export function votersAt(events: Event[], seats: Seat[]): Voters[] {
       .filter(({ machine, before, after, joins }) => before && (leaving.has(machine) || (after && !joins)))
       .map(({ machine }) => machine),
   );
-  return events.map(({ action, machines }) => {
+  return events.map((event) => {
+    const { action, machines } = event;
     const { member, begins } = actions[action];
     const own = machines.filter((machine) => members.some((seat) => seat.machine === machine));
     const counts = [there.size];
-    if (begins === role) {
+    if (begins !== undefined && begins === members[0]?.role) {
       there.clear();
       // Whoever it is joins by the same code as the others.
       there.add(first);
@@ -45,7 +59,8 @@ export function votersAt(events: Event[], seats: Seat[]): Voters[] {
     const voters = counts.filter((count, i) => count !== counts[i - 1]);
     const quorum = voters.map(quorumOf);
     const mayFail = voters.map((count, i) => Math.max(0, count - quorum[i]));
-    if (member === "restarts" && own.length > 0) mayFail.push(mayFail[0] - 1, mayFail[0]);
+    const stopped = stoppedBy(event, members);
+    if (stopped > 0) mayFail.push(Math.max(0, mayFail[0] - stopped), mayFail[0]);
     return { voters, quorum, mayFail };
   });
 }

@@ -4,14 +4,23 @@ import type { PlannedCreation } from "./urns";
 export function previewOf(creation: PlannedCreation[], changes: { [name: string]: string }): string {
   const steps = creation.map(({ urn, newState }) => {
     const op = changes[urn.split("::")[3]] ?? "same";
+    const state = (value: string) =>
+      op === "replace" && urn.includes("$command:")
+        ? { ...newState, inputs: { ...newState.inputs, triggers: triggersOf(urn, value) } }
+        : newState;
     return {
       op,
       urn,
-      ...(op === "create" ? {} : { oldState: newState }),
-      ...(op === "delete" ? {} : { newState }),
+      ...(op === "create" ? {} : { oldState: state("old") }),
+      ...(op === "delete" ? {} : { newState: state("new") }),
     };
   });
   return digestOf(steps);
+}
+
+/** The triggers of a step. VALUE is the file of a step that has files, and the only trigger of any other step. */
+function triggersOf(urn: string, value: string): unknown[] {
+  return /-(configure|rollout-.+)$/.test(urn) ? ["haproxy", "machine", { file: value }] : [value];
 }
 
 /** A preview with all that it prints apart from its steps. */

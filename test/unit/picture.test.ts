@@ -39,7 +39,7 @@ describe("of a stack", () => {
     });
     const names = five.map(({ urn }) => urn.split("::")[3]);
     const leave = names.filter((name) => /-cp-[24](-|$)/.test(name)).map((name) => [name, "delete"]);
-    const reload = ["lab-lb-1-configure", "lab-lb-2-configure"].map((name) => [name, "update"]);
+    const reload = ["lab-lb-1-configure", "lab-lb-2-configure"].map((name) => [name, "replace"]);
     const changed = clusterOf(previewOf(five, Object.fromEntries([...leave, ...reload])));
     await expect(drawing(changed)).toMatchFileSnapshot(join(root, "docs/pictures/change.svg"));
   });
@@ -55,7 +55,7 @@ describe("of a stack", () => {
     const steps = {
       "cp-1-join": "replace",
       "rollout-cp-2": "replace",
-      "lb-2-configure": "update",
+      "lb-2-configure": "replace",
       "etcd-3-join": "delete",
       "worker-1-join": "create",
     };

@@ -151,6 +151,8 @@ describe("a preview without what does not change", () => {
     const changes = { "cp-1-join": "replace", "rollout-cp-2": "replace", "lb-1-configure": "replace" };
     const whole = change({ ...changes, dissolve: "update" });
     const { steps, changeSummary } = JSON.parse(whole);
+    const rollout = steps.find(({ urn }: PlannedCreation) => urn.endsWith("-rollout-cp-2"));
+    rollout.newState.inputs.create = "bash -s -- rollout/control-plane.sh cp-2";
     const short = { steps: steps.filter(({ op }: { op: string }) => op !== "same"), changeSummary };
     const { clusters, leftOut } = plan(JSON.stringify(short));
     expect(leftOut).toBe(made.length - 4);
@@ -179,9 +181,12 @@ describe("a preview without what does not change", () => {
   });
 });
 
-test("the streaming form says the same", () => {
+test("an event log gives the same events, and the plan reports that their order is unknown", () => {
   const changes = { "etcd-1-leave": "delete", "lb-1-configure": "replace" };
-  expect(page(streamOf(JSON.parse(change(changes)).steps))).toBe(page(change(changes)));
+  const log = streamOf(JSON.parse(change(changes)).steps);
+  expect(plan(log)).toEqual({ ...plan(change(changes)), ordered: false });
+  expect(page(log)).toContain("The order of the rows is unknown");
+  expect(page(change(changes))).not.toContain("The order of the rows is unknown");
 });
 
 test("nothing that an input is set to is in any format, whatever it is called", () => {

@@ -12,3 +12,14 @@ test("a refresh before it changes nothing, and hides nothing of what the preview
   // What a run that failed later has left of a replacement.
   expect(ops("same", "delete-replaced")).toEqual(["same"]);
 });
+
+test("changes that a refresh finds are not operations of the run", () => {
+  const urn = "urn:pulumi:prod::p::aws:ec2/instance:Instance::prod-cp-1";
+  const read = (...ops: string[]) => {
+    const steps = ops.map((op) => ({ op, urn, ...(op === "create" ? { newState: {} } : { oldState: {} }) }));
+    return readPreview(JSON.stringify({ steps, changeSummary: {} })).resources;
+  };
+  // The instance was terminated outside of Pulumi.
+  expect(read("delete", "create")).toMatchObject([{ op: "create", before: undefined }]);
+  expect(read("update", "same")).toMatchObject([{ op: "same" }]);
+});

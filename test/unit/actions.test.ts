@@ -119,14 +119,20 @@ describe("a preview", () => {
     github.entries.length = 0;
   });
 
-  /** Runs both steps of the action with an engine that says DETAILS and leaves EVENTS. */
-  async function preview({ details = "said", events = "{}", plan = "the plan", status = 0, env = {} }) {
+  /** Runs both steps of the action with a double of Pulumi that prints DETAILS, or JSON for `--json`. */
+  async function preview({ details = "said", json = "{}", plan = "the plan", status = 0, jsonStatus = 0, env = {} }) {
     write("details", details);
-    write("events", events);
+    write("json", json);
     write("plan", plan);
-    const engine = `#!/bin/sh\nwhile [ "$1" != --event-log ]; do shift; done\ncat ${scratch}/events >"$2"\ncat ${scratch}/details\nexit ${status}\n`;
-    write("bin/pulumi", engine, 0o755);
-    write("bin/kubeadm-ha", `#!/bin/sh\n[ "$1" = plan ] && cat ${scratch}/plan\n`, 0o755);
+    const engine = [
+      "#!/bin/sh",
+      `echo "$PULUMI_ENABLE_STREAMING_JSON_PREVIEW$*" >>${scratch}/calls`,
+      `case "$*" in *--json*) cat ${scratch}/json; echo "second run" >&2; exit ${jsonStatus} ;; esac`,
+      `cat ${scratch}/details`,
+      `exit ${status}`,
+    ];
+    write("bin/pulumi", `${engine.join("\n")}\n`, 0o755);
+    write("bin/kubeadm-ha", `#!/bin/sh\n[ "$1" = plan ] && cp "$4" ${scratch}/read && cat ${scratch}/plan\n`, 0o755);
     const environment = {
       PATH: `${scratch}/bin:${process.env.PATH}`,
       GITHUB_API_URL: api,
@@ -158,8 +164,19 @@ describe("a preview", () => {
     expect(read("summary")).toContain("## prod\n\nanother plan\n");
   });
 
+  test("passes the JSON preview, which has dependencies, to the plan", async () => {
+    await preview({ json: "the JSON preview", env: { DRIFT: "true", PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "true" } });
+    expect(read("read")).toBe("the JSON preview");
+    expect(read("calls")).toMatch(/^preview --stack prod .*--refresh --json --show-sames$/m);
+  });
+
+  test("fails and shows the error if only the JSON preview fails", async () => {
+    expect(await preview({ jsonStatus: 255, json: "" })).toBe(255);
+    expect(github.entries[0].body).toMatch(/The preview failed.*second run/s);
+  });
+
   test("that fails fails the check, and is said all the same", async () => {
-    expect(await preview({ status: 255, events: "", details: "no such stack" })).toBe(255);
+    expect(await preview({ status: 255, json: "", details: "no such stack" })).toBe(255);
     expect(github.entries[0].body).toMatch(/The preview failed before it began.*no such stack/s);
   });
 

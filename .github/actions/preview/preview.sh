@@ -4,20 +4,25 @@
 #   preview.sh STACK DIRECTORY COMMAND…
 #
 # COMMAND: that of the package kubeadm-ha. Environment: DRIFT=true also asks providers what there is by now.
-# Leaves in DIRECTORY details.txt, what the engine says, and plan.md, in any case. Ends as the preview does.
+# Always writes details.txt (Pulumi's diff) and plan.md to DIRECTORY. Fails if either of the two previews fails.
 set -euo pipefail
 
 main() {
-  local stack=$1 directory=$2 status=0 refresh=()
+  local stack=$1 directory=$2 status=0
+  local preview=(pulumi preview --stack "$stack" --non-interactive --color never)
   shift 2
   mkdir -p "$directory"
-  : >"$directory/events.json"
-  [ "${DRIFT:-}" != true ] || refresh=(--refresh)
-  # One run of the program for both: it is by this flag that Pulumi's automation API reads events.
-  PULUMI_DEBUG_COMMANDS=true pulumi preview --stack "$stack" --diff --non-interactive --color never \
-    --event-log "$directory/events.json" "${refresh[@]}" >"$directory/details.txt" 2>&1 || status=$?
-  if [ -s "$directory/events.json" ]; then
-    "$@" plan --output markdown "$directory/events.json" >"$directory/plan.md"
+  [ "${DRIFT:-}" != true ] || preview+=(--refresh)
+  "${preview[@]}" --diff >"$directory/details.txt" 2>&1 || status=$?
+  # A second run, because the plan takes its order from dependencies. Neither the event log of the first run nor the
+  # streaming JSON format has them.
+  env -u PULUMI_ENABLE_STREAMING_JSON_PREVIEW "${preview[@]}" --json --show-sames \
+    >"$directory/preview.json" 2>"$directory/errors.txt" || {
+    status=$?
+    cat "$directory/errors.txt" >>"$directory/details.txt"
+  }
+  if [ -s "$directory/preview.json" ]; then
+    "$@" plan --output markdown "$directory/preview.json" >"$directory/plan.md"
   else
     echo "**The preview failed before it began: see below.**" >"$directory/plan.md"
   fi

@@ -50,8 +50,8 @@ export function partsOf(read: Preview): Parts {
   const resources = new Map(preview.resources.map((resource) => [resource.urn, resource]));
   const parts: Parts = { steps: [], components: [], others: [] };
   for (const resource of preview.resources) {
-    // A Record only stores data in the state for later runs.
-    if (classOf(resource.urn) === "Record") continue;
+    // A StateRecord only stores data in the state for later runs.
+    if (classOf(resource.urn) === "StateRecord") continue;
     const owner = ownerOf(resource.urn, parentOf);
     if (owner !== undefined && classOf(resource.urn) !== undefined) parts.components.push({ ...resource, owner });
     else if (owner !== undefined && ours.test(parseUrn(resource.urn).type))

@@ -72,7 +72,7 @@ interface Endpoint {
 /** Refuses a different endpoint, because the endpoint is in every kubeconfig. */
 export function judgeEndpoint(present: Endpoint, wanted: Endpoint, path: string): Judgement {
   const normal = ({ address }: Endpoint) =>
-    `${plainHost((socketHost(address) ?? address).toLowerCase())} ${address.split(":").pop()}`;
+    `${plainHost(socketHost(address.toLowerCase()) ?? address)} ${address.split(":").pop()}`;
   if (normal(present) === normal(wanted)) return { problems: [], notes: [] };
   const [before, after] = [present, wanted].map(({ address }) => (present.secret || wanted.secret ? hidden : address));
   const message =

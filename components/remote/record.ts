@@ -27,6 +27,11 @@ export class StateRecord<T> extends pulumi.ComponentResource {
     const ready = pulumi.all([this.previous, ...after]);
     this.registerOutputs({ record: pulumi.secret(ready.apply(() => value)) });
   }
+
+  /** Pulumi calls this without outputs after the constructor. That would erase the record if nothing was written. */
+  protected override registerOutputs(outputs?: pulumi.Inputs): void {
+    if (outputs !== undefined) super.registerOutputs(outputs);
+  }
 }
 
 function unreadable(name: string, urn: string, error: z.ZodError): Error {

@@ -64,7 +64,8 @@ test("a resource that depends on the component also depends on its removal, whic
     const args = { machines: [lb(8)], controlPlanes: [{ name: "cp-1", address: "10.0.0.1" }], caCertificate: ca };
     new local.Command("client", {}, { dependsOn: new LoadBalancers("api", args) });
   };
-  expect(named(await recordProgram(program, { config: {} }), "client").dependencies).toContain("api-lb-8-leave");
+  const graph = await recordProgram(program, { config: {} });
+  expect(graph.find(({ name }) => name === "client")?.dependencies).toContain("api-lb-8-leave");
 });
 
 test("a machine of a source of machines is a control plane, too: it is reached at its private address", async () => {

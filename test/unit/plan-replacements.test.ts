@@ -82,17 +82,17 @@ describe("if every machine stays", () => {
     expect(clusterOf(recorded(name)).events.flatMap(({ files }) => files)).toEqual([]);
   });
 
-  test("updated removal hooks and a Record are no events", () => {
+  test("updated removal hooks and a StateRecord are no events", () => {
     const update = () => ({ op: "update", detailedDiff: { delete: {}, stdin: {} } });
     const steps = edited({ "test-cp-1-leave": update, "test-general-1-leave": update });
     const [{ urn: cluster }] = steps.filter(({ urn }) => urn.endsWith(":KubeadmCluster::test"));
     const record = (urn: string, parent?: string) => ({ op: "create", urn, newState: { parent } });
     const records = [
       record(
-        cluster.replace("::test", () => "$kubeadm-ha:index:Record::test-record"),
+        cluster.replace("::test", () => "$kubeadm-ha:index:StateRecord::test-record"),
         cluster,
       ),
-      record(cluster.replace("KubeadmCluster::test", "Record::test-record")),
+      record(cluster.replace("KubeadmCluster::test", "StateRecord::test-record")),
     ];
     const preview = digestOf([...steps, ...records]);
     expect(clusterOf(preview)).toMatchObject({ events: [], unknown: [], api: { state: "stays" } });

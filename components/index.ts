@@ -3,6 +3,7 @@ export type { KubeadmClusterArgs } from "./cluster/args";
 export { KubeadmCluster } from "./cluster/cluster";
 export { ExternalEtcd, type ExternalEtcdArgs } from "./cluster/external-etcd";
 export { KubeadmHosts, type KubeadmHostsArgs } from "./cluster/kubeadm-hosts";
+export * from "./deprecated";
 export * from "./kubeadm/certificate-options";
 export * from "./kubeadm/etcd-options";
 export * from "./kubeadm/options";

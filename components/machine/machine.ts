@@ -93,6 +93,12 @@ export interface MachineArgs {
    */
   instanceId?: pulumi.Input<string>;
   /**
+   * Deprecated: the name of `instanceId` in version 0.1. If both are set, `incarnation` is used.
+   * @default instanceId
+   * @deprecated Use `instanceId` with the same value. The rename changes nothing on the machine.
+   */
+  incarnation?: pulumi.Input<string>;
+  /**
    * Labels of its Node, apart from zone and region. A kubelet may not set those below `kubernetes.io` and `k8s.io`, but
    * for a few: https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction
    * @default none
@@ -162,6 +168,20 @@ export function addressLines(machines: MachineArgs[]): pulumi.Output<string> {
 }
 
 /** What tells this machine from another one of its name. */
-export function instanceOf({ instanceId, address }: MachineArgs): pulumi.Input<string> {
-  return instanceId ?? address;
+export function instanceOf({ incarnation, instanceId, address }: MachineArgs): pulumi.Input<string> {
+  // `incarnation` comes first because programs for 0.1 set it on a copy of a machine that has an `instanceId`.
+  return incarnation ?? instanceId ?? address;
+}
+
+/**
+ * Lets programs for 0.1 read and write the `instanceId` of a machine that this package returns as `incarnation`. The
+ * alias is not enumerable: in a copy such as `{ ...machine, instanceId }` it would override the new ID.
+ */
+export function aliasIncarnation(machine: MachineArgs): MachineArgs {
+  return Object.defineProperty(machine, "incarnation", {
+    get: (): MachineArgs["instanceId"] => machine.instanceId,
+    set: (value: MachineArgs["instanceId"]): void => {
+      machine.instanceId = value;
+    },
+  });
 }

@@ -16,6 +16,7 @@ const machineSchema = z.strictObject({
   privateAddress: later,
   secondAddress: later,
   instanceId: later,
+  incarnation: later,
   labels: z.record(text, text).optional(),
   zone: later,
   region: later,

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { laterProblems } from "../machine/known";
-import type { MachineArgs, SshProxyArgs } from "../machine/machine";
+import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../machine/machine";
 import { listProblems } from "../machine/machine-lists";
 import { plainHostKey } from "../values/host-key";
 import { problemText, withoutTrace } from "../values/problems";
@@ -73,7 +73,7 @@ export function staticMachines(machines: StaticMachine[], ssh: StaticSsh): Machi
     // Configuration that nobody has checked may lack any of it, or have something else there, which the components say.
     const { user, port, hostKey: line, instanceId, ...machine } = given ?? {};
     const hostKey = typeof line === "string" ? plainHostKey(line) : line;
-    return {
+    return aliasIncarnation({
       ...machine,
       // A host that was installed again has the address it had, and another key.
       instanceId: [machine.address, hostKey, ...(instanceId === undefined ? [] : [instanceId])].join(" "),
@@ -85,6 +85,6 @@ export function staticMachines(machines: StaticMachine[], ssh: StaticSsh): Machi
         hostKey,
         proxy,
       },
-    };
+    });
   });
 }

@@ -1,7 +1,7 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import type { MachineArgs, SshProxyArgs } from "../../machine/machine";
+import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../../machine/machine";
 import { takeNames, takenNames } from "../../machine/names";
 import { formerly } from "../../values/identity";
 import { type Problem, problemText, withoutTrace } from "../../values/problems";
@@ -145,6 +145,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       address: pulumi.all([machine.instance.privateIp, attached[machine.name]]).apply(([address]) => address),
       dnsNames: args.cloudProvider ? [machine.instance.privateDns] : undefined,
     }));
+    this.machines.forEach(aliasIncarnation);
     this.registerOutputs();
   }
 }

@@ -1,0 +1,19 @@
+/** Type names from earlier releases. They are never removed (docs/package.md). */
+import type { CustomCa, CustomCas } from "./kubeadm/certificate-options";
+import type { InstallOptions } from "./software/options";
+import type { ProxyOptions } from "./values/proxy";
+
+/** @deprecated Use {@link InstallOptions}. */
+export type InstallArgs = InstallOptions;
+
+/** @deprecated Use {@link ProxyOptions}. */
+export type ProxyArgs = ProxyOptions;
+
+/** @deprecated Use {@link CustomCa}, whose certificate may also be an output. */
+export interface OwnAuthority extends CustomCa {
+  /** The certificate in PEM. Programs for 0.1 read it as a plain string. */
+  certificate: string;
+}
+
+/** @deprecated Use {@link CustomCas}. */
+export type OwnAuthorities = { [Name in keyof CustomCas]: OwnAuthority };

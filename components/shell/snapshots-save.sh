@@ -8,6 +8,10 @@
 #   pki/           what control planes share, where this is one and they alone have the keys of the CAs
 load etcd kube snapshots-keep
 
+# The archive format, recorded as `format` in `about`. Increase it when an earlier release would restore a new archive
+# incorrectly. Every earlier format must stay restorable (docs/package.md).
+SNAPSHOTS_FORMAT=1
+
 # snapshots_save: saves, copies, and lets go of old ones. Fails with what went wrong, having noted what was saved.
 snapshots_save() {
   local work=$DIRECTORY/.new about file began
@@ -85,6 +89,7 @@ snapshots_check() {
 
 # snapshots_about LINES: those, and whose etcd it is. A restore goes by them.
 snapshots_about() {
+  echo "format=$SNAPSHOTS_FORMAT"
   echo "$1"
   echo "machine=$NAME"
   echo "time=$(date -u +%FT%TZ)"

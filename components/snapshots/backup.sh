@@ -7,6 +7,9 @@
 # Settings are in /etc/kubeadm-ha/backup. What came of it: /var/lib/kubeadm-ha/last-backup, the metrics and the
 # condition EtcdBackupFailed of the Node. Guarantees: a file that is listed is whole, and was checked; older ones go
 # after that alone.
+#
+# Writes archive format 1. Keep this number equal to SNAPSHOTS_FORMAT: existing machines receive new libraries only when
+# this file changes.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)

@@ -60,6 +60,7 @@ phase_check() {
   local unknown version
   begin "looking at the backup"
   unpack
+  check_format
   refuse_other "cluster, whose etcd CA has SHA-256" "$(about ca)" "$(sha256sum <"$ETCD_PKI/ca.crt" | cut -d' ' -f1)"
   if [ -n "$(pods_data)" ]; then
     check_snapshot
@@ -85,6 +86,17 @@ unpack() {
 refuse_damaged() {
   fail "the backup is damaged, or none of ours: $(head -n 1 "$INPUT/tar")" "a file that kubeadm-ha-backup made" \
     "name another one; nothing was changed"
+}
+
+# Runs before the other checks, because a newer format may give the other keys a different meaning.
+check_format() {
+  local format
+  format=$(about format)
+  # Archives of version 0.2 have format 1 and do not record it.
+  [[ ${format:=1} =~ ^[1-9][0-9]{0,8}$ ]] && [ "$format" -le "$SNAPSHOTS_FORMAT" ] ||
+    fail "the backup has archive format ${format:0:20}, which this version of kubeadm-ha cannot read" \
+      "format $SNAPSHOTS_FORMAT or older" \
+      "restore it with the version of kubeadm-ha that created it, or a later version; nothing was changed"
 }
 
 check_snapshot() {

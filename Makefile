@@ -9,7 +9,7 @@ MODULES := node_modules/.package-lock.json
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-up: ready ## a cluster as stacks/Pulumi.$STACK.yaml describes it (STACK=lab)
+up: ready ## a cluster as stacks/Pulumi.$STACK.yaml describes it (STACK=lab); asks before it recreates all machines
 	@lab/pulumi up --yes --skip-preview
 	@echo "kubectl: eval \"\$$(make kubeconfig$(patsubst %, STACK=%,$(filter-out lab,$(STACK))))\""
 

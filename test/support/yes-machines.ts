@@ -20,17 +20,21 @@ export class YesMachines {
   readonly scripts: string[] = [];
   /** The public keys that clients had, as in authorized_keys. */
   readonly logins = new Set<string>();
-  private readonly key = newSshKey();
   private readonly servers: Server[] = [];
-  private readonly protocol = new ssh2.Server({ hostKeys: [this.key.private] }, (client) => this.welcome(client));
+  private readonly protocol: ssh2.Server;
+
+  /** `key` is the host key of all machines. */
+  constructor(private readonly key = newSshKey()) {
+    this.protocol = new ssh2.Server({ hostKeys: [key.private] }, (client) => this.welcome(client));
+  }
 
   /** One more machine. Its other address is what the cluster knows it by, and leads nowhere. */
-  async start(name: string, number: number): Promise<YesMachine> {
+  async start(name: string, number: number, port = 0): Promise<YesMachine> {
     const address = `127.0.1.${number}`;
     // Nagle's algorithm and delayed acknowledgements would hold up every handshake several times for 40 ms.
     const server = createServer({ noDelay: true }, (socket) => this.protocol.injectSocket(socket));
     this.servers.push(server);
-    await new Promise<void>((resolve, reject) => server.once("error", reject).listen(0, address, resolve));
+    await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, address, resolve));
     const at = server.address();
     if (at === null || typeof at === "string") throw new Error(`${name} does not listen at a port`);
     return { name, address, privateAddress: `10.0.0.${number}`, port: at.port, hostKey: this.key.public };

@@ -22,7 +22,7 @@ const types = (): [string, Any][] => [
   ...Object.entries(schema.types as Any).map(([token, type]: [string, Any]): [string, Any] => [token, type.properties]),
 ];
 
-// Who changes it changes what programs rely on: CHANGELOG.md says so, and package.json has another version.
+// These snapshots show additions for review. test/integration/releases.test.ts refuses breaks.
 test("the schema is what programs in other languages rely on", async () => {
   await expect(`${JSON.stringify(schema, null, 2)}\n`).toMatchFileSnapshot("../public/schema.json");
 });

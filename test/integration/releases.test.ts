@@ -1,0 +1,99 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { z } from "zod";
+import * as components from "../../components";
+import { configSchema } from "../../config";
+import packageJson from "../../package.json";
+import { packageSchema } from "../../plugin/schema";
+import type { Any } from "../support/model";
+import { root } from "../support/place";
+import type { Plan } from "../support/plan";
+import { publicNames } from "../support/public-names";
+import { FrozenStack, fixturePath, hasFixture, readFixture, releases } from "../support/releases";
+import { configurationBreaks, packageBreaks } from "../support/schema-breaks";
+
+// Checks the compatibility promises of docs/package.md against frozen fixtures. This file must not use snapshots:
+// `vitest -u` would accept a break. If a test fails, fix the code, not the fixture.
+
+async function open(version: string, name: string): Promise<FrozenStack> {
+  const stack = await FrozenStack.open(version, name);
+  onTestFinished(() => stack.end());
+  return stack;
+}
+
+/** Keys, CAs, `kubeadm init`, and every command whose deletion runs a script on a machine. */
+function mustSurvive({ urn, type, inputs }: Any): boolean {
+  return /^tls:.*:(PrivateKey|SelfSignedCert)$/.test(type) || urn.endsWith("-init") || inputs?.delete !== undefined;
+}
+
+/** The steps that delete or replace a resource that must survive. Updates and new resources are allowed. */
+function destructiveSteps({ steps }: Plan): string[] {
+  return steps
+    .filter(({ op, oldState }) => ["delete", "replace"].includes(op) && mustSurvive(oldState))
+    .map(({ op, urn }) => `${op} ${urn.split("::").pop()}`);
+}
+
+async function expectHarmlessPreview(stack: FrozenStack): Promise<void> {
+  const plan = await stack.preview();
+  expect(destructiveSteps(plan)).toEqual([]);
+  // An import that lost resources would also delete nothing.
+  const kept = plan.steps.filter(({ op, oldState }) => ["same", "update"].includes(op) && mustSurvive(oldState));
+  expect(kept).toHaveLength(stack.fixture.state.deployment.resources.filter(mustSurvive).length);
+}
+
+let names: Set<string>;
+beforeAll(async () => {
+  names = new Set(await publicNames(root));
+});
+
+test("every release has fixtures", () => {
+  const changelog = readFileSync(join(root, "CHANGELOG.md"), "utf8");
+  expect(releases).toEqual(expect.arrayContaining(["0.1", "0.2", ...(changelog.match(/(?<=^## )\d+\.\d+/gm) ?? [])]));
+});
+
+describe.each(releases)("release %s", (version) => {
+  test("its exports, members, commands and flags still exist", () => {
+    const released = readFileSync(fixturePath(version, "names.txt"), "utf8").trimEnd().split("\n");
+    expect(released.filter((name) => !names.has(name))).toEqual([]);
+  });
+
+  test("its configuration schema has only grown", () => {
+    const current = z.toJSONSchema(configSchema, { io: "input" });
+    expect(configurationBreaks(readFixture(version, "configuration-schema"), current)).toEqual([]);
+  });
+
+  if (hasFixture(version, "package-schema"))
+    test("its package schema has only grown", () => {
+      const current = packageSchema(root, packageJson, components);
+      expect(packageBreaks(readFixture(version, "package-schema"), current)).toEqual([]);
+    });
+
+  test("a preview of its stack removes and replaces no machine, key or CA", async () => {
+    await expectHarmlessPreview(await open(version, "stack"));
+  });
+
+  test("its sample programs compile, and a preview removes and replaces no machine, key or CA", async () => {
+    await expectHarmlessPreview(await open(version, "library"));
+  });
+});
+
+// Known break: 0.1 kept a host key's comment in the instance ID and later releases drop it. The changed trigger
+// replaces both `-farewell` commands, whose old `delete` stops the load balancers. Remove `.fails` with the fix.
+test.fails("a preview of a 0.1 stack whose host keys have comments removes and replaces no machine", async () => {
+  await expectHarmlessPreview(await open("0.1", "stack-key-comments"));
+});
+
+test("a 0.1 program updates its stack without a removal, and its incarnation still identifies a machine", async () => {
+  const stack = await open("0.1", "library");
+  const outputs = async (): Promise<Any> => JSON.parse(await stack.pulumi("stack", "output", "--json"));
+  const before = await outputs();
+  await stack.up();
+  expect(stack.machines.scripts).toContain("rollout/control-plane.sh");
+  expect(stack.machines.scripts.filter((script) => /leave|pools/.test(script))).toEqual([]);
+  expect(await outputs()).toEqual(before);
+
+  // This also shows that destructiveSteps finds a replacement.
+  stack.config["lb-1-disk"] = "disk-2";
+  expect(destructiveSteps(await stack.preview())).toEqual(["replace prod-virtual-address-lb-1-farewell"]);
+});

@@ -93,7 +93,7 @@ check_format() {
   local format
   format=$(about format)
   # Archives of version 0.2 have format 1 and do not record it.
-  [[ ${format:=1} =~ ^[1-9][0-9]{0,8}$ ]] && [ "$format" -le "$SNAPSHOTS_FORMAT" ] ||
+  [[ ${format:=1} =~ ^[1-9][0-9]{0,8}$ && $format -le $SNAPSHOTS_FORMAT ]] ||
     fail "the backup has archive format ${format:0:20}, which this version of kubeadm-ha cannot read" \
       "format $SNAPSHOTS_FORMAT or older" \
       "restore it with the version of kubeadm-ha that created it, or a later version; nothing was changed"

@@ -42,6 +42,14 @@ async function expectHarmlessPreview(stack: FrozenStack): Promise<void> {
   expect(kept).toHaveLength(stack.fixture.state.deployment.resources.filter(mustSurvive).length);
 }
 
+async function expectHarmlessUpdate(stack: FrozenStack): Promise<void> {
+  const outputs = async (): Promise<Any> => JSON.parse(await stack.pulumi("stack", "output", "--json"));
+  const before = await outputs();
+  await stack.up();
+  expect(stack.machines.scripts.filter((script) => /leave|pools/.test(script))).toEqual([]);
+  expect(await outputs()).toMatchObject(before);
+}
+
 let names: Set<string>;
 beforeAll(async () => {
   names = new Set(await publicNames(root));
@@ -69,8 +77,10 @@ describe.each(releases)("release %s", (version) => {
       expect(packageBreaks(readFixture(version, "package-schema"), current)).toEqual([]);
     });
 
-  test("a preview of its stack removes and replaces no machine, key or CA", async () => {
-    await expectHarmlessPreview(await open(version, "stack"));
+  test("its stack keeps its outputs, and loses no machine, key or CA in a preview or an update", async () => {
+    const stack = await open(version, "stack");
+    await expectHarmlessPreview(stack);
+    await expectHarmlessUpdate(stack);
   });
 
   test("its sample programs compile, and a preview removes and replaces no machine, key or CA", async () => {
@@ -86,12 +96,8 @@ test.fails("a preview of a 0.1 stack whose host keys have comments removes and r
 
 test("a 0.1 program updates its stack without a removal, and its incarnation still identifies a machine", async () => {
   const stack = await open("0.1", "library");
-  const outputs = async (): Promise<Any> => JSON.parse(await stack.pulumi("stack", "output", "--json"));
-  const before = await outputs();
-  await stack.up();
+  await expectHarmlessUpdate(stack);
   expect(stack.machines.scripts).toContain("rollout/control-plane.sh");
-  expect(stack.machines.scripts.filter((script) => /leave|pools/.test(script))).toEqual([]);
-  expect(await outputs()).toEqual(before);
 
   // This also shows that destructiveSteps finds a replacement.
   stack.config["lb-1-disk"] = "disk-2";

@@ -129,3 +129,8 @@ test("who logs in is recorded with the image that a machine was made from", asyn
   }
   expect(await settled(made.machines[0].ssh.user)).toBe("admin");
 });
+
+test("machines expose their instance ID as the deprecated incarnation", async () => {
+  const { made } = await choose({ bastion, networkLoadBalancer: {} });
+  for (const machine of made.machines) expect(machine.incarnation).toBe(machine.instanceId);
+});

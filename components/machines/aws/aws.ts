@@ -1,7 +1,7 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import type { MachineArgs, SshProxyArgs } from "../../machine/machine";
+import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../../machine/machine";
 import { takeNames, takenNames } from "../../machine/names";
 import { formerly } from "../../values/identity";
 import { type Problem, problemText, withoutTrace } from "../../values/problems";
@@ -148,6 +148,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       dnsNames: args.cloudProvider ? [machine.instance.privateDns] : undefined,
       aws: placementOf(args, machine),
     }));
+    this.machines.forEach(aliasIncarnation);
     guard.recordAfter(this.machines);
     this.registerOutputs();
   }

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machine/machine";
 import { formerStep } from "../remote/former";
 import type { Removals } from "../remote/on-removal";
-import { refuseReplacement } from "../remote/unguarded";
+import { refuseInPreview } from "../remote/unguarded";
 
 /** The type of the cluster in version 0.1. */
 export const formerCluster = "kubeadm-ha:cluster:KubeadmCluster";
@@ -33,7 +33,7 @@ export function formerEtcdPki(name: string, cluster: pulumi.Resource, opts?: pul
  * The step for labels, taints and drains of workers had a `delete` by which all of them left. A roll-out's turn cannot
  * take its place: that would be a replacement, which deletes.
  */
-export function formerWorkers(
+export async function formerWorkers(
   name: string,
   { machine, removals }: { machine: MachineArgs; removals: Removals },
   cluster: pulumi.Resource,
@@ -42,8 +42,8 @@ export function formerWorkers(
   const pools: [string, string] = [`${name}-workers`, "kubeadm-ha:workers:WorkerPools"];
   const settle: [string, string] = [`${name}-workers-settle`, "command:remote:Command"];
   const aliases = formerUrns([pools, settle], name, cluster, opts);
-  return removals.unguarded.then((stored) => {
-    const migration = stored.some((each) => each.name === settle[0]) && refuseReplacement(settle[0], "every worker");
-    return formerStep(`${name}-former`, machine, { parent: cluster, aliases, ...migration });
-  });
+  const former = formerStep(`${name}-former`, machine, { parent: cluster, aliases });
+  if ((await removals.unguarded).some((each) => each.name === settle[0]))
+    await refuseInPreview(former, settle[0], "every worker");
+  return former;
 }

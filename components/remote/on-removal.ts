@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, type MachineArgs } from "../machine/machine";
 import { hereStep } from "./here";
@@ -7,7 +8,7 @@ import { commandLine, renderStep } from "./render";
 import { knownValue, urnOf } from "./sdk-internals";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
-import { refuseReplacement, type UnguardedCommand, unguardedCommands } from "./unguarded";
+import { failingReplacement, refuseInPreview, type UnguardedCommand, unguardedCommands } from "./unguarded";
 
 /** What a machine is to do when the stack lets go of it. */
 export interface OnRemovalArgs {
@@ -70,7 +71,7 @@ export class Removals {
     const { machine, script, deadline, insists = false } = args;
     const listed = listing(name, opts.parent, [listingKey(script, machine)]);
     const { command, files } = remoteStep(args);
-    const removal = this.migrationOptions(name, machine).then((migration) => {
+    const removal = this.migrationOptions(name, args).then(async (migration) => {
       const resource = hereStep(
         name,
         {
@@ -83,6 +84,7 @@ export class Removals {
         pulumi.mergeOptions(opts, { ...migration, dependsOn: listed.written }),
       );
       listed.registered(resource);
+      if (migration) await refuseInPreview(resource, name, machine.name);
       return resource;
     });
     this.all.push(removal);
@@ -99,16 +101,22 @@ export class Removals {
     return listWithoutCommand(listingKey(script, machine));
   }
 
-  private async migrationOptions(name: string, machine: MachineArgs): Promise<pulumi.CustomResourceOptions> {
+  /** Undefined unless the state holds an old delete command for this very machine. */
+  private async migrationOptions(
+    name: string,
+    { machine, script }: OnRemovalArgs,
+  ): Promise<pulumi.CustomResourceOptions | undefined> {
     const unguarded = await this.unguarded;
-    if (unguarded.length === 0 || this.giveUp.some((entry) => entry.startsWith(`${machine.name} `))) return {};
+    if (unguarded.length === 0 || this.giveUp.some((entry) => entry.startsWith(`${machine.name} `))) return;
     const instance = await knownValue(instanceOf(machine));
-    const stored = unguarded.find((each) => each.instance === instance);
+    const stored = unguarded
+      .filter(({ command }) => command.startsWith(`bash -s -- ${machine.name} `) && command.includes(`# ${dirname(script)}/`))
+      .find((each) => each.instance === instance);
     // With a different instance the machine really is replaced, and the old command is right.
-    if (stored === undefined) return {};
+    if (stored === undefined) return;
     // A trigger in the old notation stays until the next update, which can replace the resource safely.
-    const ignoreChanges = stored.trigger === instance ? undefined : ["triggers"];
-    return { ...refuseReplacement(name, machine.name), ignoreChanges };
+    const ignoreChanges = stored.trigger === instance ? [] : ["triggers"];
+    return pulumi.mergeOptions(failingReplacement(name, machine.name), { ignoreChanges });
   }
 }
 

@@ -3,9 +3,10 @@
 
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { fingerprint } from "../values/fingerprint";
 import { plainHostKey } from "../values/host-key";
-import { storedOutputs } from "./sdk-internals";
+import { withoutTrace } from "../values/problems";
+import { quote } from "../values/shell-words";
+import { knownValue, storedOutputs } from "./sdk-internals";
 
 const commandSchema = z.object({ delete: z.string(), stdin: z.string(), triggers: z.array(z.unknown()).optional() });
 
@@ -13,6 +14,8 @@ const commandSchema = z.object({ delete: z.string(), stdin: z.string(), triggers
 export interface UnguardedCommand {
   /** The resource's name. */
   name: string;
+  /** The command line. For the removal of a machine, it has the machine's name and the script. */
+  command: string;
   /** Its stored trigger. For the removal of a machine, that is the instance ID as it was written then. */
   trigger: string;
   /** The instance ID as it is written now. */
@@ -29,12 +32,12 @@ export async function unguardedCommands(): Promise<UnguardedCommand[]> {
     return [];
   });
   return stored.flatMap(([urn, outputs]) => {
-    const { stdin = "", triggers = [] } = commandSchema.safeParse(outputs).data ?? {};
+    const { delete: command = "", stdin = "", triggers = [] } = commandSchema.safeParse(outputs).data ?? {};
     const [, script] = /(remote\/on-removal|remote\/farewell|workers\/pools)\.sh/.exec(stdin) ?? [];
     if (script === undefined || stdin.includes("remote/listed.sh")) return [];
     const trigger = `${triggers[0]}`;
     const instance = script === "remote/farewell" ? withoutKeyComment(trigger) : trigger;
-    return [{ name: urn.split("::")[3], trigger, instance }];
+    return [{ name: urn.split("::")[3], command, trigger, instance }];
   });
 }
 
@@ -44,17 +47,32 @@ function withoutKeyComment(instance: string): string {
   return hostKey.length === 0 ? instance : `${address} ${plainHostKey(hostKey.join(" "))}`;
 }
 
-/** Options that let Pulumi update a resource, and stop its replacement before anything is deleted. */
-export function refuseReplacement(resource: string, affected: string): pulumi.CustomResourceOptions {
-  const refuse = (): never => {
-    throw new Error(
-      `this update would replace "${resource}", and its delete command from an earlier version of kubeadm-ha would ` +
-        `remove ${affected}. Undo the change, run 'pulumi up' once to update the command, then make the change again`,
-    );
-  };
-  const name = `kubeadm-ha-keep-${fingerprint(resource, affected)}`;
+function refusal(resource: string, affected: string): string {
+  return (
+    `this update would replace "${resource}", and its delete command from an earlier version of kubeadm-ha would ` +
+    `remove ${affected}. Undo the change, run pulumi up once to update the command, then make the change again`
+  );
+}
+
+/** Fails a preview that replaces the resource. Only then is the command's output unknown. */
+export async function refuseInPreview(
+  { stdout }: { stdout: pulumi.Output<string> },
+  name: string,
+  affected: string,
+): Promise<void> {
+  if (pulumi.runtime.isDryRun() && (await knownValue(stdout.apply(() => true))) === undefined)
+    throw withoutTrace(new pulumi.RunError(refusal(name, affected)));
+}
+
+/**
+ * Options for a local command that let Pulumi update it, but make its replacement fail before the old resource is
+ * deleted. An update keeps the stored `create`; a replacement runs the failing one.
+ */
+export function failingReplacement(name: string, affected: string): pulumi.CustomResourceOptions {
+  const create = `echo ${quote(refusal(name, affected))} >&2; exit 1`;
   return {
     deleteBeforeReplace: false,
-    hooks: { beforeCreate: [new pulumi.ResourceHook(name, refuse, { onDryRun: true })] },
+    ignoreChanges: ["create"],
+    transformations: [({ props, opts }) => ({ props: { ...props, create }, opts })],
   };
 }

@@ -88,9 +88,7 @@ describe.each(releases)("release %s", (version) => {
   });
 });
 
-// Known break: 0.1 kept a host key's comment in the instance ID and later releases drop it. The changed trigger
-// replaces both `-farewell` commands, whose old `delete` stops the load balancers. Remove `.fails` with the fix.
-test.fails("a preview of a 0.1 stack whose host keys have comments removes and replaces no machine", async () => {
+test("a preview of a 0.1 stack whose host keys have comments removes and replaces no machine", async () => {
   await expectHarmlessPreview(await open("0.1", "stack-key-comments"));
 });
 

@@ -135,7 +135,7 @@ async function pack(directory: string): Promise<string> {
 export const readmeLines = readmeBlock("In a program of your own", "ts");
 
 /** How many resources the cluster has that README.md, examples/yaml and python describe, its program included. */
-export const described = 62;
+export const described = 63;
 
 /** How many resources the lines of README.md would make, on machines that are not there. */
 export async function planned(project: Consumer): Promise<unknown> {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { type Any, Lab } from "../support/lab";
 import { root } from "../support/place";
 import { type Ended, output, run } from "../support/process";
@@ -73,7 +73,7 @@ describe.each(releases.filter((version) => hasFixture(version, "backup-keys")))(
     expect(await processes()).toEqual(before);
   });
 
-  test("is restored with its ConfigMap and its encrypted Secret, and the cluster runs new pods", async () => {
+  test("is restored with its ConfigMap and its encrypted Secret", async () => {
     await lab.kubectl(["create", "configmap", "newer"]);
     const restored = await command("restore", archive, "--yes");
     expect(restored.status, restored.output).toBe(0);
@@ -81,7 +81,13 @@ describe.each(releases.filter((version) => hasFixture(version, "backup-keys")))(
     expect((await lab.get("configmap", "frozen")).data).toEqual({ release: version });
     expect((await lab.get("secret", "frozen")).data).toEqual({ release: Buffer.from(version).toString("base64") });
     expect(await lab.kubectl(["get", "configmap", "newer", "--ignore-not-found"])).toBe("");
+  });
 
+  test("the restored cluster runs flannel, CoreDNS and new pods", async () => {
+    onTestFailed(async () => {
+      console.error(await lab.kubectl(["get", "pods,endpointslices", "--all-namespaces", "--output=wide"]));
+      console.error(await lab.kubectl(["describe", "pods", "--namespace=kube-system", "--selector=k8s-app=kube-dns"]));
+    }, 120_000);
     // flannel's manifest in the backup has the old cluster's endpoint.
     await lab.up("--replace", "**-network-flannel");
     await lab.kubectl(["create", "deployment", "restored", "--image=registry.k8s.io/pause:3.10.2", "--replicas=3"]);

@@ -110,7 +110,9 @@ export class Removals {
     if (unguarded.length === 0 || this.giveUp.some((entry) => entry.startsWith(`${machine.name} `))) return;
     const instance = await knownValue(instanceOf(machine));
     const stored = unguarded
-      .filter(({ command }) => command.startsWith(`bash -s -- ${machine.name} `) && command.includes(`# ${dirname(script)}/`))
+      .filter(
+        ({ command }) => command.startsWith(`bash -s -- ${machine.name} `) && command.includes(`# ${dirname(script)}/`),
+      )
       .find((each) => each.instance === instance);
     // With a different instance the machine really is replaced, and the old command is right.
     if (stored === undefined) return;

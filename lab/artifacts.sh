@@ -7,7 +7,7 @@ CNI=cni-$CNI_PLUGINS
 # version are downloaded or built once, and linked into every bundle that holds them.
 bundle_start_binaries() {
   ! bundle_path >/dev/null || return 0
-  say "getting the binaries for Kubernetes $KUBERNETES (1 min if they can be downloaded, else 10 to 30 min)"
+  say "getting the binaries for Kubernetes $KUBERNETES (1 min if they can be downloaded, else about 25 min)"
   job_start make_once "$CACHE/bin/kubernetes-$KUBERNETES" kubernetes_get
   job_start make_once "$CACHE/bin/etcd-$ETCD" etcd_get
   job_start make_once "$CACHE/bin/containerd-$CONTAINERD" containerd_get
@@ -45,7 +45,7 @@ bundle_make() {
 kubernetes_get() {
   local binaries=(kubeadm kubelet kubectl)
   kubernetes_download "$1" "${binaries[@]}" && return
-  say "building kubeadm, kubelet and kubectl $KUBERNETES (3 to 5 min)"
+  say "building kubeadm, kubelet and kubectl $KUBERNETES"
   kubernetes_build "$1" "${binaries[@]}"
 }
 
@@ -74,7 +74,7 @@ kubernetes_build() {
 etcd_get() {
   local name=etcd-v$ETCD-linux-$ARCH url=https://github.com/etcd-io/etcd/releases/download/v$ETCD module=go.etcd.io/etcd
   unpack "$1" "$url/$name.tar.gz" "$url/SHA256SUMS" "$name"/etcd{,ctl,utl} && return
-  say "building etcd $ETCD (20 s)"
+  say "building etcd $ETCD"
   go_build "$1" $module/server/v3 "v$ETCD" etcd=$module/server/v3
   go_build "$1" $module/etcdctl/v3 "v$ETCD" etcdctl=$module/etcdctl/v3
   go_build "$1" $module/etcdutl/v3 "v$ETCD" etcdutl=$module/etcdutl/v3
@@ -85,7 +85,7 @@ containerd_get() {
     url=https://github.com/containerd/containerd/releases/download/v$CONTAINERD
   local module=github.com/containerd/containerd/v2
   unpack "$1" "$url/$file" "$url/$file.sha256sum" bin/{containerd,containerd-shim-runc-v2,ctr} && return
-  say "building containerd $CONTAINERD (40 s)"
+  say "building containerd $CONTAINERD"
   GO_LDFLAGS="-X $module/version.Version=v$CONTAINERD" go_build "$1" $module "v$CONTAINERD" \
     {containerd=$module/cmd/containerd,containerd-shim-runc-v2=$module/cmd/containerd-shim-runc-v2,ctr=$module/cmd/ctr}
 }
@@ -95,7 +95,7 @@ cni_get() {
     url=https://github.com/containernetworking/plugins/releases/download/v$CNI_PLUGINS
   local module=github.com/containernetworking/plugins
   if ! unpack "$1" "$url/$file" "$url/$file.sha256" bridge host-local loopback portmap; then
-    say "building CNI plugins $CNI_PLUGINS (5 s)"
+    say "building CNI plugins $CNI_PLUGINS"
     go_build "$1" $module "v$CNI_PLUGINS" {bridge=$module/plugins/main/bridge,loopback=$module/plugins/main/loopback} \
       {host-local=$module/plugins/ipam/host-local,portmap=$module/plugins/meta/portmap}
   fi

@@ -128,17 +128,17 @@ packet_filter_layer() { in_machine "$(<"$LAB/packet-filter.sh")"; }
 flannel_layer() { in_machine "wrapper=$(base64 -w 0 "$LAB/flannel/iptables-wrapper.sh"); $(<"$LAB/flannel/layer.sh")"; }
 
 kubernetes_images_get() {
-  say "building the Kubernetes servers $KUBERNETES (4 to 5 min)"
+  say "building the Kubernetes servers $KUBERNETES"
   kubernetes_build "$1" kube-{apiserver,controller-manager,scheduler,proxy}
 }
 
 coredns_get() {
-  say "building CoreDNS $COREDNS (90 s)"
+  say "building CoreDNS $COREDNS"
   GO_MAIN=$LAB/coredns/main.go go_build "$1" github.com/coredns/coredns "v$COREDNS" coredns=.
 }
 
 flannel_get() {
-  say "building flannel $FLANNEL (50 s)"
+  say "building flannel $FLANNEL"
   # Its UDP backend is C on amd64.
   apt_install gcc libc6-dev
   # The release of Tencent's SDK that flannel requires cannot be downloaded everywhere, so an earlier one stands in.

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { type Judgement, judgeEndpoint, judgeMembers, judgeNewcomers, judgeVersion } from "../machine/changes";
 import type { MachineArgs } from "../machine/machine";
 import { type Members, membersSchema } from "../machine/members";
-import { plainMembers, resolvedMembers } from "../remote/members";
+import { isReplacedAlready, plainMembers, resolvedMembers } from "../remote/members";
 import { Removals } from "../remote/on-removal";
 import { StateRecord } from "../remote/record";
 import { knownValue } from "../remote/sdk-internals";
@@ -89,9 +89,16 @@ export class Guard {
     // Plain values come first: waiting for an instance ID lets the cloud replace the instance.
     const plain = { generation, controlPlanes: plainMembers(controlPlanes), etcd: plainMembers(etcd) };
     this.refuse(this.judge(previous, plain));
-    const judged = this.judge(previous, previous === undefined ? plain : await this.resolved());
+    const judged = this.judge(previous, previous === undefined ? plain : this.preventable(await this.resolved()));
     this.refuse(judged);
     for (const note of judged.flatMap(({ notes }) => notes)) await pulumi.log.warn(note);
+  }
+
+  /** Leaves out the instance IDs whose change a refusal can no longer prevent. */
+  private preventable(wanted: ClusterRecord): ClusterRecord {
+    const members = (list: "controlPlanes" | "etcd") =>
+      wanted[list].map((each, i) => (isReplacedAlready(this.args[list][i]) ? { ...each, instance: undefined } : each));
+    return { ...wanted, controlPlanes: members("controlPlanes"), etcd: members("etcd") };
   }
 
   private judge(previous: ClusterRecord | undefined, wanted: Members & Partial<ClusterRecord>): Judgement[] {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Finds out why Pulumi deletes a resource, from the files that listed.ts writes. Sourced, never run.
-# Input: listed (one key per machine) and owner (identifies the resource that is being deleted).
+# Input: listed (the keys of the machines, one per line) and owner (identifies the resource that is being deleted).
 
 # listed_still: succeeds if the running program still lists one of the machines. Pulumi is then only replacing this
 # resource, or a different resource has taken over the machine.

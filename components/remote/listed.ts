@@ -1,8 +1,8 @@
 // Tells the delete commands of an update which machines the running program still lists.
 //
-// Pulumi runs a delete command from the state, so the command cannot see the program. The program therefore writes one
-// file per listed machine, and listed.sh reads it. The folder's name holds the port of the Pulumi operation, so the
-// files count only while that operation runs. docs/design.md, "Destruction needs intent", has the reasons.
+// Pulumi runs a delete command from the state, so the command cannot see the program. The program therefore writes
+// files for each listed machine, and listed.sh reads them. The folder's name holds the port of the Pulumi operation, so
+// the files count only while that operation runs. docs/design.md, "Destruction needs intent", has the reasons.
 
 import { spawn } from "node:child_process";
 import { mkdtempSync, renameSync, writeFileSync } from "node:fs";
@@ -15,11 +15,18 @@ import { plainHostKey } from "../values/host-key";
 import { remembered } from "../values/remembered";
 import { enginePort, knownValue, urnOf } from "./sdk-internals";
 
-/** Identifies a machine in a role. The host key separates machines that have the same address on different networks. */
-export function listingKey(role: string, machine: MachineArgs): pulumi.Output<string> {
-  return pulumi
-    .all([instanceOf(machine), machine.ssh.hostKey])
-    .apply(([instance, hostKey]) => fingerprint(role, machine.name, `${instance}`, plainHostKey(`${hostKey}`)));
+/**
+ * Two keys that identify a machine in a role; either one is enough. Name and instance ID alone would confuse machines
+ * that have the same private address on different networks.
+ */
+export function listingKeys(role: string, machine: MachineArgs): pulumi.Output<string>[] {
+  const { hostKey, proxy } = machine.ssh;
+  const key = (...parts: pulumi.Input<string>[]) =>
+    pulumi.all([instanceOf(machine), ...parts]).apply((all) => fingerprint(role, machine.name, ...all.map(String)));
+  return [
+    key(pulumi.output(hostKey).apply((line) => plainHostKey(`${line}`))),
+    key(machine.address, proxy?.host ?? ""),
+  ];
 }
 
 /** What a resource with a delete command adds to its inputs and options. */
@@ -49,8 +56,8 @@ export function listing(name: string, parent: pulumi.Resource | undefined, keys:
 }
 
 /** Lists a machine that has no delete command now, but may have one in the state. */
-export function listWithoutCommand(key: pulumi.Output<string>): Promise<void> {
-  return writeKeys([key], "none registered");
+export function listWithoutCommand(keys: pulumi.Output<string>[]): Promise<void> {
+  return writeKeys(keys, "none registered");
 }
 
 function ignore(): void {}

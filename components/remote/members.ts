@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { isLater } from "../machine/known";
 import { instanceOf, kindOf, type MachineArgs } from "../machine/machine";
 import type { Member } from "../machine/members";
 import { knownValue } from "./sdk-internals";
@@ -22,4 +23,12 @@ export function resolvedMembers(machines: MachineArgs[]): Promise<Member[]> {
       instance: (await knownValue(instanceOf(machine))) ?? unknownInstance,
     })),
   );
+}
+
+/**
+ * Whether an update learns a machine's instance ID only after its provider has replaced the machine. A preview can
+ * still refuse that. In the update, a refusal would only keep the new machine from joining.
+ */
+export function isReplacedAlready(machine: MachineArgs): boolean {
+  return !pulumi.runtime.isDryRun() && machine.disposable === true && isLater(instanceOf(machine));
 }

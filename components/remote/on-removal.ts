@@ -2,13 +2,13 @@ import { dirname } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, type MachineArgs } from "../machine/machine";
 import { hereStep } from "./here";
-import { listing, listingKey, listWithoutCommand } from "./listed";
+import { listing, listingKeys, listWithoutCommand } from "./listed";
 import { loginOf } from "./login";
 import { commandLine, renderStep } from "./render";
 import { knownValue, urnOf } from "./sdk-internals";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
-import { failingReplacement, refuseInPreview, type UnguardedCommand, unguardedCommands } from "./unguarded";
+import { refusal, refuseInPreview, type UnguardedCommand, unguardedCommands, updateOnly } from "./unguarded";
 
 /** What a machine is to do when the stack lets go of it. */
 export interface OnRemovalArgs {
@@ -69,9 +69,9 @@ export class Removals {
    */
   onRemoval(name: string, args: OnRemovalArgs, opts: pulumi.CustomResourceOptions): Removal {
     const { machine, script, deadline, insists = false } = args;
-    const listed = listing(name, opts.parent, [listingKey(script, machine)]);
+    const listed = listing(name, opts.parent, listingKeys(script, machine));
     const { command, files } = remoteStep(args);
-    const removal = this.migrationOptions(name, args).then(async (migration) => {
+    const removal = this.storedCommand(script, machine).then(async (stored) => {
       const resource = hereStep(
         name,
         {
@@ -81,10 +81,10 @@ export class Removals {
           deadline: deadline + 30,
           replaceOn: [instanceOf(machine)],
         },
-        pulumi.mergeOptions(opts, { ...migration, dependsOn: listed.written }),
+        pulumi.mergeOptions(opts, { ...(stored && updateOnly(stored, machine.name)), dependsOn: listed.written }),
       );
       listed.registered(resource);
-      if (migration) await refuseInPreview(resource, name, machine.name);
+      if (stored) await refuseInPreview(resource, stored.name, machine.name);
       return resource;
     });
     this.all.push(removal);
@@ -97,28 +97,20 @@ export class Removals {
   }
 
   /** For a listed machine that needs no removal now: one that is still in the state must not run. */
-  withoutRemoval(script: string, machine: MachineArgs): Promise<void> {
-    return listWithoutCommand(listingKey(script, machine));
+  async withoutRemoval(script: string, machine: MachineArgs): Promise<void> {
+    const stored = await this.storedCommand(script, machine);
+    if (stored !== undefined) throw refusal(stored.name, machine.name);
+    await listWithoutCommand(listingKeys(script, machine));
   }
 
-  /** Undefined unless the state holds an old delete command for this very machine. */
-  private async migrationOptions(
-    name: string,
-    { machine, script }: OnRemovalArgs,
-  ): Promise<pulumi.CustomResourceOptions | undefined> {
-    const unguarded = await this.unguarded;
-    if (unguarded.length === 0 || this.giveUp.some((entry) => entry.startsWith(`${machine.name} `))) return;
+  /** The old delete command for this very machine. For a different instance, running the old command is right. */
+  private async storedCommand(script: string, machine: MachineArgs): Promise<UnguardedCommand | undefined> {
+    const candidates = (await this.unguarded).filter(
+      ({ command }) => command.startsWith(`bash -s -- ${machine.name} `) && command.includes(`# ${dirname(script)}/`),
+    );
+    if (candidates.length === 0 || this.giveUp.some((entry) => entry.startsWith(`${machine.name} `))) return undefined;
     const instance = await knownValue(instanceOf(machine));
-    const stored = unguarded
-      .filter(
-        ({ command }) => command.startsWith(`bash -s -- ${machine.name} `) && command.includes(`# ${dirname(script)}/`),
-      )
-      .find((each) => each.instance === instance);
-    // With a different instance the machine really is replaced, and the old command is right.
-    if (stored === undefined) return;
-    // A trigger in the old notation stays until the next update, which can replace the resource safely.
-    const ignoreChanges = stored.trigger === instance ? [] : ["triggers"];
-    return pulumi.mergeOptions(failingReplacement(name, machine.name), { ignoreChanges });
+    return candidates.find((each) => each.instance === instance);
   }
 }
 

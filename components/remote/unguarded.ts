@@ -47,10 +47,13 @@ function withoutKeyComment(instance: string): string {
   return hostKey.length === 0 ? instance : `${address} ${plainHostKey(hostKey.join(" "))}`;
 }
 
-function refusal(resource: string, affected: string): string {
-  return (
-    `this update would replace "${resource}", and its delete command from an earlier version of kubeadm-ha would ` +
-    `remove ${affected}. Undo the change, run pulumi up once to update the command, then make the change again`
+/** The error for an update that would run an old delete command. */
+export function refusal(resource: string, affected: string): Error {
+  return withoutTrace(
+    new pulumi.RunError(
+      `this update would replace "${resource}", and its delete command from an earlier version of kubeadm-ha would ` +
+        `remove ${affected}. Undo the change, run pulumi up once to update the command, then make the change again`,
+    ),
   );
 }
 
@@ -61,18 +64,19 @@ export async function refuseInPreview(
   affected: string,
 ): Promise<void> {
   if (pulumi.runtime.isDryRun() && (await knownValue(stdout.apply(() => true))) === undefined)
-    throw withoutTrace(new pulumi.RunError(refusal(name, affected)));
+    throw refusal(name, affected);
 }
 
 /**
  * Options for a local command that let Pulumi update it, but make its replacement fail before the old resource is
  * deleted. An update keeps the stored `create`; a replacement runs the failing one.
  */
-export function failingReplacement(name: string, affected: string): pulumi.CustomResourceOptions {
-  const create = `echo ${quote(refusal(name, affected))} >&2; exit 1`;
+export function updateOnly(stored: UnguardedCommand, affected: string): pulumi.CustomResourceOptions {
+  const create = `echo ${quote(refusal(stored.name, affected).message)} >&2; exit 1`;
   return {
     deleteBeforeReplace: false,
-    ignoreChanges: ["create"],
+    // A trigger in the old notation stays until the next update, which can replace the resource safely.
+    ignoreChanges: stored.trigger === stored.instance ? ["create"] : ["create", "triggers"],
     transformations: [({ props, opts }) => ({ props: { ...props, create }, opts })],
   };
 }

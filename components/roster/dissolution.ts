@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machine/machine";
 import { hereStep } from "../remote/here";
-import { listing, listingKey } from "../remote/listed";
+import { listing, listingKeys } from "../remote/listed";
 import { reach } from "../remote/reach";
 
 /** The arguments of {@link dissolution}. */
@@ -28,7 +28,7 @@ export function dissolution(
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
   const name = `${cluster}${suffix}-dissolve`;
-  const keys = machines.map((machine) => listingKey(`dissolve${suffix}`, machine));
+  const keys = machines.flatMap((machine) => listingKeys(`dissolve${suffix}`, machine));
   const listed = listing(name, opts.parent, keys);
   const input = caCertificate === undefined ? undefined : { "pki/ca.crt": caCertificate };
   const files = reach(machines, { dissolve: { script: "roster/dissolve.sh", args: () => [], input, deadline: 30 } });

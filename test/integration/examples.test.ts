@@ -34,6 +34,7 @@ test("load-balancer: two that share an address", async () => {
     "LoadBalancer api-lb-1",
     "LoadBalancer api-lb-2",
     "LoadBalancers api",
+    "StateRecord api-balancers-record",
     "VirtualAddress api-virtual-address",
   ]);
   expect(steps(planned)).toEqual([
@@ -56,6 +57,7 @@ test("external-etcd: three members, and nothing of Kubernetes", async () => {
     ...members.map((name) => `Host store-${name}`),
     "Members store-members",
     "Rollout store-rollout",
+    "StateRecord store-etcd-record",
   ]);
   const own = members.flatMap((name) => ["join", "leave", "prepare", "stage"].map((step) => `store-${name}-${step}`));
   expect(steps(planned)).toEqual([

@@ -49,11 +49,13 @@ describe("KubeadmCluster", () => {
   });
   beforeAll(async () => {
     library = await Library.begin();
+    for (const path of ["controllerManager.extraEnvs.TOKEN", "extraSans[0]"])
+      await library.project.does("config", "set", "--secret", "--path", `options.${path}`, `${token}-in-config`);
     await library.up(cluster());
   });
   afterAll(() => library?.end());
 
-  test("keeps secret options out of the state, and its record out of previews", async () => {
+  test("keeps secret arguments and configuration out of the state, and its record out of previews", async () => {
     const state = await library.project.does("stack", "export");
     expect(state).toContain('"audit-log-maxage": "30"');
     expect(state).not.toContain(token);
@@ -120,6 +122,17 @@ describe("KubeadmCluster", () => {
     await library.project.does("state", "delete", "--yes", record.urn);
     await library.up(cluster());
     await expect(library.preview(cluster({ controlPlanes: on(1, 4, 5) }))).rejects.toThrow("1 of the 3");
+  });
+
+  test("lets cloud machines join that an update without a preview has already replaced", async () => {
+    const cloud = on(1, 2, 3).map((machine) => ({
+      ...machine,
+      disposable: true,
+      instanceId: { created: `new-${machine.name}` },
+    }));
+    await expect(library.preview(cluster({ controlPlanes: cloud }))).rejects.toThrow("0 of the 3");
+    await library.up(cluster({ controlPlanes: cloud }));
+    expect(machines.scripts.filter((script) => script === "control-plane/join.sh")).toHaveLength(3);
   });
 });
 

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { KubeadmCluster } from "../../components";
 import { judgeMembers } from "../../components/machine/changes";
-import { hostKey, sshKey } from "../support/fixtures";
+import { hostKey, otherHostKey, sshKey } from "../support/fixtures";
 import { recordProgram } from "../support/graph";
 
 const seed = 39;
@@ -51,8 +51,8 @@ test("accepted edits keep quorum, even if every outgoing machine stops at once",
   expect(checked).toBeGreaterThan(200);
 });
 
-/** The key by which each machine's stored delete command finds out whether the machine is still listed. */
-async function listingKeys(machines, name: string): Promise<Map<string, string>> {
+/** The keys by which each machine's stored delete command finds out whether the machine is still listed. */
+async function listingKeys(machines, name: string, hostKey: string): Promise<Map<string, string[]>> {
   const controlPlanes = machines.map(({ name, instance }) => ({
     name,
     address: `192.0.2.${name.slice(3)}`,
@@ -62,21 +62,31 @@ async function listingKeys(machines, name: string): Promise<Map<string, string>>
   const args = { kubernetesVersion: "1.36.3", controlPlaneEndpoint: "api.example.com:6443", controlPlanes };
   const graph = await recordProgram(() => new KubeadmCluster(name, args), { config: {} });
   const leaves = graph.filter((each) => each.name.endsWith("-leave"));
-  return new Map(leaves.map(({ clear }) => [clear.triggers[0], /input\/listed <<.*\n(\w+)/.exec(clear.stdin)[1]]));
+  return new Map(
+    leaves.map(({ clear }) => [clear.triggers[0], /input\/listed <<.*\n(\w+)\n(\w+)/.exec(clear.stdin).slice(1)]),
+  );
 }
 
 test("only removed and replaced machines are reset, even if Pulumi deletes every removal", async () => {
   const edit = fc.tuple(list, list).filter(([before, after]) => accepts(before, after));
-  const property = fc.asyncProperty(edit, fc.constantFrom("prod", "renamed"), async ([before, after], name) => {
-    const stored = await listingKeys(before, "prod");
-    const listed = [...(await listingKeys(after, name)).values()];
-    const reset = [...stored].filter(([, key]) => !listed.includes(key)).map(([instance]) => instance);
-    expect(reset.sort()).toEqual(
-      before
-        .filter((machine) => !has(after, machine))
-        .map(({ instance }) => instance)
-        .sort(),
-    );
-  });
+  const names = fc.constantFrom("prod", "renamed");
+  const property = fc.asyncProperty(
+    edit,
+    names,
+    fc.constantFrom(hostKey, otherHostKey),
+    async ([before, after], name, pinned) => {
+      const stored = await listingKeys(before, "prod", hostKey);
+      const listed = [...(await listingKeys(after, name, pinned)).values()].flat();
+      const reset = [...stored]
+        .filter(([, keys]) => !keys.some((key) => listed.includes(key)))
+        .map(([instance]) => instance);
+      expect(reset.sort()).toEqual(
+        before
+          .filter((machine) => !has(after, machine))
+          .map(({ instance }) => instance)
+          .sort(),
+      );
+    },
+  );
   await fc.assert(property, { seed, numRuns: 8 });
 });

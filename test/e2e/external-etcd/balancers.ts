@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Any, Lab } from "../../support/lab";
 import { askMeanwhile } from "../../support/probe";
-import { poll, type Running } from "../../support/process";
+import { output, poll, type Running } from "../../support/process";
 import type { EchoPod } from "../cluster/echo";
 import { journal } from "../cluster/journal";
 import { beginWatch, streamsLiveThrough } from "../cluster/streams";
@@ -81,8 +81,12 @@ export function shareAnAddress(lab: Lab, pods: () => EchoPod[]): void {
   test("one that is let go gives the address up at once and for good; configured again, it is standby", async () => {
     const [active] = await holders(lab);
     const others = lab.loadBalancers.filter((name) => name !== active);
+    // Removing it from the list would delete its container too, so this runs the stored delete command directly.
+    const urn = await lab.urn(`virtual-address-${active}-farewell`);
+    const { deployment } = JSON.parse((await lab.pulumi("stack", "export", "--show-secrets")).stdout);
+    const { inputs } = deployment.resources.find((resource: Any) => resource.urn === urn);
     const { gap } = await askMeanwhile(lab, async () => {
-      await lab.up("--replace", await lab.urn(`virtual-address-${active}-farewell`));
+      await output(["sh", "-c", inputs.delete], { input: JSON.parse(inputs.stdin.plaintext) });
     });
     expect(gap).toBeLessThanOrEqual(3);
     expect(await holders(lab)).toEqual(others);

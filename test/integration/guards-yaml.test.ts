@@ -1,0 +1,67 @@
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { stringify } from "yaml";
+import { Consumer, provideYamlHost } from "../support/consumer";
+import { libraryMachine, withSecrets } from "../support/library";
+import { labEnvironment, root } from "../support/place";
+import { newSshKey } from "../support/ssh-key";
+import { YesMachines } from "../support/yes-machines";
+
+// The guards and the check for intent in another language, where the components run in the package's plugin.
+
+const machines = new YesMachines();
+const all = [];
+const token = "token-that-nobody-may-read";
+let project: Consumer;
+
+/** Writes a YAML program whose control-plane nodes are on these hosts. */
+function write(hosts: number[], each = (machine) => machine): void {
+  const properties = {
+    kubernetesVersion: "1.36.3",
+    controlPlanes: hosts.map((host, i) => each({ ...all[host], name: `cp-${i + 1}` })),
+    loadBalancers: [each(all[0])],
+    apiServer: { extraEnvs: { TOKEN: { secret: token } } },
+  };
+  const program = {
+    name: "yaml",
+    runtime: "yaml",
+    plugins: { providers: [{ name: "kubeadm-ha", path: join(root, "dist/plugin") }] },
+    resources: { prod: { type: "kubeadm-ha:index:KubeadmCluster", properties } },
+  };
+  project.write("Pulumi.yaml", stringify(JSON.parse(JSON.stringify(program).replaceAll('"secret":', '"fn::secret":'))));
+}
+
+beforeAll(async () => {
+  await provideYamlHost();
+  const key = newSshKey();
+  for (let i = 0; i < 6; i++) all.push(libraryMachine(await machines.start(`host-${i}`, 130 + i), key.private));
+  project = new Consumer("yaml", await labEnvironment("yaml"));
+  write([1, 2, 3]);
+  await project.stack("test");
+  await project.up();
+});
+afterAll(() => {
+  project?.end();
+  machines.stop();
+});
+
+test("a secret option stays out of the state", async () => {
+  const state = await project.does("stack", "export");
+  expect(state).toContain('"TOKEN"');
+  expect(state).not.toContain(token);
+});
+
+test("replacing two of three control-plane nodes is refused", async () => {
+  write([1, 4, 5]);
+  machines.forget();
+  for (const command of [["preview"], ["up", "--yes", "--skip-preview"]])
+    await expect(project.does(...command)).rejects.toThrow("controlPlanes: 1 of the 3 present control planes stays");
+  expect(machines.scripts).toEqual([]);
+});
+
+test("no machine leaves when addresses and instance IDs become secrets", async () => {
+  write([1, 2, 3], withSecrets);
+  machines.forget();
+  expect(await project.does("up", "--yes", "--skip-preview")).toContain("cp-1 is still listed");
+  expect(machines.scripts.filter((script) => /leave|dissolve/.test(script))).toEqual([]);
+});

@@ -19,7 +19,7 @@ function cluster(each = (machine) => machine): Edit {
     loadBalancers: list(loadBalancers),
     workerPools: [{ name: "general", machines: list([worker]) }],
   };
-  return { args: { ...lab.config.cluster, ...machines, protect: false }, provider: "explicit" };
+  return { args: { ...lab.config.cluster, ...machines, protect: false } };
 }
 
 /** What changes if a node is drained, marked, reset or restarted, or a member or the load balancer is stopped. */
@@ -60,7 +60,7 @@ test.each([
   ["addresses and instance IDs become secrets", () => cluster(withSecrets)],
   ["they become plain again", () => cluster()],
   ["--replace selects the removals", () => cluster(), "--replace=**-leave", "--replace=**-dissolve"],
-  ["the provider is replaced", () => cluster(), "--replace=**::explicit"],
+  ["every command is replaced, as for an incompatible provider", () => cluster(), "--replace=**:Command::**"],
 ])("nothing is touched when %s", async (_, edit, ...flags) => {
   await leavesEverythingUntouched(async () => expect(await library.up(edit(), ...flags)).toContain("still listed"));
 });

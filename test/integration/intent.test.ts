@@ -43,16 +43,15 @@ describe("a cluster with every role, unprotected", () => {
   });
   afterAll(() => library?.end());
 
-  const withDelete = ["leave", "farewell", "dissolve", "depart"];
+  test("no machine leaves when the provider changes", async () => {
+    await library.up(cluster());
+    expect(removals()).toEqual([]);
+  });
+
   test.each([
-    ["the provider is replaced", () => ({ ...cluster(), provider: "explicit" }), "--replace=**::explicit"],
     ["addresses and instance IDs become secrets", () => cluster(withSecrets)],
     ["they become plain again", () => cluster()],
-    [
-      "--replace selects everything with a delete command",
-      () => cluster(),
-      ...withDelete.map((name) => `--replace=**-${name}`),
-    ],
+    ["every command is replaced, as for an incompatible provider", () => cluster(), "--replace=**:Command::**"],
     ["--target-replace selects one removal", () => cluster(), "--target-replace=**::prod-w-1-leave"],
     ["the component gets a new name and parent", () => ({ ...cluster(), name: "renamed", parent: "site" })],
   ])("no machine leaves when %s", async (_, edit, ...flags) => {

@@ -4,6 +4,7 @@ import { stringify } from "yaml";
 import { Consumer, provideYamlHost } from "../support/consumer";
 import { libraryMachine, withSecrets } from "../support/library";
 import { labEnvironment, root } from "../support/place";
+import { output } from "../support/process";
 import { newSshKey } from "../support/ssh-key";
 import { YesMachines } from "../support/yes-machines";
 
@@ -33,6 +34,7 @@ function write(hosts: number[], each = (machine) => machine): void {
 
 beforeAll(async () => {
   await provideYamlHost();
+  await output([process.execPath, "build/package.js"], { cwd: root, deadline: 300 });
   const key = newSshKey();
   for (let i = 0; i < 6; i++) all.push(libraryMachine(await machines.start(`host-${i}`, 130 + i), key.private));
   project = new Consumer("yaml", await labEnvironment("yaml"));

@@ -166,5 +166,6 @@ test("a trace through Pulumi's SDK can be shown in colour", () => {
 
 test("every text is checked out with the line ends that it is sent with", () => {
   const files = execFileSync("git", ["ls-files", "--eol"], { cwd: root, encoding: "utf8" }).trim().split("\n");
-  expect(files.filter((line) => !/^i\/(lf|none) +w\/(lf|none) +attr\/text=auto eol=lf/.test(line))).toEqual([]);
+  const texts = files.filter((line) => !/\ttest\/fixtures\/.*\.(gz|br)$/.test(line));
+  expect(texts.filter((line) => !/^i\/(lf|none) +w\/(lf|none) +attr\/text=auto eol=lf/.test(line))).toEqual([]);
 });

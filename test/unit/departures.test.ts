@@ -17,6 +17,7 @@ echo "$step $machine" >>$there/asked; cat >"$there/$step-$machine"\n${lines}`,
   ]);
   const input = {
     ...Object.fromEntries(files),
+    listed: "key\n",
     machines: `${names.join("\n")}\n`,
     ...Object.fromEntries(steps.map((step) => [`${step}.step`, `the text of ${step}\n`])),
   };

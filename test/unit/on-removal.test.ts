@@ -16,7 +16,7 @@ function run(sources: Readonly<Record<string, string>>, lines: string, ...more: 
   const input = renderStep({
     script,
     sources,
-    input: { ssh_config: "Host machine\n", step: "what is to be done\n" },
+    input: { ssh_config: "Host machine\n", step: "what is to be done\n", listed: "key\n" },
     deadline,
   });
   const words = ["-s", "--", "lb-2", "do it there", "bash -s # leave", ...more];
@@ -28,7 +28,7 @@ test("a machine that can be reached runs the step, by nothing but the files that
     'printf "%s|" "$@" >$there/words; ls . | xargs >>$there/words; cat >$there/step',
   );
   expect(ended).toEqual({ status: 0, stdout: "", stderr: "taking leave of lb-2\n" });
-  expect(read("words")).toBe("-F|ssh_config|machine|bash -s # leave|ssh_config step\n");
+  expect(read("words")).toBe("-F|ssh_config|machine|bash -s # leave|listed ssh_config step\n");
   expect(read("step")).toBe("what is to be done\n");
 });
 

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machine/machine";
 import { formerStep } from "../remote/former";
 import type { Removals } from "../remote/on-removal";
-import { refuseInPreview } from "../remote/unguarded";
+import { refuseInPreview, replacedMark } from "../remote/unguarded";
 
 /** The type of the cluster in version 0.1. */
 export const formerCluster = "kubeadm-ha:cluster:KubeadmCluster";
@@ -42,8 +42,9 @@ export async function formerWorkers(
   const pools: [string, string] = [`${name}-workers`, "kubeadm-ha:workers:WorkerPools"];
   const settle: [string, string] = [`${name}-workers-settle`, "command:remote:Command"];
   const aliases = formerUrns([pools, settle], name, cluster, opts);
-  const former = formerStep(`${name}-former`, machine, { parent: cluster, aliases });
-  if ((await removals.unguarded).some((each) => each.name === settle[0]))
-    await refuseInPreview(former, settle[0], "every worker");
+  const isStored = (await removals.unguarded).some((each) => each.name === settle[0]);
+  const mark = isStored ? [replacedMark] : undefined;
+  const former = formerStep(`${name}-former`, machine, { parent: cluster, aliases }, mark);
+  if (isStored) await refuseInPreview(former.triggers, settle[0], "every worker");
   return former;
 }

@@ -84,7 +84,7 @@ export class Removals {
         pulumi.mergeOptions(opts, { ...(stored && updateOnly(stored, machine.name)), dependsOn: listed.written }),
       );
       listed.registered(resource);
-      if (stored) await refuseInPreview(resource, stored.name, machine.name);
+      if (stored) await refuseInPreview(resource.create, stored.name, machine.name);
       return resource;
     });
     this.all.push(removal);

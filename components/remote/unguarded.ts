@@ -57,14 +57,12 @@ export function refusal(resource: string, affected: string): Error {
   );
 }
 
-/** Fails a preview that replaces the resource. Only then is the command's output unknown. */
-export async function refuseInPreview(
-  { stdout }: { stdout: pulumi.Output<string> },
-  name: string,
-  affected: string,
-): Promise<void> {
-  if (pulumi.runtime.isDryRun() && (await knownValue(stdout.apply(() => true))) === undefined)
-    throw refusal(name, affected);
+/** Marks the value of an ignored input. An update keeps the stored value, so only a replacement has the mark. */
+export const replacedMark = "# replaced";
+
+/** Fails a preview that replaces a resource. `marked` is the resource's output for the input with the mark. */
+export async function refuseInPreview(marked: pulumi.Output<unknown>, name: string, affected: string): Promise<void> {
+  if (pulumi.runtime.isDryRun() && `${await knownValue(marked)}`.includes(replacedMark)) throw refusal(name, affected);
 }
 
 /**
@@ -72,7 +70,7 @@ export async function refuseInPreview(
  * deleted. An update keeps the stored `create`; a replacement runs the failing one.
  */
 export function updateOnly(stored: UnguardedCommand, affected: string): pulumi.CustomResourceOptions {
-  const create = `echo ${quote(refusal(stored.name, affected).message)} >&2; exit 1`;
+  const create = `echo ${quote(refusal(stored.name, affected).message)} >&2; exit 1 ${replacedMark}`;
   return {
     deleteBeforeReplace: false,
     // A trigger in the old notation stays until the next update, which can replace the resource safely.

@@ -17,6 +17,7 @@ describe("a 0.2 stack", () => {
   test("refuses to replace a removal until one update has installed the check", async () => {
     const stack = await open("0.2", "stack");
     const replace = ["--replace=**-leave", "--replace=**-farewell"];
+    await stack.pulumi("preview");
     await expect(stack.pulumi("preview", ...replace)).rejects.toThrow(refused);
     await expect(stack.up(...replace)).rejects.toThrow(refused);
     await stack.up();
@@ -41,6 +42,7 @@ describe("a 0.1 stack", () => {
   test("refuses to replace the step whose deletion removes every worker", async () => {
     const stack = await open("0.1", "stack");
     const replace = ["--replace=**-former", "--replace=**-workers-settle"];
+    await stack.pulumi("preview");
     await expect(stack.pulumi("preview", ...replace)).rejects.toThrow("would remove every worker");
   });
 

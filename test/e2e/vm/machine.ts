@@ -40,13 +40,13 @@ export class VirtualMachine {
     const attach = join(this.directory, "attach");
     writeFileSync(attach, `#!/bin/sh\nexec ip link set "$1" master ${bridge} up\n`, { mode: 0o755 });
     const options = {
-      accel: hasKvm() ? "kvm" : "tcg,thread=multi",
-      cpu: "max",
+      // Under emulation, vector instructions are slower than the plain code that they replace. Nehalem has no AVX.
+      ...(hasKvm() ? { accel: "kvm", cpu: "host" } : { accel: "tcg,thread=multi", cpu: "Nehalem" }),
       smp: "2",
       m: "3072",
       kernel: join(image, "vmlinuz"),
       initrd: join(image, "initrd.img"),
-      append: "root=/dev/vda rw console=ttyS0 net.ifnames=0",
+      append: "root=/dev/vda rw console=ttyS0 net.ifnames=0 mitigations=off",
       drive: `file=${disk},format=raw,if=virtio,cache=unsafe`,
       nic: `tap,ifname=${this.tap},script=${attach},downscript=no,model=virtio-net-pci`,
       display: "none",

@@ -74,7 +74,7 @@ class LoadBalancer extends pulumi.ComponentResource {
     this.configured = configure.urn;
     // A machine that shares an address has its removal in virtual-address.ts.
     const owned = { machine, component: urnOf(this), removals };
-    if (virtualAddress === undefined && machine.disposable) void removals.withoutRemoval(leaveScript, machine);
+    if (virtualAddress === undefined && machine.disposable) removals.withoutRemoval(leaveScript, machine);
     else if (virtualAddress === undefined)
       this.leave = letGo(`${name}-leave`, owned, { parent: this, dependsOn: configure });
     this.registerOutputs();

@@ -45,7 +45,7 @@ export type Removal = Promise<pulumi.Resource>;
 
 /** Registers what the machines of one component run when they are removed. */
 export class Removals {
-  private readonly all: Removal[] = [];
+  private readonly pending: Promise<unknown>[] = [];
   /** The delete commands of earlier versions that the state still holds. */
   readonly unguarded: Promise<UnguardedCommand[]>;
 
@@ -87,20 +87,22 @@ export class Removals {
       if (stored) await refuseInPreview(resource.create, stored.name, machine.name);
       return resource;
     });
-    this.all.push(removal);
+    this.pending.push(removal.then(urnOf));
     return removal;
   }
 
-  /** Resolves when Pulumi has created or updated every removal so far. */
-  updated(): Promise<string>[] {
-    return this.all.map((removal) => removal.then(urnOf));
+  /** Resolves when Pulumi has created or updated every removal so far, and no old delete command is about to run. */
+  updated(): Promise<unknown>[] {
+    return [...this.pending];
   }
 
   /** For a listed machine that needs no removal now: one that is still in the state must not run. */
-  async withoutRemoval(script: string, machine: MachineArgs): Promise<void> {
-    const stored = await this.storedCommand(script, machine);
-    if (stored !== undefined) throw refusal(stored.name, machine.name);
-    await listWithoutCommand(listingKeys(script, machine));
+  withoutRemoval(script: string, machine: MachineArgs): void {
+    const checked = this.storedCommand(script, machine).then((stored) => {
+      if (stored !== undefined) throw refusal(stored.name, machine.name);
+      return listWithoutCommand(listingKeys(script, machine));
+    });
+    this.pending.push(checked);
   }
 
   /** The old delete command for this very machine. For a different instance, running the old command is right. */

@@ -6,12 +6,14 @@ import * as components from "../../components";
 import { configSchema } from "../../config";
 import packageJson from "../../package.json";
 import { packageSchema } from "../../plugin/schema";
+import { machineNames } from "../support/machine-names";
 import type { Any } from "../support/model";
 import { root } from "../support/place";
 import type { Plan } from "../support/plan";
 import { publicNames } from "../support/public-names";
-import { FrozenStack, fixturePath, hasFixture, readFixture, releases } from "../support/releases";
+import { FrozenStack, hasFixture, readFixture, readList, releases } from "../support/releases";
 import { configurationBreaks, packageBreaks } from "../support/schema-breaks";
+import { changedTriggers } from "../support/triggers";
 
 // Checks the compatibility promises of docs/package.md against frozen fixtures. This file must not use snapshots:
 // `vitest -u` would accept a break. If a test fails, fix the code, not the fixture.
@@ -34,12 +36,35 @@ function destructiveSteps({ steps }: Plan): string[] {
     .map(({ op, urn }) => `${op} ${urn.split("::").pop()}`);
 }
 
-async function expectHarmlessPreview(stack: FrozenStack): Promise<void> {
-  const plan = await stack.preview();
+async function expectHarmlessPreview(stack: FrozenStack): Promise<Plan> {
+  const plan = await stack.preview("--show-secrets");
   expect(destructiveSteps(plan)).toEqual([]);
   // An import that lost resources would also delete nothing.
   const kept = plan.steps.filter(({ op, oldState }) => ["same", "update"].includes(op) && mustSurvive(oldState));
   expect(kept).toHaveLength(stack.fixture.state.deployment.resources.filter(mustSurvive).length);
+  return plan;
+}
+
+/** The triggers that have changed on purpose since a release. Each entry reruns a step on every existing cluster. */
+const intendedChanges: Record<string, Record<"stack" | "library", string[]> | undefined> = {
+  "0.2": {
+    stack: ["test-network-flannel: trigger 0"],
+    library: [
+      "prod-network-flannel: trigger 0",
+      // The installed backup script is an input file, and is part of the settings that all machines share.
+      "prod-rollout-control-plane-settings: trigger 0",
+      "prod-rollout-etcd-settings: trigger 0",
+      ...["cp-1", "cp-2", "cp-3", "etcd-1", "etcd-2", "etcd-3"].flatMap((name) => [
+        `prod-rollout-${name}: content of snapshots/backup.sh`,
+        `prod-rollout-${name}: trigger 3`,
+      ]),
+    ],
+  },
+};
+
+/** 0.1 had different steps, so only later releases can be compared. */
+function expectSameTriggers(plan: Plan, version: string, name: "stack" | "library"): void {
+  if (version !== "0.1") expect(changedTriggers(plan)).toEqual([...(intendedChanges[version]?.[name] ?? [])].sort());
 }
 
 async function expectHarmlessUpdate(stack: FrozenStack): Promise<void> {
@@ -62,9 +87,13 @@ test("every release has fixtures", () => {
 
 describe.each(releases)("release %s", (version) => {
   test("its exports, members, commands and flags still exist", () => {
-    const released = readFileSync(fixturePath(version, "names.txt"), "utf8").trimEnd().split("\n");
-    expect(released.filter((name) => !names.has(name))).toEqual([]);
+    expect(readList(version, "names").filter((name) => !names.has(name))).toEqual([]);
   });
+
+  if (version !== "0.1")
+    test("its paths, units, ConfigMaps and annotations on machines keep their names", () => {
+      expect(machineNames(root)).toEqual(expect.arrayContaining(readList(version, "machine-names")));
+    });
 
   test("its configuration schema has only grown", () => {
     const current = z.toJSONSchema(configSchema, { io: "input" });
@@ -79,12 +108,12 @@ describe.each(releases)("release %s", (version) => {
 
   test("its stack keeps its outputs, and loses no machine, key or CA in a preview or an update", async () => {
     const stack = await open(version, "stack");
-    await expectHarmlessPreview(stack);
+    expectSameTriggers(await expectHarmlessPreview(stack), version, "stack");
     await expectHarmlessUpdate(stack);
   });
 
   test("its sample programs compile, and a preview removes and replaces no machine, key or CA", async () => {
-    await expectHarmlessPreview(await open(version, "library"));
+    expectSameTriggers(await expectHarmlessPreview(await open(version, "library")), version, "library");
   });
 });
 

@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { brotliCompressSync, constants } from "node:zlib";
 import { z } from "zod";
 import { newAuthority } from "./authority";
+import { machineNames } from "./machine-names";
 import type { Any } from "./model";
 import { publicNames } from "./public-names";
 import { fixturePath, type ProgramKind, ReleaseProject, releases, type StackFixture } from "./releases";
@@ -82,6 +83,7 @@ function freezeBackupKeys(): void {
 async function main(): Promise<void> {
   if (process.argv[3] === "--backup-keys") return freezeBackupKeys();
   write("names.txt", `${(await publicNames(checkout)).join("\n")}\n`);
+  write("machine-names.txt", `${machineNames(checkout).join("\n")}\n`);
   const { configSchema } = require(join(checkout, "dist/config.js"));
   writeJson("configuration-schema", z.toJSONSchema(configSchema, { io: "input" }));
   const packageSchema = join(checkout, "dist/plugin/schema.json");

@@ -24,6 +24,13 @@ export function readFixture<T = Any>(version: string, name: string): T {
   return JSON.parse(brotliDecompressSync(readFileSync(fixturePath(version, `${name}.json.br`))).toString());
 }
 
+/** The lines of the fixture `<name>.txt`. */
+export function readList(version: string, name: string): string[] {
+  return readFileSync(fixturePath(version, `${name}.txt`), "utf8")
+    .trimEnd()
+    .split("\n");
+}
+
 /** Whether a release has the fixture `<name>.json.br`. */
 export function hasFixture(version: string, name: string): boolean {
   return existsSync(fixturePath(version, `${name}.json.br`));

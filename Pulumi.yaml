@@ -4,5 +4,5 @@ runtime:
   name: nodejs
   options:
     typescript: false
-main: build/start.js
+main: tools/build/start.js
 stackConfigDir: stacks

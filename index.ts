@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { KubeadmCluster } from "./components";
-import { readConfig } from "./config";
-import { withDefaults } from "./config/defaults";
-import { inStack, membersOf } from "./config/members";
-import { keepSecret, keepSecretInStack } from "./config/secrecy";
-import { sourceOf } from "./sources";
+import { readConfig } from "./stacks/program/config";
+import { withDefaults } from "./stacks/program/defaults";
+import { sourceOf } from "./stacks/program/machine-providers";
+import { inStack, membersOf } from "./stacks/program/members";
+import { keepSecret, keepSecretInStack } from "./stacks/program/secret-propagation";
 
 /** Converts the stack configuration into a cluster, and returns the stack's outputs. */
 async function program(): Promise<Record<string, unknown>> {

@@ -38,7 +38,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "doubles",
-          include: ["test/doubles/**/*.test.ts"],
+          include: ["test/integration/providers/**/*.test.ts"],
           testTimeout: 30_000,
           sequence: { groupOrder: 1 },
         },

@@ -6,7 +6,7 @@
 set -euo pipefail
 
 # What no stack is made of.
-ASIDE='^(\.ci|\.github|commands|docs|examples|lab|plugin|reference|test)/|\.md$'
+ASIDE='^(\.ci|\.github|cli|docs|examples|lab|plugin|test|tools/reference)/|\.md$'
 ASIDE+='|^(LICENSE|Makefile|biome\.json|stacks/schema\.json|vitest\.config\.mts)$'
 
 # names: of the stacks whose files it reads, one a line.

@@ -1,7 +1,8 @@
 /** Type names from earlier releases. They are never removed (docs/package.md). */
+
+import type { InstallOptions } from "./host/options";
 import type { CustomCa, CustomCas } from "./kubeadm/certificate-options";
-import type { InstallOptions } from "./software/options";
-import type { ProxyOptions } from "./values/proxy";
+import type { ProxyOptions } from "./util/proxy";
 
 /** @deprecated Use {@link InstallOptions}. */
 export type InstallArgs = InstallOptions;

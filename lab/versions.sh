@@ -2,7 +2,7 @@
 # Every version that the lab pins, in one place, but those that go with Kubernetes: they are in the product's table.
 # Sourced; a change gives the artifacts made from it a new name in the cache.
 
-RELEASES=$ROOT/components/cluster/releases.json
+RELEASES=$ROOT/components/kubeadm/versions/releases.json
 
 # release KEY: the version in the row of this minor of Kubernetes. The table has a line for each.
 release() {

@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { judgedBy } from "../components/machine/known";
-import type { Problem } from "../components/values/problems";
-import { isSecret } from "../components/values/schema-errors";
+import { withKnownValue } from "../components/machines/plain-values";
+import type { Problem } from "../components/util/problems";
+import { isSecret } from "../components/util/schema-errors";
+import { internalsOf } from "../components/util/sdk-internals";
 
 /** A property of the schema: what it is, and whether its value has to be known before anything is made. */
 export interface Property {
@@ -18,7 +19,7 @@ export interface Types {
 }
 
 /** What has been waited for. */
-export interface Settled {
+export interface Resolved {
   /** The value as a component takes it; undefined where it is to do without. */
   value?: unknown;
   /** What it came from. */
@@ -34,44 +35,45 @@ const scalars = ["string", "number", "integer", "boolean"];
  * be known; addresses and keys inside may wait. What is not plain stays a secret if it is one, or if what it is in is
  * one as a whole (`secret`). What is null is not set: SDKs of other languages say so of what a program leaves out.
  */
-export async function settled(
+export async function resolveArgument(
   path: string,
   argument: unknown,
   property: Property,
   types: Types,
   secret = false,
-): Promise<Settled> {
+): Promise<Resolved> {
   const waits = !property.plain && scalars.includes(property.type ?? "");
   const isList = !property.plain && scalars.includes(property.items?.type ?? "");
-  if (argument === null || argument === undefined) return settledAs(undefined);
+  if (argument === null || argument === undefined) return resolvedAs(undefined);
   if (waits && (secret || pulumi.Output.isInstance(argument)))
     return waiting(path, secret ? pulumi.secret(argument) : (argument as pulumi.Output<unknown>));
   // An SDK hands over a list with outputs in it; components take it as a whole.
   if (isList && Array.isArray(argument) && (secret || argument.some((each) => pulumi.Output.isInstance(each))))
     return waiting(path, secret ? pulumi.secret(argument) : pulumi.output(argument));
   if (!pulumi.Output.isInstance(argument)) return parts(path, argument, property, types, secret);
-  const output = argument as Internal;
-  const known = await output.isKnown;
+  const output = argument as pulumi.Output<unknown>;
+  const state = internalsOf(output);
+  const known = await state.isKnown;
   const own = await pulumi.isSecret(output);
   if (isList && (!known || own)) return waiting(path, output);
   if (!known) return { resources: [], problems: [unknown(path)] };
   if (own && !keepsSecrets(property, types)) return { resources: [], problems: [shown(path)] };
   // Of a list that is known whole, an engine has outputs inside where one of its elements is not.
-  const inner = await settled(path, await output.promise(), property, types, secret || own);
-  return { ...inner, resources: [...(await output.allResources()), ...inner.resources] };
+  const inner = await resolveArgument(path, await state.promise(), property, types, secret || own);
+  return { ...inner, resources: [...(await state.allResources()), ...inner.resources] };
 }
 
-function settledAs(value: unknown): Settled {
+function resolvedAs(value: unknown): Resolved {
   return { value, resources: [], problems: [] };
 }
 
 /** An output that components take as one. What it comes to is judged, if that is known, and no message repeats it. */
-async function waiting(path: string, output: pulumi.Output<unknown>): Promise<Settled> {
-  const { isKnown } = output as Internal;
-  if (!(await isKnown)) return settledAs(output);
-  const value = await (output as Internal).promise();
-  if (value === null || value === undefined) return settledAs(undefined);
-  return settledAs(isSecret(path) || !(await pulumi.isSecret(output)) ? judgedBy(output, value) : output);
+async function waiting(path: string, output: pulumi.Output<unknown>): Promise<Resolved> {
+  const state = internalsOf(output);
+  if (!(await state.isKnown)) return resolvedAs(output);
+  const value = await state.promise();
+  if (value === null || value === undefined) return resolvedAs(undefined);
+  return resolvedAs(isSecret(path) || !(await pulumi.isSecret(output)) ? withKnownValue(output, value) : output);
 }
 
 /** Whether a secret stays one somewhere in a value: where an input is expected. */
@@ -89,11 +91,11 @@ async function parts(
   property: Property,
   types: Types,
   secret: boolean,
-): Promise<Settled> {
-  if (typeof value !== "object" || value === null) return settledAs(value);
+): Promise<Resolved> {
+  if (typeof value !== "object" || value === null) return resolvedAs(value);
   if (Array.isArray(value)) {
     const all = await Promise.all(
-      value.map((item, i) => settled(`${path}[${i}]`, item, property.items ?? {}, types, secret)),
+      value.map((item, i) => resolveArgument(`${path}[${i}]`, item, property.items ?? {}, types, secret)),
     );
     // One that is nothing is a mistake in a list.
     return together(
@@ -102,16 +104,16 @@ async function parts(
     );
   }
   const named = types[property.$ref?.replace("#/types/", "") ?? ""]?.properties ?? {};
-  return settledObject(value, (key, inner) =>
-    settled(`${path}.${key}`, inner, named[key] ?? property.additionalProperties ?? {}, types, secret),
+  return resolveObject(value, (key, inner) =>
+    resolveArgument(`${path}.${key}`, inner, named[key] ?? property.additionalProperties ?? {}, types, secret),
   );
 }
 
 /** Every property of an object that has a value, each as EACH has it. */
-export async function settledObject(
+export async function resolveObject(
   object: object,
-  each: (key: string, value: unknown) => Promise<Settled>,
-): Promise<Settled> {
+  each: (key: string, value: unknown) => Promise<Resolved>,
+): Promise<Resolved> {
   const all = await Promise.all(
     Object.entries(object).map(async ([key, value]) => ({ key, ...(await each(key, value)) })),
   );
@@ -119,7 +121,7 @@ export async function settledObject(
   return together(Object.fromEntries(set.map(({ key, value }) => [key, value])), all);
 }
 
-function together(value: unknown, all: Settled[]): Settled {
+function together(value: unknown, all: Resolved[]): Resolved {
   return {
     value,
     resources: all.flatMap(({ resources }) => resources),
@@ -142,9 +144,10 @@ function unknown(path: string): Problem {
   return { path, message };
 }
 
-/** What the SDK's outputs have, and its declarations do not. */
-interface Internal extends pulumi.Output<unknown> {
-  isKnown: Promise<boolean>;
-  promise(): Promise<unknown>;
-  allResources(): Promise<Set<pulumi.Resource>>;
+/** Drops the null properties of objects. Outputs and resources are kept as they are. */
+export function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  const set = Object.entries(value).filter(([, each]) => each !== null);
+  return Object.fromEntries(set.map(([key, each]) => [key, withoutNulls(each)]));
 }

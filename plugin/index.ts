@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { main } from "@pulumi/pulumi/provider";
-import { isOneDeployment } from "../components/machine/names";
-import { leaveOutNulls } from "./nulls";
+import { isOneDeployment } from "../components/machines/names";
+import { filterProviderInputs } from "../components/util/sdk-internals";
+import { withoutNulls } from "./arguments";
 import { ComponentPackage } from "./package";
 
 /**
@@ -10,7 +11,7 @@ import { ComponentPackage } from "./package";
  * PulumiPlugin.yaml; for each run anew.
  */
 isOneDeployment();
-leaveOutNulls();
+filterProviderInputs(withoutNulls);
 void main(new ComponentPackage(readFileSync(join(__dirname, "schema.json"), "utf8")), process.argv.slice(2));
 
 // An engine that is killed tells nobody, and this would stay for ever.

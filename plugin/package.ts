@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as exported from "../components";
-import { urnOf } from "../components/remote/sdk-internals";
-import { problemText, withoutTrace } from "../components/values/problems";
-import { type Property, settled, settledObject, type Types } from "./arguments";
+import { refuseProblems } from "../components/util/errors";
+import { restoreType } from "../components/util/sdk-internals";
+import { type Property, resolveArgument, resolveObject, type Types } from "./arguments";
 import { markSecretOptions } from "./secret-options";
 
 type Component = new (name: string, args: unknown, opts: pulumi.ComponentResourceOptions) => pulumi.ComponentResource;
@@ -33,27 +33,17 @@ export class ComponentPackage implements pulumi.provider.Provider {
     inputs: pulumi.Inputs,
     opts: pulumi.ComponentResourceOptions,
   ): Promise<pulumi.provider.ConstructResult> {
-    await placeParent(opts.parent);
+    if (opts.parent) await restoreType(opts.parent);
     const definition = this.known.resources[token];
     if (!definition) throw new Error(`there is no ${token} in version ${this.version} of kubeadm-ha`);
-    const { value, resources, problems } = await settledObject(inputs, (key, value) =>
-      settled(key, value, definition.inputProperties[key] ?? {}, this.known.types),
+    const { value, resources, problems } = await resolveObject(inputs, (key, value) =>
+      resolveArgument(key, value, definition.inputProperties[key] ?? {}, this.known.types),
     );
     const type = token.split(":")[2];
-    if (problems.length > 0) throw withoutTrace(new pulumi.RunError(problemText(problems, `${type} "${name}"`)));
+    refuseProblems(problems, `${type} "${name}"`);
     const Class = Reflect.get(exported, type) as Component;
     const component = new Class(name, value, pulumi.mergeOptions(opts, { dependsOn: resources }));
     const state = Object.keys(definition.properties).map((key) => [key, Reflect.get(component, key)]);
     return { urn: component.urn, state: Object.fromEntries(state) };
   }
-}
-
-/**
- * Of what a component is in, an engine gives the URN alone; names that two components would both have are told by the
- * types in it.
- */
-async function placeParent(parent?: pulumi.Resource): Promise<void> {
-  if (parent === undefined) return;
-  const urn = await urnOf(parent);
-  Reflect.set(parent, "__pulumiType", urn.split("::")[2]);
 }

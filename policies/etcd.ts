@@ -1,4 +1,4 @@
-import { quorumOf } from "../components/values/quorum";
+import { quorumOf } from "../components/util/quorum";
 import { ours, policy } from "./policy";
 
 interface VotersConfig {

@@ -1,5 +1,7 @@
 /** Policies for packs of a team's own, as `kubeadm-ha/policies`. No program of a cluster loads them. */
+
 import type { ResourceValidationPolicy } from "@pulumi/policy";
+import { refuseStaleBuild } from "../components/util/stale-build";
 import { backups, closedApi, encryptedSecrets, protectedAuthorities } from "./cluster";
 import { oddVoters, spreadZones } from "./etcd";
 import { supportedVersion } from "./versions";
@@ -14,3 +16,5 @@ export const policies: ResourceValidationPolicy[] = [
   protectedAuthorities,
   backups,
 ];
+
+refuseStaleBuild();

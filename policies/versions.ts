@@ -1,4 +1,4 @@
-import { versionStep } from "../components/values/version-step";
+import { minorOf, versionStep } from "../components/util/versions";
 import { type Judge, ours, policy } from "./policy";
 
 /**
@@ -22,7 +22,7 @@ const versionProblems: Judge<VersionConfig> = ({ props }, { minimum = "0.0.0", d
   const version: string = props.kubernetesVersion;
   if (versionStep(minimum, version) === "back")
     return [`Kubernetes ${version} is older than ${minimum}; expected: that, or later`];
-  const end = endsOfLife[version.split(".", 2).join(".")];
+  const end = endsOfLife[minorOf(version)];
   if (end === undefined || Date.parse(end) - Date.now() > days * day) return [];
   return [`Kubernetes ${version} gets no more fixes from ${end} on; expected: a later minor version by now`];
 };

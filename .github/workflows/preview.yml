@@ -46,7 +46,7 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
           node-version: 24
-      - run: npm ci --ignore-scripts && node build/compile.js
+      - run: npm ci --ignore-scripts && node tools/build/compile.js
       - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command it installs Pulumi
       - if: vars.AWS_PREVIEW_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
@@ -56,7 +56,7 @@ jobs:
       - uses: ./.github/actions/preview
         with:
           stack: ${{ matrix.stack }}
-          command: node dist/commands/main.js
+          command: node dist/cli/main.js
 
   # What comes from a fork has no state and no secrets: it gets a plan of its configuration alone, in the run's summary.
   configuration:
@@ -81,10 +81,10 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
           node-version: 24
-      - run: npm ci --ignore-scripts && node build/compile.js
+      - run: npm ci --ignore-scripts && node tools/build/compile.js
       - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command it installs Pulumi
       - run: node .github/without-secrets.mjs "stacks/Pulumi.$STACK.yaml" && pulumi stack init "$STACK"
       - uses: ./.github/actions/preview
         with:
           stack: ${{ matrix.stack }}
-          command: node dist/commands/main.js
+          command: node dist/cli/main.js

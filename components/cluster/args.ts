@@ -1,13 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { BackupOptions } from "../backup/options";
+import type { InstallOptions } from "../host/options";
 import type { CustomCas } from "../kubeadm/certificate-options";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import type { LoadBalancerOptions } from "../load-balancer/options";
-import type { MachineArgs } from "../machine/machine";
-import type { WorkerPool } from "../machine/worker-pool";
+import type { MachineArgs } from "../machines/machine";
+import type { WorkerPool } from "../machines/worker-pool";
 import type { Cni } from "../network/network";
 import type { UpgradeOptions } from "../rollout/options";
-import type { BackupOptions } from "../snapshots/options";
-import type { InstallOptions } from "../software/options";
 
 /** The arguments of {@link KubeadmCluster}. */
 export interface KubeadmClusterArgs extends ControlPlaneOptions {

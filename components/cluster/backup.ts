@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
+import { type Backup, renderBackupFiles } from "../backup/files";
+import type { BackupOptions } from "../backup/options";
+import { InstallMode, type InstallOptions } from "../host/options";
+import { withoutPasswords } from "../host/registries";
 import { CertificateMode, type CertificateOptions } from "../kubeadm/certificate-options";
-import { known } from "../machine/known";
+import { plainValues } from "../machines/plain-values";
 import { hideConfigSecrets } from "../remote/secrets";
-import { type Backup, snapshotFiles } from "../snapshots/files";
-import type { BackupOptions } from "../snapshots/options";
-import { InstallMode, type InstallOptions } from "../software/options";
-import { withoutPasswords } from "../software/registries";
-import { problemText, withoutTrace } from "../values/problems";
-import { backupProblems } from "./checks/backup";
+import { refuseProblems } from "../util/errors";
+import { backupProblems } from "./validation/backup";
 
 /** What machines with a member of etcd are told of backups: text by path, none where none are taken. */
 export function backupFiles(
@@ -22,7 +22,7 @@ export function backupFiles(
   };
   return pulumi.output(options).apply((settled) => {
     refuseUnfit(options, settled);
-    return snapshotFiles(settled, values);
+    return renderBackupFiles(settled, values);
   });
 }
 
@@ -31,10 +31,10 @@ export function backupFiles(
  * are not encrypted.
  */
 export function refuseUnfit(options: BackupOptions, settled: Backup): void {
-  const problems = backupProblems({ options: { backup: known(settled) } }, { machines: "", options: "" });
+  const problems = backupProblems({ options: { backup: plainValues(settled) } }, { machines: "", options: "" });
   if (options.recipients !== undefined && settled.recipients === undefined)
     problems.push({ path: "backup.recipients", message: "came to nothing; expected: public keys of age" });
-  if (problems.length > 0) throw withoutTrace(new pulumi.RunError(problemText(problems)));
+  refuseProblems(problems);
 }
 
 /** The options as everybody may see them. */

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { endpointAt } from "../load-balancer/load-balancer";
-import { clusterAddress } from "../machine/machine";
-import { apiPort } from "../values/ports";
-import { socketAddress, wholeEndpoint } from "../values/socket-address";
+import { clusterAddress } from "../machines/machine";
+import { normalizeEndpoint, socketAddress } from "../util/addresses";
+import { apiPort } from "../util/ports";
 import type { KubeadmClusterArgs } from "./args";
-import type { Paths } from "./checks/plan";
+import type { Paths } from "./validation/plan";
 
 /** Where the API of a cluster is. */
 export interface Endpoint {
@@ -33,7 +33,7 @@ export function endpointOf({
   loadBalancer,
 }: KubeadmClusterArgs): Endpoint {
   if (controlPlaneEndpoint !== undefined)
-    return { endpoint: pulumi.output(controlPlaneEndpoint).apply(wholeEndpoint), alsoAt: [] };
+    return { endpoint: pulumi.output(controlPlaneEndpoint).apply(normalizeEndpoint), alsoAt: [] };
   const [first] = loadBalancers;
   const { virtualAddress } = loadBalancer ?? {};
   const second = loadBalancers.flatMap(({ secondAddress }) => (secondAddress === undefined ? [] : [secondAddress]));

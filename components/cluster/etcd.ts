@@ -1,19 +1,19 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, etcdFiles } from "../etcd/etcd";
+import { EtcdMembers } from "../etcd/prune";
+import type { InstallOptions } from "../host/options";
+import { etcdSoftwareFiles } from "../host/software";
 import type { SigningOptions } from "../kubeadm/certificate-options";
 import type { EtcdOptions } from "../kubeadm/etcd-options";
 import { etcdFlags } from "../kubeadm/security";
 import type { TlsVersion } from "../kubeadm/security-options";
-import { addressLines, type MachineArgs } from "../machine/machine";
+import { addressLines, type MachineArgs } from "../machines/machine";
+import { teardown } from "../membership/teardown";
 import type { Authority } from "../pki/authority";
 import { EtcdCertificates } from "../pki/etcd";
-import { noted } from "../remote/noted";
-import type { Removal, Removals } from "../remote/on-removal";
-import type { RolloutMachine } from "../rollout/rollout";
-import { dissolution } from "../roster/dissolution";
-import { Members } from "../roster/members";
-import type { InstallOptions } from "../software/options";
-import { etcdSoftwareFiles } from "../software/software";
+import { changeToken } from "../remote/change-token";
+import type { Removal, Removals } from "../remote/run-on-delete";
+import type { RolloutRole } from "../rollout/rollout";
 import { prepareEtcd } from "./hosts";
 
 /** What {@link etcdOnMachines} is given. */
@@ -32,7 +32,7 @@ export interface EtcdOnMachinesArgs {
   authority?: Authority;
   /** Whether a CA of its own refuses to be deleted or replaced. */
   protect?: boolean;
-  /** What backups are taken with, as snapshotFiles renders it. */
+  /** What backups are taken with, as renderBackupFiles renders it. */
   backup: pulumi.Input<{ [path: string]: string }>;
   /** Names the generation of what is in etcd. */
   generation: string;
@@ -49,9 +49,9 @@ export interface EtcdOnMachines {
   /** Its certificates, and those of its clients. */
   certificates: EtcdCertificates;
   /** What sees to it that no others are members. */
-  members: Members;
+  members: EtcdMembers;
   /** What is configured of each member. */
-  turns: RolloutMachine[];
+  rollout: RolloutRole;
 }
 
 /** Makes machines ready for etcd, and an etcd of them. */
@@ -71,7 +71,7 @@ export function etcdOnMachines(
     machines,
     hosts: ready.map(({ host }) => host),
     software: ready.map(({ software }) => software),
-    first: (before: Removal[]) => dissolution(name, { suffix: "-etcd", machines, before }, { ...parent, protect }),
+    first: (before: Removal[]) => teardown("teardownEtcd", name, { machines, before }, { ...parent, protect }),
     removals: args.removals,
     certificates: certificates.members,
     options,
@@ -79,16 +79,16 @@ export function etcdOnMachines(
     generation,
   };
   const cluster = new EtcdCluster(name, given, parent);
-  const listed = noted(`${name}-members-list`, [addressLines(machines)], parent);
-  const members = new Members(
+  const listed = changeToken("etcdList", name, [addressLines(machines)], parent);
+  const members = new EtcdMembers(
     `${name}-members`,
     { machines, dataDir: options?.dataDir, listed },
     { ...parent, dependsOn: cluster },
   );
-  const files = etcdFiles(given, etcdSoftwareFiles(install));
-  const turns = machines.map((machine, i) => ({
-    machine,
-    files: pulumi.all([files[i], args.backup]).apply(([files, backup]) => ({ ...files, ...backup })),
-  }));
-  return { cluster, certificates, members, turns };
+  const filesOf = (index?: number) =>
+    pulumi
+      .all([etcdFiles(given, index), args.backup])
+      .apply(([files, backup]) => ({ ...files, ...etcdSoftwareFiles(install), ...backup }));
+  const rollout = { machines: machines.map((machine, i) => ({ machine, files: filesOf(i) })), shared: filesOf() };
+  return { cluster, certificates, members, rollout };
 }

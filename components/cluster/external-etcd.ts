@@ -1,35 +1,36 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { BackupOptions } from "../backup/options";
+import { InstallMode, type InstallOptions } from "../host/options";
 import type { CustomCa, SigningOptions } from "../kubeadm/certificate-options";
 import type { EtcdOptions } from "../kubeadm/etcd-options";
 import type { TlsVersion } from "../kubeadm/security-options";
-import { placeProblems, reachProblems, sshProblems } from "../machine/checks";
-import { known, laterProblems } from "../machine/known";
-import type { MachineArgs } from "../machine/machine";
-import { listProblems, placed } from "../machine/machine-lists";
-import { giveUpSchema } from "../machine/members";
-import { addressesOf, derived, type NamedComponent, namesOf, takeNames, takenNames } from "../machine/names";
-import { machineShapeProblems } from "../machine/schema";
+import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
+import type { MachineArgs } from "../machines/machine";
+import { listProblems, placed } from "../machines/machine-lists";
+import { addressesOf, derived, type NamedComponent, namesOf, takeNames, takenNames } from "../machines/names";
+import { laterProblems, plainValues } from "../machines/plain-values";
+import { machineShapeProblems } from "../machines/schema";
+import { giveUpSchema } from "../membership/members";
 import { customCa } from "../pki/authority";
 import { customCaProblems, signingProblems } from "../pki/checks";
 import { customCaSchema } from "../pki/schema";
 import { agentProblems } from "../remote/agent";
-import { lifeOf } from "../remote/life";
-import { inside } from "../remote/step";
+import { lifecycleOptions } from "../remote/lifecycle";
+import { childOptions } from "../remote/run-on";
 import { Rollout } from "../rollout/rollout";
-import type { BackupOptions } from "../snapshots/options";
-import { InstallMode, type InstallOptions } from "../software/options";
-import { type Problem, problemText, withoutTrace } from "../values/problems";
-import { shapeProblems } from "../values/schema-errors";
+import { refuseProblems } from "../util/errors";
+import type { Problem } from "../util/problems";
+import { shapeProblems } from "../util/schema-errors";
 import { backupFiles, shownOf } from "./backup";
-import { backupProblems } from "./checks/backup";
-import { etcdProblems } from "./checks/etcd";
-import { flagProblems } from "./checks/flags";
-import { installProblems } from "./checks/install";
 import { etcdOnMachines } from "./etcd";
 import { Guard } from "./guard";
-import { clusterSchema, laterOptions } from "./schema";
-import { checkLaterOptions, type WithPlainOptions, withoutLaterOptions } from "./secret-options";
-import { securitySchema } from "./security-schema";
+import { backupProblems } from "./validation/backup";
+import { etcdProblems } from "./validation/etcd";
+import { flagProblems } from "./validation/flags";
+import { installProblems } from "./validation/install";
+import { clusterSchema, laterOptions } from "./validation/schema";
+import { checkLaterOptions, type WithPlainOptions, withoutLaterOptions } from "./validation/secret-options";
+import { securitySchema } from "./validation/security-schema";
 
 /** The arguments of {@link ExternalEtcd}. */
 export interface ExternalEtcdArgs {
@@ -106,7 +107,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     const problemsOf = (given: WithPlainOptions<ExternalEtcdArgs>) =>
       argumentProblems(given, () => named(name, given, opts));
     const problems = problemsOf(withoutLaterOptions(args));
-    if (problems.length > 0) throw withoutTrace(new pulumi.RunError(problemText(problems, title)));
+    refuseProblems(problems, title);
     takeNames(named(name, args, opts));
     const { machines, install = preinstalled, authority, generation = "1" } = args;
     super(
@@ -116,14 +117,14 @@ export class ExternalEtcd extends pulumi.ComponentResource {
         machines: machines.map((machine) => machine.name),
         ...shownOf({ etcd: args.etcd, install, backup: args.backup }),
       },
-      lifeOf(opts),
+      lifecycleOptions(opts),
     );
     const paths = { controlPlanes: "", etcd: "machines" };
     const wanted = { generation, controlPlanes: [], etcd: machines, giveUp: args.giveUp };
     const validated = checkLaterOptions(title, args, problemsOf);
     const guard = new Guard(`${name}-etcd`, { ...wanted, title, paths, validated }, this);
-    const parent = pulumi.mergeOptions(inside(this, opts), { dependsOn: guard.passed });
-    const { cluster, certificates, members, turns } = etcdOnMachines(
+    const parent = pulumi.mergeOptions(childOptions(this, opts), { dependsOn: guard.passed });
+    const { cluster, certificates, members, rollout } = etcdOnMachines(
       name,
       {
         ...args,
@@ -139,7 +140,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     guard.recordAfter(cluster.joined);
     new Rollout(
       `${name}-rollout`,
-      { etcd: turns, controlPlanes: [], workers: [], pki: {}, encryptionKeys: [], namespaces: [] },
+      { etcd: rollout, pki: {}, encryptionKeys: [], namespaces: [] },
       { ...parent, dependsOn: [cluster, members] },
     );
 
@@ -167,7 +168,7 @@ const optionsSchema = clusterSchema
   });
 
 function named(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
-  const machines = placed(known(args.machines), "machines");
+  const machines = placed(plainValues(args.machines), "machines");
   const names = namesOf(machines);
   return {
     word: "external etcd",
@@ -183,7 +184,7 @@ function named(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentReso
 }
 
 function argumentProblems(args: WithPlainOptions<ExternalEtcdArgs>, component: () => NamedComponent): Problem[] {
-  const { machines, authority, ...options } = known(args);
+  const { machines, authority, ...options } = plainValues(args);
   const { etcd, install, backup, certificates } = options;
   const paths = { machines: "", options: "" };
   const noList = listProblems({ machines });

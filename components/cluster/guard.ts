@@ -2,27 +2,25 @@
 
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { type Judgement, judgeEndpoint, judgeMembers, judgeNewcomers, judgeVersion } from "../machine/changes";
-import type { MachineArgs } from "../machine/machine";
-import { type Members, membersSchema } from "../machine/members";
-import { isReplacedAlready, plainMembers, resolvedMembers } from "../remote/members";
-import { Removals } from "../remote/on-removal";
+import { InstallMode } from "../host/options";
+import type { MachineArgs } from "../machines/machine";
+import { type Judgement, judgeEndpoint, judgeMembers, judgeNewcomers, judgeVersion } from "../membership/change-guards";
+import { type Members, membersSchema } from "../membership/members";
+import { isReplacedAlready, plainMembers, resolvedMembers } from "../membership/resolved-members";
 import { StateRecord } from "../remote/record";
-import { knownValue } from "../remote/sdk-internals";
-import { InstallMode } from "../software/options";
-import { problemText, withoutTrace } from "../values/problems";
-import type { KubeadmClusterArgs } from "./args";
-import type { Paths } from "./checks/plan";
+import { Removals } from "../remote/run-on-delete";
+import { refuseProblems } from "../util/errors";
+import { knownValue } from "../util/sdk-internals";
+import { versionPattern } from "../util/versions";
 import { endpointPath } from "./endpoint";
+import type { ClusterSpec } from "./validation/cluster-spec";
+import type { Paths } from "./validation/plan";
 
 const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optional() });
 
 /** Stacks keep this in their state, so fields may only be added. */
 const recordSchema = membersSchema.extend({
-  version: z
-    .string()
-    .regex(/^\d+\.\d+\.\d+$/)
-    .optional(),
+  version: z.string().regex(versionPattern).optional(),
   endpoint: endpointSchema.optional(),
 });
 
@@ -119,7 +117,7 @@ export class Guard {
 
   private refuse(judged: Judgement[]): void {
     const problems = judged.flatMap((each) => each.problems);
-    if (problems.length > 0) throw withoutTrace(new pulumi.RunError(problemText(problems, this.args.title)));
+    refuseProblems(problems, this.args.title);
   }
 
   private async resolved(): Promise<ClusterRecord> {
@@ -136,13 +134,8 @@ export class Guard {
 }
 
 /** The guard of a KubeadmCluster. */
-export function clusterGuard(
-  name: string,
-  args: KubeadmClusterArgs,
-  { endpoint, validated }: { endpoint: pulumi.Output<string>; validated: Promise<void> },
-  parent: pulumi.Resource,
-): Guard {
-  const { controlPlanes, etcdMachines = [], generation = "1", giveUp } = args;
+export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>, parent: pulumi.Resource): Guard {
+  const { name, options: args, controlPlanes, etcdMachines, generation, validated } = spec;
   const stack = stackContexts.get(args);
   const paths = stack?.paths ?? { machines: "", options: "" };
   const guardArgs: GuardArgs = {
@@ -150,12 +143,12 @@ export function clusterGuard(
     generation,
     controlPlanes,
     etcd: etcdMachines,
-    giveUp,
+    giveUp: args.giveUp,
     paths: { controlPlanes: `${paths.machines}controlPlanes`, etcd: stack ? `${paths.machines}etcd` : "etcdMachines" },
     version: {
       path: `${paths.options}kubernetesVersion`,
       value: args.kubernetesVersion,
-      anyAvailable: args.install?.mode === InstallMode.Packages,
+      anyAvailable: spec.install.mode === InstallMode.Packages,
     },
     endpoint: { path: endpointPath(args, paths), value: endpoint },
     validated,

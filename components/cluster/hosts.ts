@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Host, type HostNetwork, HostRole } from "../host/host";
-import type { MachineArgs } from "../machine/machine";
-import { softwareFiles } from "../software/files";
-import { InstallMode, type InstallOptions } from "../software/options";
-import type { Registry } from "../software/registries";
-import { EtcdSoftware, etcdWay, Software } from "../software/software";
-import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, vxlanPort } from "../values/ports";
-import { type Release, sandboxImage } from "./versions";
+import { InstallMode, type InstallOptions } from "../host/options";
+import type { Registry } from "../host/registries";
+import { EtcdSoftware, etcdWay, Software } from "../host/software";
+import { softwareFiles } from "../host/software-files";
+import { type Release, sandboxImage } from "../kubeadm/versions/supported";
+import type { MachineArgs } from "../machines/machine";
+import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, vxlanPort } from "../util/ports";
 
 /** What {@link prepareNodes} is given. */
 export interface PrepareArgs {

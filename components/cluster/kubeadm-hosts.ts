@@ -1,23 +1,24 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type PlacedMachine, placeProblems, sshProblems } from "../machine/checks";
-import { type Known, known, laterProblems } from "../machine/known";
-import type { MachineArgs } from "../machine/machine";
-import { listProblems, placed } from "../machine/machine-lists";
-import { addressesOf, derived, type NamedComponent, namesOf, takeNames, takenNames } from "../machine/names";
-import { machineShapeProblems } from "../machine/schema";
+import type { InstallOptions } from "../host/options";
+import { withoutPasswords } from "../host/registries";
+import { releaseOf } from "../kubeadm/versions/supported";
+import { type PlacedMachine, placeProblems, sshProblems } from "../machines/checks";
+import type { MachineArgs } from "../machines/machine";
+import { listProblems, placed } from "../machines/machine-lists";
+import { addressesOf, derived, type NamedComponent, namesOf, takeNames, takenNames } from "../machines/names";
+import { laterProblems, type PlainValues, plainValues } from "../machines/plain-values";
+import { machineShapeProblems } from "../machines/schema";
 import { agentProblems } from "../remote/agent";
-import { lifeOf } from "../remote/life";
+import { lifecycleOptions } from "../remote/lifecycle";
+import { childOptions } from "../remote/run-on";
 import { hideConfigSecrets } from "../remote/secrets";
-import { inside } from "../remote/step";
-import type { InstallOptions } from "../software/options";
-import { withoutPasswords } from "../software/registries";
-import { type Problem, problemText, withoutTrace } from "../values/problems";
-import { shapeProblems } from "../values/schema-errors";
-import { installProblems } from "./checks/install";
-import { optionProblems } from "./checks/options";
+import { userError } from "../util/errors";
+import { type Problem, problemText } from "../util/problems";
+import { shapeProblems } from "../util/schema-errors";
 import { nodeSoftware, prepareNodes } from "./hosts";
-import { clusterSchema, laterOptions } from "./schema";
-import { releaseOf } from "./versions";
+import { installProblems } from "./validation/install";
+import { optionProblems } from "./validation/options";
+import { clusterSchema, laterOptions } from "./validation/schema";
 
 /** The arguments of {@link KubeadmHosts}. */
 export interface KubeadmHostsArgs {
@@ -61,8 +62,7 @@ export class KubeadmHosts extends pulumi.ComponentResource {
     const { kubernetesVersion, controlPlanes = [], workers = [], install, imageRepository } = args;
     const release = releaseOf(kubernetesVersion);
     const problems = argumentProblems(args, () => named(name, args, opts));
-    if (problems.length > 0 || release === undefined)
-      throw withoutTrace(new pulumi.RunError(problemText(problems, `KubeadmHosts "${name}"`)));
+    if (problems.length > 0 || release === undefined) throw userError(problemText(problems, `KubeadmHosts "${name}"`));
     takeNames(named(name, args, opts));
     const names = (machines: MachineArgs[]) => machines.map((machine) => machine.name);
     super(
@@ -74,13 +74,13 @@ export class KubeadmHosts extends pulumi.ComponentResource {
         workers: names(workers),
         install: hideConfigSecrets(withoutPasswords(install)),
       },
-      lifeOf(opts),
+      lifecycleOptions(opts),
     );
     const prepared = { kubernetesVersion, release, install, imageRepository };
     const software = nodeSoftware(prepared);
     const leaves = (files: Record<string, string>) => ({ ...files, "leave-nodes": "" });
     const prepare = (machines: MachineArgs[], files: pulumi.Input<{ [path: string]: string }>) =>
-      prepareNodes(name, machines, pulumi.output(files).apply(leaves), prepared, inside(this, opts));
+      prepareNodes(name, machines, pulumi.output(files).apply(leaves), prepared, childOptions(this, opts));
     const hosts = [...prepare(controlPlanes, software.controlPlane), ...prepare(workers, software.worker)];
     this.ready = pulumi
       .all(hosts.map(({ software }) => software.staged))
@@ -94,23 +94,23 @@ const optionsSchema = clusterSchema
   .pick({ kubernetesVersion: true, install: true, imageRepository: true })
   .required({ install: true });
 
-function placedHosts({ controlPlanes = [], workers = [] }: Known<KubeadmHostsArgs>): PlacedMachine[] {
+function placedHosts({ controlPlanes = [], workers = [] }: PlainValues<KubeadmHostsArgs>): PlacedMachine[] {
   return [...placed(controlPlanes, "controlPlanes"), ...placed(workers, "workers")];
 }
 
 function named(name: string, args: KubeadmHostsArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
-  const machines = placedHosts(known(args));
+  const machines = placedHosts(plainValues(args));
   const names = derived("Host", name, namesOf(machines));
   return { word: "hosts", name, parent: opts?.parent, names, addresses: addressesOf(machines) };
 }
 
 function argumentProblems(args: KubeadmHostsArgs, component: () => NamedComponent): Problem[] {
-  const { controlPlanes = [], workers = [], ...options } = known(args);
+  const { controlPlanes = [], workers = [], ...options } = plainValues(args);
   const noLists = listProblems({ controlPlanes, workers });
   if (noLists.length > 0) return noLists;
   const later = laterProblems(args, [/^(controlPlanes|workers)\[/, ...laterOptions]);
   if (later.length > 0) return later;
-  const machines = placedHosts(known(args));
+  const machines = placedHosts(plainValues(args));
   const shape = [...shapeProblems(optionsSchema, options, laterOptions), ...machineShapeProblems(machines)];
   if (shape.length > 0) return shape;
   const paths = { machines: "", options: "" };

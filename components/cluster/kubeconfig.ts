@@ -1,7 +1,7 @@
 import { connect } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
 import { clusterOf, withServer } from "../kubeadm/kubeconfig";
-import { wholeEndpoint } from "../values/socket-address";
+import { normalizeEndpoint } from "../util/addresses";
 
 /** The administrator's kubeconfig as it is exported: with `kubeconfigEndpoint` as its server, if that is set. */
 export function exportedKubeconfig(
@@ -11,7 +11,7 @@ export function exportedKubeconfig(
   if (kubeconfigEndpoint === undefined) return kubeconfig;
   return pulumi
     .all([kubeconfig, kubeconfigEndpoint])
-    .apply(([text, endpoint]) => (endpoint ? withServer(text, wholeEndpoint(endpoint)) : text));
+    .apply(([text, endpoint]) => (endpoint ? withServer(text, normalizeEndpoint(endpoint)) : text));
 }
 
 /**

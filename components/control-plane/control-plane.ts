@@ -1,20 +1,22 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { initConfiguration, joinConfiguration } from "../kubeadm/configuration";
+import { sharedConfiguration } from "../kubeadm/cluster-configuration";
+import { documents, initConfiguration, joinConfiguration } from "../kubeadm/configuration";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import { controlPlanePatches, patchFiles } from "../kubeadm/patches";
 import { securityFiles } from "../kubeadm/security";
-import { clusterAddress, instanceOf, type MachineArgs } from "../machine/machine";
-import { nodeOf } from "../machine/node";
-import type { Removal, Removals } from "../remote/on-removal";
-import { inside, step } from "../remote/step";
-import { chainFile } from "../values/certificates";
-import { formerly } from "../values/identity";
-import { below } from "../values/shell-words";
-import { leaveStep } from "./leave";
-import { settledOptions } from "./settled-options";
+import { clusterAddress, instanceOf, type MachineArgs } from "../machines/machine";
+import { nodeOf } from "../machines/node";
+import { childOptions, runOn } from "../remote/run-on";
+import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
+import type { BundledStep } from "../remote/ssh-bundle";
+import type { StepKind } from "../remote/step-kinds";
+import { aliasOfType } from "../util/aliases";
+import { chainFile } from "../util/certificates";
+import { prefixPaths } from "../util/shell-words";
+import { resolvedOptions } from "./resolve-options";
 
 /** What every machine of a control plane is told. */
 export interface ControlPlaneArgs {
@@ -39,7 +41,7 @@ export interface ControlPlaneArgs {
   /** What the machine's software is installed from, as softwareFiles renders it. */
   software: pulumi.Input<{ [path: string]: string }>;
   /**
-   * What backups of its member of etcd are taken with, as snapshotFiles renders it.
+   * What backups of its member of etcd are taken with, as renderBackupFiles renders it.
    * @default none are taken
    */
   backup?: pulumi.Input<{ [path: string]: string }>;
@@ -87,25 +89,25 @@ export class Init extends pulumi.ComponentResource {
       "kubeadm-ha:index:Init",
       name,
       { generation },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:control-plane:Bootstrap")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:control-plane:Bootstrap")),
     );
     const [machine, ...others] = machines;
     const peers = pulumi.all(others.map(clusterAddress));
-    this.init = step(
-      `${name}-init`,
+    this.init = runOn(
+      "initCluster",
+      name,
       {
         machine,
-        script: "control-plane/init.sh",
         args: [machine.name, args.namespaces.join(",")],
         input: pulumi
-          .all([controlPlaneFiles(machine, args), args.pki, peers])
-          .apply(([files, pki, peers]) => ({ ...files, ...below("pki", pki), peers: `${peers.join("\n")}\n` })),
+          .all([controlPlaneFiles(args, machine), args.pki, peers])
+          .apply(([files, pki, peers]) => ({ ...files, ...prefixPaths("pki", pki), peers: `${peers.join("\n")}\n` })),
         deadline: 1200,
         // Done is done: whichever machine is the first of the list later, and whatever is configured, this never runs
         // again.
         replaceOn: [generation],
       },
-      inside(this, opts),
+      childOptions(this, opts),
     );
     this.registerOutputs();
   }
@@ -113,7 +115,7 @@ export class Init extends pulumi.ComponentResource {
 
 /**
  * The place of one control plane. Who has it leaves the cluster when the place goes, or another machine gets it: then
- * before that joins. One that was taken off the list has left by then (the roster), and is reset. It is not let go of
+ * before that joins. One that was taken off the list has left by then (membership/), and is reset. It is not let go of
  * while it is alive and cannot leave.
  */
 export class ControlPlane extends pulumi.ComponentResource {
@@ -130,11 +132,12 @@ export class ControlPlane extends pulumi.ComponentResource {
       "kubeadm-ha:index:ControlPlane",
       name,
       { machine: machine.name, kubernetesVersion: options.kubernetesVersion },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:control-plane:Member")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:control-plane:Member")),
     );
-    const { args: words, ...leave } = leaveStep(args);
-    this.leave = args.removals.onRemoval(
-      `${name}-leave`,
+    const { kind, args: words, ...leave } = leaveStep(args);
+    this.leave = args.removals.runOnDelete(
+      kind,
+      name,
       {
         ...leave,
         machine,
@@ -153,17 +156,17 @@ export class ControlPlane extends pulumi.ComponentResource {
   join(others: pulumi.Resource[]): pulumi.Output<string> {
     const { name, args } = this;
     const { machine, options } = args;
-    const joined = step(
-      `${name}-join`,
+    const joined = runOn(
+      "joinControlPlane",
+      name,
       {
         machine,
-        script: "control-plane/join.sh",
         args: [machine.name, args.namespaces.join(",")],
         input: pulumi
-          .all([controlPlaneFiles(machine, args), args.pki, nodeOf(machine)])
+          .all([controlPlaneFiles(args, machine), args.pki, nodeOf(machine)])
           .apply(([files, pki, node]) => ({
             ...files,
-            ...below("pki", pki),
+            ...prefixPaths("pki", pki),
             "join.yaml": joinConfiguration(node, options),
           })),
         deadline: 1200,
@@ -179,24 +182,49 @@ export class ControlPlane extends pulumi.ComponentResource {
   }
 }
 
-/** What the scripts of a control plane read: all that is configured of this machine, and nothing of any other. */
-export function controlPlaneFiles(machine: MachineArgs, args: ControlPlaneArgs): pulumi.Output<Record<string, string>> {
+/** The step that removes a control-plane node from its cluster. It runs on that node. */
+export function leaveStep({
+  pki,
+  options,
+  etcdEndpoints,
+}: Pick<ControlPlaneArgs, "pki" | "options" | "etcdEndpoints">): BundledStep & { kind: StepKind } {
+  return {
+    kind: "removeControlPlane",
+    args: removalArgs,
+    input: pulumi.output(pki).apply(
+      (files): Record<string, string> => ({
+        "pki/ca.crt": files["ca.crt"],
+        ...(etcdEndpoints ? {} : { "etcd-data-dir": `${options.etcd?.dataDir ?? defaultDataDir}\n` }),
+      }),
+    ),
+    // Covers the drain, the wait for the lock, and the wait for quorum.
+    deadline: 1800,
+  };
+}
+
+/** The input files of a control-plane node's scripts. Without a machine: the part that all of these nodes share. */
+export function controlPlaneFiles(
+  args: ControlPlaneArgs,
+  machine?: MachineArgs,
+): pulumi.Output<Record<string, string>> {
   const api = pulumi.all([args.endpoint, pulumi.all(args.alsoAt ?? [])]);
   const later = [args.pki, args.encryptionKeys, args.etcdEndpoints, args.software, args.backup] as const;
   return pulumi
-    .all([nodeOf(machine), settledOptions(args.options), api, ...later])
-    .apply(([node, settled, [endpoint, alsoAt], pki, keys, etcd, software, backup]): Record<string, string> => {
-      const options = { ...args.options, ...settled };
+    .all([machine && nodeOf(machine), resolvedOptions(args.options), api, ...later])
+    .apply(([node, resolved, [endpoint, alsoAt], pki, keys, etcd, software, backup]): Record<string, string> => {
+      const options = { ...args.options, ...resolved };
       const rootCa = chainFile in pki ? chainFile : undefined;
+      const context = { etcd, etcdTag: args.etcdTag, rootCa, alsoAt };
       return {
-        address: `${node.address}\n`,
-        "kubeadm.yaml": initConfiguration(node, endpoint, options, { etcd, etcdTag: args.etcdTag, rootCa, alsoAt }),
+        ...(node
+          ? { address: `${node.address}\n`, "kubeadm.yaml": initConfiguration(node, endpoint, options, context) }
+          : { "kubeadm.yaml": documents(...sharedConfiguration(endpoint, options, context)) }),
         ...(etcd
           ? { "etcd-endpoints": `${etcd.join(",")}\n` }
           : { "etcd-data-dir": `${options.etcd?.dataDir ?? defaultDataDir}\n` }),
-        ...below("patches", patchFiles(controlPlanePatches(options, !etcd))),
-        ...below("security", securityFiles(options.security, keys)),
-        ...(options.security?.kubeletServingCertificates === false ? {} : below("approver", approver)),
+        ...prefixPaths("patches", patchFiles(controlPlanePatches(options, !etcd))),
+        ...prefixPaths("security", securityFiles(options.security, keys)),
+        ...(options.security?.kubeletServingCertificates === false ? {} : prefixPaths("approver", approver)),
         ...software,
         ...backup,
       };

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The disk that a stacked member of etcd has its data on. Sourced, never run.
-load node
+load shell/kube/node
 
 # disk_require: has the kubelet start when that is mounted, and no sooner, at every boot. On the empty directory below
 # it the first control plane would begin a cluster of its own, and another one's voter come back without its log. Not by
@@ -18,7 +18,7 @@ After=$(systemd-escape --path --suffix=mount ${above:+"$above"} "$data")
 $first
 ExecStartPre=/bin/sh -c "! findmnt -snM $data >/dev/null || mountpoint -q $data || mount $data"
 UNIT
-  if place "$INPUT/etcd-data.conf" "$drop_in"; then systemctl daemon-reload; fi
+  if write_if_changed "$INPUT/etcd-data.conf" "$drop_in"; then systemctl daemon-reload; fi
 }
 
 # disk_above DIRECTORY: the place further up at which its disk is mounted now; nothing where that has /var/lib as well,

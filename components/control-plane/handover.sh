@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Whom the kubelet of a control plane asks while that joins: another API server, until the one beside it serves. So its
 # Node, its pods and their network come up while this machine's etcd still gets its data. Sourced, never run.
-load kube record control-plane/sign control-plane/learner etcd-turn
+load shell/kube/api shell/kube/applied-config control-plane/sign control-plane/learner shell/etcd/lock
 
 # What the kubelet goes by in the end; and that it never came to that.
 HANDOVER_OWN=$INPUT/kubelet.conf HANDOVER_FAILED=$INPUT/handover-failed
@@ -11,7 +11,7 @@ HANDOVER_OWN=$INPUT/kubelet.conf HANDOVER_FAILED=$INPUT/handover-failed
 # https://kubernetes.io/releases/version-skew-policy/#kubelet
 handover_begin() {
   (umask 077 && cp "$SIGN_KUBELET_CONF" "$HANDOVER_OWN")
-  if [ "$(handover_version "$1")" = "v$(record_version)" ]; then
+  if [ "$(handover_version "$1")" = "v$(applied_version)" ]; then
     sed -i -E "$(kube_server_at "$1")" "$SIGN_KUBELET_CONF"
   else
     say "note: the API server at $1 has another version than the kubelet, which waits for its own"
@@ -34,13 +34,13 @@ handover_end() {
   trap "[ \$? = 0 ] || { : >'$HANDOVER_FAILED' && kill $3 2>/dev/null; }" EXIT
   trap '' PIPE
   # shellcheck disable=SC2034  # load.sh has it
-  moot=is_orphaned
+  abort_check=is_orphaned
   if [ -n "$NODE_ETCD_DATA" ]; then
     learner_join "$1" "https://$host:2380"
     etcd_release
   fi
   poll 1200 "the API server of $1 to serve its kubelet" handover_is_served "https://$host:6443/api/v1/nodes/$1"
-  put "$HANDOVER_OWN" "$SIGN_KUBELET_CONF" 0600
+  write_atomic "$HANDOVER_OWN" "$SIGN_KUBELET_CONF" 0600
   systemctl restart kubelet
 }
 

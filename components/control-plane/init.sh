@@ -12,7 +12,8 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load etcd record encryption approver software foreign ranges control-plane/disk
+load shell/etcd/client shell/kube/applied-config shell/kube/encryption shell/kube/approver shell/software/install
+load shell/kube/foreign shell/kube/ranges control-plane/disk
 
 # Prints the first peer whose API server has a certificate of this cluster's CA.
 living_peer() {
@@ -65,15 +66,15 @@ main() {
   node_refuse_old_kernel "$INPUT/kubeadm.yaml"
   disk_require
   node_place_shared
-  place "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" 0600 || true
+  write_if_changed "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" 0600 || true
   begin "kubeadm init on $node"
   logged init kubeadm init --config "$INPUT/kubeadm.yaml" --skip-token-print --skip-certificate-key-print ||
     fail "kubeadm init failed on $node" "" \
       "read $LOGS/init.log on $node; 'pulumi up' clears what it left and tries again"
   node_mark_member
-  record_note_own
+  applied_save_own
   # Where that fails, the roll-out does it.
-  record_note_current || true
+  applied_mark_current || true
   say "the control plane answers on $node after $SECONDS s"
 }
 

@@ -15,8 +15,10 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load etcd etcd-turn record encryption approver software dissolving control-plane/room control-plane/sign addons
-load control-plane/disk control-plane/handover control-plane/spread foreign ranges
+load shell/etcd/client shell/etcd/lock shell/kube/applied-config shell/kube/encryption shell/kube/approver
+load shell/software/install shell/membership/teardown control-plane/etcd-join-preflight control-plane/sign
+load shell/kube/addons control-plane/disk control-plane/handover control-plane/spread shell/kube/foreign
+load shell/kube/ranges
 
 # use_ready_server NODE: kubeadm asks for some things once. Behind a load balancer that does not ask for /readyz it may
 # meet an API server that has just begun, and refuses everybody until it knows who may do what.
@@ -92,52 +94,66 @@ was_removed() {
   members=$(etcd_members 2>/dev/null) && [[ $members != *"|$url|"* ]]
 }
 
-# join_cluster NODE ADDRESS NAMESPACES
-join_cluster() {
-  local node=$1 address=$2 namespaces=$3
+# preflight NODE NAMESPACES: refuses a machine or a configuration that cannot join, and connects to the cluster.
+preflight() {
+  local node=$1
+  refuse_worker
+  foreign_refuse_control_plane
+  node_refuse_reset "$node"
+  node_refuse_other_network "$2"
+  require_programs etcdctl
   disk_require
   node_place_shared
   sign_administrator "$node"
   kube_use "$SIGN_ADMINISTRATOR"
-  attempt poll 120 "the cluster's configuration" record_read
+  attempt poll 120 "the cluster's configuration" applied_read
   # shellcheck disable=SC2154  # of load.sh
   [ "$attempted" = 0 ] ||
     fail "no control plane tells $node of the cluster" "one of those that it has, behind the endpoint" \
       "if the machine that made the cluster is off the list, put it back; if it is lost, and no other one had joined, \
 set cluster.generation to another value"
-  record_refuse_immutable
-  software_take "$(record_version)"
+  applied_refuse_immutable
+  software_match_cluster "$(applied_version)"
   sign_etcd_client
   ask_other_members "$node"
+}
+
+# recover NODE ADDRESS: removes what an interrupted join or an earlier machine of this name left behind.
+recover() {
   if node_has_traces; then
-    clear_half_join "$node" "$address"
+    clear_half_join "$1" "$2"
     node_place_shared
     sign_etcd_client
   else
-    prune_etcd "$node" "$address"
+    prune_etcd "$1" "$2"
   fi
-  [ -z "$NODE_ETCD_DATA" ] || room_make "$node"
+}
+
+# join_cluster NODE ADDRESS NAMESPACES
+join_cluster() {
+  local node=$1 address=$2
+  [ -z "$NODE_ETCD_DATA" ] || etcd_join_prepare "$node"
   encryption_place
   node_refuse_old_kernel "$INPUT/kubeadm.yaml"
   node_clear_network
-  ranges_refuse_taken_here "$namespaces"
+  ranges_refuse_taken_here "$3"
   publish_usable
   poll 60 "the Node $node of an earlier machine to be deleted" forget_node "$node"
   sign_discovery "$node"
   sign_kubelet
-  [ -z "$NODE_ETCD_DATA" ] || room_take_turn
+  [ -z "$NODE_ETCD_DATA" ] || etcd_join_lock
   use_ready_server "$node"
   handover_begin "$(cat "$INPUT/ready")"
   run_kubeadm "$node" "$address"
   rm -f "$SIGN_DISCOVERY"
   node_mark_member
-  # Where it takes the place of one that had not got a new version yet, its roll-out brings the cluster what is left.
-  ! { record_is_current && addons_are_current; } || record_note_own
+  # If this node replaces one that an upgrade had not reached, its rollout must still finish that upgrade.
+  ! { applied_is_current && addons_are_current; } || applied_save_own
   kube_use /etc/kubernetes/admin.conf
 }
 
 # kubeadm_join: ends with whoever waits for it. It would ask all members of etcd, for minutes one that is away;
-# room_make has asked them.
+# etcd_join_prepare has asked them.
 kubeadm_join() {
   setpriv --pdeathsig TERM kubeadm join --config "$INPUT/join.yaml" \
     ${NODE_ETCD_DATA:+--skip-phases=check-etcd,etcd-join}
@@ -168,15 +184,15 @@ run_kubeadm() {
 # configured is published by who needs it first; but for another version, which comes with the roll-out alone.
 publish_usable() {
   local tag
-  ! record_is_current && record_is_unusable || return 0
+  ! applied_is_current && applied_is_unusable || return 0
   # So does its etcd; without a tag kubeadm takes that of its own version.
-  if [ "$(record_version)" != "$(node_version)" ]; then
-    tag=$(sed -n '/^etcd:/,/^[^ ]/s/^ *imageTag: //p' "$RECORD" | head -n 1)
+  if [ "$(applied_version)" != "$(node_version)" ]; then
+    tag=$(sed -n '/^etcd:/,/^[^ ]/s/^ *imageTag: //p' "$APPLIED" | head -n 1)
     sed -i -E "s/^( *imageTag: ).*/\1${tag:-none}/; /^ *imageTag: none$/d" "$INPUT/kubeadm.yaml"
   fi
-  sed -i "s/^kubernetesVersion: .*/kubernetesVersion: v$(record_version)/" "$INPUT/kubeadm.yaml"
-  record_upload join kubeadm
-  poll 60 "the cluster's configuration" record_read
+  sed -i "s/^kubernetesVersion: .*/kubernetesVersion: v$(applied_version)/" "$INPUT/kubeadm.yaml"
+  applied_upload join kubeadm
+  poll 60 "the cluster's configuration" applied_read
 }
 
 # is_ready ADDRESS: kubectl takes more, and tells what is missing.
@@ -184,11 +200,18 @@ is_ready() {
   kube_ready_at "$1" || kube --server "https://$(url_host "$1"):6443" get --raw "/readyz?verbose"
 }
 
-wait_until_up() {
-  local node=$1 address=$2 namespaces=$3
-  poll 300 "the API server of $node to be ready" is_ready "$address"
+# verify NODE ADDRESS NAMESPACES: waits until the node is a working control-plane node.
+verify() {
+  local node=$1
+  # kubeadm leaves the first to the umask. It does not change the second if that is an existing volume.
+  chmod 0600 /var/lib/kubelet/config.yaml
+  [ -z "$NODE_ETCD_DATA" ] || chmod 0700 "$NODE_ETCD_DATA"
+  begin "waiting for $node to be up"
+  poll 300 "the API server of $node to be ready" is_ready "$2"
   approver_run
-  kube_await_node "$node" "$namespaces"
+  kube_await_node "$node" "$3"
+  spread_dns "$node"
+  say "$node is up after $SECONDS s"
 }
 
 # refuse_other_address ADDRESS: fails where its API server cannot be reached there: a cluster knows a machine by one
@@ -212,7 +235,7 @@ main() {
   address=$(cat "$INPUT/address")
   mkdir -p "$LOGS"
   foreign_refuse_cluster
-  dissolving_forget
+  teardown_unmark
   if node_is_member && was_removed "$node" "$address"; then
     say "$node was taken out of the cluster while it was away; it joins anew"
     rm -f "$NODE_MARKER"
@@ -223,21 +246,11 @@ main() {
     say "$node is a member already"
     kube_register "$node"
   else
-    refuse_worker
-    foreign_refuse_control_plane
-    node_refuse_reset "$node"
-    node_refuse_other_network "$namespaces"
-    require_programs etcdctl
+    preflight "$node" "$namespaces"
+    recover "$node" "$address"
     join_cluster "$node" "$address" "$namespaces"
   fi
-  # kubeadm leaves the first as the umask has it, and the second, where it was there before, as it was: a volume of its
-  # own.
-  chmod 0600 /var/lib/kubelet/config.yaml
-  [ -z "$NODE_ETCD_DATA" ] || chmod 0700 "$NODE_ETCD_DATA"
-  begin "waiting for $node to be up"
-  wait_until_up "$node" "$address" "$namespaces"
-  spread_dns "$node"
-  say "$node is up after $SECONDS s"
+  verify "$node" "$address" "$namespaces"
 }
 
 main "$@" </dev/null

@@ -6,7 +6,7 @@
 # after 7 s, and serves nobody meanwhile (publishV3 in
 # https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/server.go). Here it gets its data in a start of its own,
 # and so serves at once. And it gets its vote when it does; kubeadm gives it as soon as the log is in step.
-load etcd etcd-turn images
+load shell/etcd/client shell/etcd/lock shell/software/images
 
 # What kubeadm would write of it, and the metrics of its first start.
 LEARNER=$INPUT/learner
@@ -23,14 +23,14 @@ learner_join() {
   poll 120 "etcd to take a learner" learner_add "$node" "$url"
   poll 60 "the member list of etcd" learner_name_members "$node" "$url"
   learner_fill "$node"
-  put "$LEARNER/etcd.yaml" "$MANIFESTS/etcd.yaml" 0600
+  write_atomic "$LEARNER/etcd.yaml" "$MANIFESTS/etcd.yaml" 0600
   poll 900 "$node to get its vote in etcd" learner_has_vote "$url"
 }
 
 # learner_render: by what the cluster has, as all that `kubeadm join` writes.
 learner_render() {
   (umask 077 && mkdir -p "$LEARNER")
-  { sed '/^---$/,$d' "$INPUT/kubeadm.yaml" && echo --- && sed 1d "$RECORD"; } >"$LEARNER/kubeadm.yaml"
+  { sed '/^---$/,$d' "$INPUT/kubeadm.yaml" && echo --- && sed 1d "$APPLIED"; } >"$LEARNER/kubeadm.yaml"
   KUBEADM_INIT_DRYRUN_DIR=$LEARNER logged join kubeadm init phase etcd local --dry-run \
     --config "$LEARNER/kubeadm.yaml" || fail "kubeadm cannot tell how etcd is to run on $(hostname)"
 }

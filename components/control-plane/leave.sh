@@ -10,13 +10,14 @@
 # spare its voter and another API server is ready, its own API server serves what it has begun and ends, its member is
 # removed, and its Node deleted. Where the quorum does not allow it nothing is changed. Of a machine that is not in this
 # cluster, or in it under another name or as a worker by now, nothing is touched. Where the whole cluster goes
-# (dissolve.sh) nobody is asked.
+# (mark-teardown.sh) nobody is asked.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load node leaving dissolving pods reset etcd-turn
+load shell/kube/node shell/membership/removal shell/membership/teardown shell/kube/pods shell/reset/machine
+load shell/etcd/lock
 
 # The API that is asked: of a control plane that stays.
 ELSEWHERE=$INPUT/elsewhere.conf
@@ -44,6 +45,7 @@ find_other() {
 
 # Requests that have begun are served; it says at /readyz that it takes no more, and no load balancer sends it any.
 stop_serving() {
+  [ -n "$NODE_ETCD_DATA" ] || [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || lock_external_etcd "$1"
   begin "letting the API server of $1 end what it serves"
   # It is what ends pods whose manifests are gone.
   systemctl start kubelet 2>/dev/null || true
@@ -55,19 +57,23 @@ stop_serving() {
   poll 20 "the API server of $1 to end" kill_api_server
 }
 
+stop_etcd() {
+  [ -z "$NODE_ETCD_DATA" ] || rm -f "$MANIFESTS/etcd.yaml"
+}
+
 kill_api_server() {
   pkill -KILL -x kube-apiserver || true
   pods_ended kube-apiserver
 }
 
-# take_turn NODE: where etcd has machines of its own, nothing counts voters, and of control planes that leave at the
+# lock_external_etcd NODE: where etcd has machines of its own, nothing counts voters, and of control planes that leave at the
 # same time the last API server would go with the others. Who may not use the lock there goes without.
-take_turn() {
+lock_external_etcd() {
   local client=$INPUT/etcd part
   mkdir -p "$client"
   cp "$PKI/etcd/ca.crt" "$client/ca.crt"
   for part in crt key; do cp "$PKI/apiserver-etcd-client.$part" "$client/healthcheck-client.$part"; done
-  # shellcheck disable=SC2034  # of etcd.sh
+  # shellcheck disable=SC2034  # of etcd/client.sh
   ETCD_PKI=$client
   etcd_use "$(sed -n 's/^ *- --etcd-servers=//p' "$MANIFESTS/kube-apiserver.yaml")"
   if ! etcd_ctl get --prefix kubeadm-ha/etcd >/dev/null 2>&1; then
@@ -79,32 +85,15 @@ take_turn() {
   find_other "$1"
 }
 
-# own_member NODE: its id; nothing where it has none.
-own_member() {
-  local url
-  [ -n "$NODE_ETCD_DATA" ] || return 0
-  url=$(sed -n 's/^ *- --initial-advertise-peer-urls=//p' "$MANIFESTS/etcd.yaml" 2>/dev/null) || true
-  etcd_member_id "$1" "$url"
-}
-
 leave() {
-  local node=$1 id
+  local node=$1 url=""
   find_other "$node"
   if [ -n "$NODE_ETCD_DATA" ]; then
-    # Through the other members, for this one is about to be none.
+    # Use the other members, because this one is about to be removed.
     etcd_use_nodes <"$INPUT/others"
-    leaving_ask "$node"
+    url=$(sed -n 's/^ *- --initial-advertise-peer-urls=//p' "$MANIFESTS/etcd.yaml" 2>/dev/null) || true
   fi
-  leaving_drain "$node"
-  id=$(own_member "$node")
-  if [ -n "$id" ]; then
-    leaving_unseat "$node" "$id" stop_serving "$node"
-  else
-    [ -n "$NODE_ETCD_DATA" ] || [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || take_turn "$node"
-    stop_serving "$node"
-  fi
-  [ -z "$NODE_ETCD_DATA" ] || rm -f "$MANIFESTS/etcd.yaml"
-  leaving_forget "$node" "$(hostname)"
+  removal_run "$node" stop_serving stop_etcd "$url" "$(hostname)"
   etcd_release
   rm -f /etc/kubernetes/*admin.conf
   say "$node has left the cluster"
@@ -119,7 +108,7 @@ main() {
   if [ ! -f /etc/kubernetes/admin.conf ]; then
     say "$(hostname) is no control plane any more"
   else
-    dissolving_or leave "$1"
+    teardown_or leave "$1"
   fi
   [ "$2" = keep ] || reset_node
 }

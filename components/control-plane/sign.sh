@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What a control plane that joins needs to be signed by the shared CA's key. Sourced, never run.
-load node kube
+load shell/kube/node shell/kube/api
 
 SIGN_DISCOVERY=/etc/kubernetes/discovery.conf
 SIGN_ADMINISTRATOR=$INPUT/admin.conf

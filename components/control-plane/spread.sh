@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Cluster DNS on more than one control plane. Sourced, never run.
-load kube
+load shell/kube/api
 
 # spread_dns NODE: kubeadm makes the replicas of CoreDNS when there is one node, so all of them run there: with it,
 # cluster DNS would go for minutes. One is deleted; its successor keeps away from the others' node, while they serve.
-# The run waits for it at its end (roster.sh), and so does who takes the others away (drain.sh).
+# The run waits for it at its end (reconcile.sh), and so does who takes the others away (drain.sh).
 spread_dns() {
   local pods ready='{{range .status.conditions}}{{if eq .type "Ready"}}{{eq .status "True"}}{{end}}{{end}}'
   # One that is not ready comes first.

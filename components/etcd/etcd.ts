@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
 import type { EtcdOptions } from "../kubeadm/etcd-options";
-import { addressLines, clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machine/machine";
-import { leaveWords, type Removal, type Removals } from "../remote/on-removal";
+import { addressLines, clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machines/machine";
+import { runOn } from "../remote/run-on";
+import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import { hideConfigSecrets, resolveOptions } from "../remote/secrets";
-import { step } from "../remote/step";
-import { formerly } from "../values/identity";
-import { below } from "../values/shell-words";
+import { aliasOfType } from "../util/aliases";
+import { prefixPaths } from "../util/shell-words";
 import { clientUrl, etcdUnit } from "./unit";
 
 /** The arguments of {@link EtcdCluster}. */
@@ -40,7 +40,7 @@ export interface EtcdClusterArgs {
 /**
  * etcd on machines of its own. Its first member is started once in the cluster's life; from then on all are alike, and
  * join at the same time. Through when every member is a healthy voter. What changes later is the roll-out's, and who
- * leaves the roster's.
+ * leaves is removed by prune.ts.
  */
 export class EtcdCluster extends pulumi.ComponentResource {
   /** Where clients reach the members, in the order of the machines. */
@@ -55,17 +55,17 @@ export class EtcdCluster extends pulumi.ComponentResource {
       "kubeadm-ha:index:EtcdCluster",
       name,
       { members: names, options: hideConfigSecrets(options) },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:etcd:EtcdCluster")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:etcd:EtcdCluster")),
     );
     this.endpoints = clusterAddresses(machines).apply((list) => list.map(clientUrl));
-    const files = etcdFiles(args);
+    const files = machines.map((_, i) => etcdFiles(args, i));
     const leaves = machines.map((machine, i) =>
-      args.removals.onRemoval(
-        `${name}-${machine.name}-leave`,
+      args.removals.runOnDelete(
+        "removeEtcd",
+        name,
         {
           machine,
-          script: "etcd/leave.sh",
-          args: leaveWords(machine),
+          args: removalArgs(machine),
           input: files[i].apply((all) => leaveFiles(all)),
           deadline: 1500,
           insists: true,
@@ -74,11 +74,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
         { parent: this, dependsOn: hosts[i] },
       ),
     );
-    const init = step(
-      `${name}-etcd-init`,
+    const init = runOn(
+      "initEtcd",
+      name,
       {
         machine: machines[0],
-        script: "etcd/init.sh",
         args: [names[0]],
         input: joinFiles(args, files[0]),
         deadline: 300,
@@ -88,11 +88,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
       { parent: this, dependsOn: [software[0], args.first(leaves)] },
     );
     this.joined = machines.map((machine, i) => {
-      const join = step(
-        `${name}-${machine.name}-join`,
+      const join = runOn(
+        "joinEtcd",
+        name,
         {
           machine,
-          script: "etcd/join.sh",
           args: [machine.name],
           input: joinFiles(args, files[i]),
           deadline: 900,
@@ -107,26 +107,23 @@ export class EtcdCluster extends pulumi.ComponentResource {
   }
 }
 
-/**
- * What the scripts of each member read: all that is configured of its machine, and nothing of any other; `programs` is
- * what its roll-out reads of its software.
- */
-export function etcdFiles(
-  args: EtcdClusterArgs,
-  programs: Record<string, string> = {},
-): pulumi.Output<Record<string, string>>[] {
-  const { machines, certificates, flags } = args;
-  const resolved = resolveOptions(args.options);
-  return machines.map((machine, i) =>
-    pulumi.all([clusterAddress(machine), certificates[i], resolved]).apply(
-      ([address, pki, options]): Record<string, string> => ({
-        members: `${machine.name} ${address}\n`,
-        "data-dir": `${options?.dataDir ?? defaultDataDir}\n`,
-        "etcd.service": etcdUnit({ name: machine.name, address }, options, flags),
-        ...below("pki", pki),
-        ...programs,
-      }),
-    ),
+/** The input files of the scripts of the member at `index`. Without an index: the part that all members share. */
+export function etcdFiles(args: EtcdClusterArgs, index?: number): pulumi.Output<Record<string, string>> {
+  const member =
+    index === undefined
+      ? undefined
+      : {
+          name: args.machines[index].name,
+          address: clusterAddress(args.machines[index]),
+          pki: args.certificates[index],
+        };
+  return pulumi.all([member, resolveOptions(args.options)]).apply(
+    ([member, options]): Record<string, string> => ({
+      ...(member && { members: `${member.name} ${member.address}\n` }),
+      "data-dir": `${options?.dataDir ?? defaultDataDir}\n`,
+      "etcd.service": etcdUnit(member, options, args.flags),
+      ...prefixPaths("pki", member?.pki ?? {}),
+    }),
   );
 }
 

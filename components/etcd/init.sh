@@ -3,7 +3,7 @@
 #
 #   init.sh NAME
 #
-# Input: see shell/member.sh. It does not wait for a quorum: the others, who find their slots at this member's peer
+# Input: see shell/etcd/member.sh. It does not wait for a quorum: the others, who find their slots at this member's peer
 # port, make it.
 # Guarantees: where this machine has data or any other member answers, the cluster exists and nothing is done.
 set -euo pipefail
@@ -11,7 +11,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load member
+load shell/etcd/member
 
 main() {
   local name=$1 other cluster=

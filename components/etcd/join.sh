@@ -3,7 +3,7 @@
 #
 #   join.sh NAME
 #
-# Input: see shell/member.sh. Guarantees: a member is left as it is; a machine without data never begins a cluster of
+# Input: see shell/etcd/member.sh. Guarantees: a member is left as it is; a machine without data never begins a cluster of
 # its own: it takes a slot that a living member has for it. One change of membership at a time in the whole cluster (a
 # lock in etcd), and none that the quorum does not allow.
 set -euo pipefail
@@ -11,7 +11,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load instance member dissolving etcd-software etcd-turn
+load shell/host/instance shell/etcd/member shell/membership/teardown shell/etcd/software shell/etcd/lock
 
 # At the initial bootstrap there is no quorum to ask. A member that has an unstarted slot for this machine, in a cluster
 # in which nobody was ever up, names it: nothing was written there yet, so a start with state "new" can lose nothing.
@@ -97,8 +97,8 @@ try_add() {
   local away
   etcd_quorum_settled || return 1
   ! etcd_ctl member add "$1" --learner --peer-urls="$(member_peer_url "$1")" || return 0
-  away=$(etcd_away | cut -d' ' -f2 | xargs)
-  [ -z "$away" ] || etcd_blame_away "$away"
+  away=$(etcd_unreachable | cut -d' ' -f2 | xargs)
+  [ -z "$away" ] || etcd_blame_unreachable "$away"
   return 1
 }
 
@@ -113,7 +113,7 @@ main() {
   local name=$1 mode
   begin "looking at etcd on $name"
   member_refuse_foreign
-  dissolving_forget
+  teardown_unmark
   member_place_files
   # shellcheck disable=SC2046  # a word is a name
   etcd_use "$(member_client_urls $(member_others "$name"))"

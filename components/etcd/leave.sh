@@ -5,17 +5,17 @@
 #
 # NAME: the member's. keep: the machine goes with the stack, and is not reset.
 # Input: members (this machine's line), data-dir, pki/ca.crt. One that was taken off the list is no member any more
-# (members.sh).
+# (prune.sh).
 # Guarantees: the member is removed by the others, under the cluster's lock and only if etcd can spare its voter; where
 # the quorum does not allow it nothing is changed, and neither where there is none: this may be the last copy. Where the
-# whole cluster goes (dissolve.sh) nobody is asked. Of an etcd of another cluster, or a member that has another name by
+# whole cluster goes (mark-teardown.sh) nobody is asked. Of an etcd of another cluster, or a member that has another name by
 # now, nothing is touched.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load instance member leaving dissolving reset
+load shell/host/instance shell/etcd/member shell/membership/removal shell/membership/teardown shell/reset/machine
 
 # use_others NAME: asks the other members from now on, as the one here knows them at its peer port, which takes no
 # quorum, or knew them when it began. It may be a learner, which tells no client of them, or hang, and has its vote all
@@ -53,8 +53,8 @@ leave() {
   [ -n "$id" ] || return 0
   etcd_use_members "$id" <<<"$list"
   # Who joins before it can be spared needs the lock.
-  leaving_guard "$name" "$id"
-  leaving_unseat "$name" "$id"
+  removal_guard "$name" "$id"
+  removal_etcd_member "$name" "$id"
   say "$name has left etcd"
 }
 
@@ -73,7 +73,7 @@ main() {
     say "$(hostname) is the member $own now; it is left as it is"
     return
   else
-    dissolving_or leave "$name"
+    teardown_or leave "$name"
     systemctl disable --quiet --now etcd 2>/dev/null || true
   fi
   [ "$2" = keep ] || reset_etcd

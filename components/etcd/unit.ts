@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
 import { defaultDataDir, tuningFlags } from "../kubeadm/etcd-flags";
-import type { SettledEtcd } from "../kubeadm/settled-options";
-import { etcdClientPort, etcdMetricsPort, etcdPeerPort } from "../values/ports";
-import { socketAddress } from "../values/socket-address";
+import type { ResolvedEtcd } from "../kubeadm/resolved-options";
+import { socketAddress } from "../util/addresses";
+import { etcdClientPort, etcdMetricsPort, etcdPeerPort } from "../util/ports";
 
 /** One member of an external etcd. */
 export interface EtcdMachine {
@@ -22,15 +22,17 @@ export function clientUrl({ address }: EtcdMachine): string {
 
 /**
  * The systemd unit of a member. Flags as kubeadm gives them to a stacked one; how it finds the others at its first
- * start (--initial-cluster…) is in the environment file, for that is known on the machine alone.
+ * start (--initial-cluster…) is in the environment file, because only the machine knows that.
+ * Without a machine: the part that all members share.
  */
 export function etcdUnit(
-  machine: EtcdMachine,
-  options: SettledEtcd = {},
+  machine: EtcdMachine | undefined,
+  options: ResolvedEtcd = {},
   flagsOfAll: Record<string, string> = {},
 ): string {
   const flags = Object.entries({
-    ...ownFlags(machine, options.dataDir ?? defaultDataDir),
+    ...(machine && memberFlags(machine)),
+    ...commonFlags(options.dataDir ?? defaultDataDir),
     ...flagsOfAll,
     ...tuningFlags(options),
   })
@@ -72,19 +74,24 @@ WantedBy=multi-user.target
 `;
 }
 
-function ownFlags(machine: EtcdMachine, dataDir: string): Record<string, string> {
+function memberFlags(machine: EtcdMachine): Record<string, string> {
   const { name, address } = machine;
   // etcd binds to addresses only; behind a name it listens on all, among which it takes no other one.
   const listen = isIP(address) > 0 ? address : "0.0.0.0";
   const itself = listen === address ? [`https://127.0.0.1:${etcdClientPort}`] : [];
-  const pki = (file: string) => `${etcdPkiDirectory}/${file}`;
   return {
     name,
-    "data-dir": dataDir,
     "listen-client-urls": [...itself, `https://${socketAddress(listen, etcdClientPort)}`].join(","),
     "advertise-client-urls": clientUrl(machine),
     "listen-peer-urls": `https://${socketAddress(listen, etcdPeerPort)}`,
     "initial-advertise-peer-urls": `https://${socketAddress(address, etcdPeerPort)}`,
+  };
+}
+
+function commonFlags(dataDir: string): Record<string, string> {
+  const pki = (file: string) => `${etcdPkiDirectory}/${file}`;
+  return {
+    "data-dir": dataDir,
     "listen-metrics-urls": `http://127.0.0.1:${etcdMetricsPort}`,
     "cert-file": pki("server.crt"),
     "key-file": pki("server.key"),

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { clusterAddress, type MachineArgs } from "../machine/machine";
-import { inside, step } from "../remote/step";
-import { isIp } from "../values/addresses";
-import { formerly } from "../values/identity";
-import { type ProxyOptions, proxyFiles } from "../values/proxy";
+import { clusterAddress, type MachineArgs } from "../machines/machine";
+import { childOptions, runOn } from "../remote/run-on";
+import { isIp } from "../util/addresses";
+import { aliasOfType } from "../util/aliases";
+import { type ProxyOptions, proxyFiles } from "../util/proxy";
 
 /** What a machine is prepared for: a node of the cluster, or etcd and nothing else. */
 export const HostRole = { Node: "node", Etcd: "etcd" } as const;
@@ -76,19 +76,19 @@ export class Host extends pulumi.ComponentResource {
       "kubeadm-ha:index:Host",
       name,
       { machine: machine.name, role, zone: machine.zone },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:host:Host")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:host:Host")),
     );
-    step(
-      `${name}-prepare`,
+    runOn(
+      "prepareHost",
+      name,
       {
         machine,
-        script: "host/prepare.sh",
         args: [role, way],
         input: hostInput(args, role),
         untracked: args.network && networkFiles(machine, args.network),
         deadline: 900,
       },
-      inside(this, opts),
+      childOptions(this, opts),
     );
     this.registerOutputs();
   }

@@ -6,7 +6,7 @@
 # https://kubernetes.io/docs/setup/production-environment/container-runtimes/#prerequisite-ipv4-forwarding-optional
 kernel_settings() {
   printf 'overlay\nbr_netfilter\n' >"$INPUT/modules.conf"
-  place "$INPUT/modules.conf" /etc/modules-load.d/kubeadm-ha.conf || true
+  write_if_changed "$INPUT/modules.conf" /etc/modules-load.d/kubeadm-ha.conf || true
   modprobe -a overlay br_netfilter 2>/dev/null || true
   # RHEL 10 and its rebuilds have them in a package that cloud images do without; flannel ends where there is none.
   if [ "$1" = packages ] && [ ! -e /proc/sys/net/bridge ] && command -v dnf >/dev/null && ! boot_in_container; then
@@ -25,7 +25,7 @@ update the kernel and reboot; in a container, run 'modprobe br_netfilter' on its
     sed -i '/bridge-nf/d' "$INPUT/sysctl.conf"
   fi
   [ ! -f "$INPUT/ipv6" ] || kernel_forward_ipv6 >>"$INPUT/sysctl.conf"
-  place "$INPUT/sysctl.conf" /etc/sysctl.d/90-kubeadm-ha.conf || true
+  write_if_changed "$INPUT/sysctl.conf" /etc/sysctl.d/90-kubeadm-ha.conf || true
   sysctl -q -p /etc/sysctl.d/90-kubeadm-ha.conf ||
     fail "the kernel settings of /etc/sysctl.d/90-kubeadm-ha.conf could not be set"
 }

@@ -15,7 +15,8 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load boot clock node packages firewall host/address host/swap host/kernel host/selinux host/resolver
+load shell/host/boot shell/host/clock shell/kube/node shell/host/packages shell/host/firewall host/address host/swap
+load host/kernel host/selinux host/resolver
 
 # Before another one leaves whose place it takes.
 refuse_taken() {

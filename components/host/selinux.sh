@@ -11,5 +11,5 @@ selinux_await() {
   say "setting SELinux to permissive"
   setenforce 0
   sed 's/^SELINUX=enforcing/SELINUX=permissive/' /etc/selinux/config >"$INPUT/selinux.new"
-  place "$INPUT/selinux.new" /etc/selinux/config || true
+  write_if_changed "$INPUT/selinux.new" /etc/selinux/config || true
 }

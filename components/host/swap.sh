@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Swap, beside which a kubelet does not start. Sourced, never run. Input: swap-in-containers, where a container may have
 # its host's.
-load boot before
+load shell/host/boot shell/host/original-files
 
 # What switches swap on by itself, whatever systemd knows of it.
 SWAP_SERVICES=(zramswap zram-config dphys-swapfile)
@@ -33,7 +33,7 @@ swap_off() {
   fi
   for service in "${SWAP_SERVICES[@]}"; do
     systemctl is-enabled --quiet "$service" 2>/dev/null || continue
-    before_note_enabled "$service"
+    original_save_enabled "$service"
     systemctl disable --quiet --now "$service"
   done
   if [ -n "$(swap_devices)" ]; then
@@ -44,11 +44,11 @@ swap_off() {
   if [ -f /etc/fstab ]; then
     sed -E 's/^([^#[:space:]]+[[:space:]]+[^[:space:]]+[[:space:]]+swap([[:space:]]|$))/# kubeadm-ha: \1/' \
       /etc/fstab >"$INPUT/fstab"
-    place "$INPUT/fstab" /etc/fstab || true
+    write_if_changed "$INPUT/fstab" /etc/fstab || true
   fi
   while read -r unit _; do
     # What masks it is a link of this name, which a file there would be in the way of.
-    note_before "/etc/systemd/system/$unit"
+    save_original "/etc/systemd/system/$unit"
     rm -f "/etc/systemd/system/$unit"
     systemctl mask --quiet "$unit"
   done < <(systemctl list-units --type=swap --all --plain --no-legend)

@@ -2,8 +2,8 @@ import { KeyAlgorithm } from "./certificate-options";
 import { defaultDataDir, tuningFlags } from "./etcd-flags";
 import type { ControlPlaneOptions, ExtraVolume } from "./options";
 import { clusterRanges } from "./ranges";
+import type { ResolvedComponent, ResolvedOptions } from "./resolved-options";
 import { apiServerFlags, apiServerVolumes, componentFlags, etcdFlags, kubeletFields } from "./security";
-import type { SettledComponent, SettledOptions } from "./settled-options";
 
 const pki = "/etc/kubernetes/pki";
 /** Where the API servers' certificate for an external etcd is placed. */
@@ -24,7 +24,7 @@ const gracefulEnd = {
  */
 export function sharedConfiguration(
   endpoint: string,
-  options: SettledOptions,
+  options: ResolvedOptions,
   { etcd, etcdTag, ...context }: SharedContext & { etcd?: string[]; etcdTag?: string },
 ): object[] {
   return [
@@ -39,7 +39,7 @@ type SharedContext = { rootCa?: string; alsoAt?: string[] };
 
 function clusterConfiguration(
   endpoint: string,
-  options: SettledOptions,
+  options: ResolvedOptions,
   { rootCa, alsoAt = [] }: SharedContext,
 ): object {
   const election = {
@@ -86,7 +86,7 @@ export function networking(options: ControlPlaneOptions): object {
   return { podSubnet: podCidr, serviceSubnet: serviceCidr, dnsDomain: options.dnsDomain ?? "cluster.local" };
 }
 
-function etcdConfiguration({ etcd, security }: SettledOptions, endpoints?: string[], imageTag?: string): object {
+function etcdConfiguration({ etcd, security }: ResolvedOptions, endpoints?: string[], imageTag?: string): object {
   if (endpoints) return { external: { endpoints, caFile: `${pki}/etcd/ca.crt`, ...etcdClient } };
   return {
     local: {
@@ -136,12 +136,12 @@ function featureGates(gates: Record<string, boolean> = {}): Record<string, strin
 }
 
 /** The user's flags over ours. */
-function extraArgs(ours: Record<string, string>, component?: SettledComponent): object[] | undefined {
+function extraArgs(ours: Record<string, string>, component?: ResolvedComponent): object[] | undefined {
   return named({ ...ours, ...component?.extraArgs });
 }
 
 /** What a component's pod has besides its flags. */
-function podOptions({ extraVolumes = [], extraEnvs }: SettledComponent = {}, ours: ExtraVolume[] = []): object {
+function podOptions({ extraVolumes = [], extraEnvs }: ResolvedComponent = {}, ours: ExtraVolume[] = []): object {
   const volumes = [...ours, ...extraVolumes];
   return { extraVolumes: volumes.length > 0 ? volumes : undefined, extraEnvs: named(extraEnvs) };
 }

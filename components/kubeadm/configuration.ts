@@ -1,11 +1,11 @@
 import { stringify } from "yaml";
-import type { Node } from "../machine/node";
-import { apiPort } from "../values/ports";
+import type { Node } from "../machines/node";
+import { apiPort } from "../util/ports";
 import { sharedConfiguration } from "./cluster-configuration";
 import type { JoinCredentials } from "./join-credentials";
 import { CloudProvider, type ControlPlaneOptions } from "./options";
 import { patchesDirectory } from "./patches";
-import type { SettledOptions } from "./settled-options";
+import type { ResolvedOptions } from "./resolved-options";
 
 /** What a configuration depends on apart from machine and options. */
 export interface JoinContext {
@@ -80,7 +80,7 @@ function taintedAtOnce({ schedulable, kubelet = {} }: ControlPlaneOptions): { na
 export function initConfiguration(
   node: Node,
   endpoint: string,
-  options: SettledOptions,
+  options: ResolvedOptions,
   { credentials, ...context }: JoinContext = {},
 ): string {
   return documents(
@@ -115,6 +115,18 @@ export function joinConfiguration(node: Node, options: ControlPlaneOptions): str
     },
     patches: { directory: patchesDirectory },
     timeouts: { ...timeouts, ...whileEtcdJoins },
+  });
+}
+
+/** What `kubeadm join phase control-plane-prepare download-certs` reads. */
+export function downloadConfiguration(node: Node, certificateKey: string, options: ControlPlaneOptions): string {
+  return documents({
+    apiVersion: "kubeadm.k8s.io/v1beta4",
+    kind: "JoinConfiguration",
+    controlPlane: { localAPIEndpoint: { advertiseAddress: node.address, bindPort: apiPort }, certificateKey },
+    discovery: { file: { kubeConfigPath: discoveryKubeconfig } },
+    nodeRegistration: nodeRegistration(node, options),
+    timeouts,
   });
 }
 

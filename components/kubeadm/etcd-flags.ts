@@ -1,10 +1,10 @@
-import type { SettledEtcd } from "./settled-options";
+import type { ResolvedEtcd } from "./resolved-options";
 
 /** Where etcd's data are unless somebody wants them elsewhere. */
 export const defaultDataDir = "/var/lib/etcd";
 
 /** The flags of what can be tuned, the user's own over them. What is not set is left to whoever starts etcd. */
-export function tuningFlags(options: SettledEtcd = {}): Record<string, string> {
+export function tuningFlags(options: ResolvedEtcd = {}): Record<string, string> {
   const flags = {
     "heartbeat-interval": options.heartbeatInterval,
     "election-timeout": options.electionTimeout,

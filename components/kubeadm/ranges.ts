@@ -1,4 +1,4 @@
-import { type Cidr, type Family, parseCidr, rangeFamily } from "../values/addresses";
+import { type Cidr, type Family, parseCidr, rangeFamily } from "../util/addresses";
 import type { ControlPlaneOptions } from "./options";
 
 /** The ranges of addresses that a cluster has of its own, as configured or by default. */

@@ -1,10 +1,10 @@
 import { stringify } from "yaml";
-import { fingerprint } from "../values/fingerprint";
-import { unixLines } from "../values/text";
+import { fingerprint } from "../util/fingerprint";
+import { unixLines } from "../util/text";
 import { auditPolicy } from "./audit-policy";
 import { type ExtraVolume, HostPathType } from "./options";
+import type { ResolvedSecurity } from "./resolved-options";
 import { PodSecurityLevel, type SecurityOptions, TlsVersion } from "./security-options";
-import type { SettledSecurity } from "./settled-options";
 
 /** Where API servers find the files of this page; readable by root only. */
 const securityDirectory = "/etc/kubernetes/security";
@@ -29,7 +29,7 @@ export function encryptionKeys(security: Pick<SecurityOptions, "encryption"> = {
 }
 
 /** Flags of kube-apiserver. */
-export function apiServerFlags(security: SettledSecurity = {}): Record<string, string> {
+export function apiServerFlags(security: ResolvedSecurity = {}): Record<string, string> {
   const audit = security.audit ?? {};
   const files = contentFiles(security);
   const path = (kind: string) => `${securityDirectory}/${files.find(({ name }) => name.startsWith(kind))?.name}`;
@@ -98,7 +98,7 @@ export function apiServerVolumes({ audit }: Pick<SecurityOptions, "audit"> = {})
  * content is a changed flag, by which the API server starts again, and the former file is there to go back to.
  */
 export function securityFiles(
-  security: SettledSecurity | undefined,
+  security: ResolvedSecurity | undefined,
   keys: Record<string, string>,
 ): Record<string, string> {
   const [first, second, ...rest] = encryptionKeys(security);
@@ -126,7 +126,7 @@ function encryption(names: string[], keys: Record<string, string>): string {
   });
 }
 
-function contentFiles(security: SettledSecurity): { name: string; text: string }[] {
+function contentFiles(security: ResolvedSecurity): { name: string; text: string }[] {
   const file = (kind: string, text: string) => ({ name: `${kind}-${fingerprint(text)}.yaml`, text });
   return [
     file("admission", admission(security)),
@@ -168,7 +168,7 @@ function admission({ podSecurity = {} }: SecurityOptions): string {
  * Who may ask without a name, and for what; users of an OpenID Connect provider.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-authentication-configuration
  */
-function authentication({ anonymousPaths = [], oidc }: SettledSecurity): string {
+function authentication({ anonymousPaths = [], oidc }: ResolvedSecurity): string {
   const paths = ["/livez", "/readyz", "/healthz", ...anonymousPaths];
   return yaml({
     apiVersion: "apiserver.config.k8s.io/v1",

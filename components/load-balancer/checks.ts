@@ -1,6 +1,6 @@
-import { clusterHosts, type PlacedMachine } from "../machine/checks";
-import { addressProblem, familyOf, isIp, isReachable, isSameHost } from "../values/addresses";
-import type { Problem } from "../values/problems";
+import { clusterHosts, type PlacedMachine } from "../machines/checks";
+import { addressProblem, familyOf, isIp, isReachable, isSameHost } from "../util/addresses";
+import type { Problem } from "../util/problems";
 import type { LoadBalancerOptions } from "./options";
 
 /** What can be judged of load balancers before there is one. */

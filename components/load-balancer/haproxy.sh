@@ -30,7 +30,7 @@ haproxy_refuse_other_ca() {
 
 haproxy_run() {
   service_configure haproxy "$INPUT/haproxy.cfg" /etc/haproxy/haproxy.cfg
-  place "$INPUT/down-state" /etc/haproxy/down-state || true
+  write_if_changed "$INPUT/down-state" /etc/haproxy/down-state || true
   # After a boot nothing is known of any back end, whatever an older state file says.
   cat >"$INPUT/haproxy.service.conf" <<'UNIT'
 [Unit]

@@ -12,8 +12,8 @@ keepalived_run() {
   keepalived_refuse_taken "$virtual_address" "$interface" "$own"
   # Who runs the checks; keepalived refuses to run them as root where anybody else could change them.
   id keepalived_script >/dev/null 2>&1 || useradd --system --no-create-home --shell /usr/sbin/nologin keepalived_script
-  place "$INPUT/ca.crt" /etc/keepalived/kubernetes-ca.crt || true
-  place "$INPUT/check.sh" /etc/keepalived/check.sh 0755 || true
+  write_if_changed "$INPUT/ca.crt" /etc/keepalived/kubernetes-ca.crt || true
+  write_if_changed "$INPUT/check.sh" /etc/keepalived/check.sh 0755 || true
   # shellcheck disable=SC2016  # keepalived's own parameter
   (umask 077 && { printf '$INTERFACE=%s\n' "$interface" && cat "$INPUT/keepalived.conf"; } >"$INPUT/keepalived.whole")
   # What two of them say to each other goes by the interface that has their own addresses.

@@ -13,7 +13,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load before load-balancer/service
+load shell/host/original-files load-balancer/service
 
 # still_owner NAME [VIRTUAL-ADDRESS]: whether this machine has its load balancer as that one. Version 0.1 noted the name
 # alone.
@@ -31,13 +31,13 @@ is_input() { [ -z "$2" ] || [ "$2" = "$(cat "$INPUT/$1")" ]; }
 # brings it.
 put_back() {
   local service
-  before_is_known || rm -f /etc/haproxy/haproxy.cfg /etc/nginx/nginx.conf /etc/keepalived/keepalived.conf
+  original_is_known || rm -f /etc/haproxy/haproxy.cfg /etc/nginx/nginx.conf /etc/keepalived/keepalived.conf
   rm -f /etc/{haproxy,keepalived}/kubernetes-ca.crt /etc/haproxy/down-state /etc/keepalived/check.sh \
     /var/lib/haproxy/server-state
-  before_put_back /etc/haproxy /etc/nginx /etc/keepalived
+  original_restore /etc/haproxy /etc/nginx /etc/keepalived
   for service in "${SERVICE_ALL[@]}"; do
     rm -f "$(service_not_loaded "$service")"
-    before_put_back "$(dirname "$(service_drop_in "$service")")" "$BEFORE_WANTED/$service.service"
+    original_restore "$(dirname "$(service_drop_in "$service")")" "$ORIGINAL_WANTED/$service.service"
   done
 }
 
@@ -55,7 +55,7 @@ main() {
   rm -f "$SERVICE_OWNER"
   # Where it was nothing else, nothing else is known of it either.
   if [ -z "$(find "$STATE" ! -type d ! -path "$STATE/before*" -print -quit 2>/dev/null)" ]; then
-    before_put_back
+    original_restore
     rm -rf "$STATE/before" "$STATE/before-unknown"
     rmdir "$STATE" 2>/dev/null || true
   fi

@@ -16,7 +16,8 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load before boot clock firewall instance load-balancer/haproxy load-balancer/nginx load-balancer/keepalived
+load shell/host/original-files shell/host/boot shell/host/clock shell/host/firewall shell/host/instance
+load load-balancer/haproxy load-balancer/nginx load-balancer/keepalived
 
 # A kernel without IPv6 has no socket for it.
 without_ipv6() {
@@ -52,9 +53,9 @@ main() {
   refuse_taken "$kind"
   refuse_used "$kind"
   [ -e "$SERVICE_OWNER" ] || firewall_require 6443/tcp
-  place "$INPUT/owner" "$SERVICE_OWNER" || true
+  write_if_changed "$INPUT/owner" "$SERVICE_OWNER" || true
   # Their packages start them.
-  for service in "${SERVICE_ALL[@]}"; do before_note_enabled "$service"; done
+  for service in "${SERVICE_ALL[@]}"; do original_save_enabled "$service"; done
   boot_await
   # API servers are known by certificates, which are not valid yet where it is too early.
   clock_await packages_install_clock

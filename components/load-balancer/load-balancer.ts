@@ -1,20 +1,20 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machine/machine";
-import { noted } from "../remote/noted";
-import type { Removal, Removals } from "../remote/on-removal";
-import { urnOf } from "../remote/sdk-internals";
-import { inside, step } from "../remote/step";
-import { formerly } from "../values/identity";
-import { apiPort } from "../values/ports";
-import { proxyFiles } from "../values/proxy";
-import { socketAddress } from "../values/socket-address";
+import { clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machines/machine";
+import { changeToken } from "../remote/change-token";
+import { childOptions, runOn } from "../remote/run-on";
+import type { Removal, Removals } from "../remote/run-on-delete";
+import { socketAddress } from "../util/addresses";
+import { aliasOfType } from "../util/aliases";
+import { apiPort } from "../util/ports";
+import { proxyFiles } from "../util/proxy";
+import { urnOf } from "../util/sdk-internals";
+import type { LoadBalancersArgs } from "./args";
 import type { Backend } from "./backend";
+import { decommission } from "./decommission";
 import { downState, haproxyConfig } from "./haproxy";
 import { keepalivedConfig } from "./keepalived";
-import { leaveScript, letGo } from "./let-go";
-import type { LoadBalancersArgs } from "./load-balancers";
 import { nginxConfig } from "./nginx";
 import { LoadBalancerKind } from "./options";
 import { VirtualAddress } from "./virtual-address";
@@ -47,16 +47,16 @@ class LoadBalancer extends pulumi.ComponentResource {
       "kubeadm-ha:index:LoadBalancer",
       name,
       { machine: machine.name, kind, backends: names, virtualAddress },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:load-balancer:LoadBalancer")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:load-balancer:LoadBalancer")),
     );
     const backends = clusterAddresses(args.controlPlanes);
     const address = virtualAddress === undefined ? [] : [virtualAddress];
     const owner = pulumi.all([machine.name, instanceOf(machine), virtualAddress ?? "", urnOf(this)]);
-    const configure = step(
-      `${name}-configure`,
+    const configure = runOn(
+      "configureBalancer",
+      name,
       {
         machine,
-        script: "load-balancer/load-balancer.sh",
         args: [kind, names.join(","), ...address, ...(virtualAddress && args.interface ? [args.interface] : [])],
         input: {
           ...configOf[kind](backends),
@@ -69,20 +69,20 @@ class LoadBalancer extends pulumi.ComponentResource {
         deadline: 600,
         also: [args.settings],
       },
-      inside(this, opts),
+      childOptions(this, opts),
     );
     this.configured = configure.urn;
     // A machine that shares an address has its removal in virtual-address.ts.
     const owned = { machine, component: urnOf(this), removals };
-    if (virtualAddress === undefined && machine.disposable) removals.withoutRemoval(leaveScript, machine);
+    if (virtualAddress === undefined && machine.disposable) removals.withoutRemoval("removeBalancer", machine);
     else if (virtualAddress === undefined)
-      this.leave = letGo(`${name}-leave`, owned, { parent: this, dependsOn: configure });
+      this.leave = decommission(name, owned, { parent: this, dependsOn: configure });
     this.registerOutputs();
   }
 }
 
 /** What {@link balance} makes. */
-interface Balancing {
+export interface Balancing {
   /** One for each machine. */
   loadBalancers: LoadBalancer[];
   /** What they have in common, where they share an address. They give that up when this goes. */
@@ -102,7 +102,7 @@ export function balance(
     virtualAddress === undefined
       ? undefined
       : new VirtualAddress(`${name}-virtual-address`, { address: virtualAddress, machines }, opts);
-  const settings = machines.length === 0 ? "" : noted(`${name}-balancers-settings`, settingsOf(args), opts);
+  const settings = machines.length === 0 ? "" : changeToken("balancerSettings", name, settingsOf(args), opts);
   const loadBalancers = machines.map((machine) => {
     const peers = machines.filter((other) => other !== machine);
     const balancer = { ...rest, virtualAddress, machine, peers, settings };

@@ -1,9 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { placeProblems, reachProblems, sshProblems } from "../machine/checks";
-import { known, laterProblems } from "../machine/known";
-import type { ApiServerArgs, MachineArgs } from "../machine/machine";
-import { listProblems, placed } from "../machine/machine-lists";
+import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
+import { listProblems, placed } from "../machines/machine-lists";
 import {
   addressesOf,
   derived,
@@ -12,46 +10,25 @@ import {
   sharedAddress,
   takeNames,
   takenNames,
-} from "../machine/names";
-import { machineShapeProblems } from "../machine/schema";
+} from "../machines/names";
+import { laterProblems, plainValues } from "../machines/plain-values";
+import { machineShapeProblems } from "../machines/schema";
 import { agentProblems } from "../remote/agent";
-import { lifeOf } from "../remote/life";
-import { type Removal, Removals } from "../remote/on-removal";
+import { lifecycleOptions } from "../remote/lifecycle";
 import { StateRecord } from "../remote/record";
-import { inside } from "../remote/step";
-import { noCertificate, readCertificates } from "../values/certificates";
-import { checks, type Problem, problemText, withoutTrace } from "../values/problems";
-import { type ProxyOptions, proxyProblems } from "../values/proxy";
-import { proxySchema } from "../values/proxy-schema";
-import { shapeProblems } from "../values/schema-errors";
-import { unixLines } from "../values/text";
+import { childOptions } from "../remote/run-on";
+import { type Removal, Removals } from "../remote/run-on-delete";
+import { noCertificate, readCertificates } from "../util/certificates";
+import { refuseProblems, userError } from "../util/errors";
+import { checks, type Problem } from "../util/problems";
+import { proxyProblems, proxySchema } from "../util/proxy";
+import { shapeProblems } from "../util/schema-errors";
+import { unixLines } from "../util/text";
+import type { LoadBalancersArgs } from "./args";
 import { balancerProblems, sharingProblems } from "./checks";
 import { balance, endpointAt } from "./load-balancer";
-import { LoadBalancerKind, type LoadBalancerOptions } from "./options";
+import { LoadBalancerKind } from "./options";
 import { loadBalancerSchema } from "./schema";
-
-/** The arguments of {@link LoadBalancers}. */
-export interface LoadBalancersArgs extends LoadBalancerOptions {
-  /** The machines that they run on: one, or two that share `virtualAddress`. */
-  machines: MachineArgs[];
-  /** The control planes behind them, whoever made these. A list that changes is a reload. */
-  controlPlanes: ApiServerArgs[];
-  /**
-   * The cluster CA's certificate in PEM, `/etc/kubernetes/pki/ca.crt` on any control plane, with its issuers up to the
-   * root behind it where it is an intermediate. Checks verify the API servers with it.
-   */
-  caCertificate: pulumi.Input<string>;
-  /**
-   * The proxies by which the machines reach their distribution's packages.
-   * @default none
-   */
-  proxy?: ProxyOptions;
-  /**
-   * Whether to wait until a machine's clock is synchronised, and to refuse one that nothing synchronises.
-   * @default true
-   */
-  timeSync?: boolean;
-}
 
 /**
  * A load balancer in front of the API servers of any cluster, or two that share an address. They need no API server to
@@ -63,13 +40,12 @@ export class LoadBalancers extends pulumi.ComponentResource {
 
   constructor(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentResourceOptions) {
     const problems = argumentProblems(args, () => named(name, args, opts));
-    if (problems.length > 0) throw withoutTrace(new pulumi.RunError(problemText(problems, `LoadBalancers "${name}"`)));
+    refuseProblems(problems, `LoadBalancers "${name}"`);
     takeNames(named(name, args, opts));
     const { machines, controlPlanes, kind, virtualAddress } = args;
     const caCertificate = pulumi.output(args.caCertificate).apply((text) => {
       const problem = caProblem(text, kind);
-      if (problem !== undefined)
-        throw withoutTrace(new pulumi.RunError(`LoadBalancers "${name}": caCertificate ${problem}`));
+      if (problem !== undefined) throw userError(`LoadBalancers "${name}": caCertificate ${problem}`);
       return unixLines(text);
     });
     const names = (list: { name: string }[]) => list.map((each) => each.name);
@@ -77,12 +53,12 @@ export class LoadBalancers extends pulumi.ComponentResource {
       "kubeadm-ha:index:LoadBalancers",
       name,
       { machines: names(machines), controlPlanes: names(controlPlanes), kind, virtualAddress },
-      lifeOf(opts),
+      lifecycleOptions(opts),
     );
     // The record is empty: it only shows that the state has no delete commands of an earlier version.
     const record = new StateRecord(`${name}-balancers`, z.object({}), this);
     const removals = new Removals(record.previous);
-    const { loadBalancers, leaves } = balance(name, { ...args, caCertificate, removals }, inside(this, opts));
+    const { loadBalancers, leaves } = balance(name, { ...args, caCertificate, removals }, childOptions(this, opts));
     removalsOf.set(this, leaves);
     record.write({}, removals.updated());
     this.endpoint = pulumi
@@ -107,7 +83,7 @@ const optionsSchema = loadBalancerSchema.extend({ proxy: proxySchema.optional(),
 const expectedCa = "the certificate of the cluster's CA in PEM, /etc/kubernetes/pki/ca.crt on any control plane";
 
 function named(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
-  const machines = placed(known(args.machines), "machines");
+  const machines = placed(plainValues(args.machines), "machines");
   const names = namesOf(machines);
   return {
     word: "load balancers",
@@ -122,7 +98,7 @@ function named(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentRes
 }
 
 function argumentProblems(args: LoadBalancersArgs, component: () => NamedComponent): Problem[] {
-  const { machines, controlPlanes, caCertificate, ...options } = known(args);
+  const { machines, controlPlanes, caCertificate, ...options } = plainValues(args);
   const noLists = listProblems({ machines, controlPlanes });
   if (noLists.length > 0) return noLists;
   const later = laterProblems(args, [/^(machines|controlPlanes)\[/, /^caCertificate$/]);

@@ -1,5 +1,5 @@
-import { apiPort, checkPort, statsPort } from "../values/ports";
-import { socketAddress } from "../values/socket-address";
+import { socketAddress } from "../util/addresses";
+import { apiPort, checkPort, statsPort } from "../util/ports";
 import type { Backend } from "./backend";
 
 /**

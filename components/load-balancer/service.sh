@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Services of the load balancer that the distribution packages. Sourced, never run.
-load packages before
+load shell/host/packages shell/host/original-files
 
 # As which machine this one was given its load balancer: name, instance id, the virtual address that it shares or an
 # empty line, and the URN of the component that configured it, a line each.
@@ -26,7 +26,7 @@ service_configure() {
   local service=$1
   shift
   cmp -s "$1" "$2" || { mkdir -p "$STATE" && touch "$(service_not_loaded "$service")"; }
-  place "$@" || true
+  write_if_changed "$@" || true
 }
 
 # Whether SELinux keeps services from ports that are not theirs.
@@ -44,7 +44,7 @@ service_allow() {
 # it reloads, after what the function SERVICE_reloads does, if there is one.
 service_run() {
   local service=$1
-  place "$INPUT/$service.service.conf" "$(service_drop_in "$service")" || true
+  write_if_changed "$INPUT/$service.service.conf" "$(service_drop_in "$service")" || true
   systemctl enable --quiet "$service"
   if ! systemctl is-active --quiet "$service"; then
     logged load-balancer systemctl start "$service" ||

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import type { MachineArgs } from "../machine/machine";
-import type { Removal, Removals } from "../remote/on-removal";
-import { urnOf } from "../remote/sdk-internals";
-import { formerly } from "../values/identity";
-import { letGo } from "./let-go";
+import type { MachineArgs } from "../machines/machine";
+import type { Removal, Removals } from "../remote/run-on-delete";
+import { aliasOfType } from "../util/aliases";
+import { urnOf } from "../util/sdk-internals";
+import { decommission } from "./decommission";
 
 /** The arguments of {@link VirtualAddress}. */
 export interface VirtualAddressArgs {
@@ -30,7 +30,7 @@ export class VirtualAddress extends pulumi.ComponentResource {
       "kubeadm-ha:index:VirtualAddress",
       name,
       { address, machines: names },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:load-balancer:VirtualAddress")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:load-balancer:VirtualAddress")),
     );
     this.name = name;
     this.address = address;
@@ -48,8 +48,8 @@ export class VirtualAddress extends pulumi.ComponentResource {
     // Where the address itself goes, as with the whole cluster, a machine that goes, too, need not be told.
     const deletedWith = machine.disposable ? this.key : undefined;
     const opts = { parent: this, deletedWith, dependsOn: [loadBalancer] };
-    return letGo(
-      `${this.name}-${machine.name}-farewell`,
+    return decommission(
+      this.name,
       { machine, component: urnOf(loadBalancer), virtualAddress: this.address, removals },
       opts,
     );

@@ -1,9 +1,9 @@
-import * as pulumi from "@pulumi/pulumi";
-import { laterProblems } from "../machine/known";
-import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../machine/machine";
-import { listProblems } from "../machine/machine-lists";
-import { plainHostKey } from "../values/host-key";
-import { problemText, withoutTrace } from "../values/problems";
+import type * as pulumi from "@pulumi/pulumi";
+import { refuseProblems } from "../util/errors";
+import { plainHostKey } from "../util/host-key";
+import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "./machine";
+import { listProblems } from "./machine-lists";
+import { laterProblems } from "./plain-values";
 
 /** A machine that somebody else owns, as a configuration names it. */
 export interface StaticMachine {
@@ -67,7 +67,7 @@ export interface StaticSsh {
 /** Machines as they are: nothing is made and nothing is asked. */
 export function staticMachines(machines: StaticMachine[], ssh: StaticSsh): MachineArgs[] {
   const noList = [...listProblems({ machines }), ...laterProblems({ machines, ssh }, [/^ssh\../])];
-  if (noList.length > 0) throw withoutTrace(new pulumi.RunError(problemText(noList, "staticMachines")));
+  refuseProblems(noList, "staticMachines");
   const { privateKey, privateKeyPassphrase, proxy } = ssh;
   return machines.map((given) => {
     // Configuration that nobody has checked may lack any of it, or have something else there, which the components say.

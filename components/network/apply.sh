@@ -5,7 +5,7 @@
 #
 # NAME: the network's, for the reader of a preview. POD_CIDR: the addresses that the manifest gives to pods.
 # Input: manifest.yaml; endpoint and image, which it names; pki/ca.crt; software/ and proxy.env, as
-# shell/software.sh reads them. Run on any control plane.
+# shell/software/install.sh reads them. Run on any control plane.
 # Guarantees: the same manifest again changes nothing; one with other addresses or another endpoint than the cluster was
 # made with is refused. What became of it is seen where it matters: a node is waited for when it joins.
 set -euo pipefail
@@ -13,7 +13,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load record bundle
+load shell/kube/applied-config shell/software/bundle
 
 # local_images: the images that nodes have without a registry.
 local_images() {
@@ -42,9 +42,9 @@ use_local_image() {
 main() {
   kube_require_here
   begin "applying $1"
-  poll 300 "the API server to tell what the cluster was made with" record_read
-  record_refuse_other podSubnet "$2"
-  record_refuse_other controlPlaneEndpoint "$(cat "$INPUT/endpoint")"
+  poll 300 "the API server to tell what the cluster was made with" applied_read
+  applied_refuse_other podSubnet "$2"
+  applied_refuse_other controlPlaneEndpoint "$(cat "$INPUT/endpoint")"
   use_local_image
   poll 300 "the API server to take the manifest of $1" kube_apply -f "$INPUT/manifest.yaml"
 }

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machine/machine";
-import { onAny } from "../remote/on-any";
-import { after, inside } from "../remote/step";
-import { fingerprint } from "../values/fingerprint";
-import { formerly } from "../values/identity";
+import type { MachineArgs } from "../machines/machine";
+import { childOptions, withDependencies } from "../remote/run-on";
+import { runOnAny } from "../remote/run-on-any";
+import { aliasOfType } from "../util/aliases";
+import { fingerprint } from "../util/fingerprint";
 import { flannelManifest } from "./flannel/flannel";
 
 /** The pod network that the project brings; `none` leaves nodes NotReady until another one is installed. */
@@ -54,7 +54,7 @@ export class Network extends pulumi.ComponentResource {
       "kubeadm-ha:index:Network",
       name,
       { podCidr, image },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:network:Network")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:network:Network")),
     );
     const pluginImage = install.mode === "packages" ? args.pluginImage : undefined;
     const manifest = pulumi
@@ -63,11 +63,11 @@ export class Network extends pulumi.ComponentResource {
     // A bundle decides which flannel runs, so every node imports a new bundle before the manifest names its image.
     const bundle = install.mode === "bundle" ? [install.sha256 ?? ""] : [];
     this.revision = manifest.apply((text) => fingerprint(text, podCidr, ...bundle));
-    onAny(
-      `${name}-flannel`,
+    runOnAny(
+      "applyNetwork",
+      name,
       {
         machines: args.machines,
-        script: "network/apply.sh",
         args: ["flannel", podCidr],
         input: pulumi
           .all([args.softwareFiles, args.endpoint, manifest, args.caCertificate])
@@ -81,7 +81,7 @@ export class Network extends pulumi.ComponentResource {
         deadline: 400,
         replaceOn: [this.revision, ...(args.generation === undefined ? [] : [args.generation])],
       },
-      after(inside(this, opts), ...(bundle.length > 0 ? args.software : [])),
+      withDependencies(childOptions(this, opts), ...(bundle.length > 0 ? args.software : [])),
     );
     this.registerOutputs();
   }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Short-lived pods that test the pod network, one per node. They use flannel's image, which every node has, and its
 # BusyBox. Sourced, never run.
-load kube
+load shell/kube/api
 
 PROBE_NAMESPACE=kube-flannel
 PROBE_SELECTOR=app=kubeadm-ha-network-check

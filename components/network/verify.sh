@@ -12,7 +12,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load kube addons network/probe
+load shell/kube/api shell/kube/addons network/probe
 
 # The listed nodes, one per line: "NAME READY", followed by "uninitialized" until a cloud controller has initialized it.
 NODES=$INPUT/node-states
@@ -29,7 +29,7 @@ read_nodes() {
   template+='{{range .status.conditions}}{{if eq .type "Ready"}}{{urlquery .status}}{{end}}{{end}}'
   template+='{{range .spec.taints}}'
   template+='{{if eq .key "node.cloudprovider.kubernetes.io/uninitialized"}} uninitialized{{end}}{{end}}{{"\n"}}{{end}}'
-  kube_ask get nodes -o "go-template=$template" >"$INPUT/all-nodes"
+  kube_query get nodes -o "go-template=$template" >"$INPUT/all-nodes"
   awk 'NR == FNR { listed[$1]; next } $1 in listed' "$INPUT/nodes" "$INPUT/all-nodes" >"$NODES"
 }
 
@@ -161,7 +161,7 @@ await_checks() {
 
 # service_address NAMESPACE NAME: prints nothing if there is no such Service.
 service_address() {
-  kube_ask -n "$1" get service "$2" --ignore-not-found -o 'jsonpath={.spec.clusterIP}'
+  kube_query -n "$1" get service "$2" --ignore-not-found -o 'jsonpath={.spec.clusterIP}'
 }
 
 verify_flannel() {

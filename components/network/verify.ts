@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machine/machine";
-import { onAny } from "../remote/on-any";
+import { instanceOf, type MachineArgs } from "../machines/machine";
 import { newReports } from "../remote/reports";
-import { inside } from "../remote/step";
-import { fingerprint } from "../values/fingerprint";
+import { childOptions } from "../remote/run-on";
+import { runOnAny } from "../remote/run-on-any";
+import { fingerprint } from "../util/fingerprint";
 import type { Cni } from "./network";
 
 /** The arguments of {@link NetworkCheck}. */
@@ -32,17 +32,17 @@ export class NetworkCheck extends pulumi.ComponentResource {
     const { nodes, cni } = args;
     const names = nodes.map((node) => `${node.name}\n`).join("");
     const checked = pulumi.all([...nodes.map(instanceOf), ...args.repeatOn]);
-    const verify = onAny(
-      `${name}-verify`,
+    const verify = runOnAny(
+      "verifyNetwork",
+      name,
       {
         machines: args.controlPlanes,
-        script: "network/verify.sh",
         args: [cni],
         input: { nodes: names, "dns-domain": `${args.dnsDomain}\n`, "pki/ca.crt": args.caCertificate },
         deadline: 1800,
         replaceOn: [checked.apply((values) => fingerprint(cni, names, ...values))],
       },
-      inside(this, opts),
+      childOptions(this, opts),
     );
     this.ran = newReports(verify).apply((lines) => lines.length > 0);
     this.registerOutputs();

@@ -2,8 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { type CustomCa, KeyAlgorithm, type SigningOptions } from "../kubeadm/certificate-options";
 import { validity } from "../kubeadm/validity";
-import { certificatesIn } from "../values/certificates";
-import { withoutTrace } from "../values/problems";
+import { certificatesIn } from "../util/certificates";
+import { userError } from "../util/errors";
 import { type CaProblem, caProblems, traditionalKey } from "./custom-ca";
 
 /** A certificate authority. */
@@ -83,5 +83,5 @@ export function customCa({ certificate, privateKey }: CustomCa): Authority {
 }
 
 function refuse([problem]: CaProblem[]): void {
-  if (problem) throw withoutTrace(new pulumi.RunError(`a custom CA: its ${problem.part} ${problem.message}`));
+  if (problem) throw userError(`a custom CA: its ${problem.part} ${problem.message}`);
 }

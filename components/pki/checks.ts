@@ -1,7 +1,7 @@
 import type { CustomCa, CustomCas, SigningOptions } from "../kubeadm/certificate-options";
 import { validity } from "../kubeadm/validity";
-import type { Known } from "../machine/known";
-import type { Problem } from "../values/problems";
+import type { PlainValues } from "../machines/plain-values";
+import type { Problem } from "../util/problems";
 import { caProblems } from "./custom-ca";
 
 /** How long certificates are valid; PATH is what comes before the options. */
@@ -21,12 +21,12 @@ export function signingProblems(options: SigningOptions | undefined, path: strin
 }
 
 /** Custom CAs, each at its own path below PATH. */
-export function authorityProblems(authorities: Known<CustomCas> | undefined, path: string): Problem[] {
+export function authorityProblems(authorities: PlainValues<CustomCas> | undefined, path: string): Problem[] {
   return Object.entries(authorities ?? {}).flatMap(([name, ca]) => customCaProblems(ca, `${path}.${name}`));
 }
 
 /** One custom CA, as far as it is known. */
-export function customCaProblems(ca: Known<CustomCa> | undefined, path: string): Problem[] {
+export function customCaProblems(ca: PlainValues<CustomCa> | undefined, path: string): Problem[] {
   if (ca === undefined) return [];
   return caProblems(ca.certificate, ca.privateKey).map(({ part, message }) => ({ path: `${path}.${part}`, message }));
 }

@@ -1,5 +1,5 @@
 import { createPrivateKey, type KeyObject, type X509Certificate } from "node:crypto";
-import { isPath, noCertificate, readCertificates } from "../values/certificates";
+import { isPath, noCertificate, readCertificates } from "../util/certificates";
 import { loadX509 } from "./x509";
 
 /** What is wrong with one of the two parts of a custom CA. */

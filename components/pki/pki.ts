@@ -3,15 +3,16 @@ import * as tls from "@pulumi/tls";
 import type { CustomCas, SigningOptions } from "../kubeadm/certificate-options";
 import { kubeconfig } from "../kubeadm/kubeconfig";
 import { leafHours } from "../kubeadm/validity";
-import { known, laterProblems } from "../machine/known";
-import { type NamedComponent, takeNames, takenNames } from "../machine/names";
-import { lifeOf } from "../remote/life";
-import { certificatesIn, chainFile } from "../values/certificates";
-import { formerly } from "../values/identity";
-import { apiPort } from "../values/ports";
-import { type Problem, problemText, withoutTrace } from "../values/problems";
-import { shapeProblems } from "../values/schema-errors";
-import { isSocketAddress, wholeEndpoint } from "../values/socket-address";
+import { type NamedComponent, takeNames, takenNames } from "../machines/names";
+import { laterProblems, plainValues } from "../machines/plain-values";
+import { lifecycleOptions } from "../remote/lifecycle";
+import { isSocketAddress, normalizeEndpoint } from "../util/addresses";
+import { aliasOfType } from "../util/aliases";
+import { certificatesIn, chainFile } from "../util/certificates";
+import { refuseProblems } from "../util/errors";
+import { apiPort } from "../util/ports";
+import type { Problem } from "../util/problems";
+import { shapeProblems } from "../util/schema-errors";
 import { type Authority, customCa, newAuthority, newKey } from "./authority";
 import { authorityProblems, signingProblems } from "./checks";
 import { pkiSchema } from "./schema";
@@ -68,13 +69,13 @@ export class Pki extends pulumi.ComponentResource {
   constructor(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions) {
     const component = named(name, args, opts);
     const problems = [...pkiProblems(args), ...takenNames(component)];
-    if (problems.length > 0) throw withoutTrace(new pulumi.RunError(problemText(problems, `Pki "${name}"`)));
+    refuseProblems(problems, `Pki "${name}"`);
     takeNames(component);
     super(
       "kubeadm-ha:index:Pki",
       name,
       { algorithm: args.keyAlgorithm },
-      pulumi.mergeOptions(lifeOf(opts), formerly("kubeadm-ha:pki:Pki")),
+      pulumi.mergeOptions(lifecycleOptions(opts), aliasOfType("kubeadm-ha:pki:Pki")),
     );
     const { keyAlgorithm, protect = true, authorities = {} } = args;
     const leaf = { parent: this };
@@ -135,7 +136,12 @@ export class Pki extends pulumi.ComponentResource {
     );
     this.kubeconfig = pulumi.secret(
       pulumi
-        .all([pulumi.output(args.endpoint).apply(wholeEndpoint), ca.chainPem, admin.certPem, adminKey.privateKeyPem])
+        .all([
+          pulumi.output(args.endpoint).apply(normalizeEndpoint),
+          ca.chainPem,
+          admin.certPem,
+          adminKey.privateKeyPem,
+        ])
         .apply(([endpoint, caCertificate, certificate, privateKey]) =>
           kubeconfig({
             clusterName: args.clusterName ?? name,
@@ -155,14 +161,14 @@ export class Pki extends pulumi.ComponentResource {
 const suffixes = { cluster: "ca", frontProxy: "front-proxy-ca", etcd: "etcd-ca" };
 
 function named(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
-  const own = Object.keys(known(args).authorities ?? {});
+  const own = Object.keys(plainValues(args).authorities ?? {});
   const made = Object.entries(suffixes).filter(([which]) => !own.includes(which));
   const names = made.map(([, suffix]) => ({ kind: "Ca", name: `${name}-${suffix}`, path: "name", given: name }));
   return { word: "PKI", name, parent: opts?.parent, names };
 }
 
 function pkiProblems(args: PkiArgs): Problem[] {
-  const options = known(args);
+  const options = plainValues(args);
   const later = laterProblems(args, [/^endpoint$/, /^authorities\.\w+\.(certificate|privateKey)$/]);
   if (later.length > 0) return later;
   const shape = shapeProblems(pkiSchema, options);

@@ -1,5 +1,5 @@
 import { createPrivateKey, generateKeyPairSync, type KeyObject, randomBytes, webcrypto } from "node:crypto";
-import { remembered } from "../values/remembered";
+import { memoize } from "../util/memoize";
 import { loadX509 } from "./x509";
 
 /** A key pair with its certificate. */
@@ -49,7 +49,7 @@ export async function signClient(
 }
 
 /** A CA is read once, however many it signs for. */
-const signerOf = remembered(async ({ certificate, privateKey }: Identity) => {
+const signerOf = memoize(async ({ certificate, privateKey }: Identity) => {
   const { X509Certificate } = loadX509();
   const key = createPrivateKey(privateKey);
   const algorithm = algorithmOf(key);

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { statSync } from "node:fs";
-import type { Problem } from "../values/problems";
+import type { Problem } from "../util/problems";
 
 /** Agents that have answered: each costs the start of a program. */
 const answered = new Set<string>();

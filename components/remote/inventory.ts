@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { clusterAddress, type MachineArgs } from "../machine/machine";
+import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { loginOf } from "./login";
 import type { SshWay } from "./ssh-files";
 

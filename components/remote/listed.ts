@@ -9,11 +9,11 @@ import { mkdtempSync, renameSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machine/machine";
-import { fingerprint } from "../values/fingerprint";
-import { plainHostKey } from "../values/host-key";
-import { remembered } from "../values/remembered";
-import { enginePort, knownValue, urnOf } from "./sdk-internals";
+import { instanceOf, type MachineArgs } from "../machines/machine";
+import { fingerprint } from "../util/fingerprint";
+import { plainHostKey } from "../util/host-key";
+import { memoize } from "../util/memoize";
+import { enginePort, knownValue, urnOf } from "../util/sdk-internals";
 
 /**
  * Two keys that identify a machine in a role; either one is enough. Name and instance ID alone would confuse machines
@@ -76,7 +76,7 @@ async function writeKeys(keys: pulumi.Output<string>[], line: string): Promise<v
 }
 
 /** By Pulumi operation, because one process can run many of them through the Automation API. */
-const folderOf = remembered((_engine: object) => {
+const folderOf = memoize((_engine: object) => {
   const port = `${enginePort()}`;
   const folder = createFolder(`kubeadm-ha-listed.${port}.`);
   // The program may exit before Pulumi deletes resources, so a separate process removes the folder afterwards.

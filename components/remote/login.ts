@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs, SshArgs, SshProxyArgs } from "../machine/machine";
-import { sshPort } from "../values/ports";
-import { remembered } from "../values/remembered";
+import type { MachineArgs, SshArgs, SshProxyArgs } from "../machines/machine";
+import { memoize } from "../util/memoize";
+import { sshPort } from "../util/ports";
 import type { SshLogin, SshWay } from "./ssh-files";
 
 /** How ssh(1) gets to a machine, with all defaults. */
-export const loginOf = remembered(
+export const loginOf = memoize(
   ({ address, ssh }: MachineArgs): pulumi.Output<SshWay> =>
     pulumi.output({ login: login(address, ssh), proxy: ssh.proxy && login(ssh.proxy.host, ssh.proxy) }),
 );

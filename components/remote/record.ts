@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
-import { withoutTrace } from "../values/problems";
-import { previousOutputs, urnOf } from "./sdk-internals";
+import { userError } from "../util/errors";
+import { previousOutputs, urnOf } from "../util/sdk-internals";
 
 /**
  * A value that a component stores in the stack's state for the next update. The record has no inputs, so it never
@@ -36,13 +36,11 @@ export class StateRecord<T> extends pulumi.ComponentResource {
 
 function unreadable(name: string, urn: string, error: z.ZodError): Error {
   const fields = error.issues.map(({ path }) => ["record", ...path].join("."));
-  return withoutTrace(
-    new pulumi.RunError(
-      `the record of "${name}" in the stack's state cannot be read, so this update cannot be checked\n` +
-        `  found: unexpected content in ${[...new Set(fields)].join(", ")}\n` +
-        "  expected: a record that this version of kubeadm-ha, or an earlier one, has written\n" +
-        "  to do: use the version that last updated the stack. If the state was edited by hand, run " +
-        `"pulumi state delete '${urn}'", then 'pulumi up' without any other change`,
-    ),
+  return userError(
+    `the record of "${name}" in the stack's state cannot be read, so this update cannot be checked\n` +
+      `  found: unexpected content in ${[...new Set(fields)].join(", ")}\n` +
+      "  expected: a record that this version of kubeadm-ha, or an earlier one, has written\n" +
+      "  to do: use the version that last updated the stack. If the state was edited by hand, run " +
+      `"pulumi state delete '${urn}'", then 'pulumi up' without any other change`,
   );
 }

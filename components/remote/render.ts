@@ -1,91 +1,93 @@
 import { gzipSync, strToU8 } from "fflate";
-import { remembered } from "../values/remembered";
-import { below, quote } from "../values/shell-words";
-import { headOf, withoutComments } from "./comments";
+import { memoize } from "../util/memoize";
+import { prefixPaths, quote } from "../util/shell-words";
+import type { ShellSources } from "./sources";
 
-/** What one step puts on a machine and runs there. */
+/** What one step unpacks and runs. */
 export interface StepText {
-  /** The step's script as `<room>/<file>.sh`. */
+  /** The script's path among the sources. */
   script: string;
-  /** Every shell file the step needs, the script among them: text by `<room>/<file>.sh`. */
-  sources: Readonly<Record<string, string>>;
-  /** The step's input files: text by file name. */
+  /** The script and every shell file that it needs. */
+  sources: ShellSources;
+  /** The input files: their text, by name. */
   input: Record<string, string>;
-  /** The step's deadline in seconds. */
+  /** The deadline in seconds. */
   deadline: number;
-  /**
-   * The machine's instance id where the step runs on one; absent where it runs on this machine, next to others. Not
-   * used there, but a new one makes the step run again.
-   */
-  instanceId?: string;
+  /** For a step on a machine of the cluster: the step's ID and the machine's instance ID. Absent for a local step. */
+  remote?: { id: string; instanceId: string };
 }
 
 /**
- * The shell text that is read on the standard input of `bash -s`: unpacks sources and input into a directory for root
- * only, then runs the script there.
+ * The standard input of `bash -s`: unpacks the sources and the input into a private folder, and runs the script there.
  *
- * On a machine of the cluster that is `/run/kubeadm-ha/<step>` (memory). After a failure it stays, so that the very
- * step can be run again by hand; it is gone with the next boot. A second `pulumi up` waits here until the same step of
- * an interrupted one is through; different steps do not wait for each other, for one may be what the other waits for.
+ * On a machine the folder is `/run/kubeadm-ha/<id>`, which is in memory. After a failure it stays until the next boot,
+ * with a script named `rerun`. Each step has its own lock, so a second `pulumi up` waits for the same step of an
+ * interrupted run. Different steps must not share a lock, because one may be waiting for the other's result.
  */
-export function renderStep(text: StepText): string {
-  const input = below("input", text.input);
-  const paths = [...Object.keys(text.sources), ...Object.keys(input)];
+export function renderStep({ script, sources, input, deadline, remote }: StepText): string {
+  const files = prefixPaths("input", input);
+  const paths = [...Object.keys(sources), ...Object.keys(files)];
   const folders = [...new Set(["input/", ...paths.map((path) => path.replace(/[^/]*$/, ""))])];
+  const mkdir = `mkdir -p ${folders.map((folder) => `"$dir"/${quote(folder)}`).join(" ")}`;
+  // The time spent waiting for the lock counts.
+  const remaining = `export DEADLINE=$((${deadline} - SECONDS))`;
+  const run = `bash "$dir"/${script} "$@" </dev/null`;
+  if (remote === undefined)
+    return [...strict, ...temporaryFolder, remaining, mkdir, ...plainSources(sources), ...written(files), run, ""].join(
+      "\n",
+    );
+  const start = [...strict, ...lock(remote.id, script, deadline), remaining];
+  const rerun = [...start, `exec ${backstop(deadline)} ${cleanEnvironment} ${run}`];
   return [
-    ...(text.instanceId === undefined ? onThisMachine : onMachine(text.script, text.instanceId, text.deadline)),
-    // Counted from here, and what was waited for the lock is gone.
-    `export DEADLINE=$((${text.deadline} - SECONDS))`,
-    `mkdir -p ${folders.map((folder) => `"$dir"/${quote(folder)}`).join(" ")}`,
-    ...(text.instanceId === undefined
-      ? [...plainSources(text.sources), ...written(input)]
-      : [...packedSources(text.sources), ...packed(input)]),
-    `${text.instanceId === undefined ? "" : asItIs}bash "$dir"/${text.script} "$@" </dev/null`,
+    `# on ${remote.instanceId.replaceAll(/\s/g, " ")}`,
+    ...start,
+    'rm -rf "$dir"',
+    `trap '[ $? != 0 ] || rm -rf "$dir"' EXIT`,
+    mkdir,
+    ...packedSources(sources),
+    ...packed(files),
+    `{ printf 'set --'; for word; do printf ' %q' "$word"; done; echo; cat; } >"$dir"/rerun <<'end_of_rerun'`,
+    ...rerun,
+    "end_of_rerun",
+    `${cleanEnvironment} ${run}`,
     "",
   ].join("\n");
 }
 
-/** Where programs are on a machine. */
+/** Where binaries are on a machine. */
 export const searchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Programs in Go, most of which end within a second, are to tidy up every 16 MB, not every 4. */
-const tidyLate = "GOGC=400";
-
 /**
- * What an SSH session brings along is for people: PAM hands on the proxies of /etc/environment, which would come
- * between API servers and whoever asks them, and get into kubeadm's manifests; sudo has a search path of its own, on
- * RHEL without /usr/local; a locale translates what scripts read. (Root's `~/.curlrc` may name a proxy, too, so that
- * what asks machines of the cluster is `curl -q`.)
+ * Drops the SSH session's environment. PAM passes on the proxies of /etc/environment, which would get into kubeadm's
+ * manifests and in front of the API servers. sudo's search path lacks /usr/local on RHEL. A locale translates output
+ * that scripts parse. (Root's `~/.curlrc` may also name a proxy, so scripts use `curl -q` inside the cluster.) GOGC
+ * spares short-lived Go binaries most of their garbage collection.
  */
-const asItIs = `env -i HOME=/root PATH=${searchPath} LC_ALL=C ${tidyLate} DEADLINE="$DEADLINE" `;
+const cleanEnvironment = `env -i HOME=/root PATH=${searchPath} LC_ALL=C GOGC=400 DEADLINE="$DEADLINE"`;
 
 const strict = ["set -euo pipefail", "umask 077"];
-const onThisMachine = [
-  ...strict,
+
+const temporaryFolder = [
   "dir=$(mktemp -d)",
   `trap 'rm -rf "$dir"' EXIT`,
-  // There are keys in it. An engine that is told twice to end kills the whole process group, and no trap runs then: who
-  // tidies up after that has a group of its own.
+  // The folder holds keys. After a second Ctrl-C, Pulumi kills the process group and no trap runs, so a process in a
+  // group of its own removes the folder.
   "set -m",
   '(while kill -0 $$ 2>/dev/null; do sleep 1; done; rm -rf "$dir") </dev/null >/dev/null 2>&1 &',
   "set +m",
 ];
 
-function onMachine(script: string, instanceId: string, deadline: number): string[] {
+function lock(id: string, script: string, deadline: number): string[] {
   return [
-    `# on ${instanceId.replaceAll(/\s/g, " ")}`,
-    ...strict,
-    `dir=/run/kubeadm-ha/${script.replace(/\.sh$/, "").replaceAll("/", "-")}`,
+    `dir=/run/kubeadm-ha/${id.replaceAll("/", "-")}`,
     "mkdir -p /run/kubeadm-ha",
     'exec 9>"$dir.lock"',
     `flock -w ${deadline - 5} 9 || { echo "error: waited $SECONDS s for an earlier run of ${script} to end on ` +
       `this machine (lock $dir.lock)" >&2; exit 1; }`,
-    'rm -rf "$dir"',
-    `trap '[ $? != 0 ] || rm -rf "$dir"' EXIT`,
   ];
 }
 
-/** What writes files. Here-documents would start a program for each of some forty. */
+/** Commands that write files. Here-documents would start a process for each file. */
 function written(files: Readonly<Record<string, string>>): string[] {
   return Object.entries(files).map(
     ([path, text]) => `printf '%s\\n' ${quote(text.replace(/\n$/, ""))} >"$dir"/${quote(path)}`,
@@ -93,28 +95,36 @@ function written(files: Readonly<Record<string, string>>): string[] {
 }
 
 /** Sources are most of a step's text, and the same on every machine. */
-const plainSources = remembered((sources: StepText["sources"]) => written(short(sources)));
-const packedSources = remembered((sources: StepText["sources"]) => packed(short(sources)));
+const plainSources = memoize((sources: ShellSources) => written(stripped(sources)));
+const packedSources = memoize((sources: ShellSources) => packed(stripped(sources)));
 
-/**
- * Without comments, but for what the script says of itself: the engine writes the text of every step into the state
- * again with each step that it takes.
- */
-function short(sources: StepText["sources"]): Record<string, string> {
+/** Keeps only the script's header comment, because Pulumi rewrites the whole state after every step. */
+function stripped(sources: ShellSources): Record<string, string> {
   return Object.fromEntries(
     Object.entries(sources).map(([path, text], i) => {
-      const head = i === 0 ? headOf(text) : "";
-      return [path, head + withoutComments(text.slice(head.length))];
+      const header = i === 0 ? (/^(?:#.*\n)*/.exec(text)?.[0] ?? "") : "";
+      return [path, header + blankComments(text.slice(header.length))];
     }),
   );
 }
 
+/** Empties comment lines outside of here-documents. Line numbers stay those of the repository. */
+export function blankComments(text: string): string {
+  let delimiter: string | undefined;
+  return text.replaceAll(/^.+$/gm, (line) => {
+    if (delimiter !== undefined) {
+      if (line.trimStart() === delimiter) delimiter = undefined;
+      return line;
+    }
+    if (/^\s*#(?!!)/.test(line)) return "";
+    delimiter = /(?<!<)<<-?\s*(['"]?)(\w+)\1/.exec(line)?.[2];
+    return line;
+  });
+}
+
 /**
- * Files for a machine, packed for the same reason. The machine that Pulumi runs on has its few as they are, for it may
- * be anybody's; gzip and base64 are on every Linux.
- *
- * Node's own zlib packs otherwise on another processor, and in another version; a step that runs when its machine goes
- * would then change with whoever runs Pulumi.
+ * Compresses files for a machine; every Linux has gzip and base64. Node's own zlib is not used, because its output
+ * depends on the CPU and the Node version, and a delete command would then change with the computer that runs Pulumi.
  */
 function packed(files: Record<string, string>): string[] {
   const text = gzipSync(strToU8(written(files).join("\n")), { level: 9, mtime: 0 });
@@ -125,11 +135,13 @@ function packed(files: Record<string, string>): string[] {
   return ["files=$(base64 -d <<'end_of_files' | gzip -dc", ...words, "end_of_files", ")", 'eval "$files"'];
 }
 
-/** `timeout` is only the backstop: a script watches its deadline itself, and says what it was waiting for. */
-export function commandLine(user: string, deadline: number, words: string[], sources: string): string {
+/** Only a backstop: a script watches its own deadline, and reports what it was waiting for. */
+function backstop(deadline: number): string {
+  return `timeout -k 10 ${deadline + 15}`;
+}
+
+/** The command that SSH runs. `words` are the script and its arguments; `sources` is their fingerprint. */
+export function commandLine(user: string, deadline: number, [script, ...args]: string[], sources: string): string {
   const sudo = user === "root" ? "" : "sudo -n ";
-  return (
-    `${sudo}timeout -k 10 ${deadline + 15} bash -s -- ${words.slice(1).map(quote).join(" ")} # ${words[0]} ` +
-    `${sources}`
-  );
+  return `${sudo}${backstop(deadline)} bash -s -- ${args.map(quote).join(" ")} # ${script} ${sources}`;
 }

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs, SshProxyArgs } from "../machine/machine";
-import { plainHostKey } from "../values/host-key";
-import { remembered } from "../values/remembered";
+import type { MachineArgs, SshProxyArgs } from "../machines/machine";
+import { plainHostKey } from "../util/host-key";
+import { memoize } from "../util/memoize";
 
 /**
  * Warns if a machine or its bastion is pinned by an RSA host key. It is not an error, because a server that enables
@@ -16,7 +16,7 @@ export function warnOfRsaHostKeys({ name, ssh }: MachineArgs): void {
   if (ssh.proxy) warnOfBastion(ssh.proxy);
 }
 
-const warnOfBastion = remembered(({ hostKey }: SshProxyArgs) => warnIfRsa(hostKey, "the SSH bastion", ""));
+const warnOfBastion = memoize(({ hostKey }: SshProxyArgs) => warnIfRsa(hostKey, "the SSH bastion", ""));
 
 function warnIfRsa(hostKey: pulumi.Input<string>, owner: string, more: string): void {
   const check = (line?: string): Promise<void> | undefined =>

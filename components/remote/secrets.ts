@@ -1,10 +1,10 @@
 // Keeps the secrets among a component's options out of the state, previews and messages.
 
 import * as pulumi from "@pulumi/pulumi";
-import { isLater } from "../machine/known";
-import { noteChosen } from "../values/fingerprint";
-import { hidden } from "../values/problems";
-import { isConfigSecret, knownValue } from "./sdk-internals";
+import { isLater } from "../machines/plain-values";
+import { noteChosen } from "../util/fingerprint";
+import { hidden } from "../util/problems";
+import { isConfigSecret, knownValue } from "../util/sdk-internals";
 
 /** A copy of a tree with each string, Output and Promise in it replaced. `key` is the leaf's property name. */
 function mapLeaves(tree: unknown, change: (leaf: unknown, key: string) => unknown, key = ""): unknown {
@@ -32,8 +32,9 @@ export function leaveConfigSecretsToProgram(): void {
  * does not report which of its values were encrypted.
  */
 function configSecrets(): Set<unknown> {
+  if (programHidesConfig) return new Set();
   const secret = Object.entries(pulumi.runtime.allConfig()).filter(([key]) => isConfigSecret(key));
-  return new Set(programHidesConfig ? [] : secret.flatMap(([, text]) => [text, ...leavesOf(parsed(text))]));
+  return new Set(secret.flatMap(([, text]) => [text, ...leavesOf(parsed(text))]));
 }
 
 function parsed(text: string): unknown {

@@ -1,5 +1,5 @@
-import { plainHostKey } from "../values/host-key";
-import { plainSshKey } from "../values/private-key";
+import { plainHostKey } from "../util/host-key";
+import { plainSshKey } from "../util/private-key";
 
 /** An SSH server, and who logs in there. */
 export interface SshLogin {

@@ -24,7 +24,7 @@ ssh_limited() {
 }
 
 # Seconds after which a machine that is away is known as such, at the latest.
-SSH_AWAY=25
+SSH_UNREACHABLE=25
 
 # ssh_step SECONDS FILE COMMAND: has `machine` run COMMAND, which reads FILE. A busy sshd drops some of the logins that
 # begin at once (MaxStartups), and a machine whose connection breaks when it had lasted is alive: both are tried again.
@@ -37,7 +37,7 @@ ssh_step() {
     lasted=$((SECONDS - begun)) tries=$((tries + 1))
     # Ended here, at its limit: timeout(1) of GNU alone says so by 124.
     case $status in 142 | 143 | 255) [ "$lasted" -lt "$1" ] || status=124 ;; esac
-    if [ "$status" = 255 ] && [ "$lasted" -gt "$SSH_AWAY" ] && [ "$tries" = 1 ]; then
+    if [ "$status" = 255 ] && [ "$lasted" -gt "$SSH_UNREACHABLE" ] && [ "$tries" = 1 ]; then
       say "the connection broke; trying again"
     elif [ "$status" = 255 ] && [ "$lasted" -lt 2 ] && [ "$tries" -lt 3 ]; then
       sleep $((1 + RANDOM % 2))
@@ -50,9 +50,9 @@ ssh_step() {
   return "$status"
 }
 
-# ssh_is_away STATUS: whether that of a connection says that the machine cannot be reached, or is not there any more:
+# ssh_is_unreachable STATUS: whether that of a connection says that the machine cannot be reached, or is not there any more:
 # ssh's own failure, or the limit.
-ssh_is_away() {
+ssh_is_unreachable() {
   case $1 in 255 | 124 | 137) ;; *) return 1 ;; esac
 }
 

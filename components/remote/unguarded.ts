@@ -3,10 +3,10 @@
 
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { plainHostKey } from "../values/host-key";
-import { withoutTrace } from "../values/problems";
-import { quote } from "../values/shell-words";
-import { knownValue, storedOutputs } from "./sdk-internals";
+import { userError } from "../util/errors";
+import { plainHostKey } from "../util/host-key";
+import { knownValue, storedOutputs } from "../util/sdk-internals";
+import { quote } from "../util/shell-words";
 
 const commandSchema = z.object({ delete: z.string(), stdin: z.string(), triggers: z.array(z.unknown()).optional() });
 
@@ -49,11 +49,9 @@ function withoutKeyComment(instance: string): string {
 
 /** The error for an update that would run an old delete command. */
 export function refusal(resource: string, affected: string): Error {
-  return withoutTrace(
-    new pulumi.RunError(
-      `this update would replace "${resource}", and its delete command from an earlier version of kubeadm-ha would ` +
-        `remove ${affected}. Undo the change, run pulumi up once to update the command, then make the change again`,
-    ),
+  return userError(
+    `this update would replace "${resource}", and its delete command from an earlier version of kubeadm-ha would ` +
+      `remove ${affected}. Undo the change, run pulumi up once to update the command, then make the change again`,
   );
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The first roll-out of a node that others made (adoption/mark.sh): it changes nothing that runs, and says what would be
+# The first roll-out of a node that others made (cli/adopt/mark.sh): it changes nothing that runs, and says what would be
 # otherwise, had it been made here. Sourced, never run.
-load node record rollout/rollout
+load shell/kube/node shell/kube/applied-config rollout/rollout
 
 # adopted_settle NODE ADDRESS PART…: takes what is there for what is configured.
 adopted_settle() {
@@ -22,6 +22,6 @@ adopted_settle() {
     fi
   done
   [ -z "$found" ] || say "note: $node stays as it is; these settings come with the next change of the cluster's own"
-  record_note_own
+  applied_save_own
   rm -f "$NODE_ADOPTED"
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Part of a roll-out: the API server's certificates. It notices them by itself, and is not started again for them.
 # Sourced, never run.
-load node rollback
+load shell/kube/node shell/host/rollback
 
 # What it serves with, and what it shows an external etcd.
 CERTIFICATES_SERVING=$PKI/apiserver

@@ -11,15 +11,15 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load node kube record rollout/upgrade-checks
+load shell/kube/node shell/kube/api shell/kube/applied-config rollout/upgrade-checks
 
 main() {
   local running
   # Half upgraded, this one may serve nobody; all was asked before that.
   ! upgrade_is_begun || return 0
   kube_require_here
-  poll 60 "the cluster's configuration" record_read
-  running=$(record_version)
+  poll 60 "the cluster's configuration" applied_read
+  running=$(applied_version)
   [ "$running" != "$(node_version)" ] || return 0
   # Before anybody is asked to install that.
   upgrade_refuse "$running"

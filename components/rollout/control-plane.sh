@@ -14,14 +14,15 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load node kube record encryption approver rollout/rollout rollout/runtime rollout/certificates rollout/static-pods
-load rollout/kubelet rollout/minor-version rollout/upgrade rollout/upgrade-checks addons rollout/adopted
-load snapshots quota dissolving
+load shell/kube/node shell/kube/api shell/kube/applied-config shell/kube/encryption shell/kube/approver rollout/rollout
+load rollout/runtime rollout/certificates rollout/static-pods rollout/kubelet rollout/minor-version rollout/upgrade
+load rollout/upgrade-checks shell/kube/addons rollout/adopted shell/backup/schedule shell/etcd/quota
+load shell/membership/teardown
 
 # others_are_ready NODE: all but that, as the cluster knows them.
 others_are_ready() {
   local known node address
-  known=$(admitted_control_planes) || return 1
+  known=$(allowlist_control_planes) || return 1
   while read -r node address; do
     [ "$node" = "$1" ] || kube_ready_at "$address" ||
       { echo "the API server of $node at $address is not ready" && return 1; }
@@ -40,7 +41,7 @@ mend_etcd_servers() {
   ! kube_ready_at "$1" 2>/dev/null || return 0
   begin "telling the API server of $(hostname) where its etcd is"
   sed "s|^\( *- --etcd-servers=\).*|\1$wanted|" "$manifest" >"$INPUT/kube-apiserver.yaml"
-  place "$INPUT/kube-apiserver.yaml" "$manifest" 0600 || true
+  write_if_changed "$INPUT/kube-apiserver.yaml" "$manifest" 0600 || true
 }
 
 # refuse_moved NODE ADDRESS: the certificates of its etcd, and what the other members know of it, are for the address by
@@ -60,27 +61,27 @@ guard() {
     space_refuse_full
     certificates_renew
   fi
-  upgrade_empty "$1"
+  upgrade_drain "$1"
 }
 
 # What machines that join later are made by, and what runs on every node. The first machine that works with it does it;
 # what is of the version, the last one that gets that: nothing is to be newer than an API server.
 publish() {
   local through=yes
-  poll 120 "the cluster's configuration" record_read
+  poll 120 "the cluster's configuration" applied_read
   poll 120 "the cluster to name its API servers" api_servers_read
   ! grep -qv ":v$(node_version)$" "$INPUT/api-servers" || through=
-  if record_is_current && { [ -z "$through" ] || addons_are_current; }; then return 0; fi
-  record_is_current || publish_configuration
+  if applied_is_current && { [ -z "$through" ] || addons_are_current; }; then return 0; fi
+  applied_is_current || publish_configuration
   [ -z "$through" ] || addons_publish
-  record_note_current
+  applied_mark_current
 }
 
 # api_servers_read: those of control planes that stay; a line "NODE IMAGE" each. Any kubelet may tell of a pod with
 # their label, and with any text for its image.
 api_servers_read() {
   local each='{{.spec.nodeName}} {{printf "%q" (index .spec.containers 0).image}}{{"\n"}}' nodes
-  nodes=$(admitted_control_planes) || return 1
+  nodes=$(allowlist_control_planes) || return 1
   kube -n kube-system get pods -l component=kube-apiserver -o "go-template={{range .items}}$each{{end}}" |
     tr -d '"' | awk 'NR == FNR { stays[$1]; next } $1 in stays' <(echo "$nodes") - >"$INPUT/api-servers"
 }
@@ -88,22 +89,22 @@ api_servers_read() {
 publish_configuration() {
   begin "publishing the changed configuration"
   # What kubelets and API servers may do in a cluster comes with its version, too.
-  [ "$(record_version)" = "$(node_version)" ] ||
+  [ "$(applied_version)" = "$(node_version)" ] ||
     logged rollout kubeadm init phase bootstrap-token --config "$INPUT/kubeadm.yaml" --skip-token-print ||
     fail "kubeadm could not settle who may do what in the cluster" "" "see $LOGS/rollout.log on $(hostname)"
-  record_upload rollout all
+  applied_upload rollout all
 }
 
 # begin_upgrade NODE: where the cluster has another version yet, it is asked before anything is touched.
 begin_upgrade() {
   local running
-  running=$(record_version)
+  running=$(applied_version)
   [ "$running" = "$(node_version)" ] || upgrade_refuse "$running"
   software_use_kubeadm "$(node_version)"
   # They were brought before; a disk that has filled since may have lost some.
-  software_bring "$(node_version)"
+  software_prefetch "$(node_version)"
   # Whoever installs programs himself may have left the images to kubeadm.
-  if [ "$SOFTWARE_WAY" = preinstalled ] && needs_images; then
+  if [ "$INSTALL_MODE" = preinstalled ] && needs_images; then
     images_pull_missing "$(node_version)" "$INPUT/kubeadm.yaml"
   fi
   [ "$running" = "$(node_version)" ] || upgrade_is_begun || upgrade_begin "$running" "$1"
@@ -126,7 +127,7 @@ reconcile() {
   ! upgrade_is_minor "$running" || parts=(certificates minor_version)
   rollout_run "$node" "$address" "${parts[@]}"
   # etcd's own tools come with its manifest, which an interrupted run may have put in place after the packages.
-  [ "$SOFTWARE_WAY" != packages ] || [ -z "$NODE_ETCD_DATA" ] || images_take_etcdctl "$(images_of_member)"
+  [ "$INSTALL_MODE" != packages ] || [ -z "$NODE_ETCD_DATA" ] || images_extract_etcdctl "$(images_of_member)"
   pods=$(static_pods_changed)
   pods=${pods//$'\n'/, }
   approver_run
@@ -134,23 +135,23 @@ reconcile() {
   static_pods_show "$node"
   kube_await_node "$node" "$namespaces"
   upgrade_end "$node"
-  record_forget_own
+  applied_clear_own
   rollback_drop
   publish
   software_forget_kubeadm
   node_tidy_security
-  record_note_own
+  applied_save_own
   say "$node is as configured; pods that were started again: ${pods:-none}"
 }
 
 main() {
   local node=$1 namespaces=$2 address
   address=$(cat "$INPUT/address")
-  static_pods_mend
+  static_pods_repair
   node_is_member || fail "$node is not a control plane of this cluster any more" "one that has joined" \
     "if somebody has reset it, 'pulumi up --replace' of its …-$node-join has it join again"
   refuse_moved "$node" "$address"
-  dissolving_forget
+  teardown_unmark
   certificates_place_etcd
   mend_etcd_servers "$address"
   if [ -f "$NODE_ADOPTED" ]; then
@@ -159,15 +160,15 @@ main() {
   fi
   encryption_write_first
   # Restarts nothing, so it needs no guard.
-  [ -z "$NODE_ETCD_DATA" ] || snapshots_run "$node"
-  if record_own_is_current && ! rollback_is_unverified; then
+  [ -z "$NODE_ETCD_DATA" ] || backup_configure "$node"
+  if applied_own_is_current && ! rollback_is_unverified; then
     upgrade_take_back "$node"
     say "$node is as configured"
     return
   fi
   use_work
-  poll 120 "the cluster's configuration" record_read
-  record_refuse_immutable
+  poll 120 "the cluster's configuration" applied_read
+  applied_refuse_immutable
   begin_upgrade "$node"
   reconcile "$node" "$address" "$namespaces"
 }

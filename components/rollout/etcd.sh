@@ -3,7 +3,7 @@
 #
 #   etcd.sh NAME
 #
-# Input: see shell/member.sh, where members is this machine's line alone: the others etcd names itself; etcd-software,
+# Input: see shell/etcd/member.sh, where members is this machine's line alone: the others etcd names itself; etcd-software,
 # how its programs come to the machine, a word a line, and proxy.env where there is a proxy. Guarantees: certificates
 # are placed, which etcd reads at each handshake; it is started again only when what it is started with has changed, one
 # member at a time in the whole cluster (a lock in etcd) and when the others are a quorum; one that does not come up
@@ -13,7 +13,8 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load member rollback etcd-software snapshots quota dissolving etcd-turn
+load shell/etcd/member shell/host/rollback shell/etcd/software shell/backup/schedule shell/etcd/quota
+load shell/membership/teardown shell/etcd/lock
 
 # fits_the_others: whether the programs that are there go together with every member.
 fits_the_others() {
@@ -56,7 +57,7 @@ mind_version() {
     for file in "${former[@]}"; do rollback_forget "$file"; done
   elif is_older "$(tail -n 1 <<<"$versions")" "$version"; then
     begin "saving etcd before it becomes $version"
-    snapshots_now "$1" "$2"
+    backup_now "$1" "$2"
   fi
 }
 
@@ -101,10 +102,10 @@ roll_back() {
 main() {
   local name=$1 id
   member_refuse_foreign
-  dissolving_forget
+  teardown_unmark
   member_place_files
   bring_programs "$name"
-  snapshots_run "$name"
+  backup_configure "$name"
   if member_runs_as_configured && ! rollback_is_unverified; then
     member_keep_data
     say "$name is as configured"
@@ -117,7 +118,7 @@ main() {
     attempt quota_refuse_small "$MEMBER_UNIT" "$INPUT/etcd.service"
     [ "$attempted" = 0 ] || give_back
     id=$(etcd_member "$name" "$(member_peer_url "$name")" | cut -d'|' -f1)
-    etcd_take_turn "$name" "$id"
+    etcd_lock "$name" "$id"
   fi
   begin "starting etcd on $name again"
   attempt start "$name"

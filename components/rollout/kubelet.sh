@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Part of a roll-out: the kubelet's configuration and flags, and with them what it tells of its Node. Pods go on running
 # meanwhile. Sourced, never run.
-load rollback software-put
+load shell/host/rollback shell/software/files
 
 KUBELET_HOME=/var/lib/kubelet
 # What a kubelet is told for the moment when it registers its Node. A living Node has it from the roster.

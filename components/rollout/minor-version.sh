@@ -56,13 +56,13 @@ minor_version_replace() (
   minor_version_end
   runtime_start "$1"
   ! software_is_replaced kubelet || kubelet_restart
-  for pod in $(static_pods_changed); do put "$ROLLOUT_WANTED/$pod.yaml" "$MANIFESTS/$pod.yaml" 0600; done
+  for pod in $(static_pods_changed); do write_atomic "$ROLLOUT_WANTED/$pod.yaml" "$MANIFESTS/$pod.yaml" 0600; done
   kubelet_await "$1"
 )
 
 # Nobody may listen any more to what is said.
 minor_version_trap() {
-  trap static_pods_mend EXIT
+  trap static_pods_repair EXIT
   trap 'exit 141' PIPE
   trap 'exit 143' TERM
 }

@@ -10,7 +10,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load encryption
+load shell/kube/encryption
 
 main() {
   encryption_read_new "$1" "$(cat "$INPUT/address")"

@@ -10,7 +10,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load encryption
+load shell/kube/encryption
 
 # under KEY: succeeds when no Secret is under another one; prints those that are in use.
 under() {

@@ -11,7 +11,7 @@
 #   PART_undo NODE ADDRESS       puts back what was there before, and returns when that works
 # Whoever sources this defines `guard NODE`, which returns when the node may be changed.
 # shellcheck disable=SC2154  # load.sh sets `attempted`
-load rollback kube rollout/upgrade
+load shell/host/rollback shell/kube/api rollout/upgrade
 
 # What kubeadm would write today, for the parts.
 # shellcheck disable=SC2034
@@ -71,7 +71,7 @@ rollout_back() {
     [ "$part" = "$culprit" ] || "${part}_undo" "$node" "$address"
   done
   rollback_drop
-  upgrade_fill "$node"
+  upgrade_uncordon "$node"
   [ -z "$waits" ] || fail "etcd could not spare its member on $node; nothing is wrong with the changed settings" \
     "the other members healthy, and none that is about to join" \
     "'pulumi up' goes on; 'kubeadm-ha status' tells how they are"

@@ -1,208 +1,159 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machine/machine";
-import { noted } from "../remote/noted";
-import { onAny } from "../remote/on-any";
-import { inside, step } from "../remote/step";
-import { secretFingerprint } from "../values/fingerprint";
-import { below } from "../values/shell-words";
+import type { MachineArgs } from "../machines/machine";
+import { changeToken } from "../remote/change-token";
+import { childOptions, runOn } from "../remote/run-on";
+import { runOnAny } from "../remote/run-on-any";
+import type { ResourceKind, StepKind } from "../remote/step-kinds";
+import { secretFingerprint } from "../util/fingerprint";
+import { prefixPaths } from "../util/shell-words";
 
-/** One living machine, and what is configured of it: the input files of its script. */
-export interface RolloutMachine {
-  /** The machine. */
+/** Input files: their text, by path. */
+type Files = pulumi.Input<{ [path: string]: string }>;
+type Options = pulumi.CustomResourceOptions;
+
+/** A running machine, and the input files of its script. */
+interface RolloutMachine {
   machine: MachineArgs;
-  /** Text by path. */
-  files: pulumi.Input<{ [path: string]: string }>;
+  files: Files;
+}
+
+/** The machines of one role. */
+export interface RolloutRole {
+  /** In the order in which they are updated. */
+  machines: RolloutMachine[];
+  /** The part of their input files that is the same for all of them. */
+  shared: Files;
 }
 
 /** The arguments of {@link Rollout}. */
 export interface RolloutArgs {
-  /** The members of an external etcd, in the order of their turns. */
-  etcd: RolloutMachine[];
-  /** The control planes, in the order of their turns; none where there is an etcd alone. */
-  controlPlanes: RolloutMachine[];
-  /**
-   * The version of Kubernetes.
-   * @default none, where there is an etcd alone
-   */
+  /** The members of an external etcd. */
+  etcd?: RolloutRole;
+  controlPlanes?: RolloutRole;
+  workers?: RolloutRole;
+  /** Absent for an etcd without a cluster. */
   kubernetesVersion?: string;
-  /**
-   * The shared CAs and keys, PEM by path below `/etc/kubernetes/pki`; control planes are given what may change of them.
-   */
-  pki: pulumi.Input<{ [path: string]: string }>;
-  /** The workers, in the order of their turns. */
-  workers: RolloutMachine[];
-  /** The names of the keys that Secrets are encrypted with, the writing one first. */
+  /** The shared CAs and keys in PEM, by path below `/etc/kubernetes/pki`. */
+  pki: Files;
+  /** The names of the keys that encrypt Secrets. The first one writes. */
   encryptionKeys: string[];
-  /**
-   * Namespaces whose pods on a node have to be ready before the next one's turn; empty where no network makes nodes
-   * ready.
-   */
+  /** The namespaces whose pods on a node must be ready before the next node is updated. Empty without a CNI. */
   namespaces: string[];
   /**
-   * How many workers have their turn at once.
-   * @default a tenth of them, one at least
+   * How many workers are updated at once.
+   * @default a tenth of them, and at least one
    */
   maxUnavailable?: number;
 }
 
+/** Seconds. Every wait has its own limit, but copying a backup of etcd may take an hour. */
+const stepDeadline = 7200;
+
+/** The files that describe how a control-plane node reaches etcd. */
+const etcdAccess = ["etcd-endpoints", "etcd-data-dir"];
+
 /**
- * What is configured reaches machines that live: one control plane after the other, so that one API server at a time is
- * away, then the workers in batches, and none after one that failed. On machines that were just made it finds nothing
- * to do. The graph is what makes it one at a time. Settings that are set back after a run that was interrupted have all
- * of them looked at again: to the state such a run has changed nothing.
+ * Applies the configuration to running machines: etcd members and control-plane nodes one at a time, then workers in
+ * batches. The resource graph enforces the order, so nothing follows a step that failed. On a new machine the step
+ * finds nothing to do.
  */
 export class Rollout extends pulumi.ComponentResource {
-  /** The last turns. What waits for these does not wait for Secrets to be written anew, for which nobody is away. */
-  readonly turns: pulumi.ResourceOptions["dependsOn"];
+  /** The last updates of machines. Rewriting the Secrets disrupts nothing, so it is not among them. */
+  readonly lastSteps: pulumi.ResourceOptions["dependsOn"];
 
   constructor(name: string, args: RolloutArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { etcd, controlPlanes, workers, encryptionKeys, namespaces, kubernetesVersion } = args;
+    const { etcd, controlPlanes, workers, encryptionKeys } = args;
     super("kubeadm-ha:index:Rollout", name, { encryptionKeys }, opts);
-    const nodes = namespaces.join(",");
-    /** The turns of machines of one role. */
-    const turns = (role: string, script: string, machines: RolloutMachine[]) => {
-      const settings = machines.slice(0, 1).map((first) => {
-        return noted(`${name}-${role}-settings`, [settingsOf(first)], { parent: this });
-      });
-      // What version a machine has got to the state knows by this, also where the run has failed at another one.
-      const version = role === "etcd" || !kubernetesVersion ? [] : [`Kubernetes ${kubernetesVersion}`];
-      const words = role === "etcd" ? [] : [nodes];
-      return ({ machine, files }: RolloutMachine, after: pulumi.CustomResourceOptions) =>
-        step(
-          `${name}-${machine.name}`,
-          {
-            machine,
-            script,
-            args: [machine.name, ...words],
-            input: files,
-            deadline: turn,
-            also: [...settings, ...version],
-          },
-          after,
-        );
-    };
-    let after = mayUpgrade(name, args, inside(this, opts));
-    const member = turns("etcd", "rollout/etcd.sh", etcd);
-    for (const each of etcd) after = { parent: this, dependsOn: member(each, after) };
-    after = readNewKey(name, args, after);
-    const controlPlane = turns("control-plane", "rollout/control-plane.sh", controlPlanes);
-    for (const { machine, files } of controlPlanes) {
-      const pki = pulumi.output(args.pki).apply((all) => below("pki", only(all, renewed)));
-      const input = pulumi.all([files, pki]).apply(([files, pki]) => ({ ...files, ...pki }));
-      after = { parent: this, dependsOn: controlPlane({ machine, files: input }, after) };
+    // This trigger records each node's version in the state, even if the update then fails on a different node.
+    const node = { args: [args.namespaces.join(",")], also: [`Kubernetes ${args.kubernetesVersion}`] };
+    let after = childOptions(this, opts);
+    if (etcd && controlPlanes) after = checkUpgrade(name, { ...args, etcd, controlPlanes }, after);
+    if (etcd) after = update("updateEtcd", "etcdSettings", name, { ...etcd, size: 1, args: [], also: [] }, after);
+    if (controlPlanes) {
+      after = readNewKey(name, controlPlanes, encryptionKeys, after);
+      const role = { ...withCertificates(controlPlanes, args.pki), size: 1, ...node };
+      after = update("updateControlPlane", "controlPlaneSettings", name, role, after);
+      rewriteSecrets(name, controlPlanes, args, after);
     }
-    // Only now does every API server write with the same key.
-    if (controlPlanes.length > 0)
-      onAny(
-        `${name}-secrets`,
-        {
-          machines: controlPlanes.map(({ machine }) => machine),
-          script: "rollout/rewrite-secrets.sh",
-          args: [encryptionKeys.join(",")],
-          input: pulumi
-            .all([controlPlanes[0].files, args.pki])
-            .apply(([all, pki]) => ({ ...only(all, /^etcd-/), "pki/ca.crt": pki["ca.crt"] })),
-          deadline: turn,
-          replaceOn: [encryptionKeys.join(",")],
-        },
-        after,
-      );
-    const worker = turns("worker", "rollout/worker.sh", workers);
-    for (const batch of batches(workers, args.maxUnavailable))
-      after = { parent: this, dependsOn: batch.map((each) => worker(each, after)) };
-    this.turns = after.dependsOn;
+    if (workers)
+      after = update("updateWorker", "workerSettings", name, { ...workers, size: args.maxUnavailable, ...node }, after);
+    this.lastSteps = after.dependsOn;
     this.registerOutputs();
   }
 }
 
-/**
- * An external etcd has the first turns: the cluster is asked before them whether it can get another version, and saved.
- */
-function mayUpgrade(
+/** Updates machines in batches of `size`. Returns the options for what comes next, as the functions below do. */
+function update(
+  kind: StepKind,
+  settingsKind: ResourceKind,
   name: string,
-  { etcd, controlPlanes, kubernetesVersion, pki }: RolloutArgs,
-  after: pulumi.CustomResourceOptions,
-): pulumi.CustomResourceOptions {
-  if (etcd.length === 0 || kubernetesVersion === undefined) return after;
-  const asked = onAny(
-    `${name}-check`,
-    {
-      machines: controlPlanes.map(({ machine }) => machine),
-      script: "rollout/check.sh",
-      args: [kubernetesVersion],
-      input: pulumi.all([controlPlanes[0].files, pki]).apply(([all, pki]) => ({
-        ...only(all, /^(kubeadm\.yaml|proxy\.env|etcd-.*|software\/(way|.*\.env))$/),
-        "pki/ca.crt": pki["ca.crt"],
-      })),
-      deadline: 600,
-      replaceOn: [kubernetesVersion],
-    },
-    after,
-  );
-  const saved = onAny(
-    `${name}-save`,
-    {
-      machines: etcd.map(({ machine }) => machine),
-      script: "rollout/save.sh",
-      args: [kubernetesVersion],
-      input: pulumi.output(etcd[0].files).apply((all) => only(all, /^(etcd-software|proxy\.env)$/)),
-      deadline: turn,
-      replaceOn: [kubernetesVersion],
-    },
-    { parent: after.parent, dependsOn: asked },
-  );
-  return { parent: after.parent, dependsOn: saved };
+  role: RolloutRole & { size?: number; args: string[]; also: string[] },
+  after: Options,
+): Options {
+  if (role.machines.length === 0) return after;
+  const { parent } = after;
+  const text = pulumi.output(role.shared).apply((files) => secretFingerprint(Object.entries(files).flat().join("\n")));
+  const also = [changeToken(settingsKind, name, [pulumi.unsecret(text)], { parent }), ...role.also];
+  return batches(role.machines, role.size).reduce((previous: Options, batch): Options => {
+    const steps = batch.map(({ machine, files: input }) =>
+      runOn(kind, name, { machine, args: [machine.name, ...role.args], input, deadline: stepDeadline, also }, previous),
+    );
+    return { parent, dependsOn: steps };
+  }, after);
 }
 
-/** Where there is more than one key, every API server reads the new one before any writes with it. */
-function readNewKey(
+/** An external etcd is updated first. Before that, checks that the cluster can be upgraded, and saves etcd. */
+function checkUpgrade(
   name: string,
-  { controlPlanes, encryptionKeys }: RolloutArgs,
-  after: pulumi.CustomResourceOptions,
-): pulumi.CustomResourceOptions {
-  if (encryptionKeys.length < 2) return after;
-  const read = controlPlanes.map(({ machine, files }) =>
-    step(
-      `${name}-${machine.name}-key`,
-      {
-        machine,
-        script: "rollout/read-new-key.sh",
-        args: [machine.name],
-        input: pulumi.output(files).apply((all) => only(all, /^(address|etcd-.*|security\/encryption.*)$/)),
-        deadline: 300,
-      },
-      after,
-    ),
-  );
-  return { parent: after.parent, dependsOn: read };
+  { etcd, controlPlanes, kubernetesVersion = "", pki }: RolloutArgs & Record<"etcd" | "controlPlanes", RolloutRole>,
+  after: Options,
+): Options {
+  const version = { args: [kubernetesVersion], replaceOn: [kubernetesVersion] };
+  const software = ["way", "bundle.env", "sources.env", "images.env"].map((file) => `software/${file}`);
+  const input = clusterFiles(controlPlanes, pki, ["kubeadm.yaml", "proxy.env", ...etcdAccess, ...software]);
+  const check = { ...version, machines: machinesOf(controlPlanes), input, deadline: 600 };
+  const checked = runOnAny("checkUpgrade", name, check, after);
+  const etcdInput = pulumi.output(etcd.shared).apply((all) => pick(all, ["etcd-software", "proxy.env"]));
+  const save = { ...version, machines: machinesOf(etcd), input: etcdInput, deadline: stepDeadline };
+  const { parent } = after;
+  return { parent, dependsOn: runOnAny("saveEtcd", name, save, { parent, dependsOn: checked }) };
 }
 
-/**
- * Seconds for a machine's turn, and for what writes every Secret. All that is waited for has a limit of its own, but a
- * backup of etcd may take an hour to be copied.
- */
-const turn = 7200;
-
-/** The fingerprint of what is configured of all machines alike, by one of them. */
-function settingsOf({ files }: RolloutMachine): pulumi.Output<string> {
-  return pulumi.unsecret(
-    pulumi.output(files).apply((all) => {
-      const shared = Object.entries(all).filter(([path]) => !/^(address$|members$|pki\/)/.test(path));
-      return secretFingerprint(shared.flatMap(([path, text]) => [path, withoutOwn(text)]).join("\n"));
-    }),
-  );
+/** Every API server must read a new encryption key before any of them writes with it. */
+function readNewKey(name: string, { machines }: RolloutRole, keys: string[], after: Options): Options {
+  if (keys.length < 2) return after;
+  const paths = ["address", ...etcdAccess, "security/encryption.yaml", "security/encryption-before.yaml"];
+  const steps = machines.map(({ machine, files }) => {
+    const input = pulumi.output(files).apply((all) => pick(all, paths));
+    return runOn("readNewKey", name, { machine, args: [machine.name], input, deadline: 300 }, after);
+  });
+  return { parent: after.parent, dependsOn: steps };
 }
 
-/** Without the first document for kubeadm, which is the machine's own, and a member's name and URLs in its unit. */
-function withoutOwn(text: string): string {
-  const own = /^ *'?--(name|[a-z-]+-(client|peer)-urls)=.*\n/gm;
-  return text.replace(/^apiVersion: kubeadm[\s\S]*?\n---\n/, "").replaceAll(own, "");
+/** Runs once every API server writes with the same key. */
+function rewriteSecrets(name: string, role: RolloutRole, { encryptionKeys, pki }: RolloutArgs, after: Options): void {
+  const keys = [encryptionKeys.join(",")];
+  const input = clusterFiles(role, pki, etcdAccess);
+  const args = { machines: machinesOf(role), args: keys, input, deadline: stepDeadline, replaceOn: keys };
+  runOnAny("rewriteSecrets", name, args, after);
 }
 
-/** What is renewed of a living control plane's certificates, or tells whose it is. */
-const renewed = /^(ca\.crt|apiserver-etcd-client\.(crt|key))$/;
+/** Adds the CA certificate, which identifies the cluster, and the etcd client certificate, which gets renewed. */
+function withCertificates({ machines, shared }: RolloutRole, pki: Files): RolloutRole {
+  const paths = ["ca.crt", "apiserver-etcd-client.crt", "apiserver-etcd-client.key"];
+  const add = (files: Files): Files =>
+    pulumi.all([files, pki]).apply(([files, pki]) => ({ ...files, ...prefixPaths("pki", pick(pki, paths)) }));
+  return { shared, machines: machines.map(({ machine, files }) => ({ machine, files: add(files) })) };
+}
 
-/** The machines of a roll-out, as many together as have their turn at once. */
+/** Some files of the first control-plane node, and the CA certificate. */
+function clusterFiles({ machines }: RolloutRole, pki: Files, paths: string[]): Files {
+  return pulumi
+    .all([machines[0].files, pki])
+    .apply(([all, pki]) => ({ ...pick(all, paths), "pki/ca.crt": pki["ca.crt"] }));
+}
+
+/** Splits machines into the batches of a rollout. */
 export function batches<Machine>(
   machines: Machine[],
   size = Math.max(1, Math.floor(machines.length / 10)),
@@ -210,6 +161,10 @@ export function batches<Machine>(
   return Array.from({ length: Math.ceil(machines.length / size) }, (_, i) => machines.slice(i * size, (i + 1) * size));
 }
 
-function only(files: Record<string, string>, names: RegExp): Record<string, string> {
-  return Object.fromEntries(Object.entries(files).filter(([name]) => names.test(name)));
+function machinesOf({ machines }: RolloutRole): MachineArgs[] {
+  return machines.map(({ machine }) => machine);
+}
+
+function pick(files: Record<string, string>, paths: string[]): Record<string, string> {
+  return Object.fromEntries(Object.entries(files).filter(([path]) => paths.includes(path)));
 }

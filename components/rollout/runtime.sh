@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Part of a roll-out: container runtime and programs. Pods go on running while containerd and the kubelet start again.
 # Sourced, never run.
-load node software rollout/kubelet
+load shell/kube/node shell/software/install rollout/kubelet
 
 runtime_name() {
   echo "the container runtime"

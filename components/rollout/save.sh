@@ -10,17 +10,17 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load member snapshots
+load shell/etcd/member shell/backup/schedule
 
 main() {
   local running way
-  etcd_ctl endpoint health >/dev/null 2>&1 || exit 75
+  etcd_ctl endpoint health >/dev/null 2>&1 || exit "$TRY_NEXT_MACHINE"
   running=$(etcd_kubernetes)
   if [ -z "$running" ] || [ "$running" = "$1" ]; then return 0; fi
   begin "saving etcd before the cluster goes from Kubernetes $running to $1"
   mapfile -t way <"$INPUT/etcd-software"
   [ "${way[0]}" != bundle ] || bundle_name "${way[1]%/}" "${way[2]}"
-  snapshots_now "$(member_own_name)" "${way[0]}"
+  backup_now "$(member_own_name)" "${way[0]}"
 }
 
 main "$@" </dev/null

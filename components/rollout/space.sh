@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Room on a machine's disks for another version of Kubernetes. Sourced, never run.
-load software rollback
+load shell/software/install shell/host/rollback
 
 # MiB that are to be free: for images beside those that are there, and for programs.
 SPACE_IMAGES=2048
@@ -11,11 +11,11 @@ space_refuse_full() {
   local data=$CONTAINERD_DATA
   ! rollback_is_unverified || return 0
   # Whoever installs containerd himself may have given it another disk.
-  [ "$SOFTWARE_WAY" != preinstalled ] ||
+  [ "$INSTALL_MODE" != preinstalled ] ||
     data=$(containerd config dump 2>/dev/null | sed -nE "s/^root = ['\"](.*)['\"]$/\1/p") || true
   [ ! -d "$data" ] || space_need "$data" $SPACE_IMAGES
   space_need "$STATE" $SPACE_IMAGES
-  [ "$SOFTWARE_WAY" != bundle ] || space_need /usr/local/bin $SPACE_PROGRAMS
+  [ "$INSTALL_MODE" != bundle ] || space_need /usr/local/bin $SPACE_PROGRAMS
 }
 
 # space_need DIRECTORY MIB

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Part of a roll-out: the static pods of a control plane, one after the other, etcd under the guard of the quorum.
 # Sourced, never run.
-load node etcd etcd-turn etcd-lost kube rollback rollout/manifests
+load shell/kube/node shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/host/rollback
+load rollout/manifests
 
 # The pods that are changed, the one that was last, and the directories of the logs that each had before: a pod of
 # another manifest has another one.
@@ -97,7 +98,7 @@ static_pods_await() {
 static_pods_replace() {
   local pod i
   for pod; do static_pods_end "$pod"; done
-  for ((i = $#; i > 0; i--)); do put "$ROLLOUT_WANTED/${!i}.yaml" "$MANIFESTS/${!i}.yaml" 0600; done
+  for ((i = $#; i > 0; i--)); do write_atomic "$ROLLOUT_WANTED/${!i}.yaml" "$MANIFESTS/${!i}.yaml" 0600; done
 }
 
 # static_pods_end POD: in order; returns when nothing of it is left. Only then a manifest of the same name starts at
@@ -119,8 +120,8 @@ static_pods_has_ended() {
   [ -z "$(find /sys/fs/cgroup -maxdepth 5 -type d -name "*pod${1:-none}*" -print -quit 2>/dev/null)" ]
 }
 
-# static_pods_mend: brings back what a run has taken that ended before it put another one there, with its machine.
-static_pods_mend() {
+# static_pods_repair: brings back what a run has taken that ended before it put another one there, with its machine.
+static_pods_repair() {
   local pod
   for pod in "${KUBE_PODS[@]}"; do
     [ -f "$MANIFESTS/$pod.yaml" ] || rollback_restore "$MANIFESTS/$pod.yaml"
@@ -148,7 +149,7 @@ static_pods_spare_etcd() {
   id=$(etcd_member_id "$1")
   : >"$ROLLOUT_WAITS"
   etcd_lost_remove
-  etcd_take_turn "$1" "$id"
+  etcd_lock "$1" "$id"
   rm -f "$ROLLOUT_WAITS"
   etcd_use "$own"
 }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Whether a cluster can get another version of Kubernetes, asked before anything of it is touched. Sourced, never run.
-load record etcd etcd-lost software snapshots rollout/upgrade rollout/space
+load shell/kube/applied-config shell/etcd/client shell/etcd/lost shell/software/install shell/backup/schedule
+load rollout/upgrade rollout/space
 
 # upgrade_refuse RUNNING: fails where the cluster cannot go from there to what is configured. What may follow what is
 # https://kubernetes.io/releases/version-skew-policy/
@@ -21,7 +22,7 @@ upgrade_refuse() {
 upgrade_is_begun() {
   rollback_is_unverified || return 1
   grep -qs "^ *image: .*:v$(node_version)$" "$MANIFESTS"/kube-*.yaml ||
-    { [ "$SOFTWARE_WAY" != preinstalled ] && [ "$(software_kubelet_version)" = "$(node_version)" ]; }
+    { [ "$INSTALL_MODE" != preinstalled ] && [ "$(software_kubelet_version)" = "$(node_version)" ]; }
 }
 
 # upgrade_begin RUNNING NODE: returns when the cluster may go from that version to what is configured, and etcd is
@@ -37,17 +38,17 @@ upgrade_begin() {
   [ -z "$NODE_ETCD_DATA" ] || { etcd_lost_remove && etcd_refuse_leap "$(upgrade_etcd)"; }
   space_refuse_full
   upgrade_refuse_expiring
-  upgrade_tell_apis "$wanted"
-  ! upgrade_is_minor "$running" || upgrade_tell_lost
+  upgrade_warn_apis "$wanted"
+  ! upgrade_is_minor "$running" || upgrade_warn_lost
   upgrade_ask_kubeadm "$wanted"
-  [ -z "$NODE_ETCD_DATA" ] || snapshots_now "$2" "$SOFTWARE_WAY"
+  [ -z "$NODE_ETCD_DATA" ] || backup_now "$2" "$INSTALL_MODE"
 }
 
 # Prints those that are not.
 upgrade_nodes_ready() {
   local list ready='{.status.conditions[?(@.type=="Ready")].status}'
   list=$(kube get nodes -o "jsonpath={range .items[*]}{.metadata.name} $ready{\"\\n\"}{end}") || return 1
-  list=$(admitted_only <<<"$list") || return 1
+  list=$(allowlist_only <<<"$list") || return 1
   ! grep -v ' True$' <<<"$list"
 }
 
@@ -55,10 +56,10 @@ upgrade_nodes_ready() {
 # one older than each other.
 upgrade_refuse_skew() {
   local node version behind
-  kube_ask get nodes -o \
+  kube_query get nodes -o \
     'go-template={{range .items}}{{.metadata.name}} {{urlquery .status.nodeInfo.kubeletVersion}}{{"\n"}}{{end}}' |
     sed 's/ v/ /' >"$INPUT/kubelets"
-  kube_ask get nodes -l node-role.kubernetes.io/control-plane -o name | sed 's|.*/||' >"$INPUT/control-planes"
+  kube_query get nodes -l node-role.kubernetes.io/control-plane -o name | sed 's|.*/||' >"$INPUT/control-planes"
   while read -r node version; do
     behind=$(($(upgrade_minor "$2") - $(upgrade_minor "$version")))
     if [ "$behind" -gt 3 ]; then
@@ -90,9 +91,9 @@ upgrade_refuse_expiring() {
   done
 }
 
-# upgrade_tell_apis VERSION: those that clients have asked for, and that this version does not have any more, as far as
+# upgrade_warn_apis VERSION: those that clients have asked for, and that this version does not have any more, as far as
 # one API server was asked.
-upgrade_tell_apis() {
+upgrade_warn_apis() {
   local group release resource version
   kube get --raw /metrics 2>/dev/null |
     sed -nE '/^apiserver_requested_deprecated_apis\{.*\} 1$/s/[a-z_]+="([^"]*)"/\1/gp' | tr '{},' '\n;;' |
@@ -103,9 +104,9 @@ upgrade_tell_apis() {
 }
 
 # Pods that move away for it, and that nothing starts elsewhere.
-upgrade_tell_lost() {
+upgrade_warn_lost() {
   local lost each='{{.metadata.namespace}}/{{.metadata.name}} '
-  lost=$(kube_ask get pods --all-namespaces \
+  lost=$(kube_query get pods --all-namespaces \
     -o "go-template={{range .items}}{{if not .metadata.ownerReferences}}$each{{end}}{{end}}")
   [ -z "$lost" ] || say "note: these pods end for good with this upgrade, for no controller has them: ${lost% }"
 }

@@ -13,13 +13,13 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load node kube record rollout/rollout rollout/runtime rollout/kubelet rollout/upgrade rollout/adopted
-load rollout/space
+load shell/kube/node shell/kube/api shell/kube/applied-config rollout/rollout rollout/runtime rollout/kubelet
+load rollout/upgrade rollout/adopted rollout/space
 
 # Neither containerd nor a kubelet that starts again stops a pod.
 guard() {
   [ "$(upgrade_kubelet "$1")" = "$(node_version)" ] || space_refuse_full
-  upgrade_empty "$1"
+  upgrade_drain "$1"
 }
 
 main() {
@@ -27,7 +27,7 @@ main() {
   kube_use /etc/kubernetes/kubelet.conf
   [ -f "$NODE_MARKER" ] || fail "$node is not a worker of this cluster" "one that has joined" "'pulumi up' joins it"
   [ ! -f "$NODE_ADOPTED" ] || adopted_settle "$node" "$(cat "$INPUT/address")" kubelet
-  if record_own_is_current && ! rollback_is_unverified; then
+  if applied_own_is_current && ! rollback_is_unverified; then
     upgrade_take_back "$node"
     say "$node is as configured"
     return
@@ -39,10 +39,10 @@ main() {
   rollout_run "$node" "$(cat "$INPUT/address")" runtime kubelet
   kube_await_node "$node" "$namespaces"
   upgrade_end "$node"
-  record_forget_own
+  applied_clear_own
   rollback_drop
   software_forget_kubeadm
-  record_note_own
+  applied_save_own
   say "$node is as configured"
 }
 

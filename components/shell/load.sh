@@ -1,19 +1,17 @@
 #!/usr/bin/env bash
-# The loader of shell libraries, and the words that every step speaks in. Sourced, never run:
+# Loads shell libraries, and defines the helpers that every step uses. Sourced, never run:
 #
 #   . "$here/../shell/load.sh"
 #   load LIBRARY…
 #
-# LIBRARY is a file of this folder without its `.sh`, or ROOM/FILE for a library of one room. What a library needs it
-# loads itself. From these lines alone the program knows which files a step needs (remote/sources.ts).
+# LIBRARY is a path below components/ without `.sh`, such as shell/etcd/lock. Each library loads its own dependencies.
+# remote/sources.ts reads these lines to find the files that a step needs.
 #
-# A step is started as `bash <room>/<step>.sh ARGUMENT…` with its input files in `input/` beside the room's folder.
-# It ends 0 only when its work is done, and can be run again at any time. Progress and errors are short lines on
-# standard error, never a secret; standard output lands in the state, and has only the lines of `report`. Where a step
-# is there to be read, its header says what it prints.
+# A step finds its input files in $INPUT. It exits with 0 only when its work is done, and it is idempotent. Progress and
+# errors are short lines on standard error, without secrets. Standard output is stored in the state, and has only the
+# lines of `report`, unless the step's header says otherwise.
 #
-# A function of a library has the library's name before its own; those of this file alone have none, nor do a step's
-# own. The variables below are the only ones that cross files.
+# The functions of a library start with the first word of its file name, or with the name of its folder.
 # shellcheck disable=SC2034  # what is set here is for whoever sources this
 
 # Seconds that the whole step may take, counted from its start.
@@ -21,12 +19,14 @@ DEADLINE=${DEADLINE:-900}
 # What unpacked this step keeps everything to root. What is installed is for the system to read, and what is secret says
 # so.
 umask 022
-# Where the rooms are; on a machine, what unpacked this step.
-ROOMS=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-INPUT=$ROOMS/input PKI=/etc/kubernetes/pki MANIFESTS=/etc/kubernetes/manifests
+# The folder into which this step was unpacked.
+SCRIPT_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+INPUT=$SCRIPT_ROOT/input PKI=/etc/kubernetes/pki MANIFESTS=/etc/kubernetes/manifests
 # What is known of this machine beyond a step's end.
 STATE=/var/lib/kubeadm-ha
 LOGS=/var/log/kubeadm-ha
+# The exit status with which a step of runOnAny passes its work on to the next machine (EX_TEMPFAIL).
+TRY_NEXT_MACHINE=75
 # The libraries that are loaded, each between two spaces.
 loaded=" "
 doing="starting"
@@ -35,7 +35,7 @@ seen=""
 # The status of what was attempted last.
 attempted=0
 # A command that tells whether there is nothing to wait for any more; a wait then ends the step, or what is attempted.
-moot=""
+abort_check=""
 # The directory of use_work.
 WORK=""
 
@@ -45,11 +45,10 @@ trap 'say "error: the deadline of $DEADLINE s ran out while $doing${seen:+; last
 load() {
   local library
   for library; do
-    [[ $library == */* ]] || library=shell/$library
     case $loaded in *" $library "*) continue ;; esac
     loaded+="$library "
     # shellcheck source=/dev/null
-    . "$ROOMS/$library.sh"
+    . "$SCRIPT_ROOT/$library.sh"
   done
 }
 
@@ -96,7 +95,7 @@ poll() {
     if [ "$SECONDS" -ge "$end" ]; then
       fail "waited $((SECONDS - begun)) s for $what${seen:+; last seen: $(last_seen 3)}"
     elif [ "$SECONDS" -ge "$tell" ]; then
-      [ -z "$moot" ] || ! "$moot" || exit 1
+      [ -z "$abort_check" ] || ! "$abort_check" || exit 1
       say "still waiting for $what${seen:+; last seen: $(last_seen 1)}"
       tell=$((SECONDS + 30))
     fi
@@ -106,7 +105,7 @@ poll() {
   seen=""
 }
 
-# is_orphaned: whether the step has ended that this is a part of, beside it; for `moot`.
+# is_orphaned: whether the step has ended that this is a part of, beside it; for `abort_check`.
 is_orphaned() {
   ! kill -0 $$ 2>/dev/null
 }
@@ -139,13 +138,13 @@ attempt() {
   set -e
 }
 
-# note_before PATH: before the first file of ours comes there, keeps what is there at its own path below $STATE/before,
+# save_original PATH: before the first file of ours comes there, keeps what is there at its own path below $STATE/before,
 # or notes that nothing is (PATH.absent, and the same for a directory that is made for it), for whoever puts it back
-# (before.sh). What a reset takes away whoever wrote it needs no note. This runs hundreds of times: it starts no program
+# (original-files.sh). What a reset takes away whoever wrote it needs no note. This runs hundreds of times: it starts no program
 # where there is nothing new to note.
-note_before() {
+save_original() {
   local kept=$STATE/before$1 directory=${1%/*}
-  [ -d "$STATE/before" ] || begin_notes
+  [ -d "$STATE/before" ] || init_originals
   case $1 in [!/]* | "$STATE"/* | "$INPUT"/* | /etc/kubernetes/* | /var/lib/kubelet/* | /run/*) return 0 ;; esac
   if [ -e "$kept" ] || [ -L "$kept" ] || [ -e "$kept.absent" ]; then return 0; fi
   if [ -e "$1" ] || [ -L "$1" ]; then
@@ -154,13 +153,13 @@ note_before() {
     # An empty copy must never be taken for what was there: the content is on disk before the name is.
     mkdir -p "${kept%/*}" && cp -a "$1" "$kept.new" && sync -f "$STATE" && mv -f "$kept.new" "$kept"
   else
-    { [ -d "${kept%/*}" ] || mkdir -p "${kept%/*}"; } && note_missing "$directory" && : >"$kept.absent"
+    { [ -d "${kept%/*}" ] || mkdir -p "${kept%/*}"; } && save_missing "$directory" && : >"$kept.absent"
   fi || fail "could not note what $1 was on $(hostname)" "" \
     "df tells whether the file system of $STATE is full; $1 was not changed"
 }
 
-# note_missing DIRECTORY: notes it and those above it, as far as they are not there.
-note_missing() {
+# save_missing DIRECTORY: notes it and those above it, as far as they are not there.
+save_missing() {
   local directory=$1
   while [ -n "$directory" ] && [ ! -e "$directory" ]; do
     : >"$STATE/before$directory.absent" || return 1
@@ -169,7 +168,7 @@ note_missing() {
 }
 
 # Before the first note. A machine that an earlier version made has none, and what is there may be that version's.
-begin_notes() {
+init_originals() {
   mkdir -p "$STATE"
   if [ -e /etc/sysctl.d/90-kubeadm-ha.conf ] || [ -e "$STATE/etcd" ] || [ -e "$STATE/load-balancer" ]; then
     # Another step of this very version may have begun meanwhile.
@@ -179,11 +178,11 @@ begin_notes() {
     fail "could not write to $STATE on $(hostname)" "" "df and mount there tell whether it is full or read-only"
 }
 
-# put SOURCE TARGET MODE: puts a file in place with its mode from the first byte, and atomically. On the way it is
+# write_atomic SOURCE TARGET MODE: puts a file in place with its mode from the first byte, and atomically. On the way it is
 # hidden: the kubelet reads whatever is among the manifests, but for that.
-put() {
+write_atomic() {
   local directory new
-  note_before "$2"
+  save_original "$2"
   directory=${2%/*}
   new=$directory/.${2##*/}.new
   # Callers ask for the result, and where they do, bash goes on after a command that failed.
@@ -199,11 +198,11 @@ is_in_place() {
   [ -f "$2" ] && cmp -s "$1" "$2" && [ "$(stat -c %a "$2")" = "${3#0}" ]
 }
 
-# place SOURCE TARGET [MODE]: the same where TARGET is another file. Returns 0 when that changed something, 1 when it
+# write_if_changed SOURCE TARGET [MODE]: the same where TARGET is another file. Returns 0 when that changed something, 1 when it
 # was so already.
-place() {
+write_if_changed() {
   ! is_in_place "$1" "$2" "${3:-0644}" || return 1
-  put "$1" "$2" "${3:-0644}"
+  write_atomic "$1" "$2" "${3:-0644}"
 }
 
 # url_host ADDRESS: the address as a URL has it; IPv6 in brackets.

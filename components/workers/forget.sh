@@ -12,7 +12,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load kube drain
+load shell/kube/api shell/kube/drain
 
 # has_left NODE: by its own word, or by its silence.
 has_left() {
@@ -26,11 +26,11 @@ has_left() {
 main() {
   local node=$1 found
   kube_require_here
-  found=$(kube_ask get node "$node" --ignore-not-found -o 'jsonpath={.spec.providerID}')
+  found=$(kube_query get node "$node" --ignore-not-found -o 'jsonpath={.spec.providerID}')
   if [ -z "$found" ] || [ "$found" = "$(cat "$INPUT/provider-id")" ]; then return; fi
   # A Node looks Ready for 40 s after its machine died.
   poll 90 "the former $node, $found, to have left (it is to be reset or shut down)" has_left "$node"
-  kube_make delete node "$node" --ignore-not-found --timeout=30s
+  kube_retry delete node "$node" --ignore-not-found --timeout=30s
   say "the Node of the former $node is gone"
 }
 

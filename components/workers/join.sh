@@ -14,7 +14,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load record software drain foreign ranges
+load shell/kube/applied-config shell/software/install shell/kube/drain shell/kube/foreign shell/kube/ranges
 
 DISCOVERY=/etc/kubernetes/discovery.conf
 # The kubelet's own identity sees its Node and the pods on it, and that is all there is to ask.
@@ -52,9 +52,9 @@ join_cluster() {
   node_clear_network
   ranges_refuse_taken_here "$namespaces"
   node_place_patches
-  place "$INPUT/discovery.conf" "$DISCOVERY" 0600 || true
+  write_if_changed "$INPUT/discovery.conf" "$DISCOVERY" 0600 || true
   kube_use "$DISCOVERY"
-  attempt poll 120 "the cluster's configuration" record_read
+  attempt poll 120 "the cluster's configuration" applied_read
   [ "$attempted" = 0 ] ||
     fail "the cluster tells $node nothing; what it joins with may be out of date" "" \
       "if nothing else is wrong: pulumi up --replace '**-upload' --replace '**-$node-join'"
@@ -64,7 +64,7 @@ join_cluster() {
       true
     node_refuse_old_kernel "$INPUT/kube-proxy"
   fi
-  software_take "$(record_version)"
+  software_match_cluster "$(applied_version)"
   poll 120 "the API server to know this machine, and the Node $node of an earlier one to be down" stale_node_down \
     "$node"
   begin "kubeadm join on $node"

@@ -5,7 +5,7 @@
 #
 # NODE: what the machine is in the cluster. keep: the machine goes with the stack, and is not reset.
 # Input: pki/ca.crt (the cluster's CA). Of a worker that was taken off the list neither pods nor a Node are left
-# (roster.sh). Nothing but the kubelet's own identity is needed, which may evict the pods of its node.
+# (reconcile.sh). Nothing but the kubelet's own identity is needed, which may evict the pods of its node.
 # Guarantees: disruption budgets are heeded; where they do not let a pod go in time this fails, and nothing is reset.
 # Where the cluster does not answer, or goes as a whole, or this kubelet does not work, no pod is waited for. Of a
 # machine that is not in this cluster, or in it under another name or as a control plane by now, nothing is touched.
@@ -14,7 +14,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../shell/load.sh"
-load node drain evict dissolving reset
+load shell/kube/node shell/kube/drain shell/kube/evict shell/membership/teardown shell/reset/machine
 
 KUBELET=/etc/kubernetes/kubelet.conf
 # Seconds for the pods to go.
@@ -45,12 +45,12 @@ move_pods() {
   kube_use "$KUBELET"
   if ! found=$(find_node "$node"); then
     say "note: the cluster does not answer; the pods of $node are not waited for"
-  elif [ -n "$found" ] && ! dissolving_node "$node"; then
+  elif [ -n "$found" ] && ! teardown_node "$node"; then
     begin "moving the pods of $node"
     drain_mark "$node"
-    moot=is_dead
+    abort_check=is_dead
     attempt evict_node "$node" "$LIMIT"
-    moot=""
+    abort_check=""
     [ "$attempted" = 0 ] || is_dead || exit "$attempted"
     [ "$attempted" = 0 ] || say "$node is not Ready; its pods are lost"
   fi

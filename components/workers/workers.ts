@@ -1,17 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ControlPlaneOptions } from "../kubeadm/options";
-import type { SettledPatch } from "../kubeadm/settled-options";
+import type { ResolvedPatch } from "../kubeadm/resolved-options";
 import { type WorkerOptions, workerConfiguration, workerKubeadm, workerPatches } from "../kubeadm/worker-configuration";
-import { instanceOf, type MachineArgs } from "../machine/machine";
-import { nodeOf, registered } from "../machine/node";
-import type { WorkerPool } from "../machine/worker-pool";
-import { onAny } from "../remote/on-any";
-import { leaveWords, type Removals } from "../remote/on-removal";
+import { instanceOf, type MachineArgs } from "../machines/machine";
+import { nodeOf, registered } from "../machines/node";
+import type { WorkerPool } from "../machines/worker-pool";
+import { childOptions, runOn, withDependencies } from "../remote/run-on";
+import { runOnAny } from "../remote/run-on-any";
+import { type Removals, removalArgs } from "../remote/run-on-delete";
 import { resolveOptions } from "../remote/secrets";
-import { after, inside, step } from "../remote/step";
-import { formerly } from "../values/identity";
-import { remembered } from "../values/remembered";
-import { below } from "../values/shell-words";
+import { aliasOfType } from "../util/aliases";
+import { memoize } from "../util/memoize";
+import { prefixPaths } from "../util/shell-words";
 
 /** The arguments of {@link Worker}. */
 export interface WorkerArgs {
@@ -51,15 +51,15 @@ export class Worker extends pulumi.ComponentResource {
       "kubeadm-ha:index:Worker",
       name,
       { machine: machine.name, pool: pool.name, kubernetesVersion },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:workers:Worker")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:workers:Worker")),
     );
-    this.files = workerFiles(args);
-    const former = args.removals.onRemoval(
-      `${name}-leave`,
+    this.files = workerFiles(args, machine);
+    const former = args.removals.runOnDelete(
+      "removeWorker",
+      name,
       {
         machine,
-        script: "workers/leave.sh",
-        args: leaveWords(machine),
+        args: removalArgs(machine),
         input: pulumi.output(args.caCertificate).apply((pem): Record<string, string> => ({ "pki/ca.crt": pem })),
         deadline: 600,
         insists: true,
@@ -72,23 +72,23 @@ export class Worker extends pulumi.ComponentResource {
     const forgotten =
       providerId === undefined
         ? former
-        : onAny(
-            `${name}-forget`,
+        : runOnAny(
+            "deleteOldNode",
+            name,
             {
               machines: args.controlPlanes,
-              script: "workers/forget.sh",
               args: [machine.name],
               input: { "provider-id": pulumi.interpolate`${providerId}\n`, "pki/ca.crt": caCertificate },
               deadline: 300,
               replaceOn: [instanceOf(machine)],
             },
-            after(inside(this, opts), former),
+            withDependencies(childOptions(this, opts), former),
           );
-    this.joined = step(
-      `${name}-join`,
+    this.joined = runOn(
+      "joinWorker",
+      name,
       {
         machine,
-        script: "workers/join.sh",
         args: [machine.name, args.namespaces.join(",")],
         input: pulumi
           .all([this.files, nodeOf(machine), args.discovery, patchesOf(options)])
@@ -105,30 +105,33 @@ export class Worker extends pulumi.ComponentResource {
         // another joins again.
         replaceOn: [instanceOf(machine)],
       },
-      after(inside(this, opts), forgotten),
+      withDependencies(childOptions(this, opts), forgotten),
     );
     this.registerOutputs();
   }
 }
 
-/** What the scripts of a worker read: all that is configured of this machine, and nothing of any other. */
-function workerFiles(args: WorkerArgs): pulumi.Output<Record<string, string>> {
-  const { machine, options } = args;
+/** The input files of a worker's scripts. Without a machine: the part that all workers share. */
+export function workerFiles(
+  args: Pick<WorkerArgs, "endpoint" | "caCertificate" | "software" | "options">,
+  machine?: MachineArgs,
+): pulumi.Output<Record<string, string>> {
+  const { options } = args;
   const later = [args.endpoint, args.caCertificate, args.software, patchesOf(options)] as const;
-  return pulumi.all([nodeOf(registered(machine)), ...later]).apply(
+  return pulumi.all([machine && nodeOf(registered(machine)), ...later]).apply(
     ([node, endpoint, caCertificate, software, patches]): Record<string, string> => ({
-      address: `${node.address}\n`,
+      ...(node && { address: `${node.address}\n` }),
       "kubeadm.yaml": workerKubeadm(node, endpoint, withPatches(options, patches)),
-      "pki/ca.crt": caCertificate,
-      ...below("patches", workerPatches({ patches })),
+      ...(node && { "pki/ca.crt": caCertificate }),
+      ...prefixPaths("patches", workerPatches({ patches })),
       ...software,
     }),
   );
 }
 
-const patchesOf = remembered(({ patches }: ControlPlaneOptions) => resolveOptions(patches));
+const patchesOf = memoize(({ patches }: ControlPlaneOptions) => resolveOptions(patches));
 
 /** Without patches this is the same object, for which the renderers have cached what all workers share. */
-function withPatches(options: ControlPlaneOptions, patches?: SettledPatch[]): WorkerOptions {
+function withPatches(options: ControlPlaneOptions, patches?: ResolvedPatch[]): WorkerOptions {
   return options.patches === undefined ? (options as WorkerOptions) : { ...options, patches };
 }

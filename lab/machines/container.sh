@@ -15,7 +15,7 @@ set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$here/../../shell/load.sh"
 
 # Data that must not lie on the container's overlay, or that ends with the machine.
 volumes=(containerd etcd kubelet)

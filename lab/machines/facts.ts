@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { InstallMode, type InstallOptions } from "../../components/host/options";
 import type { ControlPlaneOptions } from "../../components/kubeadm/options";
-import { InstallMode, type InstallOptions } from "../../components/software/options";
 
 /** What `make lab` found and built on this machine; it leaves the file and names it in `KUBEADM_HA_LAB`. */
 export interface LabFacts {

@@ -1,9 +1,9 @@
 import { dirname } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import type { MachineArgs } from "../../components/machine/machine";
-import { hereStep } from "../../components/remote/here";
-import { formerly } from "../../components/values/identity";
+import type { MachineArgs } from "../../components/machines/machine";
+import { localStep } from "../../components/remote/local-step";
+import { aliasOfType } from "../../components/util/aliases";
 import type { LabFacts } from "./facts";
 
 /** A machine of the lab, as a configuration names it. */
@@ -52,7 +52,7 @@ export class LabMachines extends pulumi.ComponentResource {
       "kubeadm-ha:index:LabMachines",
       name,
       { subnet, machines: args.machines, image: facts.image },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:machines:LabMachines")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:LabMachines")),
     );
     const parent = { parent: this };
     const clientKey = new tls.PrivateKey(`${name}-client-key`, { algorithm: "ED25519" }, parent);
@@ -96,11 +96,10 @@ interface ContainerArgs {
 }
 
 function container(name: string, { verb, words, input, triggers }: ContainerArgs, opts: pulumi.CustomResourceOptions) {
-  return hereStep(
+  return localStep(
     name,
     {
-      script: "lab/container.sh",
-      folder: { path: __dirname, as: "lab" },
+      script: "lab/machines/container.sh",
       args: [verb, "up", ...words],
       delete: [verb, "down", ...words],
       input,

@@ -9,7 +9,7 @@
  */
 import { readdirSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { recordAws, stackConfig } from "../support/aws";
+import { recordAws, stackConfig } from "../support/pulumi/aws";
 
 const root = join(__dirname, "../..");
 

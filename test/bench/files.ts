@@ -8,14 +8,15 @@ import { randomBytes } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { releaseOf } from "../../components/cluster/versions";
+import { containerdConfig } from "../../components/host/containerd";
+import { releaseOf } from "../../components/kubeadm/versions/supported";
 import { flannelManifest } from "../../components/network/flannel/flannel";
-import { containerdConfig } from "../../components/software/containerd";
 import { labInstall, labOptions, readLabFacts } from "../../lab/machines/facts";
 
 const [directory, prefix, version] = process.argv.slice(2);
 const release = releaseOf(version);
-if (release === undefined) throw new Error(`Kubernetes ${version} has no row in components/cluster/releases.json`);
+if (release === undefined)
+  throw new Error(`Kubernetes ${version} has no row in components/kubeadm/versions/releases.json`);
 const facts = readLabFacts();
 const endpoint = `${prefix}.10:6443`;
 const podSubnet = "10.244.0.0/16";
@@ -89,5 +90,5 @@ const files: Record<string, string> = {
   "stack.yaml": stringify(stack),
 };
 mkdirSync(join(directory, "hand"));
-cpSync(join(__dirname, "../../components/software/units"), join(directory, "hand"), { recursive: true });
+cpSync(join(__dirname, "../../components/host/units"), join(directory, "hand"), { recursive: true });
 for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text, { mode: 0o600 });

@@ -2,10 +2,10 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
+import { S3 } from "../support/cluster/s3";
 import { root } from "../support/place";
 import { type Ended, output, poll, Running } from "../support/process";
-import { S3 } from "../support/s3";
 import { hasVoters } from "./cluster/members";
 
 const lab = new Lab("backup");

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { forwardingOnly, userData } from "../../components/machines/aws/user-data";
 import { output } from "../support/process";
-import { stepText } from "../support/step";
+import { stepText } from "../support/shell/step";
 import { Disk, whyNoDisk } from "./cloud-init/disk";
 import { CloudMachine, type Key } from "./cloud-init/machine";
 

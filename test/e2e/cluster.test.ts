@@ -1,5 +1,5 @@
 import { describe } from "vitest";
-import { Lab } from "../support/lab";
+import { Lab } from "../support/cluster/lab";
 import { savesEtcd } from "./cluster/backup";
 import { changesSettings, refusesSettings } from "./cluster/settings";
 import { aCluster } from "./cluster/suite";

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { faults } from "../../commands/drill/faults";
-import type { DrillReport } from "../../commands/drill/report";
-import { Lab } from "../support/lab";
+import { faults } from "../../cli/drill/faults";
+import type { DrillReport } from "../../cli/drill/report";
+import { Lab } from "../support/cluster/lab";
 import { root } from "../support/place";
 import { type Ended, poll, run } from "../support/process";
 import { hasVoters } from "./cluster/members";

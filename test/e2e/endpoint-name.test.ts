@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
 import { poll } from "../support/process";
 import { everyBackEndIsUp } from "./cluster/balancer";
 import { provideMachines, resolve } from "./static-up/machines";

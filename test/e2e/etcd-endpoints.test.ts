@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
 import { labEnvironment } from "../support/place";
 import { makeEtcd } from "./adopt/by-hand";
 import { readyNodes } from "./cluster/kubernetes";

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { labInstall } from "../../lab/machines/facts";
-import { Consumer, compilers } from "../support/consumer";
-import { Lab } from "../support/lab";
+import { Lab } from "../support/cluster/lab";
 import { labEnvironment, root } from "../support/place";
+import { Consumer, compilers } from "../support/pulumi/consumer";
 import { provideMachines } from "./static-up/machines";
 
 const lab = new Lab("etcd-alone");

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe } from "vitest";
-import { Lab } from "../support/lab";
+import { Lab } from "../support/cluster/lab";
 import { deployEcho, type EchoPod } from "./cluster/echo";
 import { survives } from "./cluster/failure";
 import { carriesPods } from "./cluster/network";

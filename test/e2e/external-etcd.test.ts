@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe } from "vitest";
-import { Lab } from "../support/lab";
+import { Lab } from "../support/cluster/lab";
 import { isWhole } from "./cluster/kubernetes";
 import { type Brought, hasOwnAuthorities, intermediates } from "./external-etcd/authorities";
 import { hasEtcd, survivesWithout, tuned } from "./external-etcd/etcd";

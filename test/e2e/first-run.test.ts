@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { labInstall } from "../../lab/machines/facts";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
 import { flannelImage, root } from "../support/place";
 import { output } from "../support/process";
 import { readyNodes } from "./cluster/kubernetes";
@@ -173,7 +173,7 @@ describe("firewalld on a node of the cluster", () => {
   });
 
   test("passes the preflight check with a service in place of ports, and a wider trusted CIDR", async () => {
-    const libraries = readFileSync(join(root, "components/shell/firewall.sh"), "utf8");
+    const libraries = readFileSync(join(root, "components/shell/host/firewall.sh"), "utf8");
     const passes = (permanent: string) =>
       lab.on(
         "cp-2",

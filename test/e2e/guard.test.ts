@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe } from "vitest";
-import { Lab } from "../support/lab";
+import { Lab } from "../support/cluster/lab";
 import { guardsLearners } from "./guard/learners";
 import { guardsQuorum } from "./guard/quorum";
 import { Belongings } from "./interruptions/settled";

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
-import { type Edit, Library, libraryMachine, withSecrets } from "../support/library";
-import { trafficDuring } from "../support/traffic";
+import { type Any, Lab } from "../support/cluster/lab";
+import { trafficDuring } from "../support/cluster/traffic";
+import { type Edit, Library, libraryMachine, withSecrets } from "../support/pulumi/library";
 import { hasVoters } from "./cluster/members";
 import { provideMachines } from "./static-up/machines";
 

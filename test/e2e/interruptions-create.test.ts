@@ -1,5 +1,5 @@
 import { afterAll, beforeAll } from "vitest";
-import { Lab } from "../support/lab";
+import { Lab } from "../support/cluster/lab";
 import { creations } from "./interruptions/changes";
 import { resumesEach } from "./interruptions/run";
 import { Belongings } from "./interruptions/settled";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Lab } from "../support/lab";
+import { Lab } from "../support/cluster/lab";
 import { removals } from "./interruptions/changes";
 import { interrupted, shows } from "./interruptions/interrupt";
 import { resumesEach } from "./interruptions/run";

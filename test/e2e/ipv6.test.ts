@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
 import { poll } from "../support/process";
 import { deployEcho, type EchoPod, echoNamespace } from "./cluster/echo";
 import { isWhole, readyNodes } from "./cluster/kubernetes";

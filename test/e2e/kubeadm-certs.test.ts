@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
 import { refusesMode } from "./cluster/mode";
 import { aCluster } from "./cluster/suite";
 

@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import releases from "../../components/cluster/releases.json";
-import { Consumer, provideYamlHost, sdk } from "../support/consumer";
-import { type Any, Lab } from "../support/lab";
+import releases from "../../components/kubeadm/versions/releases.json";
+import { type Any, Lab } from "../support/cluster/lab";
 import { labEnvironment, minor, root } from "../support/place";
-import { exampleConfig } from "../support/preview";
 import { output } from "../support/process";
+import { Consumer, provideYamlHost, sdk } from "../support/pulumi/consumer";
+import { exampleConfig } from "../support/pulumi/preview";
 import { readyNodes } from "./cluster/kubernetes";
 import { provideMachines } from "./static-up/machines";
 
@@ -57,7 +57,7 @@ test("its state holds key and kubeconfig as secrets", async () => {
 });
 
 test("another project takes its kubeconfig, and installs an application with Pulumi's provider for Kubernetes", async () => {
-  const plugin = (await output([join(root, "test/support/kubernetes-plugin.sh")], { deadline: 3_000 })).trim();
+  const plugin = (await output([join(root, "test/support/pulumi/kubernetes-plugin.sh")], { deadline: 3_000 })).trim();
   const application = project.beside("application", plugin);
   try {
     for (const file of ["index.ts", "Pulumi.yaml"]) application.copy(join(root, "examples/application", file), file);

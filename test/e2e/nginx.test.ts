@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Issuer } from "../support/issuer";
-import { Lab } from "../support/lab";
+import { Issuer } from "../support/cluster/issuer";
+import { Lab } from "../support/cluster/lab";
 import { poll } from "../support/process";
 import { deployEcho } from "./cluster/echo";
 import { isObserved } from "./cluster/journal";

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
 import { root } from "../support/place";
 import { type Ended, output, run } from "../support/process";
-import { fixturePath, hasFixture, readFixture, releases } from "../support/releases";
+import { fixturePath, hasFixture, readFixture, releases } from "../support/releases/releases";
 import { hasVoters } from "./cluster/members";
 import { provideVersions } from "./upgrade/versions";
 

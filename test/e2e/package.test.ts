@@ -2,12 +2,12 @@ import { lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { plannedBy } from "../support/component-package";
-import { Consumer, compilers, described, planned, sdk } from "../support/consumer";
 import { sshKey } from "../support/fixtures";
 import { labEnvironment, root } from "../support/place";
-import { exampleConfig } from "../support/preview";
 import { output } from "../support/process";
+import { plannedBy } from "../support/pulumi/component-package";
+import { Consumer, compilers, described, planned, sdk } from "../support/pulumi/consumer";
+import { exampleConfig } from "../support/pulumi/preview";
 
 describe.each(["22", "24"])("on Node %s", (version) => {
   let project: Consumer;
@@ -50,7 +50,7 @@ test("a clone is a component package by itself, as one that Pulumi gets by its g
     const args = join(clone, "components/cluster/kubeadm-hosts.ts");
     const edited = (text: string) => text.replace("Machines that are to be workers.", "Those that are to work.");
     writeFileSync(args, edited(readFileSync(args, "utf8")));
-    await output([process.execPath, "build/compile.js"], { cwd: clone, deadline: 120 });
+    await output([process.execPath, "tools/build/compile.js"], { cwd: clone, deadline: 120 });
     expect(schema(clone)).not.toBe(before);
     expect(schema(clone)).toBe(edited(before));
   } finally {
@@ -71,7 +71,7 @@ test("installed as a link, its lines preview a cluster", async () => {
 });
 
 test("Pulumi writes an SDK for Python of the installed package, and a program previews a cluster by it", async (context) => {
-  const host = (await output([join(root, "test/support/python-host.sh")], { deadline: 1_200 })).trim();
+  const host = (await output([join(root, "test/support/pulumi/python-host.sh")], { deadline: 1_200 })).trim();
   context.skip(
     host === "",
     "Pulumi's host for Python is not installed, and neither its release nor micromamba is at hand",

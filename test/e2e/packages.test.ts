@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
 import { kubernetes, minor } from "../support/place";
 import { poll } from "../support/process";
 import { isWhole } from "./cluster/kubernetes";

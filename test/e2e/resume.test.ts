@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { mountsOf } from "../support/container";
-import { Lab } from "../support/lab";
+import { mountsOf } from "../support/cluster/container";
+import { Lab } from "../support/cluster/lab";
 import { poll, type Running } from "../support/process";
 import { isWhole } from "./cluster/kubernetes";
 import { few } from "./interruptions/changes";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { mountsOf } from "../support/container";
-import { Lab } from "../support/lab";
+import { mountsOf } from "../support/cluster/container";
+import { Lab } from "../support/cluster/lab";
 import { poll } from "../support/process";
 import { isDone } from "./cluster/again";
 import { savesEtcd } from "./cluster/backup";

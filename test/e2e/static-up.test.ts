@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Consumer, compilers } from "../support/consumer";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
 import { labEnvironment } from "../support/place";
+import { Consumer, compilers } from "../support/pulumi/consumer";
 import { isDone, isDoneOnce } from "./cluster/again";
 import { isWhole, readyNodes } from "./cluster/kubernetes";
 import { admin, admit, provideMachines, rename, resolve } from "./static-up/machines";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe } from "vitest";
-import { Lab } from "../support/lab";
+import { Lab } from "../support/cluster/lab";
 import { refusesMode } from "./cluster/mode";
 import { tellsStatus } from "./cluster/status";
 

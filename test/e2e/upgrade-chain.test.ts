@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
+import { trafficDuring } from "../support/cluster/traffic";
 import { kubernetes } from "../support/place";
-import { trafficDuring } from "../support/traffic";
 import { deployEcho, echoNamespace } from "./cluster/echo";
 import { upgraded } from "./interruptions/changes";
 import { endsWell } from "./interruptions/run";

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
+import { trafficDuring } from "../support/cluster/traffic";
 import { kubernetes } from "../support/place";
-import { trafficDuring } from "../support/traffic";
 import { hasVoters } from "./cluster/members";
 import { Belongings } from "./interruptions/settled";
 import { isOfVersion, provideVersions } from "./upgrade/versions";

@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { minorOf } from "../../components/cluster/versions";
-import { Lab } from "../support/lab";
+import { minorOf } from "../../components/util/versions";
+import { Lab } from "../support/cluster/lab";
+import { trafficDuring } from "../support/cluster/traffic";
 import { kubernetes, labEnvironment, minor } from "../support/place";
-import { trafficDuring } from "../support/traffic";
 import { Belongings, isSettled } from "./interruptions/settled";
 import { type Images, readImages } from "./packages/images";
 import { Mirror } from "./packages/mirror";

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Lab } from "../support/lab";
+import { Lab } from "../support/cluster/lab";
+import { trafficDuring } from "../support/cluster/traffic";
 import { kubernetes } from "../support/place";
-import { trafficDuring } from "../support/traffic";
 import { Belongings, isSettled } from "./interruptions/settled";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 

@@ -1,6 +1,6 @@
 import type { Socket } from "node:dgram";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Any, Lab } from "../support/lab";
+import { type Any, Lab } from "../support/cluster/lab";
 import { poll } from "../support/process";
 import { readyNodes } from "./cluster/kubernetes";
 import { firewallCommands, refusedUp } from "./first-run/refusal";

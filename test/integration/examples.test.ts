@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { newAuthority } from "../support/authority";
-import { recordAws } from "../support/aws";
 import { sshKey } from "../support/fixtures";
-import { exampleConfig, type Planned, previewed, runExample } from "../support/preview";
-import { record } from "../support/record";
-import { unpackedJson } from "../support/unpacked";
+import { recordAws } from "../support/pulumi/aws";
+import { exampleConfig, type Planned, previewed, runExample } from "../support/pulumi/preview";
+import { record } from "../support/pulumi/record";
+import { unpackedJson } from "../support/shell/unpacked";
 
 const key = { sshPrivateKey: sshKey };
 

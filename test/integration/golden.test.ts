@@ -1,15 +1,15 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { clustersOf } from "../../commands/picture/drawn";
-import { readState } from "../../commands/picture/state";
-import { pageOf } from "../../commands/plan/page";
-import { planOf } from "../../commands/plan/plan-of";
-import { readPreview } from "../../commands/plan/preview";
-import { markdown } from "../../commands/plan/render";
-import { planText } from "../support/plan";
-import { Plans } from "../support/plans";
+import { clustersOf } from "../../cli/picture/drawn";
+import { readState } from "../../cli/picture/state";
+import { pageOf } from "../../cli/plan/page";
+import { planOf } from "../../cli/plan/plan-of";
+import { readPreview } from "../../cli/plan/preview";
+import { markdown } from "../../cli/plan/render";
+import { planText } from "../support/pulumi/plan";
+import { Plans } from "../support/pulumi/plans";
+import { type YesMachine, YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
-import { type YesMachine, YesMachines } from "../support/yes-machines";
 
 // What a preview of an edit says, word for word: read these files as you would a pull request. The .txt files have it
 // as the engine does, those in Markdown as `kubeadm-ha plan` does. Program, engine and providers are the real ones, and
@@ -62,7 +62,7 @@ function config({
 /** What the engine would do for a configuration, in both ways to say it. */
 async function says(plans: Plans, name: string, config: object): Promise<void> {
   const preview = await plans.preview(config);
-  const golden = join(__dirname, "../golden", name);
+  const golden = join(__dirname, "../fixtures/golden", name);
   await expect(planText(JSON.parse(preview))).toMatchFileSnapshot(`${golden}.txt`);
   await expect(markdown(pageOf(planOf(readPreview(preview))))).toMatchFileSnapshot(`${golden}.md`);
 }

@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { Consumer, provideYamlHost } from "../support/consumer";
-import { libraryMachine, withSecrets } from "../support/library";
 import { labEnvironment, root } from "../support/place";
 import { output } from "../support/process";
+import { Consumer, provideYamlHost } from "../support/pulumi/consumer";
+import { libraryMachine, withSecrets } from "../support/pulumi/library";
+import { YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
-import { YesMachines } from "../support/yes-machines";
 
 // The guards and the check for intent in another language, where the components run in the package's plugin.
 
@@ -34,7 +34,7 @@ function write(hosts: number[], each = (machine) => machine): void {
 
 beforeAll(async () => {
   await provideYamlHost();
-  await output([process.execPath, "build/package.js"], { cwd: root, deadline: 300 });
+  await output([process.execPath, "tools/build/compile.js", "--package"], { cwd: root, deadline: 300 });
   const key = newSshKey();
   for (let i = 0; i < 6; i++) all.push(libraryMachine(await machines.start(`host-${i}`, 130 + i), key.private));
   project = new Consumer("yaml", await labEnvironment("yaml"));
@@ -65,5 +65,5 @@ test("no machine leaves when addresses and instance IDs become secrets", async (
   write([1, 2, 3], withSecrets);
   machines.forget();
   expect(await project.does("up", "--yes", "--skip-preview")).toContain("cp-1 is still listed");
-  expect(machines.scripts.filter((script) => /leave|dissolve/.test(script))).toEqual([]);
+  expect(machines.scripts.filter((script) => /leave|teardown/.test(script))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { type Edit, Library, libraryMachine, withSecrets } from "../support/library";
+import { type Edit, Library, libraryMachine, withSecrets } from "../support/pulumi/library";
+import { YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
-import { YesMachines } from "../support/yes-machines";
 
 // What the components refuse in a user's own program, with the real engine. The machines are doubles.
 

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Api } from "../support/api";
-import { own } from "../support/own";
+import { Api } from "../support/cluster/api";
 import { labEnvironment, root } from "../support/place";
-import { shell } from "../support/shell";
+import { own } from "../support/shell/own";
+import { shell } from "../support/shell/shell";
 
 // Whoever has one node, or may make pods, chooses texts that steps read with all rights. Kubernetes takes a line break
 // in these, a real kubectl prints it, and a line is another object to a shell.
@@ -66,7 +66,7 @@ function asked(lines: string, ...libraries: string[]): string {
   const { status, stdout, stderr } = shell(
     `export HOME=$there; cd $there; server=${api.url}; kube() { ${kubectl} --server=$server "$@"; }
      ${lines}`,
-    { libraries: ["kube", ...libraries] },
+    { libraries: ["shell/kube/api", ...libraries] },
   );
   expect(status, stderr).toBe(0);
   return stdout;
@@ -74,7 +74,7 @@ function asked(lines: string, ...libraries: string[]): string {
 
 test("a Node is one line to who settles them all, and nothing but addresses are taken for such", () => {
   const read = `NODES=$there/nodes DRAIN_MARK=kubeadm-ha/leaving; NOTES=(kubeadm-ha/taints $DRAIN_MARK)
-    ${own("roster/roster.sh", "list_nodes")}
+    ${own("membership/reconcile.sh", "list_nodes")}
     list_nodes; cat $NODES; kube_control_planes`;
   expect(asked(read).split("\n")).toEqual([
     expect.stringMatching(/^cp-1\|=\|=\|\|\|True%0Acp-2%7C[^|]*\|cloud:\/\/one\\n/),
@@ -93,7 +93,7 @@ test("a version that a kubelet tells is counted with as a number, and no command
 });
 
 test("pods that are to move, and those of cluster DNS, are no others", () => {
-  expect(asked("evict_movable cp-1", "evict")).toBe("of-web default web\n");
+  expect(asked("evict_movable cp-1", "shell/kube/evict")).toBe("of-web default web\n");
   const deleted = `${own("control-plane/spread.sh", "spread_dns")}
     logged() { echo "$*"; }; spread_dns cp-2`;
   expect(asked(deleted)).toBe("join kube -n kube-system delete pod --wait=false --ignore-not-found coredns-1\n");
@@ -110,9 +110,9 @@ test("a worker's pod is no API server that the upgrade of addons would wait for"
   });
   onTestFinished(() => other.stop());
   const read = `${own("rollout/control-plane.sh", "api_servers_read")}
-    admitted_read() { printf 'cp-1\\nworker-1\\n' >$ADMITTED; }
+    allowlist_read() { printf 'cp-1\\nworker-1\\n' >$ALLOWLIST; }
     server=${other.url} api_servers_read; cat $INPUT/api-servers`;
-  expect(asked(read, "admitted")).toBe("cp-1 a:v1.37.2\n");
+  expect(asked(read, "shell/membership/allowlist")).toBe("cp-1 a:v1.37.2\n");
 });
 
 test("a request for a certificate is one line to who approves them", () => {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { newAuthority } from "../support/authority";
-import { type Edit, Library, libraryMachine, withSecrets } from "../support/library";
+import { type Edit, Library, libraryMachine, withSecrets } from "../support/pulumi/library";
+import { YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
-import { YesMachines } from "../support/yes-machines";
 
 // Which edits make a machine leave, with the real engine. The machines are doubles that record the scripts they get.
 
@@ -12,7 +12,7 @@ const all = {};
 let library: Library;
 
 /** The scripts that stop, drain or reset a machine, or that switch its quorum checks off. */
-const removals = () => machines.scripts.filter((script) => /(leave|dissolve)\.sh$/.test(script)).sort();
+const removals = () => machines.scripts.filter((script) => /(leave|mark-teardown)\.sh$/.test(script)).sort();
 const times = (count: number, script: string) => Array(count).fill(script);
 
 beforeAll(async () => {
@@ -83,7 +83,7 @@ describe("a cluster with every role, unprotected", () => {
       ...times(3, "control-plane/leave.sh"),
       ...times(3, "etcd/leave.sh"),
       ...times(2, "load-balancer/leave.sh"),
-      ...times(9, "roster/dissolve.sh"),
+      ...times(9, "membership/mark-teardown.sh"),
       "workers/leave.sh",
     ]);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from "vitest";
-import { FrozenStack } from "../support/releases";
+import { FrozenStack } from "../support/releases/releases";
 
 // Stacks of versions 0.1 and 0.2 hold delete commands that remove a machine whenever they run. They must gain the
 // check for intent without any of them running.
@@ -10,7 +10,8 @@ async function open(version: string, name: string): Promise<FrozenStack> {
   return stack;
 }
 
-const removals = (stack: FrozenStack) => stack.machines.scripts.filter((script) => /leave|dissolve|pools/.test(script));
+const removals = (stack: FrozenStack) =>
+  stack.machines.scripts.filter((script) => /leave|teardown|dissolve|pools/.test(script));
 const refused = /this update would replace \S+, and its delete command from an earlier version/;
 
 describe("a 0.2 stack", () => {

@@ -1,11 +1,11 @@
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { plannedBy } from "../support/component-package";
-import { Consumer, compilers, described, planned, provideYamlHost, readmeLines } from "../support/consumer";
 import { sshKey } from "../support/fixtures";
 import { kubernetes, labEnvironment, root } from "../support/place";
 import { output, Running } from "../support/process";
+import { plannedBy } from "../support/pulumi/component-package";
+import { Consumer, compilers, described, planned, provideYamlHost, readmeLines } from "../support/pulumi/consumer";
 
 let env: NodeJS.ProcessEnv;
 let project: Consumer;
@@ -23,7 +23,7 @@ describe("the package, in somebody else's project", () => {
 
   test("holds what is compiled, scripts and documents, and nothing of lab, tests or the stack program", async () => {
     const files = (await project.run(["find", project.package, "-type", "f", "-printf", "%P\n"])).trim().split("\n");
-    const others = files.filter((file) => !/^dist\/(commands|components|plugin|policies)\//.test(file)).sort();
+    const others = files.filter((file) => !/^dist\/(cli|components|plugin|policies)\//.test(file)).sort();
     expect(others).toEqual(["CHANGELOG.md", "LICENSE", "README.md", "package.json", "stacks/schema.json"]);
     expect(files).toEqual(expect.arrayContaining(["dist/components/index.js", "dist/components/index.d.ts"]));
     expect(files).toEqual(expect.arrayContaining(["dist/components/control-plane/join.sh"]));
@@ -51,7 +51,7 @@ describe("the package, in somebody else's project", () => {
     expect(await codeOf("kubeadm-ha/aws")).toBe("MODULE_NOT_FOUND");
     symlinkSync(join(root, "node_modules/@pulumi/aws"), join(project.directory, "node_modules/@pulumi/aws"));
     expect(await codeOf("kubeadm-ha/aws")).toBe("found");
-    expect(await codeOf("kubeadm-ha/dist/components/values/ports")).toBe("ERR_PACKAGE_PATH_NOT_EXPORTED");
+    expect(await codeOf("kubeadm-ha/dist/components/util/ports")).toBe("ERR_PACKAGE_PATH_NOT_EXPORTED");
   });
 
   test.each([

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { staticConfig } from "../support/fixtures";
-import { Plans } from "../support/plans";
+import { Plans } from "../support/pulumi/plans";
 
-// The engine asks the pack of policies of a preview; no machine is asked. test/unit/policies.test.ts has what they say.
+// The engine asks the pack of policies of a preview; no machine is asked. test/unit/policies/policies.test.ts has what they say.
 
 let plans: Plans;
 beforeAll(async () => {

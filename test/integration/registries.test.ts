@@ -3,12 +3,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { containerdConfig } from "../../components/software/containerd";
-import { type Registry as Known, registryDirectory, registryFiles } from "../../components/software/registries";
+import { containerdConfig } from "../../components/host/containerd";
+import { type Registry as Known, registryDirectory, registryFiles } from "../../components/host/registries";
 import type { Images } from "../e2e/packages/images";
+import { Registry } from "../support/cluster/registry";
 import { kubernetes, labEnvironment } from "../support/place";
 import { output, poll, Running, run } from "../support/process";
-import { Registry } from "../support/registry";
 
 // What we write of registries, as a containerd reads it that runs by itself: no machine, no cluster. kubeadm asks it
 // for images as it does on a machine.

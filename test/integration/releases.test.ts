@@ -3,17 +3,17 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
 import * as components from "../../components";
-import { configSchema } from "../../config";
 import packageJson from "../../package.json";
 import { packageSchema } from "../../plugin/schema";
-import { machineNames } from "../support/machine-names";
+import { configSchema } from "../../stacks/program/schema";
 import type { Any } from "../support/model";
 import { root } from "../support/place";
-import type { Plan } from "../support/plan";
-import { publicNames } from "../support/public-names";
-import { FrozenStack, hasFixture, readFixture, readList, releases } from "../support/releases";
-import { configurationBreaks, packageBreaks } from "../support/schema-breaks";
-import { changedTriggers } from "../support/triggers";
+import type { Plan } from "../support/pulumi/plan";
+import { machineNames, stepIds } from "../support/releases/machine-names";
+import { publicNames } from "../support/releases/public-names";
+import { FrozenStack, hasFixture, readFixture, readList, releases } from "../support/releases/releases";
+import { configurationBreaks, packageBreaks } from "../support/releases/schema-breaks";
+import { changedTriggers } from "../support/releases/triggers";
 
 // Checks the compatibility promises of docs/package.md against frozen fixtures. This file must not use snapshots:
 // `vitest -u` would accept a break. If a test fails, fix the code, not the fixture.
@@ -93,6 +93,11 @@ describe.each(releases)("release %s", (version) => {
   if (version !== "0.1")
     test("its paths, units, ConfigMaps and annotations on machines keep their names", () => {
       expect(machineNames(root)).toEqual(expect.arrayContaining(readList(version, "machine-names")));
+    });
+
+  if (version !== "0.1")
+    test("its steps keep the IDs that name their locks", () => {
+      expect(stepIds()).toEqual(expect.arrayContaining(readList(version, "step-ids")));
     });
 
   test("its configuration schema has only grown", () => {

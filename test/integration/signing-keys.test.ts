@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { packageSources } from "../../components/software/files";
-import { InstallMode, type InstallOptions } from "../../components/software/options";
-import { shell } from "../support/shell";
-import { newSigningKey, type SigningKey } from "../support/signing-key";
+import { InstallMode, type InstallOptions } from "../../components/host/options";
+import { packageSources } from "../../components/host/software-files";
+import { shell } from "../support/shell/shell";
+import { newSigningKey, type SigningKey } from "../support/shell/signing-key";
 
 // The real gpg and curl, with files as the repository. test/e2e/packages.test.ts has the real apt and dnf.
 
@@ -27,7 +27,7 @@ function machine(lines: string, files: Record<string, string>, options: Partial<
      APT_KEYRINGS=$INPUT/keyrings APT_SOURCES=$INPUT/sources APT_LIST=$INPUT/none
      ${lines}`,
     {
-      libraries: ["software-packages"],
+      libraries: ["shell/software/packages"],
       input: { ...files, "software/sources.env": packageSources({ ...install, ...options }) },
       programs: { "apt-get": "", dpkg: "" },
     },

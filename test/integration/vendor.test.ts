@@ -4,24 +4,28 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import { discoveryKubeconfig, initConfiguration, joinConfiguration } from "../../components/kubeadm/configuration";
-import { downloadConfiguration } from "../../components/kubeadm/join-credentials";
+import {
+  discoveryKubeconfig,
+  downloadConfiguration,
+  initConfiguration,
+  joinConfiguration,
+} from "../../components/kubeadm/configuration";
 import { controlPlanePatches, patchesDirectory, patchFiles } from "../../components/kubeadm/patches";
+import type { ResolvedOptions } from "../../components/kubeadm/resolved-options";
 import { encryptionKeys, identity, securityFiles } from "../../components/kubeadm/security";
-import type { SettledOptions } from "../../components/kubeadm/settled-options";
 import { workerConfiguration, workerKubeadm } from "../../components/kubeadm/worker-configuration";
 import { newAuthority } from "../support/authority";
+import { controlPlanePrograms, labBundle } from "../support/cluster/programs";
 import type { Any } from "../support/model";
 import { kubernetes } from "../support/place";
 import { output, pause, Running, run } from "../support/process";
-import { controlPlanePrograms, labBundle } from "../support/programs";
 import { merged, type Sample, samples } from "../support/samples";
 
 // What we render, and what our checks let through, as the programs see it that read it. No cluster: they say no, or get
 // as far as to miss what is not there.
 const there = mkdtempSync(join(tmpdir(), "kubeadm-ha-vendor-"));
 let bundle: string;
-let all: SettledOptions[];
+let all: ResolvedOptions[];
 
 const node = { name: "cp-1", address: "192.0.2.11", zone: "zone-1", labels: { "example.com/disk": "ssd" } };
 const endpoint = "192.0.2.10:6443";
@@ -30,7 +34,7 @@ beforeAll(async () => {
   bundle = await labBundle();
   const list = samples((await newAuthority()).certificate);
   const together = list.reduce<Sample>((sum, sample) => merged(sum, sample), {});
-  all = [{}, ...list, together].map((sample) => merged({ kubernetesVersion: kubernetes }, sample) as SettledOptions);
+  all = [{}, ...list, together].map((sample) => merged({ kubernetesVersion: kubernetes }, sample) as ResolvedOptions);
   writeFileSync(join(there, "discovery.conf"), "");
 });
 afterAll(() => rmSync(there, { recursive: true, force: true }));
@@ -76,7 +80,7 @@ describe("kubeadm", () => {
     ],
   ])("refuses %j, which our checks refuse", async (options, reason) => {
     const file = join(there, "refused.yaml");
-    writeFileSync(file, here(initConfiguration(node, endpoint, merged(all[0], options) as SettledOptions)));
+    writeFileSync(file, here(initConfiguration(node, endpoint, merged(all[0], options) as ResolvedOptions)));
     const { status, output } = await run([join(bundle, "bin/kubeadm"), "config", "validate", "--config", file]);
     expect(status).not.toBe(0);
     expect(output).toContain(reason);
@@ -103,7 +107,7 @@ describe("what kubeadm writes is taken by", () => {
   });
 
   /** What kubeadm writes on a machine with these options: flags by pod, and where the kubelet's configuration is. */
-  async function written(options: SettledOptions, name: string) {
+  async function written(options: ResolvedOptions, name: string) {
     const directory = join(there, name);
     const security = join(directory, "security");
     const patches = join(there, "patches");
@@ -156,14 +160,14 @@ describe("what kubeadm writes is taken by", () => {
   }
 
   // The defaults are on every cluster of the other suites.
-  const variants = (): [string, SettledOptions][] => [
+  const variants = (): [string, ResolvedOptions][] => [
     ["everything", all[all.length - 1]],
     [
       "the other way",
       merged(all[0], {
         security: { tlsMinVersion: "TLS1.2", audit: { enabled: false }, encryption: { keys: [identity] } },
         schedulable: true,
-      }) as SettledOptions,
+      }) as ResolvedOptions,
     ],
   ];
 
@@ -207,7 +211,7 @@ describe("what kubeadm writes is taken by", () => {
 
   test("and what these would not take, they say", async () => {
     const broken = { security: { oidc: { issuerUrl: "https://me:pw@login.example.com", clientId: "" } } };
-    const { flags } = await written(merged(all[0], broken) as SettledOptions, "broken");
+    const { flags } = await written(merged(all[0], broken) as ResolvedOptions, "broken");
     const apiServer = flags("kube-apiserver").filter((flag) => !flag.startsWith("--advertise-address="));
     const said = await until(/must not contain a username/, [join(programs, "kube-apiserver"), ...apiServer]);
     expect(said).toMatch(/URL must not contain a username or password/);

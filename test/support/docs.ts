@@ -8,7 +8,10 @@ export const textOf = (file: string): string => readFileSync(join(root, file), "
 
 /** The files of the project that git knows, by patterns as it has them. */
 export const filesLike = (...patterns: string[]): string[] =>
-  execFileSync("git", ["ls-files", ...patterns], { cwd: root, encoding: "utf8" })
+  execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", ...patterns], {
+    cwd: root,
+    encoding: "utf8",
+  })
     .trim()
     .split("\n");
 
@@ -20,12 +23,4 @@ export function anchorsOf(file: string): string[] {
       .replaceAll(/[^\w\s-]/g, "")
       .replaceAll(" ", "-"),
   );
-}
-
-/** The links of a page of docs/ to sections: of which page, and to what there. */
-export function sectionLinksOf(page: string): { file: string; anchor: string }[] {
-  return [...textOf(`docs/${page}`).matchAll(/\]\((?:([\w/.-]+\.md))?#([\w-]+)\)/g)].map(([, file = page, anchor]) => ({
-    file: `docs/${file}`,
-    anchor,
-  }));
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import releases from "../../components/cluster/releases.json";
+import releases from "../../components/kubeadm/versions/releases.json";
 import { output } from "./process";
 
 /** This clone. */

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { checkConfig } from "../../config";
+import { checkConfig } from "../../stacks/program/config";
 
 /** The message about a configuration, line by line; none where there is nothing wrong with it. */
 export function problems(raw: unknown): string[] {

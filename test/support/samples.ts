@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { clusterSchema } from "../../components/cluster/schema";
+import { clusterSchema } from "../../components/cluster/validation/schema";
 
 /** A part of `cluster` in a configuration, with values that are not the defaults. */
 export type Sample = Partial<z.input<typeof clusterSchema>>;

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { initConfiguration } from "../../kubeadm/configuration";
 import type { ControlPlaneOptions } from "../../kubeadm/options";
-import type { MachineArgs } from "../../machine/machine";
-import { nodeOf } from "../../machine/node";
-import { inside, printed, step } from "../../remote/step";
-import { formerly } from "../../values/identity";
-import { settledOptions } from "../settled-options";
+import type { MachineArgs } from "../../machines/machine";
+import { nodeOf } from "../../machines/node";
+import { childOptions, printed, runOn } from "../../remote/run-on";
+import { aliasOfType } from "../../util/aliases";
+import { resolvedOptions } from "../resolve-options";
 
 /** The arguments of {@link ClusterCa}. */
 export interface ClusterCaArgs {
@@ -32,21 +32,21 @@ export class ClusterCa extends pulumi.ComponentResource {
       "kubeadm-ha:index:ClusterCa",
       name,
       { generation },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:control-plane:ClusterAuthority")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:control-plane:ClusterAuthority")),
     );
     const [machine] = args.machines;
-    const made = step(
-      `${name}-make`,
+    const made = runOn(
+      "createCa",
+      name,
       {
         machine,
-        script: "control-plane/kubeadm-certificates/make-ca.sh",
         args: [machine.name],
         input: { "kubeadm.yaml": configuration(machine, args) },
         deadline: 120,
         reads: true,
         replaceOn: [generation],
       },
-      inside(this, opts),
+      childOptions(this, opts),
     );
     // It is in every kubeconfig and on every machine.
     this.caCertificate = pulumi.unsecret(printed(made, "-----BEGIN")).apply((text) => `${text.trim()}\n`);
@@ -60,6 +60,6 @@ export function configuration(
   { endpoint, options }: Pick<ClusterCaArgs, "endpoint" | "options">,
 ): pulumi.Output<string> {
   return pulumi
-    .all([nodeOf(machine), endpoint, settledOptions(options)])
+    .all([nodeOf(machine), endpoint, resolvedOptions(options)])
     .apply(([node, at, settled]) => initConfiguration(node, at, { ...options, ...settled }));
 }

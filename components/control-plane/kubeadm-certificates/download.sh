@@ -11,7 +11,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../../shell/load.sh"
-load node foreign
+load shell/kube/node shell/kube/foreign
 
 DISCOVERY=/etc/kubernetes/discovery.conf
 
@@ -26,7 +26,7 @@ main() {
   fi
   mkdir -p "$LOGS"
   begin "downloading the certificates to $1"
-  place "$INPUT/discovery.conf" "$DISCOVERY" 0600 || true
+  write_if_changed "$INPUT/discovery.conf" "$DISCOVERY" 0600 || true
   logged download kubeadm join phase control-plane-prepare download-certs --config "$INPUT/download.yaml" ||
     fail "kubeadm could not download the certificates to $1" "credentials of this batch, valid for two hours" \
       "see $LOGS/download.log there; if it has expired: pulumi up --replace '**-upload'"

@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import { initConfiguration } from "../../kubeadm/configuration";
-import { batchOf, credentialsOf, downloadConfiguration, type JoinCredentials } from "../../kubeadm/join-credentials";
+import { downloadConfiguration, initConfiguration } from "../../kubeadm/configuration";
+import { batchOf, credentialsOf, type JoinCredentials } from "../../kubeadm/join-credentials";
 import { kubeconfig } from "../../kubeadm/kubeconfig";
 import { leafHours } from "../../kubeadm/validity";
-import { instanceOf, type MachineArgs } from "../../machine/machine";
-import { nodeOf } from "../../machine/node";
-import { onAny } from "../../remote/on-any";
-import { inside, printed, step } from "../../remote/step";
-import { formerly } from "../../values/identity";
-import { settledOptions } from "../settled-options";
+import { instanceOf, type MachineArgs } from "../../machines/machine";
+import { nodeOf } from "../../machines/node";
+import { childOptions, printed, runOn } from "../../remote/run-on";
+import { runOnAny } from "../../remote/run-on-any";
+import { aliasOfType } from "../../util/aliases";
+import { resolvedOptions } from "../resolve-options";
 import { type ClusterCaArgs, configuration } from "./cluster-ca";
 
 /** The arguments of {@link KubeadmCertificates}. */
@@ -53,7 +53,7 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
       "kubeadm-ha:index:KubeadmCertificates",
       name,
       { generation },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:control-plane:Sharing")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:control-plane:Sharing")),
     );
     this.caCertificate = pulumi.output(caCertificate);
     const ids = [...machines, ...workers].map(instanceOf);
@@ -63,16 +63,16 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
       pulumi.all([seed, this.batch]).apply(([seed, batch]) => credentialsOf(seed, batch)),
     );
     const [first] = machines;
-    this.uploaded = onAny(
-      `${name}-upload`,
+    this.uploaded = runOnAny(
+      "uploadCertificates",
+      name,
       {
         machines,
-        script: "control-plane/kubeadm-certificates/upload.sh",
         args: [],
         input: {
           // The phases that read it use nothing of what concerns one machine.
           "upload.yaml": pulumi
-            .all([nodeOf(first), endpoint, settledOptions(options), args.etcdEndpoints, this.credentials])
+            .all([nodeOf(first), endpoint, resolvedOptions(options), args.etcdEndpoints, this.credentials])
             .apply(([node, at, settled, etcd, credentials]) =>
               initConfiguration(node, at, { ...options, ...settled }, { etcd, credentials }),
             ),
@@ -81,14 +81,14 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
         deadline: 400,
         replaceOn: [this.batch],
       },
-      inside(this, opts),
+      childOptions(this, opts),
     );
     this.downloads = machines.map((machine, i) =>
-      step(
-        `${name}-${machine.name}-download`,
+      runOn(
+        "downloadCertificates",
+        name,
         {
           machine,
-          script: "control-plane/kubeadm-certificates/download.sh",
           args: [machine.name],
           input: pulumi
             .all([nodeOf(machine), this.credentials, discoveryFor(machine.name, args, this.credentials), caCertificate])
@@ -103,18 +103,18 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
         { parent: this, dependsOn: [this.uploaded, hosts[i]] },
       ),
     );
-    const administrator = onAny(
-      `${name}-sign-admin`,
+    const administrator = runOnAny(
+      "signAdministrator",
+      name,
       {
         machines,
-        script: "control-plane/kubeadm-certificates/sign-admin.sh",
         args: [`${leafHours(options.certificates)}h`],
         input: { "kubeadm.yaml": configuration(first, args), "pki/ca.crt": caCertificate },
         deadline: 120,
         reads: true,
         replaceOn: [generation],
       },
-      inside(this, opts),
+      childOptions(this, opts),
     );
     this.kubeconfig = pulumi.secret(printed(administrator, "apiVersion:"));
     this.registerOutputs();
@@ -148,11 +148,11 @@ export interface RevokeCredentialsArgs {
 export class RevokeCredentials extends pulumi.ComponentResource {
   constructor(name: string, { machines, shared }: RevokeCredentialsArgs, opts: pulumi.ComponentResourceOptions) {
     super("kubeadm-ha:index:RevokeCredentials", name, {}, opts);
-    onAny(
-      `${name}-revoke`,
+    runOnAny(
+      "revokeCredentials",
+      name,
       {
         machines,
-        script: "control-plane/kubeadm-certificates/revoke.sh",
         args: [],
         input: {
           token: shared.credentials.apply(({ token }) => token.split(".")[0]),
@@ -161,7 +161,7 @@ export class RevokeCredentials extends pulumi.ComponentResource {
         deadline: 200,
         replaceOn: [shared.batch],
       },
-      inside(this, opts),
+      childOptions(this, opts),
     );
     this.registerOutputs();
   }

@@ -12,7 +12,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../../shell/load.sh"
-load node foreign
+load shell/kube/node shell/kube/foreign
 
 main() {
   [ -f "$NODE_AUTHORITY" ] || [ ! -f "$PKI/ca.crt" ] || fail \

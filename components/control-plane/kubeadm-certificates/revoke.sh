@@ -10,7 +10,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../../shell/load.sh"
-load kube
+load shell/kube/api
 
 # kubeadm ties what it uploads to tokens that are good for nothing else, and knows them by their description.
 UPLOAD='Proxy for managing TTL for the kubeadm-certs secret'

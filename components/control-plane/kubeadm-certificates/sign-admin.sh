@@ -10,10 +10,10 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../../shell/load.sh"
-load kube
+load shell/kube/api
 
 main() {
-  [ -f "$PKI/ca.key" ] || exit 75
+  [ -f "$PKI/ca.key" ] || exit "$TRY_NEXT_MACHINE"
   kube_require_here
   begin "signing the administrator's certificate"
   # The group is the one that `kubeadm init` binds to cluster-admin for its own admin.conf.

@@ -10,10 +10,10 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
 . "$here/../../shell/load.sh"
-load node kube
+load shell/kube/node shell/kube/api
 
 main() {
-  node_is_member || exit 75
+  node_is_member || exit "$TRY_NEXT_MACHINE"
   kube_require_here
   begin "making the credentials to join with"
   # By its usual path kubeadm would ask at the address in upload.yaml instead, which is another machine's.

@@ -1,10 +1,11 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../../machine/machine";
-import { takeNames, takenNames } from "../../machine/names";
-import { formerly } from "../../values/identity";
-import { type Problem, problemText, withoutTrace } from "../../values/problems";
+import { aliasOfType } from "../../util/aliases";
+import { refuseProblems } from "../../util/errors";
+import type { Problem } from "../../util/problems";
+import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../machine";
+import { takeNames, takenNames } from "../names";
 import { AwsBalancer } from "./balancer";
 import { AwsBastion } from "./bastion";
 import { awsProblems } from "./checks";
@@ -33,7 +34,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
   constructor(name: string, args: AwsMachinesArgs, opts?: pulumi.ComponentResourceOptions) {
     const taken = { word: "machines", name, parent: opts?.parent, names: machineNames(name, args) };
     const problems = [...awsProblems(args, ""), ...takenNames(taken), ...lengthProblems(name)];
-    if (problems.length > 0) throw withoutTrace(new pulumi.RunError(problemText(problems)));
+    refuseProblems(problems);
     takeNames(taken);
     const { cluster, zones, networkLoadBalancer, image = awsDefaults.image, tags = {} } = args;
     const placed = place(args);
@@ -41,7 +42,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       "kubeadm-ha:index:AwsMachines",
       name,
       { cluster, zones, image, machines: placed.map(plainly) },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:machines:AwsMachines")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:AwsMachines")),
     );
     const guard = new AwsGuard(name, args, this);
     const parent = { parent: this, dependsOn: guard.passed };

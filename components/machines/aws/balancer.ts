@@ -1,8 +1,8 @@
 import * as lb from "@pulumi/aws/lb";
 import * as route53 from "@pulumi/aws/route53";
 import * as pulumi from "@pulumi/pulumi";
-import { formerly } from "../../values/identity";
-import { apiPort } from "../../values/ports";
+import { aliasOfType } from "../../util/aliases";
+import { apiPort } from "../../util/ports";
 import { balancerName } from "./names";
 import type { AwsBalancerOptions } from "./options";
 import { AwsScheme } from "./options";
@@ -38,7 +38,7 @@ export class AwsBalancer extends pulumi.ComponentResource {
       "kubeadm-ha:index:AwsBalancer",
       name,
       { scheme, dnsName, targets: Object.keys(targets) },
-      pulumi.mergeOptions(opts, formerly("kubeadm-ha:machines:AwsBalancer")),
+      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:AwsBalancer")),
     );
     const parent = { parent: this };
     const physical = balancerName(cluster);

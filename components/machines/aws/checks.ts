@@ -1,5 +1,5 @@
-import { isDnsName } from "../../values/addresses";
-import { type Check, checks, type Problem } from "../../values/problems";
+import { isDnsName } from "../../util/addresses";
+import { type Check, checks, type Problem } from "../../util/problems";
 import { architectureOf, imageSize, isInstanceType, isLargeEnough, isNitro } from "./images";
 import { networkProblems } from "./network-checks";
 import { type AwsMachinesArgs, awsDefaults } from "./options";

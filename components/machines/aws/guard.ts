@@ -1,12 +1,13 @@
 // Refuses changes that would stop or replace too many instances at once. EC2 does that without asking the cluster.
 
 import * as pulumi from "@pulumi/pulumi";
-import { judgeMembers } from "../../machine/changes";
-import { kindOf, type MachineArgs } from "../../machine/machine";
-import { type Member, type Members, membersSchema } from "../../machine/members";
+import { judgeMembers } from "../../membership/change-guards";
+import { type Member, type Members, membersSchema } from "../../membership/members";
 import { StateRecord } from "../../remote/record";
-import { knownValue } from "../../remote/sdk-internals";
-import { type Problem, problemText, withoutTrace } from "../../values/problems";
+import { refuseProblems } from "../../util/errors";
+import type { Problem } from "../../util/problems";
+import { knownValue } from "../../util/sdk-internals";
+import { kindOf, type MachineArgs } from "../machine";
 import { regionProblems } from "./checks";
 import type { AwsMachinesArgs, AwsRole } from "./options";
 import { place, placementOf } from "./placement";
@@ -52,8 +53,7 @@ export class AwsGuard {
   }
 
   private refuse(problems: Problem[]): void {
-    if (problems.length > 0)
-      throw withoutTrace(new pulumi.RunError(problemText(problems, `AwsMachines "${this.name}"`)));
+    refuseProblems(problems, `AwsMachines "${this.name}"`);
   }
 }
 

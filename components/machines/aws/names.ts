@@ -1,5 +1,5 @@
-import { placed } from "../../machine/machine-lists";
-import { type DerivedName, derived, namesOf } from "../../machine/names";
+import { placed } from "../machine-lists";
+import { type DerivedName, derived, namesOf } from "../names";
 import type { AwsMachinesArgs } from "./options";
 
 /** The names of the resources of machines that are called NAME, as far as they are made of those of the machines. */

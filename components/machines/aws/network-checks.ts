@@ -1,6 +1,6 @@
-import { parseCidr } from "../../values/addresses";
-import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, sshPort } from "../../values/ports";
-import type { Check } from "../../values/problems";
+import { parseCidr } from "../../util/addresses";
+import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, sshPort } from "../../util/ports";
+import type { Check } from "../../util/problems";
 import { type AwsMachinesArgs, AwsNat, AwsProtocol, AwsScheme, awsDefaults } from "./options";
 
 /** The VPC, its subnets, who may come in, and by which way SSH goes. */

@@ -1,5 +1,5 @@
 import ipaddr from "ipaddr.js";
-import type { AwsPlacement } from "../../machine/machine";
+import type { AwsPlacement } from "../machine";
 import { architectureOf } from "./images";
 import type { AwsMachine, AwsMachinesArgs, AwsRole } from "./options";
 import { awsDefaults } from "./options";

@@ -1,4 +1,4 @@
-import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, sshPort } from "../../values/ports";
+import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, sshPort } from "../../util/ports";
 import type { AwsMachinesArgs, AwsPodNetwork, AwsRole } from "./options";
 import { AwsScheme, awsDefaults } from "./options";
 

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { apiPort, sshPort } from "../../values/ports";
+import { apiPort, sshPort } from "../../util/ports";
 
 /** What a machine is told at its first boot. */
 export interface FirstBoot {

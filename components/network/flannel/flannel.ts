@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { familiesOf, rangesOf } from "../../kubeadm/ranges";
-import { type Family, rangeFamily } from "../../values/addresses";
-import { fingerprint } from "../../values/fingerprint";
+import { type Family, rangeFamily } from "../../util/addresses";
+import { fingerprint } from "../../util/fingerprint";
 
 /** What the flannel manifest depends on. */
 export interface FlannelValues {

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { kubernetes, labEnvironment, root } from "../../support/place";
 import { type Ended, output, run } from "../../support/process";
 import { newSshKey } from "../../support/ssh-key";
@@ -64,7 +64,7 @@ export class MadeByHand {
   /** `kubeadm-ha adopt` of one of its control planes. */
   adopt(host: string): Promise<Ended> {
     const words = ["adopt", "--stack", this.lab.stack, "--identity", join(this.files, "client"), host];
-    return run(["node", "dist/commands/main.js", ...words], {
+    return run(["node", "dist/cli/main.js", ...words], {
       cwd: root,
       env: { ...this.env, PATH: `${join(this.files, "bin")}:${this.env.PATH}` },
       deadline: 200,

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { readLabFacts } from "../../../lab/machines/facts";
-import { killContainers, removeContainer } from "../../support/container";
+import { killContainers, removeContainer } from "../../support/cluster/container";
 import { output, poll, type RunOptions } from "../../support/process";
 
 /** A key pair in OpenSSH's form. */

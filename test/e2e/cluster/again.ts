@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 
 /** What the first run needed; nobody is dialled more often than that. */
 export function isDoneOnce(lab: Lab, dials: Record<string, number>): void {

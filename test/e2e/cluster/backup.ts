@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 
 /** What a machine with a member of etcd does where backups are configured; the timer runs the same service. */
 export function savesEtcd(lab: Lab): void {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 import { pause, poll } from "../../support/process";
 import type { EchoPod } from "./echo";
 import { isObserved, journal } from "./journal";

@@ -1,4 +1,4 @@
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { flannelImage } from "../../support/place";
 
 /** A pod that says the name of its node to whoever connects to port 8080, and then logs a line. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Lab } from "../../support/lab";
-import { askMeanwhile } from "../../support/probe";
+import type { Lab } from "../../support/cluster/lab";
+import { askMeanwhile } from "../../support/cluster/probe";
 import { poll } from "../../support/process";
 import { states } from "./balancer";
 import { isWhole } from "./kubernetes";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Any, Lab } from "../../support/lab";
-import { expectUnnoticed, trafficDuring } from "../../support/traffic";
+import type { Any, Lab } from "../../support/cluster/lab";
+import { expectUnnoticed, trafficDuring } from "../../support/cluster/traffic";
 import { everyBackEndIsUp } from "./balancer";
 import { deployEcho } from "./echo";
 import { hasVoters } from "./members";

@@ -1,4 +1,4 @@
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { type Ended, run } from "../../support/process";
 
 /** A client without a name. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 
 /** Remembers where the journal of a service is; gives what reads on from there. */
 export async function journal(lab: Lab, machine: string, service: string): Promise<() => Promise<string>> {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { kubernetes } from "../../support/place";
 import { poll } from "../../support/process";
 import { hasVoters } from "./members";

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 
 /** Holds when exactly these are members of etcd, each started, a voter, and healthy, and each says the same of all. */
 export async function hasVoters(lab: Lab, names: string[]): Promise<void> {

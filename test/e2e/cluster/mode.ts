@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 
 /** What becomes of a living cluster for which the other way to share certificates is configured. */
 export function refusesMode(lab: Lab, other: string): void {

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import tls from "node:tls";
 import { expect, test } from "vitest";
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { poll } from "../../support/process";
 import { auditLines, flagsOf, nobody, privilegedPod } from "./hardening";
 

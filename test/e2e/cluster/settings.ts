@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect } from "node:tls";
 import { expect, test } from "vitest";
-import type { Any, Lab } from "../../support/lab";
-import { type Answers, askMeanwhile, mostRefused } from "../../support/probe";
+import type { Any, Lab } from "../../support/cluster/lab";
+import { type Answers, askMeanwhile, mostRefused } from "../../support/cluster/probe";
 
 const policy = `apiVersion: audit.k8s.io/v1
 kind: Policy

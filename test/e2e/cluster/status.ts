@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { Report } from "../../../commands/status/report";
-import { command } from "../../support/command";
-import type { Lab } from "../../support/lab";
+import type { Report } from "../../../cli/status/report";
+import { command } from "../../support/cluster/command";
+import type { Lab } from "../../support/cluster/lab";
 import { poll } from "../../support/process";
 
 /** What `kubeadm-ha status` says of the stack, and how it ended. */

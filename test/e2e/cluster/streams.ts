@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 import { poll, Running } from "../../support/process";
 import { type EchoPod, echoNamespace } from "./echo";
 

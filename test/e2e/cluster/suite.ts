@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe } from "vitest";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 import { isDoneOnce } from "./again";
 import { balances } from "./balancer";
 import { deployEcho, type EchoPod } from "./echo";

@@ -4,7 +4,7 @@ import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { expect, test } from "vitest";
 import { signClient } from "../../../components/pki/sign";
 import { type Authority, newAuthority } from "../../support/authority";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 
 /** What somebody brings whose authorities are all of one root. */
 export interface Brought {

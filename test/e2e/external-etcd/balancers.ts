@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Any, Lab } from "../../support/lab";
-import { askMeanwhile } from "../../support/probe";
+import type { Any, Lab } from "../../support/cluster/lab";
+import { askMeanwhile } from "../../support/cluster/probe";
 import { output, poll, type Running } from "../../support/process";
 import type { EchoPod } from "../cluster/echo";
 import { journal } from "../cluster/journal";

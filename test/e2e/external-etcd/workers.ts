@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { pause, poll } from "../../support/process";
 import { logins } from "../cluster/again";
 

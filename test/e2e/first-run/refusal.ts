@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 
 /** Runs an `up` that has to fail, and returns its output. */
 export async function refusedUp(lab: Lab, ...args: string[]): Promise<string> {

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { poll, Running } from "../../support/process";
-import { stepText } from "../../support/step";
+import { stepText } from "../../support/shell/step";
 import { hasVoters } from "../cluster/members";
 import { shows } from "../interruptions/interrupt";
 import { type Belongings, isSettled } from "../interruptions/settled";

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { poll, type Running } from "../../support/process";
 import { oneBackEndIsDown } from "../cluster/balancer";
 import { hasVoters } from "../cluster/members";

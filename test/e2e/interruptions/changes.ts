@@ -1,4 +1,4 @@
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { connectionCut, diskFull, engineKilled, type Fault, machineKilled, memoryFull, packetsDropped } from "./faults";
 import { begun, halfDone, joined, type Moment, shows } from "./interrupt";
 import type { Interrupted, Interruption } from "./run";

@@ -1,4 +1,4 @@
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 import { pause, type Running } from "../../support/process";
 
 /** What goes wrong while a run is under way. */

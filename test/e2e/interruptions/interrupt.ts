@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 import { type Ended, poll, type Running } from "../../support/process";
 
 /** Whether a run has come so far; fails as long as it has not. */

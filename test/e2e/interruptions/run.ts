@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from "vitest";
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 import type { Ended } from "../../support/process";
 import type { Fault } from "./faults";
 import { interrupted, type Moment } from "./interrupt";

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { packageSources } from "../../../components/software/files";
-import { InstallMode } from "../../../components/software/options";
-import { below } from "../../../components/values/shell-words";
-import type { Lab } from "../../support/lab";
+import { InstallMode } from "../../../components/host/options";
+import { packageSources } from "../../../components/host/software-files";
+import { prefixPaths } from "../../../components/util/shell-words";
+import type { Lab } from "../../support/cluster/lab";
 import { kubernetes, minor } from "../../support/place";
-import { stepText } from "../../support/step";
+import { stepText } from "../../support/shell/step";
 
 const components = join(__dirname, "../../../components");
 const folder = `/srv/kubernetes/v${minor}/rpm`;
@@ -34,14 +34,14 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
       containerdKeyFingerprint: fingerprint,
     };
     const input = stepText(
-      "software/stage.sh",
-      below("software", {
+      "host/install.sh",
+      prefixPaths("software", {
         way: "packages\n",
         "sources.env": packageSources(install),
         "images.env": "IMAGE_REPOSITORY=registry.k8s.io\nETCD_TAG=3.6.16-0\n",
         "containerd-2.toml": "version = 2\n",
         "containerd-3.toml": "version = 3\n",
-        "05-kubeadm-ha.conf": readFileSync(join(components, "software/units/05-kubeadm-ha.conf"), "utf8"),
+        "05-kubeadm-ha.conf": readFileSync(join(components, "host/units/05-kubeadm-ha.conf"), "utf8"),
       }),
     );
     const said = await lab.on(machine, `{ bash -s -- ${kubernetes} && echo DONE; } 2>&1 || true`, {

@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { releaseOf } from "../../../components/cluster/versions";
-import { proxyFiles } from "../../../components/values/proxy";
-import type { Lab } from "../../support/lab";
+import { releaseOf } from "../../../components/kubeadm/versions/supported";
+import { proxyFiles } from "../../../components/util/proxy";
+import type { Lab } from "../../support/cluster/lab";
 import { kubernetes } from "../../support/place";
 import { output } from "../../support/process";
-import { stepText } from "../../support/step";
+import { stepText } from "../../support/shell/step";
 import type { Mirror } from "./mirror";
 
 /** etcd for a machine of its own, from an archive as its releases have it. ROOT is what the mirror has. */
@@ -28,7 +28,7 @@ export function installsEtcd(lab: Lab, machine: string, root: string, mirror: ()
 
   const prepare = (sum: string) => {
     const settings = proxyFiles({ http: mirror().proxy });
-    const input = stepText("software/etcd.sh", settings);
+    const input = stepText("host/install-etcd.sh", settings);
     return lab.on(machine, `bash -s -- archive ${address} ${sum} 2>&1 || true`, { input, deadline: 120 });
   };
 

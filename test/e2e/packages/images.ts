@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import releases from "../../../components/cluster/releases.json";
-import type { Any } from "../../support/lab";
+import releases from "../../../components/kubeadm/versions/releases.json";
+import type { Any } from "../../support/cluster/lab";
 import { minor } from "../../support/place";
 import { output } from "../../support/process";
 

@@ -10,9 +10,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { minorOf } from "../../../components/cluster/versions";
+import { minorOf } from "../../../components/util/versions";
 import { output } from "../../support/process";
-import { newSigningKey } from "../../support/signing-key";
+import { newSigningKey } from "../../support/shell/signing-key";
 
 /** A package as the repository has it. */
 interface Package {

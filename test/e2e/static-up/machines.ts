@@ -1,8 +1,8 @@
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { renderStep } from "../../../components/remote/render";
 import { shellSources } from "../../../components/remote/sources";
 import { labInstall, labOptions } from "../../../lab/machines/facts";
-import type { Any, Lab } from "../../support/lab";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { labEnvironment } from "../../support/place";
 import { output } from "../../support/process";
 import { newSshKey } from "../../support/ssh-key";
@@ -37,8 +37,8 @@ export async function provideMachines(
       env,
       deadline: 200,
       input: renderStep({
-        script: "lab/container.sh",
-        sources: shellSources("lab/container.sh", { path: join(__dirname, "../../../lab/machines"), as: "lab" }),
+        script: "lab/machines/container.sh",
+        sources: shellSources("lab/machines/container.sh"),
         input,
         deadline: 180,
       }),

@@ -1,4 +1,4 @@
-import type { Lab } from "../../support/lab";
+import type { Lab } from "../../support/cluster/lab";
 import { echoNamespace, echoPod } from "../cluster/echo";
 
 const name = "application";

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect } from "vitest";
-import releases from "../../../components/cluster/releases.json";
-import { minorOf } from "../../../components/cluster/versions";
-import type { Any, Lab } from "../../support/lab";
+import releases from "../../../components/kubeadm/versions/releases.json";
+import { minorOf } from "../../../components/util/versions";
+import type { Any, Lab } from "../../support/cluster/lab";
 import { root } from "../../support/place";
 import { output } from "../../support/process";
 

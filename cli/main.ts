@@ -1,0 +1,56 @@
+#!/usr/bin/env node
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { refuseStaleBuild } from "../components/util/stale-build";
+import { adopt } from "./adopt/adopt";
+import { backup } from "./backup/backup";
+import type { Command } from "./command";
+import { defrag } from "./defrag/defrag";
+import { drill } from "./drill/drill";
+import { picture } from "./picture/picture";
+import { plan } from "./plan/plan";
+import { restore } from "./restore/restore";
+import { status } from "./status/status";
+
+/** The verbs by name, in the order in which they are listed. */
+const commands: Record<string, Command> = { plan, picture, status, backup, restore, defrag, drill, adopt };
+
+const help = () =>
+  [
+    "usage: kubeadm-ha VERB [ARGUMENT…]",
+    "",
+    ...Object.entries(commands).map(([name, { summary }]) => `  ${name.padEnd(10)} ${summary}`),
+    "",
+    "kubeadm-ha VERB --help says more of one; kubeadm-ha --version, which version this is.",
+    "",
+  ].join("\n");
+
+async function main([verb, ...args]: string[]): Promise<number> {
+  refuseStaleBuild();
+  if (verb === undefined || verb === "--help" || verb === "help") return print(help());
+  if (verb === "--version") return print(`${ownVersion()}\n`);
+  if (!Object.hasOwn(commands, verb))
+    throw new Error(`there is no verb "${verb}"; expected one of: ${Object.keys(commands).join(", ")}`);
+  if (args.includes("--help")) return print(commands[verb].usage);
+  return commands[verb].run(args);
+}
+
+/** Of the package that this is compiled into. */
+function ownVersion(): string {
+  return JSON.parse(readFileSync(join(__dirname, "../../package.json"), "utf8")).version;
+}
+
+function print(text: string): number {
+  process.stdout.write(text);
+  return 0;
+}
+
+main(process.argv.slice(2)).then(
+  (status) => {
+    process.exitCode = status;
+  },
+  (error: Error) => {
+    process.stderr.write(`error: ${error.message}\n`);
+    process.exitCode = 2;
+  },
+);

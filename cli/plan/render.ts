@@ -1,0 +1,29 @@
+import { columns } from "../printable";
+import type { Block } from "./page";
+
+/** A page in Markdown, as GitHub has it. */
+export function markdown(page: Block[]): string {
+  return `${page.map(markdownOf).join("\n\n")}\n`;
+}
+
+function markdownOf(block: Block): string {
+  if ("heading" in block) return `### ${block.heading}`;
+  if ("bold" in block) return `**${block.bold}**`;
+  if ("text" in block) return block.text.replaceAll("\n", "  \n");
+  const lines = block.rows.map((row) => `| ${row.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`);
+  return [lines[0], `|${"---|".repeat(block.rows[0].length)}`, ...lines.slice(1)].join("\n");
+}
+
+/** A page for a terminal. */
+export function table(page: Block[]): string {
+  return `${page.map(plainOf).join("\n\n")}\n`;
+}
+
+function plainOf(block: Block): string {
+  if ("heading" in block) return block.heading.replaceAll("`", "").toUpperCase();
+  if ("bold" in block) return `! ${block.bold.replaceAll("`", "")}`;
+  if ("text" in block) return block.text.replaceAll("`", "");
+  return columns(block.rows.map((row) => row.map((cell) => cell.replaceAll("`", ""))))
+    .map((line) => line.trimEnd())
+    .join("\n");
+}

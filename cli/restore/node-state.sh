@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# What the cluster knows of its machines and of how they are set up, kept over a restore: that is as it is now, not as
+# it was. Sourced, never run; whoever does has RESTORE, where it is kept.
+load shell/kube/api
+
+# Namespace and name.
+NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "kube-system kube-proxy"
+  "kube-system kubeadm-ha-nodes" "kube-system kubeadm-ha-settled" "kube-public cluster-info")
+# What runs in the version that the cluster has now; machines may have no image of an earlier one.
+NODE_STATE_ADDONS=(daemonset/kube-proxy deployment/coredns)
+
+node_state_save() {
+  local settings addon
+  poll 60 "the API to tell of its machines" node_state_save_nodes
+  mv "$RESTORE/nodes.yaml.new" "$RESTORE/nodes.yaml"
+  for settings in "${NODE_STATE_SETTINGS[@]}"; do
+    # shellcheck disable=SC2086  # two words
+    kube get configmap -o yaml -n $settings 2>/dev/null | node_state_strip >"$RESTORE/${settings/ /_}.yaml" || true
+  done
+  for addon in "${NODE_STATE_ADDONS[@]}"; do
+    kube -n kube-system get "$addon" \
+      -o "jsonpath=$addon {range .spec.template.spec.containers[0]}{.name}={.image}{end}{\"\\n\"}" 2>/dev/null || true
+  done >"$RESTORE/addons"
+}
+
+node_state_save_nodes() {
+  kube get nodes -o yaml >"$RESTORE/nodes.yaml.all" &&
+    node_state_strip <"$RESTORE/nodes.yaml.all" >"$RESTORE/nodes.yaml.new"
+}
+
+# Without what only the one object of then has.
+node_state_strip() {
+  sed -E '/^ +(resourceVersion|uid|creationTimestamp): /d'
+}
+
+node_state_restore() {
+  local node file addon image
+  mkdir -p "$RESTORE/nodes"
+  # One object a file: what is refused of one says nothing of the others.
+  awk -v dir="$RESTORE/nodes" '/^items:/ { on = 1; next } /^kind: List/ { on = 0 } !on { next }
+    /^- / { close(file); file = dir "/" ++n ".yaml" } { print substr($0, 3) >file }' "$RESTORE/nodes.yaml"
+  for file in "$RESTORE"/nodes/*.yaml "$RESTORE"/kube-*.yaml; do
+    [ ! -s "$file" ] || poll 60 "the API to take $(basename "$file")" node_state_restore_one "$file"
+  done
+  while read -r addon image; do
+    [ -z "$image" ] || [ -z "$(kube_query get "$addon" -n kube-system --ignore-not-found -o name)" ] ||
+      kube_retry set image "$addon" "$image" -n kube-system
+  done < <(cat "$RESTORE/addons" 2>/dev/null)
+  for node in $(kube_query get nodes -o 'jsonpath={.items[*].metadata.name}'); do
+    grep -qxE "    name: $node" "$RESTORE/nodes.yaml" || kube_retry delete node "$node" --ignore-not-found
+  done
+}
+
+# A Node whose machine is another one since cannot be changed into that one's.
+node_state_restore_one() {
+  kube replace -f "$1" >/dev/null 2>&1 || kube replace --force --grace-period=0 -f "$1" 2>&1
+}

@@ -1,0 +1,187 @@
+// The phases that create the cluster and add nodes to it.
+
+import * as pulumi from "@pulumi/pulumi";
+import { ControlPlane, type ControlPlaneArgs, Init } from "../../control-plane/control-plane";
+import {
+  discoveryFor,
+  KubeadmCertificates,
+  RevokeCredentials,
+} from "../../control-plane/kubeadm-certificates/kubeadm-certificates";
+import { identity } from "../../kubeadm/security";
+import type { Balancing } from "../../load-balancer/load-balancer";
+import { LoadBalancerKind } from "../../load-balancer/options";
+import { NodeAllowlist } from "../../membership/allowlist";
+import { teardown } from "../../membership/teardown";
+import { Cni, Network } from "../../network/network";
+import { discovery } from "../../pki/discovery";
+import { EncryptionKeys } from "../../pki/encryption-keys";
+import { Inventory } from "../../remote/inventory";
+import type { RolloutRole } from "../../rollout/rollout";
+import { Worker, workerFiles } from "../../workers/workers";
+import { backupFiles } from "../backup";
+import type { EtcdOnMachines } from "../etcd";
+import type { Cluster, ClusterPki, Hosts } from "./prepare";
+
+/** The results of the phases so far. Each phase names those that it needs. */
+export interface Created {
+  hosts: Hosts;
+  pki: ClusterPki;
+  etcd: EtcdOnMachines | undefined;
+  balancers: Balancing;
+  controlPlane: {
+    /** What all control-plane nodes are configured with. */
+    args: ControlPlaneArgs;
+    members: ControlPlane[];
+    init: Init;
+  };
+  network: Network[];
+  joined: {
+    /** Each resolves when its node has joined. */
+    controlPlanes: pulumi.Output<string>[];
+    workers: RolloutRole;
+    /** Every node, as a dependency. */
+    nodes: pulumi.Resource[];
+    allowlist: NodeAllowlist;
+    /** For an administrator. A secret. */
+    kubeconfig: pulumi.Output<string>;
+  };
+}
+
+/** Runs `kubeadm init`. Registers each node's removal first, so that a destroy also cleans up a failed creation. */
+export function initControlPlane(
+  cluster: Cluster,
+  { hosts, pki, etcd, balancers }: Pick<Created, "hosts" | "pki" | "etcd" | "balancers">,
+): Created["controlPlane"] {
+  const { name, options, controlPlanes: machines, endpoint, alsoAt, namespaces, generation, removals, opts } = cluster;
+  const names = cluster.encryptionKeys.filter((key) => key !== identity);
+  const args: ControlPlaneArgs = {
+    ...{ endpoint, alsoAt, options },
+    backup: backupFiles(options.backup, cluster.install, options.certificates),
+    software: hosts.files.controlPlane,
+    pki: pulumi.all([pki.files, etcd?.certificates.client]).apply(([files, client]) => ({ ...files, ...client })),
+    etcdEndpoints: etcd?.cluster.endpoints ?? options.etcdEndpoints,
+    etcdTag: cluster.release.etcd,
+    encryptionKeys: new EncryptionKeys(`${name}-pki-encryption`, { names }, opts).keys,
+  };
+  const members = machines.map((machine, i) => {
+    const { host } = hosts.controlPlanes[i];
+    return new ControlPlane(`${name}-${machine.name}`, { ...args, machine, namespaces, host, removals }, opts);
+  });
+  const { loadBalancers, shared, leaves } = balancers;
+  // If `protect` refuses a destroy, the load balancers must still be running.
+  const before = [...members.map(({ leave }) => leave), ...loadBalancers, ...(shared ? [shared] : []), ...leaves];
+  // A CA that kubeadm creates is not known yet.
+  const marked = { machines, before, caCertificate: pki.signer && pki.caCertificate };
+  const marker = teardown("teardown", name, marked, { ...opts, protect: options.protect });
+  // The other hosts may still be installing their software.
+  const dependsOn = [hosts.controlPlanes[0].software, ...loadBalancers, ...(etcd ? [etcd.cluster] : []), marker];
+  const init = new Init(name, { ...args, machines, namespaces, generation }, { ...opts, dependsOn });
+  return { args, members, init };
+}
+
+/** Installs flannel, unless the user brings a CNI. */
+export function installNetwork(
+  cluster: Cluster,
+  { hosts, pki, controlPlane }: Pick<Created, "hosts" | "pki" | "controlPlane">,
+): Network[] {
+  if (cluster.cni !== Cni.Flannel) return [];
+  const { controlPlanes: machines, endpoint, podCidr, install, release } = cluster;
+  const args = {
+    ...{ machines, endpoint, podCidr, install },
+    caCertificate: pki.caCertificate,
+    generation: cluster.options.generation,
+    image: release.flannel,
+    pluginImage: release.flannelPlugin,
+    softwareFiles: hosts.files.worker,
+    software: [...hosts.controlPlanes, ...hosts.workers].map(({ software }) => software),
+  };
+  return [new Network(`${cluster.name}-network`, args, { ...cluster.opts, dependsOn: controlPlane.init })];
+}
+
+/** Joins all control-plane nodes and workers. A node that is a member already is left as it is. */
+export function joinNodes(
+  cluster: Cluster,
+  { hosts, pki, controlPlane, network }: Pick<Created, "hosts" | "pki" | "controlPlane" | "network">,
+): Created["joined"] {
+  const { name, options, controlPlanes, nodes, endpoint, namespaces, removals, opts } = cluster;
+  const { caCertificate } = pki;
+  const { init, members } = controlPlane;
+  const listed = { caCertificate, generation: options.generation, controlPlanes, nodes };
+  const allowlist = new NodeAllowlist(`${name}-admission`, listed, { ...opts, dependsOn: init });
+  // Pulumi runs a limited number of steps at once. If joins waited on the machines instead, they could take every slot.
+  const joinable = [init, allowlist, ...network];
+  const { kubeconfig, discoveryOf, shared } = joinCredentials(cluster, { hosts, pki, controlPlane });
+  recordInventory(cluster, kubeconfig);
+
+  const joined = members.map((member, i) =>
+    member.join([...joinable, hosts.controlPlanes[i].software, ...(shared ? [shared.downloads[i]] : [])]),
+  );
+  // kubeadm does not retry some requests, and NGINX may send them to an API server that is not ready yet.
+  const servers = options.loadBalancer?.kind === LoadBalancerKind.Nginx ? members : [];
+  const common = {
+    controlPlanes,
+    endpoint,
+    caCertificate,
+    namespaces,
+    software: hosts.files.worker,
+    options,
+    removals,
+  };
+  const pooled = cluster.workerPools.flatMap((pool) => pool.machines.map((machine) => ({ pool, machine })));
+  const workers = pooled.map(({ pool, machine }, i) => {
+    const dependsOn = [...joinable, hosts.workers[i].software, ...(shared ? [shared.uploaded] : []), ...servers];
+    const args = { ...common, machine, pool, discovery: discoveryOf(machine.name) };
+    return new Worker(`${name}-${machine.name}`, args, { ...opts, dependsOn });
+  });
+  const all = [...members, ...workers];
+  if (shared)
+    new RevokeCredentials(`${name}-credentials`, { machines: controlPlanes, shared }, { ...opts, dependsOn: all });
+
+  const machines = cluster.workers.map((machine, i) => ({ machine, files: workers[i].files }));
+  return {
+    controlPlanes: joined,
+    workers: { machines, shared: workerFiles(common) },
+    nodes: all,
+    allowlist,
+    kubeconfig,
+  };
+}
+
+interface Credentials {
+  kubeconfig: pulumi.Output<string>;
+  /** The kubeconfig with which a worker's kubelet requests its certificate. A secret. */
+  discoveryOf(worker: string): pulumi.Output<string>;
+  /** Present if kubeadm shares the certificates. They are revoked when all nodes have joined. */
+  shared?: KubeadmCertificates;
+}
+
+function joinCredentials(
+  { name, options, controlPlanes: machines, workers, endpoint, generation, opts }: Cluster,
+  { hosts, pki: { signer, caCertificate }, controlPlane }: Pick<Created, "hosts" | "pki" | "controlPlane">,
+): Credentials {
+  if (signer) return { kubeconfig: signer.kubeconfig, discoveryOf: discovery(signer, { clusterName: name, endpoint }) };
+  const args = {
+    ...{ machines, workers, endpoint, options, generation, caCertificate, clusterName: name },
+    hosts: hosts.controlPlanes.map(({ software }) => software),
+    etcdEndpoints: controlPlane.args.etcdEndpoints,
+  };
+  const shared = new KubeadmCertificates(`${name}-sharing`, args, { ...opts, dependsOn: controlPlane.init });
+  return {
+    kubeconfig: shared.kubeconfig,
+    discoveryOf: (worker) => discoveryFor(worker, args, shared.credentials),
+    shared,
+  };
+}
+
+/** Stores the machines in the state, where the `kubeadm-ha` command finds them. */
+function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>): void {
+  const { name, controlPlanes, workers, loadBalancers, etcdMachines } = cluster;
+  const { kubernetesVersion, etcdEndpoints } = cluster.options;
+  const machines = {
+    "control-plane": controlPlanes,
+    worker: workers,
+    "load-balancer": loadBalancers,
+    etcd: etcdMachines,
+  };
+  new Inventory(`${name}-inventory`, { name, kubernetesVersion, kubeconfig, etcdEndpoints, machines }, cluster.opts);
+}

@@ -1,0 +1,101 @@
+// The phases that need no API server.
+
+import type * as pulumi from "@pulumi/pulumi";
+import { ClusterCa } from "../../control-plane/kubeadm-certificates/cluster-ca";
+import type { Software } from "../../host/software";
+import { CertificateMode, type CertificateOptions } from "../../kubeadm/certificate-options";
+import { type Balancing, balance } from "../../load-balancer/load-balancer";
+import { Cni } from "../../network/network";
+import type { Authority } from "../../pki/authority";
+import { Pki } from "../../pki/pki";
+import type { Removals } from "../../remote/run-on-delete";
+import { backupFiles } from "../backup";
+import type { Endpoint } from "../endpoint";
+import { type EtcdOnMachines, etcdOnMachines } from "../etcd";
+import { nodeNetworks, nodeSoftware, type Prepared, prepareNodes } from "../hosts";
+import type { ClusterSpec } from "../validation/cluster-spec";
+
+/** What every phase receives. */
+export interface Cluster extends ClusterSpec, Endpoint {
+  removals: Removals;
+  /** The options of the cluster's children. They wait for the guards. */
+  opts: pulumi.ComponentResourceOptions;
+}
+
+/** The result of {@link prepareHosts}. */
+export interface Hosts {
+  /** The input files from which each role installs its software. */
+  files: ReturnType<typeof nodeSoftware>;
+  controlPlanes: Prepared<Software>[];
+  workers: Prepared<Software>[];
+}
+
+/** Prepares the operating system and installs the software, on all nodes at once. */
+export function prepareHosts(cluster: Cluster): Hosts {
+  const { name, release, install, opts } = cluster;
+  const { kubernetesVersion, imageRepository, endpointName } = cluster.options;
+  const args = { kubernetesVersion, release, install, imageRepository, endpointName };
+  const files = nodeSoftware(args);
+  const needs = nodeNetworks(cluster.stackedEtcd, cluster.cni === Cni.Flannel ? cluster.podCidr : undefined);
+  return {
+    files,
+    controlPlanes: prepareNodes(name, cluster.controlPlanes, files.controlPlane, args, opts, needs.controlPlane),
+    workers: prepareNodes(name, cluster.workers, files.worker, args, opts, needs.worker),
+  };
+}
+
+/** The result of {@link createPki}. */
+export interface ClusterPki {
+  /** The cluster CA's certificate in PEM. */
+  caCertificate: pulumi.Output<string>;
+  /** The same, followed by its issuers if it is an intermediate. */
+  trusted: pulumi.Output<string>;
+  /** What every control-plane node receives: PEM by path below `/etc/kubernetes/pki`. */
+  files: pulumi.Output<Record<string, string>>;
+  /** The CA of etcd, if the program creates it. */
+  etcd?: Authority;
+  /** Signs for administrators and workers. Absent if only the machines have the CA's key. */
+  signer?: Pki;
+}
+
+/** Creates the CAs: in the program, or with kubeadm on the first control-plane node. */
+export function createPki(cluster: Cluster, hosts: Hosts): ClusterPki {
+  const { name, options, endpoint, generation, opts } = cluster;
+  const { mode, ...signing }: CertificateOptions = options.certificates ?? {};
+  if (mode === CertificateMode.Kubeadm) {
+    const args = { machines: cluster.controlPlanes, endpoint, options, generation };
+    const ready = { ...opts, dependsOn: hosts.controlPlanes[0].software };
+    const { caCertificate } = new ClusterCa(`${name}-authority`, args, ready);
+    const files = caCertificate.apply((pem): Record<string, string> => ({ "ca.crt": pem }));
+    return { caCertificate, trusted: caCertificate, files };
+  }
+  const { protect, authorities } = options;
+  const externalEtcd = cluster.etcdMachines.length > 0;
+  const args = { endpoint, clusterName: name, ...signing, protect, externalEtcd, authorities };
+  const signer = new Pki(`${name}-pki`, args, opts);
+  const { caCertificate, trusted, files, etcd } = signer;
+  return { caCertificate, trusted, files, etcd, signer };
+}
+
+/** Creates an external etcd, if it has machines. `former` are the URNs of its certificates in version 0.1. */
+export function createEtcd(
+  cluster: Cluster,
+  pki: ClusterPki,
+  former: pulumi.Input<string>[],
+): EtcdOnMachines | undefined {
+  const { etcdMachines: machines, install, generation, removals } = cluster;
+  if (machines.length === 0) return undefined;
+  const { backup, certificates, etcd, protect, security } = cluster.options;
+  const settings = { options: etcd, tlsMinVersion: security?.tlsMinVersion, certificates, protect, generation };
+  const files = backupFiles(backup, install, certificates);
+  const args = { ...settings, machines, install, backup: files, authority: pki.etcd, former, removals };
+  return etcdOnMachines(cluster.name, args, cluster.opts);
+}
+
+/** Configures the load balancers. `kubeadm init` reaches its own API server through them. */
+export function createLoadBalancers(cluster: Cluster, pki: ClusterPki): Balancing {
+  const { loadBalancers: machines, controlPlanes, removals } = cluster;
+  const { proxy, timeSync } = cluster.install;
+  const args = { machines, controlPlanes, caCertificate: pki.trusted, proxy, timeSync, removals };
+  return balance(cluster.name, { ...cluster.options.loadBalancer, ...args }, cluster.opts);
+}

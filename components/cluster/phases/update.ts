@@ -1,0 +1,71 @@
+// The phases that follow the joins: update the running nodes, remove the unlisted ones, and verify the result.
+
+import * as pulumi from "@pulumi/pulumi";
+import { controlPlaneFiles, leaveStep } from "../../control-plane/control-plane";
+import { Membership } from "../../membership/membership";
+import { teardown } from "../../membership/teardown";
+import { NetworkCheck } from "../../network/verify";
+import { Rollout } from "../../rollout/rollout";
+import { exportedKubeconfig, warnIfUnreachable } from "../kubeconfig";
+import type { Created } from "./create";
+import type { Cluster } from "./prepare";
+
+/** Applies changed settings and new versions to the running machines. */
+export function rollOut(
+  cluster: Cluster,
+  { etcd, controlPlane: { args }, joined }: Pick<Created, "etcd" | "controlPlane" | "joined">,
+): Rollout {
+  const { options, encryptionKeys, namespaces } = cluster;
+  const machines = cluster.controlPlanes.map((machine) => ({ machine, files: controlPlaneFiles(args, machine) }));
+  return new Rollout(
+    `${cluster.name}-rollout`,
+    {
+      etcd: etcd?.rollout,
+      controlPlanes: { machines, shared: controlPlaneFiles(args) },
+      workers: joined.workers,
+      kubernetesVersion: options.kubernetesVersion,
+      pki: args.pki,
+      encryptionKeys,
+      namespaces,
+      maxUnavailable: options.upgrade?.maxUnavailable,
+    },
+    { ...cluster.opts, dependsOn: [...joined.nodes, ...(etcd ? [etcd.members] : [])] },
+  );
+}
+
+/** Sets labels and taints, and removes the nodes that are no longer listed. */
+export function reconcileMembership(
+  { name, options, controlPlanes, workerPools: pools, schedulable, stackedEtcd, opts }: Cluster,
+  { pki, controlPlane, joined, rollout }: Pick<Created, "pki" | "controlPlane" | "joined"> & { rollout: Rollout },
+): Membership {
+  const leave = leaveStep(controlPlane.args);
+  const args = { controlPlanes, pools, schedulable, stackedEtcd, leave, allowlistRevision: joined.allowlist.revision };
+  const membership = new Membership(
+    `${name}-roster`,
+    args,
+    pulumi.mergeOptions(opts, { dependsOn: rollout.lastSteps }),
+  );
+  // After a failed update, the cluster may still have nodes of the last complete one. A destroy must mark those too.
+  const marked = { machines: controlPlanes, before: [membership], caCertificate: pki.caCertificate };
+  teardown("teardownUnlisted", name, marked, { ...opts, protect: options.protect });
+  return membership;
+}
+
+/** Checks pod traffic, cluster DNS and the exported kubeconfig. Returns that kubeconfig. */
+export function verify(
+  { name, options: { kubeconfigEndpoint }, controlPlanes, nodes, cni, dnsDomain, generation, opts }: Cluster,
+  created: Pick<Created, "pki" | "controlPlane" | "network" | "joined"> & { membership: Membership },
+  component: pulumi.Resource,
+): { kubeconfig: pulumi.Output<string>; checked?: pulumi.Output<void> } {
+  const { pki, controlPlane, network, joined, membership } = created;
+  const exported = exportedKubeconfig(joined.kubeconfig, kubeconfigEndpoint);
+  const repeatOn = [...network.map(({ revision }) => revision), kubeconfigEndpoint ?? "", generation];
+  const args = { controlPlanes, nodes, cni, dnsDomain, caCertificate: pki.caCertificate, repeatOn };
+  const check = new NetworkCheck(`${name}-network-check`, args, { ...opts, dependsOn: membership });
+  return {
+    // Users of the kubeconfig wait for every control-plane node. It is unknown until the cluster exists, or a
+    // Kubernetes provider would try to connect in a preview.
+    kubeconfig: pulumi.all([exported, controlPlane.init.init.id, ...joined.controlPlanes]).apply(([text]) => text),
+    checked: warnIfUnreachable(exported, check.ran, component),
+  };
+}

@@ -1,0 +1,50 @@
+import type { Problem } from "../../util/problems";
+import { awsFitProblems } from "./aws";
+import { backupProblems } from "./backup";
+import { certificateProblems } from "./certificates";
+import { componentConfigProblems } from "./component-configs";
+import { endpointProblems } from "./endpoint";
+import { etcdProblems } from "./etcd";
+import { etcdEndpointProblems } from "./etcd-endpoints";
+import { familyProblems } from "./families";
+import { unknownNameProblems } from "./flag-names";
+import { flagProblems } from "./flags";
+import { installProblems } from "./install";
+import { machineProblems } from "./machines";
+import { networkProblems } from "./network";
+import { nodeProblems } from "./nodes";
+import { optionProblems } from "./options";
+import type { ClusterPlan, Paths } from "./plan";
+import { podProblems } from "./pods";
+import { nameProblems } from "./resource-names";
+import { securityProblems } from "./security";
+import { workerProblems } from "./workers";
+
+const checks = [
+  machineProblems,
+  nameProblems,
+  nodeProblems,
+  endpointProblems,
+  etcdProblems,
+  etcdEndpointProblems,
+  backupProblems,
+  installProblems,
+  optionProblems,
+  flagProblems,
+  podProblems,
+  componentConfigProblems,
+  securityProblems,
+  networkProblems,
+  familyProblems,
+  workerProblems,
+  certificateProblems,
+  awsFitProblems,
+];
+
+/** Everything that semantic checks find; whoever read the input has checked it against a schema. Pure. */
+export function validate(plan: ClusterPlan, paths: Paths): Problem[] {
+  const problems = checks.flatMap((check) => check(plan, paths));
+  // Nobody has to know what is refused for another reason.
+  const isRefused = (at: string) => problems.some(({ path }) => at === path || at.startsWith(`${path}.`));
+  return [...problems, ...unknownNameProblems(plan, paths).filter(({ path }) => !isRefused(path))];
+}

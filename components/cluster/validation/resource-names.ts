@@ -1,0 +1,70 @@
+import { CertificateMode } from "../../kubeadm/certificate-options";
+import { encryptionKeys, identity } from "../../kubeadm/security";
+import { type MachineLists, placedMachines } from "../../machines/machine-lists";
+import { type DerivedName, derived, type GivenName, namesOf } from "../../machines/names";
+import type { Problem } from "../../util/problems";
+import type { ClusterPlan, Paths } from "./plan";
+
+/**
+ * The names of a cluster's resources that are made of names that somebody gave: of each kind the shortest, for what is
+ * below it, or called the same with a word more, is another's where that is. Pure.
+ */
+export function clusterNames(cluster: string, plan: ClusterPlan, paths: Paths): DerivedName[] {
+  const { controlPlanes, loadBalancers, etcd, workerPools, options } = plan;
+  const machines = (lists: Partial<MachineLists<{ name: string }>>) =>
+    namesOf(placedMachines({ ...noMachines, ...lists }, paths.machines));
+  const keys = encryptionKeys(options.security).map((given, i) => ({
+    path: `${paths.options}security.encryption.keys[${i}]`,
+    given,
+  }));
+  const of = (kind: string, names: GivenName[], before: string, after?: string) =>
+    derived(kind, `${cluster}${before}`, names, after);
+  const where = (holds: boolean, names: DerivedName[]) => (holds ? names : []);
+
+  const hosts = machines({ controlPlanes, etcd, workerPools });
+  return [
+    ...of("Host", hosts, ""),
+    ...of("Rollout", hosts, "-rollout"),
+    ...where(keys.length > 1, of("Rollout", machines({ controlPlanes }), "-rollout", "-key")),
+    ...of("EtcdCertificates", machines({ etcd }), "-etcd-pki"),
+    ...of("LoadBalancer", machines({ loadBalancers }), ""),
+    ...where(
+      options.loadBalancer?.virtualAddress !== undefined,
+      of("VirtualAddress", machines({ loadBalancers }), "-virtual-address"),
+    ),
+    ...where(
+      options.certificates?.mode === CertificateMode.Kubeadm,
+      of("KubeadmCertificates", machines({ controlPlanes }), "-sharing"),
+    ),
+    ...of(
+      "EncryptionKeys",
+      keys.filter(({ given }) => given !== identity),
+      "-pki-encryption",
+    ),
+    ...["", "-roster", ...(etcd.length > 0 ? ["-etcd"] : [])].map((part) => ({
+      kind: "Command",
+      name: `${cluster}${part}-dissolve`,
+      path: "name",
+      given: cluster,
+    })),
+  ];
+}
+
+const noMachines = { controlPlanes: [], loadBalancers: [], etcd: [], workerPools: [] };
+
+/** Names that are different, and would come to the same resource. */
+export function nameProblems(plan: ClusterPlan, paths: Paths): Problem[] {
+  const first = new Map<string, DerivedName>();
+  return clusterNames("<cluster>", plan, paths).flatMap((each) => {
+    const { kind, name, given, path } = each;
+    const other = first.get(`${kind} ${name}`);
+    if (other === undefined) first.set(`${kind} ${name}`, each);
+    // What is there twice is refused as such.
+    if (other === undefined || other.given === given) return [];
+    const owner = path.replace(/\.name$/, "");
+    const message =
+      `"${other.given}" and "${given}" of ${owner} would both have the resource "${name}"; give one of them another ` +
+      "name";
+    return [{ path: other.path, message }];
+  });
+}

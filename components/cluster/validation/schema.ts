@@ -1,0 +1,141 @@
+import { z } from "zod";
+import { ContainerdSource, InstallMode } from "../../host/options";
+import { CertificateMode, KeyAlgorithm } from "../../kubeadm/certificate-options";
+import { AutoCompactionMode } from "../../kubeadm/etcd-options";
+import { CloudProvider, HostPathType, PatchType } from "../../kubeadm/options";
+import { loadBalancerSchema } from "../../load-balancer/schema";
+import { Cni } from "../../network/network";
+import { proxySchema } from "../../util/proxy";
+import { securitySchema } from "./security-schema";
+
+const text = z.string();
+const texts = z.record(text, text).optional();
+const volume = z.strictObject({
+  name: text,
+  hostPath: text,
+  mountPath: text,
+  readOnly: z.boolean().optional(),
+  pathType: z.enum(HostPathType).optional(),
+});
+const component = z
+  .strictObject({ extraArgs: texts, extraVolumes: z.array(volume).optional(), extraEnvs: texts })
+  .optional();
+const anyFields = z.record(text, z.any()).optional();
+
+/** Options of that schema that outputs may be given for, whichever component has them. */
+export const laterOptions = [
+  /^install\.registries\[\d+\]\.(ca|username|password)$/,
+  /^backup\.(copyTo\.\w+|recipients(\[\d+\])?)$/,
+  /^extraSans(\[\d+\])?$/,
+  /^(endpointName|kubeconfigEndpoint)$/,
+  /^security\.oidc\.(issuerUrl|clientId|caCertificate)$/,
+];
+
+/** {@link KubeadmClusterArgs} without machines and CAs, as far as it is known: a configuration's key `cluster`. */
+export const clusterSchema = z.strictObject({
+  kubernetesVersion: text,
+  loadBalancer: loadBalancerSchema.optional(),
+  etcdEndpoints: z.array(text).optional(),
+  controlPlaneEndpoint: text.optional(),
+  endpointName: text.optional(),
+  kubeconfigEndpoint: text.optional(),
+  install: z
+    .strictObject({
+      mode: z.enum(InstallMode),
+      source: text.optional(),
+      sha256: text.optional(),
+      restrictOomScoreAdj: z.boolean().optional(),
+      swapInContainers: z.boolean().optional(),
+      repository: text.optional(),
+      keyFingerprint: text.optional(),
+      keyUrl: text.optional(),
+      containerd: z.enum(ContainerdSource).optional(),
+      containerdVersion: text.optional(),
+      containerdRepository: text.optional(),
+      containerdKeyFingerprint: text.optional(),
+      containerdKeyUrl: text.optional(),
+      proxy: proxySchema.optional(),
+      registryMirrors: z.record(text, text).optional(),
+      registries: z
+        .array(
+          z.strictObject({
+            host: text,
+            ca: text.optional(),
+            username: text.optional(),
+            password: text.optional(),
+            skipVerify: z.boolean().optional(),
+          }),
+        )
+        .optional(),
+      timeSync: z.boolean().optional(),
+      selinuxPermissive: z.boolean().optional(),
+      etcdArchive: text.optional(),
+      etcdArchiveSha256: text.optional(),
+    })
+    .optional(),
+  backup: z
+    .strictObject({
+      schedule: text.optional(),
+      keep: z.int().optional(),
+      keepDays: z.int().optional(),
+      directory: text.optional(),
+      recipients: z.array(text).optional(),
+      copyTo: z
+        .strictObject({
+          url: text,
+          hostKey: text.optional(),
+          privateKey: text.optional(),
+          endpoint: text.optional(),
+          region: text.optional(),
+          accessKeyId: text.optional(),
+          secretAccessKey: text.optional(),
+        })
+        .optional(),
+      metricsDirectory: text.optional(),
+    })
+    .optional(),
+  upgrade: z.strictObject({ maxUnavailable: z.int().min(1).optional() }).optional(),
+  podCidr: text.optional(),
+  serviceCidr: text.optional(),
+  dnsDomain: text.optional(),
+  extraSans: z.array(text).optional(),
+  apiServer: component,
+  controllerManager: component,
+  scheduler: component,
+  etcd: z
+    .strictObject({
+      heartbeatInterval: z.int().optional(),
+      electionTimeout: z.int().optional(),
+      quotaBackendBytes: z.int().optional(),
+      autoCompactionMode: z.enum(AutoCompactionMode).optional(),
+      autoCompactionRetention: text.optional(),
+      snapshotCount: z.int().optional(),
+      dataDir: text.optional(),
+      extraArgs: texts,
+      extraEnvs: texts,
+    })
+    .optional(),
+  security: securitySchema.optional(),
+  leaderElection: z
+    .strictObject({ leaseDuration: text.optional(), renewDeadline: text.optional(), retryPeriod: text.optional() })
+    .optional(),
+  featureGates: z.record(text, z.boolean()).optional(),
+  patches: z.array(z.strictObject({ target: text, type: z.enum(PatchType).optional(), patch: text })).optional(),
+  imageRepository: text.optional(),
+  kubelet: anyFields,
+  kubeProxy: anyFields,
+  ignorePreflightErrors: z.array(text).optional(),
+  schedulable: z.boolean().optional(),
+  cloudProvider: z.enum(CloudProvider).optional(),
+  cni: z.enum(Cni).optional(),
+  certificates: z
+    .strictObject({
+      mode: z.enum(CertificateMode).optional(),
+      keyAlgorithm: z.enum(KeyAlgorithm).optional(),
+      validityDays: z.int().optional(),
+      authorityValidityDays: z.int().optional(),
+    })
+    .optional(),
+  protect: z.boolean().optional(),
+  generation: text.optional(),
+});

@@ -1,0 +1,15 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { ControlPlaneOptions } from "../kubeadm/options";
+import type { ResolvedInputs, SecretOption } from "../kubeadm/resolved-options";
+import { resolveOptions } from "../remote/secrets";
+
+/** What options take from other resources, once it is known; the rest of them stays where it is, machines included. */
+export function resolvedOptions(
+  options: ControlPlaneOptions,
+): pulumi.Output<{ [Key in SecretOption | "extraSans" | "security"]: ResolvedInputs[Key] }> {
+  const { extraSans, security, apiServer, controllerManager, scheduler, etcd, patches } = options;
+  const mayBeSecret = resolveOptions({ apiServer, controllerManager, scheduler, etcd, patches });
+  return pulumi
+    .all([extraSans, security?.oidc, mayBeSecret])
+    .apply(([extraSans, oidc, rest]) => ({ ...rest, extraSans, security: security && { ...security, oidc } }));
+}

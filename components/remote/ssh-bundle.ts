@@ -1,0 +1,58 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { MachineArgs } from "../machines/machine";
+import { prefixPaths } from "../util/shell-words";
+import { loginOf } from "./login";
+import { commandLine, renderStep } from "./render";
+import { shellSources, sourcesFingerprint } from "./sources";
+import { sshFiles } from "./ssh-files";
+import { type ScriptKind, stepKinds } from "./step-kinds";
+
+/** A step that a script of this machine may have run on any of some machines. */
+export interface BundledStep {
+  kind: ScriptKind;
+  /** The script's arguments on a machine. Never a secret. */
+  args: (machine: MachineArgs) => string[];
+  /**
+   * Files for the script in its input directory, by name.
+   * @default none
+   */
+  input?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /** Seconds that it may take there. */
+  deadline: number;
+}
+
+/**
+ * What a script of this machine (local-step.ts) needs to have steps run on others by ssh(1): `machines`, their names; for
+ * each a folder of its name with what ssh(1) needs, and what the machine's shell is to run, by the step's name; and
+ * `<step>.step`, which that reads.
+ */
+export function sshBundle(machines: MachineArgs[], steps: Record<string, BundledStep>): pulumi.Output<Files> {
+  const names = Object.keys(steps);
+  const folders = machines.map((machine) =>
+    loginOf(machine).apply(({ login, proxy }): Files => {
+      const commands = names.map((name) => {
+        const { kind, args, deadline } = steps[name];
+        const { script } = stepKinds[kind];
+        const words = [script, ...args(machine)];
+        return [name, commandLine(login.user, deadline, words, sourcesFingerprint(shellSources(script)))];
+      });
+      return prefixPaths(machine.name, { ...sshFiles(login, proxy), ...Object.fromEntries(commands) });
+    }),
+  );
+  const texts = names.map((name) => {
+    const { kind, input = {}, deadline } = steps[name];
+    const { id, script } = stepKinds[kind];
+    const remote = { id, instanceId: "any control plane" };
+    const sources = shellSources(script);
+    return pulumi.output(input).apply((input) => renderStep({ script, sources, input, deadline, remote }));
+  });
+  return pulumi.all([pulumi.all(folders), pulumi.all(texts)]).apply(
+    ([folders, texts]): Files => ({
+      ...Object.assign({}, ...folders),
+      machines: machines.map((machine) => `${machine.name}\n`).join(""),
+      ...Object.fromEntries(texts.map((text, i) => [`${names[i]}.step`, text])),
+    }),
+  );
+}
+
+type Files = Record<string, string>;

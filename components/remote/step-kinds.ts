@@ -1,0 +1,121 @@
+// Every kind of step. The components create their steps from this table, and `kubeadm-ha plan` recognizes them by it.
+//
+// Only a script's path may change. Names are part of URNs, and IDs name the locks on machines: a new version must wait
+// for a step that an interrupted run of an older version left running.
+
+/** A shell script that runs on a machine. */
+export interface Script {
+  /** Names the step's lock and its folder in `/run/kubeadm-ha`. */
+  id: string;
+  /** The script's path, as sources.ts resolves it. */
+  script: string;
+}
+
+/** A Pulumi resource below one of the components. */
+interface Resource {
+  /** The last part of the type of each component that has it. */
+  components: string[];
+  /** What follows the component's name in the resource's name. May start with `<machine>`. */
+  name: string;
+}
+
+const script = (id: string, path: string): Script => ({ id, script: path });
+const resource = (name: string, ...components: string[]): Resource => ({ name, components });
+const step = (component: string, name: string, id: string, path: string): Script & Resource => ({
+  ...resource(name, component),
+  ...script(id, path),
+});
+const sharing = (component: string, name: string, id: string, file: string): Script & Resource =>
+  step(component, name, `control-plane/kubeadm-certificates/${id}`, `control-plane/kubeadm-certificates/${file}`);
+
+export const stepKinds = {
+  prepareHost: step("Host", "prepare", "host/prepare", "host/prepare.sh"),
+  installNode: step("Software", "stage", "software/stage", "host/install.sh"),
+  installEtcd: step("EtcdSoftware", "stage", "software/etcd", "host/install-etcd.sh"),
+
+  createCa: sharing("ClusterCa", "make", "make-ca", "make-ca.sh"),
+  uploadCertificates: sharing("KubeadmCertificates", "upload", "upload", "upload.sh"),
+  downloadCertificates: sharing("KubeadmCertificates", "<machine>-download", "download", "download.sh"),
+  signAdministrator: sharing("KubeadmCertificates", "sign-admin", "sign-admin", "sign-admin.sh"),
+  revokeCredentials: sharing("RevokeCredentials", "revoke", "revoke", "revoke.sh"),
+
+  balancerSettings: resource("balancers-settings", "KubeadmCluster", "LoadBalancers"),
+  configureBalancer: step("LoadBalancer", "configure", "load-balancer/load-balancer", "load-balancer/load-balancer.sh"),
+  removeBalancer: step("LoadBalancer", "leave", "load-balancer/leave", "load-balancer/leave.sh"),
+  releaseVirtualIp: step("VirtualAddress", "<machine>-farewell", "load-balancer/leave", "load-balancer/leave.sh"),
+
+  initEtcd: step("EtcdCluster", "etcd-init", "etcd/init", "etcd/init.sh"),
+  joinEtcd: step("EtcdCluster", "<machine>-join", "etcd/join", "etcd/join.sh"),
+  removeEtcd: step("EtcdCluster", "<machine>-leave", "etcd/leave", "etcd/leave.sh"),
+  etcdList: resource("members-list", "KubeadmCluster", "ExternalEtcd"),
+  pruneEtcd: step("Members", "prune", "roster/members", "etcd/prune.sh"),
+
+  initCluster: step("Init", "init", "control-plane/init", "control-plane/init.sh"),
+  joinControlPlane: step("ControlPlane", "join", "control-plane/join", "control-plane/join.sh"),
+  removeControlPlane: step("ControlPlane", "leave", "control-plane/leave", "control-plane/leave.sh"),
+  deleteOldNode: step("Worker", "forget", "workers/forget", "workers/forget.sh"),
+  joinWorker: step("Worker", "join", "workers/join", "workers/join.sh"),
+  removeWorker: step("Worker", "leave", "workers/leave", "workers/leave.sh"),
+  applyNetwork: step("Network", "flannel", "network/apply", "network/apply.sh"),
+  verifyNetwork: step("NetworkCheck", "verify", "network/verify", "network/verify.sh"),
+
+  checkUpgrade: step("Rollout", "check", "rollout/check", "rollout/check.sh"),
+  saveEtcd: step("Rollout", "save", "rollout/save", "rollout/save.sh"),
+  readNewKey: step("Rollout", "<machine>-key", "rollout/read-new-key", "rollout/read-new-key.sh"),
+  rewriteSecrets: step("Rollout", "secrets", "rollout/rewrite-secrets", "rollout/rewrite-secrets.sh"),
+  etcdSettings: resource("etcd-settings", "Rollout"),
+  controlPlaneSettings: resource("control-plane-settings", "Rollout"),
+  workerSettings: resource("worker-settings", "Rollout"),
+  updateEtcd: step("Rollout", "<machine>", "rollout/etcd", "rollout/etcd.sh"),
+  updateControlPlane: step("Rollout", "<machine>", "rollout/control-plane", "rollout/control-plane.sh"),
+  updateWorker: step("Rollout", "<machine>", "rollout/worker", "rollout/worker.sh"),
+
+  writeAllowlist: step("Admission", "admit", "roster/admit", "membership/write-allowlist.sh"),
+  readAllowlist: script("roster/admitted-names", "membership/read-allowlist.sh"),
+  nodeList: resource("list", "Roster"),
+  removeUnlisted: resource("depart", "Roster"),
+  reconcileNodes: step("Roster", "settle", "roster/roster", "membership/reconcile.sh"),
+  teardown: resource("dissolve", "KubeadmCluster"),
+  teardownEtcd: resource("etcd-dissolve", "KubeadmCluster", "ExternalEtcd"),
+  teardownUnlisted: resource("roster-dissolve", "KubeadmCluster"),
+  markTeardown: script("roster/dissolve", "membership/mark-teardown.sh"),
+  retiredWorkerPools: resource("former", "KubeadmCluster"),
+
+  adopt: script("adoption/mark", "cli/adopt/mark.sh"),
+  defragment: script("snapshots/defrag", "cli/defrag/defrag.sh"),
+  injectFault: script("drill/fault", "cli/drill/fault.sh"),
+  restore: script("snapshots/restore", "cli/restore/restore.sh"),
+  survive: script("snapshots/survive", "cli/restore/survive.sh"),
+};
+
+type Kinds = typeof stepKinds;
+type KindsWith<Part> = { [Kind in keyof Kinds]: Kinds[Kind] extends Part ? Kind : never }[keyof Kinds];
+
+/** The kinds that have a script for a machine. */
+export type ScriptKind = KindsWith<Script>;
+/** The kinds that are Pulumi resources. */
+export type ResourceKind = KindsWith<Resource>;
+/** The kinds that are both. */
+export type StepKind = ScriptKind & ResourceKind;
+
+const placeholder = "<machine>";
+
+/** The name of a step's resource, given the name of its component. */
+export function stepName(kind: ResourceKind, component: string, machine = ""): string {
+  return `${component}-${stepKinds[kind].name.replace(placeholder, machine)}`;
+}
+
+/** The reverse of {@link stepName}. `name` is what follows the component's name. The first of equal names wins. */
+export function identifyStep(component: string, name: string): { kind: ResourceKind; machine?: string } | undefined {
+  const kinds = (Object.keys(stepKinds) as ResourceKind[]).filter((kind) =>
+    (stepKinds[kind] as Partial<Resource>).components?.includes(component),
+  );
+  const exact = kinds.find((kind) => stepKinds[kind].name === name);
+  if (exact !== undefined) return { kind: exact };
+  for (const kind of kinds) {
+    const suffix = stepKinds[kind].name.split(placeholder)[1];
+    if (suffix !== undefined && name.endsWith(suffix))
+      return { kind, machine: name.slice(0, name.length - suffix.length) };
+  }
+  return undefined;
+}

@@ -1,0 +1,100 @@
+#!/usr/bin/env bash
+# Backups of etcd on a machine that has a member: the timer, its settings, and the programs that it needs. Sourced,
+# never run.
+# Input: snapshots/ (see backup/files.ts), unless none are taken.
+load shell/software/bundle shell/host/packages shell/software/images shell/backup/save
+
+BACKUP_UNITS=/etc/systemd/system
+BACKUP_TIMER=kubeadm-ha-backup.timer
+# The program, with the libraries that it loads, as a step has them.
+BACKUP_HOME=/usr/local/lib/kubeadm-ha
+BACKUP_PROGRAM=$BACKUP_HOME/snapshots/backup.sh
+
+# backup_configure NAME: has this machine's member saved as configured, or not at all.
+backup_configure() {
+  local file changed=0
+  if [ ! -d "$INPUT/snapshots" ]; then
+    backup_remove
+    return
+  fi
+  backup_install_tools
+  { cat "$INPUT/snapshots/settings" && printf 'NAME=%q\n' "$1"; } >"$INPUT/snapshots-settings"
+  write_if_changed "$INPUT/snapshots-settings" "$BACKUP_SETTINGS/settings" 0600 || true
+  for file in snapshots/{recipients,rclone.conf,key,known_hosts} proxy.env; do
+    if [ -f "$INPUT/$file" ]; then
+      write_if_changed "$INPUT/$file" "$BACKUP_SETTINGS/${file##*/}" 0600 || true
+    else
+      rm -f "$BACKUP_SETTINGS/${file##*/}"
+    fi
+  done
+  backup_install_script
+  for file in "$INPUT"/snapshots/kubeadm-ha-backup.*; do
+    if write_if_changed "$file" "$BACKUP_UNITS/${file##*/}"; then changed=1; fi
+  done
+  if [ "$changed" = 0 ] && systemctl is-active --quiet "$BACKUP_TIMER"; then return 0; fi
+  save_original "$BACKUP_UNITS/timers.target.wants/$BACKUP_TIMER"
+  systemctl enable --quiet "$BACKUP_TIMER"
+  systemctl restart "$BACKUP_TIMER"
+}
+
+# Installs the script with this step's copy of the libraries that it loads.
+backup_install_script() {
+  local library
+  for library in $(loaded=" " && load shell/backup/save >/dev/null && echo "$loaded") shell/load; do
+    write_if_changed "$SCRIPT_ROOT/$library.sh" "$BACKUP_HOME/$library.sh" || true
+  done
+  write_if_changed "$INPUT/snapshots/backup.sh" "$BACKUP_PROGRAM" 0755 || true
+  # The libraries of version 0.2.
+  rm -f "$BACKUP_HOME"/shell/{etcd,kube,snapshots-keep,snapshots-save}.sh
+}
+
+# backup_install_tools: etcdutl checks what is saved, unless packages are used and etcd's image has none; age and
+# rclone where there is something to do for them.
+backup_install_tools() {
+  local programs=(tar) way source sha256
+  [ ! -f "$INPUT/snapshots/recipients" ] || programs+=(age)
+  [ ! -f "$INPUT/snapshots/rclone.conf" ] || programs+=(rclone)
+  read -r way source sha256 <"$INPUT/snapshots/way"
+  [ "$way" != bundle ] || [ -f "$INPUT/software/bundle.env" ] || bundle_name "$source" "$sha256"
+  backup_install "$way" etcdutl "${programs[@]}"
+  [ "$way" = packages ] || programs+=(etcdutl)
+  require_programs "${programs[@]}"
+}
+
+# backup_install WAY PROGRAM…: those that are missing. Nothing that runs is started again for them.
+# shellcheck disable=SC2034  # of software/files.sh
+backup_install() {
+  local program software_keeps=""
+  for program in "${@:2}"; do
+    command -v "$program" >/dev/null || case $1 in
+      bundle) bundle_install "bin/$program" "/usr/local/bin/$program" ;;
+      packages)
+        use_work
+        if [ "$program" = etcdutl ]; then images_extract_etcdutl || true; else packages_install "$program"; fi
+        ;;
+    esac
+  done
+}
+
+# backup_now NAME WAY: saves this machine's member, as backups are configured, or to where they are by default.
+backup_now() {
+  if [ -f "$BACKUP_SETTINGS/settings" ]; then
+    bash "$BACKUP_PROGRAM"
+    return
+  fi
+  backup_install "$2" etcdutl tar
+  # shellcheck disable=SC2034  # of backup/save.sh and backup/retention.sh
+  NAME=$1 DIRECTORY=/var/backups/kubeadm-ha KEEP=28 KEEP_DAYS=30 WITH_PKI="" COPY_TO="" MOUNT=""
+  backup_save
+}
+
+# backup_remove: takes no more. What was saved stays.
+backup_remove() {
+  [ -f "$BACKUP_UNITS/$BACKUP_TIMER" ] || return 0
+  systemctl disable --quiet --now "$BACKUP_TIMER"
+  # shellcheck source=/dev/null
+  (. "$BACKUP_SETTINGS/settings" && backup_forget)
+  rm -rf "$BACKUP_UNITS"/kubeadm-ha-backup.* "$BACKUP_SETTINGS" "$BACKUP_HOME/snapshots" \
+    "$BACKUP_HOME/shell" "$BACKUP_REPORT"
+  systemctl daemon-reload
+}

@@ -1,0 +1,218 @@
+#!/usr/bin/env bash
+# Software from package repositories: Debian and Ubuntu with apt, RHEL, its rebuilds and Fedora with dnf.
+# Sourced, never run.
+# Input: software/sources.env (repositories, fingerprints of their keys, whose containerd), software/containerd-2.toml
+# and software/containerd-3.toml (for containerd 1 and 2), software/05-kubeadm-ha.conf (for the kubelet's unit).
+load shell/host/packages shell/software/containerd shell/software/keys shell/software/apt shell/software/dnf
+
+# Which of them were held before the first of ours.
+SOFTWARE_PACKAGES_HELD=$STATE/held-before
+
+# software_packages WORD…: what the machine's own package manager does, software_apt_… or software_dnf_….
+software_packages() {
+  "software_${PACKAGES}_$1" "${@:2}"
+}
+
+# software_packages_add kubernetes VERSION, software_packages_add docker: the repository with its key.
+software_packages_add() {
+  local key=DOCKER_KEY_${PACKAGES^^}
+  case $1 in
+    kubernetes) software_packages add_kubernetes "$KUBERNETES_REPOSITORY/v$(cut -d. -f1,2 <<<"$2")" "$KUBERNETES_KEY" ;;
+    docker) software_packages add_docker "$DOCKER_REPOSITORY" "${!key}" ;;
+  esac
+}
+
+# software_packages_refresh_keys VERSION: downloads a key again if the machine's copy has expired. Nothing has to be
+# installed now, so a failure is only a warning.
+software_packages_refresh_keys() {
+  local repository key
+  software_packages_use
+  for repository in kubernetes docker; do
+    key=$(software_packages key_file "$repository")
+    [[ -f $key && -n $(software_keys_expired "$key") ]] || continue
+    begin "refreshing the expired key $key"
+    attempt software_packages_add "$repository" "$1"
+    # shellcheck disable=SC2154  # of load.sh
+    [ "$attempted" = 0 ] ||
+      warn "the signing key $key on $(hostname) has expired and could not be refreshed (docs/hosts.md#signing-keys)"
+  done
+}
+
+# software_packages_containerd: which package, unless one is there already.
+software_packages_containerd() {
+  local wanted=$CONTAINERD package other
+  if [ -z "$wanted" ]; then
+    if [ -n "$(packages_version containerd.io)" ]; then
+      wanted=docker
+    elif [ -n "$(packages_version containerd)" ]; then
+      wanted=distribution
+    else
+      wanted=$(software_packages default_containerd)
+    fi
+  fi
+  case $wanted in
+    docker) package=containerd.io other=containerd ;;
+    *) package=containerd other=containerd.io ;;
+  esac
+  [ -z "$(packages_version "$other")" ] || fail "$(hostname) has the package $other $(packages_version "$other")" \
+    "$package (install.containerd: $wanted)" "take out that setting to keep $other, or remove the package first"
+  echo "$package"
+}
+
+# software_packages_fits FOUND WANTED: whether a package's version is that version; WANTED may be its beginning, or
+# empty for any.
+software_packages_fits() {
+  [ -n "$1" ] || return 1
+  case ${1#*:} in "$2" | "$2"[-.+~]*) ;; *) [ -z "$2" ] ;; esac
+}
+
+# software_packages_containerd_in_place PACKAGE: a later one comes when its version is configured, never beside another
+# Kubernetes: distributions soon forget the former one, and there would be no way back.
+software_packages_containerd_in_place() {
+  software_packages_fits "$(packages_version "$1")" "$CONTAINERD_VERSION" && software_packages is_held "$1"
+}
+
+# software_packages_in_place VERSION CONTAINERD_PACKAGE: whether every package is there as asked for, and held.
+software_packages_in_place() {
+  local package
+  software_packages_containerd_in_place "$2" || return 1
+  for package in kubeadm kubelet kubectl; do
+    software_packages_fits "$(packages_version "$package")" "$1" && software_packages is_held "$package" || return 1
+  done
+}
+
+# software_packages_use: reads where packages come from.
+software_packages_use() {
+  # shellcheck source=/dev/null
+  . "$INPUT/software/sources.env"
+  packages_use "install.mode bundle suits any Linux"
+}
+
+# software_packages_install VERSION
+software_packages_install() {
+  local version=$1 containerd tools=() tool
+  software_packages_use
+  software_packages_note_held
+  containerd=$(software_packages_containerd)
+  if software_packages_in_place "$version" "$containerd"; then
+    say "the packages of Kubernetes $version and $containerd are in place"
+    software_packages_refresh_keys "$version"
+  else
+    software_packages_refuse_hidden "$version"
+    for tool in curl gpg; do
+      command -v "$tool" >/dev/null || tools+=("$(software_packages tool "$tool")")
+    done
+    case "$KUBERNETES_REPOSITORY $containerd $DOCKER_REPOSITORY" in
+      https://* | *" containerd.io https://"*)
+        [ -n "$(packages_version ca-certificates)" ] || tools+=(ca-certificates)
+        ;;
+    esac
+    [ "${#tools[@]}" = 0 ] || packages_install "${tools[@]}"
+    software_packages_add kubernetes "$version"
+    software_packages_containerd_in_place "$containerd" || {
+      begin "installing $containerd"
+      [ "$containerd" != containerd.io ] || software_packages_add docker
+      software_packages install_containerd "$containerd" "$CONTAINERD_VERSION"
+    }
+    begin "installing kubeadm, kubelet and kubectl $version"
+    software_packages install_kubernetes "$version"
+  fi
+  # Before there is anything to run, the kubelet of the packages would crash every ten seconds.
+  software_put "$INPUT/software/05-kubeadm-ha.conf" /etc/systemd/system/kubelet.service.d/05-kubeadm-ha.conf 0644
+  containerd_place "$(software_packages_config)"
+}
+
+# software_packages_refuse_hidden VERSION: programs of others in front of those of packages, and units in front of
+# theirs, would run instead of them. A node that others made goes on with what it has, until it is to have another
+# kubelet.
+software_packages_refuse_hidden() {
+  local program path found=() programs=(containerd kubelet kubeadm)
+  if [ -f "$STATE/member" ]; then
+    [ "$(kubelet --version 2>/dev/null)" != "Kubernetes v$1" ] || return 0
+    programs=(kubelet)
+  fi
+  for program in "${programs[@]}"; do
+    for path in /usr/local/{sbin,bin}/"$program"; do
+      # What came from here goes with the mode that brought it.
+      [ ! -e "$path" ] || [ -e "$STATE/before$path" ] || [ -e "$STATE/before$path.absent" ] || found+=("$path")
+    done
+  done
+  [ "${#found[@]}" = 0 ] ||
+    fail "$(hostname) has programs that come before those of packages: ${found[*]}" "none of them" \
+      "take them away, and their units in /etc/systemd/system and /usr/local/lib/systemd/system; then 'pulumi up'"
+}
+
+# software_packages_unpack_kubeadm VERSION DIRECTORY: into that directory, while another one is installed.
+software_packages_unpack_kubeadm() {
+  software_packages_use
+  software_packages_add kubernetes "$1"
+  begin "fetching kubeadm $1"
+  software_packages unpack_kubeadm "$1" "$2"
+}
+
+# software_packages_config: the file for the containerd that is there.
+software_packages_config() {
+  local found
+  found=$(containerd_version)
+  case $found in
+    1.[6-9].*) echo "$INPUT/software/containerd-2.toml" ;;
+    2.*) echo "$INPUT/software/containerd-3.toml" ;;
+    *) fail "containerd on $(hostname) is of version $found" "1.6 or later" ;;
+  esac
+}
+
+# What the services run with.
+software_packages_runtime() {
+  local containerd
+  software_packages_use
+  containerd=$(software_packages_containerd)
+  packages_version "$containerd"
+  packages_version kubelet
+  cat "$(software_packages_config)" "$INPUT/software/05-kubeadm-ha.conf"
+  [ ! -f "$INPUT/software/proxy.conf" ] || cat "$INPUT/software/proxy.conf"
+}
+
+# software_packages_held: those packages of a node that are held.
+software_packages_held() {
+  local package
+  for package in containerd containerd.io kubeadm kubelet kubectl cri-tools kubernetes-cni; do
+    ! software_packages is_held "$package" 2>/dev/null || echo "$package"
+  done
+}
+
+# Where an earlier version was here, all holds may be its own.
+software_packages_note_held() {
+  if [ -f "$SOFTWARE_PACKAGES_HELD" ] || [ -e "$STATE/before-unknown" ]; then return; fi
+  software_packages_held >"$INPUT/held"
+  write_atomic "$INPUT/held" "$SOFTWARE_PACKAGES_HELD" 0644
+}
+
+# Takes the holds away that came from here.
+software_packages_release() {
+  local package held=()
+  packages_use
+  for package in $(software_packages_held); do
+    grep -qsxF "$package" "$SOFTWARE_PACKAGES_HELD" || held+=("$package")
+  done
+  [ "${#held[@]}" = 0 ] || software_packages release "${held[@]}"
+}
+
+# software_packages_versions: the packages of a node with their versions, in pairs, for software_packages_restore.
+software_packages_versions() {
+  local package version
+  for package in containerd containerd.io kubeadm kubelet kubectl cri-tools kubernetes-cni; do
+    version=$(packages_version "$package")
+    [ -z "$version" ] || echo "$package $version"
+  done
+}
+
+# software_packages_restore FILE: those versions again. Each minor version of Kubernetes has a repository of its own.
+software_packages_restore() {
+  local versions minor
+  [ -f "$1" ] && ! cmp -s "$1" <(software_packages_versions) || return 0
+  # With dnf somebody may have brought a later kubeadm already.
+  minor=$(sed -nE 's/^kubelet ([0-9]+:)?([0-9]+\.[0-9]+).*/\2/p' "$1")
+  [ -z "$minor" ] || software_packages_add kubernetes "$minor"
+  mapfile -t versions < <(tr ' ' '\n' <"$1")
+  software_packages reinstall "${versions[@]}"
+}

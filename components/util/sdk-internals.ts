@@ -1,0 +1,112 @@
+// The undocumented parts of Pulumi that the components depend on. Each one fails with an explanation if it changes.
+
+import * as pulumi from "@pulumi/pulumi";
+import * as rpc from "@pulumi/pulumi/runtime/rpc";
+import { z } from "zod";
+import { userError } from "./errors";
+
+interface OutputInternals<T> {
+  isKnown: Promise<boolean>;
+  promise(): Promise<T>;
+  allResources(): Promise<Set<pulumi.Resource>>;
+}
+
+function unsupported(what: string): Error {
+  const advice = "use an earlier version of Pulumi, and report this to kubeadm-ha";
+  return userError(`this version of Pulumi does not provide ${what}; ${advice}`);
+}
+
+/** The state of an Output. `apply` cannot report that a value is unknown. */
+export function internalsOf<T>(output: pulumi.Output<T>): OutputInternals<T> {
+  const internals = output as unknown as OutputInternals<T>;
+  const methods = [internals.promise, internals.allResources];
+  if (methods.some((each) => typeof each !== "function") || !(internals.isKnown instanceof Promise))
+    throw unsupported("Output.promise, Output.allResources and Output.isKnown");
+  return internals;
+}
+
+/** The parent of a resource. Undefined for the stack, and for a resource that only stands for a URN. */
+export function parentOf(resource: pulumi.Resource): pulumi.Resource | undefined {
+  // A missing property also means "no parent", so the class itself is checked.
+  if (!`${pulumi.Resource}`.includes("__parentResource")) throw unsupported("Resource.__parentResource");
+  return Reflect.get(resource, "__parentResource");
+}
+
+/** A component package gets only the URN of a parent. This gives the parent the types in that URN. */
+export async function restoreType(parent: pulumi.Resource): Promise<void> {
+  const types = (await urnOf(parent)).split("::")[2];
+  Reflect.set(parent, "__pulumiType", types);
+  if (pulumi.resourceType(parent) !== types) throw unsupported("Resource.__pulumiType");
+}
+
+/**
+ * Passes the inputs of a component package through `change`. Only for the bug that Python's `None` in an object crashes
+ * `containsOutputs`: https://github.com/pulumi/pulumi/blob/v3.248.0/sdk/nodejs/provider/server.ts
+ */
+export function filterProviderInputs(change: (inputs: unknown) => unknown): void {
+  const { deserializeProperties } = rpc;
+  const filtered = (...args: Parameters<typeof deserializeProperties>) => change(deserializeProperties(...args));
+  if (!Reflect.set(rpc, "deserializeProperties", filtered)) throw unsupported("a writable rpc.deserializeProperties");
+}
+
+/** Passes the outputs of a component through `change`. Transformations see only inputs. */
+export function filterOutputs(resource: pulumi.Resource, change: (outputs: unknown) => unknown): void {
+  const register: unknown = Reflect.get(resource, "registerOutputs");
+  if (typeof register !== "function") {
+    if (pulumi.ComponentResource.isInstance(resource)) throw unsupported("ComponentResource.registerOutputs");
+    return;
+  }
+  Reflect.set(resource, "registerOutputs", (outputs: unknown) => register.call(resource, change(outputs)));
+}
+
+/** The URN of a resource, without a dependency on it: a child that depends on its parent would wait for itself. */
+export function urnOf({ urn }: pulumi.Resource): Promise<string> {
+  return internalsOf(urn).promise();
+}
+
+/** The value of an input, or undefined if a preview does not know it. */
+export async function knownValue<T>(input: pulumi.Input<T>): Promise<T | undefined> {
+  const output = internalsOf(pulumi.output(input) as pulumi.Output<T>);
+  return (await output.isKnown) ? output.promise() : undefined;
+}
+
+/** Whether a configuration key contains a secret, at any depth. */
+export function isConfigSecret(key: string): boolean {
+  const runtime = pulumi.runtime as { isConfigSecret?(key: string): boolean };
+  if (runtime.isConfigSecret === undefined) throw unsupported("runtime.isConfigSecret");
+  return runtime.isConfigSecret(key);
+}
+
+/** The loopback port on which Pulumi serves the current operation. Undefined under mocks. */
+export function enginePort(): string | undefined {
+  const engine = pulumi.runtime.getEngine() as { getChannel?(): { getTarget(): string } } | undefined;
+  if (engine === undefined) return undefined;
+  const port = /:(\d+)$/.exec(engine.getChannel?.().getTarget() ?? "")?.[1];
+  if (port === undefined) throw unsupported("the address of its engine");
+  return port;
+}
+
+/**
+ * The outputs that the previous update stored for a component. Pulumi keeps them until the component registers new
+ * outputs, provided that its inputs have not changed.
+ */
+export async function previousOutputs(component: pulumi.Resource): Promise<Record<string, unknown>> {
+  const found = await pulumi.runtime.invoke("pulumi:pulumi:getResource", { urn: await urnOf(component) });
+  // Mocks return no state for a resource without outputs.
+  if (enginePort() === undefined) return found?.state ?? {};
+  const parsed = z.object({ state: z.record(z.string(), z.unknown()) }).safeParse(found);
+  if (!parsed.success) throw unsupported("the stored outputs of a component");
+  return parsed.data.state;
+}
+
+const storedSchema = z.object({ outputs: z.record(z.string(), z.object({ outputs: z.unknown() })) });
+
+/** The outputs of every resource in the stack's state, by URN. This reads the whole state from the backend. */
+export async function storedOutputs(): Promise<[urn: string, outputs: unknown][]> {
+  if (enginePort() === undefined) return [];
+  const read = (stackName: string) => pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
+  const stack = pulumi.getStack();
+  // A self-managed backend with the older layout accepts only the short name.
+  const found = await read(`${pulumi.getOrganization()}/${pulumi.getProject()}/${stack}`).catch(() => read(stack));
+  return Object.entries(storedSchema.parse(found).outputs).map(([urn, { outputs }]) => [urn, outputs]);
+}

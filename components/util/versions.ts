@@ -1,0 +1,28 @@
+/** A whole string that is a version such as `1.37.2`. */
+export const versionPattern = /^\d+\.\d+\.\d+$/;
+
+/** The first version in a string, such as `1.37.2` in `kube-apiserver:v1.37.2`. */
+export function versionIn(text: string): string | undefined {
+  return /\d+\.\d+\.\d+/.exec(text)?.[0];
+}
+
+/** `1.36` for `1.36.3`. Empty if the string is not a version. */
+export function minorOf(version: string): string {
+  return /^(\d+\.\d+)\.(0|[1-9]\d*)$/.exec(version)?.[1] ?? "";
+}
+
+/** How a version of Kubernetes such as `1.37.2` comes after another one in a cluster's life. */
+export type VersionStep = "same" | "patch" | "minor" | "leap" | "back";
+
+/**
+ * What it is to go from one version to another: a patch, one minor version up, a `leap` over one, or `back`. A cluster
+ * does the first two: https://kubernetes.io/releases/version-skew-policy/
+ */
+export function versionStep(before: string, after: string): VersionStep {
+  if (before === after) return "same";
+  const [from, to] = [before, after].map((version) => version.split(".").map(Number));
+  const at = to.findIndex((part, i) => part !== from[i]);
+  if (to[at] < from[at]) return "back";
+  if (at === 2) return "patch";
+  return at === 1 && to[1] === from[1] + 1 ? "minor" : "leap";
+}

@@ -1,0 +1,69 @@
+import { createRequire } from "node:module";
+import * as pulumi from "@pulumi/pulumi";
+import { type AwsPlacement, type BackupCopyOptions, CloudProvider } from "../../../../components";
+import type { AwsMachinesArgs, MadeMachines } from "../../../../components/machines/aws/options";
+import { place, placementOf } from "../../../../components/machines/aws/placement";
+import { kindOf } from "../../../../components/machines/machine";
+import { type PlainValues, plainValues } from "../../../../components/machines/plain-values";
+import { byRole, type MachineSource, named } from "../source";
+import { proxyKey } from "../ssh";
+import { awsArgs, awsChecks } from "./checks";
+import { type AwsConfig, awsSchema } from "./schema";
+
+/** Machines made on EC2. */
+export const awsSource: MachineSource<typeof awsSchema> = {
+  schema: awsSchema,
+  checks: awsChecks,
+  bringsEndpoint: (aws) => aws.networkLoadBalancer !== undefined && aws.loadBalancers.length === 0,
+  // EC2 stops an instance for another type, and makes it anew for another processor, zone or subnet.
+  kinds: (config) =>
+    Object.fromEntries(Object.entries(placements(config)).map(([name, aws]) => [name, kindOf({ aws })])),
+  placements,
+  machines(stack, aws, { cluster, giveUp, ...keys }) {
+    const { machines, endpoint, bastion } = makeMachines(`${stack}-aws`, {
+      ...awsArgs(stack, aws),
+      proxy: aws.ssh && { ...aws.ssh.proxy, ...proxyKey(keys) },
+      // `none` is a value, too, and gives no machine the cloud's permissions.
+      cloudProvider: cluster.cloudProvider === CloudProvider.External,
+      protect: cluster.protect,
+      generation: cluster.generation,
+      giveUp,
+      backupsTo: backupsTo(plainValues(cluster.backup?.copyTo)),
+    });
+    return { ...byRole(aws, named(machines)), defaults: { controlPlaneEndpoint: endpoint }, bastion };
+  },
+};
+
+function placements(aws: AwsConfig): { [machine: string]: AwsPlacement } {
+  const args = awsArgs("", aws);
+  return Object.fromEntries(place(args).map((machine) => [machine.name, placementOf(args, machine)]));
+}
+
+/** Where machines copy backups to by their own role. */
+function backupsTo({
+  url = "",
+  endpoint,
+  accessKeyId,
+}: Partial<PlainValues<BackupCopyOptions>> = {}): string | undefined {
+  return url.startsWith("s3://") && !endpoint && !accessKeyId ? url.slice("s3://".length) : undefined;
+}
+
+type AwsModule = { AwsMachines: new (name: string, args: AwsMachinesArgs) => MadeMachines };
+
+/**
+ * \@pulumi/aws is large, slow to load and not installed everywhere: only a stack on AWS needs it, so nothing else may
+ * name it, not even by its types, which ts-node would read.
+ */
+function makeMachines(name: string, args: AwsMachinesArgs): MadeMachines {
+  let module: AwsModule;
+  try {
+    module = createRequire(__filename)("../../../../components/machines/aws/aws");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "MODULE_NOT_FOUND") throw error;
+    throw new pulumi.RunError(
+      "machines.source is aws, and @pulumi/aws is not installed\n  expected: the version of package.json\n" +
+        "  to do: npm ci, without --omit=dev",
+    );
+  }
+  return new module.AwsMachines(name, args);
+}

@@ -1,0 +1,32 @@
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { imagesIn } from "../../e2e/packages/images";
+import { labEnvironment } from "../place";
+import { output, run } from "../process";
+
+const inImages = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
+
+/** The lab's bundle. */
+export async function labBundle(): Promise<string> {
+  const { KUBEADM_HA_LAB = "" } = await labEnvironment("lab");
+  return JSON.parse(readFileSync(KUBEADM_HA_LAB, "utf8")).bundle.path;
+}
+
+/** Takes the programs of a control plane out of a bundle's images, below a directory; gives where they are. */
+export async function controlPlanePrograms(bundle: string, directory: string): Promise<string> {
+  const programs = join(directory, "programs");
+  const images = join(directory, "images");
+  for (const each of [programs, images]) mkdirSync(each);
+  await output(["tar", "-C", images, "-xf", join(bundle, "images/kubernetes.tar")], { deadline: 120 });
+  for (const { reference, files } of imagesIn(images)) {
+    const name = inImages.find((each) => reference.includes(`/${each}:`));
+    if (name === undefined) continue;
+    for (const [, layer] of files.slice(1)) {
+      const extract = ["tar", "-C", programs, "--wildcards", "--no-anchored", "--transform", "s,.*/,,", "-xf", layer];
+      extract.push(`usr/local/bin/${name}`);
+      await run(extract, { deadline: 60 });
+    }
+  }
+  rmSync(images, { recursive: true });
+  return programs;
+}

@@ -1,0 +1,23 @@
+#!/usr/bin/env bash
+# Prints where the Versity S3 Gateway is, built from its Go module the first time: a real S3 server for tests.
+set -euo pipefail
+# shellcheck source=../../../lab/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../../lab/lib.sh"
+# shellcheck source=../../../lab/sources.sh
+source "$LAB/sources.sh"
+
+VERSION=1.8.0
+MODULE=github.com/versity/versitygw
+
+build() {
+  say "building the S3 server $VERSION from its Go module (1 to 2 min)"
+  go_build "$1" $MODULE "v$VERSION" versitygw=$MODULE/cmd/versitygw
+}
+
+main() {
+  local dir=$CACHE/bin/versitygw-$VERSION
+  make_aside "$dir" build
+  echo "$dir/versitygw"
+}
+
+main "$@"

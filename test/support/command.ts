@@ -1,9 +1,0 @@
-import { join } from "node:path";
-import type { Lab } from "./lab";
-import { root } from "./place";
-import { type Ended, run } from "./process";
-
-/** `kubeadm-ha` on a stack of the lab, to its end. */
-export function command(lab: Lab, ...args: string[]): Promise<Ended> {
-  return run([join(root, "lab/kubeadm-ha"), ...args], { env: { ...process.env, STACK: lab.stack }, deadline: 120 });
-}

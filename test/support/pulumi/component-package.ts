@@ -1,0 +1,46 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, vi } from "vitest";
+import { sshKey } from "../fixtures";
+import { root } from "../place";
+import { output, Running } from "../process";
+import { Consumer, provideYamlHost } from "./consumer";
+
+/**
+ * How many resources examples/yaml would make with the component package in a folder. That is started as Pulumi's Node
+ * host does it, which in the lab may be too old for that: npm installs the folder, and a runner of the SDK, which is in
+ * PROJECT, loads it.
+ */
+export async function plannedBy(folder: string, project: string, env: NodeJS.ProcessEnv): Promise<unknown> {
+  await provideYamlHost();
+  await output(["npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"], {
+    cwd: folder,
+    deadline: 600,
+  });
+  expect(existsSync(join(folder, "node_modules"))).toBe(true);
+  const runner = join(project, "node_modules/@pulumi/pulumi/cmd/run-plugin");
+  // An engine's address, which is not asked for before it constructs something.
+  const host = new Running([process.execPath, runner, folder, "127.0.0.1:9"], { cwd: folder, deadline: 120 });
+  try {
+    const port = await vi.waitFor(
+      () => {
+        expect(host.output).toMatch(/^\d+\n/);
+        return Number.parseInt(host.output, 10);
+      },
+      { timeout: 60_000, interval: 100 },
+    );
+    const program = new Consumer("yaml-folder", { ...env, PULUMI_DEBUG_PROVIDERS: `kubeadm-ha:${port}` });
+    try {
+      const yaml = readFileSync(join(root, "examples/yaml/Pulumi.yaml"), "utf8");
+      program.write("Pulumi.yaml", yaml.replace(/^plugins:\n( .*\n)+/m, ""));
+      await program.stack("prod");
+      await program.secret("sshPrivateKey", sshKey);
+      return JSON.parse(await program.does("preview", "--json")).changeSummary;
+    } finally {
+      program.end();
+    }
+  } finally {
+    host.crash();
+    await host.ended;
+  }
+}

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Prints the directory of Pulumi's provider for Kubernetes, built from its Go module the first time, as its makers do.
+# In the PATH, the engine takes it whatever version a program asks for.
+set -euo pipefail
+# shellcheck source=../../../lab/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../../lab/lib.sh"
+# shellcheck source=../../../lab/sources.sh
+source "$LAB/sources.sh"
+
+MODULE=github.com/pulumi/pulumi-kubernetes
+COMMIT=v4.0.0-20260115033456-f47bc2d6f199 # the day before 4.25.0; no release can be had as a module
+RELEASE=4.25.0
+SDK=v4.22.2 # newer ones need a newer engine's modules than the provider compiles with
+
+build() {
+  local source=$CACHE/tmp/pulumi-kubernetes folder=cmd/pulumi-resource-kubernetes
+  say "building Pulumi's provider for Kubernetes from its Go module (5 to 10 min)"
+  logged plain_go mod download "$MODULE/provider/v4@$COMMIT"
+  cp -r "$(plain_go env GOMODCACHE)/$MODULE/provider/v4@$COMMIT" "$source"
+  chmod -R u+w "$source"
+  # In their repository it is beside.
+  logged plain_go -C "$source" mod edit -replace "$MODULE/sdk/v4=$MODULE/sdk/v4@$SDK"
+  logged plain_go -C "$source" mod tidy
+  VERSION=$RELEASE logged plain_go -C "$source/$folder" generate
+  logged plain_go -C "$source" build -trimpath \
+    -ldflags "-s -w -X $MODULE/provider/v4/pkg/version.Version=$RELEASE" -o "$1/" "./$folder"
+}
+
+main() {
+  local dir=$CACHE/bin/pulumi-kubernetes-$RELEASE
+  make_aside "$dir" build
+  echo "$dir"
+}
+
+main "$@"

@@ -1,0 +1,74 @@
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { stringify } from "yaml";
+import { labEnvironment, root } from "../place";
+import { Consumer } from "./consumer";
+
+/** How the program in test/fixtures/library is written. */
+export interface Edit {
+  /** The component's class. The default is KubeadmCluster. */
+  type?: string;
+  /** The component's name. The default is "prod". */
+  name?: string;
+  /** Its arguments. `{ secret: x }` is a secret, and `{ created: x }` an output. Without them there is no component. */
+  args?: object;
+  /** The name of a component around it. */
+  parent?: string;
+  /** The name of an explicit command provider. */
+  provider?: string;
+  /** Its former name. */
+  alias?: string;
+}
+
+/** A machine as the library takes it, from one that a stack configuration lists. */
+export function libraryMachine({ hostKey, port, ...machine }, privateKey: string) {
+  return { ...machine, instanceId: `i-${machine.address}`, ssh: { hostKey, port, privateKey: { secret: privateKey } } };
+}
+
+/** The same machine with its address and instance ID as secrets. */
+export function withSecrets(machine) {
+  return { ...machine, address: { secret: machine.address }, instanceId: { secret: machine.instanceId } };
+}
+
+/** A project that uses the compiled library, with a backend of its own and the stack "test". */
+export class Library {
+  private constructor(readonly project: Consumer) {}
+
+  static async begin(): Promise<Library> {
+    // Writing the state after every step would take most of an update's time.
+    const quick = { PULUMI_EXPERIMENTAL: "true", PULUMI_SKIP_CHECKPOINTS: "true" };
+    const project = new Consumer("library", { ...(await labEnvironment("library")), ...quick });
+    project.copy(join(root, "test/fixtures/library"), ".");
+    project.copy(join(root, "dist"), "dist");
+    symlinkSync(join(root, "node_modules"), join(project.directory, "node_modules"));
+    const runtime = { name: "nodejs", options: { typescript: false } };
+    project.write("Pulumi.yaml", stringify({ name: "library", runtime, main: "program.js" }));
+    project.write("package.json", "{}");
+    await project.stack("test");
+    return new Library(project);
+  }
+
+  write(edit: Edit): void {
+    this.project.write("edit.json", JSON.stringify(edit));
+  }
+
+  /** An update without a preview, which must succeed. */
+  up(edit: Edit, ...flags: string[]): Promise<string> {
+    this.write(edit);
+    return this.project.does("up", "--yes", "--skip-preview", ...flags);
+  }
+
+  /** A preview, which must succeed. */
+  preview(edit: Edit, ...flags: string[]): Promise<string> {
+    this.write(edit);
+    return this.project.does("preview", ...flags);
+  }
+
+  destroy(...flags: string[]): Promise<string> {
+    return this.project.does("destroy", "--yes", "--skip-preview", ...flags);
+  }
+
+  end(): void {
+    this.project.end();
+  }
+}

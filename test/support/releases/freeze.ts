@@ -1,0 +1,102 @@
+// Writes the generated fixtures of a release. test/fixtures/releases/README.md has the procedure.
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { brotliCompressSync, constants } from "node:zlib";
+import { z } from "zod";
+import { newAuthority } from "../authority";
+import type { Any } from "../model";
+import { type YesMachine, YesMachines } from "../pulumi/yes-machines";
+import { newSshKey } from "../ssh-key";
+import { machineNames, stepIds } from "./machine-names";
+import { publicNames } from "./public-names";
+import { fixturePath, type ProgramKind, ReleaseProject, releases, type StackFixture } from "./releases";
+
+const [version, checkout] = [process.argv[2], resolve(process.argv[3])];
+
+/** Fails if the fixture exists, because a frozen fixture is never rewritten. */
+function write(name: string, content: string | Buffer): void {
+  writeFileSync(fixturePath(version, name), content, { flag: "wx" });
+}
+
+function writeJson(name: string, value: unknown): void {
+  // A state repeats the same scripts for each machine. gzip's window is too small to find them.
+  const params = { [constants.BROTLI_PARAM_LGWIN]: 24, [constants.BROTLI_PARAM_QUALITY]: 9 };
+  write(`${name}.json.br`, brotliCompressSync(JSON.stringify(value), { params }));
+}
+
+async function configOf(program: ProgramKind, machines: YesMachine[]): Promise<Any> {
+  const named = (prefix: string): YesMachine[] => machines.filter(({ name }) => name.startsWith(prefix));
+  const lists = { controlPlanes: named("cp-"), loadBalancers: named("lb-") };
+  const sshPrivateKey = newSshKey().private;
+  if (program === "library") {
+    const frontProxyCa = await newAuthority({ name: "CN=front-proxy-ca", days: 36_500 });
+    return { ...lists, etcd: named("etcd-"), workers: named("worker-"), frontProxyCa, sshPrivateKey };
+  }
+  const pool = { name: "general", labels: { disk: "ssd" }, machines: named("worker-") };
+  return {
+    machines: { source: "static", ...lists, workerPools: [pool] },
+    cluster: { kubernetesVersion: "1.36.3", loadBalancer: { virtualAddress: "10.0.0.9" } },
+    sshPrivateKey,
+  };
+}
+
+/** Creates a stack with the release's code. Each fixture has its own port, so that tests can use several at once. */
+async function freezeStack(name: string, program: ProgramKind, port: number, keyComment: string = ""): Promise<void> {
+  const hostKey = newSshKey();
+  const servers = new YesMachines(hostKey);
+  const project = await ReleaseProject.create(version, program, checkout);
+  try {
+    const etcd = program === "library" ? ["etcd-1", "etcd-2", "etcd-3"] : [];
+    const machines: YesMachine[] = [];
+    for (const [i, machine] of ["lb-1", "lb-2", "cp-1", "cp-2", "cp-3", "worker-1", ...etcd].entries())
+      machines.push({ ...(await servers.start(machine, 200 + i, port)), hostKey: `${hostKey.public}${keyComment}` });
+    const config = await configOf(program, machines);
+    project.configure(config);
+    await project.pulumi("stack", "init");
+    await project.pulumi("up", "--yes", "--skip-preview");
+    const state = JSON.parse(await project.pulumi("stack", "export", "--show-secrets"));
+    // Source positions hold paths of the machine that ran Pulumi. Pulumi uses them only in messages.
+    for (const resource of state.deployment.resources) {
+      delete resource.sourcePosition;
+      delete resource.stackTrace;
+    }
+    writeJson(name, { program, config, machines, hostKey, state } satisfies StackFixture);
+  } finally {
+    servers.stop();
+    project.consumer.end();
+  }
+}
+
+/** Keeps the CAs and keys of the exported lab state on standard input. The rest describes this machine's containers. */
+function freezeBackupKeys(): void {
+  const all: Any[] = JSON.parse(readFileSync(0, "utf8")).deployment.resources;
+  const cluster = all.find(({ type }) => type === "kubeadm-ha:index:KubeadmCluster");
+  const kept = all.filter(({ urn }) => /:(Stack|providers:tls|KubeadmCluster)::|:(Pki|EncryptionKeys)[$:]/.test(urn));
+  const resources = kept.map(({ urn, type, custom, id, parent, provider, inputs, outputs }) => ({
+    ...{ urn, type, custom, id, parent, provider },
+    ...(custom ? { inputs, outputs } : {}),
+  }));
+  const { kubernetesVersion } = cluster.inputs;
+  writeJson("backup-keys", { stack: cluster.urn.split("::").pop(), kubernetesVersion, resources });
+}
+
+async function main(): Promise<void> {
+  if (process.argv[3] === "--backup-keys") return freezeBackupKeys();
+  write("names.txt", `${(await publicNames(checkout)).join("\n")}\n`);
+  write("machine-names.txt", `${machineNames(checkout).join("\n")}\n`);
+  write("step-ids.txt", `${stepIds().join("\n")}\n`);
+  const { configSchema } = require(join(checkout, "dist/stacks/program/schema.js"));
+  writeJson("configuration-schema", z.toJSONSchema(configSchema, { io: "input" }));
+  const packageSchema = join(checkout, "dist/plugin/schema.json");
+  if (existsSync(packageSchema)) writeJson("package-schema", JSON.parse(readFileSync(packageSchema, "utf8")));
+  const port = 22_000 + 10 * releases.indexOf(version);
+  await freezeStack("stack", "clone", port);
+  // Only 0.1 made the comment of a host key part of the instance ID.
+  if (version === "0.1") await freezeStack("stack-key-comments", "clone", port + 1, " root@host");
+  await freezeStack("library", "library", port + 2);
+}
+
+main().catch((error: unknown) => {
+  console.error(error);
+  process.exitCode = 1;
+});

@@ -1,0 +1,191 @@
+import { createServer, type Http2Server, type ServerHttp2Stream } from "node:http2";
+import type { AddressInfo } from "node:net";
+import { afterEach, describe, expect, test } from "vitest";
+import { aim, chosen, faults, type Target } from "../../../../cli/drill/faults";
+import { picture } from "../../../../cli/drill/picture";
+import { drillReport, table } from "../../../../cli/drill/report";
+import type { Run } from "../../../../cli/drill/run";
+import { type Asked, trafficDuring } from "../../../../cli/drill/traffic";
+import { report } from "../../../../cli/status/report";
+import type { ListedMachine } from "../../../../components/remote/inventory";
+import { listed, now, whole } from "../../../support/healthy-cluster";
+
+const machines = listed.map((each) => ({ ...each, ssh: { login: { port: 22 } } }) as ListedMachine);
+
+/** Whom each fault befalls in a cluster, with what its script is told. */
+function aims(target: Target): Record<string, string> {
+  const said = (found: ReturnType<typeof aim>) =>
+    typeof found === "string" ? found : `${found.machine.name}: ${found.args.join(" ")}`;
+  return Object.fromEntries(faults.map((fault) => [fault.name, said(aim(fault, target, 20))]));
+}
+
+describe("whom a fault befalls", () => {
+  test("etcd's leader, and others beside it", () => {
+    expect(aims({ report: report(whole()), cluster: { machines } })).toEqual({
+      kubelet: "cp-1: kubelet 20",
+      "api-server": "cp-1: process 20 kube-apiserver",
+      etcd: "cp-1: process 20 etcd",
+      "etcd-leader": "cp-3: process 20 etcd",
+      balancer: "lb-1: process 20 haproxy|nginx",
+      link: "cp-1: link 20 10.0.0.13",
+      disk: "cp-1: full 20",
+      stopped: "cp-1: stopped 20 22",
+      killed: "cp-1: killed 20 22",
+      frozen: "cp-1: frozen 20 22",
+      "leader-stopped": "cp-3: stopped 20 22",
+      "leader-killed": "cp-3: killed 20 22",
+      "leader-frozen": "cp-3: frozen 20 22",
+      address: "no two load balancers share an address",
+    });
+  });
+
+  test("of two load balancers the one with the address; of an external etcd its machines", () => {
+    const etcd = ["etcd-1", "etcd-2"].map((name) => ({ ...machines[0], name, role: "etcd" }) as ListedMachine);
+    const state = {
+      etcd: { ...report(whole()).etcd, leader: "etcd-1" } as Target["report"]["etcd"],
+      virtualAddress: { address: "10.0.0.10", holders: ["lb-2"] },
+    };
+    const second = { ...machines[3], name: "lb-2" };
+    const found = aims({ report: state, cluster: { machines: [...machines, second, ...etcd] } });
+    expect(found).toMatchObject({
+      address: "lb-2: killed 20 22",
+      balancer: "lb-2: process 20 haproxy|nginx",
+      "leader-killed": "etcd-1: killed 20 22",
+      etcd: "etcd-2: process 20 etcd",
+      killed: "cp-1: killed 20 22",
+    });
+  });
+});
+
+test("--only takes faults in the order of the drill, and refuses what is none", () => {
+  expect(chosen("leader-killed,etcd").map(({ name }) => name)).toEqual(["etcd", "leader-killed"]);
+  expect(() => chosen("etcd,power,")).toThrow(/^--only has power, ; expected some of: kubelet, /);
+});
+
+/** Requests, ten a second; nobody has an answer from FROM to TO, in milliseconds after the fault. */
+function asked(write: boolean, [from, to]: [number, number], failed = 0): Asked[] {
+  return Array.from({ length: 60 }, (_, i) => {
+    const sent = now - 1_000 + i * 100;
+    const ended = sent >= now + from && sent < now + to ? now + to : sent + 10;
+    return { write, sent, ended, ...(i < failed ? { failure: "no answer within 2 s" } : {}) };
+  });
+}
+
+const [kubelet, , , leader, , , , , killed] = faults;
+const runs: Run[] = [
+  {
+    fault: kubelet,
+    machine: "cp-1",
+    begun: now,
+    over: now + 3_000,
+    requests: [...asked(false, [0, 0]), ...asked(true, [0, 0], 2)],
+    lost: [],
+    after: report({ ...whole(), now: now + 5_000 }),
+  },
+  {
+    fault: leader,
+    machine: "cp-3",
+    begun: now,
+    over: now,
+    requests: [...asked(false, [0, 700]), ...asked(true, [0, 2_900])],
+    lost: ["drill-7"],
+    after: report({ ...whole(), now: now + 5_000 }),
+  },
+  { fault: killed, leftOut: "cp-1: nftables is not installed there" },
+];
+
+test("a gap ends with an answer, however long that was waited for", () => {
+  const { kept, faults: found } = drillReport("prod", runs);
+  expect(kept).toBe(false);
+  expect(found).toEqual([
+    {
+      name: "kubelet",
+      what: "no kubelet",
+      kept: true,
+      machine: "cp-1",
+      reads: { sent: 60, failed: 0, gap: 0.1 },
+      writes: { sent: 60, failed: 2, gap: 0.21 },
+      lost: 0,
+      promised: { read: 1, write: 1.5 },
+      wholeAfter: 2,
+    },
+    expect.objectContaining({ kept: false, reads: { sent: 60, failed: 0, gap: 0.79 }, lost: 1, wholeAfter: 5 }),
+    { name: "killed", what: "control plane off", kept: true, leftOut: "cp-1: nftables is not installed there" },
+  ]);
+});
+
+test("the table and the picture of a drill", () => {
+  expect(table(drillReport("prod", runs))).toMatchSnapshot();
+  expect(picture(runs)).toMatchSnapshot();
+  expect(table(drillReport("prod", runs.slice(-1)))).toContain("prod: nothing could be tried");
+});
+
+describe("traffic", () => {
+  let server: Http2Server;
+  /** Ends once there were enough writes, however slow the machine is. */
+  let enough: Promise<void>;
+  afterEach(() => server.close());
+
+  /** An API server that does with each write what it is told. */
+  async function api(onWrite: (name: string, stream: ServerHttp2Stream) => boolean): Promise<string> {
+    const names: string[] = [];
+    let done = () => {};
+    enough = new Promise((resolve) => {
+      done = resolve;
+    });
+    server = createServer().on("stream", (stream, headers) => {
+      const { ":method": method, ":path": path = "" } = headers;
+      let text = "";
+      stream.on("error", () => {});
+      stream.on("data", (part) => {
+        text += part;
+      });
+      stream.on("end", () => {
+        const answer = (body: object) => {
+          stream.respond({ ":status": 200 });
+          stream.end(JSON.stringify(body));
+        };
+        if (path === "/api/v1/namespaces") return answer({ metadata: { name: "kubeadm-ha-drill-x" } });
+        if (method !== "POST") return answer({ items: names.map((name) => ({ metadata: { name } })) });
+        const { name } = JSON.parse(text).metadata;
+        if (onWrite(name, stream)) names.push(name);
+        if (names.length === 12) done();
+        if (!stream.closed) answer({});
+      });
+    });
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
+
+  const during = async (url: string) => trafficDuring({ server: url, tls: {}, headers: {} }, () => enough);
+
+  test("tells an acknowledged write that is not there from one that was never acknowledged", async () => {
+    const url = await api((name, stream) => {
+      if (name === "drill-3") stream.session?.destroy();
+      return name !== "drill-3" && name !== "drill-5";
+    });
+    const { requests, lost } = await during(url);
+    expect(lost).toEqual(["drill-5"]);
+    const failed = requests.filter(({ failure }) => failure !== undefined);
+    expect(failed.length).toBeGreaterThan(0);
+    // A connection that ended is followed by another one.
+    expect(requests.length - failed.length).toBeGreaterThan(10);
+    expect(requests.slice(-8).every(({ failure }) => failure === undefined)).toBe(true);
+  });
+
+  test("does not try again, and gives an answer up after 2 s", async () => {
+    let asked = 0;
+    const url = await api((name, stream) => {
+      if (name === "drill-1") {
+        asked++;
+        stream.respond = () => {};
+        stream.end = () => stream;
+      }
+      return true;
+    });
+    const { requests, lost } = await during(url);
+    const failed = requests.filter(({ failure }) => failure !== undefined);
+    expect(failed.map(({ write, failure }) => [write, failure])).toEqual([[true, "no answer within 2 s"]]);
+    expect([asked, lost]).toEqual([1, []]);
+  });
+});

@@ -1,0 +1,125 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { root } from "../../../support/place";
+import { Sandbox } from "../../../support/shell/sandbox";
+
+const script = readFileSync(join(root, "cli/drill/fault.sh"), "utf8");
+
+/** Processes of the machine by where systemd has them; the last is none of a cluster. */
+const processes = {
+  11: "/kubepods.slice/kubepods-burstable.slice/cri-containerd-1.scope",
+  12: "/system.slice/containerd.service",
+  13: "/system.slice/ssh.service",
+};
+
+const programs = {
+  "systemd-run": 'while [[ $1 == --* ]]; do shift; done; "$@"',
+  "systemd-notify": "echo begun >>$there/events",
+  systemctl: `case "$*" in
+    is-active*kubelet | is-active*containerd) ;;
+    is-active*) exit 3 ;;
+    *) echo "systemctl $*" >>$there/events ;;
+  esac`,
+  nft: `if [ "$1" = -f ]; then echo "drop" $(grep -oE '[ds](port|addr) [0-9.]+'); else echo "nft $*"; fi >>$there/events`,
+  // Who gets one of these ends.
+  kill: `echo "kill $*" >>$there/events
+    case $1 in -KILL | -TERM) cd $there/proc && rm -r "\${@:2}" ;; esac`,
+  pkill: 'echo "pkill $*" >>$there/events',
+  sleep: "echo sleep >>$there/events",
+};
+
+/** Runs a fault from its beginning to its end, of which this machine sees nothing; gives what it did, in order. */
+function fault(words: string[], more: Record<string, string> = {}) {
+  const sandbox = new Sandbox({ ...programs, ...more });
+  const { there } = sandbox;
+  for (const [id, group] of Object.entries(processes)) sandbox.write(`proc/${id}/cgroup`, `0::${group}\n`);
+  sandbox.write("etc/kubernetes/manifests/etcd.yaml", `    - --data-dir=${there}/data\n`);
+  sandbox.write("data/member", "");
+  sandbox.write("fault.sh", script.replaceAll(/(?<![\w/}])\/(etc|proc|run)\//g, `${there}/$1/`));
+  const { status, stderr, read } = sandbox.run([join(there, "fault.sh"), ...words], { timeout: 20_000 });
+  expect(read("run/kubeadm-ha/drill.sh")).toBe("");
+  return { status, stderr, events: read("events").split("\n").slice(0, -1) };
+}
+
+const setRight = ["nft delete table inet kubeadm_ha_drill"];
+
+test.each<[string, string[], string[]]>([
+  [
+    "off: nobody hears of it, and what ran runs again afterwards",
+    ["killed", "20", "2222"],
+    [
+      "drop dport 2222 sport 2222",
+      "kill -KILL 11 12",
+      "begun",
+      "systemctl stop kubelet containerd",
+      "sleep",
+      ...setRight,
+      "systemctl start kubelet containerd",
+    ],
+  ],
+  [
+    "frozen: it goes on where it was",
+    ["frozen", "20", "22"],
+    ["drop dport 22 sport 22", "kill -STOP 11 12", "begun", "sleep", ...setRight, "kill -CONT 11 12"],
+  ],
+  [
+    "shut down: all is told to end before the network goes",
+    ["stopped", "20", "22"],
+    [
+      "begun",
+      "systemctl stop kubelet containerd",
+      "kill -TERM 11 12",
+      "drop dport 22 sport 22",
+      "sleep",
+      ...setRight,
+      "systemctl start kubelet containerd",
+    ],
+  ],
+  [
+    "without a kubelet, and nothing else",
+    ["kubelet", "20"],
+    ["systemctl stop kubelet", "begun", "sleep", ...setRight, "kill -CONT 11 12", "systemctl start kubelet"],
+  ],
+  [
+    "without a link to one address",
+    ["link", "20", "10.0.0.12"],
+    ["drop saddr 10.0.0.12 daddr 10.0.0.12", "begun", "sleep", ...setRight, "kill -CONT 11 12"],
+  ],
+  ["with a program that is killed once", ["process", "20", "etcd"], ["pkill -KILL -x etcd"]],
+])("a machine is %s", (_, words, events) => {
+  expect(fault(words)).toEqual({ status: 0, stderr: "", events });
+});
+
+/** findmnt(8) where these are mounted, a device and a place each; at /var/lib/etcd those that end there, in order. */
+const findmnt = (...mounts: string[]) => `
+  all='${mounts.join("\n")}'
+  case "$*" in *--target*) all=$(grep '/var/lib/etcd$' <<<"$all") ;; esac
+  case "$*" in *TARGET*) echo "$all" ;; *) cut -d' ' -f1 <<<"$all" ;; esac`;
+
+test("a disk is filled where it is etcd's own, and has its room back", () => {
+  // It was mounted over another one.
+  const full = {
+    findmnt: findmnt("8:2 /var/lib/etcd", "8:1 /var/lib/etcd"),
+    fallocate: 'echo "fallocate $2" >>$there/events',
+    stat: "echo '1024 * 4096'",
+  };
+  const { status, events } = fault(["full", "20"], full);
+  expect({ status, events }).toEqual({
+    status: 0,
+    events: ["fallocate 3145728", "begun", "sleep", ...setRight, "kill -CONT 11 12"],
+  });
+});
+
+test("a disk that others use is left alone, and a program that does not run is said", () => {
+  const shared = { findmnt: findmnt("8:1 /var/lib/etcd", "8:1 /var/lib") };
+  expect(fault(["full", "20"], shared)).toEqual({
+    status: 3,
+    stderr: "error: etcd has no disk of its own there\n",
+    events: [],
+  });
+  expect(fault(["process", "0", "etcd"], { pkill: "exit 1" })).toMatchObject({
+    status: 3,
+    stderr: "error: no etcd runs there\n",
+  });
+});

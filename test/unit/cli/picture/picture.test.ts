@@ -1,0 +1,138 @@
+import { join } from "node:path";
+import { register } from "ts-node";
+import { beforeAll, describe, expect, test } from "vitest";
+import { drawing } from "../../../../cli/picture/drawing";
+import { clustersOf, type Drawn, type DrawnCluster } from "../../../../cli/picture/drawn";
+import { readState } from "../../../../cli/picture/state";
+import { readPreview } from "../../../../cli/plan/preview";
+import { root } from "../../../support/place";
+import { digestOf, previewOf } from "../../../support/pulumi/previews";
+import { type PlannedCreation, recordCreation } from "../../../support/pulumi/urns";
+
+const clusterOf = (preview: string) => clustersOf(readPreview(preview))[0];
+const marksOf = (machines: Drawn[]) => machines.map(({ name, mark }) => `${name} ${mark ?? "stays"}`);
+
+describe("of a stack", () => {
+  let made: PlannedCreation[];
+  beforeAll(async () => {
+    // The program loads its part on AWS by a `require` of its own, which knows nothing of vitest.
+    register({ transpileOnly: true });
+    made = await recordCreation("Pulumi.lab-external-etcd.yaml");
+  });
+
+  // `npm run reference` writes them.
+  test.each(["lab", "lab-external-etcd", "aws-external-etcd.example"])(
+    "the one of %s in docs/ is current",
+    async (file) => {
+      const creation = file === "lab-external-etcd" ? made : await recordCreation(`Pulumi.${file}.yaml`);
+      const path = join(root, `docs/pictures/${file.replace(".example", "")}.svg`);
+      await expect(drawing(clusterOf(previewOf(creation, {})))).toMatchFileSnapshot(path);
+    },
+  );
+
+  test("that of a change in docs/plan.md is current", async () => {
+    const five = await recordCreation("Pulumi.lab.yaml", (config) => {
+      const { machines, cluster } = structuredClone(config) as { machines: Record<string, object[]>; cluster: object };
+      for (const i of [4, 5]) machines.controlPlanes.push({ name: `cp-${i}`, address: `10.89.40.1${i}` });
+      machines.loadBalancers.push({ name: "lb-2", address: "10.89.40.9" });
+      return { machines, cluster: { ...cluster, loadBalancer: { virtualAddress: "10.89.40.8" } } };
+    });
+    const names = five.map(({ urn }) => urn.split("::")[3]);
+    const leave = names.filter((name) => /-cp-[24](-|$)/.test(name)).map((name) => [name, "delete"]);
+    const reload = ["lab-lb-1-configure", "lab-lb-2-configure"].map((name) => [name, "replace"]);
+    const changed = clusterOf(previewOf(five, Object.fromEntries([...leave, ...reload])));
+    await expect(drawing(changed)).toMatchFileSnapshot(join(root, "docs/pictures/change.svg"));
+  });
+
+  test("a state says the same as a preview of no change, in whatever order it has it", () => {
+    const resources = made.map(({ urn, newState }) => ({ urn, ...newState, parent: newState.parent || undefined }));
+    const state = readState(JSON.stringify({ version: 3, deployment: { resources: resources.reverse() } }));
+    expect(clustersOf(state)).toEqual([clusterOf(previewOf(made, {}))]);
+    expect(clustersOf(readState('{"version":3,"deployment":{}}'))).toEqual([]);
+  });
+
+  test("a preview says what becomes of each machine", () => {
+    const steps = {
+      "cp-1-join": "replace",
+      "rollout-cp-2": "replace",
+      "lb-2-configure": "replace",
+      "etcd-3-join": "delete",
+      "worker-1-join": "create",
+    };
+    const changes = Object.fromEntries(Object.entries(steps).map(([name, op]) => [`lab-external-etcd-${name}`, op]));
+    const { front, controlPlanes, etcd, voters, pools } = clusterOf(previewOf(made, changes));
+    expect(marksOf(front.members)).toEqual(["lb-1 stays", "lb-2 changed"]);
+    expect(marksOf(controlPlanes)).toEqual(["cp-1 replaced", "cp-2 changed", "cp-3 stays"]);
+    expect(marksOf(etcd)).toEqual(["etcd-1 stays", "etcd-2 stays", "etcd-3 gone"]);
+    expect(voters).toEqual([3, 2]);
+    expect(pools.map(({ name, machines }) => [name, ...marksOf(machines)])).toEqual([["general", "worker-1 new"]]);
+    expect(marksOf(clusterOf(digestOf(made)).front.members)).toEqual(["lb-1 new", "lb-2 new"]);
+  });
+});
+
+/** A cluster with so many of everything. */
+function cluster({ planes = 3, etcd = 0, balancers = 1, workers = [] as number[], suffix = "" }): DrawnCluster {
+  const named = (word: string, count: number): Drawn[] =>
+    Array.from({ length: count }, (_, i) => ({
+      name: `${word}-${i + 1}${suffix}`,
+      zone: `eu-central-1${"abc"[i % 3]}`,
+    }));
+  return {
+    name: "prod",
+    version: "1.36.3",
+    front: { what: "HAProxy", address: "api.prod.example.com", members: named("lb", balancers) },
+    controlPlanes: named("cp", planes),
+    etcd: named("etcd", etcd),
+    voters: [planes, planes],
+    pools: workers.map((count, i) => ({ name: `pool-of-many-machines-${i}`, machines: named("worker", count) })),
+  };
+}
+
+const numbers = (tag: string) =>
+  Object.fromEntries([...tag.matchAll(/(\w+)="(-?[\d.]+)"/g)].map(([, key, value]) => [key, Number(value)]));
+const boxesIn = (svg: string) => (svg.match(/<rect class="(?!ground).*/g) ?? []).map(numbers);
+
+describe("a drawing", () => {
+  test.each([
+    {},
+    { planes: 5, etcd: 5, balancers: 2, workers: [3, 40] },
+    { planes: 7, workers: [500, 1, 1, 1, 1, 1, 1], suffix: ".a-long-domain.example.com" },
+    { planes: 3, etcd: 7, balancers: 2, workers: [2] },
+  ])("has room for %j", (many) => {
+    const svg = drawing(cluster(many));
+    const [{ width, height }] = [numbers(/<svg .*/.exec(svg)?.[0] ?? "")];
+    const boxes = boxesIn(svg);
+    // Wider ones are made so small where they are shown that nobody can read them.
+    expect(width).toBeLessThan(1150);
+    for (const [i, box] of boxes.entries()) {
+      expect(box.x + box.width).toBeLessThan(width);
+      expect(box.y + box.height).toBeLessThan(height);
+      const over = boxes.slice(i + 1).filter((other) => other.y === box.y && other.x < box.x + box.width);
+      expect(over).toEqual([]);
+    }
+  });
+
+  test("says a domain once, and of many pools how many more there are", () => {
+    const svg = drawing(cluster({ workers: [1, 1, 1, 1, 20, 30], suffix: ".prod.example.com" }));
+    expect(svg).toContain("<title>prod · Kubernetes 1.36.3 · prod.example.com</title>");
+    expect(svg).toContain(">cp-1</text>");
+    expect(svg).toContain(">2 more pools</text>");
+    expect(svg).toContain(">50 workers</text>");
+  });
+
+  test("says marks by signs and words, too", () => {
+    const { controlPlanes, ...others } = cluster({ planes: 4 });
+    const marked = controlPlanes.map((machine, i) => ({
+      ...machine,
+      mark: (["new", "gone", "replaced", "changed"] as const)[i],
+    }));
+    const svg = drawing({ ...others, controlPlanes: marked, voters: [3, 5] });
+    for (const text of ["+ new", "− leaves", "± replaced", "~ changes", "3 → 5 voters", "1 → 2 may fail"])
+      expect(svg).toContain(`>${text}</text>`);
+  });
+
+  test("takes names for text", () => {
+    const svg = drawing({ ...cluster({}), name: '<script>&"' });
+    expect(svg).toContain('<title>&lt;script&gt;&amp;" · Kubernetes 1.36.3</title>');
+  });
+});

@@ -1,0 +1,104 @@
+import fc from "fast-check";
+import { register } from "ts-node";
+import { beforeAll, describe, expect, test } from "vitest";
+import { planOf } from "../../../../cli/plan/plan-of";
+import { readPreview } from "../../../../cli/plan/preview";
+import { digestOf } from "../../../support/pulumi/previews";
+import { type PlannedCreation, recordCreation } from "../../../support/pulumi/urns";
+
+// The previews have the program's real resources and dependencies. The operations and triggers are generated.
+
+/** What a run does to one member of etcd. */
+const fates = ["absent", "stays", "added", "removed", "replaced", "forced", "secret", "updated", "changed"] as const;
+type Fate = (typeof fates)[number];
+
+const isListedBefore = (fate: Fate) => fate !== "absent" && fate !== "added";
+const isListedAfter = (fate: Fate) => fate !== "absent" && fate !== "removed";
+
+/** Seven members, of which at least one is in the list after the run. A third of the slots is empty. */
+const edits = fc
+  .array(fc.oneof({ arbitrary: fc.constantFrom(...fates), weight: 2 }, fc.constant<Fate>("absent")), {
+    minLength: 7,
+    maxLength: 7,
+  })
+  .filter((all) => all.some(isListedAfter));
+
+/** The operation on one resource of a member, and its triggers before and after. */
+function operationOf(fate: Fate, name: string, creation: boolean): [op: string, before?: unknown[], after?: unknown[]] {
+  const rollout = name.includes("-rollout-");
+  const triggers = (machine: string, file = "old") => (rollout ? ["args", machine, { file }] : [machine]);
+  if (creation || fate === "added") return ["create", undefined, triggers("a")];
+  if (fate === "removed") return ["delete", triggers("a")];
+  if (fate === "replaced") return ["replace", triggers("a"), triggers("b")];
+  if (fate === "forced") return ["replace", triggers("a"), triggers("a")];
+  if (fate === "secret") return ["replace", triggers("a"), triggers("[secret]")];
+  if (fate === "changed" && rollout) return ["replace", triggers("a"), triggers("a", "new")];
+  return [fate === "updated" ? "update" : "same", triggers("a"), triggers("a")];
+}
+
+function previewFor(resources: PlannedCreation[], prefix: string, edit: Fate[]): string {
+  const creation = !edit.some(isListedBefore);
+  const listChanges = edit.includes("added") || edit.includes("removed");
+  const steps = resources.flatMap(({ urn, newState }) => {
+    const name = urn.split("::")[3];
+    const number = new RegExp(`-${prefix}-(\\d)(-|$)`).exec(name)?.[1];
+    const shared = listChanges && /-(depart|prune|settle)$/.test(name) ? "replaced" : "stays";
+    const fate = number === undefined ? shared : edit[Number(number) - 1];
+    if (fate === "absent") return [];
+    const isCommand = urn.includes("$command:");
+    // The lab's container is the machine itself.
+    const isStep = isCommand && !urn.includes(":LabMachines$");
+    const affected = isStep || fate === "added" || fate === "removed";
+    const [op, before, after] = operationOf(affected ? fate : "stays", name, creation);
+    const state = (triggers?: unknown[]) => triggers && (isCommand ? { ...newState, inputs: { triggers } } : newState);
+    const detailedDiff = fate === "secret" ? { [`triggers[${name.includes("-rollout-") ? 1 : 0}]`]: {} } : undefined;
+    return [{ op, urn, oldState: state(before), newState: state(after), detailedDiff }];
+  });
+  return digestOf(steps);
+}
+
+describe.each([
+  ["stacked etcd", "Pulumi.lab.yaml", "controlPlanes", "cp"],
+  ["external etcd", "Pulumi.lab-external-etcd.yaml", "etcd", "etcd"],
+])("with %s", (_title, file, list, prefix) => {
+  let resources: PlannedCreation[];
+  beforeAll(async () => {
+    // The program loads its AWS part with `require`, which bypasses vitest.
+    register({ transpileOnly: true });
+    resources = await recordCreation(file, (config) => {
+      const copy = structuredClone(config) as { machines: Record<string, { name: string; address: string }[]> };
+      const members = copy.machines[list];
+      for (const i of [4, 5, 6, 7])
+        members.push({ name: `${prefix}-${i}`, address: members[0].address.replace(/\d+$/, `10${i}`) });
+      return copy;
+    });
+  });
+
+  test("the figures of a plan are never negative and end at the listed count", () => {
+    fc.assert(
+      fc.property(edits, (edit) => {
+        const events = planOf(readPreview(previewFor(resources, prefix, edit))).clusters.flatMap(
+          ({ events }) => events,
+        );
+        if (events.length === 0)
+          return void expect(edit.every((fate) => ["absent", "stays"].includes(fate))).toBe(true);
+        const figures = events.flatMap(({ etcd }) => etcd ?? []);
+        expect(figures).toHaveLength(events.length);
+        expect(Math.min(...figures.flatMap((each) => Object.values(each).flat()))).toBeGreaterThanOrEqual(0);
+        const voters = figures.flatMap((each) => each.voters);
+        expect(voters[0]).toBe(edit.filter(isListedBefore).length);
+        expect(voters[voters.length - 1]).toBe(edit.filter(isListedAfter).length);
+        // Only a machine that is added or replaced joins, and only a machine that is removed or replaced leaves.
+        const named = (actions: RegExp) =>
+          events.flatMap(({ action, machines }) => (actions.test(action) ? machines : [])).filter(isMember);
+        const withFate = (...some: Fate[]) =>
+          edit.flatMap((fate, i) => (some.includes(fate) ? [`${prefix}-${i + 1}`] : []));
+        expect(named(/^join/).sort()).toEqual(withFate("added", "replaced"));
+        expect(named(/^(leave|remove-members)/).sort()).toEqual(withFate("removed", "replaced"));
+      }),
+      { seed: 39, numRuns: 80 },
+    );
+  });
+
+  const isMember = (machine: string) => machine.startsWith(`${prefix}-`);
+});

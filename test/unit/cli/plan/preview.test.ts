@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { readPreview } from "../../../../cli/plan/preview";
+
+test("a refresh before it changes nothing, and hides nothing of what the preview would do", () => {
+  const urn = "urn:pulumi:prod::p::kubeadm-ha:index:KubeadmCluster$command:remote:Command::prod-x";
+  const step = (op: string) => JSON.stringify({ sequence: 1, resourcePreEvent: { metadata: { op, urn } } });
+  const ops = (...all: string[]) => readPreview(all.map(step).join("\n")).resources.map(({ op }) => op);
+  expect(ops("refresh", "same")).toEqual(["same"]);
+  expect(ops("refresh")).toEqual(["same"]);
+  expect(ops("refresh", "update")).toEqual(["update"]);
+  expect(ops("refresh", "create-replacement", "replace")).toEqual(["replace"]);
+  // What a run that failed later has left of a replacement.
+  expect(ops("same", "delete-replaced")).toEqual(["same"]);
+});
+
+test("changes that a refresh finds are not operations of the run", () => {
+  const urn = "urn:pulumi:prod::p::aws:ec2/instance:Instance::prod-cp-1";
+  const read = (...ops: string[]) => {
+    const steps = ops.map((op) => ({ op, urn, ...(op === "create" ? { newState: {} } : { oldState: {} }) }));
+    return readPreview(JSON.stringify({ steps, changeSummary: {} })).resources;
+  };
+  // The instance was terminated outside of Pulumi.
+  expect(read("delete", "create")).toMatchObject([{ op: "create", before: undefined }]);
+  expect(read("update", "same")).toMatchObject([{ op: "same" }]);
+});

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { judge } from "../../../../cli/status/checks";
+import type { Facts } from "../../../../cli/status/facts";
+import { day, found, now } from "../../../support/healthy-cluster";
+
+/** What is to be done about this certificate of a control plane, which ends soon, beside whatever etcd. */
+function renewal(file: string, etcd: Partial<Facts> = {}): string | undefined {
+  const { facts } = found((cluster) => {
+    cluster.machines["cp-1"].certificates.push({ file, begins: now - 360 * day, expires: now + 5 * day });
+  });
+  return judge({ ...facts, ...etcd }).find((finding) => finding.found.includes(file))?.fix;
+}
+
+test("who renews a certificate that ends soon", () => {
+  const client = "/etc/kubernetes/pki/apiserver-etcd-client.crt";
+  expect(renewal(client)).toContain("kubeadm certs renew all");
+  const { listed } = found(() => {}).facts;
+  expect(renewal(client, { listed: [...listed, { name: "etcd-1", role: "etcd", address: "10.0.0.21" }] })).toContain(
+    "'pulumi up' puts a new one in its place",
+  );
+  expect(renewal(client, { etcdEndpoints: ["https://10.0.0.21:2379"] })).toContain("whoever sees to that etcd");
+});

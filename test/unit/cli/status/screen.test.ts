@@ -1,0 +1,72 @@
+import { expect, test } from "vitest";
+import { printable } from "../../../../cli/printable";
+import { machinesOf, versionOf } from "../../../../cli/status/records";
+import { report } from "../../../../cli/status/report";
+import { colours, plain, screen } from "../../../../cli/status/screen";
+import { found, kill, whole } from "../../../support/healthy-cluster";
+
+test("the screen of a cluster that is whole", () => {
+  expect(screen(report(whole()), plain)).toMatchSnapshot();
+});
+
+test("the screen of one without a control plane; colours are all that a terminal adds", () => {
+  const { facts } = found((cluster) => kill(cluster, "cp-2"));
+  const text = screen(report(facts), plain);
+  expect(text).toMatchSnapshot();
+  const coloured = screen(report(facts), colours);
+  expect(coloured).toContain("\u001b[1;33m");
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: of terminals
+  expect(coloured.replaceAll(/\u001b\[[\d;]*m/g, "")).toBe(text);
+});
+
+test("of many workers those are shown that have something to do", () => {
+  const { facts } = found((cluster) => {
+    for (let i = 2; i < 40; i++) {
+      const name = `worker-${i}`;
+      cluster.listed = [...cluster.listed, { name, role: "worker", address: `10.0.1.${i}` }];
+      cluster.machines[name] = cluster.machines["worker-1"];
+      cluster.api.nodes.push({
+        ...cluster.api.nodes[3],
+        name,
+        ready: i !== 7,
+        conditions: i === 7 ? ["no network"] : [],
+      });
+    }
+  });
+  const text = screen(report(facts), plain);
+  expect(text).toContain("worker-7");
+  expect(text).toContain("and 38 more workers");
+  expect(text.split("\n").length).toBeLessThan(25);
+});
+
+test("a member that is in no quorum follows nobody", () => {
+  const { facts } = found((cluster) => Object.assign(cluster.machines["cp-1"].etcd ?? {}, { healthy: false }));
+  expect(report(facts).machines[0].etcd).toBe("not healthy");
+});
+
+test("the form of the JSON is what scripts rely on", () => {
+  expect(JSON.stringify(report(whole()), null, 2)).toMatchSnapshot();
+});
+
+test("without a stack the machines are those that the cluster names itself", () => {
+  const { api } = whole();
+  const configuration = "kubernetesVersion: v1.36.3\netcd:\n  external:\n    endpoints: ['https://10.0.0.21:2379']\n";
+  const records = { ...api, configuration, admitted: ["cp-1", "worker-1"] };
+  expect(machinesOf(records, ["lb-1"])).toEqual([
+    { name: "cp-1", role: "control-plane", address: "10.0.0.11" },
+    { name: "worker-1", role: "worker", address: "10.0.0.31" },
+    { name: "10.0.0.21", role: "etcd", address: "10.0.0.21" },
+    { name: "lb-1", role: "load-balancer", address: "lb-1" },
+  ]);
+  expect(versionOf(records)).toBe("1.36.3");
+});
+
+test("what a machine says of itself is shown by a terminal, and not done", () => {
+  const { facts } = found((cluster) => {
+    cluster.api.nodes[1].ready = false;
+    cluster.api.nodes[1].conditions = ["\u001b[8mKubeletNotReady\r\u009b2J"];
+  });
+  const text = screen(printable(report(facts)), plain);
+  expect(text).toContain("[8mKubeletNotReady2J");
+  expect(text).not.toMatch(/[^\P{Cc}\n]/u);
+});

@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { textOf } from "../../../support/docs";
+import { runStep } from "../../../support/shell/run-step";
+import { shell } from "../../../support/shell/shell";
+
+/** Runs the check phase of a restore on an archive whose `about` file has these extra lines. */
+function check(lines: string): { status: number | null; stderr: string } {
+  return runStep("cli/restore/restore.sh", {
+    args: ["check"],
+    input: { about: lines },
+    files: { "pki/etcd/ca.crt": "the etcd CA\n" },
+    programs: { kubelet: "echo Kubernetes v1.37.2" },
+    prelude: `
+      MANIFESTS=$STATE/manifests
+      mkdir -p "$STATE/restore"
+      echo "ca=$(sha256sum <"$PKI/etcd/ca.crt" | cut -d' ' -f1)" >>"$INPUT/about"
+      tar -C "$INPUT" -czf "$STATE/restore/backup.tar.gz" ./about`,
+  });
+}
+
+test("a new archive records the format that backup.sh names", () => {
+  const { stdout } = shell('NAME=cp-1 DIRECTORY=$INPUT ETCD_PKI=$INPUT; backup_about "revision=7"', {
+    libraries: ["shell/backup/save"],
+    input: { "ca.crt": "the etcd CA\n", ".etcd": '{"version":"3.6.16"}' },
+    programs: { etcdctl: "exit 0" },
+  });
+  const [, format] = /Writes archive format (\d+)/.exec(textOf("components/backup/backup.sh")) ?? [];
+  expect(stdout.split("\n")).toContain(`format=${format}`);
+});
+
+test.each([
+  ["format 1", "format=1\n"],
+  ["no recorded format", ""],
+])("an archive with %s passes the check", (_, lines) => {
+  const { status, stderr } = check(lines);
+  expect(status, stderr).toBe(0);
+});
+
+test.each(["2", "10", "0", "1.1", "next", "99999999999999999999"])("an archive with format %s is refused", (format) => {
+  const { status, stderr } = check(`format=${format}\n`);
+  expect(status).toBe(1);
+  expect(stderr).toContain(`the backup has archive format ${format}, which this version of kubeadm-ha cannot read`);
+  expect(stderr).toContain("nothing was changed");
+});

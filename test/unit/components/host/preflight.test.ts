@@ -1,0 +1,153 @@
+import { describe, expect, test } from "vitest";
+import { own } from "../../../support/shell/own";
+import { shell } from "../../../support/shell/shell";
+
+// test/e2e/first-run.test.ts and vm.test.ts run these checks against the real firewalls and a real kernel.
+
+describe("the addresses of a new machine", () => {
+  const ip = `case "$*" in *" to 10.0.0.5" | *global) echo "2: eth0 inet 10.0.0.5/24 scope global eth0" ;; esac`;
+  const check = (addresses: string) =>
+    shell("address_require_local", {
+      libraries: ["host/address"],
+      input: { name: "cp-1\n", addresses },
+      programs: { ip },
+    });
+
+  test("pass if an interface has them", () => {
+    expect(check("10.0.0.5\n").status).toBe(0);
+  });
+
+  test.each(["203.0.113.5\n", "10.0.0.5\n2001:db8::5\n"])("are refused if one is translated: %j", (addresses) => {
+    const { status, stderr } = check(addresses);
+    expect(status).toBe(1);
+    expect(stderr).toContain(
+      `no network interface of cp-1 has the address ${addresses.trim().split("\n").at(-1)}; its addresses are: 10.0.0.5`,
+    );
+    expect(stderr).toContain("privateAddress");
+  });
+});
+
+describe("a kernel without br_netfilter", () => {
+  const settings = (input: Record<string, string>) =>
+    shell(
+      // The library is loaded with a folder that does not exist in place of this machine's /proc/sys/net/bridge.
+      `eval "$(sed "s|/proc/sys/net/bridge|$there/none|g" "$SCRIPT_ROOT/host/kernel.sh")"
+       write_if_changed() { :; }; kernel_settings bundle`,
+      { input, programs: { modprobe: "exit 1", sysctl: "" } },
+    );
+
+  test("is refused with flannel", () => {
+    const { status, stderr } = settings({ "flannel-cidrs": "10.244.0.0/16" });
+    expect(status).toBe(1);
+    expect(stderr).toMatch(/^error: .* cannot load br_netfilter\n.*\n.*update the kernel and reboot/);
+  });
+
+  test("is accepted without flannel", () => {
+    expect(settings({}).status).toBe(0);
+  });
+});
+
+describe("ufw", () => {
+  const policy = "-P INPUT DROP\n-A ufw-before-input -i lo -j ACCEPT\n";
+  const allow = (match: string) => `-A ufw-user-input ${match} -j ACCEPT\n`;
+  const both = allow("-p tcp -m tcp --dport 10250") + allow("-p udp -m udp --dport 8472");
+  const reject = "-A ufw-reject-forward -j REJECT\n";
+  function commands(rules: string, status = "active") {
+    const ended = shell('firewall_require "10250/tcp 8472/udp" 10.244.0.0/16', {
+      libraries: ["shell/host/firewall"],
+      input: { rules },
+      programs: {
+        "firewall-cmd": "exit 252",
+        ufw: `echo Status: ${status}`,
+        iptables: "cat $there/input/rules",
+        ip6tables: "",
+      },
+    });
+    const found = ended.stderr.match(/(?<=^ {4})ufw .*/gm) ?? [];
+    expect(ended.status, ended.stderr).toBe(found.length === 0 ? 0 : 1);
+    return found;
+  }
+
+  test.each([
+    ["the ports", policy + both],
+    ["everything from a subnet", policy + allow("-s 10.0.0.0/24")],
+    ["ranges and lists", policy + allow("-p tcp -m multiport --dports 22,10248:10259") + allow("-p udp")],
+    ["everything by default", "-P INPUT ACCEPT\n"],
+    ["routes, although it rejects others", `${policy}${both}${reject}-A ufw-user-forward -s 10.244.0.0/16 -j ACCEPT\n`],
+  ])("passes if it allows %s", (_, rules) => {
+    expect(commands(rules)).toEqual([]);
+  });
+
+  test("passes if it is inactive", () => {
+    expect(commands(policy, "inactive")).toEqual([]);
+  });
+
+  test.each([
+    ["allows only SSH", policy + allow("-p tcp -m tcp --dport 22"), ["ufw allow 10250/tcp", "ufw allow 8472/udp"]],
+    ["allows the wrong protocol", policy + allow("-p tcp -m multiport --dports 8472,10250"), ["ufw allow 8472/udp"]],
+    [
+      "rejects routed traffic",
+      policy + both + reject,
+      ["ufw route allow from 10.244.0.0/16", "ufw route allow to 10.244.0.0/16"],
+    ],
+  ])("is refused with the missing commands if it %s", (_, rules, missing) => {
+    expect(commands(rules)).toEqual(missing);
+  });
+});
+
+describe("containerd", () => {
+  const warning = (version: string, kubernetes: string) =>
+    shell(`containerd_warn_unsupported ${kubernetes} packages`, {
+      libraries: ["shell/software/containerd"],
+      programs: { containerd: `echo containerd github.com/containerd/containerd ${version} abc` },
+    });
+
+  test.each([
+    ["1.6.20~ds1", "1.35.4"],
+    ["1.7.24~ds1", "1.35.4"],
+    ["v2.0.7", "1.35.4"],
+    ["v2.1.4", "1.35.4"],
+    ["1.7.28", "1.36.5"],
+    ["v2.1.5", "1.37.2"],
+  ])("%s gets a warning with Kubernetes %s", (version, kubernetes) => {
+    const { status, stdout } = warning(version, kubernetes);
+    expect(status).toBe(0);
+    expect(stdout).toContain(`containerd ${/[\d.]+/.exec(version)}, `);
+    expect(stdout).toMatch(/warning: .*2\.2\.0\+.*install\.containerd: docker/);
+  });
+
+  test.each([
+    ["1.7.28", "1.35.4"],
+    ["v2.1.5", "1.35.4"],
+    ["v2.2.0", "1.36.5"],
+    ["v2.10.1", "1.37.2"],
+  ])("%s gets none with Kubernetes %s", (version, kubernetes) => {
+    expect(warning(version, kubernetes)).toMatchObject({ status: 0, stdout: "" });
+  });
+});
+
+test.each([
+  ["shell/kube/api", "kube_ready_at 10.0.0.5"],
+  ["shell/kube/api", "kube_curl /readyz"],
+  ["shell/etcd/client", "etcd_curl https://10.0.0.5:2379/version"],
+])("a readiness check of %s shows curl's error when its wait ends: %s", (library, check) => {
+  const { status, stderr } = shell(`kube_use "$INPUT/conf"; poll 0 "readiness" ${check}`, {
+    libraries: ["shell/kube/api", library],
+    input: { conf: "server: https://10.0.0.5:6443\n" },
+    programs: { curl: "echo 'curl: (77) error setting certificate file' >&2; exit 77" },
+  });
+  expect(status).toBe(1);
+  expect(stderr).toContain("last seen: curl: (77) error setting certificate file");
+});
+
+test.each([
+  [["ssh-rsa", "ecdsa-sha2-nistp256", "ssh-ed25519"], "ssh-ed25519"],
+  [["ssh-rsa", "ssh-ed25519"], "ssh-ed25519"],
+  [["ssh-rsa", "ecdsa-sha2-nistp256"], "ecdsa-sha2-nistp256"],
+  [["ssh-rsa"], "ssh-rsa"],
+])("of the host keys %j, adopt pins %s", (types, pinned) => {
+  const { stdout } = shell(`${own("cli/adopt/collect-facts.sh", "look_at_host_key")}\nlook_at_host_key`, {
+    programs: { sshd: `printf 'hostkey %s\\n' ${types.join(" ")}`, "ssh-keygen": 'echo "$3 AAAA"' },
+  });
+  expect(stdout).toBe(`host-key ${pinned} AAAA\n`);
+});

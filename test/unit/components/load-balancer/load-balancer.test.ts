@@ -1,0 +1,114 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { downState, haproxyConfig } from "../../../../components/load-balancer/haproxy";
+import { keepalivedConfig } from "../../../../components/load-balancer/keepalived";
+import { nginxConfig } from "../../../../components/load-balancer/nginx";
+import { shell } from "../../../support/shell/shell";
+
+const backends = [
+  { name: "cp-1", address: "10.0.0.11" },
+  { name: "cp-2", address: "2001:db8::12" },
+];
+
+test("HAProxy", () => {
+  expect(haproxyConfig(backends)).toMatchSnapshot();
+});
+
+test("HAProxy is patient with an API server that waits for etcd, and done with a dead one in 6 s", () => {
+  const config = haproxyConfig(backends);
+  const seconds = (word: string) => {
+    const [, number, unit] = new RegExp(`\\b${word} (\\d+)(ms|s)\\b`).exec(config) ?? [];
+    return Number(number) / (unit === "ms" ? 1000 : 1);
+  };
+  const fall = Number(/\bfall (\d+)/.exec(config)?.[1]);
+  // A check has the shorter of the two for its connection with TLS, and then `timeout check` for the answer.
+  const connection = Math.min(seconds("timeout connect"), seconds("inter"));
+  const between = (fall - 1) * seconds("inter");
+  expect(seconds("inter") + fall * connection + between).toBeLessThanOrEqual(6);
+  // kube-apiserver's --etcd-healthcheck-timeout and --etcd-readycheck-timeout, one after the other.
+  expect(seconds("timeout check")).toBeGreaterThan(2 + 2);
+  // What it last heard of etcd it repeats for half of either.
+  expect(between).toBeGreaterThan(1);
+  expect(seconds("inter") + fall * seconds("timeout check") + between).toBeLessThanOrEqual(18);
+});
+
+test("HAProxy's state of back ends that were never checked has as many fields as it names", () => {
+  const [version, header, ...servers] = downState(backends).trimEnd().split("\n");
+  expect(version).toBe("1");
+  const fields = header.replace("# ", "").split(" ");
+  for (const [i, line] of servers.entries()) {
+    const values = Object.fromEntries(line.split(" ").map((value, f) => [fields[f], value]));
+    expect(line.split(" ")).toHaveLength(fields.length);
+    expect(values).toMatchObject({
+      be_name: "control-planes",
+      srv_name: backends[i].name,
+      srv_op_state: "0",
+      srv_check_health: "0",
+    });
+  }
+});
+
+test("NGINX", () => {
+  expect(nginxConfig(backends)).toMatchSnapshot();
+});
+
+test("keepalived", () => {
+  expect(
+    keepalivedConfig({
+      address: "10.0.0.8",
+      peers: ["10.0.0.9"],
+      virtualAddress: "10.0.0.10",
+      virtualRouterId: 51,
+    }),
+  ).toMatchSnapshot();
+});
+
+test("keepalived, of IPv6", () => {
+  const config = keepalivedConfig({
+    address: "2001:db8::8",
+    peers: ["2001:db8::9"],
+    virtualAddress: "2001:db8::10",
+    virtualRouterId: 51,
+  });
+  expect(config).toContain("  version 3\n  virtual_ipaddress {\n    2001:db8::10/128 dev $INTERFACE\n");
+});
+
+test("a machine that is yet to be let go goes on hearing of the one that stays, and a dead one is forgotten", () => {
+  const router = { address: "10.0.0.8", virtualAddress: "10.0.0.10", virtualRouterId: 51 };
+  const { stdout, stderr } = shell(
+    `keepalived_keep_former "$INPUT/present" "$INPUT/next"; keepalived_peers "$INPUT/next"`,
+    {
+      libraries: ["load-balancer/keepalived"],
+      input: {
+        present: keepalivedConfig({ ...router, peers: ["10.0.0.6", "10.0.0.7", "10.0.0.9"] }),
+        next: keepalivedConfig({ ...router, peers: ["10.0.0.9"] }),
+      },
+      // Who listens on port 6443.
+      programs: { timeout: 'case "$*" in *10.0.0.7*) ;; *) exit 1 ;; esac' },
+    },
+  );
+  expect(stdout, stderr).toBe("10.0.0.7\n10.0.0.9\n");
+});
+
+/** What a machine says on which that program listens at these ports, and is none of ours. */
+function refusedFor(kind: string, ...ports: number[]): string {
+  const script = readFileSync(join(__dirname, "../../../../components/load-balancer/load-balancer.sh"), "utf8");
+  const line = (program: string, port: number) => `echo 'LISTEN 0 128 *:${port} *:* users:(("${program}",pid=9,fd=7))'`;
+  const { stderr } = shell(
+    `refuse_used() { ${/refuse_used\(\) \{\n([\s\S]*?)\n\}/.exec(script)?.[1]}\n}
+     service_drop_in() { echo /nowhere; }; refuse_used ${kind}`,
+    { programs: { ss: [line("sshd", 22), ...ports.map((port) => line(kind, port))].join("\n") } },
+  );
+  return stderr;
+}
+
+test("a program that serves others keeps its configuration; one for the API alone is taken over", () => {
+  expect(refusedFor("haproxy", 443, 6443, 8404)).toMatch(
+    /haproxy on \S+ listens at port 443, 8404, too, and would not any more\n/,
+  );
+  expect(refusedFor("haproxy", 6443)).not.toContain("listens");
+  expect(refusedFor("haproxy", 80)).toContain("at port 80,");
+  expect(refusedFor("nginx", 80, 6443)).not.toContain("listens");
+  expect(refusedFor("nginx", 80, 443)).toContain("at port 443,");
+});

@@ -1,0 +1,83 @@
+import { describe, expect, test } from "vitest";
+import { initConfiguration } from "../../../../components/kubeadm/configuration";
+import { runStep } from "../../../support/shell/run-step";
+
+const endpoint = "10.0.0.10:6443";
+const kubeadm = initConfiguration({ name: "cp-1", address: "10.0.0.11" }, endpoint, { kubernetesVersion: "1.36.3" });
+const record = `0123\n${kubeadm.split("---\n")[1]}`;
+
+const image = "ghcr.io/flannel-io/flannel:v0.28.11";
+const manifest = `image: ${image}\n`;
+
+/** Applies a manifest to a cluster that was made with 10.244.0.0/16 at that endpoint; gives what was applied. */
+function apply(podCidr: string, at: string, { curl = "exit 0", way = "packages", images = "" } = {}) {
+  const { read, ...ended } = runStep("network/apply.sh", {
+    args: ["flannel", podCidr],
+    input: { endpoint: `${at}\n`, image, "manifest.yaml": manifest, "software/way": way },
+    files: { record },
+    programs: {
+      curl,
+      ctr: `printf "%s\\n" ${images}`,
+      kubectl: `case "\${*:4}" in
+  "-n kube-system get configmap kubeadm-config "*) cat $there/record ;;
+  "apply --server-side --force-conflicts --validate=false -f "*) cat "\${@: -1}" >$there/applied ;;
+  *) echo "unexpected: $*" >&2; exit 1 ;;
+esac`,
+    },
+  });
+  return { ...ended, applied: read("applied") };
+}
+
+describe("the manifest of the pod network", () => {
+  test("is applied as it is", () => {
+    expect(apply("10.244.0.0/16", endpoint)).toEqual({
+      status: 0,
+      stdout: "",
+      stderr: "applying flannel\n",
+      applied: manifest,
+    });
+  });
+
+  test.each([
+    ["addresses", "10.9.0.0/16", endpoint, "podSubnet: 10.244.0.0/16; configured is podSubnet: 10.9.0.0/16"],
+    [
+      "endpoint",
+      "10.244.0.0/16",
+      "10.0.0.9:6443",
+      "controlPlaneEndpoint: 10.0.0.10:6443; configured is controlPlaneEndpoint: 10.0.0.9:6443",
+    ],
+  ])("with other %s than the cluster was made with is refused", (_, podCidr, at, found) => {
+    expect(apply(podCidr, at)).toEqual({
+      status: 1,
+      stdout: "",
+      stderr: `applying flannel
+error: the cluster was made with ${found}
+  expected: what it was made with: this never changes in a cluster's life
+  to do: put the configuration back; nothing was touched
+`,
+      applied: "",
+    });
+  });
+
+  test("is left to another control plane where the API server does not answer, with curl's error", () => {
+    const { status, stderr, applied } = apply("10.244.0.0/16", endpoint, {
+      curl: "echo 'curl: (7) refused' >&2; exit 7",
+    });
+    expect({ status, applied }).toEqual({ status: 75, applied: "" });
+    expect(stderr).toContain("curl: (7) refused");
+  });
+
+  // test/e2e/first-run.test.ts has the same for a bundle.
+  test.each([
+    ["preinstalled", ["v0.26.7", "v0.9.1"], "v0.26.7"],
+    ["preinstalled", ["v0.26.7", "v0.28.11", "v0.29.0"], "v0.28.11"],
+    ["preinstalled", [], "v0.28.11"],
+    ["packages", ["v0.26.7"], "v0.28.11"],
+  ])("in mode %s, on nodes with flannel %j, names %s", (way, tags, expected) => {
+    const images = [...tags.map((tag) => `flannel:${tag}`), "flannel-cni-plugin:v1.6.2"];
+    const names = images.map((name) => `ghcr.io/flannel-io/${name}`).join(" ");
+    const { applied, stdout } = apply("10.244.0.0/16", endpoint, { way, images: names });
+    expect(applied).toBe(`image: ghcr.io/flannel-io/flannel:${expected}\n`);
+    expect(stdout.includes("warning: ")).toBe(applied !== manifest);
+  });
+});

@@ -1,0 +1,135 @@
+import { describe, expect, test } from "vitest";
+import { runStep } from "../../../support/shell/run-step";
+
+const addresses = { "cp-1": "10.244.0.2", "cp-2": "10.244.1.2", "w-1": "10.244.2.2" };
+const ready = "cp-1 True\ncp-2 True\nw-1 True\nstranger True\n";
+const running = Object.entries(addresses)
+  .map(([node, address]) => `${node} Running - ${address}\n`)
+  .join("");
+
+/** A cluster of three nodes. The file `faults` is shell that runs first, with the call's arguments. */
+const kubectl = `echo "$*" >>$there/calls
+. $there/faults
+case "$*" in
+  *"get nodes -o go-template"*) cat $there/nodes ;;
+  *"get pods --selector"*) cat $there/probes ;;
+  *"get daemonset flannel"*) echo -n flannel:running ;;
+  *" apply "*) cat >$there/applied ;;
+  *"get service kube-dns"*) echo -n 10.96.0.10 ;;
+  *"get service kubernetes"*) echo -n 10.96.0.1 ;;
+  *"k8s-app=kube-dns"*) echo -n cp-1 cp-2 ;;
+  *" exec "*" nc "*) awk -v address="\${@: -2:1}" '$4 == address { print $1 }' $there/probes; echo exit 0 ;;
+  *" exec "*" nslookup kubernetes.default.svc.corp.test. "*)
+    printf 'Address: 10.96.0.10:53\\nAddress: 10.96.0.1\\nexit 0\\n' ;;
+esac`;
+
+function verify({ cni = "flannel", nodes = ready, probes = running, faults = "" }) {
+  const { status, stdout, stderr, read } = runStep("network/verify.sh", {
+    args: [cni],
+    input: { nodes: Object.keys(addresses).join("\n"), "dns-domain": "corp.test" },
+    files: { nodes, probes, faults },
+    programs: { kubectl },
+    deadline: 1800,
+    // Each pause counts as 40 s and takes no time.
+    prelude: "sleep() { SECONDS=$((SECONDS + 40)); }",
+  });
+  const calls = read("calls").trim().split("\n");
+  return { status, reports: stdout.replaceAll(/^\[\S+\] /gm, ""), stderr, calls, applied: read("applied") };
+}
+
+/** Answers the calls that match a shell pattern. */
+const when = (pattern: string, answer: string) => `case "$*" in ${pattern}) ${answer}; exit ;; esac`;
+
+test("each node's pod connects to the next node's pod and queries DNS, with the image that flannel runs", () => {
+  const { status, reports, calls, applied } = verify({});
+  expect({ status, reports }).toEqual({ status: 0, reports: "pod traffic and cluster DNS work on 3 nodes\n" });
+  const connections = calls.flatMap(
+    (call) => /exec network-check-(\S+) .* nc (\S+)/.exec(call)?.slice(1).join(" ") ?? [],
+  );
+  expect(connections.sort()).toEqual(["cp-1 10.244.1.2", "cp-2 10.244.2.2", "w-1 10.244.0.2"]);
+  expect(calls.filter((call) => call.includes("nslookup"))).toHaveLength(3);
+  expect(applied.match(/image: .*/g)).toEqual(Array(3).fill("image: flannel:running"));
+  expect(calls.at(-1)).toContain("delete pods");
+});
+
+describe("a failure names the nodes and the likely cause, and removes the pods", () => {
+  test.each([
+    ["dropped traffic", when('*" nc 10.244.2.2 "*', "echo exit 143"), /on cp-2 .* on w-1/, /8472 between cp-2 and w-1/],
+    [
+      "rejected traffic",
+      when('*" nc 10.244.2.2 "*', "echo exit 1"),
+      /on cp-2 .* on w-1/,
+      /host firewall on cp-2 or w-1/,
+    ],
+    [
+      "no DNS answer",
+      when("*-w-1*nslookup*", "echo Address: 10.96.0.10:53; echo exit 1"),
+      /w-1 .* DNS .* cp-1 cp-2/,
+      /kube-proxy on w-1/,
+    ],
+    [
+      "an unreachable kubelet",
+      when('*"exec network-check-w-1"*', "echo error dialing backend"),
+      /w-1: error dialing/,
+      /10250/,
+    ],
+  ])("%s", (_, faults, found, cause) => {
+    const { status, stderr, calls } = verify({ faults });
+    expect(status).toBe(1);
+    expect(/^error: .*/m.exec(stderr)?.[0]).toMatch(found);
+    expect(/to do: .*/.exec(stderr)?.[0]).toMatch(cause);
+    expect(calls.at(-1)).toContain("delete pods");
+  });
+
+  test("a pod that does not start", () => {
+    const probes = running.replace(/w-1 .*/, "w-1 Pending -");
+    const { status, stderr } = verify({ probes, faults: when('*"get events"*', "echo no subnet.env") });
+    expect(status).toBe(1);
+    expect(stderr).toContain("does not start on w-1: no subnet.env");
+  });
+});
+
+test("a route that appears a moment later is no failure", () => {
+  const faults = `[ -e $there/once ] || ${when('*" nc 10.244.2.2 "*', "touch $there/once; echo exit 143")}`;
+  expect(verify({ faults }).status).toBe(0);
+});
+
+describe("succeeds with a warning", () => {
+  const uninitialized = ready.replaceAll("True", "True uninitialized");
+  test.each([
+    [
+      "for a node that is not Ready",
+      { nodes: ready.replace("w-1 True", "w-1 Unknown") },
+      /not verified .*: w-1\n.* on 2 nodes/,
+    ],
+    ["for a full node", { probes: running.replace(/w-1 .*/, "w-1 Failed -") }, /not verified .*: w-1\n/],
+    ["for an image without the tools", { probes: "cp-1 Failed 127\n" }, /not verified.* no nc/],
+    [
+      "if a policy rejects the pods",
+      { faults: when('*" apply "*', "cat >/dev/null; echo denied the request >&2; false") },
+      /not verified.*denied the request/,
+    ],
+    ["without cluster DNS", { faults: when('*"service kube-dns"*', "true") }, /no Service kube-dns/],
+    [
+      "without a CNI",
+      { cni: "none", nodes: ready.replaceAll("True", "False") },
+      /needs a pod network.*: cp-1 cp-2 w-1\n/,
+    ],
+    [
+      "without a cloud controller",
+      { nodes: uninitialized, faults: when("*nslookup*", "echo exit 1") },
+      /needs a cloud controller manager.*: cp-1 cp-2 w-1\n/,
+    ],
+  ])("%s", (_, cluster, warning) => {
+    const { status, reports, stderr } = verify(cluster);
+    expect(status, stderr).toBe(0);
+    expect(reports).toMatch(/^warning: /m);
+    expect(reports).toMatch(warning);
+  });
+});
+
+test("a cluster with the user's own working CNI gets no warning and no pods", () => {
+  const { status, reports, applied } = verify({ cni: "none" });
+  expect({ status, applied }).toEqual({ status: 0, applied: "" });
+  expect(reports).not.toContain("warning");
+});

@@ -1,0 +1,80 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
+import { expect, test } from "vitest";
+import { chooseCluster, clustersIn } from "../../../../cli/stack";
+import { Inventory } from "../../../../components/remote/inventory";
+
+/** What a secret is among what a program registers. */
+const secret = "4dabf18193072939515e22adb298388d";
+
+const machine = (name: string, address: string) => ({
+  name,
+  address,
+  privateAddress: `10.0.0.${address.split(".")[3]}`,
+  ssh: { privateKey: pulumi.secret("KEY"), hostKey: "ssh-ed25519 AAAA", user: "admin" },
+});
+
+test("the state has a cluster's machines with their logins, as one secret, and nothing that a preview would show", async () => {
+  const newResource = ({ name }: pulumi.runtime.MockResourceArgs) => ({ id: name, state: {} });
+  await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, "project", "stack");
+  const monitor = pulumi.runtime.getMonitor() as unknown as MockMonitor;
+  const sent: Record<string, unknown>[] = [];
+  const registerResource = monitor.registerResource.bind(monitor);
+  monitor.registerResource = (request, callback) => {
+    sent.push(request.getObject()?.toJavaScript() ?? {});
+    return registerResource(request, callback);
+  };
+  const registerResourceOutputs = monitor.registerResourceOutputs.bind(monitor);
+  monitor.registerResourceOutputs = (request, callback) => {
+    sent.push(request.getOutputs()?.toJavaScript() ?? {});
+    return registerResourceOutputs(request, callback);
+  };
+  new Inventory("prod-inventory", {
+    name: "prod",
+    kubernetesVersion: "1.36.3",
+    kubeconfig: pulumi.secret("KUBECONFIG"),
+    machines: {
+      "control-plane": [machine("cp-1", "192.0.2.11")],
+      worker: [],
+      "load-balancer": [machine("lb-1", "192.0.2.10")],
+      etcd: [],
+    },
+  });
+  await pulumi.runtime.disconnect();
+
+  const [inputs, outputs] = sent;
+  expect(inputs).toEqual({});
+  const { [secret]: mark, value } = outputs.cluster as Record<string, unknown>;
+  expect(mark).toBeDefined();
+  // As `pulumi stack export --show-secrets` has it.
+  const type = "kubeadm-ha:index:Inventory";
+  const state = { deployment: { resources: [{ type, outputs: { cluster: { plaintext: JSON.stringify(value) } } }] } };
+  const login = (host: string) => ({
+    login: { host, user: "admin", port: 22, privateKey: "KEY", hostKey: "ssh-ed25519 AAAA" },
+  });
+  expect(clustersIn(state)).toEqual([
+    {
+      name: "prod",
+      kubernetesVersion: "1.36.3",
+      kubeconfig: "KUBECONFIG",
+      machines: [
+        { name: "cp-1", role: "control-plane", address: "10.0.0.11", ssh: login("192.0.2.11") },
+        { name: "lb-1", role: "load-balancer", address: "10.0.0.10", ssh: login("192.0.2.10") },
+      ],
+    },
+  ]);
+});
+
+test("of several clusters in a stack one has to be named, and of none the message says what to do", () => {
+  const [blue, green] = ["blue", "green"].map((name) => ({
+    name,
+    kubernetesVersion: "1.36.3",
+    kubeconfig: "",
+    machines: [],
+  }));
+  expect(chooseCluster([blue])).toBe(blue);
+  expect(chooseCluster([blue, green], "green")).toBe(green);
+  expect(() => chooseCluster([blue, green])).toThrow("name one of them by --cluster: blue, green");
+  expect(() => chooseCluster([blue, green], "red")).toThrow('no cluster "red"; expected one of: blue, green');
+  expect(() => chooseCluster([])).toThrow("'pulumi up' notes the machines of a KubeadmCluster");
+});

@@ -1,0 +1,59 @@
+import { describe, expect, test } from "vitest";
+import { shell } from "../../../support/shell/shell";
+
+/** Waits until the API has the changed pod, whose record becomes right when that is done. */
+const show = (right: string) =>
+  shell(
+    `mkdir -p "$STATIC_PODS"; echo etcd >"$STATIC_PODS/changed"
+     static_pods_logs() { echo /var/log/pods/kube-system_etcd-cp-1_new/etcd; }
+     sleep() { SECONDS=$((SECONDS + 1)); echo slept >>"$there/done"; }
+     systemctl() { echo "$*" | tee -a "$there/done"; }
+     kube() { if grep -q '${right}' "$there/done" 2>/dev/null; then echo new; else echo old; fi; }
+     static_pods_show cp-1`,
+    { libraries: ["rollout/rollout", "rollout/static-pods"], input: { "etcd-data-dir": "/var/lib/etcd\n" } },
+  );
+
+test("a kubelet that has told the API of a changed pod is left alone", () => {
+  expect(show("slept")).toMatchObject({ status: 0, stdout: "" });
+});
+
+test("one that could not, for the API server beside it was away, is started again and tells at once", () => {
+  expect(show("restart kubelet")).toMatchObject({ status: 0, stdout: "restart kubelet\n" });
+});
+
+describe("another setting of etcd alone", () => {
+  const pods = ["etcd", "kube-apiserver", "kube-scheduler"];
+  /** Brings it to a control plane, and says what ends and starts. */
+  const change = (lines: string) =>
+    shell(
+      `MANIFESTS=$there/manifests ROLLBACK=$there/backup
+       mkdir -p "$MANIFESTS" "$ROLLOUT_WANTED"
+       for pod in ${pods.join(" ")}; do echo same | tee "$MANIFESTS/$pod.yaml" >"$ROLLOUT_WANTED/$pod.yaml"; done
+       echo new >"$ROLLOUT_WANTED/etcd.yaml"
+       static_pods_spare_etcd() { :; }
+       etcd_release() { :; }
+       static_pods_logs() { echo "/pods/kube-system_$1-cp-1_$(cksum <"$MANIFESTS/$1.yaml" | cut -d' ' -f1)/$1"; }
+       static_pods_has_ended() { echo "left: $(ls "$MANIFESTS" | paste -sd' ')"; }
+       write_atomic() { cp "$1" "$2" && echo "\${2##*/}: $(cat "$1")"; }
+       etcd_at() { true; }
+       kube_ready_at() { echo "API server of $1 ready"; }
+       ${lines}`,
+      { libraries: ["rollout/rollout", "rollout/static-pods"], input: { "etcd-data-dir": "/var/lib/etcd\n" } },
+    );
+
+  const ended = ["left: etcd.yaml kube-scheduler.yaml", "left: kube-scheduler.yaml"];
+
+  test("ends the API server before etcd, for that would keep everybody waiting", () => {
+    const { status, stdout, stderr } = change("static_pods_apply cp-1 10.0.0.1");
+    expect(status, stderr).toBe(0);
+    expect(stdout.trimEnd().split("\n")).toEqual([...ended, "etcd.yaml: new", "kube-apiserver.yaml: same"]);
+  });
+
+  test("goes as it came", () => {
+    const { status, stdout, stderr } = change(
+      "static_pods_apply cp-1 10.0.0.1 >/dev/null; static_pods_undo cp-1 10.0.0.1",
+    );
+    expect(status, stderr).toBe(0);
+    expect(stdout.trimEnd().split("\n")).toEqual([...ended, "etcd.yaml: same", "kube-apiserver.yaml: same"]);
+  });
+});

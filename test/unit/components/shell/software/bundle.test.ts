@@ -1,0 +1,40 @@
+import { createHash } from "node:crypto";
+import { expect, test } from "vitest";
+import { own } from "../../../../support/shell/own";
+import { shell } from "../../../../support/shell/shell";
+
+test.each([
+  ["that it has", "former", "bin/etcdutl", "of the bundle\n"],
+  ["that it has not", "former", "bin/etcdctl", "former\n"],
+])("a bundle renews an etcdutl %s, where there is one", (_, before, file, after) => {
+  const sums = `${createHash("sha256").update("of the bundle\n").digest("hex")}  ${file}\n`;
+  const { status, stdout, stderr } = shell(
+    `mkdir -p $there/bundle/bin $there/bin $INPUT/software && cp $INPUT/program $there/bundle/${file}
+     cp $INPUT/sums $there/bundle/SHA256SUMS && echo ${before} >$there/bin/etcdutl
+     bundle_name $there/bundle $(sha256sum <$INPUT/sums | cut -d' ' -f1)
+     ${own("shell/software/bundle.sh", "bundle_renew_etcdutl").replaceAll("/usr/local", "$there")}
+     bundle_use; bundle_renew_etcdutl; cat $there/bin/etcdutl`,
+    { libraries: ["shell/software/bundle"], input: { program: "of the bundle\n", sums } },
+  );
+  expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: after });
+});
+
+test("programs come from a bundle together, but for those that are there; one that is another is named, and none comes", () => {
+  const programs = { one: "1\n", two: "2\n", three: "3\n" };
+  const sums = Object.entries(programs).map(
+    ([name, text]) => `${createHash("sha256").update(text).digest("hex")}  bin/${name}\n`,
+  );
+  const install = (found: string) =>
+    shell(
+      `mkdir -p $there/bundle/bin $there/bin $INPUT/software; cp $INPUT/{one,two,three} $there/bundle/bin
+       cp $INPUT/sums $there/bundle/SHA256SUMS; bundle_name $there/bundle $(sha256sum <$INPUT/sums | cut -d' ' -f1)
+       cp $INPUT/one $there/bin; touch -d 2001-01-01 $there/bin/one; printf '${found}' >$there/bundle/bin/three
+       trap 'find $there/bin -newermt 2002-01-01 -type f -printf "%f %m\\n" | sort' EXIT
+       bundle_install bin/one $there/bin/one bin/two $there/bin/two bin/three $there/bin/three`,
+      { libraries: ["shell/software/bundle"], input: { ...programs, sums: sums.join("") } },
+    );
+  expect(install("3\\n")).toMatchObject({ status: 0, stdout: "three 755\ntwo 755\n" });
+  const refused = install("4\\n");
+  expect(refused).toMatchObject({ status: 1, stdout: "" });
+  expect(refused.stderr).toContain("error: bin/three of the bundle does not match its checksum\n");
+});

@@ -1,0 +1,77 @@
+import { dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import { filesLike, textOf } from "../../support/docs";
+
+const sources = filesLike("*.ts", ":!test", ":!examples");
+
+/** What a file imports: other sources by their path, and packages by their name. */
+function importsOf(file: string, pattern = /^(?:import|export)[^;]*?from "([^"]+)";/gm): string[] {
+  return [...textOf(file).matchAll(pattern)].map(([, name]) => {
+    const path = name.startsWith(".") ? join(dirname(file), name) : name;
+    return [`${path}.ts`, `${path}/index.ts`].find((each) => sources.includes(each)) ?? path;
+  });
+}
+
+const imports = new Map(sources.map((file) => [file, importsOf(file)]));
+
+/** Everything that a file imports, directly or not. */
+function reachable(file: string, found = new Set<string>()): Set<string> {
+  for (const next of imports.get(file) ?? []) if (!found.has(next)) reachable(next, found.add(next));
+  return found;
+}
+
+const subjects = "backup control-plane etcd host load-balancer membership network pki rollout workers".split(" ");
+
+/** From the bottom up. A folder may import from lower layers, but not from another folder of its own layer. */
+const layers = [
+  ["components/util/"],
+  ["components/machines/"],
+  ["components/kubeadm/", "components/remote/"],
+  subjects.map((folder) => `components/${folder}/`),
+  ["components/cluster/", "components/machines/aws/"],
+  ["components/"],
+  ["cli/", "lab/", "plugin/", "policies/"],
+  ["stacks/program/"],
+  ["index.ts", "tools/"],
+];
+
+function folderOf(file: string): { folder: string; layer: number } {
+  const folders = layers.flatMap((all, layer) => all.map((folder) => ({ folder, layer })));
+  return folders.filter(({ folder }) => file.startsWith(folder)).sort((a, b) => b.folder.length - a.folder.length)[0];
+}
+
+test("imports point down", () => {
+  const wrong = sources.flatMap((file) =>
+    (imports.get(file) ?? [])
+      .filter((other) => sources.includes(other) && folderOf(other).folder !== folderOf(file).folder)
+      .filter((other) => folderOf(other).layer >= folderOf(file).layer)
+      .map((other) => `${file} imports ${other}`),
+  );
+  expect(wrong).toEqual([]);
+});
+
+test("there are no import cycles, not even of types", () => {
+  expect(sources.filter((file) => reachable(file).has(file))).toEqual([]);
+});
+
+test("renderers load nothing from Pulumi", () => {
+  const renderers = sources.filter(
+    (file) => file.startsWith("components/kubeadm/") || imports.get(file)?.includes("yaml"),
+  );
+  expect(renderers).toContain("components/network/flannel/flannel.ts");
+  expect(
+    renderers.filter((file) => importsOf(file, /^import (?!type )[^;]*from "(@pulumi[^"]*)"/gm).length > 0),
+  ).toEqual([]);
+});
+
+test("only remote/ uses the command provider", () => {
+  const users = sources.filter((file) => imports.get(file)?.includes("@pulumi/command"));
+  expect([...new Set(users.map((file) => folderOf(file).folder))]).toEqual(["components/remote/"]);
+});
+
+test("only kubeadm-ha/aws needs @pulumi/aws, and it loads single services", () => {
+  const needsAws = (file: string) => [...reachable(file)].some((name) => name.startsWith("@pulumi/aws"));
+  const users = sources.filter((file) => !file.startsWith("components/machines/aws/") && needsAws(file));
+  expect(users).toEqual(["components/aws.ts"]);
+  expect(reachable("components/aws.ts")).not.toContain("@pulumi/aws");
+});

@@ -1,0 +1,148 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { root } from "../../support/place";
+
+let clone: string;
+
+/** A clone in small: what compiles and starts, and a program of a few lines. */
+beforeEach(() => {
+  clone = mkdtempSync(join(tmpdir(), "build-"));
+  for (const file of ["tools/build", "components/util/stale-build.ts", "tsconfig.json", "tsconfig.build.json"])
+    cpSync(join(root, file), join(clone, file), { recursive: true });
+  symlinkSync(join(root, "node_modules"), join(clone, "node_modules"));
+  write("package.json", "{}");
+  write("components/words.ts", 'export const word: string = "first";\n');
+  write("components/step.sh", "true\n");
+  write("index.ts", 'import { word } from "./components/words";\nprocess.stdout.write(word);\n');
+});
+
+afterEach(() => rmSync(clone, { recursive: true, force: true }));
+
+function write(file: string, text: string): void {
+  mkdirSync(join(clone, dirname(file)), { recursive: true });
+  writeFileSync(join(clone, file), text);
+}
+
+/** A run of the program, as Pulumi starts it. */
+function start(...options: string[]) {
+  const words = [...options, "tools/build/start.js"];
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd: clone, encoding: "utf8" });
+  return { status, stdout, stderr };
+}
+
+const dist = (file: string) => readFileSync(join(clone, "dist", file), "utf8");
+
+test("a fresh clone is compiled by its first run, and every later one takes an edit, and no compiler, along", () => {
+  expect(start()).toEqual({ status: 0, stdout: "first", stderr: "" });
+  expect(existsSync(join(clone, "dist/components/words.d.ts"))).toBe(true);
+  expect(dist("components/words.js")).not.toContain("sourceMappingURL");
+
+  const without = join(clone, "node_modules");
+  rmSync(without);
+  expect(start()).toMatchObject({ status: 0, stdout: "first" });
+  symlinkSync(join(root, "node_modules"), without);
+
+  write("components/words.ts", 'export const word: string = "second";\n');
+  expect(start()).toEqual({ status: 0, stdout: "second", stderr: "" });
+});
+
+test("a script and a new file come along, and what was deleted is gone", () => {
+  start();
+  write("components/step.sh", "false\n");
+  write("components/more.ts", 'export const word = "third";\n');
+  write("index.ts", 'import { word } from "./components/more";\nprocess.stdout.write(word);\n');
+  rmSync(join(clone, "components/words.ts"));
+  expect(start()).toEqual({ status: 0, stdout: "third", stderr: "" });
+  expect(dist("components/step.sh")).toBe("false\n");
+  expect(existsSync(join(clone, "dist/components/words.js"))).toBe(false);
+});
+
+test("a script that is missing for a run is there again when it is back, with the line ends that machines take", () => {
+  start();
+  rmSync(join(clone, "components/step.sh"));
+  write("components/.step.sh.swp", "an editor's");
+  start();
+  expect(existsSync(join(clone, "dist/components/step.sh"))).toBe(false);
+  expect(existsSync(join(clone, "dist/components/.step.sh.swp"))).toBe(false);
+  write("components/step.sh", "true\r\nfalse\r\n");
+  start();
+  expect(dist("components/step.sh")).toBe("true\nfalse\n");
+});
+
+test("a linked package refuses to run until its edits are built, and a published one needs no sources", () => {
+  const load = (folder: string) => {
+    const { stdout, stderr } = spawnSync(process.execPath, ["-p", 'require("./dist/components").word'], {
+      cwd: folder,
+    });
+    return `${stdout}${stderr}`;
+  };
+  const entry = 'import { refuseStaleBuild } from "./util/stale-build";\nrefuseStaleBuild();\n';
+  write("components/index.ts", `${entry}export const word = "first";\n`);
+  write("cli/main.ts", '\uFEFF#!/usr/bin/env node\nconsole.log("command");\n');
+  start();
+  expect(load(clone)).toBe("first\n");
+  expect(execFileSync(join(clone, "dist/cli/main.js"), { encoding: "utf8" })).toBe("command\n");
+  cpSync(join(clone, "dist"), join(clone, "published/dist"), { recursive: true });
+  write("components/index.ts", `${entry}export const word = "second";\n`);
+  expect(load(clone)).toContain(`run 'npm run build' in ${clone}`);
+  expect(load(join(clone, "published"))).toBe("first\n");
+  start();
+  expect(load(clone)).toBe("second\n");
+});
+
+test("an optional property accepts undefined under exactOptionalPropertyTypes", () => {
+  write("components/args.ts", "export interface Args { a?: { b?: string }; f?: () => string; c: number }\n");
+  start();
+  expect(dist("components/args.d.ts").replaceAll(/\s+/g, " ")).toContain(
+    "a?: { b?: string | undefined; } | undefined; f?: ( () => string) | undefined; c: number;",
+  );
+});
+
+test("an error of types stops the run, says where it is, and goes on doing so; no half of it is in dist/", () => {
+  start();
+  write("components/words.ts", 'export const word: string = 5;\nexport const other = "x";\n');
+  for (const { status, stdout, stderr } of [start(), start()]) {
+    expect(status).not.toBe(0);
+    expect(stdout).toBe("");
+    expect(stderr).toContain("components/words.ts(1,14): error TS2322: Type 'number' is not assignable");
+  }
+  expect(dist("components/words.js")).toContain('"first"');
+});
+
+test("who has no machines on AWS, and no policies, can do without their packages", () => {
+  const modules = join(clone, "node_modules");
+  rmSync(modules);
+  for (const name of ["typescript", "@types/node", "undici-types"]) {
+    mkdirSync(dirname(join(modules, name)), { recursive: true });
+    symlinkSync(join(root, "node_modules", name), join(modules, name));
+  }
+  write("components/machines/aws/aws.ts", 'import * as ec2 from "@pulumi/aws/ec2";\nexport const vpc = ec2.Vpc;\n');
+  write("policies/index.ts", 'import { PolicyPack } from "@pulumi/policy";\nnew PolicyPack("x", { policies: [] });\n');
+  expect(start()).toEqual({ status: 0, stdout: "first", stderr: "" });
+});
+
+test("the program runs with the runtime's own Error and module cache", () => {
+  const checks =
+    "[new Error().constructor === Error, /index\\.js:\\d+/.test(String(new Error().stack)), Object.values(require.cache).every((module) => module?.filename)]";
+  write("index.ts", `process.stdout.write(String(${checks}));\n`);
+  expect(start().stdout).toBe("true,true,true");
+});
+
+test("a trace through Pulumi's SDK can be shown in colour", () => {
+  write(
+    "index.ts",
+    `import { inspect } from "node:util";
+     import * as pulumi from "@pulumi/pulumi";
+     pulumi.output(1).apply(() => process.stdout.write(inspect(new Error("refused"), { colors: true })));`,
+  );
+  expect(start("--require", "source-map-support/register").stdout).toMatch(/refused.*\boutput\.ts:\d+/s);
+});
+
+test("every text is checked out with the line ends that it is sent with", () => {
+  const files = execFileSync("git", ["ls-files", "--eol"], { cwd: root, encoding: "utf8" }).trim().split("\n");
+  const texts = files.filter((line) => !/\ttest\/fixtures\/.*\.(gz|br)$/.test(line));
+  expect(texts.filter((line) => !/^i\/(lf|none) +w\/(lf|none) +attr\/text=auto eol=lf/.test(line))).toEqual([]);
+});

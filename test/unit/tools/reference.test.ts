@@ -1,0 +1,39 @@
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { componentsPage } from "../../../tools/reference/components-page";
+import { configurationPage } from "../../../tools/reference/configuration-page";
+import { declarationsIn } from "../../../tools/reference/declarations";
+import { stackSchema } from "../../../tools/reference/stack-schema";
+import { filesLike, textOf } from "../../support/docs";
+import { root } from "../../support/place";
+
+const sources = filesLike("components/*.ts", "stacks/program/machine-providers/*.ts", "lab/machines/*.ts");
+const declared = declarationsIn(sources.map((file) => join(root, file)));
+const schema = stackSchema(declared);
+
+/** The components that a program may import. */
+const components = ["components/index.ts", "components/aws.ts"]
+  .flatMap((file) => textOf(file).match(/\w+(?=Args\b)/g) ?? [])
+  .filter((name) => declared[name]);
+
+/** Keys without a description in a schema, at whatever depth. */
+function undescribed(node: unknown, under = ""): string[] {
+  if (typeof node !== "object" || node === null) return [];
+  return Object.entries(node).flatMap(([name, each]) => [
+    ...(under === "properties" && !each.description && each.const === undefined ? [name] : []),
+    ...undescribed(each, name),
+  ]);
+}
+
+test("every key is described", () => {
+  expect(undescribed(schema.definitions)).toEqual([]);
+});
+
+// `npm run reference` writes all of this; `git diff` then says what users see of a change.
+test.each([
+  ["stacks/schema.json", `${JSON.stringify(schema, null, 2)}\n`],
+  ["docs/reference/configuration.md", configurationPage(schema)],
+  ["docs/reference/components.md", componentsPage(declared, components)],
+])("%s is current", async (file, text) => {
+  await expect(text).toMatchFileSnapshot(join(root, file));
+});

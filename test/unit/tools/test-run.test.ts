@@ -1,0 +1,75 @@
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeEach, describe, expect, test } from "vitest";
+import { LabHome } from "../../support/lab-home";
+import { root } from "../../support/place";
+import { run } from "../../support/process";
+
+test("every test file outside of test/unit is in exactly one suite", () => {
+  const listed = readFileSync(join(root, "test/suites.txt"), "utf8")
+    .split("\n")
+    .filter((line) => /^[a-z]/.test(line))
+    .flatMap((line) => line.split(/ +/).slice(1));
+  const found = readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".test.ts") && !file.startsWith("unit/"))
+    .map((file) => file.replace(".test.ts", ""));
+  expect(listed.sort()).toEqual(found.sort());
+});
+
+describe("test/run", () => {
+  let home: LabHome;
+  let clone: string;
+  const write = (file: string, text: string) => writeFileSync(join(clone, file), text, { mode: 0o755 });
+  const keptRuns = () => readdirSync(join(home.cache, "runs"));
+
+  // The real runner, reporter and vitest, in a checkout with three tiny suites and no lab.
+  beforeEach(() => {
+    home = new LabHome();
+    clone = join(home.path, "clone");
+    const copied = ["test/run", "test/support/totals.ts", "lab/lib.sh", "lab/versions.sh"];
+    for (const file of [...copied, "components/kubeadm/versions/releases.json"])
+      cpSync(join(root, file), join(clone, file));
+    mkdirSync(join(clone, "test/e2e"));
+    symlinkSync(join(root, "node_modules"), join(clone, "node_modules"));
+    for (const script of ["lab/setup", "lab/env"]) write(script, "#!/bin/sh\n");
+    write("vitest.config.mjs", 'export default { test: { globals: true, reporters: ["./test/support/totals.ts"] } };');
+    write("test/suites.txt", "good e2e/good\nbad e2e/bad\nhook e2e/hook\n");
+    write("test/e2e/good.test.ts", 'test("one", () => {}); test("two", () => {});');
+    write("test/e2e/bad.test.ts", 'test("breaks", () => { throw new Error("the reason"); }); test("later", () => {});');
+    write("test/e2e/hook.test.ts", 'beforeAll(() => { throw new Error("no cluster"); }); test("never", () => {});');
+  });
+
+  async function tiers(...names: string[]) {
+    const env = { PATH: `${home.path}/bin:${process.env.PATH}`, HOME: home.path, XDG_CACHE_HOME: home.path };
+    return run([join(clone, "test/run"), ...names], { env, deadline: 110 });
+  }
+
+  test("ends with the totals, and keeps nothing of a run that passed", async () => {
+    const { status, output } = await tiers("good");
+    expect(output).toMatch(/\n2 passed, 0 failed\n$/);
+    expect({ status, kept: keptRuns() }).toEqual({ status: 0, kept: [] });
+  });
+
+  test("stops at the first failing tier, keeps its output, and prints the failure above the totals", async () => {
+    const { status, output } = await tiers("good", "bad", "hook");
+    expect(status).toBe(1);
+    expect(output).toMatch(/\nFAILED test\/e2e\/bad.test.ts > breaks\n {2}the reason\n2 passed, 1 failed\n$/);
+    const kept = join(home.cache, "runs", keptRuns()[0]);
+    expect(output).toContain(kept);
+    expect(readdirSync(kept)).toEqual(["bad", "failures.txt", "good"]);
+  });
+
+  test("counts a failed hook and a failed linter as failures", async () => {
+    expect((await tiers("hook")).output).toMatch(
+      /\nFAILED test\/e2e\/hook.test.ts\n {2}no cluster\n0 passed, 1 failed\n$/,
+    );
+    home.program("npm", "echo bad style; exit 2");
+    expect((await tiers("check", "good")).output).toMatch(/\nFAILED check .*\nbad style\n0 passed, 1 failed\n$/);
+  });
+
+  test.each([[["nothing"]], [[]]])("lists the suites when asked for %j", async (names) => {
+    const { status, output } = await tiers(...names);
+    expect(status).toBe(1);
+    expect(output).toContain("one of: good bad hook");
+  });
+});

@@ -4,6 +4,8 @@ import * as tls from "@pulumi/tls";
 import type { MachineArgs } from "../../components/machines/machine";
 import { localStep } from "../../components/remote/local-step";
 import { aliasOfType } from "../../components/util/aliases";
+import { knownValue, storedOutputs } from "../../components/util/sdk-internals";
+import { quote } from "../../components/util/shell-words";
 import type { LabFacts } from "./facts";
 
 /** A machine of the lab, as a configuration names it. */
@@ -64,28 +66,49 @@ export class LabMachines extends pulumi.ComponentResource {
     this.machines = args.machines.map((machine) => {
       const hostKey = new tls.PrivateKey(`${name}-${machine.name}-host-key`, { algorithm: "ED25519" }, parent);
       const addresses = [machine.address, ...(machine.secondAddress ? [machine.secondAddress] : [])];
+      const words = [facts.engine, lab, machine.name, addresses.join(","), facts.image, dirname(facts.bundle.path)];
       const made = container(
         `${name}-${machine.name}`,
         {
           verb: "machine",
-          words: [facts.engine, lab, machine.name, addresses.join(","), facts.image, dirname(facts.bundle.path)],
+          words,
           input: { host_key: hostKey.privateKeyOpenssh, authorized_keys: clientKey.publicKeyOpenssh },
           // Another image is another machine; another bundle comes to the one that is there.
           triggers: [facts.image],
         },
         { ...parent, dependsOn: [network] },
       );
+      const instanceId = containerId(made, words, [hostKey, clientKey]);
       return {
         ...machine,
-        // Known in a preview, and yet only there once the machine is.
-        address: made.stdout.apply(() => machine.address),
-        instanceId: made.stdout,
+        // Steps on the machine wait for its container through this.
+        address: instanceId.apply(() => machine.address),
+        instanceId,
         disposable: true,
         ssh: { privateKey: clientKey.privateKeyOpenssh, hostKey: hostKey.publicKeyOpenssh.apply((key) => key.trim()) },
       };
     });
     this.registerOutputs();
   }
+}
+
+/**
+ * The container's ID. A preview does not know the output of an updated command, which would look like a new machine. If
+ * only the script has changed, the container stays, and the ID in the state is still right.
+ */
+function containerId(
+  made: ReturnType<typeof container>,
+  words: string[],
+  keys: tls.PrivateKey[],
+): pulumi.Output<string> {
+  if (!pulumi.runtime.isDryRun()) return made.stdout;
+  const storedId = async (urn: string): Promise<string | undefined> => {
+    const [stdout, ...ids] = await Promise.all([made.stdout, made.id, ...keys.map(({ id }) => id)].map(knownValue));
+    if (stdout !== undefined || ids.includes(undefined)) return undefined;
+    const stored = new Map(await storedOutputs()).get(urn) as { create?: string; stdout?: string } | undefined;
+    return stored?.create?.includes(` up ${words.map(quote).join(" ")} #`) ? stored.stdout : undefined;
+  };
+  return made.urn.apply(storedId).apply((id) => id ?? made.stdout) as pulumi.Output<string>;
 }
 
 interface ContainerArgs {

@@ -1,4 +1,7 @@
-import { afterAll, beforeAll, describe } from "vitest";
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Lab } from "../support/cluster/lab";
 import { guardsLearners } from "./guard/learners";
 import { guardsQuorum } from "./guard/quorum";
@@ -18,3 +21,13 @@ afterAll(() => lab.end());
 
 describe("while a learner is in flight", () => guardsLearners(lab, belongings));
 describe("while members cannot be counted on", () => guardsQuorum(lab, belongings));
+
+test("a new version of the lab's container script does not look like new machines in a preview", async () => {
+  const { stdout } = await lab.pulumi("stack", "export");
+  const file = join(mkdtempSync(join(tmpdir(), "state-")), "state.json");
+  writeFileSync(file, stdout.replaceAll(/(?<=container\.sh )\w{12}/g, "000000000000"));
+  expect((await lab.pulumi("stack", "import", "--file", file)).status).toBe(0);
+  const preview = await lab.pulumi("preview", "--json");
+  expect(preview.status, preview.output).toBe(0);
+  expect(Object.keys(JSON.parse(preview.stdout).changeSummary).sort()).toEqual(["same", "update"]);
+});

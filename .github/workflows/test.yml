@@ -27,6 +27,9 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm ci --ignore-scripts
+      - name: Use the newest Pulumi SDK; the other jobs use the oldest
+        if: matrix.node == 24
+        run: npm install --no-save --ignore-scripts @pulumi/pulumi@latest
       - run: npm run check
       - run: npm test
 

@@ -1,13 +1,15 @@
 import { lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { sshKey } from "../support/fixtures";
 import { labEnvironment, root } from "../support/place";
 import { output } from "../support/process";
 import { plannedBy } from "../support/pulumi/component-package";
 import { Consumer, compilers, described, planned, sdk } from "../support/pulumi/consumer";
 import { exampleConfig } from "../support/pulumi/preview";
+import { YesMachines } from "../support/pulumi/yes-machines";
+import { newSshKey } from "../support/ssh-key";
 
 describe.each(["22", "24"])("on Node %s", (version) => {
   let project: Consumer;
@@ -24,6 +26,43 @@ describe.each(["22", "24"])("on Node %s", (version) => {
     expect(await node("-p", 'typeof require("kubeadm-ha").KubeadmCluster')).toBe("function\n");
     const imports = 'import { Cni } from "kubeadm-ha"; console.log(Cni.Flannel)';
     expect(await node("--input-type=module", "-e", imports)).toBe("flannel\n");
+  });
+});
+
+test("with the newest SDK, a cluster is created and guarded, and the component package works", async () => {
+  const env = await labEnvironment("package");
+  // The newest SDK no longer supports Node 20.
+  const node = await output(["npm", "exec", "--yes", "--package=node@24", "--", "which", "node"], {
+    cwd: tmpdir(),
+    deadline: 300,
+  });
+  const project = new Consumer("newest-sdk", { ...env, PATH: `${dirname(node.trim())}:${env.PATH}` });
+  const machines = new YesMachines();
+  onTestFinished(() => {
+    machines.stop();
+    project.end();
+  });
+  await project.installWith("@pulumi/pulumi@latest", ...compilers);
+  const { version } = JSON.parse(
+    readFileSync(join(project.directory, "node_modules/@pulumi/pulumi/package.json"), "utf8"),
+  );
+  expect(`@pulumi/pulumi@${version}`).not.toBe(sdk);
+
+  const [balancer, ...controlPlanes] = await Promise.all(
+    ["lb-1", "cp-1", "cp-2", "cp-3"].map((name, i) => machines.start(name, 10 + i)),
+  );
+  const options = { install: { mode: "packages" } };
+  await project.readme({ controlPlanes, loadBalancers: [balancer], options, sshPrivateKey: newSshKey().private });
+  expect(await project.does("up", "--yes", "--skip-preview")).not.toMatch(/cannot read the stack's state/);
+  await project.does("preview", "--expect-no-changes");
+  expect(await project.does("up", "--yes", "--skip-preview", "--replace=**-cp-2-leave")).toContain(
+    "cp-2 is still listed",
+  );
+  for (const i of [1, 2]) await project.does("config", "set", "--path", `controlPlanes[${i}].instanceId`, "new");
+  expect((await project.pulumi("preview")).output).toContain("controlPlanes: 1 of the 3");
+
+  expect(await plannedBy(join(project.package, "dist/plugin"), project.directory, env, node.trim())).toEqual({
+    create: described,
   });
 });
 

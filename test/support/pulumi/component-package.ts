@@ -11,7 +11,12 @@ import { Consumer, provideYamlHost } from "./consumer";
  * host does it, which in the lab may be too old for that: npm installs the folder, and a runner of the SDK, which is in
  * PROJECT, loads it.
  */
-export async function plannedBy(folder: string, project: string, env: NodeJS.ProcessEnv): Promise<unknown> {
+export async function plannedBy(
+  folder: string,
+  project: string,
+  env: NodeJS.ProcessEnv,
+  node = process.execPath,
+): Promise<unknown> {
   await provideYamlHost();
   await output(["npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"], {
     cwd: folder,
@@ -20,7 +25,7 @@ export async function plannedBy(folder: string, project: string, env: NodeJS.Pro
   expect(existsSync(join(folder, "node_modules"))).toBe(true);
   const runner = join(project, "node_modules/@pulumi/pulumi/cmd/run-plugin");
   // An engine's address, which is not asked for before it constructs something.
-  const host = new Running([process.execPath, runner, folder, "127.0.0.1:9"], { cwd: folder, deadline: 120 });
+  const host = new Running([node, runner, folder, "127.0.0.1:9"], { cwd: folder, deadline: 120 });
   try {
     const port = await vi.waitFor(
       () => {

@@ -33,7 +33,12 @@ export class Consumer {
 
   /** Packs the package, and installs it from the tarball as a user does. */
   async install(...packages: string[]): Promise<void> {
-    await this.installFrom(`./${await pack(this.directory)}`, ["--ignore-scripts"], [...packages, sdk]);
+    await this.installWith(sdk, ...packages);
+  }
+
+  /** The same, with exactly these other packages. */
+  async installWith(...packages: string[]): Promise<void> {
+    await this.installFrom(`./${await pack(this.directory)}`, ["--ignore-scripts"], packages);
   }
 
   /** Installs the package from anywhere, with flags of npm. */

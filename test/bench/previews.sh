@@ -30,15 +30,16 @@ aside_init() {
     die "stack $2 could not be made; see $LOGS/stack.log"
 }
 
-# The least that a program can be. Only the SDK is in reach of it, so that no plugin of other packages is looked for.
+# What `pulumi new typescript` creates. Only the SDK and the compiler are in its reach, so it needs no other plugin.
 empty_up() {
-  local project=$files/empty
-  mkdir -p "$project/node_modules/@pulumi"
-  ln -s "$ROOT/node_modules/@pulumi/pulumi" "$project/node_modules/@pulumi"
-  printf '%s\n' 'name: empty' 'runtime: { name: nodejs, options: { typescript: false } }' >"$project/Pulumi.yaml"
-  # Without one, what a package.json further up names would be the program.
-  echo '{ "main": "index.js" }' >"$project/package.json"
-  echo 'require("@pulumi/pulumi");' >"$project/index.js"
+  local project=$files/empty module
+  mkdir -p "$project/node_modules/"{@pulumi,@types}
+  for module in @pulumi/pulumi @types/node typescript; do ln -s "$ROOT/node_modules/$module" "$project/node_modules/$module"; done
+  printf '%s\n' 'name: empty' 'runtime: nodejs' >"$project/Pulumi.yaml"
+  echo '{ "main": "index.ts" }' >"$project/package.json"
+  echo '{ "compilerOptions": { "strict": true, "target": "es2020", "module": "commonjs" }, "files": ["index.ts"] }' \
+    >"$project/tsconfig.json"
+  echo 'import * as pulumi from "@pulumi/pulumi";' >"$project/index.ts"
   aside_init "$project" empty
   aside up --cwd "$project" --stack empty --yes --skip-preview >"$LOGS/empty.log" 2>&1 ||
     die "the empty program failed; the end of $LOGS/empty.log: $(tail -n 15 "$LOGS/empty.log")"
@@ -67,7 +68,7 @@ unchanged() {
 }
 
 unchanged_report() {
-  echo "Previews with nothing to do, of the last cluster and of a program of one line that loads Pulumi's SDK: median"
+  echo "Previews with nothing to do, of the last cluster and of an empty TypeScript program: median"
   echo "(range) of $PAIRS each, in turn; the ratio is that of two in a row."
   script report.ts unchanged <"$files/unchanged"
 }
@@ -83,7 +84,7 @@ previews() {
   mkdir -p "$project"
   cp "$ROOT/Pulumi.yaml" "$project"
   aside_init "$project" workers
-  node "$ROOT/build/compile.js"
+  node "$ROOT/tools/build/compile.js"
   for workers in $(printf '%s\n' "$@" | sort -nu); do
     say "previewing; workers: $workers"
     script workers.ts "$files" "$workers" "$KUBERNETES"

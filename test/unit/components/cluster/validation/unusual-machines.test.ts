@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { staticConfig } from "../../../../support/fixtures";
 import { only } from "../../../../support/problems";
 
-// As config-odd.test.ts, of machines and of what is installed on them.
+// As unusual-options.test.ts, of machines and of what is installed on them.
 
 describe("machines", () => {
   const { machines } = staticConfig;

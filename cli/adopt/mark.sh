@@ -7,9 +7,8 @@
 # either (rollout/adopted.sh). Doing it twice is as doing it once.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../../shell/load.sh"
+. "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/node shell/software/images shell/software/containerd
 
 main() {

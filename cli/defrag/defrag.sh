@@ -8,9 +8,8 @@
 # takes writes again only where there is room for them.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../../shell/load.sh"
+. "$(dirname "$0")/../../shell/load.sh"
 load shell/etcd/client shell/etcd/lock shell/kube/pods
 
 # status_of URL KEY: a number of what a member says of itself.

@@ -24,9 +24,8 @@
 # the machine until seen; each phase can be run again, and so can all of them after a run that was interrupted.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../../shell/load.sh"
+. "$(dirname "$0")/../../shell/load.sh"
 load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member cli/restore/node-state
 
 RESTORE=$STATE/restore

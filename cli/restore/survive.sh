@@ -10,9 +10,8 @@
 # ready.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../../shell/load.sh"
+. "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/pods
 
 ALONE=/run/systemd/system/etcd.service.d/alone.conf

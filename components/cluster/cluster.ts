@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { lifecycleOptions } from "../remote/lifecycle";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import type { KubeadmClusterArgs } from "./args";
 import { shownOf } from "./backup";
 import { endpointOf } from "./endpoint";
@@ -23,7 +23,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
   constructor(name: string, args: KubeadmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     const spec = clusterSpec(name, args, opts?.parent);
     const { controlPlanes, loadBalancers, workerPools, etcdMachines, authorities, giveUp, ...settings } = args;
-    const ownOpts = pulumi.mergeOptions(lifecycleOptions(opts), aliasOfType(formerCluster));
+    const ownOpts = withOldType(lifecycleOptions(opts), formerCluster);
     super("kubeadm-ha:index:KubeadmCluster", name, { ...shownOf(settings), cni: spec.cni }, ownOpts);
     const { endpoint, alsoAt } = endpointOf(args);
     const guard = clusterGuard(spec, endpoint, this);

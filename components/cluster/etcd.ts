@@ -1,45 +1,32 @@
 import * as pulumi from "@pulumi/pulumi";
-import { EtcdCluster, etcdFiles } from "../etcd/etcd";
+import { EtcdCluster, type EtcdClusterArgs, etcdFiles } from "../etcd/etcd";
 import { EtcdMembers } from "../etcd/prune";
 import type { InstallOptions } from "../host/options";
 import { etcdSoftwareFiles } from "../host/software";
 import type { SigningOptions } from "../kubeadm/certificate-options";
-import type { EtcdOptions } from "../kubeadm/etcd-options";
 import { etcdFlags } from "../kubeadm/security";
 import type { TlsVersion } from "../kubeadm/security-options";
-import { addressLines, type MachineArgs } from "../machines/machine";
+import { addressLines } from "../machines/machine";
 import { teardown } from "../membership/teardown";
 import type { Authority } from "../pki/authority";
 import { EtcdCertificates } from "../pki/etcd";
 import { changeToken } from "../remote/change-token";
-import type { Removal, Removals } from "../remote/run-on-delete";
+import type { Removal } from "../remote/run-on-delete";
 import type { RolloutRole } from "../rollout/rollout";
 import { prepareEtcd } from "./hosts";
 
-/** What {@link etcdOnMachines} is given. */
-export interface EtcdOnMachinesArgs {
-  /** The machines. */
-  machines: MachineArgs[];
-  /** How they get etcd. */
+/** The arguments of {@link etcdOnMachines}. */
+export interface EtcdOnMachinesArgs extends Pick<EtcdClusterArgs, "machines" | "options" | "generation" | "removals"> {
   install: InstallOptions;
-  /** What can be tuned. */
-  options?: EtcdOptions;
-  /** The lowest version of TLS that members speak. */
   tlsMinVersion?: TlsVersion;
-  /** How certificates are made. */
   certificates?: SigningOptions;
-  /** The CA, if it is not one of its own. */
+  /** Without it, a CA is created. */
   authority?: Authority;
-  /** Whether a CA of its own refuses to be deleted or replaced. */
   protect?: boolean;
-  /** What backups are taken with, as renderBackupFiles renders it. */
+  /** The input files for backups. */
   backup: pulumi.Input<{ [path: string]: string }>;
-  /** Names the generation of what is in etcd. */
-  generation: string;
-  /** What the certificates were known by. */
+  /** The URNs of the certificates in version 0.1. */
   former?: pulumi.Input<string>[];
-  /** Registers the removal of each machine. */
-  removals: Removals;
 }
 
 /** An etcd on machines of its own, without the turns in which living members change: the roll-out has those. */

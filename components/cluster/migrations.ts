@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machines/machine";
-import { retiredStep } from "../remote/migrations";
 import type { Removals } from "../remote/run-on-delete";
-import { refuseInPreview, replacedMark } from "../remote/unguarded";
+import { stepName } from "../remote/step-kinds";
+import { refuseInPreview, replacedMark, retiredStep } from "../remote/unguarded";
 
 /** The type of the cluster in version 0.1. */
 export const formerCluster = "kubeadm-ha:cluster:KubeadmCluster";
@@ -44,7 +44,7 @@ export async function formerWorkers(
   const aliases = formerUrns([pools, settle], name, cluster, opts);
   const isStored = (await removals.unguarded).some((each) => each.name === settle[0]);
   const mark = isStored ? [replacedMark] : undefined;
-  const former = retiredStep(`${name}-former`, machine, { parent: cluster, aliases }, mark);
+  const former = retiredStep(stepName("retiredWorkerPools", name), machine, { parent: cluster, aliases }, mark);
   if (isStored) await refuseInPreview(former.triggers, settle[0], "every worker");
   return former;
 }

@@ -13,7 +13,7 @@ import { childOptions, runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import type { BundledStep } from "../remote/ssh-bundle";
 import type { StepKind } from "../remote/step-kinds";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import { chainFile } from "../util/certificates";
 import { prefixPaths } from "../util/shell-words";
 import { resolvedOptions } from "./resolve-options";
@@ -85,12 +85,7 @@ export class Init extends pulumi.ComponentResource {
 
   constructor(name: string, args: InitArgs, opts?: pulumi.ComponentResourceOptions) {
     const { machines, generation = "1" } = args;
-    super(
-      "kubeadm-ha:index:Init",
-      name,
-      { generation },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:control-plane:Bootstrap")),
-    );
+    super("kubeadm-ha:index:Init", name, { generation }, withOldType(opts, "kubeadm-ha:control-plane:Bootstrap"));
     const [machine, ...others] = machines;
     const peers = pulumi.all(others.map(clusterAddress));
     this.init = runOn(
@@ -132,7 +127,7 @@ export class ControlPlane extends pulumi.ComponentResource {
       "kubeadm-ha:index:ControlPlane",
       name,
       { machine: machine.name, kubernetesVersion: options.kubernetesVersion },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:control-plane:Member")),
+      withOldType(opts, "kubeadm-ha:control-plane:Member"),
     );
     const { kind, args: words, ...leave } = leaveStep(args);
     this.leave = args.removals.runOnDelete(

@@ -9,9 +9,8 @@
 # a half-done init is cleared and repeated; a machine of another cluster is refused unchanged.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/client shell/kube/applied-config shell/kube/encryption shell/kube/approver shell/software/install
 load shell/kube/foreign shell/kube/ranges control-plane/disk
 

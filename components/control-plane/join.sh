@@ -12,9 +12,8 @@
 # etcd is removed unless quorum allows; a machine of another cluster is refused unchanged.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/client shell/etcd/lock shell/kube/applied-config shell/kube/encryption shell/kube/approver
 load shell/software/install shell/membership/teardown control-plane/etcd-join-preflight control-plane/sign
 load shell/kube/addons control-plane/disk control-plane/handover control-plane/spread shell/kube/foreign

@@ -13,9 +13,8 @@
 # (mark-teardown.sh) nobody is asked.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/kube/node shell/membership/removal shell/membership/teardown shell/kube/pods shell/reset/machine
 load shell/etcd/lock
 

@@ -5,7 +5,7 @@ import { addressLines, clusterAddress, clusterAddresses, instanceOf, type Machin
 import { runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import { hideConfigSecrets, resolveOptions } from "../remote/secrets";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import { prefixPaths } from "../util/shell-words";
 import { clientUrl, etcdUnit } from "./unit";
 
@@ -55,7 +55,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
       "kubeadm-ha:index:EtcdCluster",
       name,
       { members: names, options: hideConfigSecrets(options) },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:etcd:EtcdCluster")),
+      withOldType(opts, "kubeadm-ha:etcd:EtcdCluster"),
     );
     this.endpoints = clusterAddresses(machines).apply((list) => list.map(clientUrl));
     const files = machines.map((_, i) => etcdFiles(args, i));

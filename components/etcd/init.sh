@@ -8,9 +8,8 @@
 # Guarantees: where this machine has data or any other member answers, the cluster exists and nothing is done.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/member
 
 main() {

@@ -8,9 +8,8 @@
 # lock in etcd), and none that the quorum does not allow.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/host/instance shell/etcd/member shell/membership/teardown shell/etcd/software shell/etcd/lock
 
 # At the initial bootstrap there is no quorum to ask. A member that has an unstarted slot for this machine, in a cluster

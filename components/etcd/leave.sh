@@ -12,9 +12,8 @@
 # now, nothing is touched.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/host/instance shell/etcd/member shell/membership/removal shell/membership/teardown shell/reset/machine
 
 # use_others NAME: asks the other members from now on, as the one here knows them at its peer port, which takes no

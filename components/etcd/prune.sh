@@ -7,9 +7,8 @@
 # Input: see shell/etcd/member.sh. Guarantees: one at a time, under the cluster's lock, and none that the quorum needs.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/member shell/kube/node shell/etcd/lock
 
 # Machines of the list that have left: by a run that failed, after which the list was set back, or by hand. To the stack

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { childOptions, runOn } from "../remote/run-on";
 import { isIp } from "../util/addresses";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import { type ProxyOptions, proxyFiles } from "../util/proxy";
 
 /** What a machine is prepared for: a node of the cluster, or etcd and nothing else. */
@@ -76,7 +76,7 @@ export class Host extends pulumi.ComponentResource {
       "kubeadm-ha:index:Host",
       name,
       { machine: machine.name, role, zone: machine.zone },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:host:Host")),
+      withOldType(opts, "kubeadm-ha:host:Host"),
     );
     runOn(
       "prepareHost",

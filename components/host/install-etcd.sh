@@ -11,9 +11,8 @@
 # whose member runs nothing is changed: that is its roll-out's.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/software
 
 main() {

@@ -9,9 +9,8 @@
 # is its roll-out's. What another version of Kubernetes needs is brought beside what it runs with.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/software/install shell/etcd/client shell/etcd/lock
 
 # Is there where a machine got its software from here, and somebody else is to make a node of it.

@@ -12,9 +12,8 @@
 # Which instance this machine is by now is noted at its end, before one leaves whose place it takes.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/host/boot shell/host/clock shell/kube/node shell/host/packages shell/host/firewall host/address host/swap
 load host/kernel host/selinux host/resolver
 

@@ -72,12 +72,7 @@ export class EtcdSoftware extends pulumi.ComponentResource {
     runOn(
       "installEtcd",
       name,
-      {
-        machine,
-        args: etcdWay(install),
-        input: proxyFiles(install.proxy),
-        deadline: 1200,
-      },
+      { machine, args: etcdWay(install), input: proxyFiles(install.proxy), deadline: 1200 },
       childOptions(this, opts),
     );
     this.registerOutputs();

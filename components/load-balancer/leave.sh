@@ -10,9 +10,8 @@
 # another component, or with a virtual address that it had not, or has no more.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/host/original-files load-balancer/service
 
 # still_owner NAME [VIRTUAL-ADDRESS]: whether this machine has its load balancer as that one. Version 0.1 noted the name

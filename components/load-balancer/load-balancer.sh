@@ -13,9 +13,8 @@
 # open connections and the virtual address. Another KIND than before takes the port over, which cuts connections.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/host/original-files shell/host/boot shell/host/clock shell/host/firewall shell/host/instance
 load load-balancer/haproxy load-balancer/nginx load-balancer/keepalived
 

@@ -6,7 +6,7 @@ import { changeToken } from "../remote/change-token";
 import { childOptions, runOn } from "../remote/run-on";
 import type { Removal, Removals } from "../remote/run-on-delete";
 import { socketAddress } from "../util/addresses";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import { apiPort } from "../util/ports";
 import { proxyFiles } from "../util/proxy";
 import { urnOf } from "../util/sdk-internals";
@@ -47,7 +47,7 @@ class LoadBalancer extends pulumi.ComponentResource {
       "kubeadm-ha:index:LoadBalancer",
       name,
       { machine: machine.name, kind, backends: names, virtualAddress },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:load-balancer:LoadBalancer")),
+      withOldType(opts, "kubeadm-ha:load-balancer:LoadBalancer"),
     );
     const backends = clusterAddresses(args.controlPlanes);
     const address = virtualAddress === undefined ? [] : [virtualAddress];

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import type { MachineArgs } from "../machines/machine";
 import type { Removal, Removals } from "../remote/run-on-delete";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import { urnOf } from "../util/sdk-internals";
 import { decommission } from "./decommission";
 
@@ -30,7 +30,7 @@ export class VirtualAddress extends pulumi.ComponentResource {
       "kubeadm-ha:index:VirtualAddress",
       name,
       { address, machines: names },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:load-balancer:VirtualAddress")),
+      withOldType(opts, "kubeadm-ha:load-balancer:VirtualAddress"),
     );
     this.name = name;
     this.address = address;

@@ -8,9 +8,8 @@
 # about 10 s. If the step fails on a reachable machine, this script fails.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load remote/listed remote/ssh
 
 # tell NAME

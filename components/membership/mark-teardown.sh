@@ -6,9 +6,8 @@
 # Input: pki/ca.crt, the cluster's CA, where it is known. A machine that is in another cluster by now is not told.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/membership/teardown
 
 main() {

@@ -14,9 +14,8 @@
 # A control plane that is in the list alone makes it fail at its end.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api shell/kube/drain shell/membership/removal membership/managed-labels
 
 # Every Node that there was at the beginning, one a line: its name, "=" for each of these notes that it has, its taints,

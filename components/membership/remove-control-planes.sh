@@ -9,9 +9,8 @@
 # left to the others (reconcile.sh).
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load remote/ssh
 
 # on_machine NAME STEP SECONDS: has it run there.

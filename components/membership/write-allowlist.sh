@@ -8,9 +8,8 @@
 # control plane. Guarantees: the list is what it says, whatever it was; who was in it and is no more is noted beside it.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/membership/allowlist
 
 # approve.sh reads the list.

@@ -10,9 +10,8 @@
 # made with is refused. What became of it is seen where it matters: a node is waited for when it joins.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/kube/applied-config shell/software/bundle
 
 # local_images: the images that nodes have without a registry.

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machines/machine";
 import { childOptions, withDependencies } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import { fingerprint } from "../util/fingerprint";
 import { flannelManifest } from "./flannel/flannel";
 
@@ -50,12 +50,7 @@ export class Network extends pulumi.ComponentResource {
 
   constructor(name: string, args: NetworkArgs, opts?: pulumi.ComponentResourceOptions) {
     const { podCidr, image, install } = args;
-    super(
-      "kubeadm-ha:index:Network",
-      name,
-      { podCidr, image },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:network:Network")),
-    );
+    super("kubeadm-ha:index:Network", name, { podCidr, image }, withOldType(opts, "kubeadm-ha:network:Network"));
     const pluginImage = install.mode === "packages" ? args.pluginImage : undefined;
     const manifest = pulumi
       .output(args.endpoint)

@@ -9,9 +9,8 @@
 # shellcheck disable=SC2016  # conditions for awk
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api shell/kube/addons network/probe
 
 # The listed nodes, one per line: "NAME READY", followed by "uninitialized" until a cloud controller has initialized it.

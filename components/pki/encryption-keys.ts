@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 
 /** The arguments of {@link EncryptionKeys}. */
 export interface EncryptionKeysArgs {
@@ -19,7 +19,7 @@ export class EncryptionKeys extends pulumi.ComponentResource {
       "kubeadm-ha:index:EncryptionKeys",
       name,
       { names: args.names },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:pki:EncryptionKeys")),
+      withOldType(opts, "kubeadm-ha:pki:EncryptionKeys"),
     );
     const keys = args.names.map((key) => {
       const source = new tls.PrivateKey(`${name}-${key}`, { algorithm: "ED25519" }, { parent: this });

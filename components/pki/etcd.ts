@@ -4,7 +4,7 @@ import * as tls from "@pulumi/tls";
 import type { SigningOptions } from "../kubeadm/certificate-options";
 import { leafHours } from "../kubeadm/validity";
 import { clusterAddress, type MachineArgs } from "../machines/machine";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import { type Authority, newAuthority, newKey } from "./authority";
 
 /** The arguments of {@link EtcdCertificates}. */
@@ -54,7 +54,7 @@ export class EtcdCertificates extends pulumi.ComponentResource {
       "kubeadm-ha:index:EtcdCertificates",
       name,
       { machines: args.machines.map((machine) => machine.name) },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:pki:EtcdCertificates")),
+      withOldType(opts, "kubeadm-ha:pki:EtcdCertificates"),
     );
     const { certificates: options = {} } = args;
     const authority =

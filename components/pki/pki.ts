@@ -7,7 +7,7 @@ import { type NamedComponent, takeNames, takenNames } from "../machines/names";
 import { laterProblems, plainValues } from "../machines/plain-values";
 import { lifecycleOptions } from "../remote/lifecycle";
 import { isSocketAddress, normalizeEndpoint } from "../util/addresses";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import { certificatesIn, chainFile } from "../util/certificates";
 import { refuseProblems } from "../util/errors";
 import { apiPort } from "../util/ports";
@@ -75,7 +75,7 @@ export class Pki extends pulumi.ComponentResource {
       "kubeadm-ha:index:Pki",
       name,
       { algorithm: args.keyAlgorithm },
-      pulumi.mergeOptions(lifecycleOptions(opts), aliasOfType("kubeadm-ha:pki:Pki")),
+      withOldType(lifecycleOptions(opts), "kubeadm-ha:pki:Pki"),
     );
     const { keyAlgorithm, protect = true, authorities = {} } = args;
     const leaf = { parent: this };

@@ -11,9 +11,8 @@
 # with. Where a machine goes away in the middle of the step, the next one does it: a step can be run again at any time.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load remote/ssh
 
 # on_machine NAME: sets `status` to how the step ended there. The file `output` has what it printed, and nothing of an

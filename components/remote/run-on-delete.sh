@@ -10,9 +10,8 @@
 # machine that is dead holds nobody up.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load remote/listed remote/ssh
 
 main() {

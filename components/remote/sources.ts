@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { join, posix } from "node:path";
+import { join } from "node:path";
 import { fingerprint } from "../util/fingerprint";
 import { memoize } from "../util/memoize";
 
@@ -9,7 +9,7 @@ export type ShellSources = Readonly<Record<string, string>>;
 /** A stack runs the same few scripts on all of its machines. */
 const cache = new Map<string, ShellSources>();
 
-/** A script and every file that it loads or runs. The script comes first. */
+/** A script and every file that it loads. The script comes first. */
 export function shellSources(script: string): ShellSources {
   const sources = cache.get(script) ?? readSources(script);
   cache.set(script, sources);
@@ -29,17 +29,14 @@ function readSources(script: string): ShellSources {
   const read = (path: string): void => {
     if (path in found) return;
     found[path] = readFileSync(sourceFile(path), "utf8");
-    for (const needed of needs(path, found[path])) read(needed);
+    for (const needed of needs(found[path])) read(needed);
   };
   read(script);
   return Object.freeze(found);
 }
 
-/** The files that a shell file names in `load` lines and as `"$here/<file>.sh"`. */
-export function needs(path: string, text: string): string[] {
-  return text.split("\n").flatMap((line) => {
-    if (line.startsWith("load ")) return line.match(/(?<= )\S+/g)?.map((library) => `${library}.sh`) ?? [];
-    if (/^\s*#/.test(line)) return [];
-    return [...line.matchAll(/"\$here\/([\w/.-]+\.sh)"/g)].map(([, file]) => posix.join(posix.dirname(path), file));
-  });
+/** The libraries in the `load` lines of a shell file, and the loader. */
+export function needs(text: string): string[] {
+  const libraries = (text.match(/(?<=^load ).*/gm) ?? []).flatMap((line) => line.split(" "));
+  return [...(/^\. .*\/load\.sh"$/m.test(text) ? ["shell/load"] : []), ...libraries].map((name) => `${name}.sh`);
 }

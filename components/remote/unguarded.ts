@@ -1,12 +1,15 @@
 // Versions 0.1 and 0.2 stored delete commands that act whenever Pulumi deletes their resource. An update replaces the
 // command in place. Until then, replacing the resource would run the old command.
 
+import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import type { MachineArgs } from "../machines/machine";
 import { userError } from "../util/errors";
 import { plainHostKey } from "../util/host-key";
 import { knownValue, storedOutputs } from "../util/sdk-internals";
 import { quote } from "../util/shell-words";
+import { connectionOf } from "./run-on";
 
 const commandSchema = z.object({ delete: z.string(), stdin: z.string(), triggers: z.array(z.unknown()).optional() });
 
@@ -75,4 +78,18 @@ export function updateOnly(stored: UnguardedCommand, affected: string): pulumi.C
     ignoreChanges: stored.trigger === stored.instance ? ["create"] : ["create", "triggers"],
     transformations: [({ props, opts }) => ({ props: { ...props, create }, opts })],
   };
+}
+
+/**
+ * Takes the place of a step of an earlier version that had a `delete`, so that this is forgotten and never runs.
+ * Without a command nothing is dialled, and a stack that never had the step gets an entry in its state.
+ */
+export function retiredStep(
+  name: string,
+  machine: MachineArgs,
+  opts: pulumi.CustomResourceOptions,
+  triggers?: string[],
+): remote.Command {
+  const ignoreChanges = triggers === undefined ? ["connection"] : ["connection", "triggers"];
+  return new remote.Command(name, { connection: connectionOf(machine), triggers }, { ...opts, ignoreChanges });
 }

@@ -8,9 +8,8 @@
 # again when it is its turn.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/kube/node shell/kube/api shell/kube/applied-config rollout/upgrade-checks
 
 main() {

@@ -10,9 +10,8 @@
 # gets back what it had, and the step fails.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/member shell/host/rollback shell/etcd/software shell/backup/schedule shell/etcd/quota
 load shell/membership/teardown shell/etcd/lock
 

@@ -7,9 +7,8 @@
 # Input: address, security/. Guarantees: nothing is started again; the key that writes stays the one it is.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/kube/encryption
 
 main() {

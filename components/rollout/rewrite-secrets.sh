@@ -7,9 +7,8 @@
 # it is, and none before every API server writes with that key.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/kube/encryption
 
 # under KEY: succeeds when no Secret is under another one; prints those that are in use.

@@ -7,9 +7,8 @@
 # else is changed; it fails where etcd cannot be saved.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/member shell/backup/schedule
 
 main() {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Loads shell libraries, and defines the helpers that every step uses. Sourced, never run:
 #
-#   . "$here/../shell/load.sh"
+#   . "$(dirname "$0")/../shell/load.sh"
 #   load LIBRARY…
 #
 # LIBRARY is a path below components/ without `.sh`, such as shell/etcd/lock. Each library loads its own dependencies.

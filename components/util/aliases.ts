@@ -1,9 +1,6 @@
-import type { ComponentResourceOptions } from "@pulumi/pulumi";
+import { type ComponentResourceOptions, mergeOptions } from "@pulumi/pulumi";
 
-/**
- * The options by which a component is known under its former type: the stack of a version before keeps its resources,
- * and those below it with it.
- */
-export function aliasOfType(type: string): ComponentResourceOptions {
-  return { aliases: [{ type }] };
+/** Adds the type that a component had in version 0.1 as an alias. Its children inherit the alias. */
+export function withOldType(opts: ComponentResourceOptions | undefined, type: string): ComponentResourceOptions {
+  return mergeOptions(opts, { aliases: [{ type }] });
 }

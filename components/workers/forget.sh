@@ -9,9 +9,8 @@
 # lives on this fails, and nothing joins.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api shell/kube/drain
 
 # has_left NODE: by its own word, or by its silence.

@@ -11,9 +11,8 @@
 # machine that is not in this cluster, or in it under another name or as a control plane by now, nothing is touched.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../shell/load.sh"
+. "$(dirname "$0")/../shell/load.sh"
 load shell/kube/node shell/kube/drain shell/kube/evict shell/membership/teardown shell/reset/machine
 
 KUBELET=/etc/kubernetes/kubelet.conf

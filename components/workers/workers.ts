@@ -9,7 +9,7 @@ import { childOptions, runOn, withDependencies } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { type Removals, removalArgs } from "../remote/run-on-delete";
 import { resolveOptions } from "../remote/secrets";
-import { aliasOfType } from "../util/aliases";
+import { withOldType } from "../util/aliases";
 import { memoize } from "../util/memoize";
 import { prefixPaths } from "../util/shell-words";
 
@@ -51,7 +51,7 @@ export class Worker extends pulumi.ComponentResource {
       "kubeadm-ha:index:Worker",
       name,
       { machine: machine.name, pool: pool.name, kubernetesVersion },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:workers:Worker")),
+      withOldType(opts, "kubeadm-ha:workers:Worker"),
     );
     this.files = workerFiles(args, machine);
     const former = args.removals.runOnDelete(

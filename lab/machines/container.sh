@@ -13,9 +13,8 @@
 # backend, too; what another backend made is neither taken over nor removed.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../../shell/load.sh"
+. "$(dirname "$0")/../../shell/load.sh"
 
 # Data that must not lie on the container's overlay, or that ends with the machine.
 volumes=(containerd etcd kubelet)

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import type { MachineArgs } from "../../components/machines/machine";
 import { localStep } from "../../components/remote/local-step";
-import { aliasOfType } from "../../components/util/aliases";
+import { withOldType } from "../../components/util/aliases";
 import { knownValue, storedOutputs } from "../../components/util/sdk-internals";
 import { quote } from "../../components/util/shell-words";
 import type { LabFacts } from "./facts";
@@ -54,7 +54,7 @@ export class LabMachines extends pulumi.ComponentResource {
       "kubeadm-ha:index:LabMachines",
       name,
       { subnet, machines: args.machines, image: facts.image },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:LabMachines")),
+      withOldType(opts, "kubeadm-ha:machines:LabMachines"),
     );
     const parent = { parent: this };
     const clientKey = new tls.PrivateKey(`${name}-client-key`, { algorithm: "ED25519" }, parent);

@@ -19,8 +19,8 @@ fact() { node -p "require('$KUBEADM_HA_LAB').$1"; }
 
 # Keys, configuration, and the script that makes the lab's machines with its input beside it.
 prepare() {
-  mkdir "$files/lab" "$files/shell" "$files/input"
-  cp "$LAB/machines/container.sh" "$files/lab"
+  mkdir -p "$files/lab/machines" "$files/shell" "$files/input"
+  cp "$LAB/machines/container.sh" "$files/lab/machines"
   cp "$ROOT/components/shell/load.sh" "$files/shell"
   ssh-keygen -q -t ed25519 -N '' -C '' -f "$files/client"
   ssh-keygen -q -t ed25519 -N '' -C '' -f "$files/host"
@@ -40,9 +40,9 @@ machines_up() {
   local i image bundle pids=()
   image=$(fact image) bundle=$(fact bundle.path)
   export DEADLINE=180
-  bounded 60 bash "$files/lab/container.sh" network up "$engine" bench "$PREFIX.0/24"
+  bounded 60 bash "$files/lab/machines/container.sh" network up "$engine" bench "$PREFIX.0/24"
   for i in "${!machines[@]}"; do
-    bounded 180 bash "$files/lab/container.sh" machine up "$engine" bench "${machines[i]}" "$PREFIX.1$i" "$image" \
+    bounded 180 bash "$files/lab/machines/container.sh" machine up "$engine" bench "${machines[i]}" "$PREFIX.1$i" "$image" \
       "$(dirname "$bundle")" >/dev/null &
     pids+=($!)
   done

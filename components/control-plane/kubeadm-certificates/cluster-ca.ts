@@ -4,7 +4,7 @@ import type { ControlPlaneOptions } from "../../kubeadm/options";
 import type { MachineArgs } from "../../machines/machine";
 import { nodeOf } from "../../machines/node";
 import { childOptions, printed, runOn } from "../../remote/run-on";
-import { aliasOfType } from "../../util/aliases";
+import { withOldType } from "../../util/aliases";
 import { resolvedOptions } from "../resolve-options";
 
 /** The arguments of {@link ClusterCa}. */
@@ -32,7 +32,7 @@ export class ClusterCa extends pulumi.ComponentResource {
       "kubeadm-ha:index:ClusterCa",
       name,
       { generation },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:control-plane:ClusterAuthority")),
+      withOldType(opts, "kubeadm-ha:control-plane:ClusterAuthority"),
     );
     const [machine] = args.machines;
     const made = runOn(

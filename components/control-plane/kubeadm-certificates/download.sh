@@ -8,9 +8,8 @@
 # refused unchanged. They outlive a half-done join, so that this is needed once in a machine's life.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../../shell/load.sh"
+. "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/node shell/kube/foreign
 
 DISCOVERY=/etc/kubernetes/discovery.conf

@@ -8,7 +8,7 @@ import { instanceOf, type MachineArgs } from "../../machines/machine";
 import { nodeOf } from "../../machines/node";
 import { childOptions, printed, runOn } from "../../remote/run-on";
 import { runOnAny } from "../../remote/run-on-any";
-import { aliasOfType } from "../../util/aliases";
+import { withOldType } from "../../util/aliases";
 import { resolvedOptions } from "../resolve-options";
 import { type ClusterCaArgs, configuration } from "./cluster-ca";
 
@@ -53,7 +53,7 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
       "kubeadm-ha:index:KubeadmCertificates",
       name,
       { generation },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:control-plane:Sharing")),
+      withOldType(opts, "kubeadm-ha:control-plane:Sharing"),
     );
     this.caCertificate = pulumi.output(caCertificate);
     const ids = [...machines, ...workers].map(instanceOf);

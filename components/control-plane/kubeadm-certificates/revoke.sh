@@ -7,9 +7,8 @@
 # Guarantees: nothing else is deleted; what has expired is not an error.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=components/shell/load.sh
-. "$here/../../shell/load.sh"
+. "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/api
 
 # kubeadm ties what it uploads to tokens that are good for nothing else, and knows them by their description.

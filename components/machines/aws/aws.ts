@@ -1,7 +1,7 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import { aliasOfType } from "../../util/aliases";
+import { withOldType } from "../../util/aliases";
 import { refuseProblems } from "../../util/errors";
 import type { Problem } from "../../util/problems";
 import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../machine";
@@ -42,7 +42,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       "kubeadm-ha:index:AwsMachines",
       name,
       { cluster, zones, image, machines: placed.map(plainly) },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:AwsMachines")),
+      withOldType(opts, "kubeadm-ha:machines:AwsMachines"),
     );
     const guard = new AwsGuard(name, args, this);
     const parent = { parent: this, dependsOn: guard.passed };

@@ -1,7 +1,7 @@
 import * as lb from "@pulumi/aws/lb";
 import * as route53 from "@pulumi/aws/route53";
 import * as pulumi from "@pulumi/pulumi";
-import { aliasOfType } from "../../util/aliases";
+import { withOldType } from "../../util/aliases";
 import { apiPort } from "../../util/ports";
 import { balancerName } from "./names";
 import type { AwsBalancerOptions } from "./options";
@@ -38,7 +38,7 @@ export class AwsBalancer extends pulumi.ComponentResource {
       "kubeadm-ha:index:AwsBalancer",
       name,
       { scheme, dnsName, targets: Object.keys(targets) },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:AwsBalancer")),
+      withOldType(opts, "kubeadm-ha:machines:AwsBalancer"),
     );
     const parent = { parent: this };
     const physical = balancerName(cluster);

@@ -1,7 +1,7 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import type * as tls from "@pulumi/tls";
-import { aliasOfType } from "../../util/aliases";
+import { withOldType } from "../../util/aliases";
 import type { SshProxyArgs } from "../machine";
 import { AwsInstance, type AwsInstanceArgs } from "./instance";
 import { forwardingOnly } from "./user-data";
@@ -25,7 +25,7 @@ export class AwsBastion extends pulumi.ComponentResource {
       "kubeadm-ha:index:AwsBastion",
       name,
       { zone: args.zone, instanceType: args.instanceType },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:AwsBastion")),
+      withOldType(opts, "kubeadm-ha:machines:AwsBastion"),
     );
     const instance = new AwsInstance(
       name,

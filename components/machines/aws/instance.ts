@@ -4,7 +4,7 @@ import * as ebs from "@pulumi/aws/ebs";
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import { aliasOfType } from "../../util/aliases";
+import { withOldType } from "../../util/aliases";
 import { architectureOf, imageSource } from "./images";
 import type { AwsEtcdVolumeOptions, AwsImage } from "./options";
 import { awsDefaults } from "./options";
@@ -82,7 +82,7 @@ export class AwsInstance extends pulumi.ComponentResource {
       "kubeadm-ha:index:AwsInstance",
       name,
       { machine, zone, instanceType, image, etcdVolume },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:AwsInstance")),
+      withOldType(opts, "kubeadm-ha:machines:AwsInstance"),
     );
     const parent = { parent: this };
     const source = imageSource(image, architectureOf(instanceType));

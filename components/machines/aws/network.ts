@@ -1,6 +1,6 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
-import { aliasOfType } from "../../util/aliases";
+import { withOldType } from "../../util/aliases";
 import type { AwsNetworkOptions } from "./options";
 import { AwsNat, awsDefaults } from "./options";
 import { subnetCidrs } from "./placement";
@@ -34,7 +34,7 @@ export class AwsNetwork extends pulumi.ComponentResource {
       "kubeadm-ha:index:AwsNetwork",
       name,
       { cidr, nat, zones, vpcId },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:AwsNetwork")),
+      withOldType(opts, "kubeadm-ha:machines:AwsNetwork"),
     );
     if (vpcId !== undefined) {
       this.vpcId = vpcId;

@@ -1,6 +1,6 @@
 import * as iam from "@pulumi/aws/iam";
 import * as pulumi from "@pulumi/pulumi";
-import { aliasOfType } from "../../util/aliases";
+import { withOldType } from "../../util/aliases";
 import type { AwsRole } from "./options";
 import { backupPolicy, cloudControllerPolicy, ebsCsiPolicyArn, instanceTrust } from "./policies";
 
@@ -31,7 +31,7 @@ export class AwsProfiles extends pulumi.ComponentResource {
       "kubeadm-ha:index:AwsProfiles",
       name,
       { roles, cloudProvider },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:AwsProfiles")),
+      withOldType(opts, "kubeadm-ha:machines:AwsProfiles"),
     );
     const parent = { parent: this };
     this.names = Object.fromEntries(

@@ -1,7 +1,7 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as vpc from "@pulumi/aws/vpc";
 import * as pulumi from "@pulumi/pulumi";
-import { aliasOfType } from "../../util/aliases";
+import { withOldType } from "../../util/aliases";
 import { securityGroupName } from "./names";
 import { egressRules, type Group, ingressRules, type Rule, type RulePlan } from "./rules";
 
@@ -29,7 +29,7 @@ export class AwsSecurity extends pulumi.ComponentResource {
       "kubeadm-ha:index:AwsSecurity",
       name,
       { groups: args.groups },
-      pulumi.mergeOptions(opts, aliasOfType("kubeadm-ha:machines:AwsSecurity")),
+      withOldType(opts, "kubeadm-ha:machines:AwsSecurity"),
     );
     const parent = { parent: this };
     const groups = Object.fromEntries(

@@ -31,7 +31,7 @@ describe("shell", () => {
     for (const file of scripts) {
       const path = stepPath(file);
       if (path.startsWith("shell/")) expect(isLibrary(file), file).toBe(true);
-      for (const needed of needs(path, text(file)))
+      for (const needed of needs(text(file)))
         expect(["shell", "remote", path.split("/")[0]], `${file} needs ${needed}`).toContain(needed.split("/")[0]);
     }
   });

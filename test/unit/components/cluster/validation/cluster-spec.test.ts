@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect, test } from "vitest";
 import type { KubeadmClusterArgs } from "../../../../../components";
-import { validateArgs } from "../../../../../components/cluster/validation/validate-args";
+import { clusterSpec } from "../../../../../components/cluster/validation/cluster-spec";
 import { hostKey } from "../../../../support/fixtures";
 
-const release = (given: KubeadmClusterArgs) => validateArgs("prod", given).release;
+const release = (given: KubeadmClusterArgs) => clusterSpec("prod", given).release;
 
 const ssh = { privateKey: pulumi.secret("KEY"), hostKey };
 const later = pulumi.output(Promise.resolve("10.0.0.1"));

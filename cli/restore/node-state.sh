@@ -42,6 +42,9 @@ node_state_restore() {
   for file in "$RESTORE"/nodes/*.yaml "$RESTORE"/kube-*.yaml; do
     [ ! -s "$file" ] || poll 60 "the API to take $(basename "$file")" node_state_restore_one "$file"
   done
+  # Kubelets may have started kube-proxy with the backup's ConfigMap, and it never rereads its API endpoint. Its rules
+  # stay in the kernel until the new pods run.
+  kube_retry delete pods -n kube-system -l k8s-app=kube-proxy --ignore-not-found --wait=false
   while read -r addon image; do
     [ -z "$image" ] || [ -z "$(kube_query get "$addon" -n kube-system --ignore-not-found -o name)" ] ||
       kube_retry set image "$addon" "$image" -n kube-system

@@ -49,6 +49,8 @@ describe.each(releases.filter((version) => hasFixture(version, "backup-keys")))(
     lab.configure({ cluster: { kubernetesVersion: keys.kubernetesVersion, schedulable: true } });
     await importKeys(keys);
     await lab.up();
+    // Restored pods connect to the old cluster's endpoint at first. That traffic must not leave these machines.
+    for (const name of lab.controlPlanes) await lab.on(name, "ip route add unreachable 10.89.0.0/16");
   }, 5_400_000);
   afterAll(async () => {
     rmSync(scratch, { recursive: true, force: true });

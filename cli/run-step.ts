@@ -1,10 +1,10 @@
 import type { ListedCluster, ListedMachine } from "../components/remote/inventory";
 import { renderStep } from "../components/remote/render";
 import { shellSources } from "../components/remote/sources";
-import type { SshWay } from "../components/remote/ssh-files";
+import type { SshRoute } from "../components/remote/ssh-files";
 import { type ScriptKind, stepKinds } from "../components/remote/step-kinds";
 import { quote } from "../components/util/shell-words";
-import { type Answer, type OwnLogin, onMachine, withEach } from "./ssh";
+import { type CommandResult, type OwnLogin, onMachine, withEach } from "./ssh";
 import { hasMember } from "./status/facts";
 
 /** A script that a command runs on machines, by root. */
@@ -21,11 +21,11 @@ export interface Reached {
   /** Its name in messages. */
   name: string;
   /** As steps do, or by the user's own ssh(1). */
-  ssh: SshWay | OwnLogin;
+  ssh: SshRoute | OwnLogin;
 }
 
 /** Runs a script on machines, as a step of the program would be; gives what came of it, in their order. */
-export function runStep(machines: Reached[], { kind, args = [], deadline }: MachineStep): Promise<Answer[]> {
+export function runStep(machines: Reached[], { kind, args = [], deadline }: MachineStep): Promise<CommandResult[]> {
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);
   return withEach(machines, (machine) => {
@@ -48,7 +48,7 @@ export function ownMembersOf(cluster: ListedCluster): ListedMachine[] {
 }
 
 /** What went wrong, each with its machine's name; empty where nothing did. */
-export function failures(machines: Reached[], answers: Answer[]): string[] {
+export function failures(machines: Reached[], answers: CommandResult[]): string[] {
   return answers.flatMap(({ status, stderr }, i) => {
     if (status === 0) return [];
     const said = /^error: [\s\S]*/m.exec(stderr)?.[0].replace("error: ", "") ?? stderr;

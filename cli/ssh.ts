@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
-import { type SshWay, sshFiles } from "../components/remote/ssh-files";
+import { type SshRoute, sshFiles } from "../components/remote/ssh-files";
 import { printable } from "./printable";
 
 /** A login by the user's own ssh(1), for which their `~/.ssh` holds: known hosts, keys, an agent, jumps. */
@@ -20,7 +20,7 @@ export interface OwnLogin {
 }
 
 /** What came of a command on a machine. */
-export interface Answer {
+export interface CommandResult {
   /** Its exit status; 255 where the machine could not be reached. */
   status: number;
   /** What it printed. */
@@ -48,7 +48,7 @@ const width = 50;
 const proxiedWidth = 10;
 
 /** Does something with each machine, many at once; gives what came of it, in their order. */
-export async function withEach<Machine extends { ssh: SshWay | OwnLogin }, Result>(
+export async function withEach<Machine extends { ssh: SshRoute | OwnLogin }, Result>(
   machines: Machine[],
   act: (machine: Machine) => Promise<Result>,
 ): Promise<Result[]> {
@@ -62,7 +62,7 @@ export async function withEach<Machine extends { ssh: SshWay | OwnLogin }, Resul
 }
 
 /** Whether the way to it leads through a bastion that the stack knows of. */
-export function isProxied(ssh: SshWay | OwnLogin): boolean {
+export function isProxied(ssh: SshRoute | OwnLogin): boolean {
   return "proxy" in ssh && ssh.proxy !== undefined;
 }
 
@@ -76,7 +76,7 @@ const beginning = "== kubeadm-ha";
  * Runs a script on a machine by ssh(1), with its host key checked. Never fails and never hangs: what could not be done
  * is in the answer.
  */
-export function onMachine(login: SshWay | OwnLogin, { text, limit, content }: MachineScript): Promise<Answer> {
+export function onMachine(login: SshRoute | OwnLogin, { text, limit, content }: MachineScript): Promise<CommandResult> {
   const { user } = "login" in login ? login.login : login;
   const command = `${user === "root" ? "" : "sudo -n "}timeout -k 1 ${limit} bash -s`;
   const connect = ["-o", `ConnectTimeout=${connectLimit}`];
@@ -113,7 +113,7 @@ const bySteps = '. "$0"; ssh_limited "$@" || { status=$?; [ ! -f ssh.log ] || ca
 const library = join(__dirname, "../components/remote/ssh.sh");
 
 /** The directory with what ssh(1) needs for a machine. */
-function filesOf({ login, proxy }: SshWay): string {
+function filesOf({ login, proxy }: SshRoute): string {
   keys ??= privateDirectory();
   const directory = mkdtempSync(join(keys, "machine-"));
   for (const [name, text] of Object.entries(sshFiles(login, proxy)))

@@ -1,4 +1,4 @@
-import { type Judge, ours, policy } from "./policy";
+import { ours, policy, type ResourceCheck } from "./policy";
 
 /** Secrets are in etcd, and etcd is on disks and in backups. */
 export const encryptedSecrets = policy({
@@ -16,7 +16,7 @@ interface BackupConfig {
   copied?: boolean;
 }
 
-const backupProblems: Judge<BackupConfig> = ({ props }, { copied = false }) => {
+const backupProblems: ResourceCheck<BackupConfig> = ({ props }, { copied = false }) => {
   // Whose etcd it is sees to them.
   if (props.etcdEndpoints !== undefined) return [];
   if (!props.backup) return ["there are no backups of etcd; expected: `backup`, {} at least"];

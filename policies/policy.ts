@@ -1,7 +1,10 @@
 import type { PolicyConfigSchema, ResourceValidationArgs, ResourceValidationPolicy } from "@pulumi/policy";
 
 /** What a policy says of one kind of resource: what is wrong with it, each in a message; nothing where nothing is. */
-export type Judge<Config extends object = object> = (resource: ResourceValidationArgs, config: Config) => string[];
+export type ResourceCheck<Config extends object = object> = (
+  resource: ResourceValidationArgs,
+  config: Config,
+) => string[];
 
 /** A policy, as a list of resources that it is about. */
 export interface PolicyOptions<Config extends object> {
@@ -12,7 +15,7 @@ export interface PolicyOptions<Config extends object> {
   /** What a team may configure of it, with defaults. */
   configSchema?: PolicyConfigSchema;
   /** What judges, by the types of resources. */
-  judges: { [type: string]: Judge<Config> };
+  judges: { [type: string]: ResourceCheck<Config> };
 }
 
 /** The type of one of our components. */

@@ -1,5 +1,5 @@
 import { minorOf, versionStep } from "../components/util/versions";
-import { type Judge, ours, policy } from "./policy";
+import { ours, policy, type ResourceCheck } from "./policy";
 
 /**
  * The day on which Kubernetes stops to mend each minor version, fourteen months after its release:
@@ -18,7 +18,7 @@ interface VersionConfig {
 
 const day = 24 * 60 * 60 * 1000;
 
-const versionProblems: Judge<VersionConfig> = ({ props }, { minimum = "0.0.0", days = 0 }) => {
+const versionProblems: ResourceCheck<VersionConfig> = ({ props }, { minimum = "0.0.0", days = 0 }) => {
   const version: string = props.kubernetesVersion;
   if (versionStep(minimum, version) === "back")
     return [`Kubernetes ${version} is older than ${minimum}; expected: that, or later`];

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { Command } from "../command";
 import { failures, runStep } from "../run-step";
-import { type Answer, type OwnLogin, onMachine } from "../ssh";
+import { type CommandResult, type OwnLogin, onMachine } from "../ssh";
 import { clusterFacts, type NodeFacts, nodeFacts } from "./facts";
-import { type Looked, type Machine, machinesOf, problemsOf } from "./machines";
+import { type InspectedMachine, type Machine, machinesOf, problemsOf } from "./machines";
 import { stackFile } from "./stack-file";
 
 const usage = `usage: kubeadm-ha adopt --stack STACK [--user USER] [--identity FILE] HOST
@@ -45,7 +45,7 @@ export const adopt: Command = {
     if (!existsSync("stacks")) throw new Error("there is no directory stacks here; expected: a clone of the project");
     const login = (address: string) => ({ host: address, user, identity });
 
-    const first = await look(login(host), "cluster");
+    const first = await collectFacts(login(host), "cluster");
     const cluster = clusterFacts(first.stdout);
     if (cluster === undefined)
       throw new Error(
@@ -53,8 +53,10 @@ export const adopt: Command = {
           "API answers, and a login by ssh as root or with sudo",
       );
     const machines = machinesOf(cluster);
-    const looked: Looked = Object.fromEntries(
-      await Promise.all(machines.map(async ({ name, address }) => [name, found(await look(login(address)))])),
+    const looked: InspectedMachine = Object.fromEntries(
+      await Promise.all(
+        machines.map(async ({ name, address }) => [name, reportFindings(await collectFacts(login(address)))]),
+      ),
     );
     const problems = problemsOf(cluster, machines, looked);
     if (problems.length > 0) {
@@ -77,12 +79,12 @@ export const adopt: Command = {
   },
 };
 
-function look(login: OwnLogin, ...words: string[]): Promise<Answer> {
+function collectFacts(login: OwnLogin, ...words: string[]): Promise<CommandResult> {
   const script = readFileSync(join(__dirname, "collect-facts.sh"), "utf8");
   return onMachine(login, { text: `set -- ${words.join(" ")}\n${script}`, limit });
 }
 
-function found({ stdout, stderr }: Answer): NodeFacts | string {
+function reportFindings({ stdout, stderr }: CommandResult): NodeFacts | string {
   return nodeFacts(stdout) ?? (stderr.split("\n").pop() || "it ended the connection without a word");
 }
 

@@ -13,7 +13,7 @@ export KUBECONFIG=/etc/kubernetes/admin.conf
 
 # node NAME, as the kubelet logs in; version VERSION of kubeadm; missing PROGRAM; kubelet-flag NAME VALUE, of those that
 # kubeadm keeps; socket, where containerd is.
-look_at_software() {
+collect_software() {
   local program
   openssl x509 -noout -subject -nameopt multiline -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>/dev/null |
     sed -n 's/^ *commonName *= system:node:/node /p' || true
@@ -29,7 +29,7 @@ look_at_software() {
 
 # host-key TYPE KEY, of the files that sshd has; Ed25519 if there is one. RSA comes last, because
 # Pulumi's provider can use it only with SHA-1.
-look_at_host_key() {
+collect_host_key() {
   local file type keys=""
   for file in $(sshd -T 2>/dev/null | awk '$1 == "hostkey" { print $2 }'); do
     keys+=$(ssh-keygen -y -f "$file" 2>/dev/null || true)$'\n'
@@ -44,7 +44,7 @@ look_at_host_key() {
 
 # flag NAME VALUE, of its API server; keyless FILE, of what control planes share; etcd, where it has a member. What an
 # etcd elsewhere is asked with comes out of no image here.
-look_at_control_plane() {
+collect_control_plane() {
   local file shared=(ca.key front-proxy-ca.key sa.key)
   [ -f "$MANIFESTS/kube-apiserver.yaml" ] || return 0
   sed -n 's/^ *- --\([a-z-]*\)=\(.*\)/flag \1 \2/p' "$MANIFESTS/kube-apiserver.yaml"
@@ -61,7 +61,7 @@ look_at_control_plane() {
 }
 
 # document NAME BASE64: Nodes as JSON, and the three configurations that kubeadm keeps in the cluster.
-look_at_cluster() {
+collect_cluster() {
   local name field
   echo "document nodes $(kubectl --request-timeout=10s get nodes -o json | base64 -w 0)"
   for name in kubeadm-config:ClusterConfiguration kubelet-config:kubelet kube-proxy:config.conf; do
@@ -72,10 +72,10 @@ look_at_cluster() {
 }
 
 main() {
-  look_at_software
-  look_at_host_key
-  look_at_control_plane
-  [ "${1:-}" != cluster ] || look_at_cluster
+  collect_software
+  collect_host_key
+  collect_control_plane
+  [ "${1:-}" != cluster ] || collect_cluster
   echo end
 }
 

@@ -53,10 +53,10 @@ export function machinesOf({ nodes }: Pick<ClusterFacts, "nodes">): Machine[] {
 }
 
 /** What came of a look at a machine: facts, or why there are none. */
-export type Looked = Record<string, NodeFacts | string>;
+export type InspectedMachine = Record<string, NodeFacts | string>;
 
 /** Whatever keeps a cluster from being taken over, all of it, each with what to do. Pure. */
-export function problemsOf({ configuration }: ClusterFacts, machines: Machine[], looked: Looked): string[] {
+export function problemsOf({ configuration }: ClusterFacts, machines: Machine[], looked: InspectedMachine): string[] {
   const controlPlanes = machines.filter(({ controlPlane }) => controlPlane);
   const endpoint: string = configuration.controlPlaneEndpoint ?? "";
   const host = endpoint.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");

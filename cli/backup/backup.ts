@@ -3,7 +3,7 @@ import type { ListedMachine } from "../../components/remote/inventory";
 import { searchPath } from "../../components/remote/render";
 import type { Command } from "../command";
 import { failures, ownMembersOf } from "../run-step";
-import { type Answer, onMachine } from "../ssh";
+import { type CommandResult, onMachine } from "../ssh";
 import { clusterOfStack, clusterOptions } from "../stack";
 
 const program = "/usr/local/lib/kubeadm-ha/snapshots/backup.sh";
@@ -49,7 +49,7 @@ ${now}${program} list`;
 };
 
 /** The newest backups of each machine, so many of them, below one heading. Pure. */
-export function table(machines: Pick<ListedMachine, "name">[], answers: Answer[], most: number): string {
+export function table(machines: Pick<ListedMachine, "name">[], answers: CommandResult[], most: number): string {
   const wide = Math.max(...machines.map(({ name }) => name.length), 7) + 1;
   const rows = answers.flatMap(({ status, stdout }, i) => {
     const [, ...lines] = status === 0 ? stdout.trimEnd().split("\n") : [];

@@ -3,7 +3,7 @@ import { membersOf } from "../run-step";
 import type { Report } from "../status/report";
 
 /** Seconds for which nobody may be without an answer. */
-export interface Promised {
+export interface Guarantee {
   read: number;
   write: number;
 }
@@ -25,19 +25,19 @@ export interface Fault {
   program?: string;
   /**
    * What is promised for it.
-   * @default that of {@link promised}
+   * @default that of {@link guarantees}
    */
-  promise?: Promised;
+  promise?: Guarantee;
 }
 
 /** What is promised unless a fault says otherwise. */
-export const promised: Promised = { read: 1, write: 1.5 };
+export const guarantees: Guarantee = { read: 1, write: 1.5 };
 
 /** etcd's members miss their leader after one to two seconds, and answer nobody before they have another one. */
-const election: Promised = { read: 2.5, write: 2.5 };
+const election: Guarantee = { read: 2.5, write: 2.5 };
 
 /** The other load balancer misses the first after 1.2 to 1.7 s. */
-const takeover: Promised = { read: 2, write: 2 };
+const takeover: Guarantee = { read: 2, write: 2 };
 
 /** From gentle to rough. */
 export const faults: Fault[] = [

@@ -1,6 +1,6 @@
 import { type Figures, faultReport, gaps, inSeconds } from "./report";
 import type { Run, Tried } from "./run";
-import type { Asked } from "./traffic";
+import type { RequestRecord } from "./traffic";
 
 /** Pixels: the whole picture, the time within it, and what one fault takes. */
 const [width, left, right, top, lane, strip] = [1000, 250, 855, 62, 44, 13];
@@ -70,7 +70,7 @@ function laneOf(run: Run & Tried, y: number, scale: number): string {
   const x = (time: number) => left + (before + Math.min(Math.max(time - begun, -before), end - begun)) * scale;
   const span = (from: number, to: number, y: number, height: number, colour: string) =>
     rect(x(from), y, Math.max(x(to) - x(from), 2), height, colour);
-  const row = (name: string, all: Asked[], figures: Figures | undefined, y: number) => [
+  const row = (name: string, all: RequestRecord[], figures: Figures | undefined, y: number) => [
     text(left - 6, y + 11, name, "end"),
     span(begun - before, end, y, strip, colours.answered),
     ...gaps(all)

@@ -1,7 +1,7 @@
 import { columns } from "../printable";
-import { type Promised, promised } from "./faults";
+import { type Guarantee, guarantees } from "./faults";
 import { findingsOf, type Run } from "./run";
-import type { Asked } from "./traffic";
+import type { RequestRecord } from "./traffic";
 
 /** What `kubeadm-ha drill --output json` prints. Fields may come, and what is there keeps its name and its meaning. */
 export interface DrillReport {
@@ -29,7 +29,7 @@ export interface FaultReport {
   /** How many writes were acknowledged and are not there. */
   lost?: number;
   /** The longest gaps that are promised, in seconds. */
-  promised?: Promised;
+  promised?: Guarantee;
   /** Seconds from its end until the cluster was whole; left out where it was not after 5 minutes. */
   wholeAfter?: number;
   /** What was not as it should be by then. */
@@ -54,7 +54,7 @@ export function drillReport(cluster: string, runs: Run[]): DrillReport {
 
 /** The same of one fault. Pure. */
 export function faultReport(run: Run): FaultReport {
-  const { name, what, promise = promised } = run.fault;
+  const { name, what, promise = guarantees } = run.fault;
   if ("leftOut" in run) return { name, what, kept: true, leftOut: run.leftOut };
   const { machine, requests, over, after } = run;
   const reads = figures(requests.filter(({ write }) => !write));
@@ -74,7 +74,7 @@ export function faultReport(run: Run): FaultReport {
   };
 }
 
-function figures(requests: Asked[]): Figures {
+function figures(requests: RequestRecord[]): Figures {
   const failed = requests.filter(({ failure }) => failure !== undefined).length;
   return { sent: requests.length, failed, gap: Math.max(...gaps(requests).map(([from, to]) => to - from)) / 1_000 };
 }
@@ -83,7 +83,7 @@ function figures(requests: Asked[]): Figures {
  * The times between one answer and the next, whichever request that was to: who waits for a slow one has none yet.
  * In milliseconds since 1970. Pure.
  */
-export function gaps(requests: Asked[]): [from: number, to: number][] {
+export function gaps(requests: RequestRecord[]): [from: number, to: number][] {
   const sent = requests.map(({ sent }) => sent);
   const answers = requests.filter(({ failure }) => failure === undefined).map(({ ended }) => ended);
   const times = [Math.min(...sent), ...answers, Math.max(...sent)].sort((a, b) => a - b);

@@ -41,7 +41,7 @@ export interface Plan {
 
 /** Tries one fault after the other, as long as the cluster is whole. Throws where it is not so before the first. */
 export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promise<Run[]> {
-  let now = await untilWhole(cluster, 60);
+  let now = await waitUntilHealthy(cluster, 60);
   if (now.endpoint.by !== undefined)
     throw new Error(`a drill asks the API all the time, and ${now.endpoint.url} is not to be reached from here`);
   if (now.state !== "whole")
@@ -54,7 +54,7 @@ export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promis
         ? { fault, leftOut: "the cluster is not whole" }
         : typeof target === "string"
           ? { fault, leftOut: target }
-          : await tryOut(cluster, fault, target, seconds);
+          : await injectFault(cluster, fault, target, seconds);
     if ("after" in run) now = run.after;
     runs.push(run);
     tell(run);
@@ -68,7 +68,12 @@ type Outcome = Pick<Tried, "begun" | "over"> | Pick<LeftOut, "leftOut">;
 const rest = 10_000;
 
 /** Has a fault befall a machine while clients ask, then waits until all is well again. */
-async function tryOut(cluster: ListedCluster, fault: Fault, { machine, args }: Aim, seconds: number): Promise<Run> {
+async function injectFault(
+  cluster: ListedCluster,
+  fault: Fault,
+  { machine, args }: Aim,
+  seconds: number,
+): Promise<Run> {
   const client = clientOf(cluster.kubeconfig);
   const { outcome, ...traffic } = await trafficDuring<Outcome>(client, async () => {
     await pause(1_000);
@@ -85,11 +90,11 @@ async function tryOut(cluster: ListedCluster, fault: Fault, { machine, args }: A
   });
   if ("leftOut" in outcome) return { fault, leftOut: outcome.leftOut };
   // Only now: a look at every machine is work for all of them, which clients would feel.
-  return { fault, machine: machine.name, ...traffic, ...outcome, after: await untilWhole(cluster, 300) };
+  return { fault, machine: machine.name, ...traffic, ...outcome, after: await waitUntilHealthy(cluster, 300) };
 }
 
 /** Looks until a cluster is whole, for so many seconds; gives how it was last. */
-async function untilWhole(cluster: ListedCluster, limit: number): Promise<Report> {
+async function waitUntilHealthy(cluster: ListedCluster, limit: number): Promise<Report> {
   const end = Date.now() + limit * 1_000;
   for (;;) {
     const found = report(await factsOfCluster(cluster));

@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "../kubeconfig";
 
 /** One request, and what came of it. */
-export interface Asked {
+export interface RequestRecord {
   /** Whether it was a write. */
   write: boolean;
   /** When it was sent, in milliseconds since 1970. */
@@ -17,7 +17,7 @@ export interface Asked {
 /** What came of all of them. */
 export interface Traffic {
   /** As they ended. */
-  requests: Asked[];
+  requests: RequestRecord[];
   /** Names of objects whose writing was acknowledged, and that are not there afterwards. */
   lost: string[];
 }
@@ -73,7 +73,7 @@ interface Request {
 /** Sends reads and writes in turn; REQUEST gives that for an object to be written, or a read. */
 async function send<Outcome>(client: Client, something: () => Promise<Outcome>, request: (name?: string) => Request) {
   const sessions: ClientHttp2Session[] = [];
-  const requests: Asked[] = [];
+  const requests: RequestRecord[] = [];
   const written: string[] = [];
   const pending: Promise<void>[] = [];
   const next = async () => {

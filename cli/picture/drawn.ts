@@ -106,7 +106,7 @@ function frontOf(cluster: Component, parts: Component[], slots: Slot[], events: 
   const own = parts.filter(({ urn }) => classOf(urn) === "LoadBalancer");
   const [aws] = parts.filter(({ urn }) => classOf(urn) === "AwsBalancer");
   const address = [endpointName, ...own.map((part) => inputsOf(part).virtualAddress), controlPlaneEndpoint].find(
-    isTold,
+    isInPreview,
   );
   const front = { what: "load balancer", ...(address === undefined ? {} : { address }) };
   if (own.length > 0)
@@ -128,7 +128,7 @@ function frontOf(cluster: Component, parts: Component[], slots: Slot[], events: 
 }
 
 /** Whether an address is one: secrets are no text, or stand there as a word, and what is not known yet as a UUID. */
-function isTold(value: unknown): value is string {
+function isInPreview(value: unknown): value is string {
   return typeof value === "string" && !/^(\[secret\]|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$/.test(value);
 }
 

@@ -94,7 +94,7 @@ function clusterPlan(owner: string, steps: Step[], components: Component[], prev
     ...(kind === "KubeadmCluster" && { api: apiOf({ steps, events, slots, etcd, understood, complete }) }),
     drained: events.filter(({ action }) => actions[action].drains).flatMap(({ machines }) => machines),
     ...(version && { version }),
-    configured: configuredOtherwise(component, components).filter((path) => !version || path !== versionKey),
+    configured: changedSettings(component, components).filter((path) => !version || path !== versionKey),
     events: events.map((event, i) => ({ ...event, etcd: etcd[i] })),
     unknown: unknown.map(({ urn }) => titleOf(urn)),
   };
@@ -111,7 +111,7 @@ function hidesVoters(events: Event[], slots: Slot[]): boolean {
 }
 
 /** What of the cluster's own configuration differs, and what of labels and taints of pools that were there and stay. */
-function configuredOtherwise(cluster: Component | undefined, components: Component[]): string[] {
+function changedSettings(cluster: Component | undefined, components: Component[]): string[] {
   if (!cluster?.before || !cluster.after) return [];
   const roster = components.find(({ urn }) => classOf(urn) === "Roster");
   const [before, after] = [roster?.before, roster?.after].map((state) => (state?.inputs.pools ?? []) as Pool[]);

@@ -40,7 +40,12 @@ type Choice = (step: Step, slot?: Slot) => ActionName | "unknown" | undefined;
 
 const nothing: CatalogEntry = {};
 const resource: CatalogEntry = { subject: "resource" };
-const surroundings: CatalogEntry = { ...resource, done: "surroundings", updated: "surroundings", gone: "surroundings" };
+const infrastructure: CatalogEntry = {
+  ...resource,
+  done: "surroundings",
+  updated: "surroundings",
+  gone: "surroundings",
+};
 const machine: CatalogEntry = {
   ...resource,
   done: "machine",
@@ -112,19 +117,19 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
 
 /** The effects of other resources: by component, then by `<type> <name>`, by type, or `*` for the rest. */
 const resources: Partial<Record<string, Partial<Record<string, CatalogEntry>>>> = {
-  AwsMachines: { "*": surroundings },
-  AwsNetwork: { "*": surroundings },
-  AwsSecurity: { "*": surroundings },
-  AwsProfiles: { "*": surroundings },
-  AwsBastion: { "*": surroundings },
-  AwsBalancer: { LoadBalancer: { ...surroundings, lost: "the address of the API:" }, "*": surroundings },
+  AwsMachines: { "*": infrastructure },
+  AwsNetwork: { "*": infrastructure },
+  AwsSecurity: { "*": infrastructure },
+  AwsProfiles: { "*": infrastructure },
+  AwsBastion: { "*": infrastructure },
+  AwsBalancer: { LoadBalancer: { ...infrastructure, lost: "the address of the API:" }, "*": infrastructure },
   AwsInstance: {
     Instance: machine,
     Volume: { ...resource, lost: "the volume for etcd of" },
     NetworkInterface: { ...resource, lost: "the address of" },
     "*": nothing,
   },
-  LabMachines: { "Command network": surroundings, Command: machine, "*": nothing },
+  LabMachines: { "Command network": infrastructure, Command: machine, "*": nothing },
   Pki: {
     SelfSignedCert: authority,
     "PrivateKey service-account-key": { ...authority, lost: "the key of service accounts" },

@@ -7,7 +7,7 @@ const deadline = 900;
 export const say = (text: string) => process.stderr.write(`${text}\n`);
 
 /** Whom a restore concerns: who has etcd, and who has an API server. Those that others need come first. */
-export function concernedBy(machines: ListedMachine[], members: ListedMachine[]) {
+export function affectedMachines(machines: ListedMachine[], members: ListedMachine[]) {
   const external = members.filter(({ role }) => role === "etcd");
   const controlPlanes = machines.filter(({ role }) => role === "control-plane");
   return { external, controlPlanes, all: [...external, ...controlPlanes] };
@@ -39,7 +39,10 @@ export async function succeed(machines: ListedMachine[], name: string, tell?: ty
 }
 
 /** Has machines go back to what they had; gives how many do not. One that cannot keeps none of the others from it. */
-export async function goBack({ external, controlPlanes }: ReturnType<typeof concernedBy>): Promise<number> {
+export async function rollBackMachines({
+  external,
+  controlPlanes,
+}: ReturnType<typeof affectedMachines>): Promise<number> {
   let left = 0;
   // API servers need etcd.
   for (const group of [external, controlPlanes])
@@ -55,7 +58,7 @@ export async function goBack({ external, controlPlanes }: ReturnType<typeof conc
  * now. Throws once the cluster has answered with the backup, and where there is nothing to undo.
  */
 export async function undo(machines: ListedMachine[], members: ListedMachine[]): Promise<number> {
-  const concerned = concernedBy(machines, members);
+  const concerned = affectedMachines(machines, members);
   const answers = await tryPhase(concerned.all, "undoable");
   const reached = (_: unknown, i: number) => answers[i].status !== 255;
   const refused = failures(concerned.all.filter(reached), answers.filter(reached));
@@ -63,7 +66,7 @@ export async function undo(machines: ListedMachine[], members: ListedMachine[]):
   if (!answers.some(({ stdout }) => stdout.trim() === "stopped"))
     throw new Error("no machine that answers has anything stopped by a restore; nothing was changed");
   say("going back to what was there");
-  const left = await goBack(concerned);
+  const left = await rollBackMachines(concerned);
   say(left === 0 ? "the cluster is as it was before the restore" : "once these are replaced, the cluster is whole");
   return left === 0 ? 0 : 2;
 }

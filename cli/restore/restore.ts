@@ -9,8 +9,8 @@ import { failures, ownMembersOf } from "../run-step";
 import { onMachine, privateDirectory, withEach } from "../ssh";
 import { clusterOfStack, clusterOptions } from "../stack";
 import { collectFacts } from "../status/collect-facts";
-import { answers } from "../status/facts";
-import { all, concernedBy, goBack, phase, say, succeed, tryPhase, undo } from "./phases";
+import { isReachable } from "../status/facts";
+import { affectedMachines, all, phase, rollBackMachines, say, succeed, tryPhase, undo } from "./phases";
 
 const usage = `usage: kubeadm-ha restore FILE [--identity KEY] [--yes] [--stack STACK] [--cluster NAME]
        kubeadm-ha restore --survivor MACHINE [--stack STACK] [--cluster NAME]
@@ -67,7 +67,7 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
   const found = await collectFacts(others);
   const well = others.filter((machine) => {
     const other = found[machine.name];
-    return answers(other) && other.etcd?.healthy;
+    return isReachable(other) && other.etcd?.healthy;
   });
   if (well.length > 0)
     throw new Error(`etcd has a quorum, with ${namesOf(well)}; 'pulumi up' replaces what is lost; nothing was touched`);
@@ -84,7 +84,7 @@ async function rollBack(
   path: string,
   yes: boolean,
 ): Promise<number> {
-  const groups = concernedBy(machines, members);
+  const groups = affectedMachines(machines, members);
   const { external, controlPlanes, all: concerned } = groups;
 
   say(`bringing the backup to ${namesOf(concerned)}`);
@@ -117,7 +117,7 @@ async function rollBack(
     await phase(members, "serve");
   } catch (error) {
     say(`error: ${(error as Error).message}\ngoing back to what was there`);
-    await goBack(groups);
+    await rollBackMachines(groups);
     return 1;
   }
   const answers = await tryPhase(controlPlanes, "answer");

@@ -28,7 +28,7 @@ export interface ApiRecords {
  * Asks the API whether it is ready, and who is in the cluster. Where the endpoint does not answer, the control planes
  * are asked themselves, as far as they can be reached from here.
  */
-export async function askApi(client: Client, controlPlanes: string[]): Promise<ApiFacts & ApiRecords> {
+export async function queryApi(client: Client, controlPlanes: string[]): Promise<ApiFacts & ApiRecords> {
   const begun = performance.now();
   const { begins, expires } = client;
   const endpoint = client.server;
@@ -60,7 +60,7 @@ export const stored = [
 
 /** What the API has stored, by whoever asks it for a path. */
 export async function tell(
-  asker: (path: string) => Promise<Pick<Asked, "status" | "body" | "date">>,
+  asker: (path: string) => Promise<Pick<ApiResponse, "status" | "body" | "date">>,
 ): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns"> & ApiRecords> {
   const get = async (path: string) => {
     const { status, body, date } = await asker(path);
@@ -102,7 +102,7 @@ function nodeOf({ metadata, spec, status }: Json): NodeFacts {
 }
 
 /** What the API answers to one request. */
-interface Asked {
+interface ApiResponse {
   status: number;
   body: string;
   /** When it was answered, as performance.now() has it, and as the API server has it. */
@@ -112,7 +112,7 @@ interface Asked {
   names: string[];
 }
 
-function ask({ server, tls, headers }: Client, path: string): Promise<Asked> {
+function ask({ server, tls, headers }: Client, path: string): Promise<ApiResponse> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(limit);
     // A list of hundreds of Nodes is some megabytes, and a tenth of that compressed.

@@ -1,5 +1,5 @@
 import { etcdReport } from "./etcd";
-import { answers, type Facts, type Listed, type NodeFacts } from "./facts";
+import { type Facts, isReachable, type Listed, type NodeFacts } from "./facts";
 import { ending, type Found, machineFindings, nodeFindings, page } from "./machine-checks";
 import { virtualAddress } from "./virtual-address";
 
@@ -22,7 +22,7 @@ export interface Finding {
  * All that is not as it should be, the worst first. What follows from something else is not said again: of a machine
  * that is dead, that its Node is not ready and that load balancers find it down. Pure.
  */
-export function judge(facts: Facts): Finding[] {
+export function findProblems(facts: Facts): Finding[] {
   const findings = [
     ...ofApi(facts),
     ...ofEtcd(facts),
@@ -49,7 +49,7 @@ function ofApi({ api, machines, now }: Facts): Finding[] {
     });
   // Who is let in nowhere knows nothing else.
   if (expires < now) return found;
-  const looked = Object.values(machines).filter(answers);
+  const looked = Object.values(machines).filter(isReachable);
   if (api.failure !== undefined) {
     const ready = looked.filter(({ apiServer }) => apiServer?.status === 200).length;
     const nobody = looked.length === 0 && api.nodes === undefined;
@@ -93,7 +93,7 @@ function ofApi({ api, machines, now }: Facts): Finding[] {
 /** Who has the address that load balancers share; where one of them does not answer, nobody may seem to. */
 function ofAddress(facts: Facts): Finding[] {
   const shared = virtualAddress(facts);
-  const all = facts.listed.every(({ name, role }) => role !== "load-balancer" || answers(facts.machines[name]));
+  const all = facts.listed.every(({ name, role }) => role !== "load-balancer" || isReachable(facts.machines[name]));
   if (shared === undefined || shared.holders.length === 1 || (shared.holders.length === 0 && !all)) return [];
   const { address, holders } = shared;
   return [
@@ -148,7 +148,7 @@ function ofListed(facts: Facts, listed: Listed): Finding[] {
   const machine = facts.machines[name];
   const node = facts.api.nodes?.find((each) => each.name === name);
   const finding = (found: string, fix: string): Finding => ({ severity: "degraded", on: name, found, fix });
-  if (machine && !answers(machine)) return [finding(...unreachable(machine.unreachable, node))];
+  if (machine && !isReachable(machine)) return [finding(...unreachable(machine.unreachable, node))];
   const own = [...(machine ? machineFindings(facts, listed, machine) : []), ...nodeFindings(facts, listed)];
   return own.map(([found, fix]) => finding(found, fix));
 }

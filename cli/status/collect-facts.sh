@@ -29,7 +29,7 @@ in_time() {
 
 # unit NAME LOADED ACTIVE ENABLED OURS: those that a machine of a cluster may have, and all that are called after us.
 # OURS is yes where a file of ours says how it runs, as for a load balancer's.
-look_at_units() {
+collect_units() {
   local unit units=(containerd.service kubelet.service etcd.service haproxy.service nginx.service keepalived.service)
   for unit in /etc/systemd/system/kubeadm-ha*; do
     [ ! -f "$unit" ] || units+=("${unit##*/}")
@@ -55,7 +55,7 @@ look_at_units() {
 
 # image COMPONENT IMAGE, of the static pods that are to run here.
 # apiserver STATUS SECONDS, as it says itself whether it is ready; failed CHECK for each that is not.
-look_at_api_server() {
+collect_api_server() {
   local address
   [ -f "$MANIFESTS/kube-apiserver.yaml" ] || return 0
   sed -n 's|^ *image: *\(.*/\([a-z-]*\):[^ ]*\).*|image \2 \1|p' "$MANIFESTS"/*.yaml
@@ -66,31 +66,31 @@ look_at_api_server() {
 }
 
 # loop COMPONENT STATUS: whether one that waits for its turn works, too.
-look_at_loop() {
+collect_loop() {
   [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] ||
     in_time curl -sSk --noproxy '*' -o /dev/null --max-time 2 -w "loop $1 %{http_code}\n" "https://127.0.0.1:$2/healthz"
 }
 
 # etcd-status JSON, etcd-members JSON, etcd-health JSON: what the member of this machine says, of itself and of the
 # others. The first two take no quorum.
-look_at_etcd() {
+collect_etcd() {
   local url
   url=$(flag_of "$ETCD" listen-client-urls)
   [ -n "$url" ] || return 0
   # One that is known by a name listens on all addresses, of which its certificate has this one.
   url=${url%%,*} url=${url/0.0.0.0/127.0.0.1}
-  cat <(ask_etcd status "$url/v3/maintenance/status" -d '{}') \
-    <(ask_etcd members "$url/v3/cluster/member/list" -d '{}') <(ask_etcd health "$url/health")
+  cat <(query_etcd status "$url/v3/maintenance/status" -d '{}') \
+    <(query_etcd members "$url/v3/cluster/member/list" -d '{}') <(query_etcd health "$url/health")
 }
 
-# ask_etcd WORD URL OPTION…
-ask_etcd() {
+# query_etcd WORD URL OPTION…
+query_etcd() {
   in_time curl -sS --noproxy '*' --max-time 2 --cacert "$PKI/etcd/ca.crt" --cert "$PKI/etcd/healthcheck-client.crt" \
     --key "$PKI/etcd/healthcheck-client.key" -w '\n' "${@:2}" | sed -n "s/^{/etcd-$1 {/p"
 }
 
 # certificate FILE BASE64: the first one of each file, and nothing else of it.
-look_at_certificates() {
+collect_certificates() {
   local file files=()
   for file in "$PKI"/*.crt "$PKI"/etcd/*.crt /etc/kubernetes/*.conf \
     /var/lib/kubelet/pki/kubelet-{client,server}-current.pem; do
@@ -106,7 +106,7 @@ look_at_certificates() {
 }
 
 # backend NAME STATUS CHECK, as HAProxy finds each API server; virtual-address ADDRESS here|elsewhere.
-look_at_load_balancer() {
+collect_load_balancer() {
   local address place=elsewhere
   if [ -S /run/haproxy/admin.sock ]; then
     echo "show stat" | in_time socat -t 2 - /run/haproxy/admin.sock | awk -F, '
@@ -122,7 +122,7 @@ look_at_load_balancer() {
 # disk PATH KIB-FREE, each file system once; swap DEVICE, where the kubelet is not told to live with it; interrupted,
 # where a roll-out has not come to its end; stopped, where a restore has not; backup KEY=VALUE, what came of the last
 # one.
-look_at_host() {
+collect_host() {
   local path paths=(/)
   for path in "$(flag_of "$ETCD" data-dir)" /var/lib/containerd /var/lib/kubelet; do
     [ ! -d "$path" ] || paths+=("$path")
@@ -137,8 +137,8 @@ look_at_host() {
 }
 
 main() {
-  cat <(look_at_host) <(look_at_units) <(look_at_api_server) <(look_at_etcd) <(look_at_certificates) \
-    <(look_at_loop kube-controller-manager 10257) <(look_at_loop kube-scheduler 10259) <(look_at_load_balancer)
+  cat <(collect_host) <(collect_units) <(collect_api_server) <(collect_etcd) <(collect_certificates) \
+    <(collect_loop kube-controller-manager 10257) <(collect_loop kube-scheduler 10259) <(collect_load_balancer)
   echo end
 }
 

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { SshWay } from "../../components/remote/ssh-files";
+import type { SshRoute } from "../../components/remote/ssh-files";
 import { isProxied, type OwnLogin, onMachine, withEach } from "../ssh";
 import type { BackupFacts, EtcdFacts, MachineFacts, Unreachable } from "./facts";
 
@@ -10,7 +10,7 @@ const limit = 10;
 
 /** Looks at all machines at once; none keeps the others waiting. */
 export async function collectFacts(
-  machines: { name: string; ssh: SshWay | OwnLogin }[],
+  machines: { name: string; ssh: SshRoute | OwnLogin }[],
 ): Promise<Record<string, MachineFacts | Unreachable>> {
   const text = readFileSync(join(__dirname, "collect-facts.sh"), "utf8");
   const found = await withEach(machines, async ({ name, ssh }): Promise<[string, MachineFacts | Unreachable]> => {

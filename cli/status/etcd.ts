@@ -25,7 +25,7 @@ export interface EtcdReport {
 }
 
 /** The member by which the others are known: one that was removed, or cut off, has a list of its own. Pure. */
-export function tellerOf(facts: Pick<Facts, "machines">): EtcdFacts | undefined {
+export function reportingMember(facts: Pick<Facts, "machines">): EtcdFacts | undefined {
   const found = answering(facts);
   return found.find(({ healthy }) => healthy) ?? found[0];
 }
@@ -39,7 +39,7 @@ function answering({ machines }: Pick<Facts, "machines">): EtcdFacts[] {
 /** What is known of etcd by those members that answer; undefined where none does. Pure. */
 export function etcdReport({ machines, listed }: Facts): EtcdReport | undefined {
   const found = answering({ machines });
-  const teller = tellerOf({ machines });
+  const teller = reportingMember({ machines });
   if (teller === undefined) return undefined;
   const { members, leader } = teller;
   const voters = members.filter(({ learner }) => !learner);

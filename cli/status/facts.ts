@@ -39,7 +39,7 @@ export interface Unreachable {
 }
 
 /** Whether a machine said anything. */
-export function answers(machine?: MachineFacts | Unreachable): machine is MachineFacts {
+export function isReachable(machine?: MachineFacts | Unreachable): machine is MachineFacts {
   return machine !== undefined && !("unreachable" in machine);
 }
 

@@ -1,6 +1,6 @@
 import { versionIn } from "../../components/util/versions";
-import { tellerOf } from "./etcd";
-import { answers, type Facts, hasMember, type Listed, type MachineFacts } from "./facts";
+import { reportingMember } from "./etcd";
+import { type Facts, hasMember, isReachable, type Listed, type MachineFacts } from "./facts";
 
 /** What was found, and what to do. */
 export type Found = [found: string, fix: string];
@@ -128,7 +128,7 @@ function controlPlane(facts: Facts, listed: Listed, machine: MachineFacts): Foun
 }
 
 function member(facts: Facts, { etcd }: MachineFacts): Found[] {
-  const teller = tellerOf(facts);
+  const teller = reportingMember(facts);
   if (etcd === undefined)
     return [["its member of etcd does not answer", "see its log there; it needs a fast disk with room"]];
   if (!teller?.members.some(({ id }) => id === etcd.id))
@@ -145,7 +145,7 @@ function backends({ listed, machines }: Facts, { backends }: MachineFacts): Foun
   const controlPlanes = listed.filter(({ role }) => role === "control-plane").map(({ name }) => name);
   const isReady = (name: string) => {
     const machine = machines[name];
-    return answers(machine) && machine.apiServer?.status === 200;
+    return isReachable(machine) && machine.apiServer?.status === 200;
   };
   const down = backends.filter(({ name, status }) => status !== "UP" && isReady(name));
   const known = backends.map(({ name }) => name);
@@ -226,7 +226,7 @@ export function nodeFindings({ api: { nodes }, machines, kubernetesVersion }: Fa
   if (nodes === undefined || (role !== "control-plane" && role !== "worker")) return [];
   const node = nodes.find((each) => each.name === name);
   const machine = machines[name];
-  const explained = answers(machine) && explainsNode(machine);
+  const explained = isReachable(machine) && explainsNode(machine);
   if (node === undefined)
     return explained ? [] : [["it has no Node", "reboot it: that registers it again, and its pod network"]];
 

@@ -1,6 +1,6 @@
-import { type Finding, judge } from "./checks";
+import { type Finding, findProblems } from "./checks";
 import { type EtcdReport, etcdReport } from "./etcd";
-import { answers, type Facts, hasMember, type Listed, type MachineFacts } from "./facts";
+import { type Facts, hasMember, isReachable, type Listed, type MachineFacts } from "./facts";
 import { virtualAddress } from "./virtual-address";
 
 /**
@@ -65,7 +65,7 @@ export interface MachineReport {
 /** All of it, from what was found. Pure. */
 export function report(facts: Facts): Report {
   const { name, now, api } = facts;
-  const findings = judge(facts);
+  const findings = findProblems(facts);
   const worst = (["broken", "unknown", "degraded"] as const).find((state) =>
     findings.some(({ severity }) => severity === state),
   );
@@ -94,7 +94,7 @@ export function report(facts: Facts): Report {
 
 function nextCertificate({ machines, api, now }: Facts): Report["nextCertificate"] {
   const all = Object.entries(machines).flatMap(([machine, facts]) =>
-    answers(facts) ? facts.certificates.map(({ file, expires }) => ({ machine, file, expires })) : [],
+    isReachable(facts) ? facts.certificates.map(({ file, expires }) => ({ machine, file, expires })) : [],
   );
   const own = api.expires === undefined ? [] : [{ file: "kubeconfig", expires: api.expires }];
   const [next] = [...own, ...all].sort((a, b) => a.expires - b.expires);
@@ -109,7 +109,7 @@ function nextCertificate({ machines, api, now }: Facts): Report["nextCertificate
 
 function lastBackup({ machines }: Facts): Report["lastBackup"] {
   const all = Object.entries(machines).flatMap(([machine, facts]) =>
-    answers(facts) && facts.backup?.saved ? [{ machine, ...facts.backup.saved }] : [],
+    isReachable(facts) && facts.backup?.saved ? [{ machine, ...facts.backup.saved }] : [],
   );
   const [newest] = all.sort((a, b) => b.at - a.at);
   if (newest === undefined) return undefined;
@@ -123,12 +123,12 @@ function machinesOf(facts: Facts): MachineReport[] {
   return [
     ...listed.map((each) => ({ name: each.name, role: each.role, ...machineOf(facts, each) })),
     ...others.map(({ name }) => ({ name, role: "unlisted", ...nodeOf(facts, name), reachable: undefined })),
-  ].map((each) => ({ ...each, reachable: each.name in machines ? answers(machines[each.name]) : undefined }));
+  ].map((each) => ({ ...each, reachable: each.name in machines ? isReachable(machines[each.name]) : undefined }));
 }
 
 function machineOf(facts: Facts, { name, role }: Listed): Partial<MachineReport> {
   const machine = facts.machines[name];
-  const found = answers(machine) ? machine : undefined;
+  const found = isReachable(machine) ? machine : undefined;
   const { backends = [], apiServer, etcd } = found ?? {};
   // Half a look tells what there is, and not what is missing.
   const looked = machine !== undefined && found?.whole !== false;
@@ -136,7 +136,7 @@ function machineOf(facts: Facts, { name, role }: Listed): Partial<MachineReport>
   return {
     ...(isNode ? nodeOf(facts, name) : {}),
     ...(looked && role === "control-plane" ? { apiServer: stateOf(apiServer) } : {}),
-    ...(looked && hasMember(facts, { role }) ? { etcd: seatOf(etcd) } : {}),
+    ...(looked && hasMember(facts, { role }) ? { etcd: memberStateOf(etcd) } : {}),
     ...(backends.length > 0
       ? { backends: { up: backends.filter(({ status }) => status === "UP").length, all: backends.length } }
       : {}),
@@ -156,7 +156,7 @@ function stateOf(apiServer: MachineFacts["apiServer"]): MachineReport["apiServer
   return apiServer.status === 200 ? "ready" : "not ready";
 }
 
-function seatOf(etcd: MachineFacts["etcd"]): MachineReport["etcd"] {
+function memberStateOf(etcd: MachineFacts["etcd"]): MachineReport["etcd"] {
   if (etcd === undefined) return "no answer";
   if (etcd.members.find(({ id }) => id === etcd.id)?.learner) return "learner";
   if (!etcd.healthy) return "not healthy";

@@ -1,13 +1,13 @@
 import { parseArgs } from "node:util";
 import type { ListedCluster } from "../../components/remote/inventory";
-import type { SshWay } from "../../components/remote/ssh-files";
+import type { SshRoute } from "../../components/remote/ssh-files";
 import type { Command } from "../command";
 import { type Client, clientOf, clientOfFile } from "../kubeconfig";
 import { printable } from "../printable";
 import type { OwnLogin } from "../ssh";
 import { clusterOfStack, clusterOptions } from "../stack";
-import { askApi } from "./api";
-import { askApiThere } from "./api-there";
+import { queryApi } from "./api";
+import { queryApiOverSsh } from "./api-over-ssh";
 import { collectFacts } from "./collect-facts";
 import type { Facts, Listed } from "./facts";
 import { machinesOf, versionOf } from "./records";
@@ -69,9 +69,9 @@ export async function factsOfCluster(cluster: ListedCluster): Promise<Facts> {
   const { name, kubernetesVersion, kubeconfig, machines, etcdEndpoints } = cluster;
   const controlPlanes = machines.filter(({ role }) => role === "control-plane");
   const addresses = controlPlanes.map(({ address }) => address);
-  const [asked, found] = await Promise.all([askApi(clientOf(kubeconfig), addresses), collectFacts(machines)]);
+  const [asked, found] = await Promise.all([queryApi(clientOf(kubeconfig), addresses), collectFacts(machines)]);
   const { endpoint, begins, expires, failure, refused } = asked;
-  const there = failure === undefined || refused ? undefined : await askApiThere(controlPlanes);
+  const there = failure === undefined || refused ? undefined : await queryApiOverSsh(controlPlanes);
   const api = there === undefined ? asked : { endpoint, begins, expires, ...there };
   const listed = machines.map(({ name, role, address }) => ({ name, role, address }));
   return { name, kubernetesVersion, listed, etcdEndpoints, api, machines: found, now: Date.now() };
@@ -83,10 +83,10 @@ async function ofKubeconfig({ kubeconfig = "", stack, cluster, ssh, identity }: 
     throw new Error("--kubeconfig is for a cluster without its stack; leave out either that, or --stack and --cluster");
   if (identity !== undefined && ssh === undefined) throw new Error("--identity goes with --ssh USER");
   const client: Client = clientOfFile(kubeconfig);
-  const api = await askApi(client, []);
+  const api = await queryApi(client, []);
   const [user = "", hosts = ""] = ssh?.split("@") ?? [];
   const listed = machinesOf(api, hosts.split(",").filter(Boolean));
-  const login = ({ name, address }: Listed): { name: string; ssh: SshWay | OwnLogin } => ({
+  const login = ({ name, address }: Listed): { name: string; ssh: SshRoute | OwnLogin } => ({
     name,
     ssh: { host: address, user, identity },
   });

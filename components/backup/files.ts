@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
-import { noteChosen } from "../util/fingerprint";
+import { registerGuessableSecret } from "../util/fingerprint";
 import { plainHostKey } from "../util/host-key";
 import { sshPort } from "../util/ports";
 import { plainSshKey } from "../util/private-key";
@@ -98,7 +98,7 @@ export function targetOf(url: string): Target {
 function copyFiles(copyTo: NonNullable<Backup["copyTo"]>): Record<string, string> {
   const { kind, login } = targetOf(copyTo.url);
   const { endpoint, region, accessKeyId, secretAccessKey, hostKey = "", privateKey = "" } = copyTo;
-  if (secretAccessKey) noteChosen(secretAccessKey);
+  if (secretAccessKey) registerGuessableSecret(secretAccessKey);
   const config = (options: Record<string, string | undefined>) => ({
     "rclone.conf": `[copy]\n${Object.entries({ type: kind, ...options })
       .filter(([, value]) => value !== undefined)

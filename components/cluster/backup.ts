@@ -21,7 +21,7 @@ export function backupFiles(
     way: mode === InstallMode.Bundle ? [mode, source.replace(/\/$/, ""), sha256] : [mode],
   };
   return pulumi.output(options).apply((settled) => {
-    refuseUnfit(options, settled);
+    validateResolvedBackup(options, settled);
     return renderBackupFiles(settled, values);
   });
 }
@@ -30,7 +30,7 @@ export function backupFiles(
  * What comes from other resources is judged when it is known, and before a machine is told: backups for nobody's key
  * are not encrypted.
  */
-export function refuseUnfit(options: BackupOptions, settled: Backup): void {
+export function validateResolvedBackup(options: BackupOptions, settled: Backup): void {
   const problems = backupProblems({ options: { backup: plainValues(settled) } }, { machines: "", options: "" });
   if (options.recipients !== undefined && settled.recipients === undefined)
     problems.push({ path: "backup.recipients", message: "came to nothing; expected: public keys of age" });
@@ -45,7 +45,9 @@ function withoutKeys(options: BackupOptions): BackupOptions {
 }
 
 /** The arguments of a component as everybody may see them. */
-export function shownOf<Args extends { install?: InstallOptions; backup?: BackupOptions }>(args: Args): Args {
+export function withoutSecretOptions<Args extends { install?: InstallOptions; backup?: BackupOptions }>(
+  args: Args,
+): Args {
   const { install, backup } = args;
   return hideConfigSecrets({
     ...args,

@@ -2,10 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { lifecycleOptions } from "../remote/lifecycle";
 import { withOldType } from "../util/aliases";
 import type { KubeadmClusterArgs } from "./args";
-import { shownOf } from "./backup";
+import { withoutSecretOptions } from "./backup";
 import { endpointOf } from "./endpoint";
 import { clusterGuard } from "./guard";
-import { formerCluster, formerEtcdPki, formerWorkers } from "./migrations";
+import { oldClusterType, oldEtcdPkiUrns, retireWorkerPools } from "./migrations";
 import { initControlPlane, installNetwork, joinNodes } from "./phases/create";
 import { type Cluster, createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
 import { reconcileMembership, rollOut, verify } from "./phases/update";
@@ -23,8 +23,8 @@ export class KubeadmCluster extends pulumi.ComponentResource {
   constructor(name: string, args: KubeadmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     const spec = clusterSpec(name, args, opts?.parent);
     const { controlPlanes, loadBalancers, workerPools, etcdMachines, authorities, giveUp, ...settings } = args;
-    const ownOpts = withOldType(lifecycleOptions(opts), formerCluster);
-    super("kubeadm-ha:index:KubeadmCluster", name, { ...shownOf(settings), cni: spec.cni }, ownOpts);
+    const ownOpts = withOldType(lifecycleOptions(opts), oldClusterType);
+    super("kubeadm-ha:index:KubeadmCluster", name, { ...withoutSecretOptions(settings), cni: spec.cni }, ownOpts);
     const { endpoint, alsoAt } = endpointOf(args);
     const guard = clusterGuard(spec, endpoint, this);
     const { removals } = guard;
@@ -32,12 +32,12 @@ export class KubeadmCluster extends pulumi.ComponentResource {
 
     const hosts = prepareHosts(cluster);
     const pki = createPki(cluster, hosts);
-    const etcd = createEtcd(cluster, pki, formerEtcdPki(name, this, opts));
+    const etcd = createEtcd(cluster, pki, oldEtcdPkiUrns(name, this, opts));
     const balancers = createLoadBalancers(cluster, pki);
     const controlPlane = initControlPlane(cluster, { hosts, pki, etcd, balancers });
     const network = installNetwork(cluster, { hosts, pki, controlPlane });
     const joined = joinNodes(cluster, { hosts, pki, controlPlane, network });
-    const migrated = formerWorkers(name, { machine: controlPlanes[0], removals }, this, opts);
+    const migrated = retireWorkerPools(name, { machine: controlPlanes[0], removals }, this, opts);
     guard.recordAfter([...joined.controlPlanes, ...(etcd?.cluster.joined ?? []), migrated.then(({ urn }) => urn)]);
     const rollout = rollOut(cluster, { etcd, controlPlane, joined });
     const membership = reconcileMembership(cluster, { pki, controlPlane, joined, rollout });

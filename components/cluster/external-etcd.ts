@@ -6,9 +6,9 @@ import type { EtcdOptions } from "../kubeadm/etcd-options";
 import type { TlsVersion } from "../kubeadm/security-options";
 import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
 import type { MachineArgs } from "../machines/machine";
-import { listProblems, placed } from "../machines/machine-lists";
-import { addressesOf, derived, type NamedComponent, namesOf, takeNames, takenNames } from "../machines/names";
-import { laterProblems, plainValues } from "../machines/plain-values";
+import { listProblems, withPaths } from "../machines/machine-lists";
+import { addressesOf, derived, type NamedComponent, nameConflicts, namesOf, reserveNames } from "../machines/names";
+import { deferredProblems, plainValues } from "../machines/plain-values";
 import { machineShapeProblems } from "../machines/schema";
 import { giveUpSchema } from "../membership/members";
 import { customCa } from "../pki/authority";
@@ -21,15 +21,15 @@ import { Rollout } from "../rollout/rollout";
 import { refuseProblems } from "../util/errors";
 import type { Problem } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
-import { backupFiles, shownOf } from "./backup";
+import { backupFiles, withoutSecretOptions } from "./backup";
 import { etcdOnMachines } from "./etcd";
 import { Guard } from "./guard";
 import { backupProblems } from "./validation/backup";
 import { etcdProblems } from "./validation/etcd";
 import { flagProblems } from "./validation/flags";
 import { installProblems } from "./validation/install";
-import { clusterSchema, laterOptions } from "./validation/schema";
-import { checkLaterOptions, type WithPlainOptions, withoutLaterOptions } from "./validation/secret-options";
+import { clusterSchema, deferredOptions } from "./validation/schema";
+import { checkDeferredOptions, type WithPlainOptions, withoutDeferredOptions } from "./validation/secret-options";
 import { securitySchema } from "./validation/security-schema";
 
 /** The arguments of {@link ExternalEtcd}. */
@@ -106,22 +106,22 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     const title = `ExternalEtcd "${name}"`;
     const problemsOf = (given: WithPlainOptions<ExternalEtcdArgs>) =>
       argumentProblems(given, () => named(name, given, opts));
-    const problems = problemsOf(withoutLaterOptions(args));
+    const problems = problemsOf(withoutDeferredOptions(args));
     refuseProblems(problems, title);
-    takeNames(named(name, args, opts));
+    reserveNames(named(name, args, opts));
     const { machines, install = preinstalled, authority, generation = "1" } = args;
     super(
       "kubeadm-ha:index:ExternalEtcd",
       name,
       {
         machines: machines.map((machine) => machine.name),
-        ...shownOf({ etcd: args.etcd, install, backup: args.backup }),
+        ...withoutSecretOptions({ etcd: args.etcd, install, backup: args.backup }),
       },
       lifecycleOptions(opts),
     );
     const paths = { controlPlanes: "", etcd: "machines" };
     const wanted = { generation, controlPlanes: [], etcd: machines, giveUp: args.giveUp };
-    const validated = checkLaterOptions(title, args, problemsOf);
+    const validated = checkDeferredOptions(title, args, problemsOf);
     const guard = new Guard(`${name}-etcd`, { ...wanted, title, paths, validated }, this);
     const parent = pulumi.mergeOptions(childOptions(this, opts), { dependsOn: guard.passed });
     const { cluster, certificates, members, rollout } = etcdOnMachines(
@@ -157,7 +157,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
 const preinstalled: InstallOptions = { mode: InstallMode.Preinstalled };
 
 /** Options that outputs may be given for; machines are judged by themselves. */
-const inputs = [/^machines\[/, ...laterOptions, /^authority\.(certificate|privateKey)$/];
+const inputs = [/^machines\[/, ...deferredOptions, /^authority\.(certificate|privateKey)$/];
 
 const optionsSchema = clusterSchema
   .pick({ install: true, etcd: true, backup: true, certificates: true, protect: true, generation: true })
@@ -168,7 +168,7 @@ const optionsSchema = clusterSchema
   });
 
 function named(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
-  const machines = placed(plainValues(args.machines), "machines");
+  const machines = withPaths(plainValues(args.machines), "machines");
   const names = namesOf(machines);
   return {
     word: "external etcd",
@@ -189,7 +189,7 @@ function argumentProblems(args: WithPlainOptions<ExternalEtcdArgs>, component: (
   const paths = { machines: "", options: "" };
   const noList = listProblems({ machines });
   if (noList.length > 0) return noList;
-  const list = placed(machines, "machines");
+  const list = withPaths(machines, "machines");
   const shape = [...shapeProblems(optionsSchema, { ...options, authority }, inputs), ...machineShapeProblems(list)];
   if (shape.length > 0) return shape;
   const ofEtcd = etcdProblems({ etcd: machines, options: { etcd } }, paths);
@@ -206,8 +206,8 @@ function argumentProblems(args: WithPlainOptions<ExternalEtcdArgs>, component: (
     ...backupProblems({ options: { backup } }, paths),
     ...signingProblems(certificates, "certificates."),
     ...customCaProblems(authority, "authority"),
-    ...laterProblems(args, inputs),
+    ...deferredProblems(args, inputs),
     ...agentProblems(),
-    ...takenNames(component()),
+    ...nameConflicts(component()),
   ];
 }

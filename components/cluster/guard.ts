@@ -4,7 +4,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { InstallMode } from "../host/options";
 import type { MachineArgs } from "../machines/machine";
-import { type Judgement, judgeEndpoint, judgeMembers, judgeNewcomers, judgeVersion } from "../membership/change-guards";
+import {
+  checkEndpoint,
+  checkMembers,
+  checkNewNodes,
+  checkVersion,
+  type GuardResult,
+} from "../membership/change-guards";
 import { type Members, membersSchema } from "../membership/members";
 import { isReplacedAlready, plainMembers, resolvedMembers } from "../membership/resolved-members";
 import { StateRecord } from "../remote/record";
@@ -99,23 +105,21 @@ export class Guard {
     return { ...wanted, controlPlanes: members("controlPlanes"), etcd: members("etcd") };
   }
 
-  private judge(previous: ClusterRecord | undefined, wanted: Members & Partial<ClusterRecord>): Judgement[] {
+  private judge(previous: ClusterRecord | undefined, wanted: Members & Partial<ClusterRecord>): GuardResult[] {
     const { giveUp, paths, version, endpoint } = this.args;
-    const judged = [judgeMembers(previous, wanted, giveUp, paths)];
+    const judged = [checkMembers(previous, wanted, giveUp, paths)];
     if (previous?.generation !== wanted.generation) return judged;
     if (endpoint && previous.endpoint && wanted.endpoint)
-      judged.push(judgeEndpoint(previous.endpoint, wanted.endpoint, endpoint.path));
+      judged.push(checkEndpoint(previous.endpoint, wanted.endpoint, endpoint.path));
     if (version && previous.version !== undefined && previous.version !== version.value) {
-      judged.push(judgeVersion(previous.version, version.value, version.path));
+      judged.push(checkVersion(previous.version, version.value, version.path));
       if (!version.anyAvailable)
-        judged.push(
-          judgeNewcomers(previous.controlPlanes, wanted.controlPlanes, previous.version, paths.controlPlanes),
-        );
+        judged.push(checkNewNodes(previous.controlPlanes, wanted.controlPlanes, previous.version, paths.controlPlanes));
     }
     return judged;
   }
 
-  private refuse(judged: Judgement[]): void {
+  private refuse(judged: GuardResult[]): void {
     const problems = judged.flatMap((each) => each.problems);
     refuseProblems(problems, this.args.title);
   }

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { Host, type HostNetwork, HostRole } from "../host/host";
 import { InstallMode, type InstallOptions } from "../host/options";
 import type { Registry } from "../host/registries";
-import { EtcdSoftware, etcdWay, Software } from "../host/software";
+import { EtcdSoftware, etcdInstallArgs, Software } from "../host/software";
 import { softwareFiles } from "../host/software-files";
 import { type Release, sandboxImage } from "../kubeadm/versions/supported";
 import type { MachineArgs } from "../machines/machine";
@@ -111,7 +111,7 @@ export function prepareEtcd(
   install: InstallOptions,
   parent: pulumi.ComponentResourceOptions,
 ): Prepared<EtcdSoftware>[] {
-  const [way] = etcdWay(install);
+  const [way] = etcdInstallArgs(install);
   return machines.map((machine) => {
     const host = new Host(
       `${name}-${machine.name}`,

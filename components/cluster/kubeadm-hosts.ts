@@ -2,11 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 import type { InstallOptions } from "../host/options";
 import { withoutPasswords } from "../host/registries";
 import { releaseOf } from "../kubeadm/versions/supported";
-import { type PlacedMachine, placeProblems, sshProblems } from "../machines/checks";
+import { type MachineWithPath, placeProblems, sshProblems } from "../machines/checks";
 import type { MachineArgs } from "../machines/machine";
-import { listProblems, placed } from "../machines/machine-lists";
-import { addressesOf, derived, type NamedComponent, namesOf, takeNames, takenNames } from "../machines/names";
-import { laterProblems, type PlainValues, plainValues } from "../machines/plain-values";
+import { listProblems, withPaths } from "../machines/machine-lists";
+import { addressesOf, derived, type NamedComponent, nameConflicts, namesOf, reserveNames } from "../machines/names";
+import { deferredProblems, type PlainValues, plainValues } from "../machines/plain-values";
 import { machineShapeProblems } from "../machines/schema";
 import { agentProblems } from "../remote/agent";
 import { lifecycleOptions } from "../remote/lifecycle";
@@ -18,7 +18,7 @@ import { shapeProblems } from "../util/schema-errors";
 import { nodeSoftware, prepareNodes } from "./hosts";
 import { installProblems } from "./validation/install";
 import { optionProblems } from "./validation/options";
-import { clusterSchema, laterOptions } from "./validation/schema";
+import { clusterSchema, deferredOptions } from "./validation/schema";
 
 /** The arguments of {@link KubeadmHosts}. */
 export interface KubeadmHostsArgs {
@@ -63,7 +63,7 @@ export class KubeadmHosts extends pulumi.ComponentResource {
     const release = releaseOf(kubernetesVersion);
     const problems = argumentProblems(args, () => named(name, args, opts));
     if (problems.length > 0 || release === undefined) throw userError(problemText(problems, `KubeadmHosts "${name}"`));
-    takeNames(named(name, args, opts));
+    reserveNames(named(name, args, opts));
     const names = (machines: MachineArgs[]) => machines.map((machine) => machine.name);
     super(
       "kubeadm-ha:index:KubeadmHosts",
@@ -94,8 +94,8 @@ const optionsSchema = clusterSchema
   .pick({ kubernetesVersion: true, install: true, imageRepository: true })
   .required({ install: true });
 
-function placedHosts({ controlPlanes = [], workers = [] }: PlainValues<KubeadmHostsArgs>): PlacedMachine[] {
-  return [...placed(controlPlanes, "controlPlanes"), ...placed(workers, "workers")];
+function placedHosts({ controlPlanes = [], workers = [] }: PlainValues<KubeadmHostsArgs>): MachineWithPath[] {
+  return [...withPaths(controlPlanes, "controlPlanes"), ...withPaths(workers, "workers")];
 }
 
 function named(name: string, args: KubeadmHostsArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
@@ -108,10 +108,10 @@ function argumentProblems(args: KubeadmHostsArgs, component: () => NamedComponen
   const { controlPlanes = [], workers = [], ...options } = plainValues(args);
   const noLists = listProblems({ controlPlanes, workers });
   if (noLists.length > 0) return noLists;
-  const later = laterProblems(args, [/^(controlPlanes|workers)\[/, ...laterOptions]);
+  const later = deferredProblems(args, [/^(controlPlanes|workers)\[/, ...deferredOptions]);
   if (later.length > 0) return later;
   const machines = placedHosts(plainValues(args));
-  const shape = [...shapeProblems(optionsSchema, options, laterOptions), ...machineShapeProblems(machines)];
+  const shape = [...shapeProblems(optionsSchema, options, deferredOptions), ...machineShapeProblems(machines)];
   if (shape.length > 0) return shape;
   const paths = { machines: "", options: "" };
   const none = { path: "controlPlanes", message: "no machine here nor in workers; needed: 1 at least, in either" };
@@ -122,6 +122,6 @@ function argumentProblems(args: KubeadmHostsArgs, component: () => NamedComponen
     ...(machines.length === 0 ? [none] : []),
     ...installProblems({ etcd: [], options }, paths),
     ...agentProblems(),
-    ...takenNames(component()),
+    ...nameConflicts(component()),
   ];
 }

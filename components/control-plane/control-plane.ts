@@ -129,7 +129,7 @@ export class ControlPlane extends pulumi.ComponentResource {
       { machine: machine.name, kubernetesVersion: options.kubernetesVersion },
       withOldType(opts, "kubeadm-ha:control-plane:Member"),
     );
-    const { kind, args: words, ...leave } = leaveStep(args);
+    const { kind, args: words, ...leave } = removalStep(args);
     this.leave = args.removals.runOnDelete(
       kind,
       name,
@@ -178,7 +178,7 @@ export class ControlPlane extends pulumi.ComponentResource {
 }
 
 /** The step that removes a control-plane node from its cluster. It runs on that node. */
-export function leaveStep({
+export function removalStep({
   pki,
   options,
   etcdEndpoints,

@@ -38,7 +38,7 @@ ready_other_than() {
 }
 
 # The members of etcd are asked that the cluster has apart from this machine, whatever is configured.
-ask_other_members() {
+use_other_members() {
   local node=$1
   [ -n "$NODE_ETCD_DATA" ] || return 0
   poll 120 "the cluster to name its control planes" others_of "$node"
@@ -114,7 +114,7 @@ set cluster.generation to another value"
   applied_refuse_immutable
   software_match_cluster "$(applied_version)"
   sign_etcd_client
-  ask_other_members "$node"
+  use_other_members "$node"
 }
 
 # recover NODE ADDRESS: removes what an interrupted join or an earlier machine of this name left behind.

@@ -24,10 +24,10 @@ refuse_others() {
     "'kubeadm-ha adopt' takes such a cluster over; 'kubeadm reset' takes the machine out of it"
 }
 
-# bring VERSION: one member of etcd after the other. Images keep a disk busy for half a minute; as long as a majority
+# prefetch VERSION: one member of etcd after the other. Images keep a disk busy for half a minute; as long as a majority
 # writes its log at once, clients notice nothing of it. One that is down, as an interrupted run may leave it, keeps no
 # lock, and is not part of that majority.
-bring() {
+prefetch() {
   software_has_changed "$1" || return 0
   [ ! -f "$MANIFESTS/etcd.yaml" ] || ! etcd_comes_up 20 || etcd_hold 6000
   software_prefetch "$1"
@@ -39,7 +39,7 @@ main() {
   mkdir -p "$STATE"
   if [ -f "$STATE/member" ]; then
     use_work
-    bring "$version"
+    prefetch "$version"
     [ "$INSTALL_MODE" != packages ] || software_packages_refresh_keys "$version"
     [ "$INSTALL_MODE" != preinstalled ] || containerd_warn_unsupported "$version" preinstalled
     say "$(hostname) is a node already; its roll-out brings what is to change"

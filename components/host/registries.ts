@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { noteChosen } from "../util/fingerprint";
+import { registerGuessableSecret } from "../util/fingerprint";
 import { unixLines } from "../util/text";
 import type { InstallOptions, RegistryOptions } from "./options";
 
@@ -66,7 +66,7 @@ function access(registry: Registry | undefined, table: string): string {
 
 function basic(username: string, password: string): string {
   const login = Buffer.from(`${username}:${password}`).toString("base64");
-  noteChosen(login);
+  registerGuessableSecret(login);
   return `Basic ${login}`;
 }
 

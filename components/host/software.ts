@@ -39,7 +39,7 @@ export class Software extends pulumi.ComponentResource {
       name,
       {
         machine,
-        args: [kubernetesVersion, ...wayOf(install)],
+        args: [kubernetesVersion, ...installArgs(install)],
         input: files,
         // One member of etcd after the other pulls its images.
         deadline: 7200,
@@ -72,26 +72,26 @@ export class EtcdSoftware extends pulumi.ComponentResource {
     runOn(
       "installEtcd",
       name,
-      { machine, args: etcdWay(install), input: proxyFiles(install.proxy), deadline: 1200 },
+      { machine, args: etcdInstallArgs(install), input: proxyFiles(install.proxy), deadline: 1200 },
       childOptions(this, opts),
     );
     this.registerOutputs();
   }
 }
 
-function wayOf({ mode, source = "", sha256 = "" }: InstallOptions): string[] {
+function installArgs({ mode, source = "", sha256 = "" }: InstallOptions): string[] {
   return mode === InstallMode.Bundle ? [mode, source, sha256] : [mode];
 }
 
 /** What the roll-out of a member of an external etcd reads of its programs: text by path. */
 export function etcdSoftwareFiles(install: InstallOptions): Record<string, string> {
-  return { ...proxyFiles(install.proxy), "etcd-software": `${etcdWay(install).join("\n")}\n` };
+  return { ...proxyFiles(install.proxy), "etcd-software": `${etcdInstallArgs(install).join("\n")}\n` };
 }
 
 /** How etcd comes to machines of its own. No repository of packages has one that is new enough. */
-export function etcdWay(install: InstallOptions): string[] {
+export function etcdInstallArgs(install: InstallOptions): string[] {
   const { etcdArchive, etcdArchiveSha256 } = install;
-  if (install.mode !== InstallMode.Packages) return wayOf(install);
+  if (install.mode !== InstallMode.Packages) return installArgs(install);
   return etcdArchive === undefined || etcdArchiveSha256 === undefined
     ? [InstallMode.Preinstalled]
     : ["archive", etcdArchive, etcdArchiveSha256];

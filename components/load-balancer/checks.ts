@@ -1,4 +1,4 @@
-import { clusterHosts, type PlacedMachine } from "../machines/checks";
+import { clusterHosts, type MachineWithPath } from "../machines/checks";
 import { addressProblem, familyOf, isIp, isReachable, isSameHost } from "../util/addresses";
 import type { Problem } from "../util/problems";
 import type { LoadBalancerOptions } from "./options";
@@ -8,9 +8,9 @@ export interface BalancerPlan {
   /** Their options. */
   options?: LoadBalancerOptions;
   /** The machines that they run on. */
-  machines: PlacedMachine[];
+  machines: MachineWithPath[];
   /** Every machine that has an address of its own, these among them. */
-  all: PlacedMachine[];
+  all: MachineWithPath[];
 }
 
 /** Two load balancers share an address, which one of them has when it is alone; PATH comes before their options. */
@@ -59,7 +59,7 @@ export function balancerProblems(plan: BalancerPlan, path: string): Problem[] {
 }
 
 /** Machines that share an address know each other by theirs, of the same family. */
-function peerProblems(machines: PlacedMachine[], virtualAddress: string, path: string): Problem[] {
+function peerProblems(machines: MachineWithPath[], virtualAddress: string, path: string): Problem[] {
   const family = familyOf(virtualAddress);
   const hosts = clusterHosts(machines);
   const wrong = hosts.filter(({ host }) => familyOf(host) !== family);

@@ -81,8 +81,8 @@ class LoadBalancer extends pulumi.ComponentResource {
   }
 }
 
-/** What {@link balance} makes. */
-export interface Balancing {
+/** What {@link createBalancers} makes. */
+export interface Balancers {
   /** One for each machine. */
   loadBalancers: LoadBalancer[];
   /** What they have in common, where they share an address. They give that up when this goes. */
@@ -92,11 +92,11 @@ export interface Balancing {
 }
 
 /** All load balancers of a cluster, and what they have in common. */
-export function balance(
+export function createBalancers(
   name: string,
   args: LoadBalancersArgs & Pick<LoadBalancerArgs, "removals">,
   opts: pulumi.ComponentResourceOptions,
-): Balancing {
+): Balancers {
   const { machines, virtualAddress, ...rest } = args;
   const shared =
     virtualAddress === undefined

@@ -1,17 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
-import { listProblems, placed } from "../machines/machine-lists";
+import { listProblems, withPaths } from "../machines/machine-lists";
 import {
   addressesOf,
   derived,
   type NamedComponent,
+  nameConflicts,
   namesOf,
+  reserveNames,
   sharedAddress,
-  takeNames,
-  takenNames,
 } from "../machines/names";
-import { laterProblems, plainValues } from "../machines/plain-values";
+import { deferredProblems, plainValues } from "../machines/plain-values";
 import { machineShapeProblems } from "../machines/schema";
 import { agentProblems } from "../remote/agent";
 import { lifecycleOptions } from "../remote/lifecycle";
@@ -26,7 +26,7 @@ import { shapeProblems } from "../util/schema-errors";
 import { unixLines } from "../util/text";
 import type { LoadBalancersArgs } from "./args";
 import { balancerProblems, sharingProblems } from "./checks";
-import { balance, endpointAt } from "./load-balancer";
+import { createBalancers, endpointAt } from "./load-balancer";
 import { LoadBalancerKind } from "./options";
 import { loadBalancerSchema } from "./schema";
 
@@ -41,7 +41,7 @@ export class LoadBalancers extends pulumi.ComponentResource {
   constructor(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentResourceOptions) {
     const problems = argumentProblems(args, () => named(name, args, opts));
     refuseProblems(problems, `LoadBalancers "${name}"`);
-    takeNames(named(name, args, opts));
+    reserveNames(named(name, args, opts));
     const { machines, controlPlanes, kind, virtualAddress } = args;
     const caCertificate = pulumi.output(args.caCertificate).apply((text) => {
       const problem = caProblem(text, kind);
@@ -58,7 +58,11 @@ export class LoadBalancers extends pulumi.ComponentResource {
     // The record is empty: it only shows that the state has no delete commands of an earlier version.
     const record = new StateRecord(`${name}-balancers`, z.object({}), this);
     const removals = new Removals(record.previous);
-    const { loadBalancers, leaves } = balance(name, { ...args, caCertificate, removals }, childOptions(this, opts));
+    const { loadBalancers, leaves } = createBalancers(
+      name,
+      { ...args, caCertificate, removals },
+      childOptions(this, opts),
+    );
     removalsOf.set(this, leaves);
     record.write({}, removals.updated());
     this.endpoint = pulumi
@@ -83,7 +87,7 @@ const optionsSchema = loadBalancerSchema.extend({ proxy: proxySchema.optional(),
 const expectedCa = "the certificate of the cluster's CA in PEM, /etc/kubernetes/pki/ca.crt on any control plane";
 
 function named(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
-  const machines = placed(plainValues(args.machines), "machines");
+  const machines = withPaths(plainValues(args.machines), "machines");
   const names = namesOf(machines);
   return {
     word: "load balancers",
@@ -101,10 +105,10 @@ function argumentProblems(args: LoadBalancersArgs, component: () => NamedCompone
   const { machines, controlPlanes, caCertificate, ...options } = plainValues(args);
   const noLists = listProblems({ machines, controlPlanes });
   if (noLists.length > 0) return noLists;
-  const later = laterProblems(args, [/^(machines|controlPlanes)\[/, /^caCertificate$/]);
+  const later = deferredProblems(args, [/^(machines|controlPlanes)\[/, /^caCertificate$/]);
   if (later.length > 0) return later;
-  const balancers = placed(machines, "machines");
-  const all = [...balancers, ...placed(controlPlanes, "controlPlanes")];
+  const balancers = withPaths(machines, "machines");
+  const all = [...balancers, ...withPaths(controlPlanes, "controlPlanes")];
   const shape = [...shapeProblems(optionsSchema, options), ...machineShapeProblems(all)];
   // What judges values relies on their types; a kind that there is not is said beside the rest.
   if (shape.some(({ path }) => path !== "kind")) return shape;
@@ -119,7 +123,7 @@ function argumentProblems(args: LoadBalancersArgs, component: () => NamedCompone
     ...balancerProblems(plan, ""),
     ...proxyProblems(options.proxy, "proxy"),
     ...agentProblems(),
-    ...takenNames(component()),
+    ...nameConflicts(component()),
   );
   const count = `${machines.length} load balancers`;
   check([1, 2].includes(machines.length), "machines", `${count}; allowed: 1, or 2 with virtualAddress`);

@@ -15,7 +15,7 @@ import type { SshArgs } from "./machine";
 import type { PlainValues } from "./plain-values";
 
 /** A machine as far as it is known. */
-export interface PlacedMachine {
+export interface MachineWithPath {
   /** The path that messages name it by. */
   path: string;
   /** Its name. */
@@ -45,7 +45,7 @@ export function loginFieldProblems({ port, user }: { port?: number; user?: strin
  * Machines of a component that SSH could not reach, or would reach whoever answers there: without a host key the
  * provider checks none.
  */
-export function sshProblems(machines: PlacedMachine[]): Problem[] {
+export function sshProblems(machines: MachineWithPath[]): Problem[] {
   return machines.flatMap((machine) => {
     const path = `${machine.path}.ssh`;
     const { ssh } = machine;
@@ -69,7 +69,7 @@ export function sshProblems(machines: PlacedMachine[]): Problem[] {
 const needed = { hostKey: "the machine's public host key, one line", privateKey: "a key that the machine accepts" };
 
 /** Keys by which SSH reaches machines. Many have the same one, which is named once. */
-function loginProblems(machines: PlacedMachine[]): Problem[] {
+function loginProblems(machines: MachineWithPath[]): Problem[] {
   const logins = machines.flatMap(({ path, ssh }) => [
     { path: `${path}.ssh`, login: ssh },
     { path: `${path}.ssh.proxy`, login: ssh?.proxy },
@@ -94,7 +94,7 @@ function loginProblems(machines: PlacedMachine[]): Problem[] {
 }
 
 /** Machines that others have to reach, at an address that is no other machine's for them. */
-export function reachProblems(machines: PlacedMachine[]): Problem[] {
+export function reachProblems(machines: MachineWithPath[]): Problem[] {
   return [...clusterHosts(machines), ...secondHosts(machines)].flatMap(({ path, host }) => {
     const problem = isReachable(host)
       ? addressProblem(host)
@@ -107,7 +107,7 @@ export function reachProblems(machines: PlacedMachine[]): Problem[] {
  * Machines that are to be Nodes: an API server announces itself, and a kubelet registers its Node, by the address at
  * which the others reach it, and neither takes a name for it.
  */
-export function nodeAddressProblems(machines: PlacedMachine[]): Problem[] {
+export function nodeAddressProblems(machines: MachineWithPath[]): Problem[] {
   return clusterHosts(machines).flatMap(({ path, host }) => {
     if (isIp(host)) return [];
     const fix = path.endsWith(".address")
@@ -126,7 +126,7 @@ interface PlacedHost {
 }
 
 /** Where the other machines of the cluster reach each, as far as it is known, and is a host at all. */
-export function clusterHosts(machines: PlacedMachine[]): PlacedHost[] {
+export function clusterHosts(machines: MachineWithPath[]): PlacedHost[] {
   return machines.flatMap((machine) => {
     // One that is known later is there without a value.
     const key = "privateAddress" in machine ? "privateAddress" : "address";
@@ -136,14 +136,14 @@ export function clusterHosts(machines: PlacedMachine[]): PlacedHost[] {
 }
 
 /** The addresses of the other family, as far as they are known. */
-function secondHosts(machines: PlacedMachine[]): PlacedHost[] {
+function secondHosts(machines: MachineWithPath[]): PlacedHost[] {
   return machines.flatMap(({ path, secondAddress: host }) =>
     host === undefined || !isIp(host) ? [] : [{ path: `${path}.secondAddress`, host }],
   );
 }
 
 /** A machine's second address, beside the one at which the others reach it. */
-function secondProblems(machines: PlacedMachine[]): Problem[] {
+function secondProblems(machines: MachineWithPath[]): Problem[] {
   return machines.flatMap((machine) => {
     const second = machine.secondAddress;
     if (second === undefined) return [];
@@ -174,7 +174,7 @@ function isMachineName(text: string): boolean {
 }
 
 /** Names, addresses and keys of machines: their form, and that no two machines have the same name or address. */
-export function placeProblems(machines: PlacedMachine[]): Problem[] {
+export function placeProblems(machines: MachineWithPath[]): Problem[] {
   const problems = [...loginProblems(machines), ...secondProblems(machines)];
   const names = new Map<string, string>();
   const addresses = new Map<string, string>();

@@ -25,17 +25,20 @@ export interface MachineLists<Machine> {
 /**
  * Every machine with the path that messages name it by, in the order of the lists; `prefix` comes before their names.
  */
-export function placedMachines<Machine>(lists: MachineLists<Machine>, prefix: string): (Machine & { path: string })[] {
+export function machinesWithPaths<Machine>(
+  lists: MachineLists<Machine>,
+  prefix: string,
+): (Machine & { path: string })[] {
   return [
-    ...placed(lists.controlPlanes, `${prefix}controlPlanes`),
-    ...placed(lists.loadBalancers, `${prefix}loadBalancers`),
-    ...placed(lists.etcd, `${prefix}etcd`),
-    ...lists.workerPools.flatMap((pool, i) => placed(pool.machines, `${prefix}workerPools[${i}].machines`)),
+    ...withPaths(lists.controlPlanes, `${prefix}controlPlanes`),
+    ...withPaths(lists.loadBalancers, `${prefix}loadBalancers`),
+    ...withPaths(lists.etcd, `${prefix}etcd`),
+    ...lists.workerPools.flatMap((pool, i) => withPaths(pool.machines, `${prefix}workerPools[${i}].machines`)),
   ];
 }
 
 /** The machines of one list, each with the path that messages name it by. */
-export function placed<Machine>(machines: Machine[], list: string): (Machine & { path: string })[] {
+export function withPaths<Machine>(machines: Machine[], list: string): (Machine & { path: string })[] {
   return machines.map((machine, i) => ({ ...machine, path: `${list}[${i}]` }));
 }
 

@@ -3,7 +3,7 @@ import { plainHost } from "../util/addresses";
 import { sshPort } from "../util/ports";
 import type { Problem } from "../util/problems";
 import { parentOf } from "../util/sdk-internals";
-import type { PlacedMachine } from "./checks";
+import type { MachineWithPath } from "./checks";
 
 /** A name that somebody gave. */
 export interface GivenName {
@@ -22,7 +22,7 @@ export interface DerivedName extends GivenName {
 }
 
 /** What machines are called. */
-export function namesOf(machines: Pick<PlacedMachine, "path" | "name">[]): GivenName[] {
+export function namesOf(machines: Pick<MachineWithPath, "path" | "name">[]): GivenName[] {
   return machines.map(({ path, name }) => ({ path: `${path}.name`, given: name }));
 }
 
@@ -32,10 +32,10 @@ export function derived(kind: string, before: string, names: GivenName[], after 
 }
 
 /** An address, as far as it is known, and how SSH gets into its network. */
-type Reached = Pick<PlacedMachine, "path" | "address" | "ssh">;
+type Reached = Pick<MachineWithPath, "path" | "address" | "ssh">;
 
 /** Where machines are reached. */
-export function addressesOf(machines: PlacedMachine[]): Reached[] {
+export function addressesOf(machines: MachineWithPath[]): Reached[] {
   return machines.map(({ path, address, ssh }) => ({ path: `${path}.address`, address, ssh }));
 }
 
@@ -43,7 +43,7 @@ export function addressesOf(machines: PlacedMachine[]): Reached[] {
  * The address that machines share, at a path; none where they reach each other in a network of their own: another one
  * may have the same addresses.
  */
-export function sharedAddress(path: string, address: string | undefined, machines: PlacedMachine[]): Reached[] {
+export function sharedAddress(path: string, address: string | undefined, machines: MachineWithPath[]): Reached[] {
   const [first] = machines;
   return first === undefined || "privateAddress" in first ? [] : [{ path, address, ssh: first.ssh }];
 }
@@ -86,11 +86,11 @@ export function isOneDeployment(): void {
 }
 
 /** Names that another component of its class has already, in the same deployment. */
-export function takenNames(component: NamedComponent): Problem[] {
+export function nameConflicts(component: NamedComponent): Problem[] {
   const { word, name } = component;
-  const place = placeOf(component);
+  const place = parentTypes(component);
   const others = [...(components()?.values() ?? [])].filter(
-    (other) => place !== undefined && placeOf(other) === place && other.word === word && other.name !== name,
+    (other) => place !== undefined && parentTypes(other) === place && other.word === word && other.name !== name,
   );
   const problems = others.flatMap((other) => {
     const taken = new Map(other.names.map((each) => [`${each.kind} ${each.name}`, each]));
@@ -106,20 +106,20 @@ export function takenNames(component: NamedComponent): Problem[] {
   // One machine has many resources.
   return [
     ...problems.filter(({ path }, i) => problems.findIndex((other) => other.path === path) === i),
-    ...takenAddresses(component),
+    ...addressConflicts(component),
   ];
 }
 
 /** Addresses that another component of its class has already: each would take the machine apart for itself. */
-function takenAddresses(component: NamedComponent): Problem[] {
+function addressConflicts(component: NamedComponent): Problem[] {
   const { word, addresses = [] } = component;
   const others = [...(components()?.entries() ?? [])].filter(
     ([key, other]) => other.word === word && key !== keyOf(component),
   );
   return others.flatMap(([, other]) => {
-    const taken = new Map((other.addresses ?? []).map((each) => [dialled(each), each.path]));
+    const taken = new Map((other.addresses ?? []).map((each) => [sshTarget(each), each.path]));
     return addresses.flatMap((each) => {
-      const at = dialled(each);
+      const at = sshTarget(each);
       const path = at && taken.get(at);
       const message = `"${each.address}" is ${path} of ${word} "${other.name}"; expected: one of its own`;
       return path === undefined ? [] : [{ path: each.path, message }];
@@ -128,20 +128,20 @@ function takenAddresses(component: NamedComponent): Problem[] {
 }
 
 /** Where SSH reaches a machine, as far as that is known: networks behind two bastions may have the same addresses. */
-function dialled({ address, ssh }: Reached): string | undefined {
+function sshTarget({ address, ssh }: Reached): string | undefined {
   const proxy = ssh?.proxy;
   if (address === undefined || (proxy !== undefined && proxy.host === undefined)) return undefined;
   return [proxy?.host, proxy?.port ?? sshPort, plainHost(address), ssh?.port ?? sshPort].join(" ");
 }
 
 /** Has the names of a component taken from now on. */
-export function takeNames(component: NamedComponent): void {
+export function reserveNames(component: NamedComponent): void {
   components()?.set(keyOf(component), component);
 }
 
 /** Two that have this in common are one, made again, as mocks let tests do. */
 function keyOf(component: NamedComponent): string {
-  return `${placeOf(component)} ${component.word} ${component.name}`;
+  return `${parentTypes(component)} ${component.word} ${component.name}`;
 }
 
 function components(): Map<string, NamedComponent> | undefined {
@@ -153,7 +153,7 @@ function components(): Map<string, NamedComponent> | undefined {
 }
 
 /** What a URN has of where a component is; undefined where that is not known in this process. */
-function placeOf({ parent }: NamedComponent): string | undefined {
+function parentTypes({ parent }: NamedComponent): string | undefined {
   const types: string[] = [];
   for (let above = parent; above; above = parentOf(above)) {
     const each = pulumi.resourceType(above);

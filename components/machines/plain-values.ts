@@ -21,23 +21,23 @@ export function withKnownValue<T>(output: pulumi.Output<T>, value: unknown): pul
 }
 
 /** Whether a value is an Output or a Promise. */
-export function isLater(part: unknown): boolean {
+export function isDeferred(part: unknown): boolean {
   return pulumi.Output.isInstance(part) || part instanceof Promise;
 }
 
 /** Where something inside a value is known only later: `kubelet.maxPods`. */
-function laterIn(path: string, value: unknown): string[] {
-  if (isLater(value)) return [path];
+function deferredPaths(path: string, value: unknown): string[] {
+  if (isDeferred(value)) return [path];
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, each]) =>
-    laterIn(Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`, each),
+    deferredPaths(Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`, each),
   );
 }
 
 /** Arguments as far as they are known, for what is judged before any resource is registered. */
 export function plainValues<T>(value: T): PlainValues<T> {
   const plain = (part: unknown): unknown => {
-    if (isLater(part)) return awaited.get(part as object);
+    if (isDeferred(part)) return awaited.get(part as object);
     // In a list, what is set to nothing is a mistake, and not known later.
     if (Array.isArray(part)) return part.map((each) => (each === undefined ? null : plain(each)));
     if (typeof part !== "object" || part === null) return part;
@@ -49,9 +49,9 @@ export function plainValues<T>(value: T): PlainValues<T> {
 }
 
 /** Options that are outputs, though a plain value is needed; those of ALLOWED, by their paths, may be. */
-export function laterProblems(options: object, allowed: RegExp[]): Problem[] {
+export function deferredProblems(options: object, allowed: RegExp[]): Problem[] {
   return Object.entries(options)
-    .flatMap(([name, value]) => laterIn(name, value))
+    .flatMap(([name, value]) => deferredPaths(name, value))
     .filter((path) => !allowed.some((each) => each.test(path)))
     .map((path) => ({ path, message: "is known only when other resources are made; expected: a plain value" }));
 }

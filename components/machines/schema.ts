@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Problem } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
-import type { PlacedMachine } from "./checks";
+import type { MachineWithPath } from "./checks";
 import { TaintEffect } from "./worker-pool";
 
 const text = z.string();
@@ -58,7 +58,7 @@ const anyPool = poolSchema(z.any());
  * Machines, and pools of them, that are not what they should be: not every program is type-checked, and configuration
  * that it passes on never is. What judges machines relies on it.
  */
-export function machineShapeProblems(machines: PlacedMachine[], pools: object[] = []): Problem[] {
+export function machineShapeProblems(machines: MachineWithPath[], pools: object[] = []): Problem[] {
   const at = (before: string, problems: Problem[]) =>
     problems.map(({ path, message }) => ({ path: `${before}.${path}`, message }));
   return [

@@ -3,7 +3,7 @@ import { refuseProblems } from "../util/errors";
 import { plainHostKey } from "../util/host-key";
 import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "./machine";
 import { listProblems } from "./machine-lists";
-import { laterProblems } from "./plain-values";
+import { deferredProblems } from "./plain-values";
 
 /** A machine that somebody else owns, as a configuration names it. */
 export interface StaticMachine {
@@ -66,7 +66,7 @@ export interface StaticSsh {
 
 /** Machines as they are: nothing is made and nothing is asked. */
 export function staticMachines(machines: StaticMachine[], ssh: StaticSsh): MachineArgs[] {
-  const noList = [...listProblems({ machines }), ...laterProblems({ machines, ssh }, [/^ssh\../])];
+  const noList = [...listProblems({ machines }), ...deferredProblems({ machines, ssh }, [/^ssh\../])];
   refuseProblems(noList, "staticMachines");
   const { privateKey, privateKeyPassphrase, proxy } = ssh;
   return machines.map((given) => {

@@ -5,7 +5,7 @@ import { versionStep } from "../util/versions";
 import type { Member, Members } from "./members";
 
 /** What is wrong with lists, by who is in the cluster already, and what is to be said of `giveUp`. */
-export interface Judgement {
+export interface GuardResult {
   problems: Problem[];
   notes: string[];
 }
@@ -16,12 +16,12 @@ export interface Judgement {
  * `giveUp` lifts that for machines that are lost. It names each with its address, so that it is spent once they are
  * gone. Pure.
  */
-export function judgeMembers(
+export function checkMembers(
   present: Members | undefined,
   listed: Members,
   giveUp: string[] = [],
   paths: Record<"controlPlanes" | "etcd", string>,
-): Judgement {
+): GuardResult {
   const same = present?.generation === listed.generation;
   const lists = same
     ? ([
@@ -31,7 +31,7 @@ export function judgeMembers(
     : [];
   const all = [present, listed].flatMap((each) => [...(each?.controlPlanes ?? []), ...(each?.etcd ?? [])]);
   const shown = (entry: string) => (all.some(({ secretAddress }) => secretAddress) ? withoutAddress(entry) : entry);
-  const judged = lists.map(([path, what, before, after]) => judge({ path, what, before, after, giveUp, shown }));
+  const judged = lists.map(([path, what, before, after]) => checkList({ path, what, before, after, giveUp, shown }));
   const leaving = judged.flatMap((each) => each.leaving);
   return {
     problems: judged.flatMap(({ problem }) => problem ?? []),
@@ -48,7 +48,7 @@ export function judgeMembers(
  * Judges a version of Kubernetes by that of the last run. Whether an older one may come back the machines know: it may
  * as long as none works with the newer one. Pure.
  */
-export function judgeVersion(present: string, wanted: string, path: string): Judgement {
+export function checkVersion(present: string, wanted: string, path: string): GuardResult {
   const step = versionStep(present, wanted);
   const next = present.replace(/^1\.(\d+)\..*/, (_, minor) => `1.${Number(minor) + 1}.x`);
   const leap = `"${wanted}" leaves out a minor version: the cluster has ${present}; allowed: that minor's, and ${next}`;
@@ -69,7 +69,7 @@ interface Endpoint {
 }
 
 /** Refuses a different endpoint, because the endpoint is in every kubeconfig. */
-export function judgeEndpoint(present: Endpoint, wanted: Endpoint, path: string): Judgement {
+export function checkEndpoint(present: Endpoint, wanted: Endpoint, path: string): GuardResult {
   const normal = ({ address }: Endpoint) =>
     `${plainHost(socketHost(address.toLowerCase()) ?? address)} ${address.split(":").pop()}`;
   if (normal(present) === normal(wanted)) return { problems: [], notes: [] };
@@ -84,7 +84,7 @@ export function judgeEndpoint(present: Endpoint, wanted: Endpoint, path: string)
  * Tells of machines that are to join a cluster which is to get another version: they join with the one that it has,
  * which is the former one until a control plane is through with the other, and no bundle has both. Pure.
  */
-export function judgeNewcomers(present: Member[], listed: Member[], version: string, path: string): Judgement {
+export function checkNewNodes(present: Member[], listed: Member[], version: string, path: string): GuardResult {
   const newcomers = listed.filter(
     (member) => !present.some((old) => old.name === member.name && !differs(old, member)),
   );
@@ -113,7 +113,7 @@ function differs(before: Member, after: Member): boolean {
   return changed("kind") || changed(before.instance === undefined ? "address" : "instance");
 }
 
-function judge({ path, what, before, after, giveUp, shown }: List) {
+function checkList({ path, what, before, after, giveUp, shown }: List) {
   const gone = before.filter(({ name }) => !after.some((member) => member.name === name));
   const replaced = before.filter((old) => after.some((member) => member.name === old.name && differs(old, member)));
   const stay = before.filter((member) => !gone.includes(member) && !replaced.includes(member));

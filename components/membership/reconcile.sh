@@ -48,9 +48,9 @@ node_line() {
   awk -F'|' -v node="$1" '$1 == node' "$NODES"
 }
 
-# settle FILE: brings one Node in line, but for what the apply does. What is taken away goes before that, which notes
+# reconcile_node FILE: brings one Node in line, but for what the apply does. What is taken away goes before that, which notes
 # what came from here.
-settle() {
+reconcile_node() {
   local file=$1 node line settled taints labels leaving there new_taints new_labels
   node=$(basename "$file" .yaml)
   line=$(node_line "$node")
@@ -68,14 +68,14 @@ settle() {
   fi
   # One that has joined since has kubeadm's.
   [ -n "$settled" ] || [[ $file != */control-planes/* ]] || taints=$CONTROL_PLANE_TAINT
-  settle_taints "$node" "$taints" "$new_taints" "$there"
-  settle_labels "$node" "$labels" "$new_labels"
+  reconcile_taints "$node" "$taints" "$new_taints" "$there"
+  reconcile_labels "$node" "$labels" "$new_labels"
   cp "$file" "$INPUT/apply/$node.yaml"
   managed_add "$node" "$new_taints" "$new_labels"
 }
 
-# settle_taints NODE FORMER WANTED THERE: lists of KEY=VALUE:EFFECT. The new ones come first: no pod slips in between.
-settle_taints() {
+# reconcile_taints NODE FORMER WANTED THERE: lists of KEY=VALUE:EFFECT. The new ones come first: no pod slips in between.
+reconcile_taints() {
   local node=$1 taint
   for taint in ${3//,/ }; do
     [[ ",$4" == *",$taint,"* ]] || kube_retry taint node "$node" --overwrite "$taint"
@@ -102,9 +102,9 @@ untaint() {
   ! grep -qxF -- "$2" <<<"$there" || kube taint node "$1" "$2-"
 }
 
-# settle_labels NODE FORMER WANTED: takes off those that came from here and are not wanted any more. The apply does not
+# reconcile_labels NODE FORMER WANTED: takes off those that came from here and are not wanted any more. The apply does not
 # where the kubelet registered with them, and so owns them, too.
-settle_labels() {
+reconcile_labels() {
   local node=$1 label gone=()
   for label in ${2//,/ }; do
     [[ ",$3," == *",$label,"* ]] || gone+=("$label-")
@@ -185,16 +185,16 @@ refuse_missing() {
     node=$(basename "$file" .yaml)
     IFS='|' read -r there _ leaving _ <<<"$(node_line "$node")"
     if [ -n "$there" ] && [ -z "$leaving" ]; then continue; fi
-    if ! serves "$node"; then missing+=("$node"); elif [ -n "$there" ]; then drain_take_back "$node"; fi
+    if ! serves "$node"; then missing+=("$node"); elif [ -n "$there" ]; then drain_revert "$node"; fi
   done
   [ "${#missing[@]}" = 0 ] ||
     fail "not in the cluster, though in its list: ${missing[*]}" "control planes that have joined" \
       "$(node_again "${missing[0]}")"
 }
 
-# tell_missing_workers WORKERS: one that is dead may come back. One that has left does not by itself: by a run that
+# warn_missing_workers WORKERS: one that is dead may come back. One that has left does not by itself: by a run that
 # failed, after which the list was set back.
-tell_missing_workers() {
+warn_missing_workers() {
   local away
   away=$(awk -F'|' -v workers=",$1," '$6 == "Unknown" && index(workers, "," $1 ",") { print $1 }' "$NODES" |
     paste -sd' ')
@@ -223,7 +223,7 @@ main() {
   managed_read
   refuse_other_ids
   for file in "$INPUT"/control-planes/*.yaml "$INPUT"/workers/*.yaml; do
-    [ ! -f "$file" ] || settle "$file"
+    [ ! -f "$file" ] || reconcile_node "$file"
   done
   set_ids
   managed_write "$INPUT/apply"
@@ -232,7 +232,7 @@ main() {
   remove_control_planes
   remove_others "$workers" "$seconds"
   await_dns
-  tell_missing_workers "$workers"
+  warn_missing_workers "$workers"
   refuse_missing
 }
 

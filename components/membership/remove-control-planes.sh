@@ -21,7 +21,7 @@ on_machine() {
 
 # Those that are in the list now, as the first machine tells that can. There is no cluster of nobody: a list that is
 # lost tells nothing, and by an empty one all would leave.
-ask_admitted() {
+read_allowlist() {
   local name
   while read -r name; do
     ! (on_machine "$name" admitted 60 >"$INPUT/admitted" 2>/dev/null) || [ ! -s "$INPUT/admitted" ] || return 0
@@ -40,7 +40,7 @@ depart() {
 main() {
   local name
   ssh_require
-  if ! ask_admitted; then
+  if ! read_allowlist; then
     say "note: no machine of the former list tells who is in the cluster now"
     return
   fi

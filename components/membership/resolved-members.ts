@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, kindOf, type MachineArgs } from "../machines/machine";
-import { isLater } from "../machines/plain-values";
+import { isDeferred } from "../machines/plain-values";
 import { knownValue } from "../util/sdk-internals";
 import type { Member } from "./members";
 
@@ -30,5 +30,5 @@ export function resolvedMembers(machines: MachineArgs[]): Promise<Member[]> {
  * still refuse that. In the update, a refusal would only keep the new machine from joining.
  */
 export function isReplacedAlready(machine: MachineArgs): boolean {
-  return !pulumi.runtime.isDryRun() && machine.disposable === true && isLater(instanceOf(machine));
+  return !pulumi.runtime.isDryRun() && machine.disposable === true && isDeferred(instanceOf(machine));
 }

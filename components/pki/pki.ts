@@ -3,8 +3,8 @@ import * as tls from "@pulumi/tls";
 import type { CustomCas, SigningOptions } from "../kubeadm/certificate-options";
 import { kubeconfig } from "../kubeadm/kubeconfig";
 import { leafHours } from "../kubeadm/validity";
-import { type NamedComponent, takeNames, takenNames } from "../machines/names";
-import { laterProblems, plainValues } from "../machines/plain-values";
+import { type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
+import { deferredProblems, plainValues } from "../machines/plain-values";
 import { lifecycleOptions } from "../remote/lifecycle";
 import { isSocketAddress, normalizeEndpoint } from "../util/addresses";
 import { withOldType } from "../util/aliases";
@@ -68,9 +68,9 @@ export class Pki extends pulumi.ComponentResource {
 
   constructor(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions) {
     const component = named(name, args, opts);
-    const problems = [...pkiProblems(args), ...takenNames(component)];
+    const problems = [...pkiProblems(args), ...nameConflicts(component)];
     refuseProblems(problems, `Pki "${name}"`);
-    takeNames(component);
+    reserveNames(component);
     super(
       "kubeadm-ha:index:Pki",
       name,
@@ -169,7 +169,7 @@ function named(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptio
 
 function pkiProblems(args: PkiArgs): Problem[] {
   const options = plainValues(args);
-  const later = laterProblems(args, [/^endpoint$/, /^authorities\.\w+\.(certificate|privateKey)$/]);
+  const later = deferredProblems(args, [/^endpoint$/, /^authorities\.\w+\.(certificate|privateKey)$/]);
   if (later.length > 0) return later;
   const shape = shapeProblems(pkiSchema, options);
   if (shape.length > 0) return shape;

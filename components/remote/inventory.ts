@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { loginOf } from "./login";
-import type { SshWay } from "./ssh-files";
+import type { SshRoute } from "./ssh-files";
 
 /** What a machine is in a cluster. */
 export type Role = "control-plane" | "worker" | "load-balancer" | "etcd";
@@ -15,7 +15,7 @@ export interface ListedMachine {
   /** Where the cluster's other machines reach it. */
   address: string;
   /** How SSH gets there. */
-  ssh: SshWay;
+  ssh: SshRoute;
 }
 
 /** A cluster as the stack has it. */

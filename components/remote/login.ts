@@ -2,11 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs, SshArgs, SshProxyArgs } from "../machines/machine";
 import { memoize } from "../util/memoize";
 import { sshPort } from "../util/ports";
-import type { SshLogin, SshWay } from "./ssh-files";
+import type { SshLogin, SshRoute } from "./ssh-files";
 
 /** How ssh(1) gets to a machine, with all defaults. */
 export const loginOf = memoize(
-  ({ address, ssh }: MachineArgs): pulumi.Output<SshWay> =>
+  ({ address, ssh }: MachineArgs): pulumi.Output<SshRoute> =>
     pulumi.output({ login: login(address, ssh), proxy: ssh.proxy && login(ssh.proxy.host, ssh.proxy) }),
 );
 

@@ -1,14 +1,14 @@
 // Keeps the secrets among a component's options out of the state, previews and messages.
 
 import * as pulumi from "@pulumi/pulumi";
-import { isLater } from "../machines/plain-values";
-import { noteChosen } from "../util/fingerprint";
+import { isDeferred } from "../machines/plain-values";
+import { registerGuessableSecret } from "../util/fingerprint";
 import { hidden } from "../util/problems";
 import { isConfigSecret, knownValue } from "../util/sdk-internals";
 
 /** A copy of a tree with each string, Output and Promise in it replaced. `key` is the leaf's property name. */
 function mapLeaves(tree: unknown, change: (leaf: unknown, key: string) => unknown, key = ""): unknown {
-  if (typeof tree === "string" || isLater(tree)) return change(tree, key);
+  if (typeof tree === "string" || isDeferred(tree)) return change(tree, key);
   if (Array.isArray(tree)) return tree.map((each) => mapLeaves(each, change, key));
   if (typeof tree !== "object" || tree === null) return tree;
   return Object.fromEntries(Object.entries(tree).map(([name, each]) => [name, mapLeaves(each, change, name)]));
@@ -59,17 +59,18 @@ export function hideConfigSecrets<T>(options: T): T {
 /** Resolves options. Files that contain one of their secrets get a fingerprint that is slow to guess. */
 export function resolveOptions<T>(options: T): pulumi.Output<pulumi.Unwrap<T>> {
   const noted = leavesOf(hideConfigSecrets(options))
-    .filter(isLater)
+    .filter(isDeferred)
     .map(async (leaf) => {
       const output = pulumi.output(leaf);
-      if (await pulumi.isSecret(output)) for (const text of leavesOf(await knownValue(output))) noteChosen(`${text}`);
+      if (await pulumi.isSecret(output))
+        for (const text of leavesOf(await knownValue(output))) registerGuessableSecret(`${text}`);
     });
   return pulumi.output(Promise.all(noted).then(() => options)) as pulumi.Output<pulumi.Unwrap<T>>;
 }
 
 /** Whether options contain an Output or a Promise. */
-export function hasLaterValues(options: unknown): boolean {
-  return leavesOf(options).some(isLater);
+export function hasDeferredValues(options: unknown): boolean {
+  return leavesOf(options).some(isDeferred);
 }
 
 /** Options with a placeholder for each string of a secret. */
@@ -79,6 +80,6 @@ export async function maskSecrets<T>(options: T): Promise<pulumi.Unwrap<T> | und
     if (!(await pulumi.isSecret(output))) return value;
     return typeof value === "object" ? mapLeaves(value, () => hidden) : hidden;
   };
-  const masked = mapLeaves(options, (leaf) => (isLater(leaf) ? mask(pulumi.output(leaf)) : leaf));
+  const masked = mapLeaves(options, (leaf) => (isDeferred(leaf) ? mask(pulumi.output(leaf)) : leaf));
   return knownValue(pulumi.output(masked as T));
 }

@@ -21,7 +21,7 @@ export interface SshLogin {
 }
 
 /** How ssh(1) gets to a machine. */
-export interface SshWay {
+export interface SshRoute {
   /** The machine. */
   login: SshLogin;
   /** The bastion in front of it, if there is one. */

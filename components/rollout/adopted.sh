@@ -3,8 +3,8 @@
 # otherwise, had it been made here. Sourced, never run.
 load shell/kube/node shell/kube/applied-config rollout/rollout
 
-# adopted_settle NODE ADDRESS PART…: takes what is there for what is configured.
-adopted_settle() {
+# adopted_reconcile NODE ADDRESS PART…: takes what is there for what is configured.
+adopted_reconcile() {
   local node=$1 address=$2 part what found=""
   shift 2
   begin "comparing $node, which others made, with its configuration"

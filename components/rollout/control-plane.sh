@@ -28,9 +28,9 @@ others_are_ready() {
   done <<<"$known"
 }
 
-# mend_etcd_servers ADDRESS: an API server that knows none of the members that its external etcd has by now serves
+# repair_etcd_servers ADDRESS: an API server that knows none of the members that its external etcd has by now serves
 # nobody, and nobody would tell what else is to be changed.
-mend_etcd_servers() {
+repair_etcd_servers() {
   local manifest=$MANIFESTS/kube-apiserver.yaml present wanted url
   if [ ! -f "$INPUT/etcd-endpoints" ] || [ ! -f "$manifest" ]; then return; fi
   present=$(sed -n 's/^ *- --etcd-servers=//p' "$manifest") wanted=$(cat "$INPUT/etcd-endpoints")
@@ -152,16 +152,16 @@ main() {
   refuse_moved "$node" "$address"
   teardown_unmark
   certificates_place_etcd
-  mend_etcd_servers "$address"
+  repair_etcd_servers "$address"
   if [ -f "$NODE_ADOPTED" ]; then
     encryption_begin
-    adopted_settle "$node" "$address" certificates static_pods kubelet
+    adopted_reconcile "$node" "$address" certificates static_pods kubelet
   fi
   encryption_write_first
   # Restarts nothing, so it needs no guard.
   [ -z "$NODE_ETCD_DATA" ] || backup_configure "$node"
   if applied_own_is_current && ! rollback_is_unverified; then
-    upgrade_take_back "$node"
+    upgrade_revert "$node"
     say "$node is as configured"
     return
   fi

@@ -23,7 +23,7 @@ fits_the_others() {
 }
 
 # Programs are in place before etcd is stopped; what they replace is kept until it runs with them.
-bring_programs() {
+install_binaries() {
   local way
   mapfile -t way <"$INPUT/etcd-software"
   software_begin_keeping
@@ -103,7 +103,7 @@ main() {
   member_refuse_foreign
   teardown_unmark
   member_place_files
-  bring_programs "$name"
+  install_binaries "$name"
   backup_configure "$name"
   if member_runs_as_configured && ! rollback_is_unverified; then
     member_keep_data

@@ -75,13 +75,13 @@ kubelet_log() {
   journalctl -u kubelet -o cat -n 200 | grep -iE 'err|fail' | tail -n 1 | cut -c1-300
 }
 
-kubelet_put_back() {
+kubelet_restore() {
   rollback_restore "$KUBELET_HOME/config.yaml" "$KUBELET_HOME/kubeadm-flags.env"
 }
 
 kubelet_undo() {
   rollback_has "$KUBELET_HOME/config.yaml" || return 0
-  kubelet_put_back
+  kubelet_restore
   kubelet_restart
   kubelet_await "$1"
 }

@@ -51,7 +51,7 @@ runtime_log() {
 runtime_undo() {
   local replaced
   # The kubelet that comes back does not start with what the other one was given.
-  kubelet_put_back
+  kubelet_restore
   replaced=$(runtime_replaced)
   [ -n "$replaced" ] || [ -f "$SOFTWARE_VERSIONS" ] || return 0
   # shellcheck disable=SC2086  # paths of ours have no spaces

@@ -40,7 +40,7 @@ upgrade_begin() {
   upgrade_refuse_expiring
   upgrade_warn_apis "$wanted"
   ! upgrade_is_minor "$running" || upgrade_warn_lost
-  upgrade_ask_kubeadm "$wanted"
+  upgrade_run_kubeadm_plan "$wanted"
   [ -z "$NODE_ETCD_DATA" ] || backup_now "$2" "$INSTALL_MODE"
 }
 
@@ -111,8 +111,8 @@ upgrade_warn_lost() {
   [ -z "$lost" ] || say "note: these pods end for good with this upgrade, for no controller has them: ${lost% }"
 }
 
-# upgrade_ask_kubeadm VERSION: its own checks, among them a job that runs, and what CoreDNS is configured with.
-upgrade_ask_kubeadm() {
+# upgrade_run_kubeadm_plan VERSION: its own checks, among them a job that runs, and what CoreDNS is configured with.
+upgrade_run_kubeadm_plan() {
   local ignored
   # Its check of Nodes counts those, too, that are about to leave; upgrade_nodes_ready does not.
   ignored=$(awk '/^  ignorePreflightErrors:/ { on = 1; next } on && $1 == "-" { print $2; next } { on = 0 }' \

@@ -50,12 +50,12 @@ upgrade_drain() {
 
 # upgrade_uncordon NODE: pods may come to it again.
 upgrade_uncordon() {
-  drain_take_back "$1"
+  drain_revert "$1"
   rm -f "$UPGRADE_EMPTIED"
 }
 
-# upgrade_take_back NODE: of an upgrade that was interrupted before it changed anything, and is not wanted any more.
-upgrade_take_back() {
+# upgrade_revert NODE: of an upgrade that was interrupted before it changed anything, and is not wanted any more.
+upgrade_revert() {
   [ ! -f "$UPGRADE_EMPTIED" ] || upgrade_uncordon "$1"
 }
 

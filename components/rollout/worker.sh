@@ -25,9 +25,9 @@ main() {
   local node=$1 namespaces=$2
   kube_use /etc/kubernetes/kubelet.conf
   [ -f "$NODE_MARKER" ] || fail "$node is not a worker of this cluster" "one that has joined" "'pulumi up' joins it"
-  [ ! -f "$NODE_ADOPTED" ] || adopted_settle "$node" "$(cat "$INPUT/address")" kubelet
+  [ ! -f "$NODE_ADOPTED" ] || adopted_reconcile "$node" "$(cat "$INPUT/address")" kubelet
   if applied_own_is_current && ! rollback_is_unverified; then
-    upgrade_take_back "$node"
+    upgrade_revert "$node"
     say "$node is as configured"
     return
   fi

@@ -8,12 +8,12 @@ export function fingerprint(...texts: string[]): string {
 }
 
 /** Texts that are secret, and that somebody may have chosen: short enough to be guessed. */
-const chosen = new Set<string>();
+const guessable = new Set<string>();
 const slow = new Map<string, string>();
 
 /** Has a text counted as one that somebody may have chosen; what is shorter than a word is part of everything. */
-export function noteChosen(text: string): void {
-  if (text.length >= 4) chosen.add(text);
+export function registerGuessableSecret(text: string): void {
+  if (text.length >= 4) guessable.add(text);
 }
 
 /**
@@ -21,7 +21,7 @@ export function noteChosen(text: string): void {
  * text with such a word in it (`noteChosen`) has one that takes a tenth of a second to make.
  */
 export function secretFingerprint(text: string): string {
-  if (![...chosen].some((each) => text.includes(each))) return fingerprint(text);
+  if (![...guessable].some((each) => text.includes(each))) return fingerprint(text);
   const known =
     slow.get(text) ?? scryptSync(text, "kubeadm-ha", 6, { N: 2 ** 15, r: 8, p: 1, maxmem: 2 ** 26 }).toString("hex");
   slow.set(text, known);

@@ -14,14 +14,14 @@ export function plainHostKey(line: string): string {
 export function hostKeyProblem(line: string): string | undefined {
   const [, kind, text] = /^(\S+) ([A-Za-z0-9+/]+={0,2})$/.exec(plainHostKey(line)) ?? [];
   if (kind === undefined) return `"${line.trim()}" is not a public host key; ${expected}`;
-  return isWhole(Buffer.from(text, "base64"), kind) ? undefined : `"${line.trim()}" is not whole; ${expected}`;
+  return isComplete(Buffer.from(text, "base64"), kind) ? undefined : `"${line.trim()}" is not whole; ${expected}`;
 }
 
 /**
  * Whether a key is as long as it says: fields, each after its length, of which the first is its kind. One that was cut
  * short on its way here is not. https://www.rfc-editor.org/rfc/rfc4253#section-6.6
  */
-function isWhole(key: Buffer, kind: string): boolean {
+function isComplete(key: Buffer, kind: string): boolean {
   const fields: string[] = [];
   let at = 0;
   while (at + 4 <= key.length) {

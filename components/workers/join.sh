@@ -94,7 +94,7 @@ main() {
   begin "waiting for $node to be up"
   kube_await_node "$node" "$namespaces"
   # The Node may be that of the machine before, which let no pod come to it any more when it left.
-  [ "$joined" = 0 ] || drain_take_back "$node"
+  [ "$joined" = 0 ] || drain_revert "$node"
   say "$node is up after $SECONDS s"
 }
 

@@ -1,5 +1,5 @@
 import { validate } from "../../components/cluster/validation/checks";
-import { laterEndpoint } from "../../components/cluster/validation/plan";
+import { placeholderEndpoint } from "../../components/cluster/validation/plan";
 import { agentProblems } from "../../components/remote/agent";
 import type { Problem } from "../../components/util/problems";
 import type { SchemaError } from "../../components/util/schema-errors";
@@ -17,7 +17,7 @@ export function semanticProblems(config: Config, known: string[] = []): Problem[
   const { machines, cluster, authorities } = config;
   const source = sourceOf(machines);
   const controlPlaneEndpoint =
-    cluster.controlPlaneEndpoint ?? (source.bringsEndpoint?.(machines) ? laterEndpoint : undefined);
+    cluster.controlPlaneEndpoint ?? (source.bringsEndpoint?.(machines) ? placeholderEndpoint : undefined);
   const placements = source.placements?.(machines) ?? {};
   const placed = (list: { name: string }[]) => list.map((machine) => ({ ...machine, aws: placements[machine.name] }));
   const lists = {

@@ -12,7 +12,10 @@ type Lists = Pick<Config, "machines" | "cluster">;
 
 /** Makes the cluster's guards name configuration keys, and lets them fall back on the stack's outputs. */
 export function inStack(args: KubeadmClusterArgs, config: Lists): KubeadmClusterArgs {
-  stackContexts.set(args, { paths: configPaths, formerRecord: () => formerRecord(config, args.generation ?? "1") });
+  stackContexts.set(args, {
+    paths: configPaths,
+    formerRecord: () => recordFromOutputs(config, args.generation ?? "1"),
+  });
   return args;
 }
 
@@ -43,7 +46,7 @@ const shape = z.object({
 });
 
 /** The stack's outputs `members`, `version` and `endpoint` as a record, if the previous update left them. */
-async function formerRecord({ machines, cluster }: Lists, generation: string): Promise<ClusterRecord | undefined> {
+async function recordFromOutputs({ machines, cluster }: Lists, generation: string): Promise<ClusterRecord | undefined> {
   const stack = pulumi.runtime.getStackResource();
   const outputs = stack === undefined ? {} : await previousOutputs(stack);
   if (outputs.members === undefined) return undefined;

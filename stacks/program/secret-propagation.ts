@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { leaveConfigSecretsToProgram } from "../../components/remote/secrets";
-import { noteChosen } from "../../components/util/fingerprint";
+import { registerGuessableSecret } from "../../components/util/fingerprint";
 import { filterOutputs } from "../../components/util/sdk-internals";
 import { hasSecret, type SecretText } from "./secrets";
 
@@ -34,7 +34,7 @@ export function keepSecret(secrets: SecretText[]): <T>(value: T) => T {
 /** Has every resource of the stack keep them, too. */
 export function keepSecretInStack(secrets: SecretText[]): void {
   leaveConfigSecretsToProgram();
-  for (const { text } of secrets) noteChosen(text);
+  for (const { text } of secrets) registerGuessableSecret(text);
   if (secrets.length > 0) pulumi.runtime.registerStackTransformation(keepSecretInResource(secrets));
 }
 

@@ -8,7 +8,7 @@ import {
   RevokeCredentials,
 } from "../../control-plane/kubeadm-certificates/kubeadm-certificates";
 import { identity } from "../../kubeadm/security";
-import type { Balancing } from "../../load-balancer/load-balancer";
+import type { Balancers } from "../../load-balancer/load-balancer";
 import { LoadBalancerKind } from "../../load-balancer/options";
 import { NodeAllowlist } from "../../membership/allowlist";
 import { teardown } from "../../membership/teardown";
@@ -27,7 +27,7 @@ export interface Created {
   hosts: Hosts;
   pki: ClusterPki;
   etcd: EtcdOnMachines | undefined;
-  balancers: Balancing;
+  balancers: Balancers;
   controlPlane: {
     /** What all control-plane nodes are configured with. */
     args: ControlPlaneArgs;

@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { ClusterCa } from "../../control-plane/kubeadm-certificates/cluster-ca";
 import type { Software } from "../../host/software";
 import { CertificateMode, type CertificateOptions } from "../../kubeadm/certificate-options";
-import { type Balancing, balance } from "../../load-balancer/load-balancer";
+import { type Balancers, createBalancers } from "../../load-balancer/load-balancer";
 import { Cni } from "../../network/network";
 import type { Authority } from "../../pki/authority";
 import { Pki } from "../../pki/pki";
@@ -93,9 +93,9 @@ export function createEtcd(
 }
 
 /** Configures the load balancers. `kubeadm init` reaches its own API server through them. */
-export function createLoadBalancers(cluster: Cluster, pki: ClusterPki): Balancing {
+export function createLoadBalancers(cluster: Cluster, pki: ClusterPki): Balancers {
   const { loadBalancers: machines, controlPlanes, removals } = cluster;
   const { proxy, timeSync } = cluster.install;
   const args = { machines, controlPlanes, caCertificate: pki.trusted, proxy, timeSync, removals };
-  return balance(cluster.name, { ...cluster.options.loadBalancer, ...args }, cluster.opts);
+  return createBalancers(cluster.name, { ...cluster.options.loadBalancer, ...args }, cluster.opts);
 }

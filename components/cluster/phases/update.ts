@@ -1,7 +1,7 @@
 // The phases that follow the joins: update the running nodes, remove the unlisted ones, and verify the result.
 
 import * as pulumi from "@pulumi/pulumi";
-import { controlPlaneFiles, leaveStep } from "../../control-plane/control-plane";
+import { controlPlaneFiles, removalStep } from "../../control-plane/control-plane";
 import { Membership } from "../../membership/membership";
 import { teardown } from "../../membership/teardown";
 import { NetworkCheck } from "../../network/verify";
@@ -38,7 +38,7 @@ export function reconcileMembership(
   { name, options, controlPlanes, workerPools: pools, schedulable, stackedEtcd, opts }: Cluster,
   { pki, controlPlane, joined, rollout }: Pick<Created, "pki" | "controlPlane" | "joined"> & { rollout: Rollout },
 ): Membership {
-  const leave = leaveStep(controlPlane.args);
+  const leave = removalStep(controlPlane.args);
   const args = { controlPlanes, pools, schedulable, stackedEtcd, leave, allowlistRevision: joined.allowlist.revision };
   const membership = new Membership(
     `${name}-roster`,

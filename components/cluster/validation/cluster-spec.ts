@@ -5,9 +5,9 @@ import { encryptionKeys } from "../../kubeadm/security";
 import { type Release, releaseOf } from "../../kubeadm/versions/supported";
 import { placeProblems, sshProblems } from "../../machines/checks";
 import type { MachineArgs } from "../../machines/machine";
-import { listProblems, placed, placedMachines, poolLists } from "../../machines/machine-lists";
-import { addressesOf, sharedAddress, takeNames, takenNames } from "../../machines/names";
-import { laterProblems, plainValues } from "../../machines/plain-values";
+import { listProblems, machinesWithPaths, poolLists, withPaths } from "../../machines/machine-lists";
+import { addressesOf, nameConflicts, reserveNames, sharedAddress } from "../../machines/names";
+import { deferredProblems, plainValues } from "../../machines/plain-values";
 import { machineShapeProblems } from "../../machines/schema";
 import { giveUpSchema } from "../../membership/members";
 import { Cni, namespacesOf } from "../../network/network";
@@ -18,10 +18,10 @@ import { type Problem, problemText } from "../../util/problems";
 import { shapeProblems } from "../../util/schema-errors";
 import type { KubeadmClusterArgs } from "../args";
 import { validate } from "./checks";
-import { laterEndpoint } from "./plan";
+import { placeholderEndpoint } from "./plan";
 import { clusterNames } from "./resource-names";
-import { clusterSchema, laterOptions } from "./schema";
-import { checkLaterOptions, type WithPlainOptions, withoutLaterOptions } from "./secret-options";
+import { clusterSchema, deferredOptions } from "./schema";
+import { checkDeferredOptions, type WithPlainOptions, withoutDeferredOptions } from "./secret-options";
 
 type Defaulted = "loadBalancers" | "etcdMachines" | "workerPools" | "cni" | "install" | "generation" | "schedulable";
 
@@ -50,13 +50,13 @@ export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, "controlP
 export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: pulumi.Resource): ClusterSpec {
   const title = `KubeadmCluster "${name}"`;
   const problemsOf = (given: WithPlainOptions<KubeadmClusterArgs>) => clusterProblems(name, given, parent);
-  const problems = problemsOf(withoutLaterOptions(options));
+  const problems = problemsOf(withoutDeferredOptions(options));
   const release = problems.length === 0 ? releaseOf(options.kubernetesVersion) : undefined;
   if (release === undefined) throw userError(problemText(problems, title));
   const { controlPlanes, loadBalancers = [], etcdMachines = [], workerPools = [], cni = Cni.Flannel } = options;
   const workers = workerPools.flatMap((pool) => pool.machines);
   return {
-    validated: checkLaterOptions(title, options, problemsOf),
+    validated: checkDeferredOptions(title, options, problemsOf),
     ...{ name, options, controlPlanes, loadBalancers, etcdMachines, workerPools, workers, cni, release },
     nodes: [...controlPlanes, ...workers],
     install: options.install ?? { mode: InstallMode.Preinstalled },
@@ -73,7 +73,7 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
 /** Options that outputs may be given for. */
 const inputs = [
   /^(controlPlaneEndpoint|etcdEndpoints)$/,
-  ...laterOptions,
+  ...deferredOptions,
   /^authorities\.\w+\.(certificate|privateKey)$/,
   // Machines are judged by themselves.
   /^(controlPlanes|loadBalancers|etcdMachines|workerPools)\[/,
@@ -92,11 +92,11 @@ function clusterProblems(
     loadBalancers = [],
     etcdMachines: etcd = [],
     workerPools = [],
-    controlPlaneEndpoint = args.controlPlaneEndpoint && laterEndpoint,
+    controlPlaneEndpoint = args.controlPlaneEndpoint && placeholderEndpoint,
     authorities,
     ...plain
   } = plainValues(args);
-  const later = laterProblems(args, inputs);
+  const later = deferredProblems(args, inputs);
   const laterLists = later.filter(({ path }) => /^(controlPlanes|loadBalancers|etcdMachines|workerPools)$/.test(path));
   if (laterLists.length > 0) return laterLists;
   const noLists = listProblems({ controlPlanes, loadBalancers, etcdMachines: etcd, ...poolLists(workerPools) });
@@ -104,12 +104,12 @@ function clusterProblems(
   const options = { ...plain, authorities, controlPlaneEndpoint };
   const plan = { controlPlanes, loadBalancers, etcd, workerPools, options };
   const paths = { machines: "", options: "" };
-  const machines = placedMachines(plan, "");
+  const machines = machinesWithPaths(plan, "");
   // Not every program is type-checked, and configuration that it passes on never is. What judges options relies on it.
   const ofMachines = machineShapeProblems(machines, workerPools);
   const shape = [...shapeProblems(optionsSchema, { ...plain, authorities }, inputs), ...ofMachines];
   const names = shape.length > 0 ? [] : clusterNames(name, plan, paths);
-  const balancers = placed(loadBalancers, "loadBalancers");
+  const balancers = withPaths(loadBalancers, "loadBalancers");
   const { virtualAddress } = options.loadBalancer ?? {};
   const shared = sharedAddress("loadBalancer.virtualAddress", virtualAddress, balancers);
   const addresses = [...addressesOf(machines), ...shared];
@@ -117,7 +117,7 @@ function clusterProblems(
   const found =
     shape.length > 0
       ? [...shape, ...(ofMachines.length > 0 ? [] : placeProblems(machines))]
-      : [...validate(plan, paths), ...takenNames(cluster)];
+      : [...validate(plan, paths), ...nameConflicts(cluster)];
   const problems = [
     ...(ofMachines.length > 0 ? [] : sshProblems(machines)),
     ...later,
@@ -129,6 +129,6 @@ function clusterProblems(
     path: path.replace(/^etcd(?=\[|$)/, "etcdMachines"),
     message: message.replace(/\betcd(?=\[)/g, "etcdMachines"),
   }));
-  if (problems.length === 0) takeNames(cluster);
+  if (problems.length === 0) reserveNames(cluster);
   return problems;
 }

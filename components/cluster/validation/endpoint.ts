@@ -1,6 +1,6 @@
 import { clusterRanges, rangesOf } from "../../kubeadm/ranges";
 import { type BalancerPlan, balancerProblems, sharingProblems } from "../../load-balancer/checks";
-import { placedMachines } from "../../machines/machine-lists";
+import { machinesWithPaths } from "../../machines/machine-lists";
 import {
   addressProblem,
   contains,
@@ -99,10 +99,11 @@ function insideProblem(host: string, { options }: ClusterPlan): string | undefin
 
 /** The machine that is known as a host. */
 function machineOf(host: string, plan: ClusterPlan, paths: Paths) {
-  return placedMachines(plan, paths.machines).find(({ name, address, privateAddress, secondAddress, dnsNames = [] }) =>
-    [name, address, privateAddress, secondAddress, ...dnsNames].some(
-      (known) => known !== undefined && isSameHost(known, host),
-    ),
+  return machinesWithPaths(plan, paths.machines).find(
+    ({ name, address, privateAddress, secondAddress, dnsNames = [] }) =>
+      [name, address, privateAddress, secondAddress, ...dnsNames].some(
+        (known) => known !== undefined && isSameHost(known, host),
+      ),
   );
 }
 
@@ -149,7 +150,7 @@ function optionProblems(plan: ClusterPlan, paths: Paths): Problem[] {
 }
 
 function balancerPlan(plan: ClusterPlan, paths: Paths): BalancerPlan {
-  const all = placedMachines(plan, paths.machines);
+  const all = machinesWithPaths(plan, paths.machines);
   const list = `${paths.machines}loadBalancers[`;
   return { options: plan.options.loadBalancer, machines: all.filter(({ path }) => path.startsWith(list)), all };
 }

@@ -1,6 +1,6 @@
 import { clusterRanges, exampleRanges, familiesOf } from "../../kubeadm/ranges";
 import { clusterHosts } from "../../machines/checks";
-import { placedMachines } from "../../machines/machine-lists";
+import { machinesWithPaths } from "../../machines/machine-lists";
 import { type Family, familyOf, isReachable, socketHost } from "../../util/addresses";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
@@ -42,7 +42,7 @@ function rangeProblems(plan: ClusterPlan, paths: Paths, pods: Family[], services
 /** At the address by which the others know it, every machine is of the first family. */
 function machineProblems(plan: ClusterPlan, paths: Paths, [primary, second]: Family[]): Problem[] {
   const of = (lists: ClusterPlan) =>
-    clusterHosts(placedMachines(lists, paths.machines)).flatMap((placed) => {
+    clusterHosts(machinesWithPaths(lists, paths.machines)).flatMap((placed) => {
       const family = familyOf(placed.host);
       return family === undefined || !isReachable(placed.host) ? [] : [{ ...placed, family }];
     });
@@ -70,8 +70,8 @@ function machineProblems(plan: ClusterPlan, paths: Paths, [primary, second]: Fam
 }
 
 function secondProblems(plan: ClusterPlan, paths: Paths, [primary, second]: Family[]): Problem[] {
-  const nodes = placedMachines({ ...plan, loadBalancers: [], etcd: [] }, paths.machines);
-  const etcd = placedMachines({ ...plan, controlPlanes: [], loadBalancers: [], workerPools: [] }, paths.machines);
+  const nodes = machinesWithPaths({ ...plan, loadBalancers: [], etcd: [] }, paths.machines);
+  const etcd = machinesWithPaths({ ...plan, controlPlanes: [], loadBalancers: [], workerPools: [] }, paths.machines);
   const at = (path: string, message: string): Problem => ({ path: `${path}.secondAddress`, message });
   const idle = etcd.flatMap(({ path, secondAddress }) =>
     secondAddress === undefined

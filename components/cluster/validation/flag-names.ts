@@ -21,7 +21,8 @@ export function unknownNameProblems({ options }: ClusterPlan, paths: Paths): Pro
   const { kubelet = {}, kubeProxy = {} } = options;
   /** What another minor version tells of a name that is not in a list, or else the name that is meant. */
   const instead = (name: string, names: (known: FlagCatalog) => string[]) =>
-    historyOf(options.kubernetesVersion, (other) => names(other).includes(name)) || meant(name.trim(), names(known));
+    historyOf(options.kubernetesVersion, (other) => names(other).includes(name)) ||
+    suggestion(name.trim(), names(known));
   const problems = [
     ...(Object.keys(programs) as (keyof typeof programs)[]).flatMap((component) =>
       Object.entries(options[component]?.extraArgs ?? {}).map(([flag, value]) => ({
@@ -51,13 +52,13 @@ export function unknownNameProblems({ options }: ClusterPlan, paths: Paths): Pro
 }
 
 /** What is known of the configured version, and what is to be said of a name that it does not have. */
-interface Judge {
+interface NameCheck {
   known: FlagCatalog;
   instead: (name: string, names: (known: FlagCatalog) => string[]) => string;
 }
 
 function flagProblem(
-  { known, instead }: Judge,
+  { known, instead }: NameCheck,
   component: keyof typeof programs,
   flag: string,
   value: string,
@@ -78,7 +79,7 @@ function flagProblem(
         "expected: names with commas between them";
 }
 
-function gateProblem({ known, instead }: Judge, gate: string, on: unknown, version: string): string | undefined {
+function gateProblem({ known, instead }: NameCheck, gate: string, on: unknown, version: string): string | undefined {
   const { featureGates } = known;
   if (!Object.hasOwn(featureGates, gate))
     return `is no feature gate of Kubernetes ${version}${instead(gate, (all) => Object.keys(all.featureGates))}`;
@@ -89,7 +90,7 @@ function gateProblem({ known, instead }: Judge, gate: string, on: unknown, versi
 }
 
 /** The name that somebody will have meant, if there is one that differs in its case, or by a letter or two. */
-function meant(name: string, names: string[]): string {
+function suggestion(name: string, names: string[]): string {
   const close =
     names.find((other) => other.toLowerCase() === name.toLowerCase()) ?? names.find((other) => isClose(name, other));
   return close === undefined ? "" : `; is ${close} meant?`;

@@ -1,13 +1,13 @@
 import { nodeAddressProblems, placeProblems, reachProblems } from "../../machines/checks";
-import { placedMachines } from "../../machines/machine-lists";
+import { machinesWithPaths } from "../../machines/machine-lists";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 /** Counts, names and addresses of machines. */
 export function machineProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const count = plan.controlPlanes.length;
-  const nodes = placedMachines({ ...plan, loadBalancers: [], etcd: [] }, paths.machines);
-  const all = placedMachines(plan, paths.machines);
+  const nodes = machinesWithPaths({ ...plan, loadBalancers: [], etcd: [] }, paths.machines);
+  const all = machinesWithPaths(plan, paths.machines);
   const places = [...placeProblems(all), ...reachProblems(all), ...nodeAddressProblems(nodes)];
   if ([3, 5, 7].includes(count)) return places;
   return [

@@ -1,5 +1,5 @@
 import { clusterRanges, rangesOf } from "../../kubeadm/ranges";
-import { placedMachines } from "../../machines/machine-lists";
+import { machinesWithPaths } from "../../machines/machine-lists";
 import { type Cidr, contains, isReachable, overlap, parseCidr, rangeFamily } from "../../util/addresses";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
@@ -9,7 +9,7 @@ const example = "10.244.0.0/16, with no bit set beyond the prefix";
 /** Ranges of addresses: their form, their size, and what they must not have in common. */
 export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const at = (name: string) => `${paths.options}${name}`;
-  const machines = placedMachines(plan, paths.machines);
+  const machines = machinesWithPaths(plan, paths.machines);
   const configured = clusterRanges(plan.options);
   const names = ["podCidr", "serviceCidr"] as const;
   const problems: Problem[] = names.flatMap((name) => formProblems(configured[name], at(name)));

@@ -1,5 +1,5 @@
 import { poolLabel } from "../../kubeadm/worker-configuration";
-import { placedMachines } from "../../machines/machine-lists";
+import { machinesWithPaths } from "../../machines/machine-lists";
 import { isDnsName } from "../../util/addresses";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
@@ -19,26 +19,31 @@ const own = [
 
 /** What Nodes are told of their machines: a kubelet that is told anything else does not start. */
 export function nodeProblems(plan: ClusterPlan, paths: Paths): Problem[] {
-  return placedMachines(plan, paths.machines).flatMap(({ path, labels, zone, region, providerId, dnsNames = [] }) => {
-    const problems = labelProblems(labels ?? {}, `${path}.labels`);
-    for (const [key, value] of Object.entries({ zone, region })) {
-      if (value !== undefined && (value === "" || !isLabelValue(value)))
-        problems.push({ path: `${path}.${key}`, message: `"${value}" is not a valid label value; ${labelValueRule}` });
-    }
-    if (providerId !== undefined && !/^[a-z0-9-]+:\/\/[^\s'"\\]+$/.test(providerId))
-      problems.push({
-        path: `${path}.providerId`,
-        message: `"${providerId}" is not a provider ID; example: aws:///eu-central-1a/i-0123456789abcdef0`,
-      });
-    dnsNames.forEach((name, i) => {
-      if (name !== undefined && !isDnsName(name))
+  return machinesWithPaths(plan, paths.machines).flatMap(
+    ({ path, labels, zone, region, providerId, dnsNames = [] }) => {
+      const problems = labelProblems(labels ?? {}, `${path}.labels`);
+      for (const [key, value] of Object.entries({ zone, region })) {
+        if (value !== undefined && (value === "" || !isLabelValue(value)))
+          problems.push({
+            path: `${path}.${key}`,
+            message: `"${value}" is not a valid label value; ${labelValueRule}`,
+          });
+      }
+      if (providerId !== undefined && !/^[a-z0-9-]+:\/\/[^\s'"\\]+$/.test(providerId))
         problems.push({
-          path: `${path}.dnsNames[${i}]`,
-          message: `"${name}" is not a DNS name in lowercase; example: ip-10-0-0-11.eu-central-1.compute.internal`,
+          path: `${path}.providerId`,
+          message: `"${providerId}" is not a provider ID; example: aws:///eu-central-1a/i-0123456789abcdef0`,
         });
-    });
-    return problems;
-  });
+      dnsNames.forEach((name, i) => {
+        if (name !== undefined && !isDnsName(name))
+          problems.push({
+            path: `${path}.dnsNames[${i}]`,
+            message: `"${name}" is not a DNS name in lowercase; example: ip-10-0-0-11.eu-central-1.compute.internal`,
+          });
+      });
+      return problems;
+    },
+  );
 }
 
 /** What is wrong with labels that a kubelet is to give its own Node. */

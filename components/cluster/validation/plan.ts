@@ -19,7 +19,7 @@ export interface ClusterPlan extends MachineLists<KnownMachine> {
 }
 
 /** Stands for an endpoint that is there, but known only when its load balancer is. */
-export const laterEndpoint = `later.invalid:${apiPort}`;
+export const placeholderEndpoint = `later.invalid:${apiPort}`;
 
 /** Names for the messages: where in the user's own input the parts of a plan come from. */
 export interface Paths {

@@ -23,7 +23,7 @@ const component = z
 const anyFields = z.record(text, z.any()).optional();
 
 /** Options of that schema that outputs may be given for, whichever component has them. */
-export const laterOptions = [
+export const deferredOptions = [
   /^install\.registries\[\d+\]\.(ca|username|password)$/,
   /^backup\.(copyTo\.\w+|recipients(\[\d+\])?)$/,
   /^extraSans(\[\d+\])?$/,

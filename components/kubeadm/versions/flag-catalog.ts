@@ -46,7 +46,7 @@ export function historyOf(kubernetesVersion: string, has: (known: FlagCatalog) =
   return next === undefined ? "" : `; it comes with ${next}`;
 }
 
-const whole: [RegExp, string] = [/^[+-]?\d+$/, "a whole number"];
+const integer: [RegExp, string] = [/^[+-]?\d+$/, "a whole number"];
 const number: [RegExp, string] = [/^[+-]?\d+(\.\d*)?(e[+-]?\d+)?$/i, "a number"];
 
 /** Types of flags whose values have one form, and what that is to a reader. */
@@ -55,10 +55,10 @@ const types: Record<string, [RegExp, string] | undefined> = {
   duration: [/^-?(0|(\d+(\.\d*)?(ns|us|µs|ms|s|m|h))+)$/, "a duration, such as 30s or 1h30m"],
   float: number,
   float32: number,
-  int: whole,
-  int32: whole,
-  uint32: whole,
-  Level: whole,
+  int: integer,
+  int32: integer,
+  uint32: integer,
+  Level: integer,
 };
 
 /** What is wrong with the value of a flag of a type; undefined where nothing is known to be. */

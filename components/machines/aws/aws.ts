@@ -5,7 +5,7 @@ import { withOldType } from "../../util/aliases";
 import { refuseProblems } from "../../util/errors";
 import type { Problem } from "../../util/problems";
 import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../machine";
-import { takeNames, takenNames } from "../names";
+import { nameConflicts, reserveNames } from "../names";
 import { AwsBalancer } from "./balancer";
 import { AwsBastion } from "./bastion";
 import { awsProblems } from "./checks";
@@ -33,9 +33,9 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
 
   constructor(name: string, args: AwsMachinesArgs, opts?: pulumi.ComponentResourceOptions) {
     const taken = { word: "machines", name, parent: opts?.parent, names: machineNames(name, args) };
-    const problems = [...awsProblems(args, ""), ...takenNames(taken), ...lengthProblems(name)];
+    const problems = [...awsProblems(args, ""), ...nameConflicts(taken), ...lengthProblems(name)];
     refuseProblems(problems);
-    takeNames(taken);
+    reserveNames(taken);
     const { cluster, zones, networkLoadBalancer, image = awsDefaults.image, tags = {} } = args;
     const placed = place(args);
     super(

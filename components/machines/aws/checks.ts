@@ -111,7 +111,7 @@ function typeProblems(args: AwsMachinesArgs, expect: Check): void {
       const role = list === "controlPlanes" ? "controlPlane" : list;
       if (instanceType !== undefined) checkType(`${list}[${i}].instanceType`, instanceType, role, expect);
     });
-  const processors = processorsOf(place(args).filter(({ role }) => role === "etcd"));
+  const processors = architecturesOf(place(args).filter(({ role }) => role === "etcd"));
   expect(
     processors.length < 2,
     "etcd",
@@ -121,7 +121,7 @@ function typeProblems(args: AwsMachinesArgs, expect: Check): void {
 }
 
 /** The kinds of processors among machines. */
-function processorsOf(machines: Placed[]): string[] {
+function architecturesOf(machines: Placed[]): string[] {
   return [...new Set(machines.map(({ instanceType }) => architectureOf(instanceType)))];
 }
 

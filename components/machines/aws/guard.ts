@@ -1,7 +1,7 @@
 // Refuses changes that would stop or replace too many instances at once. EC2 does that without asking the cluster.
 
 import * as pulumi from "@pulumi/pulumi";
-import { judgeMembers } from "../../membership/change-guards";
+import { checkMembers } from "../../membership/change-guards";
 import { type Member, type Members, membersSchema } from "../../membership/members";
 import { StateRecord } from "../../remote/record";
 import { refuseProblems } from "../../util/errors";
@@ -26,7 +26,7 @@ export class AwsGuard {
     this.record = new StateRecord(name, membersSchema, parent);
     this.passed = Promise.all([this.record.previous, regionOf(parent)]).then(([previous, region]) => {
       const paths = { controlPlanes: "controlPlanes", etcd: "etcd" };
-      const { problems } = judgeMembers(previous, this.members(), args.giveUp, paths);
+      const { problems } = checkMembers(previous, this.members(), args.giveUp, paths);
       this.refuse([...regionProblems(args.zones, region, ""), ...problems]);
       return [];
     });

@@ -1,4 +1,4 @@
-import { placed } from "../machine-lists";
+import { withPaths } from "../machine-lists";
 import { type DerivedName, derived, namesOf } from "../names";
 import type { AwsMachinesArgs } from "./options";
 
@@ -6,11 +6,11 @@ import type { AwsMachinesArgs } from "./options";
 export function machineNames(name: string, args: AwsMachinesArgs): DerivedName[] {
   const { controlPlanes, etcd = [], workers = [], loadBalancers = [] } = args;
   const lists = Object.entries({ controlPlanes, etcd, workers, loadBalancers });
-  const machines = lists.flatMap(([list, each]) => namesOf(placed(each, list)));
+  const machines = lists.flatMap(([list, each]) => namesOf(withPaths(each, list)));
   return [
     ...derived("AwsInstance", name, machines),
     ...(args.networkLoadBalancer
-      ? derived("AwsBalancer", `${name}-api`, namesOf(placed(controlPlanes, "controlPlanes")))
+      ? derived("AwsBalancer", `${name}-api`, namesOf(withPaths(controlPlanes, "controlPlanes")))
       : []),
   ];
 }

@@ -49,7 +49,7 @@ backup_copy() {
   # Where fewer are to be kept by now, that makes room; none goes for its age before there is another one.
   KEEP_DAYS=36500 backup_keep_there
   backup_rclone copyto "$1" "$COPY_TO/${1##*/}" ||
-    fail "the backup is on $NAME alone: it could not be copied to $COPY_TO: $(backup_rclone_says)" "" \
+    fail "the backup is on $NAME alone: it could not be copied to $COPY_TO: $(backup_rclone_error)" "" \
       "put cluster.backup.copyTo right, then 'pulumi up'"
   echo "${1##*/}" >>"$BACKUP_COPIED"
   backup_keep_there
@@ -62,7 +62,7 @@ backup_keep_there() {
   echo "$there" >"$BACKUP_COPIED"
   for name in $(backup_stale <<<"$there"); do
     # Who may write there but not delete loses nothing.
-    backup_rclone deletefile "$COPY_TO/$name" || say "note: $COPY_TO/$name stays: $(backup_rclone_says)"
+    backup_rclone deletefile "$COPY_TO/$name" || say "note: $COPY_TO/$name stays: $(backup_rclone_error)"
   done
 }
 
@@ -81,7 +81,7 @@ backup_rclone() {
 }
 
 # The last thing that it said, which may be on several lines; each begins with the time.
-backup_rclone_says() {
+backup_rclone_error() {
   awk '/^[0-9]+\// { said = "" } { said = said " " $0 } END { print said }' "$DIRECTORY/.rclone.log" |
     sed -E 's/^ [0-9/]+ [0-9:]+ //' | tr -s '\t ' ' ' | cut -c1-300
 }

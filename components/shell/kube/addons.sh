@@ -48,11 +48,11 @@ addons_guard_dns() {
   if grep -qvxE "($own)?" <<<"$budgets"; then
     kube_retry -n kube-system delete poddisruptionbudget "$own" --ignore-not-found
   elif [ -z "$budgets" ]; then
-    poll 120 "the API server to take a disruption budget for cluster DNS" addons_make_budget "$own"
+    poll 120 "the API server to take a disruption budget for cluster DNS" addons_create_budget "$own"
   fi
 }
 
-addons_make_budget() {
+addons_create_budget() {
   kube -n kube-system get poddisruptionbudget "$1" || kube create -f - <<BUDGET
 {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "$1", "namespace": "kube-system"},
  "spec": {"maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow",

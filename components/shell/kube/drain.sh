@@ -17,8 +17,8 @@ drain_unmark() {
   kube_retry annotate node "$1" "$DRAIN_MARK-"
 }
 
-# drain_take_back NODE: the same, where it was marked. Whoever else has cordoned it meant it.
-drain_take_back() {
+# drain_revert NODE: the same, where it was marked. Whoever else has cordoned it meant it.
+drain_revert() {
   local mark
   mark=$(kube_query get node "$1" -o "jsonpath={.metadata.annotations.$DRAIN_MARK}")
   [ -z "$mark" ] || drain_unmark "$1"

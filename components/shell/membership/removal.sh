@@ -14,7 +14,7 @@ REMOVAL_VOTERS=2
 # passes the functions that stop its API server and its etcd, and the names by which etcd and its leases know it.
 removal_run() {
   local node=$1 stop_api=${2:-:} stop_etcd=${3:-:} id=""
-  [ -z "$NODE_ETCD_DATA" ] || removal_ask "$node"
+  [ -z "$NODE_ETCD_DATA" ] || removal_check_quorum "$node"
   removal_drain "$node"
   [ -z "$NODE_ETCD_DATA" ] || id=$(etcd_member_id "$node" "${4:-}")
   if [ -n "$id" ]; then removal_etcd_member "$node" "$id" "$stop_api" "$node"; else "$stop_api" "$node"; fi
@@ -43,9 +43,9 @@ removal_keeps_quorum() {
   fi
 }
 
-# removal_ask NODE: fails where etcd cannot spare it, before a pod is moved. Others may leave at the same time; so it is
+# removal_check_quorum NODE: fails where etcd cannot spare it, before a pod is moved. Others may leave at the same time; so it is
 # asked again under the lock.
-removal_ask() {
+removal_check_quorum() {
   local id
   id=$(etcd_member_id "$1")
   [ -n "$id" ] || return 0

@@ -4,7 +4,7 @@ import { lists } from "../lists";
 import { proxySchema } from "../ssh";
 
 const text = z.string();
-const whole = z.int();
+const integer = z.int();
 const subnets = z.record(text, text).optional();
 
 /** One machine of those that are made on EC2. */
@@ -38,9 +38,9 @@ export const awsSchema = z.strictObject({
       bastion: text.optional(),
     })
     .optional(),
-  rootVolumeSize: whole.optional(),
+  rootVolumeSize: integer.optional(),
   etcdVolume: z
-    .strictObject({ size: whole.optional(), iops: whole.optional(), throughput: whole.optional() })
+    .strictObject({ size: integer.optional(), iops: integer.optional(), throughput: integer.optional() })
     .optional(),
   networkLoadBalancer: z
     .strictObject({ scheme: z.enum(AwsScheme).optional(), dnsName: text.optional(), hostedZoneId: text.optional() })
@@ -52,7 +52,7 @@ export const awsSchema = z.strictObject({
     .describe("How one reaches them by a bastion that is there already. Default: none."),
   sshCidrs: z.array(text).optional(),
   apiCidrs: z.array(text).optional(),
-  podNetwork: z.array(z.strictObject({ protocol: z.enum(AwsProtocol), port: whole })).optional(),
+  podNetwork: z.array(z.strictObject({ protocol: z.enum(AwsProtocol), port: integer })).optional(),
   tags: z.record(text, text).optional(),
   ...lists(awsMachine),
 });

@@ -1,5 +1,5 @@
 import { InstallMode } from "../../../../components";
-import { placedMachines } from "../../../../components/machines/machine-lists";
+import { machinesWithPaths } from "../../../../components/machines/machine-lists";
 import { contains, isIp, parseCidr } from "../../../../components/util/addresses";
 import { checks, type Problem } from "../../../../components/util/problems";
 import { configPaths } from "../lists";
@@ -19,7 +19,7 @@ export function labChecks(machines: LabConfig, { cluster, ...keys }: AroundMachi
     "machines.subnet",
     `"${text}" is not a valid range of addresses; examples: 10.89.40.0/24, 10.89.40.0/24,fd00:10:89:40::/64`,
   );
-  for (const { path, name, ...machine } of placedMachines(machines, configPaths.machines)) {
+  for (const { path, name, ...machine } of machinesWithPaths(machines, configPaths.machines)) {
     for (const key of ["address", "secondAddress"] as const)
       check(inside(machine[key]), `${path}.${key}`, `"${machine[key]}" is outside of the lab's subnet ${text}`);
     check(

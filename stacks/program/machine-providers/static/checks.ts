@@ -1,5 +1,5 @@
 import { hostKeyProblems, loginFieldProblems } from "../../../../components/machines/checks";
-import { placedMachines } from "../../../../components/machines/machine-lists";
+import { machinesWithPaths } from "../../../../components/machines/machine-lists";
 import type { Problem } from "../../../../components/util/problems";
 import { configPaths } from "../lists";
 import type { AroundMachines } from "../source";
@@ -11,7 +11,7 @@ export function staticChecks(machines: StaticConfig, keys: AroundMachines): Prob
   const { sshPrivateKey, sshProxyPrivateKey } = keys;
   const { proxy } = machines.ssh;
   const problems = [
-    ...placedMachines(machines, configPaths.machines).flatMap(({ path, hostKey, port, user }) => [
+    ...machinesWithPaths(machines, configPaths.machines).flatMap(({ path, hostKey, port, user }) => [
       ...hostKeyProblems(`${path}.hostKey`, hostKey),
       ...loginFieldProblems({ port, user }, `${path}.`),
     ]),

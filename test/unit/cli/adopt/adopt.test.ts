@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { clusterFacts, type NodeFacts, nodeFacts } from "../../../../cli/adopt/facts";
-import { type Looked, machinesOf, problemsOf } from "../../../../cli/adopt/machines";
+import { type InspectedMachine, machinesOf, problemsOf } from "../../../../cli/adopt/machines";
 import { stackFile } from "../../../../cli/adopt/stack-file";
 
 // What `kubeadm-ha adopt` makes of a cluster that somebody else made, and what it refuses.
@@ -175,7 +175,7 @@ test("an etcd on machines of its own stays whose it is", () => {
 test("what cannot be taken over is said at once, each with its machine", () => {
   const cluster = found({ controlPlaneEndpoint: "10.0.0.11:6443" });
   cluster.nodes = [...items.slice(0, 2), node("worker-9", 29, {}, "Unknown")];
-  const looked: Looked = {
+  const looked: InspectedMachine = {
     "master-1": facts("other", "flag secure-port 443\nflag encryption-provider-config /etc/enc.yaml\nkeyless ca.key\n"),
     "master-2": "Permission denied (publickey).",
     "worker-9": facts("worker-9", "missing containerd\nours\n"),

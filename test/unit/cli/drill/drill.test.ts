@@ -5,7 +5,7 @@ import { aim, chosen, faults, type Target } from "../../../../cli/drill/faults";
 import { picture } from "../../../../cli/drill/picture";
 import { drillReport, table } from "../../../../cli/drill/report";
 import type { Run } from "../../../../cli/drill/run";
-import { type Asked, trafficDuring } from "../../../../cli/drill/traffic";
+import { type RequestRecord, trafficDuring } from "../../../../cli/drill/traffic";
 import { report } from "../../../../cli/status/report";
 import type { ListedMachine } from "../../../../components/remote/inventory";
 import { listed, now, whole } from "../../../support/healthy-cluster";
@@ -63,7 +63,7 @@ test("--only takes faults in the order of the drill, and refuses what is none", 
 });
 
 /** Requests, ten a second; nobody has an answer from FROM to TO, in milliseconds after the fault. */
-function asked(write: boolean, [from, to]: [number, number], failed = 0): Asked[] {
+function asked(write: boolean, [from, to]: [number, number], failed = 0): RequestRecord[] {
   return Array.from({ length: 60 }, (_, i) => {
     const sent = now - 1_000 + i * 100;
     const ended = sent >= now + from && sent < now + to ? now + to : sent + 10;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { judge } from "../../../../cli/status/checks";
+import { findProblems } from "../../../../cli/status/checks";
 import type { Facts } from "../../../../cli/status/facts";
 import { day, found, now } from "../../../support/healthy-cluster";
 
@@ -8,7 +8,7 @@ function renewal(file: string, etcd: Partial<Facts> = {}): string | undefined {
   const { facts } = found((cluster) => {
     cluster.machines["cp-1"].certificates.push({ file, begins: now - 360 * day, expires: now + 5 * day });
   });
-  return judge({ ...facts, ...etcd }).find((finding) => finding.found.includes(file))?.fix;
+  return findProblems({ ...facts, ...etcd }).find((finding) => finding.found.includes(file))?.fix;
 }
 
 test("who renews a certificate that ends soon", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { judge } from "../../../../cli/status/checks";
+import { findProblems } from "../../../../cli/status/checks";
 import type { Facts } from "../../../../cli/status/facts";
 import { day, found, kill, listed, now, unit, type Whole } from "../../../support/healthy-cluster";
 
@@ -248,6 +248,6 @@ describe("what is found, and how bad it is", () => {
 
   test("each says what to do", () => {
     for (const [title, , change] of cases)
-      for (const { fix } of judge(found(change).facts)) expect(fix, title).toMatch(/\w{3}/);
+      for (const { fix } of findProblems(found(change).facts)) expect(fix, title).toMatch(/\w{3}/);
   });
 });

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { beforeAll, expect, test } from "vitest";
 import { InstallMode, KubeadmCluster, type KubeadmClusterArgs } from "../../../../components";
 import type { Backup } from "../../../../components/backup/files";
-import { refuseUnfit } from "../../../../components/cluster/backup";
+import { validateResolvedBackup } from "../../../../components/cluster/backup";
 import { newAuthority } from "../../../support/authority";
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { recordProgram } from "../../../support/pulumi/graph";
@@ -70,7 +70,7 @@ test.each(["s3", "sftp"] as const)(
 
 test("backups are not taken for keys that another resource turns out not to have", () => {
   const refused = (recipients: unknown) => () =>
-    refuseUnfit({ recipients: pulumi.output([]) }, { recipients } as Backup);
+    validateResolvedBackup({ recipients: pulumi.output([]) }, { recipients } as Backup);
   expect(refused(undefined)).toThrow("backup.recipients: came to nothing");
   expect(refused([`AGE-SECRET-KEY-1${"Q".repeat(58)}`])).toThrow("backup.recipients[0]: is a private key");
   expect(refused([`age1${"q".repeat(58)}`])).not.toThrow();

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { KubeadmCluster } from "../../../../components";
-import { judgeMembers } from "../../../../components/membership/change-guards";
+import { checkMembers } from "../../../../components/membership/change-guards";
 import { hostKey, otherHostKey, sshKey } from "../../../support/fixtures";
 import { recordProgram } from "../../../support/pulumi/graph";
 
@@ -20,7 +20,7 @@ const list = fc
   .map(([numbers, disks]) => numbers.map((i, at) => ({ name: `cp-${i}`, instance: `cp-${i}-${disks[at]}` })));
 
 const members = (controlPlanes) => ({ generation: "1", controlPlanes, etcd: [] });
-const accepts = (before, after) => judgeMembers(members(before), members(after), [], paths).problems.length === 0;
+const accepts = (before, after) => checkMembers(members(before), members(after), [], paths).problems.length === 0;
 const has = (machines, { instance }) => machines.some((each) => each.instance === instance);
 
 /** The edits that the guard accepts, as pairs of lists. A refused edit leaves the list as it was. */

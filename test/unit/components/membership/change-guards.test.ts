@@ -5,8 +5,8 @@ import { staticConfig } from "../../../support/fixtures";
 import { only, problems } from "../../../support/problems";
 
 const paths = { controlPlanes: "machines.controlPlanes", etcd: "machines.etcd" };
-const judgeMembers = (before, after, giveUp = []) => changes.judgeMembers(before, after, giveUp, paths);
-const judgeVersion = (before, after) => changes.judgeVersion(before, after, "cluster.kubernetesVersion");
+const judgeMembers = (before, after, giveUp = []) => changes.checkMembers(before, after, giveUp, paths);
+const judgeVersion = (before, after) => changes.checkVersion(before, after, "cluster.kubernetesVersion");
 
 /** Machines by name; `cp-1@7` is one at another address. */
 const list = (names: string): Member[] =>
@@ -124,7 +124,7 @@ describe("giveUp", () => {
 test("where clients reach the API never changes, however it is written", () => {
   const path = "cluster.loadBalancer.virtualAddress";
   const judged = (address: string, present = "[2001:db8::10]:6443") =>
-    changes.judgeEndpoint({ address: present }, { address }, path).problems;
+    changes.checkEndpoint({ address: present }, { address }, path).problems;
   expect([judged("[2001:DB8:0::10]:6443"), judged("API.example.com:6443", "api.example.com:6443")]).toEqual([[], []]);
   for (const other of ["[2001:db8::20]:6443", "[2001:db8::10]:443"])
     expect(judged(other)).toEqual([

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { renderStep } from "../../../../components/remote/render";
-import { fingerprint, noteChosen, secretFingerprint } from "../../../../components/util/fingerprint";
+import { fingerprint, registerGuessableSecret, secretFingerprint } from "../../../../components/util/fingerprint";
 import { quote } from "../../../../components/util/shell-words";
 import { shell } from "../../../support/shell/shell";
 
@@ -246,7 +246,7 @@ test("words are quoted only where a shell would see something in them", () => {
 
 test("a text in which somebody chose a word has another fingerprint, which is slow to guess by", () => {
   expect(secretFingerprint("login: geheim")).toBe(fingerprint("login: geheim"));
-  noteChosen("geheim");
+  registerGuessableSecret("geheim");
   const begun = process.cpuUsage().user;
   const slow = secretFingerprint("login: geheim");
   expect(process.cpuUsage().user - begun).toBeGreaterThan(10_000);

@@ -7,8 +7,8 @@ function mended(present: string, ready = false): string {
   const { stdout, stderr } = shell(
     `MANIFESTS=$there; echo '    - --etcd-servers=${present}' >"$there/kube-apiserver.yaml"
      kube_ready_at() { ${ready}; }
-     ${own("rollout/control-plane.sh", "mend_etcd_servers")}
-     mend_etcd_servers 10.0.0.11; cat "$there/kube-apiserver.yaml"`,
+     ${own("rollout/control-plane.sh", "repair_etcd_servers")}
+     repair_etcd_servers 10.0.0.11; cat "$there/kube-apiserver.yaml"`,
     { input: { "etcd-endpoints": "https://b:2379,https://c:2379\n" } },
   );
   expect(stderr).not.toContain("error");

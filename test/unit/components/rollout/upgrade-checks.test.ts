@@ -91,7 +91,7 @@ describe("an upgrade that was interrupted", () => {
   test("and is not wanted any more leaves no node without pods", () => {
     const taken = (before: string) =>
       bash(`kube_query() { echo true; }; drain_unmark() { echo "uncordon $1"; }
-        ${before}; upgrade_take_back cp-1; upgrade_take_back cp-1`).stdout;
+        ${before}; upgrade_revert cp-1; upgrade_revert cp-1`).stdout;
     expect(taken(': >"$UPGRADE_EMPTIED"')).toBe("uncordon cp-1\n");
     expect(taken(":")).toBe("");
   });

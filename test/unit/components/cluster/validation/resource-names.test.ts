@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from "vitest";
 import type { ClusterPlan } from "../../../../../components/cluster/validation/plan";
 import { clusterNames } from "../../../../../components/cluster/validation/resource-names";
 import { machineNames } from "../../../../../components/machines/aws/names";
-import { placedMachines } from "../../../../../components/machines/machine-lists";
+import { machinesWithPaths } from "../../../../../components/machines/machine-lists";
 import type { DerivedName } from "../../../../../components/machines/names";
 import { staticConfig } from "../../../../support/fixtures";
 import { only } from "../../../../support/problems";
@@ -75,7 +75,7 @@ test.each(stacks)("%s: what resources are called", async (file) => {
     return { ...given, ...config };
   });
   const { machines, cluster } = config ?? expect.fail("no configuration");
-  const names = placedMachines(machines, "").map(({ name }) => name);
+  const names = machinesWithPaths(machines, "").map(({ name }) => name);
   const resources = recorded.map(({ urn }) => urn.split("::"));
   const short = (types: string) => types.replace(/[^$]*:/g, "");
   expect(new Set(recorded.map(({ urn }) => urn)).size, "one is made twice").toBe(recorded.length);

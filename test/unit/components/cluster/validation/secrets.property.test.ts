@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { clusterSpec } from "../../../../../components/cluster/validation/cluster-spec";
-import { judgeEndpoint, judgeMembers } from "../../../../../components/membership/change-guards";
+import { checkEndpoint, checkMembers } from "../../../../../components/membership/change-guards";
 import { quote } from "../../../../../components/util/shell-words";
 import { readConfig } from "../../../../../stacks/program/config";
 import { hostKey, sshKey, staticConfig } from "../../../../support/fixtures";
@@ -82,8 +82,8 @@ test("no message of a guard contains a secret address", () => {
     });
     const giveUp = givenUp ? [`cp-1 ${address}`, `other ${address}`] : [];
     const judged = [
-      judgeMembers(members("a", wasSecret), members("b", !wasSecret), giveUp, { controlPlanes: "list", etcd: "etcd" }),
-      judgeEndpoint(
+      checkMembers(members("a", wasSecret), members("b", !wasSecret), giveUp, { controlPlanes: "list", etcd: "etcd" }),
+      checkEndpoint(
         { address: `${address}:1`, secret: wasSecret },
         { address: `${address}:2`, secret: !wasSecret },
         "at",

@@ -11,7 +11,7 @@ const limit = 10;
  * Asks the API by way of the first control plane that reaches it, for whoever does not: behind a bastion, an endpoint
  * is often for the cluster's own network alone. Undefined where none does.
  */
-export async function askApiThere(controlPlanes: Reached[]): Promise<Omit<ApiFacts, "endpoint"> | undefined> {
+export async function queryApiOverSsh(controlPlanes: Reached[]): Promise<Omit<ApiFacts, "endpoint"> | undefined> {
   const asked = controlPlanes.map(async ({ name, ssh }) => {
     const { stdout } = await onMachine(ssh, { text: script(["/readyz", ...stored]), limit });
     const [ready, ...rest] = answersOf(stdout);

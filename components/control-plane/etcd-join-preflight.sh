@@ -10,8 +10,8 @@ load shell/etcd/client shell/etcd/lock shell/etcd/lost shell/membership/allowlis
 # Voters that do not answer: of each its id and its name.
 ETCD_JOIN_UNREACHABLE=$INPUT/away
 
-# etcd_join_prepare NODE: returns when etcd can take its member. Voters that are away and in no list any more are removed, as
-# far as the quorum allows; one that is in the list has a minute to come back.
+# etcd_join_prepare NODE: returns when etcd can take its member. Voters that are away and in no list any more are
+# removed, as far as the quorum allows; one that is in the list has a minute to come back.
 etcd_join_prepare() {
   poll 90 "etcd to be able to take a member" etcd_join_has_slot "$1"
   etcd_lost_remove_of <"$ETCD_JOIN_UNREACHABLE"
@@ -30,8 +30,8 @@ etcd_join_has_slot() {
     { etcd_blame_unreachable "${blocked[@]}" && return 1; }
 }
 
-# etcd_join_despite_unreachable STAY: so many of those that are away stay voters; the others are removed first. The oldest that
-# answers tells what etcd allows.
+# etcd_join_despite_unreachable STAY: so many of those that are away stay voters; the others are removed first. The
+# oldest that answers tells what etcd allows.
 etcd_join_despite_unreachable() {
   local answering version
   answering=$(($(etcd_members | grep -c '|false$') - $(wc -l <"$ETCD_JOIN_UNREACHABLE")))

@@ -65,8 +65,8 @@ kill_api_server() {
   pods_ended kube-apiserver
 }
 
-# lock_external_etcd NODE: where etcd has machines of its own, nothing counts voters, and of control planes that leave at the
-# same time the last API server would go with the others. Who may not use the lock there goes without.
+# lock_external_etcd NODE: where etcd has machines of its own, nothing counts voters, and of control planes that leave
+# at the same time the last API server would go with the others. Who may not use the lock there goes without.
 lock_external_etcd() {
   local client=$INPUT/etcd part
   mkdir -p "$client"

@@ -3,9 +3,9 @@
 #
 #   join.sh NAME
 #
-# Input: see shell/etcd/member.sh. Guarantees: a member is left as it is; a machine without data never begins a cluster of
-# its own: it takes a slot that a living member has for it. One change of membership at a time in the whole cluster (a
-# lock in etcd), and none that the quorum does not allow.
+# Input: see shell/etcd/member.sh. Guarantees: a member is left as it is; a machine without data never begins a cluster
+# of its own: it takes a slot that a living member has for it. One change of membership at a time in the whole cluster
+# (a lock in etcd), and none that the quorum does not allow.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

@@ -8,8 +8,8 @@
 # (prune.sh).
 # Guarantees: the member is removed by the others, under the cluster's lock and only if etcd can spare its voter; where
 # the quorum does not allow it nothing is changed, and neither where there is none: this may be the last copy. Where the
-# whole cluster goes (mark-teardown.sh) nobody is asked. Of an etcd of another cluster, or a member that has another name by
-# now, nothing is touched.
+# whole cluster goes (mark-teardown.sh) nobody is asked. Of an etcd of another cluster, or a member that has another
+# name by now, nothing is touched.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

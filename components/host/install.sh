@@ -3,7 +3,8 @@
 #
 #   install.sh VERSION WAY…     VERSION of Kubernetes; WAY for the reader of a preview
 #
-# Input: see shell/software/install.sh; proxy.env where there is a proxy; leave-nodes where nodes are changed by somebody else.
+# Input: see shell/software/install.sh; proxy.env where there is a proxy; leave-nodes where nodes are changed by
+# somebody else.
 # Guarantees: nothing is installed that does not match its checksum, or is not signed by the pinned key; versions are
 # exact; what is in place is neither touched nor fetched. On a machine that is a node already nothing is changed: that
 # is its roll-out's. What another version of Kubernetes needs is brought beside what it runs with.

@@ -4,8 +4,8 @@
 #
 #   announce-teardown.sh NAMES     (for the reader of a preview)
 #
-# Input: see remote/listed.sh, and remote/ssh-bundle.ts with the step `dissolve`. An unreachable machine is skipped after
-# about 10 s. If the step fails on a reachable machine, this script fails.
+# Input: see remote/listed.sh, and remote/ssh-bundle.ts with the step `dissolve`. An unreachable machine is skipped
+# after about 10 s. If the step fails on a reachable machine, this script fails.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

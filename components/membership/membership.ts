@@ -38,8 +38,8 @@ const drainLimit = 300;
 const deadline = 4 * 3600;
 
 /**
- * Reconciles the cluster's Nodes with the lists: sets labels, taints and provider IDs, and removes the nodes that are no
- * longer listed. It runs after new nodes have joined, so that evicted pods can move there, and before Pulumi deletes
+ * Reconciles the cluster's Nodes with the lists: sets labels, taints and provider IDs, and removes the nodes that are
+ * no longer listed. It runs after new nodes have joined, so that evicted pods can move there, and before Pulumi deletes
  * any machine. docs/design.md has a diagram.
  */
 export class Membership extends pulumi.ComponentResource {
@@ -80,8 +80,8 @@ export class Membership extends pulumi.ComponentResource {
 }
 
 /**
- * Runs the removal on each control-plane node that is no longer listed. This is a delete command, because only the state
- * has the address and the host key of such a node.
+ * Runs the removal on each control-plane node that is no longer listed. This is a delete command, because only the
+ * state has the address and the host key of such a node.
  */
 function removeControlPlanes(
   name: string,

@@ -48,8 +48,8 @@ node_line() {
   awk -F'|' -v node="$1" '$1 == node' "$NODES"
 }
 
-# reconcile_node FILE: brings one Node in line, but for what the apply does. What is taken away goes before that, which notes
-# what came from here.
+# reconcile_node FILE: brings one Node in line, but for what the apply does. What is taken away goes before that, which
+# notes what came from here.
 reconcile_node() {
   local file=$1 node line settled taints labels leaving there new_taints new_labels
   node=$(basename "$file" .yaml)
@@ -74,7 +74,8 @@ reconcile_node() {
   managed_add "$node" "$new_taints" "$new_labels"
 }
 
-# reconcile_taints NODE FORMER WANTED THERE: lists of KEY=VALUE:EFFECT. The new ones come first: no pod slips in between.
+# reconcile_taints NODE FORMER WANTED THERE: lists of KEY=VALUE:EFFECT. The new ones come first: no pod slips in
+# between.
 reconcile_taints() {
   local node=$1 taint
   for taint in ${3//,/ }; do
@@ -102,8 +103,8 @@ untaint() {
   ! grep -qxF -- "$2" <<<"$there" || kube taint node "$1" "$2-"
 }
 
-# reconcile_labels NODE FORMER WANTED: takes off those that came from here and are not wanted any more. The apply does not
-# where the kubelet registered with them, and so owns them, too.
+# reconcile_labels NODE FORMER WANTED: takes off those that came from here and are not wanted any more. The apply does
+# not where the kubelet registered with them, and so owns them, too.
 reconcile_labels() {
   local node=$1 label gone=()
   for label in ${2//,/ }; do

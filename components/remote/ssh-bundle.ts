@@ -22,8 +22,8 @@ export interface BundledStep {
 }
 
 /**
- * What a script of this machine (local-step.ts) needs to have steps run on others by ssh(1): `machines`, their names; for
- * each a folder of its name with what ssh(1) needs, and what the machine's shell is to run, by the step's name; and
+ * What a script of this machine (local-step.ts) needs to have steps run on others by ssh(1): `machines`, their names;
+ * for each a folder of its name with what ssh(1) needs, and what the machine's shell is to run, by the step's name; and
  * `<step>.step`, which that reads.
  */
 export function sshBundle(machines: MachineArgs[], steps: Record<string, BundledStep>): pulumi.Output<Files> {

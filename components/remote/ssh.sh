@@ -50,8 +50,8 @@ ssh_step() {
   return "$status"
 }
 
-# ssh_is_unreachable STATUS: whether that of a connection says that the machine cannot be reached, or is not there any more:
-# ssh's own failure, or the limit.
+# ssh_is_unreachable STATUS: whether that of a connection says that the machine cannot be reached, or is not there any
+# more: ssh's own failure, or the limit.
 ssh_is_unreachable() {
   case $1 in 255 | 124 | 137) ;; *) return 1 ;; esac
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The first roll-out of a node that others made (cli/adopt/mark.sh): it changes nothing that runs, and says what would be
-# otherwise, had it been made here. Sourced, never run.
+# The first roll-out of a node that others made (cli/adopt/mark.sh): it changes nothing that runs, and says what would
+# be otherwise, had it been made here. Sourced, never run.
 load shell/kube/node shell/kube/applied-config rollout/rollout
 
 # adopted_reconcile NODE ADDRESS PART…: takes what is there for what is configured.

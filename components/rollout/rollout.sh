@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # How a living node is changed: compare, guard, back up, apply, verify or roll back. Sourced, never run.
 #
-# What can change are parts, each a library of this room with the functions
+# What can change are parts, each a library of this folder with the functions
 #   PART_render NODE             writes what is configured, as it would be written today, and fails where it cannot be
 #   PART_differs NODE ADDRESS    whether what is there is not that; prints what
 #   PART_apply NODE ADDRESS      puts it in place, having kept what was there (rollback.sh), and fails where it does not

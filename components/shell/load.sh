@@ -138,10 +138,10 @@ attempt() {
   set -e
 }
 
-# save_original PATH: before the first file of ours comes there, keeps what is there at its own path below $STATE/before,
-# or notes that nothing is (PATH.absent, and the same for a directory that is made for it), for whoever puts it back
-# (original-files.sh). What a reset takes away whoever wrote it needs no note. This runs hundreds of times: it starts no program
-# where there is nothing new to note.
+# save_original PATH: before the first file of ours comes there, keeps what is there at its own path below
+# $STATE/before, or notes that nothing is (PATH.absent, and the same for a directory that is made for it), for whoever
+# puts it back (original-files.sh). What a reset takes away whoever wrote it needs no note. This runs hundreds of times:
+# it starts no program where there is nothing new to note.
 save_original() {
   local kept=$STATE/before$1 directory=${1%/*}
   [ -d "$STATE/before" ] || init_originals
@@ -178,8 +178,8 @@ init_originals() {
     fail "could not write to $STATE on $(hostname)" "" "df and mount there tell whether it is full or read-only"
 }
 
-# write_atomic SOURCE TARGET MODE: puts a file in place with its mode from the first byte, and atomically. On the way it is
-# hidden: the kubelet reads whatever is among the manifests, but for that.
+# write_atomic SOURCE TARGET MODE: puts a file in place with its mode from the first byte, and atomically. On the way it
+# is hidden: the kubelet reads whatever is among the manifests, but for that.
 write_atomic() {
   local directory new
   save_original "$2"
@@ -198,8 +198,8 @@ is_in_place() {
   [ -f "$2" ] && cmp -s "$1" "$2" && [ "$(stat -c %a "$2")" = "${3#0}" ]
 }
 
-# write_if_changed SOURCE TARGET [MODE]: the same where TARGET is another file. Returns 0 when that changed something, 1 when it
-# was so already.
+# write_if_changed SOURCE TARGET [MODE]: the same where TARGET is another file. Returns 0 when that changed something, 1
+# when it was so already.
 write_if_changed() {
   ! is_in_place "$1" "$2" "${3:-0644}" || return 1
   write_atomic "$1" "$2" "${3:-0644}"

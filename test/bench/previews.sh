@@ -34,7 +34,9 @@ aside_init() {
 empty_up() {
   local project=$files/empty module
   mkdir -p "$project/node_modules/"{@pulumi,@types}
-  for module in @pulumi/pulumi @types/node typescript; do ln -s "$ROOT/node_modules/$module" "$project/node_modules/$module"; done
+  for module in @pulumi/pulumi @types/node typescript; do
+    ln -s "$ROOT/node_modules/$module" "$project/node_modules/$module"
+  done
   printf '%s\n' 'name: empty' 'runtime: nodejs' >"$project/Pulumi.yaml"
   echo '{ "main": "index.ts" }' >"$project/package.json"
   echo '{ "compilerOptions": { "strict": true, "target": "es2020", "module": "commonjs" }, "files": ["index.ts"] }' \

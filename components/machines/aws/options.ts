@@ -204,7 +204,7 @@ export interface MadeMachines {
 /** What a machine is there for; each has its security group and its instance profile. */
 export type AwsRole = "control-plane" | "etcd" | "worker" | "load-balancer";
 
-/** The defaults that more than one room asks for. */
+/** The defaults that several modules use. */
 export const awsDefaults = {
   cidr: "10.0.0.0/16",
   image: AwsImage.Ubuntu2404,

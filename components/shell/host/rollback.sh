@@ -75,7 +75,9 @@ rollback_adopt() {
   [ -d "$former" ] || return 0
   for name in $(cd "$former" && ls); do
     case $name in
-      config.yaml | kubeadm-flags.env) write_if_changed "$former/$name" "$ROLLBACK/var/lib/kubelet/$name" 0600 || true ;;
+      config.yaml | kubeadm-flags.env)
+        write_if_changed "$former/$name" "$ROLLBACK/var/lib/kubelet/$name" 0600 || true
+        ;;
       *) write_if_changed "$former/$name" "$ROLLBACK$MANIFESTS/$name" 0600 || true ;;
     esac
   done

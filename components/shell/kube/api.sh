@@ -27,13 +27,14 @@ kube_apply() {
   kube apply --server-side --force-conflicts --validate=false "$@"
 }
 
-# kube_retry WORD…: a kubectl command that can be repeated; no answer is not a refusal, and what is refused for long ends
-# the step.
+# kube_retry WORD…: a kubectl command that can be repeated; no answer is not a refusal, and what is refused for long
+# ends the step.
 kube_retry() {
   poll 120 "the API server to take 'kubectl $1 $2 ${3:-}'" kube "$@"
 }
 
-# kube_query WORD…: prints what a kubectl command prints. An API server that does not answer has said nothing of anything.
+# kube_query WORD…: prints what a kubectl command prints. An API server that does not answer has said nothing of
+# anything.
 kube_query() {
   poll 120 "the API server to answer 'kubectl $1 $2 ${3:-}'" kube_answered "$@"
   cat "$INPUT/answer"

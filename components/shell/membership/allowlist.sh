@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Which machines are to be in the cluster, and which were: the list that write-allowlist.sh has told it. Sourced, never run.
+# Which machines are to be in the cluster, and which were: the list that write-allowlist.sh has told it. Sourced,
+# never run.
 load shell/kube/api
 
 ALLOWLIST_CONFIGMAP=kubeadm-ha-nodes

@@ -43,8 +43,8 @@ removal_keeps_quorum() {
   fi
 }
 
-# removal_check_quorum NODE: fails where etcd cannot spare it, before a pod is moved. Others may leave at the same time; so it is
-# asked again under the lock.
+# removal_check_quorum NODE: fails where etcd cannot spare it, before a pod is moved. Others may leave at the same time;
+# so it is asked again under the lock.
 removal_check_quorum() {
   local id
   id=$(etcd_member_id "$1")
@@ -59,8 +59,8 @@ removal_guard() {
   etcd_quorum_await 300 "an etcd that can spare $1" removal_keeps_quorum "$2"
 }
 
-# removal_etcd_member NODE ID [COMMAND…]: has its member removed, in its turn and as soon as etcd can spare it; COMMAND is
-# run right before.
+# removal_etcd_member NODE ID [COMMAND…]: has its member removed, in its turn and as soon as etcd can spare it; COMMAND
+# is run right before.
 removal_etcd_member() {
   local node=$1 id=$2
   shift 2
@@ -71,8 +71,8 @@ removal_etcd_member() {
   etcd_release
 }
 
-# removal_delete_node NODE [HOSTNAME]: the Node, and the leases that have its name; its API server's has that of the host.
-# Whoever has put a finalizer there has its own time.
+# removal_delete_node NODE [HOSTNAME]: the Node, and the leases that have its name; its API server's has that of the
+# host. Whoever has put a finalizer there has its own time.
 removal_delete_node() {
   kube_retry delete node "$1" --ignore-not-found --wait=false
   kube_retry -n kube-node-lease delete lease "$1" --ignore-not-found

@@ -39,8 +39,8 @@ teardown_or() {
   attempt "$@"
   abort_check=""
   [ "$attempted" != 0 ] && ! teardown_in_etcd || return 0
-  [ ! -f "$TEARDOWN_FILE" ] || say "note: the whole cluster was to go, and that was over a quarter of an hour ago; if it" \
-    "still is, 'date +%s >$TEARDOWN_FILE' on $(hostname), then 'pulumi destroy'"
+  [ ! -f "$TEARDOWN_FILE" ] || say "note: the whole cluster was to go, and that was over a quarter of an hour ago;" \
+    "if it still is, 'date +%s >$TEARDOWN_FILE' on $(hostname), then 'pulumi destroy'"
   exit "$attempted"
 }
 

@@ -3,9 +3,9 @@
 # once. Sourced, never run. Its etcd member and its Node are gone already, or the whole cluster goes.
 # Input: pki/ca.crt, the CA of the cluster that it has left; etcd-data-dir, where a control plane had etcd's data (asked
 # only where no manifest tells any more).
-# Guarantees: only what came from here or from Kubernetes goes, and what it took the place of comes back (original-files.sh).
-# Either function can be interrupted anywhere and run again, needs neither kubeadm nor a containerd that answers, and
-# waits for nothing without a limit. A machine of another cluster is refused unchanged.
+# Guarantees: only what came from here or from Kubernetes goes, and what it took the place of comes back
+# (original-files.sh). Either function can be interrupted anywhere and run again, needs neither kubeadm nor a containerd
+# that answers, and waits for nothing without a limit. A machine of another cluster is refused unchanged.
 load shell/host/original-files shell/kube/node shell/etcd/member shell/kube/approver shell/backup/schedule
 load shell/reset/pods shell/reset/network shell/reset/software
 

@@ -173,8 +173,8 @@ software_ensure() {
   software_check "$1"
 }
 
-# software_match_cluster VERSION: what the cluster has, where the machine that joins it has another. What is configured beyond
-# that comes with the roll-out.
+# software_match_cluster VERSION: what the cluster has, where the machine that joins it has another. What is configured
+# beyond that comes with the roll-out.
 software_match_cluster() {
   [ "$(software_version)" != "$1" ] || return 0
   [ "$INSTALL_MODE" != bundle ] || fail "the cluster has Kubernetes $1, and the bundle $(software_version)" \

@@ -1,63 +1,34 @@
-import type { Socket } from "node:dgram";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { type Any, Lab } from "../support/cluster/lab";
 import { poll } from "../support/process";
 import { readyNodes } from "./cluster/kubernetes";
-import { firewallCommands, refusedUp } from "./first-run/refusal";
-import { provideMachines } from "./static-up/machines";
-import { VirtualMachine } from "./vm/machine";
-import { serveTime } from "./vm/ntp";
+import { useClusterWithVm } from "./vm/cluster";
+import type { VirtualMachine } from "./vm/machine";
 
 // A Debian 13 virtual machine joins a cluster of containers as a worker. Unlike a container, it has its own kernel,
 // modules, swap, clock and boot.
 
 const lab = new Lab("vm");
 let vm: VirtualMachine;
-let ntp: Socket;
 
-const setWorkers = (machines: Any[]) => lab.configure({ machines: { workerPools: [{ name: "general", machines }] } });
 const swap = () => vm.on("swapon --show=NAME --noheadings");
 const modules = () => vm.on("lsmod | awk '$1 ~ /^(br_netfilter|overlay|vxlan)$/ { print $1 }' | sort | xargs");
 const verified = "pod traffic and cluster DNS work on 4 nodes";
 
+useClusterWithVm(lab, (started) => {
+  vm = started;
+});
+
+// The fixes that the errors in vm-preflight.test.ts ask for.
 beforeAll(async () => {
-  await lab.begin();
-  const { gateway } = lab;
-  vm = new VirtualMachine(lab, "vm-1", lab.another("vm-1", 41).address, gateway);
-  await provideMachines(lab, []);
-  await lab.up();
-  ntp = await serveTime(gateway);
-  await vm.start();
-  setWorkers([vm.listed]);
-});
-afterAll(async () => {
-  ntp?.close();
-  await vm?.end();
-  await lab.end();
-});
-
-describe("before anything is installed, the machine is refused", () => {
-  test("if firewalld has the ports open but does not forward pod traffic, with the commands that fix it", async () => {
-    expect(await swap()).toBe("/swapfile\n");
-    await vm.on("firewall-cmd --permanent --add-port=10250/tcp --add-port=8472/udp; firewall-cmd --reload");
-    const commands = firewallCommands(await refusedUp(lab), "vm-1");
-    expect(commands).toEqual([
-      "firewall-cmd --permanent --zone=trusted --add-source=10.244.0.0/16",
-      "firewall-cmd --reload",
-    ]);
-    await vm.on(commands.join("\n"));
-  });
-
-  test("if it has no time service", async () => {
-    expect(await refusedUp(lab)).toMatch(/error: .*clock of vm-1/);
-    await vm.on("systemctl enable --now systemd-timesyncd");
-  });
-
-  test("if its kernel cannot load br_netfilter", async () => {
-    await vm.on("echo 'install br_netfilter /bin/false' >/etc/modprobe.d/missing.conf");
-    expect(await refusedUp(lab)).toMatch(/error: .* vm-1 cannot load br_netfilter/);
-    await vm.on("rm /etc/modprobe.d/missing.conf; test ! -e /usr/local/bin/kubelet");
-  });
+  expect(await swap()).toBe("/swapfile\n");
+  await vm.on(
+    `firewall-cmd --permanent --add-port=10250/tcp --add-port=8472/udp
+    firewall-cmd --permanent --zone=trusted --add-source=10.244.0.0/16
+    firewall-cmd --reload
+    systemctl enable --now systemd-timesyncd`,
+    300,
+  );
 });
 
 describe("as a worker", () => {
@@ -92,7 +63,7 @@ describe("as a worker", () => {
   });
 
   test("removal deletes its Node and resets it, and leaves its firewall alone", async () => {
-    setWorkers([]);
+    lab.configure({ machines: { workerPools: [{ name: "general", machines: [] }] } });
     await lab.up();
     expect((await lab.get("nodes")).items.map(({ metadata }: Any) => metadata.name)).toEqual(lab.controlPlanes);
     const left = `pgrep -l 'kubelet|flanneld|containerd' || true

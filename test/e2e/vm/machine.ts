@@ -40,9 +40,9 @@ export class VirtualMachine {
     const attach = join(this.directory, "attach");
     writeFileSync(attach, `#!/bin/sh\nexec ip link set "$1" master ${bridge} up\n`, { mode: 0o755 });
     const options = {
-      // Under emulation, vector instructions are slower than the plain code that they replace. Nehalem has no AVX.
-      ...(hasKvm() ? { accel: "kvm", cpu: "host" } : { accel: "tcg,thread=multi", cpu: "Nehalem" }),
-      smp: "2",
+      // Under emulation, vector instructions are slower than plain code, and Nehalem has no AVX. With two emulated CPUs,
+      // the kernel can panic with "Oops: int3" while it patches its own code.
+      ...(hasKvm() ? { accel: "kvm", cpu: "host", smp: "2" } : { accel: "tcg", cpu: "Nehalem", smp: "1" }),
       m: "3072",
       kernel: join(image, "vmlinuz"),
       initrd: join(image, "initrd.img"),

@@ -1,0 +1,27 @@
+import type { Socket } from "node:dgram";
+import { afterAll, beforeAll } from "vitest";
+import type { Lab } from "../../support/cluster/lab";
+import { provideMachines } from "../static-up/machines";
+import { VirtualMachine } from "./machine";
+import { serveTime } from "./ntp";
+
+/** For the tests of a file: creates a cluster, and boots a VM that is listed as its worker but has not joined. */
+export function useClusterWithVm(lab: Lab, started: (vm: VirtualMachine) => void): void {
+  let vm: VirtualMachine;
+  let ntp: Socket;
+  beforeAll(async () => {
+    await lab.begin();
+    vm = new VirtualMachine(lab, "vm-1", lab.another("vm-1", 41).address, lab.gateway);
+    await provideMachines(lab, []);
+    await lab.up();
+    ntp = await serveTime(lab.gateway);
+    await vm.start();
+    lab.configure({ machines: { workerPools: [{ name: "general", machines: [vm.listed] }] } });
+    started(vm);
+  });
+  afterAll(async () => {
+    ntp?.close();
+    await vm?.end();
+    await lab.end();
+  });
+}

@@ -60,6 +60,7 @@ export default defineConfig({
         test: {
           name: "e2e",
           include: ["test/e2e/*.test.ts"],
+          globalSetup: "./test/support/compiled.ts",
           // Two clusters at once compete for the CPUs, which is slower than one after the other.
           fileParallelism: false,
           // A rollout updates one control-plane node at a time.

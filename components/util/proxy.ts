@@ -1,4 +1,3 @@
-import { z } from "zod";
 import { isHttpAddress } from "./addresses";
 import { checks, type Problem } from "./problems";
 import { quote } from "./shell-words";
@@ -80,10 +79,3 @@ function proxyVariables({ http, https, noProxy = [] }: ProxyOptions): [string, s
   ];
   return all.filter((pair): pair is [string, string] => pair[1] !== undefined);
 }
-
-/** ProxyOptions (proxy.ts), as a configuration has them. */
-export const proxySchema = z.strictObject({
-  http: z.string().optional(),
-  https: z.string().optional(),
-  noProxy: z.array(z.string()).optional(),
-});

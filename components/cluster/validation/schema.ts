@@ -5,7 +5,7 @@ import { AutoCompactionMode } from "../../kubeadm/etcd-options";
 import { CloudProvider, HostPathType, PatchType } from "../../kubeadm/options";
 import { loadBalancerSchema } from "../../load-balancer/schema";
 import { Cni } from "../../network/network";
-import { proxySchema } from "../../util/proxy";
+import { proxySchema } from "../../util/proxy-schema";
 import { securitySchema } from "./security-schema";
 
 const text = z.string();

@@ -5,7 +5,6 @@ load load-balancer/service
 # Guarantees that HAProxy is installed and accepts the new configuration.
 haproxy_prepare() {
   if ! { command -v haproxy && command -v socat; } >/dev/null; then packages_install haproxy socat; fi
-  haproxy_refuse_other_ca
   service_allow haproxy_connect_any "HAProxy from port 6443"
   service_configure haproxy "$INPUT/ca.crt" /etc/haproxy/kubernetes-ca.crt
   logged load-balancer haproxy -c -f "$INPUT/haproxy.cfg" ||

@@ -51,6 +51,8 @@ main() {
   instance_refuse_other_role "a load balancer" member "a node of a cluster" etcd "a member of an external etcd"
   refuse_taken "$kind"
   refuse_used "$kind"
+  # A refused component must not become the owner, or the real owner's removal would leave the machine alone.
+  [ "$kind" != haproxy ] || haproxy_refuse_other_ca
   [ -e "$SERVICE_OWNER" ] || firewall_require 6443/tcp
   write_if_changed "$INPUT/owner" "$SERVICE_OWNER" || true
   # Their packages start them.

@@ -78,3 +78,28 @@ test("one that an earlier version made leaves no configuration of ours, and what
     "/etc/haproxy/errors/400.http 644 of the package|",
   ]);
 });
+
+test("a component whose CA is refused does not become the owner, so the real owner can still stop HAProxy", () => {
+  const there = new Elsewhere({
+    haproxy: ":",
+    ss: ":",
+    socat: "echo '3 control-planes 1 cp-1 10.0.0.11 2'",
+    curl: "exit 60",
+  });
+  const owner = (component: string) => `lb-1\n${instance}\n${component}\n`;
+  there.write("/var/lib/kubeadm-ha/load-balancer", owner("urn:prod-lb-1"));
+  there.write("/etc/haproxy/kubernetes-ca.crt", "the cluster's CA\n");
+  there.write(dropIn("haproxy"), "ours\n");
+  const input = {
+    owner: owner("urn:renamed-lb-1"),
+    "ca.crt": "a new CA\n",
+    "instance-id": instance,
+    "no-time-sync": "",
+  };
+  for (const [file, text] of Object.entries(input)) there.input(file, text);
+  expect(there.step("load-balancer/load-balancer.sh", ["haproxy", "cp-1"]).stderr).toContain("another CA");
+
+  there.input("component", "urn:prod-lb-1\n");
+  expect(there.step("load-balancer/leave.sh", ["lb-1"]).status).toBe(0);
+  expect(there.read("calls")).toContain("systemctl disable --now haproxy\n");
+});

@@ -11,10 +11,11 @@ export function useClusterWithVm(lab: Lab, started: (vm: VirtualMachine) => void
   let ntp: Socket;
   beforeAll(async () => {
     await lab.begin();
-    vm = new VirtualMachine(lab, "vm-1", lab.another("vm-1", 41).address, lab.gateway);
+    const { gateway } = lab;
+    vm = new VirtualMachine(lab, "vm-1", lab.another("vm-1", 41).address, gateway);
     await provideMachines(lab, []);
     await lab.up();
-    ntp = await serveTime(lab.gateway);
+    ntp = await serveTime(gateway);
     await vm.start();
     lab.configure({ machines: { workerPools: [{ name: "general", machines: [vm.listed] }] } });
     started(vm);

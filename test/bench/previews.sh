@@ -39,7 +39,7 @@ empty_up() {
   done
   printf '%s\n' 'name: empty' 'runtime: nodejs' >"$project/Pulumi.yaml"
   echo '{ "main": "index.ts" }' >"$project/package.json"
-  echo '{ "compilerOptions": { "strict": true, "target": "es2020", "module": "commonjs" }, "files": ["index.ts"] }' \
+  echo '{ "compilerOptions": { "strict": true, "target": "es2020", "module": "commonjs", "moduleResolution": "node" } }' \
     >"$project/tsconfig.json"
   echo 'import * as pulumi from "@pulumi/pulumi";' >"$project/index.ts"
   aside_init "$project" empty

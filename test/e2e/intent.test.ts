@@ -69,7 +69,8 @@ test("nothing is touched when the component is renamed without an alias, and the
   await leavesEverythingUntouched(async () => {
     // The new component has a new CA, which the machines refuse.
     await expect(library.up({ ...cluster(), name: "renamed" })).rejects.toThrow(/another (cluster|CA)/);
-    expect(await library.up(cluster())).toContain("still listed");
+    // The refusal may come before the new component has registered any removal.
+    expect(await library.up(cluster())).toContain("renamed-pki-ca deleted");
   });
 });
 

@@ -1,4 +1,4 @@
-import { type VersionStep, versionIn, versionStep } from "../../components/util/versions";
+import { type VersionStep, versionPattern, versionStep } from "../../components/util/versions";
 import { type ActionName, actions } from "./actions";
 import { type Api, apiOf } from "./api";
 import { type Loss, lossesOf } from "./effects";
@@ -138,8 +138,8 @@ const versionKey = "kubernetesVersion";
  * has its new version as soon as a run has begun, and a machine once its roll-out is through.
  */
 function versionsOf(component: Component | undefined, steps: Step[]): ClusterPlan["version"] {
-  const [configured, after] = [component?.before, component?.after].map((state) =>
-    versionIn(`${state?.inputs[versionKey]}`),
+  const [configured, after] = [component?.before, component?.after].map(
+    (state) => versionPattern.exec(`${state?.inputs[versionKey]}`)?.[0],
   );
   const reached = steps.flatMap(({ before }) => versionOf(before) ?? []);
   const before = reached.length > 0 ? reached.find((version) => version !== after) : configured;

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { userError } from "../util/errors";
 import { quote } from "../util/shell-words";
 import { renderStep } from "./render";
+import { onlyUsed } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 
 /** One thing to be done on the machine that Pulumi runs on. */
@@ -45,6 +46,7 @@ export function localStep(name: string, args: LocalStepArgs, opts: pulumi.Custom
   const sources = shellSources(script);
   const label = `# ${script} ${sourcesFingerprint(sources)}`;
   const command = (words: string[]) => ["bash -s --", ...words.map(quote), label].join(" ");
+  const transformations = [...(opts.transformations ?? []), onlyUsed];
   return new local.Command(
     name,
     {
@@ -59,6 +61,6 @@ export function localStep(name: string, args: LocalStepArgs, opts: pulumi.Custom
     },
     // Only where there is something to delete: whatever uses what such a step prints, as a provider does a kubeconfig,
     // would be deleted before it, with all that the provider has made.
-    { deleteBeforeReplace: args.delete !== undefined, ...opts, hideDiffs: ["stdin"] },
+    { deleteBeforeReplace: args.delete !== undefined, ...opts, hideDiffs: ["stdin"], transformations },
   );
 }

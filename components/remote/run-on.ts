@@ -114,7 +114,7 @@ export function printed({ stdout }: Pick<Step, "stdout">, beginning: string): pu
  * Leaves out the properties of a Command that a step does not set. The SDK makes several Outputs for each of them, and
  * there are thousands of steps where there are hundreds of machines.
  */
-const onlyUsed: pulumi.ResourceTransformation = ({ props, opts }) => ({
+export const onlyUsed: pulumi.ResourceTransformation = ({ props, opts }) => ({
   props: Object.fromEntries(Object.entries(props).filter(([key, value]) => value !== undefined || key === "stdout")),
   opts,
 });

@@ -1,10 +1,9 @@
 import { registryDirectory } from "./registries";
 
-/** What containerd's configuration depends on. */
 export interface ContainerdValues {
-  /** The image of the pod sandbox; the one that kubeadm's version names. */
+  /** The pod sandbox (pause) image. It must be the image that this version of kubeadm expects. */
   sandboxImage: string;
-  /** Set where the machine lacks CAP_SYS_RESOURCE and may not lower a process's OOM score. */
+  /** For a machine without CAP_SYS_RESOURCE, which may not lower the OOM score of a process. */
   restrictOomScoreAdj: boolean;
 }
 
@@ -27,8 +26,8 @@ export function containerdConfig(values: ContainerdValues): string {
 }
 
 /**
- * The same for containerd 1 (schema version 2), which distributions still have. Some of them look for CNI plugins
- * elsewhere.
+ * The configuration of containerd 1 (schema version 2), which some distributions still ship. It sets the CNI directory,
+ * because some of these packages have a different default.
  */
 export function containerd1Config(values: ContainerdValues): string {
   const cri = "plugins.'io.containerd.grpc.v1.cri'";

@@ -5,70 +5,48 @@ import { isIp } from "../util/addresses";
 import { withOldType } from "../util/aliases";
 import { type ProxyOptions, proxyFiles } from "../util/proxy";
 
-/** What a machine is prepared for: a node of the cluster, or etcd and nothing else. */
+/** Whether a machine becomes a Kubernetes node or a member of an external etcd. */
 export const HostRole = { Node: "node", Etcd: "etcd" } as const;
 export type HostRole = (typeof HostRole)[keyof typeof HostRole];
 
-/** The arguments of {@link Host}. */
 export interface HostArgs {
-  /** The machine. */
   machine: MachineArgs;
-  /**
-   * What it is prepared for.
-   * @default HostRole.Node
-   */
+  /** @default HostRole.Node */
   role?: HostRole;
   /**
-   * How software comes to it: `bundle`, `packages`, `archive` or `preinstalled`. With packages and archive a time
-   * service may be installed; preinstalled leaves swap to the machine's owner.
+   * The install mode: `bundle`, `packages`, `archive` or `preinstalled`. With `packages` and `archive`, a missing time
+   * synchronization service is installed. With `preinstalled`, swap is checked but not disabled.
    */
   way: string;
-  /**
-   * The proxies by which it reaches its distribution's packages.
-   * @default none
-   */
+  /** The proxies for the distribution's package repositories. */
   proxy?: ProxyOptions;
   /**
-   * Whether to wait until its clock is synchronised, and to refuse a clock that nothing synchronises.
+   * Whether to wait for the clock to be synchronized, and to fail if no service synchronizes it.
    * @default true
    */
   timeSync?: boolean;
-  /**
-   * Whether swap may be on where the machine is a container, which has its host's.
-   * @default false
-   */
+  /** Allows swap if the machine is a container, which shares the swap of its host. */
   swapInContainers?: boolean;
   /**
-   * Whether SELinux may be set to permissive for good; false refuses a machine where it enforces.
-   * @default nobody looks
+   * What to do if SELinux is enforcing: true sets it to permissive permanently, and false fails. If unset, SELinux is
+   * not checked.
    */
   selinuxPermissive?: boolean;
-  /**
-   * A name that it has to find an address for: what the cluster is reached by.
-   * @default none
-   */
+  /** The DNS name of the API endpoint. The machine must be able to resolve it. */
   looksUp?: pulumi.Input<string>;
-  /**
-   * What the machine's role needs of its network.
-   * @default nothing is checked
-   */
+  /** If unset, the machine's firewall and addresses are not checked. */
   network?: HostNetwork;
 }
 
-/** What a machine's network has to allow before it joins. Its cluster addresses are checked too. */
+/** The traffic that a machine's firewall must allow before the machine joins. Its addresses are checked too. */
 export interface HostNetwork {
-  /** The ports that its firewall has to accept, such as `6443/tcp`. */
+  /** The ports that must be open, such as `6443/tcp`. */
   ports: string[];
-  /**
-   * The pod CIDRs of flannel, which needs br_netfilter and a firewall that forwards them.
-   * @default flannel does not run there
-   */
+  /** The pod CIDRs, if flannel runs on the machine. flannel needs br_netfilter and a firewall that forwards them. */
   flannelCidrs?: string;
 }
 
-/**
- * The operating system of a machine, as its role needs it. Knows nothing of a cluster, nor of a version of Kubernetes.
- */
+/** Prepares the operating system of a machine for its role. Independent of the cluster and the Kubernetes version. */
 export class Host extends pulumi.ComponentResource {
   constructor(name: string, args: HostArgs, opts?: pulumi.ComponentResourceOptions) {
     const { machine, role = HostRole.Node, way } = args;
@@ -94,7 +72,7 @@ export class Host extends pulumi.ComponentResource {
   }
 }
 
-/** A node that others reach by IPv6 forwards it; one alone that has it for SSH does not. */
+/** A node forwards IPv6 only if it has an IPv6 address inside the cluster. An address only for SSH does not count. */
 function hostInput(args: HostArgs, role: HostRole): pulumi.Input<Record<string, string>> {
   const { machine, looksUp } = args;
   if (role !== HostRole.Node) return hostFiles(args);
@@ -110,7 +88,7 @@ function networkFiles(
   { ports, flannelCidrs }: HostNetwork,
 ): pulumi.Output<Record<string, string>> {
   return pulumi.all([clusterAddress(machine), machine.secondAddress]).apply((all): Record<string, string> => {
-    // etcd behind a DNS name listens on every address.
+    // An etcd member whose address is a DNS name listens on all addresses, so there is nothing to check.
     const addresses = all.filter((address) => address !== undefined && isIp(address));
     return {
       ports: ports.join(" "),

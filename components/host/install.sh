@@ -1,33 +1,37 @@
 #!/usr/bin/env bash
-# Brings the software of a node to this machine: container runtime, kubelet, kubeadm, images.
+# Installs the node software on this machine: container runtime, kubelet, kubeadm and images.
 #
-#   install.sh VERSION WAY…     VERSION of Kubernetes; WAY for the reader of a preview
+#   install.sh VERSION WAY…
 #
-# Input: see shell/software/install.sh; proxy.env where there is a proxy; leave-nodes where nodes are changed by
-# somebody else.
-# Guarantees: nothing is installed that does not match its checksum, or is not signed by the pinned key; versions are
-# exact; what is in place is neither touched nor fetched. On a machine that is a node already nothing is changed: that
-# is its roll-out's. What another version of Kubernetes needs is brought beside what it runs with.
+# VERSION is the Kubernetes version. WAY is the install mode with its arguments; it is only passed so that previews show
+# it.
+# Input: see shell/software/install.sh; proxy.env, if a proxy is configured; leave-nodes, if a different tool creates
+# and updates the nodes (KubeadmHosts).
+# Guarantees: only software that matches its checksum or is signed by the pinned key is installed, in the exact version.
+# Software that is already installed is not downloaded again. On an existing node, new software is only downloaded; the
+# rollout installs it.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/software/install shell/etcd/client shell/etcd/lock
 
-# Is there where a machine got its software from here, and somebody else is to make a node of it.
+# Exists if this script installed the software, but a different tool turns the machine into a node.
 FOR_OTHERS=$STATE/for-others
 
-# A machine that had its software from here has a note of it, also where its join was interrupted.
+# Fails on a node of a cluster that kubeadm-ha did not create. A machine whose join was interrupted passes, because this
+# script's earlier run left $CONTAINERD_STARTED.
 refuse_others() {
   [ -f "${PKI%/*}/kubelet.conf" ] && [ "$INSTALL_MODE" != preinstalled ] || return 0
   [ ! -f "$CONTAINERD_STARTED" ] || [ -f "$FOR_OTHERS" ] || return 0
-  fail "$(hostname) is in a cluster that kubeadm-ha did not make" "a machine in none" \
-    "'kubeadm-ha adopt' takes such a cluster over; 'kubeadm reset' takes the machine out of it"
+  fail "$(hostname) belongs to a cluster that kubeadm-ha did not create" "a machine that is not part of a cluster" \
+    "run 'kubeadm-ha adopt' to manage that cluster, or run 'kubeadm reset' on the machine to remove it from the cluster"
 }
 
-# prefetch VERSION: one member of etcd after the other. Images keep a disk busy for half a minute; as long as a majority
-# writes its log at once, clients notice nothing of it. One that is down, as an interrupted run may leave it, keeps no
-# lock, and is not part of that majority.
+# prefetch VERSION: downloads new software, on one etcd member at a time. Pulling images keeps a disk busy for about 30
+# s, and clients are not affected as long as a majority of the members can write their log without delay. If the local
+# member is down, for example after an interrupted run, the lock is skipped: that member cannot hold a lock, and is not
+# part of the majority.
 prefetch() {
   software_has_changed "$1" || return 0
   [ ! -f "$MANIFESTS/etcd.yaml" ] || ! etcd_comes_up 20 || etcd_hold 6000
@@ -43,18 +47,18 @@ main() {
     prefetch "$version"
     [ "$INSTALL_MODE" != packages ] || software_packages_refresh_keys "$version"
     [ "$INSTALL_MODE" != preinstalled ] || containerd_warn_unsupported "$version" preinstalled
-    say "$(hostname) is a node already; its roll-out brings what is to change"
+    say "$(hostname) is already a node; the rollout applies any changes"
     return
   fi
   if [ -f "$INPUT/leave-nodes" ] && [ -f "${PKI%/*}/kubelet.conf" ]; then
-    say "$(hostname) is a node already; whoever made it one changes it"
+    say "$(hostname) is already a node; update it with the tool that joined it to the cluster"
     return
   fi
   refuse_others
   if [ -f "$INPUT/leave-nodes" ]; then : >"$FOR_OTHERS"; else rm -f "$FOR_OTHERS"; fi
   use_work
   software_ensure "$version"
-  say "$(hostname) has the software of Kubernetes $version after $SECONDS s"
+  say "Kubernetes $version is installed on $(hostname) (took $SECONDS s)"
 }
 
 main "$@" </dev/null

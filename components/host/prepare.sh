@@ -1,15 +1,17 @@
 #!/usr/bin/env bash
-# Gets the operating system of a machine ready: its boot is through, its clock is right, and for a node kernel, swap and
-# SELinux are as a kubelet needs them.
+# Prepares the operating system: waits until the machine has booted and its clock is synchronized. On a node, it also
+# configures the kernel, swap and SELinux for the kubelet.
 #
-#   prepare.sh node|etcd WAY     WAY: how software comes to the machine; packages and archive may install a time
-#                                service, preinstalled leaves swap to the machine's owner
+#   prepare.sh node|etcd WAY
 #
-# Input, where configured: proxy.env, no-time-sync, swap-in-containers, selinux (refuse or permit, what becomes of one
-# that enforces), looks-up (a name that the machine has to find an address for), ipv6 (a node has an address of it).
-# For the checks of a new machine: addresses, ports, flannel-cidrs.
-# Guarantees: what is in place is not touched. Says nothing of a version of Kubernetes, and restarts nothing of it.
-# Which instance this machine is by now is noted at its end, before one leaves whose place it takes.
+# WAY is the install mode. With `packages` and `archive`, a missing time synchronization service is installed. With
+# `preinstalled`, swap is checked but not disabled.
+# Input, each only if configured: proxy.env; no-time-sync; swap-in-containers; selinux (`refuse` fails if SELinux is
+# enforcing, `permit` sets it to permissive); looks-up (a DNS name that the machine must resolve); ipv6 (the node has an
+# IPv6 address). For the checks of a new machine: addresses, ports, flannel-cidrs.
+# Guarantees: settings that are already correct are not changed. The script does not depend on the Kubernetes version,
+# and restarts no Kubernetes component. Its last action records the machine's instance ID. That happens before a
+# replaced machine is removed, so the removal can detect that the same host is now a new instance.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -17,20 +19,21 @@ set -euo pipefail
 load shell/host/boot shell/host/clock shell/kube/node shell/host/packages shell/host/firewall host/address host/swap
 load host/kernel host/selinux host/resolver
 
-# Before another one leaves whose place it takes.
+# Fails if the machine already has a different role or name. This runs before the machine that it replaces is removed.
 refuse_taken() {
   if [ "$1" = node ]; then
     instance_refuse_other_role "a node" etcd "a member of an external etcd" load-balancer "a load balancer"
-    # A node that others made may have any name.
+    # Only the names of kubeadm-ha's own nodes are checked. A node that a different tool joined may have any name.
     [ ! -f "$NODE_MARKER" ] ||
       instance_refuse_other_name "$(node_own_name)" "$(cat "$INPUT/name")" "in a cluster" \
         "kubeadm reset --force && rm -rf /etc/kubernetes /var/lib/kubeadm-ha"
   else
-    instance_refuse_other_role "a member of etcd" member "a node of a cluster" load-balancer "a load balancer"
+    instance_refuse_other_role "an etcd member" member "a cluster node" load-balancer "a load balancer"
   fi
 }
 
-# A machine that is in the cluster has proven its network, and is not refused for a rule that is not understood here.
+# Only new machines are checked. The network of an existing member evidently works, so a firewall rule that the check
+# misreads must not block its update.
 check_network() {
   [ -f "$INPUT/ports" ] && [ ! -e "$NODE_MARKER" ] && [ ! -e "$STATE/etcd" ] || return 0
   address_require_local
@@ -41,7 +44,7 @@ main() {
   local role=$1 way=$2
   refuse_taken "$role"
   setpriv --pdeathsig TERM true 2>/dev/null ||
-    fail "util-linux on $(hostname) is too old" "2.33 or later, as RHEL 9, Debian 11 and Ubuntu 20.04 have it"
+    fail "util-linux on $(hostname) is too old" "2.33 or later, as in RHEL 9, Debian 11 and Ubuntu 20.04"
   boot_await
   check_network
   if [ "$role" = node ]; then
@@ -49,14 +52,14 @@ main() {
     if [ -f "$INPUT/selinux" ]; then selinux_await "$(cat "$INPUT/selinux")"; fi
     if [ "$way" = preinstalled ]; then swap_refuse; else swap_off; fi
   fi
-  # A repository's certificate, too, is checked by the clock.
+  # Synchronize the clock before any download, because verifying a repository's TLS certificate needs the right time.
   case $way in
     packages | archive) clock_await packages_install_clock ;;
     *) clock_await "" ;;
   esac
   [ "$role" != node ] || kernel_settings "$way"
   instance_note
-  say "$(hostname) is prepared after $SECONDS s"
+  say "$(hostname) is prepared (took $SECONDS s)"
 }
 
 main "$@" </dev/null

@@ -3,21 +3,20 @@ import { registerGuessableSecret } from "../util/fingerprint";
 import { unixLines } from "../util/text";
 import type { InstallOptions, RegistryOptions } from "./options";
 
-/** Where containerd finds what to know of registries. */
+/** containerd's directory for registry configuration. */
 export const registryDirectory = "/etc/containerd/certs.d";
 
-/** What is known of a registry once machines are told. */
+/** Registry options with all Outputs resolved. */
 export type Registry = pulumi.Unwrap<RegistryOptions>;
 
-/** What of `install` concerns registries. */
 export interface Registries {
   registryMirrors?: InstallOptions["registryMirrors"];
   registries?: Registry[];
 }
 
 /**
- * What containerd reads of registries, each time that it pulls an image: text by path below its directory. A registry
- * has a folder there, with `hosts.toml`, and `ca.crt` where it has a CA of its own.
+ * The content of the files in {@link registryDirectory}, by relative path. containerd reads them on every image pull.
+ * Each registry has a folder with `hosts.toml`, and with `ca.crt` if a CA is configured.
  */
 export function registryFiles({ registryMirrors = {}, registries = [] }: Registries): Record<string, string> {
   const names = new Set([...Object.keys(registryMirrors), ...registries.map(({ host }) => host)]);
@@ -29,35 +28,35 @@ export function registryFiles({ registryMirrors = {}, registries = [] }: Registr
   ]);
 }
 
-/** What containerd is told of a registry: its mirror first, if it has one, then the registry itself. */
+/** The `hosts.toml` of a registry. containerd tries the mirror first, if there is one, and then the registry. */
 export function registryHosts(name: string, mirror?: string, registries: Registry[] = []): string {
   const server = name === "docker.io" ? "registry-1.docker.io" : name;
   const own = registries.find(({ host }) => host === name);
+  // containerd before 2.0 rejects a file without a `host` table, so a registry without a mirror gets an empty table.
   return `server = 'https://${server}'
 ${access(own, "")}${mirror === undefined ? "[host]\n" : mirrorTable(mirror, registries)}`;
 }
 
-/** containerd before 2.0 reads no file that has no `host`, so that one without a mirror has an empty one. */
 function mirrorTable(mirror: string, registries: Registry[]): string {
   const table = `host.'${mirror}'`;
   const known = registries.find(({ host }) => isAt(mirror, host));
-  // containerd would look for the API below this path; who names a path in the API means that itself.
+  // containerd appends /v2 to a mirror's path. A URL that is already below /v2/ must be used unchanged.
   const path = /^https?:\/\/[^/]+\/v2\/./.test(mirror) ? "  override_path = true\n" : "";
   return `[${table}]
   capabilities = ['pull', 'resolve']
 ${path}${access(known, table)}`;
 }
 
-/** How a registry is reached, as lines of its table: "" is that of the whole file. */
+/** The TOML lines for a registry's CA and credentials. An empty `table` means the top level of the file. */
 function access(registry: Registry | undefined, table: string): string {
   if (registry === undefined) return "";
   const { host, ca, username, password, skipVerify = false } = registry;
-  const inset = table === "" ? "" : "  ";
+  const indent = table === "" ? "" : "  ";
   const login = username === undefined || password === undefined ? undefined : basic(username, password);
   return [
-    ...(ca === undefined ? [] : [`${inset}ca = '${registryDirectory}/${host}/ca.crt'`]),
-    ...(skipVerify ? [`${inset}skip_verify = true`] : []),
-    // By this very spelling: a token that containerd gets for it takes its place, and does not come beside it.
+    ...(ca === undefined ? [] : [`${indent}ca = '${registryDirectory}/${host}/ca.crt'`]),
+    ...(skipVerify ? [`${indent}skip_verify = true`] : []),
+    // Keep this capitalization: containerd's bearer token then replaces the header instead of being sent next to it.
     ...(login === undefined ? [] : [`[${table === "" ? "" : `${table}.`}header]`, `  Authorization = '${login}'`]),
   ]
     .map((line) => `${line}\n`)
@@ -70,19 +69,18 @@ function basic(username: string, password: string): string {
   return `Basic ${login}`;
 }
 
-/** Whether an address is one of a registry. */
+/** Whether the URL `address` points to the registry `host`. */
 export function isAt(address: string, host: string): boolean {
   const [, found = ""] = /^https?:\/\/([^/]*)/.exec(address) ?? [];
   return found.replace(/:443$/, "") === host.replace(/:443$/, "");
 }
 
-/** The options as everybody may see them. */
 export function withoutPasswords(install: InstallOptions): InstallOptions {
   if (install.registries === undefined) return install;
   return { ...install, registries: install.registries.map(({ password, ...registry }) => registry) };
 }
 
-/** The name of a registry as containerd has it for a folder. */
+/** Whether this is a registry name as containerd uses it for a folder: a host with an optional port. */
 export function isRegistry(text: string): boolean {
   return /^[a-z0-9.-]+(:\d+)?$/.test(text);
 }

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# How the machine finds addresses for names, whether by DNS or by /etc/hosts. Sourced, never run.
+# Checks name resolution on this machine, through DNS or /etc/hosts. Sourced, never run.
 
-# resolver_await NAME: until it finds one for NAME, the API's endpoint. Nothing of a node works without: kubeadm would
-# wait for minutes, and say something else.
+# resolver_await NAME: waits up to 30 s until NAME, the DNS name of the API endpoint, resolves. Without this check,
+# kubeadm would wait for minutes and then report a misleading error.
 resolver_await() {
   local name=$1 end=$((SECONDS + 30))
-  begin "looking up $name"
+  begin "resolving $name"
   until getent ahosts "$name" >/dev/null; do
     [ "$SECONDS" -lt "$end" ] ||
-      fail "$(hostname) finds no address for $name, which the API is reached by (cluster.endpointName)" \
-        "that of the load balancer: 'getent ahosts $name' prints it" \
-        "make its DNS record, or a line in /etc/hosts of every node; then 'pulumi up' goes on"
+      fail "$(hostname) cannot resolve $name, the DNS name of the API endpoint (cluster.endpointName)" \
+        "'getent ahosts $name' prints the address of the load balancer" \
+        "create the DNS record, or add the name to /etc/hosts on every node; then run 'pulumi up' again"
     sleep 1
   done
 }

@@ -6,27 +6,20 @@ import { containerd1Config, containerdConfig } from "./containerd";
 import { InstallMode, type InstallOptions } from "./options";
 import { type Registry, registryFiles } from "./registries";
 
-/** What the software of a node depends on. */
 export interface SoftwareValues {
-  /** How it comes to machines. */
   install: Omit<InstallOptions, "registries"> & { registries?: Registry[] };
-  /** The image of the pod sandbox. */
   sandboxImage: string;
-  /** The tag of etcd's image. */
   etcdTag: string;
-  /**
-   * Where the images of Kubernetes come from.
-   * @default "registry.k8s.io"
-   */
+  /** @default "registry.k8s.io" */
   imageRepository?: string;
   /**
-   * Whether the node is a control plane, whose images are pulled ahead of kubeadm; the kubelet of a worker pulls the
-   * few that it needs.
+   * The images of a control-plane node are pulled before kubeadm runs. On a worker, the kubelet pulls the few images
+   * that it needs.
    */
   controlPlane: boolean;
 }
 
-/** What shell/software/install.sh reads on a machine: text by path below the step's input. */
+/** The input files of shell/software/install.sh, by path. */
 export function softwareFiles(values: SoftwareValues): Record<string, string> {
   const { install } = values;
   const { mode, proxy } = install;
@@ -74,7 +67,10 @@ function unitFiles(...names: string[]): Record<string, string> {
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(__dirname, "units", name), "utf8")]));
 }
 
-/** Where packages come from and who signs them, as lines of shell. What is empty is for the machine to know. */
+/**
+ * The package repositories and their signing keys, as shell variables. The machine chooses a default for an empty
+ * value.
+ */
 export function packageSources(install: SoftwareValues["install"]): string {
   const values = {
     KUBERNETES_REPOSITORY: trimmed(install.repository ?? "https://pkgs.k8s.io/core:/stable:"),
@@ -93,7 +89,7 @@ export function packageSources(install: SoftwareValues["install"]): string {
     .join("");
 }
 
-/** A fingerprint as GnuPG prints it for programs: people write it in groups, too. */
+/** Converts a fingerprint to GnuPG's machine-readable format. Users may write it with spaces or in lower case. */
 export function fingerprint(text: string): string {
   return text.replaceAll(/\s/g, "").toUpperCase();
 }

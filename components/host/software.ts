@@ -6,24 +6,21 @@ import { proxyFiles } from "../util/proxy";
 import { InstallMode, type InstallOptions } from "./options";
 import { withoutPasswords } from "./registries";
 
-/** The arguments of {@link Software}. */
 export interface SoftwareArgs {
-  /** The machine. */
   machine: MachineArgs;
-  /** The version of Kubernetes, e.g. `1.36.3`. */
+  /** Without a leading `v`, such as `1.36.3`. */
   kubernetesVersion: string;
-  /** How it comes to the machine. */
   install: InstallOptions;
-  /** What the step reads there, as softwareFiles renders it. */
+  /** The result of `softwareFiles`. */
   files: pulumi.Input<{ [path: string]: string }>;
 }
 
 /**
- * The software of a node, brought to a machine that is none yet; what a living node runs is changed by its roll-out
- * alone.
+ * Installs the node software on a machine that is not yet a node. On an existing node, it only downloads the new
+ * software, because only the rollout changes a running node.
  */
 export class Software extends pulumi.ComponentResource {
-  /** Known in a preview, and yet only there once the machine has it. */
+  /** Resolves after the install step has finished. The value is also known in a preview. */
   readonly staged: pulumi.Output<string>;
 
   constructor(name: string, args: SoftwareArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -41,7 +38,7 @@ export class Software extends pulumi.ComponentResource {
         machine,
         args: [kubernetesVersion, ...installArgs(install)],
         input: files,
-        // One member of etcd after the other pulls its images.
+        // Long, because nodes with an etcd member pull their images one at a time.
         deadline: 7200,
       },
       childOptions(this, opts),
@@ -51,15 +48,12 @@ export class Software extends pulumi.ComponentResource {
   }
 }
 
-/** The arguments of {@link EtcdSoftware}. */
 export interface EtcdSoftwareArgs {
-  /** The machine. */
   machine: MachineArgs;
-  /** How it comes to the machine. */
   install: InstallOptions;
 }
 
-/** etcd and etcdctl on a machine that has nothing else. */
+/** Installs etcd and etcdctl on a machine of an external etcd. */
 export class EtcdSoftware extends pulumi.ComponentResource {
   constructor(name: string, args: EtcdSoftwareArgs, opts?: pulumi.ComponentResourceOptions) {
     const { machine, install } = args;
@@ -83,12 +77,15 @@ function installArgs({ mode, source = "", sha256 = "" }: InstallOptions): string
   return mode === InstallMode.Bundle ? [mode, source, sha256] : [mode];
 }
 
-/** What the roll-out of a member of an external etcd reads of its programs: text by path. */
+/** The input files from which the rollout installs etcd on a member of an external etcd, by path. */
 export function etcdSoftwareFiles(install: InstallOptions): Record<string, string> {
   return { ...proxyFiles(install.proxy), "etcd-software": `${etcdInstallArgs(install).join("\n")}\n` };
 }
 
-/** How etcd comes to machines of its own. No repository of packages has one that is new enough. */
+/**
+ * The arguments of install-etcd.sh. Mode `packages` uses a release archive, because no package repository has a recent
+ * enough etcd.
+ */
 export function etcdInstallArgs(install: InstallOptions): string[] {
   const { etcdArchive, etcdArchiveSha256 } = install;
   if (install.mode !== InstallMode.Packages) return installArgs(install);

@@ -1,30 +1,31 @@
 #!/usr/bin/env bash
-# Swap, beside which a kubelet does not start. Sourced, never run. Input: swap-in-containers, where a container may have
-# its host's.
+# Checks or disables swap, because the kubelet does not start with swap enabled. Sourced, never run.
+# Input: swap-in-containers, if a machine that is a container may use the swap of its host.
 load shell/host/boot shell/host/original-files
 
-# What switches swap on by itself, whatever systemd knows of it.
+# Services that enable swap themselves, without a systemd swap unit.
 SWAP_SERVICES=(zramswap zram-config dphys-swapfile)
 
-# swap_devices: those that are on, by name.
+# swap_devices: prints the names of the active swap devices.
 swap_devices() {
   tail -n +2 /proc/swaps | cut -d' ' -f1 | xargs
 }
 
 swap_refuse() {
-  local fix="swapoff -a, and take it out of /etc/fstab"
+  local fix="run 'swapoff -a' and remove the swap entries from /etc/fstab"
   [ -n "$(swap_devices)" ] || return 0
   if boot_in_container; then
     if [ -f "$INPUT/swap-in-containers" ]; then
-      say "note: the host of $(hostname) has swap on"
+      say "note: swap is enabled on the host of the container $(hostname)"
       return
     fi
-    fix="$fix, on the host of this container; or set install.swapInContainers, and failSwapOn of the kubelet to false"
+    fix="$fix on this container's host, or set install.swapInContainers to true and kubelet.failSwapOn to false"
   fi
-  fail "swap is on: $(swap_devices)" "none, since the kubelet does not start beside it" "$fix"
+  fail "swap is enabled: $(swap_devices)" "no swap, because the kubelet does not start with swap enabled" "$fix"
 }
 
-# Swap off, now and after the next boot: by fstab, and by systemd, which finds swap partitions and zram without it.
+# Disables swap now and for later boots. Editing /etc/fstab is not enough, because systemd also finds swap partitions
+# and zram devices by itself.
 swap_off() {
   local unit service
   if boot_in_container; then
@@ -37,9 +38,9 @@ swap_off() {
     systemctl disable --quiet --now "$service"
   done
   if [ -n "$(swap_devices)" ]; then
-    say "switching swap off: $(swap_devices)"
+    say "disabling swap: $(swap_devices)"
     logged prepare swapoff -a ||
-      fail "swap could not be switched off on $(hostname)" "" "free memory there, or look at what uses it"
+      fail "cannot disable swap on $(hostname)" "" "free some memory on the machine, or check which processes use swap"
   fi
   if [ -f /etc/fstab ]; then
     sed -E 's/^([^#[:space:]]+[[:space:]]+[^[:space:]]+[[:space:]]+swap([[:space:]]|$))/# kubeadm-ha: \1/' \
@@ -47,7 +48,7 @@ swap_off() {
     write_if_changed "$INPUT/fstab" /etc/fstab || true
   fi
   while read -r unit _; do
-    # What masks it is a link of this name, which a file there would be in the way of.
+    # Masking creates a symbolic link at this path, and fails if a file is already there.
     save_original "/etc/systemd/system/$unit"
     rm -f "/etc/systemd/system/$unit"
     systemctl mask --quiet "$unit"

@@ -8,21 +8,22 @@ import { plainSshKey } from "../util/private-key";
 import { prefixPaths, quote } from "../util/shell-words";
 import type { BackupOptions } from "./options";
 
-/** Options once machines are told. */
+/** Backup options with all Outputs resolved. */
 export type Backup = pulumi.Unwrap<BackupOptions>;
 
-/** What {@link renderBackupFiles} depends on apart from the options. */
 export interface BackupValues {
-  /** Whether machines alone have the keys of the CAs, so that backups need them. */
+  /** Whether backups include the CA keys. They must if the keys exist only on the machines. */
   withPki: boolean;
-  /** How programs come to machines: `bundle SOURCE SHA256`, `packages` or `preinstalled`. */
+  /** The install mode: `bundle SOURCE SHA256`, `packages` or `preinstalled`. */
   way: string[];
 }
 
-/** Where the machine has the settings. */
 const settingsDirectory = "/etc/kubeadm-ha/backup";
 
-/** What `shell/backup/schedule.sh` reads on a machine: text by path below the step's input. */
+/**
+ * The input files of shell/backup/schedule.sh, by path. Any change to their content, even to a comment in backup.sh or
+ * in a unit, reruns the step on existing machines.
+ */
 export function renderBackupFiles(options: Backup, { withPki, way }: BackupValues): Record<string, string> {
   const { copyTo, recipients = [] } = options;
   return prefixPaths("snapshots", {
@@ -69,24 +70,23 @@ WantedBy=timers.target
 `;
 }
 
-/** A place that backups are copied to. */
+/** A destination for copies of backups. */
 export interface Target {
-  /** What rclone calls that kind of storage. */
+  /** The name of the rclone backend. */
   kind: "local" | "sftp" | "s3";
-  /** The path there. */
   path: string;
-  /** SSH: who logs in where. */
+  /** Only for SFTP. */
   login?: { user: string; host: string; port: number };
 }
 
-/** Reads `copyTo.url`; fails where it is none of the three. */
+/** Parses `copyTo.url`. Throws unless it is an absolute path, an `sftp://` URL or an `s3://` URL. */
 export function targetOf(url: string): Target {
   if (/^(\/[\w.-]+)+$/.test(url)) return { kind: "local", path: url };
   const [, bucket] = /^s3:\/\/([\w.-]+(\/[\w.-]+)*)$/.exec(url) ?? [];
   if (bucket !== undefined) return { kind: "s3", path: bucket };
   const [, user, host, port, path] =
     /^sftp:\/\/([\w.-]+)@([\w.-]+|\[[\da-f:]+\])(?::(\d{1,5}))?((?:\/[\w.-]+)+)$/i.exec(url) ?? [];
-  if (host === undefined) throw new Error(`"${url}" is no place for copies`);
+  if (host === undefined) throw new Error(`"${url}" is not a valid backup destination`);
   return {
     kind: "sftp",
     path,
@@ -94,7 +94,7 @@ export function targetOf(url: string): Target {
   };
 }
 
-/** rclone's configuration with the storage `copy`, and the files that it names: https://rclone.org/docs/ */
+/** The rclone configuration with a remote named `copy`, and the files that it refers to: https://rclone.org/docs/ */
 function copyFiles(copyTo: NonNullable<Backup["copyTo"]>): Record<string, string> {
   const { kind, login } = targetOf(copyTo.url);
   const { endpoint, region, accessKeyId, secretAccessKey, hostKey = "", privateKey = "" } = copyTo;
@@ -113,7 +113,7 @@ function copyFiles(copyTo: NonNullable<Backup["copyTo"]>): Record<string, string
       access_key_id: accessKeyId,
       secret_access_key: secretAccessKey,
       env_auth: accessKeyId === undefined ? "true" : undefined,
-      // The bucket is there, and who writes need not be allowed to make one.
+      // The bucket must exist, so the credentials need no permission to create buckets.
       no_check_bucket: "true",
     });
   if (login === undefined) return config({});
@@ -122,15 +122,16 @@ function copyFiles(copyTo: NonNullable<Backup["copyTo"]>): Record<string, string
   const [algorithm] = plainHostKey(hostKey).split(" ");
   return {
     ...config({
-      // rclone puts the port right behind it.
+      // rclone appends `:port`, so an IPv6 address needs brackets.
       host: host.includes(":") ? `[${host}]` : host,
       user,
       port: String(port),
       key_file: `${settingsDirectory}/key`,
       known_hosts_file: `${settingsDirectory}/known_hosts`,
-      // By itself rclone asks for ECDSA first, and takes any other key for a stranger's. Before 1.63 it always does.
+      // rclone prefers the server's ECDSA key, and reports a mismatch if a different type is pinned. Versions before
+      // 1.63 ignore this option.
       host_key_algorithms: algorithm === "ssh-rsa" ? "rsa-sha2-512 rsa-sha2-256" : algorithm,
-      // Whoever takes copies need not run programs.
+      // The account on the server needs no shell access.
       shell_type: "none",
       disable_hashcheck: "true",
     }),

@@ -1,81 +1,88 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-/** Where backups are copied to, off the machine that they are of. */
+/** A destination outside of the cluster's machines to which each backup is copied. */
 export interface BackupCopyOptions {
   /**
-   * A directory where something is mounted (`/mnt/backups/prod`), one by SSH (`sftp://user@host:22/backups/prod`), or a
-   * bucket with a path in it (`s3://bucket/prod`).
+   * The destination: a directory on a mounted file system (`/mnt/backups/prod`), an SFTP URL
+   * (`sftp://user@host:22/backups/prod`), or an S3 bucket with a path (`s3://bucket/prod`).
    */
   url: pulumi.Input<string>;
   /**
-   * SSH: the server's public host key, one line. rclone before 1.63, as Debian 12 has it, needs that of ECDSA where the
-   * server has several.
-   * @default none; sftp needs it
+   * The SFTP server's public host key, on one line. Required for an `sftp://` URL. If the server has several host keys,
+   * rclone before 1.63 (as in Debian 12) needs the ECDSA key.
+   * @default None
    */
   hostKey?: pulumi.Input<string>;
   /**
-   * SSH: the private key that it accepts, not encrypted. On every machine with a member of etcd, for root to read.
-   * @default none; sftp needs it
+   * The unencrypted SSH private key for the SFTP server. Required for an `sftp://` URL. It is stored on every machine
+   * that runs an etcd member, in a file that only root can read.
+   * @default None
    */
   privateKey?: pulumi.Input<string>;
   /**
-   * S3: the address of the storage, e.g. `https://s3.example.com`.
-   * @default AWS
+   * The URL of an S3-compatible service, such as `https://s3.example.com`. Only for an `s3://` URL.
+   * @default Amazon S3
    */
   endpoint?: pulumi.Input<string>;
   /**
-   * S3: the region.
-   * @default what the storage takes for its own
+   * The region of the bucket. Only for an `s3://` URL.
+   * @default The default region of the storage service
    */
   region?: pulumi.Input<string>;
   /**
-   * S3: who writes there.
-   * @default the role of the instance (AWS)
+   * The access key ID with which backups are uploaded. Only for an `s3://` URL. Requires `secretAccessKey`.
+   * @default The IAM role of the EC2 instance is used
    */
   accessKeyId?: pulumi.Input<string>;
   /**
-   * S3: the secret that belongs to it. On every machine with a member of etcd, for root to read.
-   * @default none; accessKeyId needs it
+   * The secret access key. Required with `accessKeyId`. It is stored on every machine that runs an etcd member, in a
+   * file that only root can read.
+   * @default None
    */
   secretAccessKey?: pulumi.Input<string>;
 }
 
-/** Backups of etcd, which every machine with a member takes of its own. */
+/** Scheduled etcd backups. Every machine that runs an etcd member takes snapshots of its own member. */
 export interface BackupOptions {
   /**
-   * When, as systemd has it; machines take theirs within ten minutes after it, each at a moment of its own.
+   * When to take backups, as a systemd calendar event. The default means every six hours. Each machine adds its own
+   * fixed delay of up to ten minutes. See
    * https://www.freedesktop.org/software/systemd/man/latest/systemd.time.html#Calendar%20Events
-   * @default "00/6:00": every six hours
+   * @default "00/6:00"
    */
   schedule?: string;
   /**
-   * How many of each machine are kept.
+   * The maximum number of backups to keep for each machine. Older backups are deleted, also at `copyTo`.
    * @default 28
    */
   keep?: number;
   /**
-   * Days after which one is kept no longer, unless it is the newest.
+   * The number of days after which a backup is deleted, also at `copyTo`. The newest backup of each machine is always
+   * kept.
    * @default 30
    */
   keepDays?: number;
   /**
-   * The directory on the machines, an absolute path. A tenth of its file system stays free.
+   * The absolute path of the backup directory on the machines. A backup fails if it would leave less than 10% of the
+   * file system free.
    * @default "/var/backups/kubeadm-ha"
    */
   directory?: string;
   /**
-   * Public keys of age (`age1…`, or of SSH) that backups are encrypted to. Any of the private keys opens one; they
-   * belong on no machine of the cluster. https://age-encryption.org
-   * @default none: backups are for root to read, on their machine alone; copyTo needs one
+   * The public keys with which backups are encrypted: age keys (`age1…`) or SSH keys. Any one of the matching private
+   * keys decrypts a backup. Do not store the private keys on the cluster's machines. Required with `copyTo`. See
+   * https://age-encryption.org
+   * @default Backups are not encrypted. They stay on their machine, where only root can read them
    */
   recipients?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Where backups are copied to as well.
-   * @default nowhere
+   * A destination to which each backup is also copied. Requires `recipients`.
+   * @default Backups are not copied
    */
   copyTo?: BackupCopyOptions;
   /**
-   * Where the textfile collector of a node exporter reads, an absolute path.
+   * The absolute path of the directory to which backup metrics are written. Point the textfile collector of the
+   * Prometheus node exporter at it.
    * @default "/var/lib/kubeadm-ha/metrics"
    */
   metricsDirectory?: string;

@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
-# Applies the pod network's manifest from a control plane.
+# Applies the manifest of the pod network. Runs on any control-plane node.
 #
 #   apply.sh NAME POD_CIDR
 #
-# NAME: the network's, for the reader of a preview. POD_CIDR: the addresses that the manifest gives to pods.
-# Input: manifest.yaml; endpoint and image, which it names; pki/ca.crt; software/ and proxy.env, as
-# shell/software/install.sh reads them. Run on any control plane.
-# Guarantees: the same manifest again changes nothing; one with other addresses or another endpoint than the cluster was
-# made with is refused. What became of it is seen where it matters: a node is waited for when it joins.
+# NAME is the name of the network plugin, for previews and messages. POD_CIDR is the pod CIDR in the manifest.
+# Input: manifest.yaml; endpoint and image, which are the values in the manifest; pki/ca.crt; software/ and proxy.env
+# (see shell/software/install.sh).
+# Guarantees: applying the same manifest again changes nothing. The script fails if the pod CIDR or the endpoint differs
+# from the value that the cluster was created with. It does not wait for the network's pods; each node's join does.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/applied-config shell/software/bundle
 
-# local_images: the images that nodes have without a registry.
+# local_images: lists the images that are on the nodes without a pull from a registry.
 local_images() {
   case $(cat "$INPUT/software/way") in
     bundle) bundle_images ;;
@@ -22,8 +22,8 @@ local_images() {
   esac
 }
 
-# use_local_image: if the nodes were given a different flannel version than the default, the manifest names that
-# version. They may have no registry to pull the default from.
+# use_local_image: if the nodes have a different flannel version than the default, puts that version into the manifest.
+# The nodes may have no registry to pull the default from.
 use_local_image() {
   local wanted found fix
   wanted=$(cat "$INPUT/image")
@@ -32,20 +32,20 @@ use_local_image() {
   if [ -z "$found" ] || grep -qxF "$wanted" <<<"$found"; then return; fi
   found=${found##*$'\n'}
   sed -i "s|image: $wanted\$|image: $found|" "$INPUT/manifest.yaml"
-  fix="put that image into the bundle"
+  fix="add that image to the bundle"
   [ "$(cat "$INPUT/software/way")" = bundle ] ||
     fix="load that image on every node and run: pulumi up --replace '**-network-flannel'"
-  warn "flannel runs in version ${found##*:}, which the nodes have. To use the default, $wanted, $fix"
+  warn "using flannel ${found##*:}, because the nodes have that image. To use the default image $wanted, $fix"
 }
 
 main() {
   kube_require_here
-  begin "applying $1"
-  poll 300 "the API server to tell what the cluster was made with" applied_read
+  begin "applying the $1 manifest"
+  poll 300 "the API server to return the cluster's kubeadm configuration" applied_read
   applied_refuse_other podSubnet "$2"
   applied_refuse_other controlPlaneEndpoint "$(cat "$INPUT/endpoint")"
   use_local_image
-  poll 300 "the API server to take the manifest of $1" kube_apply -f "$INPUT/manifest.yaml"
+  poll 300 "the API server to accept the $1 manifest" kube_apply -f "$INPUT/manifest.yaml"
 }
 
 main "$@" </dev/null

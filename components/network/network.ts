@@ -6,44 +6,45 @@ import { withOldType } from "../util/aliases";
 import { fingerprint } from "../util/fingerprint";
 import { flannelManifest } from "./flannel/flannel";
 
-/** The pod network that the project brings; `none` leaves nodes NotReady until another one is installed. */
+/**
+ * The pod network (CNI plugin) to install. `flannel` installs flannel with the VXLAN backend. flannel does not enforce
+ * NetworkPolicy. `none` installs nothing, and the nodes stay NotReady until you install a CNI plugin.
+ */
 export const Cni = { Flannel: "flannel", None: "none" } as const;
 export type Cni = (typeof Cni)[keyof typeof Cni];
 
-/** The arguments of {@link Network}. */
 export interface NetworkArgs {
-  /** The control planes; whichever is alive applies it. */
+  /** The control-plane nodes. The first node that is available applies the manifest. */
   machines: MachineArgs[];
-  /** The cluster CA's certificate in PEM, by which the cluster is known. */
+  /** The cluster CA's certificate in PEM. The step uses it to check that a machine belongs to this cluster. */
   caCertificate: pulumi.Input<string>;
-  /** The cluster's pod CIDR. */
   podCidr: string;
   /** The flannel image, with its tag. */
   image: string;
   /** The image with flannel's CNI plugin. It is used in the mode `packages`, because no package has the plugin. */
   pluginImage: string;
-  /** How the nodes get their software; structurally `InstallOptions`. */
+  /** A subset of `InstallOptions`, which this folder may not import. */
   install: { mode: string; sha256?: string };
-  /** What a node's software is installed from, as softwareFiles renders it. */
+  /** The result of `softwareFiles` in host/software-files.ts. */
   softwareFiles: pulumi.Input<Record<string, string>>;
-  /** What installs the software of each node. */
+  /** The resources that install the software on each node. */
   software: pulumi.Resource[];
-  /** Where the API is reached, as `host:port`. */
+  /** The API endpoint, as `host:port`. */
   endpoint: pulumi.Input<string>;
-  /**
-   * Names the cluster's generation: another one is an empty cluster, which has no network yet.
-   * @default none
-   */
+  /** A new generation is a new, empty cluster, so the manifest is applied again. */
   generation?: string;
 }
 
-/** Namespaces whose pods on a node tell that it is up; none where no network makes nodes Ready. */
+/**
+ * The namespaces whose pods on a node must be ready before the rollout updates the next node. Empty with `none`,
+ * because the nodes may then stay NotReady.
+ */
 export const namespacesOf: Record<Cni, string[]> = { flannel: ["kube-system", "kube-flannel"], none: [] };
 
-/** What apply.sh needs to find the flannel image of a bundle. The other files may hold registry passwords. */
+/** The files that apply.sh needs to find the flannel image of a bundle. The others may hold registry passwords. */
 const neededSoftwareFiles = ["software/way", "software/bundle.env", "proxy.env"];
 
-/** The pod network: flannel over VXLAN. */
+/** Installs the pod network: flannel with the VXLAN backend. */
 export class Network extends pulumi.ComponentResource {
   /** Changes whenever the manifest is applied again. */
   readonly revision: pulumi.Output<string>;

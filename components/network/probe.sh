@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Short-lived pods that test the pod network, one per node. They use flannel's image, which every node has, and its
-# BusyBox. Sourced, never run.
+# Probes: short-lived pods that test the pod network, one per node. They run BusyBox from the flannel image, which every
+# node already has. Sourced, never run.
 load shell/kube/api
 
 PROBE_NAMESPACE=kube-flannel
@@ -63,14 +63,14 @@ probe_list() {
   kube -n "$PROBE_NAMESPACE" get pods --selector "$PROBE_SELECTOR" -o "go-template=$template" | sed 's/%3A/:/g'
 }
 
-# probe_last_event NODE: why its probe does not start.
+# probe_last_event NODE: prints the last warning event of the node's probe, which explains why the pod does not start.
 probe_last_event() {
   kube -n "$PROBE_NAMESPACE" get events --field-selector "involvedObject.name=network-check-$1,type=Warning" \
     -o 'go-template={{range .items}}{{printf "%q\n" .message}}{{end}}' | tail -n 1 | cut -c1-400
 }
 
-# probe_run NODE COMMAND…: runs it in the node's probe, for 4 s at most. Prints its output, then "exit STATUS". Without
-# that line, the command could not be started.
+# probe_run NODE COMMAND…: runs COMMAND in the node's probe, for at most 4 s. Prints its output, then "exit STATUS". If
+# that line is missing, the command could not be started.
 probe_run() {
   # shellcheck disable=SC2016  # for the shell in the pod
   timeout 20 kubectl --kubeconfig "$KUBE_CONFIG" -n "$PROBE_NAMESPACE" exec "network-check-$1" -- \

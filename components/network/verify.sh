@@ -5,8 +5,8 @@
 #
 # Input: nodes (their names, one per line), dns-domain, pki/ca.crt. Run on any control-plane node.
 # The nodes form a ring: a pod on each node connects to the pod on the next node, and queries cluster DNS.
-# Guarantees: its pods are removed again. A node that is not Ready is skipped with a warning.
-# shellcheck disable=SC2016  # conditions for awk
+# Guarantees: the test pods are deleted afterwards. A node that is not Ready is skipped with a warning.
+# shellcheck disable=SC2016  # the conditions are awk code
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -47,10 +47,10 @@ list_probes() {
   probe_list >"$INPUT/all-probes"
 }
 
-# start_probes: fails without ending the step if an admission policy rejects the pods.
+# start_probes: returns 1, without failing the step, if an admission policy rejects the pods.
 start_probes() {
   local error pending end=$((SECONDS + 60))
-  # An interrupted run may have left some.
+  # An interrupted run may have left probes behind.
   poll 120 "the API server to delete the pods of an earlier network check" probe_delete_all
   trap 'probe_delete_all || true' EXIT
   # shellcheck disable=SC2046  # one argument per node
@@ -67,7 +67,7 @@ start_probes() {
     pending=$(awk '$2 == "Pending" || ($2 == "Running" && NF < 4) { print $1; exit }' "$PROBES")
     [ -n "$pending" ] || return 0
     [ "$SECONDS" -lt "$end" ] ||
-      fail "a test pod does not start on $pending: $(probe_last_event "$pending")" "a node that runs pods" \
+      fail "a test pod does not start on $pending: $(probe_last_event "$pending")" "a node that can start pods" \
         "inspect the flannel pod of that node: kubectl -n kube-flannel get pods -o wide"
     sleep 0.5
   done
@@ -89,7 +89,7 @@ check_traffic() {
   ! grep -qxF -- "$2" <<<"$output" || return 0
   if [[ $output == *"exit 1" ]]; then
     echo "a pod on $1 cannot reach a pod on $2: the connection to $3 was rejected"
-    echo "a host firewall on $1 or $2 probably rejects forwarded traffic; allow the pod CIDR (docs/hosts.md#firewalls)"
+    echo "a host firewall on $1 or $2 probably rejects forwarded traffic; allow the pod CIDR (docs/requirements.md)"
   else
     echo "a pod on $1 cannot reach a pod on $2: the connection to $3 timed out"
     echo "a firewall or security group probably drops flannel's VXLAN traffic; allow UDP port 8472 between $1 and $2"
@@ -115,7 +115,7 @@ dns_nodes() {
   echo "${nodes:-no node}"
 }
 
-# start_check NAME COMMAND…: in the background, at most eight at a time, unless it has passed already.
+# start_check NAME COMMAND…: runs a check in the background, unless it has already passed. At most eight run at a time.
 start_check() {
   local result=$RESULTS/$1
   [ ! -e "$result.passed" ] || return 0
@@ -125,7 +125,7 @@ start_check() {
 
 start_traffic_checks() {
   local from to address addresses
-  # Each running probe with its successor; the last with the first.
+  # Pair each running probe with the next probe, and the last with the first.
   while read -r from to _ _ addresses; do
     for address in $addresses; do start_check "$from-$address" check_traffic "$from" "$to" "$address"; done
   done < <(awk '$2 == "Running" { node[++n] = $1; line[n] = $0 }
@@ -138,7 +138,7 @@ start_dns_checks() {
   for node in $(names '$2 == "Running"' "$PROBES"); do start_check "$node-dns" check_dns "$node" "$@"; done
 }
 
-# await_checks COMMAND…: repeats the checks that it starts until all have passed, or fails with their problems.
+# await_checks COMMAND…: repeats the checks that COMMAND starts until all have passed. Fails after PATIENCE seconds.
 await_checks() {
   local failed end="" problems
   mkdir -p "$RESULTS"

@@ -6,19 +6,15 @@ import { runOnAny } from "../remote/run-on-any";
 import { fingerprint } from "../util/fingerprint";
 import type { Cni } from "./network";
 
-/** The arguments of {@link NetworkCheck}. */
 export interface NetworkCheckArgs {
   /** The control-plane nodes. Any of them can run the check. */
   controlPlanes: MachineArgs[];
   /** All nodes, including the control-plane nodes. */
   nodes: MachineArgs[];
-  /** The pod network. */
   cni: Cni;
-  /** The cluster's DNS domain. */
   dnsDomain: string;
-  /** The cluster CA's certificate in PEM. */
   caCertificate: pulumi.Input<string>;
-  /** Values whose change repeats the check, besides the nodes. */
+  /** The check runs again if one of these values changes, or if the nodes change. */
   repeatOn: pulumi.Input<string>[];
 }
 

@@ -3,15 +3,14 @@ import { familiesOf, rangesOf } from "../../kubeadm/ranges";
 import { type Family, rangeFamily } from "../../util/addresses";
 import { fingerprint } from "../../util/fingerprint";
 
-/** What the flannel manifest depends on. */
 export interface FlannelValues {
-  /** The cluster's pod CIDR, or two of them, `IPv4,IPv6` or the other way round. */
+  /** The pod CIDR. A dual-stack cluster has two, separated by a comma, in either order. */
   podCidr: string;
   /** The flannel image, with its tag. */
   image: string;
-  /** Where the API is reached, as `host:port`. */
+  /** The API endpoint, as `host:port`. */
   endpoint: string;
-  /** The image that brings the CNI plugin to machines which do not have it. */
+  /** The image that installs the CNI plugin binary. Unset if the machines already have the binary. */
   pluginImage?: string;
 }
 
@@ -96,7 +95,7 @@ export function flannelManifest(values: FlannelValues): string {
   return objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n");
 }
 
-/** The ranges by the names that flannel has for them; IPv4 is on unless it is switched off. */
+/** The pod CIDRs in the format of flannel's net-conf.json. flannel enables IPv4 unless it is explicitly disabled. */
 function networksOf(podCidr: string): object {
   const ranges = Object.fromEntries(rangesOf(podCidr).map(({ text, cidr }) => [rangeFamily(cidr), text]));
   const { IPv4, IPv6 } = ranges as Partial<Record<Family, string>>;

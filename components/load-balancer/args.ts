@@ -5,22 +5,26 @@ import type { LoadBalancerOptions } from "./options";
 
 /** The arguments of {@link LoadBalancers}. */
 export interface LoadBalancersArgs extends LoadBalancerOptions {
-  /** The machines that they run on: one, or two that share `virtualAddress`. */
+  /** The machines that run the load balancers: one machine, or two that share `virtualAddress`. */
   machines: MachineArgs[];
-  /** The control planes behind them, whoever made these. A list that changes is a reload. */
+  /**
+   * The control-plane nodes to which connections are forwarded. They may have been created with any tool. Changing the
+   * list reloads the load balancers, which keeps open connections.
+   */
   controlPlanes: ApiServerArgs[];
   /**
-   * The cluster CA's certificate in PEM, `/etc/kubernetes/pki/ca.crt` on any control plane, with its issuers up to the
-   * root behind it where it is an intermediate. Checks verify the API servers with it.
+   * The cluster CA's certificate in PEM format, which is `/etc/kubernetes/pki/ca.crt` on any control-plane node. If it
+   * is an intermediate CA, append its issuers up to the root. Health checks use it to verify the API servers.
    */
   caCertificate: pulumi.Input<string>;
   /**
-   * The proxies by which the machines reach their distribution's packages.
-   * @default none
+   * The HTTP proxies through which the machines reach their distribution's package repositories.
+   * @default No proxy is used
    */
   proxy?: ProxyOptions;
   /**
-   * Whether to wait until a machine's clock is synchronised, and to refuse one that nothing synchronises.
+   * Whether to wait until each machine's clock is synchronized, and to reject a machine that has no time
+   * synchronization service.
    * @default true
    */
   timeSync?: boolean;

@@ -1,6 +1,6 @@
 /** One API server behind the load balancer. */
 export interface Backend {
-  /** The machine's name. */
+  /** The name of the control-plane node. */
   name: string;
   /** The address at which the load balancer reaches it. */
   address: string;

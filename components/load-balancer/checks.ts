@@ -3,37 +3,36 @@ import { addressProblem, familyOf, isIp, isReachable, isSameHost } from "../util
 import type { Problem } from "../util/problems";
 import type { LoadBalancerOptions } from "./options";
 
-/** What can be judged of load balancers before there is one. */
+/** The load balancer configuration, as far as it can be validated before anything is created. */
 export interface BalancerPlan {
-  /** Their options. */
   options?: LoadBalancerOptions;
-  /** The machines that they run on. */
+  /** The load balancer machines. */
   machines: MachineWithPath[];
-  /** Every machine that has an address of its own, these among them. */
+  /** All machines of the cluster, including the load balancers. */
   all: MachineWithPath[];
 }
 
-/** Two load balancers share an address, which one of them has when it is alone; PATH comes before their options. */
+/** Two load balancers require a virtual IP. `path` is the prefix of their options in messages. */
 export function sharingProblems({ options, machines }: BalancerPlan, path: string): Problem[] {
   if (machines.length !== 2 || options?.virtualAddress !== undefined) return [];
-  const fix = "the address that they share; nodes and clients reach the API at it";
-  return [{ path: `${path}virtualAddress`, message: `missing, with 2 load balancers; set ${fix}` }];
+  const fix = "set it to an unused IP address in their subnet; nodes and clients reach the API at this virtual IP";
+  return [{ path: `${path}virtualAddress`, message: `missing, but required with 2 load balancers; ${fix}` }];
 }
 
-/** Each option by itself, and next to the machines; PATH is what comes before the options. */
+/** Validates the options, also against the machines' addresses. `path` is the prefix of the options in messages. */
 export function balancerProblems(plan: BalancerPlan, path: string): Problem[] {
   const { virtualAddress, virtualRouterId, interface: name } = plan.options ?? {};
   const problems: Problem[] = [];
   const problem = (key: string, message: string) => problems.push({ path: `${path}${key}`, message });
   if (virtualRouterId !== undefined && !(virtualRouterId >= 1 && virtualRouterId <= 255)) {
-    problem("virtualRouterId", `${virtualRouterId} is not a VRRP router id; allowed: 1 to 255`);
+    problem("virtualRouterId", `${virtualRouterId} is not a valid VRRP router ID; allowed: 1 to 255`);
   }
   if (name !== undefined && !/^[\w.-]{1,15}$/.test(name)) {
-    problem("interface", `"${name}" is not the name of a network interface; 'ip link' on the machines shows them`);
+    problem("interface", `"${name}" is not a valid network interface name; 'ip link' on the machines lists them`);
   }
   if (virtualAddress === undefined) {
-    if (virtualRouterId !== undefined) problem("virtualRouterId", "belongs to a virtualAddress, and there is none");
-    if (name !== undefined) problem("interface", "belongs to a virtualAddress, and there is none");
+    if (virtualRouterId !== undefined) problem("virtualRouterId", "requires virtualAddress, which is not set");
+    if (name !== undefined) problem("interface", "requires virtualAddress, which is not set");
     return problems;
   }
   if (!isIp(virtualAddress)) {
@@ -41,7 +40,8 @@ export function balancerProblems(plan: BalancerPlan, path: string): Problem[] {
     return problems;
   }
   if (!isReachable(virtualAddress)) {
-    problem("virtualAddress", `"${virtualAddress}" leads to no machine; expected: a free one in their network`);
+    const expected = "an unused address in the load balancers' subnet";
+    problem("virtualAddress", `"${virtualAddress}" is not reachable from other machines; expected: ${expected}`);
     return problems;
   }
   const form = addressProblem(virtualAddress);
@@ -53,12 +53,15 @@ export function balancerProblems(plan: BalancerPlan, path: string): Problem[] {
     [address, privateAddress, secondAddress].some((known) => known !== undefined && isSameHost(known, virtualAddress)),
   );
   if (holder !== undefined) {
-    problem("virtualAddress", `"${virtualAddress}" is the address of ${holder.path}; it has to be a free one`);
+    problem(
+      "virtualAddress",
+      `"${virtualAddress}" is already the address of ${holder.path}; expected: an unused address`,
+    );
   }
   return [...problems, ...peerProblems(plan.machines, virtualAddress, path)];
 }
 
-/** Machines that share an address know each other by theirs, of the same family. */
+/** VRRP peers communicate through their own addresses, which must be in the IP family of the virtual IP. */
 function peerProblems(machines: MachineWithPath[], virtualAddress: string, path: string): Problem[] {
   const family = familyOf(virtualAddress);
   const hosts = clusterHosts(machines);
@@ -68,12 +71,14 @@ function peerProblems(machines: MachineWithPath[], virtualAddress: string, path:
     return [
       {
         path: `${path}virtualAddress`,
-        message: `"${virtualAddress}" is ${family}, and its machines are ${own}; expected: an address of their family`,
+        message:
+          `"${virtualAddress}" is an ${family} address, but the load balancers have ${own}; ` +
+          "expected: an address in the same IP family",
       },
     ];
   }
   return wrong.map(({ path, host }) => ({
     path,
-    message: `"${host}" is not an ${family} address; machines with a virtual address of ${family} need one`,
+    message: `"${host}" is not an ${family} address; expected: an address in the same IP family as virtualAddress`,
   }));
 }

@@ -2,29 +2,24 @@ import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machines/machine";
 import type { Removal, Removals } from "../remote/run-on-delete";
 
-/** The load balancer of a machine. */
-interface Owned {
-  /** The machine. */
+interface DecommissionArgs {
   machine: MachineArgs;
-  /** The URN of the component that configures it. */
+  /** The URN of the component that configures the machine's load balancer. */
   component: pulumi.Input<string>;
-  /**
-   * The address that it shares.
-   * @default none
-   */
   virtualAddress?: string;
-  /** Registers the removal. */
   removals: Removals;
 }
 
 /**
- * Has a machine end its load balancer when it is let go of, and put back what was there before. It is told whose that
- * was: where the address comes or goes, or the component gets another URN, another of these takes this one's place,
- * and it goes on.
+ * Stops the load balancer and restores the original files when the machine is removed.
+ *
+ * Pulumi also deletes this resource when a virtual IP is added or removed, or when the component gets a new URN. The
+ * script therefore receives the virtual IP and the URN, and leaves the load balancer running if the machine has
+ * recorded different values since.
  */
 export function decommission(
   name: string,
-  { machine, component, virtualAddress, removals }: Owned,
+  { machine, component, virtualAddress, removals }: DecommissionArgs,
   opts: pulumi.CustomResourceOptions,
 ): Removal {
   return removals.runOnDelete(

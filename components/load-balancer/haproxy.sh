@@ -1,36 +1,36 @@
 #!/usr/bin/env bash
-# HAProxy on this machine. Sourced, never run.
+# Installs and configures HAProxy on this machine. Sourced, never run.
 load load-balancer/service
 
-# Guarantees that HAProxy is installed and accepts the new configuration.
+# Installs HAProxy if it is missing, and validates the new configuration.
 haproxy_prepare() {
   if ! { command -v haproxy && command -v socat; } >/dev/null; then packages_install haproxy socat; fi
-  service_allow haproxy_connect_any "HAProxy from port 6443"
+  service_allow haproxy_connect_any "HAProxy from connecting to port 6443"
   service_configure haproxy "$INPUT/ca.crt" /etc/haproxy/kubernetes-ca.crt
   logged load-balancer haproxy -c -f "$INPUT/haproxy.cfg" ||
-    fail "HAProxy $(haproxy -v | awk '{ print $3; exit }') refuses the configuration; nothing was changed" \
-      "2.2 or later" "use a later release of the system, or cluster.loadBalancer.kind: nginx"
+    fail "HAProxy $(haproxy -v | awk '{ print $3; exit }') rejects the configuration; nothing was changed" \
+      "HAProxy 2.2 or later" "use a newer release of the operating system, or set cluster.loadBalancer.kind: nginx"
 }
 
-# API servers whose certificate is of the CA that HAProxy has would all count as down from the moment on when it gets
-# another one.
+# Fails if the new CA does not match the running API servers. HAProxy would mark all of them as down after the reload.
 haproxy_refuse_other_ca() {
   local known=/etc/haproxy/kubernetes-ca.crt up
-  # One more beside it is how a CA is changed for another one.
+  # Adding a CA next to the current CA is allowed, because a CA rotation starts that way.
   if [ ! -f "$known" ] || ! grep -qvxFf "$INPUT/ca.crt" "$known"; then return 0; fi
   up=$(echo "show servers state" | socat - /run/haproxy/admin.sock 2>/dev/null |
     awk '$2 == "control-planes" && $6 == 2 { up = $4 } END { print up }') || return 0
-  # One that is taken away again is done with once an API server is known by what is left.
+  # Removing a CA is allowed if the remaining CAs verify a running API server.
   [ -z "$up" ] || curl -q -s -o /dev/null --noproxy '*' --max-time 2 --cacert "$INPUT/ca.crt" \
     --resolve kubernetes:8405:127.0.0.1 https://kubernetes:8405/readyz ||
-    fail "a living cluster with another CA is behind $(hostname): $up serves it" "the CA that it was made with" \
-      "a cluster's authorities never change in its life: set back what was changed about them"
+    fail "the load balancer $(hostname) serves a running cluster with a different CA (its API server $up is up)" \
+      "the CA that the cluster was created with" \
+      "revert your change to the certificate authorities; they cannot be changed after the cluster is created"
 }
 
 haproxy_run() {
   service_configure haproxy "$INPUT/haproxy.cfg" /etc/haproxy/haproxy.cfg
   write_if_changed "$INPUT/down-state" /etc/haproxy/down-state || true
-  # After a boot nothing is known of any back end, whatever an older state file says.
+  # Every start resets the state file to "all backends down", because the state from before a reboot is out of date.
   cat >"$INPUT/haproxy.service.conf" <<'UNIT'
 [Unit]
 StartLimitIntervalSec=0
@@ -46,8 +46,8 @@ UNIT
   service_run haproxy
 }
 
-# Leaves the state to reload with: as it is now for a back end that stays at its address, down for any other. One that
-# runs with somebody's configuration may not tell.
+# Writes the state file before a reload. A backend with an unchanged name and address keeps its current state, and all
+# other backends start as down. The query may fail if HAProxy still runs with a configuration that is not ours.
 haproxy_reloads() {
   local state=/var/lib/haproxy/server-state
   echo "show servers state" | socat - /run/haproxy/admin.sock >"$INPUT/now" 2>/dev/null || : >"$INPUT/now"

@@ -3,8 +3,11 @@ import { apiPort, checkPort, statsPort } from "../util/ports";
 import type { Backend } from "./backend";
 
 /**
- * HAProxy passes TCP through and asks each API server itself, over TLS verified with the cluster's CA, whether it is
- * ready: one that lost etcd still accepts connections (https://kubernetes.io/docs/reference/using-api/health-checks/).
+ * HAProxy forwards TCP, and checks `/readyz` on each API server over TLS that is verified with the cluster CA. A TCP
+ * check is not enough, because an API server that has lost etcd still accepts connections. See
+ * https://kubernetes.io/docs/reference/using-api/health-checks/
+ *
+ * Any edit to this text, even to a comment, reconfigures the load balancers of existing clusters.
  */
 export function haproxyConfig(backends: Backend[]): string {
   return `global
@@ -71,8 +74,8 @@ frontend stats
 }
 
 /**
- * The state that back ends without a past start in: down, so that no client is sent to one that was never checked.
- * HAProxy has an option for it (`init-state`) only from 3.1 on; this is its documented file, version 1:
+ * A server state file that marks every backend as down, so that no client is sent to a backend before its first health
+ * check. The option `init-state` would do the same, but needs HAProxy 3.1. The file format (version 1) is documented at
  * https://docs.haproxy.org/2.6/management.html#9.3-show%20servers%20state
  */
 export function downState(backends: Backend[]): string {

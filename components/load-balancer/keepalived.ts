@@ -1,31 +1,35 @@
-/** One of two machines that share an address. */
+/** The VRRP settings of one load balancer machine. */
 export interface VirtualRouter {
   /** The machine's own address. */
   address: string;
-  /** The addresses of the others; none as long as one is alone. */
+  /** The addresses of the other load balancers. Empty if there is only one machine. */
   peers: string[];
-  /** The address that they share. */
   virtualAddress: string;
-  /** The VRRP router id, 1 to 255. */
+  /** From 1 to 255. */
   virtualRouterId: number;
 }
 
 /**
- * The machine that has the address keeps it as long as it does no worse than the other: both have the same priority,
- * and a machine that is back is no better than the one that serves. (`nopreempt` would also keep the address on a
- * machine that does worse.) A machine whose load balancer does not listen is out; one through which no API server is
- * ready is only second best, so that some machine has the address on the first day, too, and when no API server is
- * ready at all.
+ * Both machines have the same priority, so the machine that holds the virtual IP keeps it until it is less healthy than
+ * its peer. A machine that recovers does not take the address back. (`nopreempt` would keep the address even on the
+ * less healthy machine.)
  *
- * Version 3 of VRRP, for the second has no interval below a second. What that had instead, a password of eight
- * characters in clear, was a guard against a neighbour's mistake; so is `vrrp_check_unicast_src`.
+ * A machine whose load balancer is not listening cannot hold the address. A machine that reaches no ready API server
+ * only gets a lower priority, so that the address also exists before `kubeadm init` and while all API servers are down.
  *
- * `$INTERFACE` is defined by whoever puts the file in place (https://www.keepalived.org/manpage.html).
+ * VRRP version 3 is used, because version 2 has no intervals below one second. Version 3 has no password. The
+ * 8-character cleartext password of version 2 only protected against misconfigured neighbors, and
+ * `vrrp_check_unicast_src` does the same.
+ *
+ * keepalived.sh defines `$INTERFACE` when it installs the file (https://www.keepalived.org/manpage.html).
+ *
+ * Any edit to this text, even to a comment, reconfigures the load balancers of existing clusters.
  */
 export function keepalivedConfig(router: VirtualRouter): string {
   const ipv6 = router.virtualAddress.includes(":");
-  // With nobody to talk to it would talk to all, and another cluster's on this network might answer. That of IPv6 is on
-  // every link, and nobody's: where there is no way to an address, keepalived would say so twice a second.
+  // Without a peer, keepalived would use multicast, and could pair with the load balancer of a different cluster. So a
+  // single machine gets a placeholder peer. The IPv6 placeholder is an unused link-local address, because keepalived
+  // logs an error twice a second if it has no route to a peer.
   const peers = router.peers.length > 0 ? router.peers : [ipv6 ? "fe80::6b:6861" : "127.0.0.1"];
   return `global_defs {
   enable_script_security

@@ -1,21 +1,23 @@
 #!/usr/bin/env bash
-# Ends the load balancer of a machine that was removed from the stack: it gives the virtual address up, at once and for
-# good, and its files are what they were before. The packages stay.
+# Stops and disables the load balancer on a machine that was removed from the stack. The machine releases the virtual IP
+# immediately, and its original files are restored. The packages stay installed.
 #
 #   leave.sh NAME [VIRTUAL-ADDRESS]
 #
-# NAME: what the machine was called. VIRTUAL-ADDRESS: what it shared with another one. Input: instance-id, by which it
-# was told from others of that name; component, the URN of what configured it. Guarantees: what did not come from here
-# is left alone, and so is the load balancer of a machine that goes on: under another name, as another instance, by
-# another component, or with a virtual address that it had not, or has no more.
+# NAME is the name that the machine had in the stack. VIRTUAL-ADDRESS is the virtual IP that it had.
+# Input: instance-id, which distinguishes machines with the same name; component, the URN of the component that
+# configured the load balancer.
+# Guarantees: services and files that kubeadm-ha does not manage are not changed. The load balancer keeps running if it
+# has since been configured with a different name, instance ID, component or virtual IP. That includes adding or
+# removing a virtual IP.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/original-files load-balancer/service
 
-# still_owner NAME [VIRTUAL-ADDRESS]: whether this machine has its load balancer as that one. Version 0.1 noted the name
-# alone.
+# still_owner NAME [VIRTUAL-ADDRESS]: succeeds if the owner recorded on the machine matches the load balancer that is
+# being removed. Version 0.1 recorded only the name.
 still_owner() {
   local owner id shared component
   { read -r owner && read -r id && read -r shared && read -r component; } <"$SERVICE_OWNER" || true
@@ -23,11 +25,11 @@ still_owner() {
     is_input component "${component:-}"
 }
 
-# is_input FILE NOTED: whether a file of the input has what was noted, if anything was.
+# is_input FILE NOTED: succeeds if the recorded value NOTED is empty or equals the content of the input file FILE.
 is_input() { [ -z "$2" ] || [ "$2" = "$(cat "$INPUT/$1")" ]; }
 
-# What came from here, and what it took the place of. An earlier version kept none of the latter: then the package
-# brings it.
+# Deletes kubeadm-ha's files and restores the originals. Earlier versions saved no originals. In that case the
+# configuration files are only deleted, and reinstalling the package restores them.
 put_back() {
   local service
   original_is_known || rm -f /etc/haproxy/haproxy.cfg /etc/nginx/nginx.conf /etc/keepalived/keepalived.conf
@@ -43,16 +45,16 @@ put_back() {
 main() {
   local service
   if [ -f "$SERVICE_OWNER" ] && ! still_owner "$@"; then
-    say "this machine is $(paste -sd' ' "$SERVICE_OWNER") now, and goes on"
+    say "the load balancer keeps running, because this machine is now configured as: $(paste -sd' ' "$SERVICE_OWNER")"
     return
   fi
-  # First the address: as long as this machine has it, clients need the load balancer.
+  # keepalived stops first, because clients need the load balancer as long as this machine has the virtual IP.
   for service in "${SERVICE_ALL[@]}"; do
     service_disable "$service"
   done
   [ ! -f "$SERVICE_OWNER" ] || put_back
   rm -f "$SERVICE_OWNER"
-  # Where it was nothing else, nothing else is known of it either.
+  # If the machine has no other role, restore all remaining files and delete the state directory.
   if [ -z "$(find "$STATE" ! -type d ! -path "$STATE/before*" -print -quit 2>/dev/null)" ]; then
     original_restore
     rm -rf "$STATE/before" "$STATE/before-unknown"

@@ -19,25 +19,25 @@ import { nginxConfig } from "./nginx";
 import { LoadBalancerKind } from "./options";
 import { VirtualAddress } from "./virtual-address";
 
-/** The arguments of {@link LoadBalancer}. */
 interface LoadBalancerArgs extends Omit<LoadBalancersArgs, "machines"> {
-  /** The machine that it runs on. */
   machine: MachineArgs;
-  /** The other machines that share the virtual address. */
+  /** The other machines that share the virtual IP. */
   peers: MachineArgs[];
   /**
-   * Another value each time that the settings were others, whatever became of that run: one that failed may have begun.
+   * A change token for the settings. It also changes if an update fails halfway and the next update reverts it, because
+   * the failed update may have reconfigured the machine.
    */
   settings: pulumi.Input<string>;
-  /** Registers the machine's removal. */
   removals: Removals;
 }
 
-/** A load balancer in front of the API servers. It needs no API server to come up. */
+/** The load balancer on one machine. It starts even if no API server is running. */
 class LoadBalancer extends pulumi.ComponentResource {
-  /** Known in a preview, and yet only there once the machine runs it as configured. */
+  /** Resolves after the load balancer runs with its configuration. The value is also known in a preview. */
   readonly configured: pulumi.Output<string>;
-  /** Stops the load balancer when its machine is removed, unless the machine shares an address or is deleted too. */
+  /**
+   * Stops the load balancer when its machine is removed. Unset if there is a virtual IP or the machine is disposable.
+   */
   readonly leave?: Removal;
 
   constructor(name: string, args: LoadBalancerArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -72,7 +72,7 @@ class LoadBalancer extends pulumi.ComponentResource {
       childOptions(this, opts),
     );
     this.configured = configure.urn;
-    // A machine that shares an address has its removal in virtual-address.ts.
+    // With a virtual IP, virtual-address.ts registers the removal instead.
     const owned = { machine, component: urnOf(this), removals };
     if (virtualAddress === undefined && machine.disposable) removals.withoutRemoval("removeBalancer", machine);
     else if (virtualAddress === undefined)
@@ -81,17 +81,15 @@ class LoadBalancer extends pulumi.ComponentResource {
   }
 }
 
-/** What {@link createBalancers} makes. */
 export interface Balancers {
-  /** One for each machine. */
   loadBalancers: LoadBalancer[];
-  /** What they have in common, where they share an address. They give that up when this goes. */
+  /** The virtual IP, if one is configured. The machines release it when this component is deleted. */
   shared?: VirtualAddress;
-  /** What stops them when their machines are removed. */
+  /** The resources that stop the load balancers when their machines are removed. */
   leaves: Removal[];
 }
 
-/** All load balancers of a cluster, and what they have in common. */
+/** Creates the load balancers of a cluster, and their virtual IP if one is configured. */
 export function createBalancers(
   name: string,
   args: LoadBalancersArgs & Pick<LoadBalancerArgs, "removals">,
@@ -115,8 +113,8 @@ export function createBalancers(
 }
 
 /**
- * What a load balancer that is started with it does another way; and which machines they are, for one whose place is
- * given back to it after a run that failed may have been let go of by then.
+ * The settings that affect a running load balancer. They include the machines' instance IDs: a failed update may
+ * already have decommissioned a machine, which must be configured again if the next update restores it.
  */
 function settingsOf(args: LoadBalancersArgs): pulumi.Input<string>[] {
   const { kind = LoadBalancerKind.HaProxy, virtualAddress = "", controlPlanes, machines } = args;
@@ -124,12 +122,12 @@ function settingsOf(args: LoadBalancersArgs): pulumi.Input<string>[] {
   return [kind, virtualAddress, backends, ...machines.map(instanceOf)];
 }
 
-/** Where clients reach the API through load balancers, as `host:port`: MACHINE is the first, or the only one. */
+/** The API endpoint, as `host:port`. Without a virtual IP, it is on `machine`, which is the only load balancer. */
 export function endpointAt(machine: MachineArgs, virtualAddress?: string): pulumi.Output<string> {
   return pulumi.output(virtualAddress ?? clusterAddress(machine)).apply((address) => socketAddress(address, apiPort));
 }
 
-/** What keepalived asks on the machine; it is placed there, and not part of the step. */
+/** keepalived's health check. It is an input file because it stays on the machine, so any edit reruns the step. */
 const checkScript = readFileSync(join(__dirname, "check.sh"), "utf8");
 
 type Files = Record<string, pulumi.Input<string>>;

@@ -32,11 +32,11 @@ import { LoadBalancerKind } from "./options";
 import { loadBalancerSchema } from "./schema";
 
 /**
- * A load balancer in front of the API servers of any cluster, or two that share an address. They need no API server to
- * come up, so that `kubeadm init` can reach its own through them.
+ * One load balancer, or two that share a virtual IP, in front of the API servers of any Kubernetes cluster. The load
+ * balancers start even if no API server is running, so `kubeadm init` can already use their endpoint.
  */
 export class LoadBalancers extends pulumi.ComponentResource {
-  /** Where clients reach the API, as `host:port`. Whoever uses it thereby waits for the load balancers. */
+  /** The API endpoint, as `host:port`. A resource that uses this output waits until the load balancers are running. */
   readonly endpoint: pulumi.Output<string>;
 
   constructor(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -85,7 +85,7 @@ export class LoadBalancers extends pulumi.ComponentResource {
 const removalsOf = new WeakMap<LoadBalancers, Removal[]>();
 
 const optionsSchema = loadBalancerSchema.extend({ proxy: proxySchema.optional(), timeSync: z.boolean().optional() });
-const expectedCa = "the certificate of the cluster's CA in PEM, /etc/kubernetes/pki/ca.crt on any control plane";
+const expectedCa = "the cluster CA certificate in PEM format (/etc/kubernetes/pki/ca.crt on a control-plane node)";
 
 function named(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
   const machines = withPaths(plainValues(args.machines), "machines");
@@ -104,14 +104,14 @@ function named(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentRes
 
 function argumentProblems(args: LoadBalancersArgs, component: () => NamedComponent): Problem[] {
   const { machines, controlPlanes, caCertificate, ...options } = plainValues(args);
-  const noLists = listProblems({ machines, controlPlanes });
-  if (noLists.length > 0) return noLists;
-  const later = deferredProblems(args, [/^(machines|controlPlanes)\[/, /^caCertificate$/]);
-  if (later.length > 0) return later;
+  const listErrors = listProblems({ machines, controlPlanes });
+  if (listErrors.length > 0) return listErrors;
+  const deferred = deferredProblems(args, [/^(machines|controlPlanes)\[/, /^caCertificate$/]);
+  if (deferred.length > 0) return deferred;
   const balancers = withPaths(machines, "machines");
   const all = [...balancers, ...withPaths(controlPlanes, "controlPlanes")];
   const shape = [...shapeProblems(optionsSchema, options), ...machineShapeProblems(all)];
-  // What judges values relies on their types; a kind that there is not is said beside the rest.
+  // The checks below rely on correct types. They still run if only `kind` is invalid.
   if (shape.some(({ path }) => path !== "kind")) return shape;
   const plan = { options, machines: balancers, all };
   const { problems, check } = checks();
@@ -128,18 +128,21 @@ function argumentProblems(args: LoadBalancersArgs, component: () => NamedCompone
   );
   const count = `${machines.length} load balancers`;
   check([1, 2].includes(machines.length), "machines", `${count}; allowed: 1, or 2 with virtualAddress`);
-  check(controlPlanes.length > 0, "controlPlanes", "0 control planes; needed: 1 at least");
+  check(controlPlanes.length > 0, "controlPlanes", "0 control-plane nodes; expected: at least 1");
   check("caCertificate" in args, "caCertificate", `missing; expected: ${expectedCa}`);
-  const ofCa = caCertificate === undefined ? undefined : caProblem(caCertificate, options.kind);
-  check(ofCa === undefined, "caCertificate", ofCa ?? "");
+  const caError = caCertificate === undefined ? undefined : caProblem(caCertificate, options.kind);
+  check(caError === undefined, "caCertificate", caError ?? "");
   return problems;
 }
 
-/** What is wrong with what API servers are to be verified with. */
+/** Validates the CA certificate with which the health checks verify the API servers. */
 function caProblem(text: string, kind?: LoadBalancerKind): string | undefined {
   const chain = readCertificates(text);
   if (chain === undefined) return noCertificate(text);
-  // NGINX never asks.
+  // NGINX does not verify the API servers' certificates, so it needs no root CA.
   if (kind === LoadBalancerKind.Nginx || chain.some((each) => each.subject === each.issuer)) return undefined;
-  return "is an intermediate alone; expected: its issuers behind it, up to the root (a Pki has all as `trusted`)";
+  return (
+    "is an intermediate CA without its root; expected: the certificate followed by its issuers up to the root " +
+    "(the `trusted` output of a Pki component has this chain)"
+  );
 }

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# NGINX on this machine. Sourced, never run.
+# Installs and configures NGINX on this machine. Sourced, never run.
 load load-balancer/service
 
-# Guarantees that NGINX with its stream module is installed, accepts the new configuration and may use its ports.
+# Installs NGINX and its stream module if they are missing, validates the new configuration, and allows its ports in
+# SELinux.
 nginx_prepare() {
   nginx -t -q -c "$INPUT/nginx.conf" >/dev/null 2>&1 || nginx_install
   logged load-balancer nginx -t -q -c "$INPUT/nginx.conf" ||
-    fail "$(nginx -v 2>&1) refuses the configuration; nothing was changed"
+    fail "$(nginx -v 2>&1) rejects the configuration; nothing was changed"
   nginx_allow_ports
 }
 
@@ -17,7 +18,7 @@ nginx_install() {
   packages_install nginx "$module"
 }
 
-# An SELinux that enforces lets it use the ports of the web alone.
+# In enforcing mode, SELinux allows NGINX to use only the standard web ports.
 nginx_allow_ports() {
   local port
   service_is_confined || return 0
@@ -25,9 +26,10 @@ nginx_allow_ports() {
   for port in 6443 8404 8405; do
     semanage port -a -t http_port_t -p tcp "$port" 2>/dev/null ||
       logged load-balancer semanage port -m -t http_port_t -p tcp "$port" ||
-      fail "SELinux of $(hostname) keeps NGINX from port $port" "" "semanage port -a -t http_port_t -p tcp $port"
+      fail "SELinux on $(hostname) prevents NGINX from using port $port" "" \
+        "run 'semanage port -a -t http_port_t -p tcp $port' on that machine"
   done
-  service_allow httpd_can_network_connect "NGINX from the API servers"
+  service_allow httpd_can_network_connect "NGINX from connecting to the API servers"
 }
 
 nginx_run() {

@@ -3,9 +3,11 @@ import { apiPort, checkPort, statsPort } from "../util/ports";
 import type { Backend } from "./backend";
 
 /**
- * NGINX passes TCP through. What it learns of an API server it learns from clients' connections: one that cannot be
- * connected to is left alone for a while, and the client gets the next. (Active checks are not in the free NGINX:
- * https://nginx.org/en/docs/stream/ngx_stream_upstream_hc_module.html)
+ * NGINX forwards TCP, with passive health checks only: if a connection to an API server fails, NGINX tries the next
+ * server and skips the failed server for 5 s. Open-source NGINX has no active checks:
+ * https://nginx.org/en/docs/stream/ngx_stream_upstream_hc_module.html
+ *
+ * Any edit to this text, even to a comment, reconfigures the load balancers of existing clusters.
  */
 export function nginxConfig(backends: Backend[]): string {
   return `# Where distributions keep the stream module; others have it built in.

@@ -1,31 +1,34 @@
-/** What passes connections on to the API servers. */
+/** The load balancer software that forwards connections to the API servers. */
 export const LoadBalancerKind = { HaProxy: "haproxy", Nginx: "nginx" } as const;
 export type LoadBalancerKind = (typeof LoadBalancerKind)[keyof typeof LoadBalancerKind];
 
-/** What can be tuned about the load balancers of a cluster. */
+/** Options for the load balancers in front of the API servers. */
 export interface LoadBalancerOptions {
   /**
-   * HAProxy asks every API server for `/readyz` and takes out one that is not ready. NGINX has passive checks only: it
-   * goes on to the next API server where one cannot be connected to, and does not see one that accepts and then fails.
+   * The load balancer software. HAProxy checks `/readyz` on every API server, and stops using a server that is not
+   * ready. NGINX has only passive health checks: it tries the next API server if a connection fails, but does not
+   * detect a server that accepts connections and then fails requests. Changing this later interrupts open connections.
    * @default LoadBalancerKind.HaProxy
    */
   kind?: LoadBalancerKind;
   /**
-   * The address that two load balancers share by VRRP; clients and nodes reach the API at it. A free one in the network
-   * of both machines, of the family of their own. Needed with two; one alone may have it, before there is another, or
-   * when that has gone.
-   * @default none
+   * The virtual IP address that two load balancers share through VRRP (keepalived). Clients and nodes reach the API at
+   * this address. It must be an unused address in the subnet of both machines, in the same IP family as their own
+   * addresses. Required with two load balancers. A single load balancer may also have a virtual IP, so that you can add
+   * or remove the second machine later. In a cluster without `endpointName`, this address is the cluster's endpoint,
+   * and cannot be changed later.
+   * @default No virtual IP is used
    */
   virtualAddress?: string;
   /**
-   * The VRRP router id, 1 to 255; another one than that of any router or pair beside
-   * (https://www.rfc-editor.org/rfc/rfc3768#section-5.3.3).
+   * The VRRP router ID, from 1 to 255. It must differ from the ID of every other VRRP router or load balancer pair on
+   * the network. Requires `virtualAddress`. See https://www.rfc-editor.org/rfc/rfc3768#section-5.3.3
    * @default 51
    */
   virtualRouterId?: number;
   /**
-   * The network interface of both machines that gets the virtual address.
-   * @default the one with the machine's own address, whose network has to hold the virtual address
+   * The name of the network interface that gets the virtual IP, on both machines. Requires `virtualAddress`.
+   * @default The interface that has the machine's own address. Its subnet must contain the virtual IP
    */
   interface?: string;
 }

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { LoadBalancerKind } from "./options";
 
-/** {@link LoadBalancerOptions}, as a configuration has them. */
+/** Validates the types of {@link LoadBalancerOptions}. */
 export const loadBalancerSchema = z.strictObject({
   kind: z.enum(LoadBalancerKind).optional(),
   virtualAddress: z.string().optional(),

@@ -6,18 +6,12 @@ import { withOldType } from "../util/aliases";
 import { urnOf } from "../util/sdk-internals";
 import { decommission } from "./decommission";
 
-/** The arguments of {@link VirtualAddress}. */
 export interface VirtualAddressArgs {
-  /** The address. */
   address: string;
-  /** The machines that share it. */
   machines: MachineArgs[];
 }
 
-/**
- * What machines have in common that share an address, and what one of them does when it is let go: it gives the address
- * up.
- */
+/** The virtual IP of the load balancers. Its child resources make a removed machine release the address. */
 export class VirtualAddress extends pulumi.ComponentResource {
   private readonly name: string;
   private readonly address: string;
@@ -34,18 +28,18 @@ export class VirtualAddress extends pulumi.ComponentResource {
     );
     this.name = name;
     this.address = address;
-    // Stands for the address among resources: `deletedWith` takes no component. As a key it is used nowhere. Its name
-    // is of the time when it was a password; another one would be another resource.
+    // This key is never used as a key. It represents the virtual IP in `deletedWith`, which does not accept a
+    // component. It is named "password" for compatibility with existing stacks: a new name would replace the resource.
     this.key = new tls.PrivateKey(`${name}-password`, { algorithm: "ED25519" }, { parent: this });
     this.registerOutputs();
   }
 
   /**
-   * Has a machine give the address up when it is removed. That comes after its load balancer was configured: there it
-   * is noted which machine this is now, and one that was removed in name alone goes on.
+   * Makes a machine release the virtual IP when the machine is removed. The removal runs after the load balancers are
+   * configured, which records each machine's current identity. A machine that was only renamed therefore keeps running.
    */
   onRemoval(machine: MachineArgs, loadBalancer: pulumi.Resource, removals: Removals): Removal {
-    // Where the address itself goes, as with the whole cluster, a machine that goes, too, need not be told.
+    // If the virtual IP itself is deleted, as in a destroy, skip the removal on a machine that is deleted anyway.
     const deletedWith = machine.disposable ? this.key : undefined;
     const opts = { parent: this, deletedWith, dependsOn: [loadBalancer] };
     return decommission(

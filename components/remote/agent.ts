@@ -2,28 +2,29 @@ import { spawnSync } from "node:child_process";
 import { statSync } from "node:fs";
 import type { Problem } from "../util/problems";
 
-/** Agents that have answered: each costs the start of a program. */
-const answered = new Set<string>();
+/** The sockets that have passed the check. They are cached, because each check starts a process. */
+const reachable = new Set<string>();
 
 /**
- * An agent for SSH that is named and is not there. The provider of Commands dials it before each connection, whatever
- * keys it was given, so no step would reach its machine. What is in `environment` is what the provider is started with.
+ * Reports an SSH_AUTH_SOCK that points to no running agent. Pulumi's command provider connects to the agent before
+ * every SSH connection, even if it has a private key, so every step would fail. `environment` is the environment that
+ * the provider inherits.
  */
 export function agentProblems(environment: NodeJS.ProcessEnv = process.env): Problem[] {
   const { SSH_AUTH_SOCK: socket = "" } = environment;
-  // On Windows it is the name of a pipe.
-  if (socket === "" || answered.has(socket) || process.platform === "win32") return [];
+  // On Windows, the value is a named pipe and not a socket.
+  if (socket === "" || reachable.has(socket) || process.platform === "win32") return [];
   const failure = failureOf(socket);
   if (failure === undefined) {
-    answered.add(socket);
+    reachable.add(socket);
     return [];
   }
   return [
     {
       path: "SSH_AUTH_SOCK",
       message:
-        `"${socket}" ${failure}, and Pulumi's command provider connects to that agent before it does to a machine, ` +
-        "although none is needed; unset SSH_AUTH_SOCK, or start the agent again",
+        `"${socket}" ${failure}; Pulumi's command provider connects to this SSH agent before every connection, ` +
+        "even though kubeadm-ha needs no agent; unset SSH_AUTH_SOCK, or restart the agent",
     },
   ];
 }
@@ -33,13 +34,13 @@ function failureOf(socket: string): string | undefined {
     if (!statSync(socket).isSocket()) return "is not a socket";
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    return code === "ENOENT" ? "does not exist" : `cannot be reached (${code})`;
+    return code === "ENOENT" ? "does not exist" : `is not accessible (${code})`;
   }
-  // A component is made at once, and Node connects to nothing at once: another process does.
+  // A component's constructor is synchronous, and Node cannot connect synchronously, so a child process connects.
   const script =
     'require("node:net").connect(process.argv[1]).on("connect", () => process.exit()).on("error", ({ code }) => ' +
     "{ console.log(code); process.exit(1); })";
   const { stdout } = spawnSync(process.execPath, ["-e", script, socket], { encoding: "utf8", timeout: 5_000, env: {} });
   const [code] = /^E[A-Z]+/.exec(stdout ?? "") ?? [];
-  return code && `does not answer (${code})`;
+  return code && `does not accept connections (${code})`;
 }

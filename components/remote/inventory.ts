@@ -3,49 +3,43 @@ import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { loginOf } from "./login";
 import type { SshRoute } from "./ssh-files";
 
-/** What a machine is in a cluster. */
 export type Role = "control-plane" | "worker" | "load-balancer" | "etcd";
 
-/** A machine as the stack has it. */
+/** A machine in the inventory. */
 export interface ListedMachine {
-  /** Its name. */
   name: string;
-  /** What it is in the cluster. */
   role: Role;
-  /** Where the cluster's other machines reach it. */
+  /** The address at which the cluster's other machines reach this machine. */
   address: string;
-  /** How SSH gets there. */
   ssh: SshRoute;
 }
 
-/** A cluster as the stack has it. */
+/** The content of the inventory, which the CLI reads from the stack's state. */
 export interface ListedCluster {
-  /** Its name. */
   name: string;
-  /** The version of Kubernetes that is configured. */
+  /** The configured version. The nodes may still run an older version. */
   kubernetesVersion: string;
-  /** A kubeconfig for an administrator, at the cluster's endpoint. */
+  /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: string;
-  /** The client URLs of an etcd that is somebody else's; none where it is the cluster's own. */
+  /** The client URLs of an existing etcd. Unset if this cluster manages its etcd. */
   etcdEndpoints?: string[];
-  /** Its machines. */
   machines: ListedMachine[];
 }
 
-/** The arguments of {@link Inventory}. */
 export interface InventoryArgs extends Pick<ListedCluster, "name" | "kubernetesVersion"> {
-  /** A kubeconfig for an administrator, at the cluster's endpoint. */
+  /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: pulumi.Input<string>;
-  /** The client URLs of an etcd that is somebody else's. */
+  /** The client URLs of an existing etcd that this cluster does not manage. */
   etcdEndpoints?: pulumi.Input<string[]>;
-  /** Its machines by what they are. */
   machines: Record<Role, MachineArgs[]>;
 }
 
 /**
- * What the commands of this package find in a stack's state: which machines a cluster has, and how to get there. So
- * they need no line in anybody's program, and work as well after a run that failed: it waits for machines, and not for
- * what is made of them. It has no inputs, or a preview would say of each changed list once more that it changes.
+ * Stores a cluster's machines and their SSH logins in the stack's state, where the CLI reads them. Users therefore need
+ * not export anything from their program.
+ *
+ * The inventory depends only on the machines and not on the steps that run on them, so the CLI also works after a
+ * failed update. It has no inputs, because a preview would otherwise show every change of a machine list twice.
  */
 export class Inventory extends pulumi.ComponentResource {
   constructor(name: string, { machines, ...plain }: InventoryArgs, opts?: pulumi.ComponentResourceOptions) {

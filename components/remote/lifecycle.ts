@@ -2,17 +2,21 @@ import * as pulumi from "@pulumi/pulumi";
 import { userError } from "../util/errors";
 
 /**
- * The options of a component whose steps are done again by being replaced, and whose machines leave when a step is
- * deleted. `protect` would refuse both, on all that is in it, so it stays at the component's own argument of that name:
- * CAs and keys, without which nothing is destroyed. `retainOnDelete` has machines let go of without a word to them, and
- * is refused; that of a component around this one does not count.
+ * Resource options for a component whose steps rerun by replacement, and whose machines are removed by deleting a step.
+ *
+ * An inherited `protect` would block both, so it is turned off. The component's own `protect` argument protects the CAs
+ * and keys instead, which is enough to block a destroy.
+ *
+ * `retainOnDelete` would drop machines from the state without removing them from the cluster. It is rejected on this
+ * component, and ignored if it is inherited from a parent.
  */
 export function lifecycleOptions(opts?: pulumi.ComponentResourceOptions): pulumi.ComponentResourceOptions {
   if (opts?.retainOnDelete)
     throw userError(
-      "retainOnDelete: no machine would leave its cluster in order any more\n" +
-        "  expected: no such option\n" +
-        "  to do: 'pulumi state delete --target-dependents' has Pulumi forget machines that stay as they are",
+      "retainOnDelete is not supported, because machines would no longer be removed from the cluster cleanly\n" +
+        "  expected: resource options without retainOnDelete\n" +
+        "  to do: remove the option. To stop managing machines without changing them, use " +
+        "'pulumi state delete --target-dependents'",
     );
   return pulumi.mergeOptions(opts, { protect: false, retainOnDelete: false });
 }

@@ -19,7 +19,7 @@ listed_still() {
   return 1
 }
 
-# listed_is_running FOLDER: whether the Pulumi operation that the folder belongs to still runs.
+# listed_is_running FOLDER: succeeds if the Pulumi operation that owns the folder is still running.
 listed_is_running() {
   local port=${1##*/kubeadm-ha-listed.}
   (exec 3<>"/dev/tcp/127.0.0.1/${port%%.*}") 2>/dev/null

@@ -1,8 +1,8 @@
-// Tells the delete commands of an update which machines the running program still lists.
+// Lets the delete commands of an update find out which machines the running program still lists.
 //
 // Pulumi runs a delete command from the state, so the command cannot see the program. The program therefore writes
-// files for each listed machine, and listed.sh reads them. The folder's name holds the port of the Pulumi operation, so
-// the files count only while that operation runs. docs/design.md, "Destruction needs intent", has the reasons.
+// files for each listed machine, and listed.sh reads them. The folder's name contains the port of the Pulumi operation,
+// so the files are valid only while that operation runs. docs/architecture.md explains the design.
 
 import { spawn } from "node:child_process";
 import { mkdtempSync, renameSync, writeFileSync } from "node:fs";
@@ -16,8 +16,8 @@ import { memoize } from "../util/memoize";
 import { enginePort, knownValue, urnOf } from "../util/sdk-internals";
 
 /**
- * Two keys that identify a machine in a role; either one is enough. Name and instance ID alone would confuse machines
- * that have the same private address on different networks.
+ * Two keys that identify a machine in a role. A match of either key is enough. Name and instance ID alone would confuse
+ * machines that have the same private address on different networks.
  */
 export function listingKeys(role: string, machine: MachineArgs): pulumi.Output<string>[] {
   const { hostKey, proxy } = machine.ssh;
@@ -29,7 +29,7 @@ export function listingKeys(role: string, machine: MachineArgs): pulumi.Output<s
   ];
 }
 
-/** What a resource with a delete command adds to its inputs and options. */
+/** The inputs and dependencies that a resource with a delete command needs for listed.sh. */
 export interface Listing {
   /** The input files that `listed_still` of listed.sh reads. */
   input: Record<string, pulumi.Input<string>>;
@@ -75,7 +75,7 @@ async function writeKeys(keys: pulumi.Output<string>[], line: string): Promise<v
   );
 }
 
-/** By Pulumi operation, because one process can run many of them through the Automation API. */
+/** One folder per Pulumi operation, because one process can run many operations through the Automation API. */
 const folderOf = memoize((_engine: object) => {
   const port = `${enginePort()}`;
   const folder = createFolder(`kubeadm-ha-listed.${port}.`);

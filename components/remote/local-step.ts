@@ -6,42 +6,39 @@ import { renderStep } from "./render";
 import { onlyUsed } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 
-/** One thing to be done on the machine that Pulumi runs on. */
+/** A step that runs on the computer that runs Pulumi. */
 export interface LocalStepArgs {
   /** The script's path, as sources.ts resolves it. */
   script: string;
   /**
-   * The script's arguments: small and plain, since previews and error messages show them. Never a secret.
-   * @default nothing is done until the resource is deleted
+   * The script's arguments when the resource is created. If unset, the script runs only on deletion. Keep them short
+   * and free of secrets, because previews and error messages show them.
    */
   args?: string[];
   /**
-   * The script's arguments when the resource is deleted. What runs then is what the state holds, script and input
-   * included.
-   * @default nothing is done
+   * The script's arguments when the resource is deleted. Pulumi then runs the script and the input that are stored in
+   * the state. If unset, nothing runs on deletion.
    */
   delete?: pulumi.Input<string[]>;
-  /** Files for the script in its input directory, by name. Secrets go here, and nowhere else. */
+  /** The script's input files, by name. This is the only place for secrets. */
   input: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /** The step's one deadline in seconds. */
+  /** The time limit for the whole step, in seconds. */
   deadline: number;
   /**
-   * Whether what the script prints is for the program to read, and shown to nobody. It is a secret only if `opts` say
-   * so.
-   * @default false
+   * Hides standard output from the log, because the program reads it. The output is a secret only if the resource
+   * options make it a secret.
    */
   reads?: boolean;
-  /**
-   * Values whose change replaces the step: it is deleted, and done again.
-   * @default none
-   */
+  /** If one of these values changes, the step is replaced: its delete command runs, and then the step runs again. */
   replaceOn?: pulumi.Input<string>[];
 }
 
-/** Runs a script on the machine that Pulumi runs on, by way of `command.local.Command`; on Windows that has no bash. */
+/**
+ * Runs a script on the computer that runs Pulumi, as a `command.local.Command`. Windows has no bash, and is rejected.
+ */
 export function localStep(name: string, args: LocalStepArgs, opts: pulumi.CustomResourceOptions): local.Command {
   if (process.platform === "win32")
-    throw userError(`"${name}" runs here with bash and ssh; on Windows run Pulumi in WSL`);
+    throw userError(`"${name}" needs bash and ssh on this computer; on Windows, run Pulumi in WSL`);
   const { script, deadline } = args;
   const sources = shellSources(script);
   const label = `# ${script} ${sourcesFingerprint(sources)}`;
@@ -59,8 +56,8 @@ export function localStep(name: string, args: LocalStepArgs, opts: pulumi.Custom
       logging: args.reads ? local.Logging.Stderr : undefined,
       addPreviousOutputInEnv: false,
     },
-    // Only where there is something to delete: whatever uses what such a step prints, as a provider does a kubeconfig,
-    // would be deleted before it, with all that the provider has made.
+    // Use deleteBeforeReplace only if there is a delete command. It also deletes everything that depends on the step's
+    // output, such as a Kubernetes provider that uses a kubeconfig, and all resources of that provider.
     { deleteBeforeReplace: args.delete !== undefined, ...opts, hideDiffs: ["stdin"], transformations },
   );
 }

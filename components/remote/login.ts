@@ -4,7 +4,7 @@ import { memoize } from "../util/memoize";
 import { sshPort } from "../util/ports";
 import type { SshLogin, SshRoute } from "./ssh-files";
 
-/** How ssh(1) gets to a machine, with all defaults. */
+/** The SSH login of a machine and of its bastion, with defaults applied. */
 export const loginOf = memoize(
   ({ address, ssh }: MachineArgs): pulumi.Output<SshRoute> =>
     pulumi.output({ login: login(address, ssh), proxy: ssh.proxy && login(ssh.proxy.host, ssh.proxy) }),

@@ -3,7 +3,6 @@ import { memoize } from "../util/memoize";
 import { prefixPaths, quote } from "../util/shell-words";
 import type { ShellSources } from "./sources";
 
-/** What one step unpacks and runs. */
 export interface StepText {
   /** The script's path among the sources. */
   script: string;
@@ -54,14 +53,16 @@ export function renderStep({ script, sources, input, deadline, remote }: StepTex
   ].join("\n");
 }
 
-/** Where binaries are on a machine. */
+/** The PATH for scripts on a machine. */
 export const searchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
- * Drops the SSH session's environment. PAM passes on the proxies of /etc/environment, which would get into kubeadm's
- * manifests and in front of the API servers. sudo's search path lacks /usr/local on RHEL. A locale translates output
- * that scripts parse. (Root's `~/.curlrc` may also name a proxy, so scripts use `curl -q` inside the cluster.) GOGC
- * spares short-lived Go binaries most of their garbage collection.
+ * Drops the SSH session's environment, for three reasons. PAM sets the proxies from /etc/environment, which kubeadm
+ * would copy into its manifests, and which would be used for requests to the API servers. sudo's PATH lacks /usr/local
+ * on RHEL. A locale translates output that scripts parse.
+ *
+ * Root's `~/.curlrc` may also set a proxy, so scripts use `curl -q` inside the cluster. GOGC=400 avoids most garbage
+ * collection in short-lived Go binaries.
  */
 const cleanEnvironment = `env -i HOME=/root PATH=${searchPath} LC_ALL=C GOGC=400 DEADLINE="$DEADLINE"`;
 
@@ -94,11 +95,13 @@ function written(files: Readonly<Record<string, string>>): string[] {
   );
 }
 
-/** Sources are most of a step's text, and the same on every machine. */
+/** Cached, because the sources are most of a step's text and are the same on every machine. */
 const plainSources = memoize((sources: ShellSources) => written(stripped(sources)));
 const packedSources = memoize((sources: ShellSources) => packed(stripped(sources)));
 
-/** Keeps only the script's header comment, because Pulumi rewrites the whole state after every step. */
+/**
+ * Removes all comments except the script's header. This keeps the state small, which Pulumi rewrites after every step.
+ */
 function stripped(sources: ShellSources): Record<string, string> {
   return Object.fromEntries(
     Object.entries(sources).map(([path, text], i) => {
@@ -108,7 +111,7 @@ function stripped(sources: ShellSources): Record<string, string> {
   );
 }
 
-/** Empties comment lines outside of here-documents. Line numbers stay those of the repository. */
+/** Empties comment lines outside of here-documents, so that line numbers still match the repository. */
 export function blankComments(text: string): string {
   let delimiter: string | undefined;
   return text.replaceAll(/^.+$/gm, (line) => {
@@ -135,12 +138,12 @@ function packed(files: Record<string, string>): string[] {
   return ["files=$(base64 -d <<'end_of_files' | gzip -dc", ...words, "end_of_files", ")", 'eval "$files"'];
 }
 
-/** Only a backstop: a script watches its own deadline, and reports what it was waiting for. */
+/** A last-resort timeout. A script normally enforces its own deadline, and reports what it was waiting for. */
 function backstop(deadline: number): string {
   return `timeout -k 10 ${deadline + 15}`;
 }
 
-/** The command that SSH runs. `words` are the script and its arguments; `sources` is their fingerprint. */
+/** The command line that SSH runs for a script and its arguments. `sources` is the fingerprint of the shell files. */
 export function commandLine(user: string, deadline: number, [script, ...args]: string[], sources: string): string {
   const sudo = user === "root" ? "" : "sudo -n ";
   return `${sudo}${backstop(deadline)} bash -s -- ${args.map(quote).join(" ")} # ${script} ${sources}`;

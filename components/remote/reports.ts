@@ -7,8 +7,8 @@ const clockSkew = 60_000;
 type Reporting = pulumi.Resource & { stdout: pulumi.Output<string> };
 
 /**
- * The lines that a step reports during this update. A step's output stays in the state, so the time in each line tells
- * a step that has just run from a step that ran in an earlier update.
+ * The lines that a step reports during this update. A step's output stays in the state, so the timestamp in each line
+ * distinguishes new output from the output of an earlier update.
  */
 export function newReports(step: Reporting): pulumi.Output<string[]> {
   const since = Date.now() - clockSkew;

@@ -1,29 +1,34 @@
 #!/usr/bin/env bash
-# Runs a step on the first of some machines that can do it. Runs where Pulumi does.
+# Runs a step on the first machine of a list that can run it. This script runs on the computer that runs Pulumi.
 #
-#   run-on-any.sh SCRIPT ARGUMENT…     (for the reader of a preview; what is run is in the input)
+#   run-on-any.sh SCRIPT ARGUMENT…
 #
-# Input: machines (their names, one a line, in the order in which they are asked); for each a folder of its name with
-# ssh_config (of the host `machine`), the files that this names, and command, what its shell is to run; command.step,
-# which that reads; limit, the seconds that it may take on one of them. Prints what the step prints.
-# Guarantees: a machine that is away, or that cannot do it (status 75), costs some seconds and is not an error as long
-# as another one can; all of them are asked again for two minutes. What the step itself fails with is what this fails
-# with. Where a machine goes away in the middle of the step, the next one does it: a step can be run again at any time.
+# The arguments are only passed so that previews show them. The actual command is in the input.
+# Input:
+#   machines       the machines' names, one per line, in the order in which they are tried
+#   NAME/          for each machine: ssh_config (with the host `machine`), the files that it refers to, and
+#                  `command`, the command line to run on the machine
+#   command.step   the standard input of that command
+#   limit          the time limit on one machine, in seconds
+# Prints the step's standard output.
+# Guarantees: a machine that is unreachable or exits with status 75 is skipped, which takes a few seconds. The list is
+# retried for two minutes. Any other failure of the step fails this script with the same status. If the connection
+# breaks during the step, the next machine runs the step again, which is safe because steps are idempotent.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load remote/ssh
 
-# on_machine NAME: sets `status` to how the step ended there. The file `output` has what it printed, and nothing of an
-# earlier attempt.
+# on_machine NAME: runs the step on a machine, and sets `status` to its exit status. Overwrites the file `output` with
+# the step's standard output.
 on_machine() {
   status=0
   cd "$INPUT/$1"
   ssh_limited "$LIMIT" -E ssh.log machine "$(cat command)" <"$INPUT/command.step" >"$INPUT/output" || status=$?
 }
 
-# ask_all: succeeds when one of them has done it; else `refusals` has what came of each.
+# ask_all: tries each machine until the step succeeds. Otherwise returns 1, with each machine's reason in `refusals`.
 ask_all() {
   local name begun
   refusals=""
@@ -32,17 +37,18 @@ ask_all() {
     on_machine "$name"
     case $status in
       0) return ;;
-      255) refusals+="${refusals:+; }$name could not be reached ($(tail -n 1 ssh.log 2>/dev/null | tr -d '\r'))" ;;
-      "$TRY_NEXT_MACHINE") refusals+="${refusals:+; }$name does not serve the cluster" ;;
+      255) refusals+="${refusals:+; }$name is unreachable ($(tail -n 1 ssh.log 2>/dev/null | tr -d '\r'))" ;;
+      "$TRY_NEXT_MACHINE") refusals+="${refusals:+; }$name is not ready or not part of this cluster" ;;
       *) give_up "$name" $((SECONDS - begun)) ;;
     esac
   done <"$INPUT/machines"
   return 1
 }
 
-# give_up NAME SECONDS: for what the step itself ended with; it has said why, if it had the time.
+# give_up NAME SECONDS: exits after the step itself has failed. The step has printed its own error, unless it timed out.
 give_up() {
-  [ "$2" -lt "$LIMIT" ] || fail "$1 did not end the step in $LIMIT s" "" "look at that machine; 'pulumi up' tries again"
+  [ "$2" -lt "$LIMIT" ] || fail "the step did not finish on $1 within $LIMIT s" "" \
+    "check that machine, then run 'pulumi up' again"
   exit "$status"
 }
 
@@ -51,10 +57,10 @@ main() {
   ssh_require
   LIMIT=$(cat "$INPUT/limit")
   until ask_all; do
-    [ "$SECONDS" -lt 120 ] || fail "no machine could do it: $refusals" "one that serves the cluster" \
-      "see what is wrong with them; 'pulumi up' tries again"
+    [ "$SECONDS" -lt 120 ] || fail "no machine could run this step: $refusals" \
+      "at least one reachable and ready machine of this cluster" "check these machines, then run 'pulumi up' again"
     if [ "$SECONDS" -ge "$tell" ]; then
-      say "$refusals; asking again"
+      say "$refusals; retrying"
       tell=$((SECONDS + 30))
     fi
     sleep 1

@@ -6,31 +6,25 @@ import { forwardWarnings } from "./reports";
 import { sshBundle } from "./ssh-bundle";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
 
-/** One thing to be done for the cluster, on whichever of its control planes is alive. */
+/** A step for the whole cluster, which any available control-plane node can run. */
 export interface RunOnAnyArgs {
-  /** The control planes, in the order in which they are asked. */
+  /** The machines, in the order in which they are tried. */
   machines: MachineArgs[];
-  /** The script's arguments: small and plain, since previews and error messages show them. Never a secret. */
+  /** The script's arguments. Keep them short and free of secrets, because previews and error messages show them. */
   args: string[];
-  /** Files for the script in its input directory, by name; readable by root only. Secrets go here, and nowhere else. */
+  /** The script's input files, by name. Only root can read them. This is the only place for secrets. */
   input: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /** Seconds that it may take, whoever does it. */
+  /** The time limit for the script on one machine, in seconds. */
   deadline: number;
-  /**
-   * Values whose change has it done again. Nothing else has: who the control planes are makes no difference to what is
-   * done.
-   */
+  /** The step runs again only if one of these values changes. A change of `machines` does not rerun it. */
   replaceOn: pulumi.Input<string>[];
-  /**
-   * Whether what the script prints is for the program to read; it is a secret then, and shown to nobody.
-   * @default false
-   */
+  /** Hides standard output from the log, because the program reads it as a secret. */
   reads?: boolean;
 }
 
 /**
- * Runs a step on the first machine that can run it. A script that exits with `TRY_NEXT_MACHINE` passes the step on. The
- * command provider connects to one fixed machine, so the local ssh(1) is used instead.
+ * Runs a step on the first machine that can run it. If the script exits with `TRY_NEXT_MACHINE`, the next machine is
+ * tried. The command provider connects to one fixed machine, so the local ssh(1) is used instead.
  */
 export function runOnAny(
   kind: StepKind,
@@ -43,7 +37,7 @@ export function runOnAny(
   const step = { kind, args: () => args.args, input: args.input, deadline };
   const input = sshBundle(machines, { command: step }).apply((files) => ({
     ...files,
-    // The machine's own limit, and what it takes to get there.
+    // The script's deadline, plus time to connect.
     limit: `${deadline + 60}\n`,
   }));
   const command = localStep(

@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
-# Runs a last step on a machine that the stack lets go of, if it can be reached. Runs where Pulumi does.
+# Runs a final step on a machine that is removed from the stack, if the machine is reachable. This script runs on the
+# computer that runs Pulumi.
 #
 #   run-on-delete.sh NAME FIX COMMAND [insist]
 #
-# NAME: the machine's. FIX: what a person does there where this could not. COMMAND: what the machine's shell is to run.
-# insist: where COMMAND is run there and fails, so does this.
-# Input: ssh_config with the host `machine`, and the files it names; step, which COMMAND reads; see also listed.sh.
-# Guarantees: ends 0 where a machine cannot be reached, which takes some 10 s, and else within COMMAND's own limit: a
-# machine that is dead holds nobody up.
+# NAME is the machine's name. FIX describes the manual cleanup, and is printed if the step could not run or failed.
+# COMMAND is the command line to run on the machine. With `insist`, this script fails if COMMAND runs and fails.
+# Input: ssh_config (with the host `machine`) and the files that it refers to; step, the standard input of COMMAND; see
+# also listed.sh.
+# Guarantees: an unreachable machine does not block the update; the script exits with 0 after about 10 s. Otherwise it
+# finishes within COMMAND's own time limit.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -17,15 +19,16 @@ load remote/listed remote/ssh
 main() {
   local name=$1 fix=$2 command=$3 status=0
   if listed_still; then
-    say "$name is still listed; it is left as it is"
+    say "$name is still in the configuration, so it is not removed"
     return
   fi
   ssh_require
   cd "$INPUT"
-  begin "taking leave of $name"
+  begin "removing $name"
   ssh_step "$DEADLINE" step "$command" || status=$?
   if [ "${4:-}" = insist ] && ! ssh_is_unreachable "$status"; then exit "$status"; fi
-  [ "$status" = 0 ] || say "note: $name could not be told that it is let go (status $status); if it lives on: $fix"
+  [ "$status" = 0 ] ||
+    say "note: could not clean up $name (exit status $status); if the machine still exists, do this manually: $fix"
 }
 
 main "$@" </dev/null

@@ -11,30 +11,21 @@ import { sshFiles } from "./ssh-files";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
 import { refusal, refuseInPreview, type UnguardedCommand, unguardedCommands, updateOnly } from "./unguarded";
 
-/** What a machine is to do when the stack lets go of it. */
+/** A step that runs on a machine when the machine is removed from the stack. */
 export interface RunOnDeleteArgs {
-  /** The machine. */
   machine: MachineArgs;
-  /** The script's arguments. */
   args: string[];
-  /**
-   * Files for the script in its input directory, by name, beside instance-id, that of the machine.
-   * @default none
-   */
+  /** The script's input files, by name. The file `instance-id` is added automatically. */
   input?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /** Seconds that the script may take. */
+  /** The time limit for the script, in seconds. */
   deadline: number;
-  /**
-   * Whether a machine that can be reached, and on which the script fails, is not let go of: the removal fails, and is
-   * tried again by the next run.
-   * @default false
-   */
+  /** Fails the removal if the machine is reachable and the script fails. The next update then retries the removal. */
   insists?: boolean;
-  /** What a person does on a machine that could not be reached; part of a message. */
+  /** The manual cleanup, for the message that is printed if the script could not run or failed. */
   fix: string;
 }
 
-/** What a script is told by which a machine leaves: its name, and whether it is kept as it is or reset. */
+/** The arguments of a removal script: the machine's name, and whether to reset the machine. */
 export function removalArgs({ name, disposable = false }: MachineArgs): string[] {
   return [name, disposable ? "keep" : "reset"];
 }
@@ -42,7 +33,7 @@ export function removalArgs({ name, disposable = false }: MachineArgs): string[]
 /** The resource whose deletion removes a machine. It is registered once the state has been checked for old commands. */
 export type Removal = Promise<pulumi.Resource>;
 
-/** Registers what the machines of one component run when they are removed. */
+/** Registers the removal steps for the machines of one component. */
 export class Removals {
   private readonly pending: Promise<unknown>[] = [];
   /** The delete commands of earlier versions that the state still holds. */
@@ -50,7 +41,7 @@ export class Removals {
 
   /**
    * @param record The component's record. A component that has one has no old delete commands in the state.
-   * @param giveUp Machines that are lost, as `name address`. Their old delete commands may run.
+   * @param giveUp Permanently lost machines, as `name address`. Their old delete commands may run.
    */
   constructor(
     record: Promise<unknown>,
@@ -96,7 +87,7 @@ export class Removals {
     return [...this.pending];
   }
 
-  /** For a listed machine that needs no removal now: one that is still in the state must not run. */
+  /** For a listed machine that no longer needs a removal step. Prevents a removal in the state from running. */
   withoutRemoval(kind: StepKind, machine: MachineArgs): void {
     const checked = this.storedCommand(kind, machine).then((stored) => {
       if (stored !== undefined) throw refusal(stored.name, machine.name);
@@ -105,9 +96,9 @@ export class Removals {
     this.pending.push(checked);
   }
 
-  /** The old delete command for this very machine. For a different instance, running the old command is right. */
+  /** The old delete command for this instance of the machine. A command for a replaced instance is allowed to run. */
   private async storedCommand(kind: StepKind, machine: MachineArgs): Promise<UnguardedCommand | undefined> {
-    // The scripts of those versions were in the folder that the ID starts with.
+    // In versions 0.1 and 0.2, a script was in the folder that its step ID starts with.
     const folder = dirname(stepKinds[kind].id);
     const candidates = (await this.unguarded).filter(
       ({ command }) => command.startsWith(`bash -s -- ${machine.name} `) && command.includes(`# ${folder}/`),
@@ -118,7 +109,7 @@ export class Removals {
   }
 }
 
-/** Stored delete commands look for these keys, so the notation of the role must not change. */
+/** Stored delete commands look for these keys, so the format of the role must not change. */
 function keysOf(kind: StepKind, machine: MachineArgs): pulumi.Output<string>[] {
   return listingKeys(`${stepKinds[kind].id}.sh`, machine);
 }

@@ -13,36 +13,26 @@ import { type StepKind, stepKinds, stepName } from "./step-kinds";
 
 /** A step on one machine. It uses one SSH connection. */
 export interface RunOnArgs {
-  /** The machine. */
   machine: MachineArgs;
-  /** The script's arguments: small and plain, since previews and error messages show them. Never a secret. */
+  /** The script's arguments. Keep them short and free of secrets, because previews and error messages show them. */
   args: string[];
   /**
-   * Files for the script in its input directory, by name, beside the machine's own name and instance-id; readable by
-   * root only. Secrets go here, and nowhere else.
+   * The script's input files, by name. Only root can read them. This is the only place for secrets. The files `name`
+   * and `instance-id` are added automatically.
    */
   input: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /**
-   * More input files, whose change does not repeat the step. They serve checks that matter only for a new machine.
-   * @default none
-   */
+  /** More input files, for checks that matter only on a new machine. Changing them does not rerun the step. */
   untracked?: pulumi.Input<Record<string, string>>;
-  /** The step's one deadline in seconds. */
+  /** The time limit for the whole step, in seconds. */
   deadline: number;
-  /**
-   * Whether what the script prints is for the program to read; it is a secret then, and shown to nobody.
-   * @default false
-   */
+  /** Hides standard output from the log, because the program reads it as a secret. */
   reads?: boolean;
   /**
-   * Values whose change has it done again, and nothing else then.
-   * @default all that is configured: the arguments, the input, and which machine it is
+   * Replaces the default triggers, which are the arguments, the input and the machine's instance ID. The step then runs
+   * again only if one of these values changes.
    */
   replaceOn?: pulumi.Input<string>[];
-  /**
-   * Values whose change has it done again besides.
-   * @default none
-   */
+  /** Triggers in addition to the default triggers. */
   also?: pulumi.Input<string>[];
 }
 
@@ -67,7 +57,7 @@ export function runOn(kind: StepKind, component: string, args: RunOnArgs, opts: 
     {
       connection: connectionOf(args.machine),
       create: typeof user === "string" ? line(user) : pulumi.output(user).apply(line),
-      // A secret before it is rendered, not after: every wrapping of an Output is one more to make.
+      // Marking the values as secret before rendering, instead of afterwards, creates one Output less per step.
       stdin: pulumi
         .secret([args.input, args.untracked, instanceId] as const)
         .apply(([files, untracked, instanceId]) => {
@@ -80,16 +70,16 @@ export function runOn(kind: StepKind, component: string, args: RunOnArgs, opts: 
         pulumi.unsecret(pulumi.output(args.input)).apply(fingerprints),
         ...(args.also ?? []),
       ],
-      // Both streams would be shown while the step runs, however secret the output is.
+      // By default the provider logs both streams while the step runs, even if the outputs are secrets.
       logging: args.reads ? remote.Logging.Stderr : undefined,
       addPreviousOutputInEnv: false,
     },
     {
       ...opts,
       additionalSecretOutputs: ["stdout", "stderr"],
-      // Script and input are one secret text; `create` carries what a reader of a preview can use.
+      // The script and its input form one secret string, so its diff is useless. `create` has the readable part.
       hideDiffs: ["stdin"],
-      // Another key for SSH, or another text of the script, is no reason to touch a machine that is done.
+      // A new SSH key or an edited script must not rerun the step on existing machines.
       ignoreChanges: ["connection", "create", "stdin"],
       transformations: [onlyUsed],
     },
@@ -97,29 +87,29 @@ export function runOn(kind: StepKind, component: string, args: RunOnArgs, opts: 
   return forwardWarnings(command);
 }
 
-/** What tells a reader of a preview which file of a step's input changes. */
+/** One fingerprint per file, so that a preview shows which input file changes. */
 function fingerprints(input: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(input).map(([path, text]) => [path, secretFingerprint(text)]));
 }
 
-/** A step as a resource: what waits for it, and what its script printed. */
+/** The resource of a step, with the standard output of its script. */
 export type Step = pulumi.CustomResource & Pick<remote.Command, "stdout">;
 
-/** What a step printed from BEGINNING on: a login shell may say something to people before it (`~/.bashrc`). */
+/** A step's standard output, starting at `beginning`. A login shell may print other text first (`~/.bashrc`). */
 export function printed({ stdout }: Pick<Step, "stdout">, beginning: string): pulumi.Output<string> {
   return stdout.apply((text) => text.slice(Math.max(0, text.indexOf(beginning))));
 }
 
 /**
- * Leaves out the properties of a Command that a step does not set. The SDK makes several Outputs for each of them, and
- * there are thousands of steps where there are hundreds of machines.
+ * Omits the properties of a Command that a step does not set. The SDK creates several Outputs for each property, and a
+ * stack with hundreds of machines has thousands of steps.
  */
 export const onlyUsed: pulumi.ResourceTransformation = ({ props, opts }) => ({
   props: Object.fromEntries(Object.entries(props).filter(([key, value]) => value !== undefined || key === "stdout")),
   opts,
 });
 
-/** How the provider reaches a machine, the same for all its steps. */
+/** The command provider's connection settings for a machine, shared by all of its steps. */
 export const connectionOf = memoize((machine: MachineArgs) => {
   warnOfRsaHostKeys(machine);
   const { proxy, dialErrorLimit, ...login } = machine.ssh;
@@ -130,8 +120,8 @@ export const connectionOf = memoize((machine: MachineArgs) => {
 });
 
 /**
- * The options of a step inside a component. What the component waits for its steps wait for: `dependsOn` of a component
- * is recorded for the component alone, and a destroy goes by what is recorded.
+ * The resource options for a step inside a component. The step repeats the component's `dependsOn`, because Pulumi
+ * records it only for the component itself, and a destroy follows the recorded dependencies.
  */
 export function childOptions(
   component: pulumi.ComponentResource,
@@ -140,7 +130,7 @@ export function childOptions(
   return { parent: component, dependsOn: opts?.dependsOn };
 }
 
-/** The same options for what waits for these, too. */
+/** Adds resources to the `dependsOn` of `opts`. */
 export function withDependencies(
   opts: pulumi.CustomResourceOptions,
   ...more: pulumi.Input<pulumi.Resource>[]
@@ -148,27 +138,26 @@ export function withDependencies(
   return pulumi.mergeOptions(opts, { dependsOn: more });
 }
 
-/** Of a key that is known later, the one Output is for all machines that accept it. */
+/** Machines that share a private key Output also share the converted Output, which keeps large stacks fast. */
 function plainKeyOf({ privateKey }: Pick<SshProxyArgs, "privateKey">): pulumi.Input<string> {
-  return typeof privateKey === "string" ? plainSshKey(privateKey) : plainLater(privateKey);
+  return typeof privateKey === "string" ? plainSshKey(privateKey) : deferredPlainKey(privateKey);
 }
 
-const plainLater = memoize((key: Exclude<pulumi.Input<string>, string>) => pulumi.output(key).apply(plainSshKey));
+const deferredPlainKey = memoize((key: Exclude<pulumi.Input<string>, string>) => pulumi.output(key).apply(plainSshKey));
 
-/** Where there is none after all, the provider would take whatever key it is shown. */
+/** Fails if the host key resolves to an empty value, because the provider would then accept any host key. */
 function hostKeyOf(hostKey: pulumi.Input<string>): pulumi.Input<string> {
-  return typeof hostKey === "string" ? hostKey : neededLater(hostKey);
+  return typeof hostKey === "string" ? hostKey : deferredHostKey(hostKey);
 }
 
-const neededLater = memoize((hostKey: Exclude<pulumi.Input<string>, string>) =>
+const deferredHostKey = memoize((hostKey: Exclude<pulumi.Input<string>, string>) =>
   pulumi.output(hostKey).apply((line) => {
-    if (!line)
-      throw new pulumi.RunError("a machine has no hostKey, by which SSH would know it; nothing was sent there");
+    if (!line) throw new pulumi.RunError("a machine has no hostKey, so SSH cannot verify it; no connection was opened");
     return line;
   }),
 );
 
-/** One SSH server on the way, the machine's own among them. */
+/** The connection settings for one SSH server: the machine or its bastion. */
 function hopOf({ host, port, user, hostKey, ...key }: SshProxyArgs, dialErrorLimit?: number) {
   return {
     host,

@@ -6,7 +6,10 @@ import { registerGuessableSecret } from "../util/fingerprint";
 import { hidden } from "../util/problems";
 import { isConfigSecret, knownValue } from "../util/sdk-internals";
 
-/** A copy of a tree with each string, Output and Promise in it replaced. `key` is the leaf's property name. */
+/**
+ * Copies a tree, and replaces each string, Output and Promise with the result of `change`. `key` is the property name
+ * of the leaf.
+ */
 function mapLeaves(tree: unknown, change: (leaf: unknown, key: string) => unknown, key = ""): unknown {
   if (typeof tree === "string" || isDeferred(tree)) return change(tree, key);
   if (Array.isArray(tree)) return tree.map((each) => mapLeaves(each, change, key));
@@ -48,7 +51,7 @@ function parsed(text: string): unknown {
 /** Options that `kubeadm-ha plan` and the policies read, and that have a few well-known values. */
 const neverSecret = ["kubernetesVersion", "mode", "kind", "cni", "containerd"];
 
-/** Options for a component's inputs: a string that comes from a secret configuration key is a secret again. */
+/** Marks each string that comes from a secret configuration key as a secret, for use in a component's inputs. */
 export function hideConfigSecrets<T>(options: T): T {
   const secrets = configSecrets();
   const hide = (leaf: unknown, key: string) =>
@@ -56,16 +59,19 @@ export function hideConfigSecrets<T>(options: T): T {
   return secrets.size === 0 ? options : (mapLeaves(options, hide) as T);
 }
 
-/** Resolves options. Files that contain one of their secrets get a fingerprint that is slow to guess. */
+/**
+ * Resolves options, and registers their secrets. A file that contains such a secret gets a slow fingerprint, which
+ * resists guessing.
+ */
 export function resolveOptions<T>(options: T): pulumi.Output<pulumi.Unwrap<T>> {
-  const noted = leavesOf(hideConfigSecrets(options))
+  const registered = leavesOf(hideConfigSecrets(options))
     .filter(isDeferred)
     .map(async (leaf) => {
       const output = pulumi.output(leaf);
       if (await pulumi.isSecret(output))
         for (const text of leavesOf(await knownValue(output))) registerGuessableSecret(`${text}`);
     });
-  return pulumi.output(Promise.all(noted).then(() => options)) as pulumi.Output<pulumi.Unwrap<T>>;
+  return pulumi.output(Promise.all(registered).then(() => options)) as pulumi.Output<pulumi.Unwrap<T>>;
 }
 
 /** Whether options contain an Output or a Promise. */
@@ -73,7 +79,7 @@ export function hasDeferredValues(options: unknown): boolean {
   return leavesOf(options).some(isDeferred);
 }
 
-/** Options with a placeholder for each string of a secret. */
+/** Resolves options, and replaces each secret string with a placeholder. */
 export async function maskSecrets<T>(options: T): Promise<pulumi.Unwrap<T> | undefined> {
   const mask = async (output: pulumi.Output<unknown>) => {
     const value = await knownValue(output);

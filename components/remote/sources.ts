@@ -6,7 +6,7 @@ import { memoize } from "../util/memoize";
 /** The shell files of a step: their text, by their path in the step's folder. */
 export type ShellSources = Readonly<Record<string, string>>;
 
-/** A stack runs the same few scripts on all of its machines. */
+/** Cached, because a stack runs the same few scripts on all of its machines. */
 const cache = new Map<string, ShellSources>();
 
 /** A script and every file that it loads. The script comes first. */

@@ -7,24 +7,22 @@ import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
 import { type ScriptKind, stepKinds } from "./step-kinds";
 
-/** A step that a script of this machine may have run on any of some machines. */
+/** A step that a local script can run on remote machines. */
 export interface BundledStep {
   kind: ScriptKind;
   /** The script's arguments on a machine. Never a secret. */
   args: (machine: MachineArgs) => string[];
-  /**
-   * Files for the script in its input directory, by name.
-   * @default none
-   */
+  /** The script's input files, by name. */
   input?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /** Seconds that it may take there. */
+  /** The time limit on one machine, in seconds. */
   deadline: number;
 }
 
 /**
- * What a script of this machine (local-step.ts) needs to have steps run on others by ssh(1): `machines`, their names;
- * for each a folder of its name with what ssh(1) needs, and what the machine's shell is to run, by the step's name; and
- * `<step>.step`, which that reads.
+ * The input files with which a local script (local-step.ts) runs steps on machines through ssh(1):
+ * - `machines`: the machines' names.
+ * - `<machine>/`: the files for ssh(1), and for each step a file with its command line, named after the step.
+ * - `<step>.step`: the standard input of that command.
  */
 export function sshBundle(machines: MachineArgs[], steps: Record<string, BundledStep>): pulumi.Output<Files> {
   const names = Object.keys(steps);

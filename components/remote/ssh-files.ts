@@ -1,37 +1,27 @@
 import { plainHostKey } from "../util/host-key";
 import { plainSshKey } from "../util/private-key";
 
-/** An SSH server, and who logs in there. */
 export interface SshLogin {
-  /** Its address. */
   host: string;
-  /** Its TCP port. */
   port: number;
-  /** The login name. */
   user: string;
-  /** Its public host key, one line. */
+  /** The server's public host key, on one line. */
   hostKey: string;
-  /** The private key that it accepts. */
   privateKey: string;
-  /**
-   * What that is encrypted with.
-   * @default it is not encrypted
-   */
   privateKeyPassphrase?: string;
 }
 
-/** How ssh(1) gets to a machine. */
+/** The SSH logins that are needed to reach a machine. */
 export interface SshRoute {
-  /** The machine. */
   login: SshLogin;
-  /** The bastion in front of it, if there is one. */
+  /** The bastion, if there is one. */
   proxy?: SshLogin;
 }
 
 /**
- * What ssh(1) needs for a connection to `machine`, if need be by way of `proxy`: files by name, to be used in the
- * directory that they are in (`ssh -F ssh_config machine`). Nothing of the user's own is looked at, and no question is
- * ever asked.
+ * The files, by name, with which ssh(1) connects to `machine`, optionally through the bastion `proxy`.
+ * Run `ssh -F ssh_config machine` in their directory. ssh then ignores the user's own configuration, keys and agent,
+ * and never prompts.
  */
 export function sshFiles(machine: SshLogin, proxy?: SshLogin): Record<string, string> {
   const logins = Object.entries({ machine, ...(proxy ? { proxy } : {}) });
@@ -52,7 +42,7 @@ export function sshFiles(machine: SshLogin, proxy?: SshLogin): Record<string, st
   };
 }
 
-/** A passphrase is beside the key that ssh_open_keys (ssh.sh) takes it off. */
+/** A passphrase is written next to its key, and `ssh_open_keys` in ssh.sh decrypts the key with it. */
 function keyFiles(name: string, { privateKey, privateKeyPassphrase: passphrase }: SshLogin): [string, string][] {
   return [
     [`${name}.key`, plainSshKey(privateKey)],

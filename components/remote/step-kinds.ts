@@ -13,9 +13,9 @@ export interface Script {
 
 /** A Pulumi resource below one of the components. */
 interface Resource {
-  /** The last part of the type of each component that has it. */
+  /** The components that contain this resource, each by the last part of its type. */
   components: string[];
-  /** What follows the component's name in the resource's name. May start with `<machine>`. */
+  /** The suffix that is added to the component's name to form the resource's name. May start with `<machine>`. */
   name: string;
 }
 
@@ -105,7 +105,10 @@ export function stepName(kind: ResourceKind, component: string, machine = ""): s
   return `${component}-${stepKinds[kind].name.replace(placeholder, machine)}`;
 }
 
-/** The reverse of {@link stepName}. `name` is what follows the component's name. The first of equal names wins. */
+/**
+ * The reverse of {@link stepName}. `name` is the suffix after the component's name. If several kinds match, the first
+ * in the table is returned.
+ */
 export function identifyStep(component: string, name: string): { kind: ResourceKind; machine?: string } | undefined {
   const kinds = (Object.keys(stepKinds) as ResourceKind[]).filter((kind) =>
     (stepKinds[kind] as Partial<Resource>).components?.includes(component),

@@ -15,17 +15,16 @@ const commandSchema = z.object({ delete: z.string(), stdin: z.string(), triggers
 
 /** A delete command of an earlier version. */
 export interface UnguardedCommand {
-  /** The resource's name. */
   name: string;
   /** The command line. For the removal of a machine, it has the machine's name and the script. */
   command: string;
-  /** Its stored trigger. For the removal of a machine, that is the instance ID as it was written then. */
+  /** The stored trigger. For the removal of a machine, this is the instance ID in the earlier version's format. */
   trigger: string;
-  /** The instance ID as it is written now. */
+  /** The instance ID in the current format. */
   instance: string;
 }
 
-/** Finds these commands in the stack's state. */
+/** Finds the delete commands of versions 0.1 and 0.2 in the stack's state. */
 export async function unguardedCommands(): Promise<UnguardedCommand[]> {
   const stored = await storedOutputs().catch(async (error: Error) => {
     await pulumi.log.warn(
@@ -74,15 +73,15 @@ export function updateOnly(stored: UnguardedCommand, affected: string): pulumi.C
   const create = `echo ${quote(refusal(stored.name, affected).message)} >&2; exit 1 ${replacedMark}`;
   return {
     deleteBeforeReplace: false,
-    // A trigger in the old notation stays until the next update, which can replace the resource safely.
+    // A trigger in the old format stays until the next update, which can replace the resource safely.
     ignoreChanges: stored.trigger === stored.instance ? ["create"] : ["create", "triggers"],
     transformations: [({ props, opts }) => ({ props: { ...props, create }, opts })],
   };
 }
 
 /**
- * Takes the place of a step of an earlier version that had a `delete`, so that this is forgotten and never runs.
- * Without a command nothing is dialled, and a stack that never had the step gets an entry in its state.
+ * Replaces a step of an earlier version that had a `delete` command, so that Pulumi drops the command without running
+ * it. The resource has no command, so it opens no connection. In a new stack, it only adds an entry to the state.
  */
 export function retiredStep(
   name: string,

@@ -1,8 +1,9 @@
 import { stringify } from "yaml";
 
 /**
- * Who did what to which object, and how it ended; never a body, so that no Secret lands in the log. The system's own
- * reading, most of what happens, is left out. https://kubernetes.io/docs/tasks/debug/debug-cluster/audit/
+ * The default audit policy. It logs request metadata (user, verb, object, result) but never a body, so Secret values
+ * cannot reach the log. It omits routine reads by system components, which are most of the traffic.
+ * https://kubernetes.io/docs/tasks/debug/debug-cluster/audit/
  */
 export function auditPolicy(): string {
   return stringify({
@@ -12,11 +13,11 @@ export function auditPolicy(): string {
     rules: [
       { level: "None", nonResourceURLs: ["/healthz*", "/livez*", "/readyz*", "/version", "/openapi/*"] },
       { level: "None", resources: [{ group: "", resources: ["events"] }, { group: "events.k8s.io" }] },
-      // Every few seconds from every node and every leader, forever.
+      // Every node and every leader renews its Lease every few seconds.
       { level: "None", resources: [{ group: "coordination.k8s.io", resources: ["leases"] }] },
-      { level: "None", userGroups: ["system:nodes"], verbs: ["get", "list", "watch"], resources: ordinary },
-      { level: "None", users: systemUsers, verbs: ["get", "list", "watch"], resources: ordinary },
-      // A watch gives all of them.
+      { level: "None", userGroups: ["system:nodes"], verbs: ["get", "list", "watch"], resources: routineResources },
+      { level: "None", users: systemUsers, verbs: ["get", "list", "watch"], resources: routineResources },
+      // Log Secrets before the next rule drops watches, because a watch can return every Secret.
       { level: "Metadata", resources: [{ group: "", resources: ["secrets"] }] },
       { level: "None", userGroups: ["system:serviceaccounts:kube-system"], verbs: ["watch"] },
       {
@@ -36,8 +37,8 @@ const systemUsers = [
   "system:kube-proxy",
 ];
 
-/** What the system reads all the time; reading a Secret is always of interest. */
-const ordinary = [
+/** Resources that system components read constantly. Secrets are not listed, so every read of a Secret is logged. */
+const routineResources = [
   {
     group: "",
     resources: [

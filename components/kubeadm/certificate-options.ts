@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-/** Key algorithms that kubeadm accepts, by the names of its `encryptionAlgorithm`. */
+/** A private key algorithm. The values are the same as for kubeadm's `encryptionAlgorithm`. */
 export const KeyAlgorithm = {
   EcdsaP256: "ECDSA-P256",
   Rsa2048: "RSA-2048",
@@ -10,68 +10,81 @@ export const KeyAlgorithm = {
 export type KeyAlgorithm = (typeof KeyAlgorithm)[keyof typeof KeyAlgorithm];
 
 /**
- * Who makes the CAs, and how control planes get them. `pulumi`: they are in the state, as secrets, and every machine
- * gets them from there. `kubeadm`: the first machine makes them, the others get them from the cluster, and no key of a
- * CA is anywhere but on control planes
- * (https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/).
+ * How the certificate authorities (CAs) are created and distributed to control-plane nodes. With `pulumi`, Pulumi
+ * creates the CAs, stores them as secrets in its state, and copies them to each control-plane node. With `kubeadm`, the
+ * first control-plane node creates the CAs and the other control-plane nodes download them from the cluster, so the
+ * keys of these CAs are never in the Pulumi state. See
+ * https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/
  */
 export const CertificateMode = { Pulumi: "pulumi", Kubeadm: "kubeadm" } as const;
 export type CertificateMode = (typeof CertificateMode)[keyof typeof CertificateMode];
 
-/** How keys and certificates are made. */
+/** The key algorithm and the validity periods of certificates. */
 export interface SigningOptions {
   /**
-   * The algorithm of every key that is made.
+   * The algorithm of the private keys that are generated for CAs, certificates and service account tokens. Choose it
+   * before you create the cluster. If Pulumi manages the CAs, a new value would replace them, and the CAs of a running
+   * cluster cannot be replaced.
    * @default KeyAlgorithm.EcdsaP256
    */
   keyAlgorithm?: KeyAlgorithm;
   /**
-   * How many days certificates are valid that are signed for machines and users, kubelets' among them. Another value
-   * holds for what is signed from then on.
+   * The validity period of node, component and user certificates, in days. This includes kubelet certificates. It must
+   * not exceed `authorityValidityDays`. A new value applies to certificates that are issued after the change.
    * @default 365
    */
   validityDays?: number;
   /**
-   * How many days the CAs are valid that are made. Those that are there stay as they are.
+   * The validity period of generated CA certificates, in days (at most 36500). A new value does not affect existing
+   * CAs.
    * @default 3650
    */
   authorityValidityDays?: number;
 }
 
-/** The cluster's certificates. */
+/** Settings for the cluster's certificates and certificate authorities (CAs). */
 export interface CertificateOptions extends SigningOptions {
   /**
-   * Who makes the CAs. It never changes in a cluster's life.
+   * Which tool creates the CAs. With `pulumi`, the CA keys are stored as secrets in the Pulumi state. With `kubeadm`,
+   * they exist only on the control-plane nodes. The mode cannot be changed after the cluster is created.
    * @default CertificateMode.Pulumi
    */
   mode?: CertificateMode;
 }
 
-/** A custom CA. */
+/** A certificate authority (CA) that you provide. It can be a root CA or an intermediate CA. */
 export interface CustomCa {
   /**
-   * Its certificate in PEM. That of an intermediate comes first, and behind it its issuers, up to and with the root.
+   * The CA certificate in PEM format. For an intermediate CA, provide the full chain: the intermediate certificate
+   * first, then each issuer, and the root certificate last.
    */
   certificate: pulumi.Input<string>;
-  /** Its key in PEM, RSA or ECDSA, not encrypted. It is in the state, as a secret, and on control planes. */
+  /**
+   * The unencrypted private key of the CA in PEM format: RSA with at least 2048 bits, or ECDSA on P-256, P-384 or
+   * P-521. The key is stored as a secret in the Pulumi state. It is also copied to the control-plane nodes, unless it
+   * is the CA key of an external etcd.
+   */
   privateKey: pulumi.Input<string>;
 }
 
-/** Custom CAs: https://kubernetes.io/docs/setup/best-practices/certificates/ */
+/**
+ * Certificate authorities (CAs) that you provide instead of generated CAs. They cannot be changed after the cluster is
+ * created. See https://kubernetes.io/docs/setup/best-practices/certificates/
+ */
 export interface CustomCas {
   /**
-   * The CA of API servers, kubelets and users.
-   * @default one that is made
+   * The cluster CA, which signs the certificates of API servers, kubelets and users.
+   * @default A new CA is generated.
    */
   cluster?: CustomCa;
   /**
-   * The CA of etcd.
-   * @default one that is made
+   * The etcd CA, which signs the server, peer and client certificates of etcd.
+   * @default A new CA is generated.
    */
   etcd?: CustomCa;
   /**
-   * The CA by which extension API servers know the API servers.
-   * @default one that is made
+   * The front-proxy CA. Extension API servers use it to authenticate requests that kube-apiserver forwards to them.
+   * @default A new CA is generated.
    */
   frontProxy?: CustomCa;
 }

@@ -6,21 +6,23 @@ import type { ResolvedComponent, ResolvedOptions } from "./resolved-options";
 import { apiServerFlags, apiServerVolumes, componentFlags, etcdFlags, kubeletFields } from "./security";
 
 const pki = "/etc/kubernetes/pki";
-/** Where the API servers' certificate for an external etcd is placed. */
+/** The client certificate that API servers use for an external etcd. */
 const etcdClient = { certFile: `${pki}/apiserver-etcd-client.crt`, keyFile: `${pki}/apiserver-etcd-client.key` };
 
 /**
- * An API server that is told to end says so at `/readyz`, serves on until load balancers have noticed (the slowest asks
- * every 5 s, twice), and then ends its watches. Without these it refuses connections at once, and watches keep it until
- * the kubelet kills it after 30 s. https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/
+ * With these flags, a stopping API server fails `/readyz`, keeps serving until the load balancers notice (the slowest
+ * needs two checks, 5 s apart), and then closes its watches. Without them, it refuses connections immediately, and open
+ * watches keep it running until the kubelet kills it after 30 s.
+ * https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/
  */
-const gracefulEnd = {
+const gracefulShutdown = {
   "shutdown-delay-duration": "10s",
   "shutdown-watch-termination-grace-period": "5s",
 };
 
 /**
- * The part of kubeadm's configuration that is the same on every machine: the cluster's, kubelets' and kube-proxies'.
+ * The kubeadm documents that are the same on every node: ClusterConfiguration, KubeletConfiguration and
+ * KubeProxyConfiguration.
  */
 export function sharedConfiguration(
   endpoint: string,
@@ -34,7 +36,7 @@ export function sharedConfiguration(
   ];
 }
 
-/** What of a JoinContext is the same on every machine. */
+/** The fields of `JoinContext` that `clusterConfiguration` needs. */
 type SharedContext = { rootCa?: string; alsoAt?: string[] };
 
 function clusterConfiguration(
@@ -66,7 +68,7 @@ function clusterConfiguration(
     networking: networking(options),
     apiServer: {
       certSANs: [...new Set([hostOf(endpoint), ...alsoAt]), ...(options.extraSans ?? [])],
-      extraArgs: extraArgs({ ...gracefulEnd, ...apiServerFlags(security), ...gates }, options.apiServer),
+      extraArgs: extraArgs({ ...gracefulShutdown, ...apiServerFlags(security), ...gates }, options.apiServer),
       ...podOptions(options.apiServer, apiServerVolumes(security)),
     },
     controllerManager: {
@@ -80,7 +82,7 @@ function clusterConfiguration(
   };
 }
 
-/** The addresses and names of pods and Services. */
+/** The `networking` section of the ClusterConfiguration. */
 export function networking(options: ControlPlaneOptions): object {
   const { podCidr, serviceCidr } = clusterRanges(options);
   return { podSubnet: podCidr, serviceSubnet: serviceCidr, dnsDomain: options.dnsDomain ?? "cluster.local" };
@@ -98,7 +100,7 @@ function etcdConfiguration({ etcd, security }: ResolvedOptions, endpoints?: stri
   };
 }
 
-/** What is configured of every kubelet. */
+/** The KubeletConfiguration for all nodes. The user's `kubelet` fields override the defaults. */
 export function kubeletConfiguration(options: ControlPlaneOptions): object {
   return {
     apiVersion: "kubelet.config.k8s.io/v1beta1",
@@ -120,12 +122,12 @@ function kubeProxyConfiguration(options: ControlPlaneOptions): object {
   };
 }
 
-/** Days as a duration; absent means kubeadm's own. */
+/** Converts days to a Go duration. An undefined value leaves kubeadm's default in effect. */
 function hours(days?: number): string | undefined {
   return days === undefined ? undefined : `${days * 24}h0m0s`;
 }
 
-/** The host of `host:port`; an IPv6 address without its brackets. */
+/** The host part of `host:port`, without the brackets of an IPv6 address. */
 function hostOf(endpoint: string): string {
   return endpoint.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
 }
@@ -135,18 +137,18 @@ function featureGates(gates: Record<string, boolean> = {}): Record<string, strin
   return list.length > 0 ? { "feature-gates": list.sort().join(",") } : {};
 }
 
-/** The user's flags over ours. */
+/** Merges our default flags with the user's `extraArgs`, which take precedence. */
 function extraArgs(ours: Record<string, string>, component?: ResolvedComponent): object[] | undefined {
   return named({ ...ours, ...component?.extraArgs });
 }
 
-/** What a component's pod has besides its flags. */
+/** The extra volumes and environment variables of a component's static pod. */
 function podOptions({ extraVolumes = [], extraEnvs }: ResolvedComponent = {}, ours: ExtraVolume[] = []): object {
   const volumes = [...ours, ...extraVolumes];
   return { extraVolumes: volumes.length > 0 ? volumes : undefined, extraEnvs: named(extraEnvs) };
 }
 
-/** A map in the list form of v1beta4, sorted so that the order of a map is not a change. */
+/** Converts a map to the name/value list of v1beta4. The list is sorted, so reordering a map causes no diff. */
 function named(values: Record<string, string> = {}): object[] | undefined {
   const sorted = Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
   return sorted.length > 0 ? sorted.map(([name, value]) => ({ name, value })) : undefined;

@@ -7,45 +7,29 @@ import { CloudProvider, type ControlPlaneOptions } from "./options";
 import { patchesDirectory } from "./patches";
 import type { ResolvedOptions } from "./resolved-options";
 
-/** What a configuration depends on apart from machine and options. */
+/** The inputs of a kubeadm configuration other than the node and the user's options. */
 export interface JoinContext {
-  /**
-   * The client URLs of an external etcd.
-   * @default none: every control plane has a member of its own
-   */
+  /** The client URLs of an external etcd. If unset, etcd is stacked. */
   etcd?: string[];
-  /**
-   * The tag of etcd's image.
-   * @default what kubeadm names
-   */
+  /** Overrides the etcd image tag that kubeadm would choose. */
   etcdTag?: string;
-  /**
-   * What machines join with.
-   * @default a token that is of no use
-   */
+  /** If unset, kubeadm creates a bootstrap token that expires after one second. */
   credentials?: JoinCredentials;
-  /**
-   * The file below `/etc/kubernetes/pki` that pods get to know API servers by.
-   * @default the CA's certificate
-   */
+  /** The CA bundle that pods use to verify API servers, relative to `/etc/kubernetes/pki`. Defaults to `ca.crt`. */
   rootCa?: string;
-  /**
-   * Hosts at which clients reach the API apart from the endpoint: load balancers that it is a name for, say.
-   * @default nowhere else
-   */
+  /** More hosts for the API server certificate, such as the load balancer addresses behind the endpoint's DNS name. */
   alsoAt?: string[];
 }
 
-/** The CRI socket of containerd. */
 const criSocket = "unix:///run/containerd/containerd.sock";
-/** Where a joining machine has the kubeconfig that it finds the cluster with. */
+/** The kubeconfig that a joining node uses to discover the cluster. */
 export const discoveryKubeconfig = "/etc/kubernetes/discovery.conf";
-/** The kubelet's kubeconfig is there before a join: join.sh signs it itself. */
-const signedKubelet = "FileAvailable--etc-kubernetes-kubelet.conf";
+/** This preflight check is ignored, because join.sh signs the kubelet's kubeconfig before it runs `kubeadm join`. */
+const kubeletConfExistsCheck = "FileAvailable--etc-kubernetes-kubelet.conf";
 
 /**
- * kubeadm's own limits. Its defaults (kubernetesAPICall 1m, etcdAPICall 2m, discovery 5m …) are meant for idle
- * machines. Each step has its deadline as well.
+ * Longer timeouts for kubeadm, because its defaults (such as kubernetesAPICall 1m, etcdAPICall 2m and discovery 5m)
+ * assume idle machines. The deadline of each step also applies.
  * https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/#kubeadm-k8s-io-v1beta4-Timeouts
  */
 export const timeouts = {
@@ -57,17 +41,21 @@ export const timeouts = {
   discovery: "8m0s",
 };
 
-/** Where a control plane joins: its etcd may have gigabytes to get before there is a Node, or an API server works. */
-const whileEtcdJoins = { controlPlaneComponentHealthCheck: "20m0s", kubernetesAPICall: "20m0s" };
+/**
+ * The etcd member of a joining control-plane node may have to receive gigabytes of data before the node's API server
+ * works and its Node can register.
+ */
+const controlPlaneJoinTimeouts = { controlPlaneComponentHealthCheck: "20m0s", kubernetesAPICall: "20m0s" };
 
 /**
- * kubeadm taints a control plane that has joined; its Node is there before that, and other pods would come to it. The
- * flag takes the place of what the kubelet's configuration has of taints.
+ * Makes the kubelet register its Node with the control-plane taint. kubeadm adds the taint only after the join, so pods
+ * could be scheduled on the node before that. The flag overrides `registerWithTaints` in the KubeletConfiguration, so
+ * it repeats those taints.
  */
-function taintedAtOnce({ schedulable, kubelet = {} }: ControlPlaneOptions): { name: string; value: string }[] {
+function registrationTaintFlags({ schedulable, kubelet = {} }: ControlPlaneOptions): { name: string; value: string }[] {
   const key = "node-role.kubernetes.io/control-plane";
   const taints: { key: string; value?: string; effect: string }[] = kubelet.registerWithTaints ?? [];
-  // The kubelet refuses to start with two of one key and effect.
+  // The kubelet does not start if two taints have the same key and effect.
   const all = [
     ...taints.filter((own) => own.key !== key || own.effect !== "NoSchedule"),
     { key, effect: "NoSchedule" },
@@ -76,7 +64,7 @@ function taintedAtOnce({ schedulable, kubelet = {} }: ControlPlaneOptions): { na
   return schedulable ? [] : [{ name: "register-with-taints", value }];
 }
 
-/** What `kubeadm init` reads: the node's part and the cluster's part, kubelet and kube-proxy. */
+/** The configuration file for `kubeadm init`: the node's InitConfiguration, followed by the shared documents. */
 export function initConfiguration(
   node: Node,
   endpoint: string,
@@ -89,8 +77,8 @@ export function initConfiguration(
       kind: "InitConfiguration",
       localAPIEndpoint: { advertiseAddress: node.address, bindPort: apiPort },
       nodeRegistration: nodeRegistration(node, options),
-      // The phase that makes bootstrap tokens also makes the RBAC that joining needs; the token itself may be of no
-      // use.
+      // The bootstrap-token phase also creates the RBAC rules that joins need. It therefore runs even if no token is
+      // needed, with a token that expires immediately.
       bootstrapTokens: [credentials ? { token: credentials.token, ttl: "2h0m0s" } : { ttl: "1s" }],
       certificateKey: credentials?.certificateKey,
       patches: { directory: patchesDirectory },
@@ -100,7 +88,7 @@ export function initConfiguration(
   );
 }
 
-/** What `kubeadm join` reads. */
+/** The configuration file for `kubeadm join` on a control-plane node. */
 export function joinConfiguration(node: Node, options: ControlPlaneOptions): string {
   const registration = nodeRegistration(node, options);
   return documents({
@@ -110,15 +98,15 @@ export function joinConfiguration(node: Node, options: ControlPlaneOptions): str
     discovery: { file: { kubeConfigPath: discoveryKubeconfig } },
     nodeRegistration: {
       ...registration,
-      ignorePreflightErrors: ignored([...(options.ignorePreflightErrors ?? []), signedKubelet]),
-      kubeletExtraArgs: [...registration.kubeletExtraArgs, ...taintedAtOnce(options)],
+      ignorePreflightErrors: ignored([...(options.ignorePreflightErrors ?? []), kubeletConfExistsCheck]),
+      kubeletExtraArgs: [...registration.kubeletExtraArgs, ...registrationTaintFlags(options)],
     },
     patches: { directory: patchesDirectory },
-    timeouts: { ...timeouts, ...whileEtcdJoins },
+    timeouts: { ...timeouts, ...controlPlaneJoinTimeouts },
   });
 }
 
-/** What `kubeadm join phase control-plane-prepare download-certs` reads. */
+/** The configuration file for `kubeadm join phase control-plane-prepare download-certs`. */
 export function downloadConfiguration(node: Node, certificateKey: string, options: ControlPlaneOptions): string {
   return documents({
     apiVersion: "kubeadm.k8s.io/v1beta4",
@@ -130,7 +118,7 @@ export function downloadConfiguration(node: Node, certificateKey: string, option
   });
 }
 
-/** What every kind of node is registered with; taints are those of a control plane. */
+/** The `nodeRegistration` section for any node. `taints` is set for a control-plane node, so workers override it. */
 export function nodeRegistration(node: Node, options: ControlPlaneOptions) {
   return {
     name: node.name,
@@ -139,17 +127,17 @@ export function nodeRegistration(node: Node, options: ControlPlaneOptions) {
     imagePullSerial: false,
     ignorePreflightErrors: options.ignorePreflightErrors && ignored(options.ignorePreflightErrors),
     kubeletExtraArgs: kubeletFlags(node, options),
-    // Absent means kubeadm's own taint, an empty list means none.
+    // If `taints` is unset, kubeadm adds its control-plane taint. An empty list means no taints.
     taints: options.schedulable ? [] : undefined,
   };
 }
 
-/** kubeadm takes `all`, in any case, alone only. */
+/** kubeadm rejects `all` (in upper or lower case) if the list also names other checks. */
 function ignored(checks: string[]): string[] {
   return checks.some((check) => check.toLowerCase() === "all") ? ["all"] : checks;
 }
 
-/** The labels that a Node has of its machine. */
+/** The Node labels that come from the machine: its own labels, its zone and its region. */
 export function machineLabels({ labels, zone, region }: Node): Record<string, string> {
   return {
     ...labels,
@@ -158,7 +146,7 @@ export function machineLabels({ labels, zone, region }: Node): Record<string, st
   };
 }
 
-/** What is the machine's own: the cluster's part is in the KubeletConfiguration, one for all. */
+/** Node-specific kubelet settings are flags, because all nodes share one KubeletConfiguration. */
 function kubeletFlags(node: Node, { cloudProvider }: ControlPlaneOptions): { name: string; value: string }[] {
   const flags = {
     "cloud-provider": cloudProvider === CloudProvider.External ? "external" : undefined,
@@ -172,14 +160,14 @@ function kubeletFlags(node: Node, { cloudProvider }: ControlPlaneOptions): { nam
   return Object.entries(flags).flatMap(([name, value]) => (value ? [{ name, value }] : []));
 }
 
-/** One YAML file of several documents; of YAML 1.1, which Kubernetes reads, where a bare `yes` is not a text. */
+/** Renders a multi-document YAML file. It uses YAML 1.1 as Kubernetes does, so a string such as `yes` is quoted. */
 export function documents(...objects: object[]): string {
   return joined(
     ...objects.map((object) => stringify(object, { version: "1.1", lineWidth: 0, aliasDuplicateObjects: false })),
   );
 }
 
-/** The same of documents that are text already. */
+/** Joins rendered YAML documents into one file. */
 export function joined(...texts: string[]): string {
   return texts.join("---\n");
 }

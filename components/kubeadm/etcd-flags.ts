@@ -1,9 +1,8 @@
 import type { ResolvedEtcd } from "./resolved-options";
 
-/** Where etcd's data are unless somebody wants them elsewhere. */
 export const defaultDataDir = "/var/lib/etcd";
 
-/** The flags of what can be tuned, the user's own over them. What is not set is left to whoever starts etcd. */
+/** The etcd flags for the tuning options, overridden by `extraArgs`. An unset option produces no flag. */
 export function tuningFlags(options: ResolvedEtcd = {}): Record<string, string> {
   const flags = {
     "heartbeat-interval": options.heartbeatInterval,

@@ -1,57 +1,61 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-/** What etcd's history is cut by. */
+/** How etcd compacts its key history: by age (`periodic`) or by number of revisions (`revision`). */
 export const AutoCompactionMode = { Periodic: "periodic", Revision: "revision" } as const;
 export type AutoCompactionMode = (typeof AutoCompactionMode)[keyof typeof AutoCompactionMode];
 
-/** What can be tuned about etcd, whether it is stacked or external; the same on every member. */
+/** Settings for stacked or external etcd. They apply to every member. A change restarts the members one at a time. */
 export interface EtcdOptions {
   /**
-   * Milliseconds between two heartbeats of the leader; about a round trip between the members
-   * (https://etcd.io/docs/v3.6/tuning/).
+   * The interval between the leader's heartbeats, in milliseconds. Set it to about the round-trip time between members.
+   * See https://etcd.io/docs/v3.6/tuning/
    * @default 100
    */
   heartbeatInterval?: number;
   /**
-   * Milliseconds without a heartbeat after which a member stands for election; at least 5, better 10 heartbeats.
+   * How long a member waits for a heartbeat before it starts a leader election, in milliseconds. It must be at least 5
+   * times `heartbeatInterval` (10 times is recommended) and at most 50000.
    * @default 1000
    */
   electionTimeout?: number;
   /**
-   * Bytes that the database may have before etcd refuses to write; 8 GiB at most is suggested
-   * (https://etcd.io/docs/v3.6/dev-guide/limit/).
-   * @default 2 GiB, as etcd has it
+   * The maximum size of the etcd database, in bytes. etcd rejects writes when the database reaches this size. The
+   * minimum is 64 MiB, and etcd recommends at most 8 GiB. See https://etcd.io/docs/v3.6/dev-guide/limit/
+   * @default 2 GiB, which is etcd's default.
    */
   quotaBackendBytes?: number;
   /**
-   * Whether etcd itself cuts its history by time or by revisions. The API servers cut it every 5 minutes anyway.
-   * @default none: only the API servers do
+   * Enables etcd's automatic compaction of the key history, by age (`periodic`) or by number of revisions (`revision`).
+   * Requires `autoCompactionRetention`. The API servers compact the history every 5 minutes regardless of this setting.
+   * @default Only the API servers compact the history.
    */
   autoCompactionMode?: AutoCompactionMode;
   /**
-   * What is kept: a duration such as `8h` in mode periodic, a number of revisions in mode revision.
-   * @default none; given together with autoCompactionMode
+   * How much history automatic compaction keeps: a duration such as `8h` in `periodic` mode, or a number of revisions
+   * in `revision` mode. Requires `autoCompactionMode`.
+   * @default Automatic compaction is disabled.
    */
   autoCompactionRetention?: string;
   /**
-   * Transactions after which a snapshot is written to disk.
+   * The number of committed transactions after which etcd writes a snapshot to disk.
    * @default 10000
    */
   snapshotCount?: number;
   /**
-   * The directory of the data, an absolute path; a file system of its own is best. It cannot be changed on a living
-   * member.
+   * The absolute path of etcd's data directory. A dedicated file system is recommended. The path cannot be changed
+   * after the cluster is created.
    * @default "/var/lib/etcd"
    */
   dataDir?: string;
   /**
-   * Further flags by name without the leading dashes. A value may be a secret.
-   * @default none
+   * Additional etcd flags, keyed by flag name without the leading dashes. Values can be secrets.
+   * @default No additional flags.
    */
   extraArgs?: pulumi.Input<{ [flag: string]: pulumi.Input<string> }>;
   /**
-   * Environment variables by name, such as `GOMEMLIMIT`. A value may be a secret. Use `extraArgs` for what has a flag.
-   * @default none
+   * Additional environment variables for etcd, such as `GOMEMLIMIT`. Values can be secrets. Variables that start with
+   * `ETCD_` are rejected; set the corresponding flag in `extraArgs` instead.
+   * @default No additional variables.
    */
   extraEnvs?: pulumi.Input<{ [name: string]: pulumi.Input<string> }>;
 }

@@ -1,16 +1,17 @@
 import { createHash, createHmac } from "node:crypto";
 
 /**
- * What a machine joins with where kubeadm shares the certificates: valid for two hours, and of one batch of machines.
+ * The join credentials for certificate mode `kubeadm`. They are valid for two hours and belong to one batch of machines
+ * (see `batchOf`).
  */
 export interface JoinCredentials {
-  /** The bootstrap token, as `[a-z0-9]{6}.[a-z0-9]{16}`. */
+  /** The bootstrap token, in the format `[a-z0-9]{6}.[a-z0-9]{16}`. */
   token: string;
-  /** The key, 64 hex digits, under which the certificates are uploaded. */
+  /** The key that encrypts the uploaded certificates, as 64 hex digits. */
   certificateKey: string;
 }
 
-/** Names a batch by the machines of the cluster: a new one, or another in its place, makes another batch. */
+/** Identifies a set of machines. Adding, removing or replacing a machine gives a new batch ID. */
 export function batchOf(instanceIds: string[]): string {
   return createHash("sha256")
     .update(JSON.stringify([...instanceIds].sort()))
@@ -18,9 +19,7 @@ export function batchOf(instanceIds: string[]): string {
     .slice(0, 12);
 }
 
-/**
- * The credentials of a batch. Made of a seed that stays secret, so that it is the same in every run and nowhere else.
- */
+/** Derives the credentials of a batch from a secret seed, so they are stable across runs but cannot be guessed. */
 export function credentialsOf(seed: string, batch: string): JoinCredentials {
   const digits = (purpose: string) => createHmac("sha256", seed).update(`${purpose} ${batch}`).digest("hex");
   const token = digits("token");

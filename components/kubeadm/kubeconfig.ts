@@ -1,24 +1,19 @@
 import { parse, stringify } from "yaml";
 
-/** What a kubeconfig with one cluster and one user holds. */
+/** The contents of a kubeconfig with one cluster and one user. Certificates and keys are in PEM format. */
 export interface KubeconfigValues {
-  /** The cluster's name. */
   clusterName: string;
-  /** Where the API is reached, as `host:port`. */
+  /** The API server address, as `host:port`. */
   endpoint: string;
-  /** The cluster CA's certificate in PEM. */
   caCertificate: string;
-  /** The user's name in the file. */
   user: string;
-  /** The user's client certificate in PEM, unless there is a token. */
+  /** Set either `certificate` and `privateKey`, or `token`. */
   certificate?: string;
-  /** The key of that certificate in PEM. */
   privateKey?: string;
-  /** The user's bearer token, unless there is a certificate. */
   token?: string;
 }
 
-/** A kubeconfig with everything embedded, as `kubectl` and client libraries read it. */
+/** Renders a self-contained kubeconfig, with the certificates and credentials embedded. */
 export function kubeconfig(values: KubeconfigValues): string {
   const context = `${values.user}@${values.clusterName}`;
   return stringify(
@@ -52,8 +47,8 @@ export function kubeconfig(values: KubeconfigValues): string {
 }
 
 /**
- * The same kubeconfig with a different server, given as `host:port`. Clients verify the name `kubernetes`, which every
- * API server's certificate has, so no certificate has to change.
+ * Returns the kubeconfig with its server changed to `endpoint` (`host:port`). Clients then verify the TLS name
+ * `kubernetes`, which is in every API server certificate, so no certificate has to change.
  */
 export function withServer(text: string, endpoint: string): string {
   const config = parse(text);
@@ -61,7 +56,7 @@ export function withServer(text: string, endpoint: string): string {
   return stringify(config, { version: "1.1", lineWidth: 0 });
 }
 
-/** Where the first cluster of a kubeconfig is, and how clients verify it. */
+/** The server address and TLS settings of the first cluster in a kubeconfig. */
 export function clusterOf(text: string): { host: string; port: number; caCertificate: string; serverName?: string } {
   const [{ cluster }] = parse(text).clusters;
   const { hostname, port } = new URL(cluster.server);

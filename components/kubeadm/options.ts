@@ -4,7 +4,7 @@ import type { EtcdOptions } from "./etcd-options";
 import type { SecurityOptions } from "./security-options";
 
 /**
- * What has to be at a path of the machine before a pod is started:
+ * The type of a hostPath volume, which the kubelet checks before it starts the pod. See
  * https://kubernetes.io/docs/concepts/storage/volumes/#hostpath-volume-types
  */
 export const HostPathType = {
@@ -18,175 +18,202 @@ export const HostPathType = {
 } as const;
 export type HostPathType = (typeof HostPathType)[keyof typeof HostPathType];
 
-/** A path of the machine that a component's pod sees. */
+/** A file or directory on each control-plane node that is mounted into the static pod of a component. */
 export interface ExtraVolume {
-  /** The volume's name, a DNS label, unique in the component. */
+  /** The name of the volume. It must be a DNS label that is unique within the component. */
   name: string;
-  /** The path on the machine. */
+  /** The absolute path on the control-plane node. */
   hostPath: string;
-  /** The path in the container. */
+  /** The absolute path in the container. It must not overlap a path that kubeadm or kubeadm-ha already mounts. */
   mountPath: string;
   /**
-   * Whether the component may only read it.
+   * Whether the volume is mounted read-only.
    * @default false
    */
   readOnly?: boolean;
   /**
-   * What has to be at `hostPath`.
-   * @default whatever is there
+   * The hostPath volume type, which specifies what must exist at `hostPath` or is created there.
+   * @default The path is not checked.
    */
   pathType?: HostPathType;
 }
 
-/** Extra settings of one control plane component. */
+/**
+ * Additional settings for kube-apiserver, kube-controller-manager or kube-scheduler. A change restarts the component on
+ * one control-plane node at a time.
+ */
 export interface ComponentOptions {
   /**
-   * Flags by name without the leading dashes, e.g. `{ "audit-log-maxage": "30" }`. A value may be a secret.
-   * @default none
+   * Additional command-line flags, keyed by flag name without the leading dashes, for example `{ "audit-log-maxage":
+   * "30" }`. Values can be Pulumi secrets, but kubeadm stores them in plain text in the `kubeadm-config` ConfigMap,
+   * which every node can read.
+   * @default No additional flags.
    */
   extraArgs?: pulumi.Input<{ [flag: string]: pulumi.Input<string> }>;
   /**
-   * Paths of the machine that its pod sees besides those that kubeadm and this package mount.
-   * @default none
+   * Host paths to mount into the component's pod, in addition to the volumes that kubeadm and kubeadm-ha mount.
+   * @default No additional volumes.
    */
   extraVolumes?: ExtraVolume[];
   /**
-   * Environment variables by name. A value may be a secret. Like flags, they are in the ConfigMap `kubeadm-config`.
-   * @default none
+   * Additional environment variables, keyed by name. Values can be Pulumi secrets, but kubeadm stores them in plain
+   * text in the `kubeadm-config` ConfigMap, which every node can read.
+   * @default No additional variables.
    */
   extraEnvs?: pulumi.Input<{ [name: string]: pulumi.Input<string> }>;
 }
 
 /**
- * How a patch is applied; see
+ * The format of a patch: strategic merge patch, JSON merge patch or JSON patch. See
  * https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/control-plane-flags/#patches
  */
 export const PatchType = { Strategic: "strategic", Merge: "merge", Json: "json" } as const;
 export type PatchType = (typeof PatchType)[keyof typeof PatchType];
 
-/** A patch that kubeadm applies to a manifest or a configuration it writes. */
+/** A patch that kubeadm applies to a manifest or configuration that it generates. */
 export interface Patch {
   /**
-   * What is patched: kube-apiserver, kube-controller-manager, kube-scheduler, etcd, kubeletconfiguration or
-   * corednsdeployment.
+   * The object to patch: `kube-apiserver`, `kube-controller-manager`, `kube-scheduler`, `etcd` (stacked etcd only),
+   * `kubeletconfiguration` or `corednsdeployment`. In an existing cluster, a changed CoreDNS patch takes effect with
+   * the next CoreDNS upgrade.
    */
   target: string;
   /**
-   * The kind of patch.
+   * The format of the patch: `strategic` (strategic merge patch), `merge` (JSON merge patch) or `json` (JSON patch).
    * @default PatchType.Strategic
    */
   type?: PatchType;
-  /** The patch, as YAML or JSON. It may be a secret. */
+  /** The content of the patch, as a YAML or JSON string. It can be a secret. */
   patch: pulumi.Input<string>;
 }
 
-/** When a standby controller-manager or scheduler takes over. Durations are like `15s` or `1m30s`. */
+/**
+ * Leader election timing for kube-controller-manager and kube-scheduler. It determines how quickly a standby instance
+ * takes over from a failed leader. Write durations in the form `15s` or `1m30s`.
+ */
 export interface LeaderElection {
   /**
-   * How long a standby waits after the leader's last sign of life.
+   * How long a standby instance waits after the last lease renewal before it tries to become the leader.
    * @default "15s"
    */
   leaseDuration?: string;
   /**
-   * How long a leader tries to renew before it stops leading; less than `leaseDuration`.
+   * How long the leader tries to renew its lease before it gives up leadership. Must be less than `leaseDuration`.
    * @default "10s"
    */
   renewDeadline?: string;
   /**
-   * The pause between two tries; less than `renewDeadline`.
+   * The interval between attempts to acquire or renew the lease. Must be less than `renewDeadline`.
    * @default "2s"
    */
   retryPeriod?: string;
 }
 
 /**
- * Who knows the cloud that the machines are in. `external`: a cloud controller manager that you install; until it has
- * seen to a Node, that keeps the taint `node.cloudprovider.kubernetes.io/uninitialized`.
- * https://kubernetes.io/docs/tasks/administer-cluster/running-cloud-controller/
+ * The cloud provider integration. With `external`, kubelets run with `--cloud-provider=external`, and you install the
+ * cloud controller manager. Each Node keeps the taint `node.cloudprovider.kubernetes.io/uninitialized` until the cloud
+ * controller manager initializes it. See https://kubernetes.io/docs/tasks/administer-cluster/running-cloud-controller/
  */
 export const CloudProvider = { None: "none", External: "external" } as const;
 export type CloudProvider = (typeof CloudProvider)[keyof typeof CloudProvider];
 
-/** What can be tuned about a control plane; the same on every machine. */
+/** The Kubernetes settings of a cluster. They are the same on every node. */
 export interface ControlPlaneOptions {
-  /** The version of Kubernetes, e.g. `1.36.3`. */
+  /**
+   * The Kubernetes version, for example `1.36.3`. To upgrade the cluster, change it to a later patch version or to the
+   * next minor version.
+   */
   kubernetesVersion: string;
   /**
-   * Addresses of pods; each node gets a /24 of it, a /64 of a range of IPv6. Two ranges, one of each family, make a
-   * dual-stack cluster: `10.244.0.0/16,fd00:10:244::/56`. The first is of the family of the machines' addresses, the
-   * second of that of their `secondAddress`.
+   * The CIDR for pod IP addresses. By default, each node gets a /24 from an IPv4 CIDR and a /64 from an IPv6 CIDR. For
+   * a dual-stack cluster, list one CIDR of each IP family, for example `10.244.0.0/16,fd00:10:244::/56`. The first CIDR
+   * must have the IP family of the machines' addresses, and the second CIDR the family of their `secondAddress`. The
+   * value cannot be changed after the cluster is created.
    * @default "10.244.0.0/16"
    */
   podCidr?: string;
   /**
-   * Addresses of Services; as many ranges as pods have, of the same families in the same order:
-   * `10.96.0.0/12,fd00:10:96::/112`.
+   * The CIDR for Service IP addresses. For a dual-stack cluster, list two CIDRs with their IP families in the same
+   * order as in `podCidr`, for example `10.96.0.0/12,fd00:10:96::/112`. The value cannot be changed after the cluster
+   * is created.
    * @default "10.96.0.0/12"
    */
   serviceCidr?: string;
   /**
-   * The DNS domain of Services.
+   * The cluster's DNS domain, which is the suffix of Service DNS names. It cannot be changed after the cluster is
+   * created.
    * @default "cluster.local"
    */
   dnsDomain?: string;
   /**
-   * Further names or addresses in the API servers' certificate, apart from the endpoint and the machines' own.
-   * @default none
+   * Additional subject alternative names (DNS names or IP addresses) for the API server certificates. The control-plane
+   * endpoint and each node's own name and address are always included. You can change the list later.
+   * @default No additional names.
    */
   extraSans?: pulumi.Input<pulumi.Input<string>[]>;
-  /** The cluster's certificates. */
+  /** Certificate settings: which tool creates the CAs, the key algorithm and the validity periods. */
   certificates?: CertificateOptions;
-  /** Settings of kube-apiserver. */
+  /** Additional flags, volumes and environment variables for kube-apiserver. */
   apiServer?: ComponentOptions;
-  /** Settings of kube-controller-manager. */
+  /** Additional flags, volumes and environment variables for kube-controller-manager. */
   controllerManager?: ComponentOptions;
-  /** Settings of kube-scheduler. */
+  /** Additional flags, volumes and environment variables for kube-scheduler. */
   scheduler?: ComponentOptions;
-  /** Settings of etcd, stacked or external. */
+  /** Settings for stacked or external etcd. A change restarts the etcd members one at a time. */
   etcd?: EtcdOptions;
-  /** How the control plane is hardened. */
+  /** Security settings: encryption at rest, audit logging, authentication, Pod Security admission and TLS. */
   security?: SecurityOptions;
-  /** Leader election of controller-manager and scheduler. */
+  /**
+   * Leader election timing for kube-controller-manager and kube-scheduler. Write durations in the form `15s` or
+   * `1m30s`.
+   */
   leaderElection?: LeaderElection;
   /**
-   * Kubernetes feature gates, set on every component.
-   * @default none
+   * Kubernetes feature gates to enable or disable, keyed by name. They are set on kube-apiserver,
+   * kube-controller-manager, kube-scheduler, the kubelet and kube-proxy.
+   * @default The defaults of the Kubernetes version apply.
    */
   featureGates?: { [gate: string]: boolean };
   /**
-   * Patches for what kubeadm writes.
-   * @default none
+   * Patches that kubeadm applies, in order, to the static pod manifests, the kubelet configuration or the CoreDNS
+   * Deployment.
+   * @default No additional patches.
    */
   patches?: pulumi.Input<Patch[]>;
   /**
-   * Where images come from.
+   * The registry, with an optional path, from which the Kubernetes images are pulled, for example
+   * `registry.example.com/k8s`.
    * @default "registry.k8s.io"
    */
   imageRepository?: string;
   /**
-   * Fields of the KubeletConfiguration (kubelet.config.k8s.io/v1beta1), over the project's own.
-   * @default none
+   * KubeletConfiguration fields (kubelet.config.k8s.io/v1beta1) for all nodes, for example `{ "maxPods": 200 }`. Each
+   * top-level field replaces the value that kubeadm-ha would set.
+   * @default No overrides.
    */
   // biome-ignore lint/suspicious/noExplicitAny: free-form, and component packages have no `unknown`
   kubelet?: { [field: string]: any };
   /**
-   * Fields of the KubeProxyConfiguration (kubeproxy.config.k8s.io/v1alpha1), over the project's own.
-   * @default none
+   * KubeProxyConfiguration fields (kubeproxy.config.k8s.io/v1alpha1), for example `{ "mode": "iptables" }`. Each
+   * top-level field replaces the value that kubeadm-ha would set.
+   * @default No overrides. kube-proxy runs in `nftables` mode.
    */
-  // biome-ignore lint/suspicious/noExplicitAny: as above
+  // biome-ignore lint/suspicious/noExplicitAny: free-form, and component packages have no `unknown`
   kubeProxy?: { [field: string]: any };
   /**
-   * Preflight checks of kubeadm that may fail, e.g. `NumCPU`; `all` is every one.
-   * @default none
+   * The kubeadm preflight checks whose errors are ignored, for example `NumCPU`. The value `all` ignores every check.
+   * @default No additional checks are ignored.
    */
   ignorePreflightErrors?: string[];
   /**
-   * Whether ordinary pods may run on control planes.
+   * Whether regular workloads can be scheduled on control-plane nodes. If false, these nodes have the taint
+   * `node-role.kubernetes.io/control-plane:NoSchedule`. You can change this later.
    * @default false
    */
   schedulable?: boolean;
   /**
-   * Who knows the cloud that the machines are in.
+   * Set to `external` to run kubelets with `--cloud-provider=external`. You must install the cloud controller manager
+   * yourself. Nodes stay tainted until it initializes them.
    * @default CloudProvider.None
    */
   cloudProvider?: CloudProvider;

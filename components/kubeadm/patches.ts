@@ -2,27 +2,26 @@ import { stringify } from "yaml";
 import { unixLines } from "../util/text";
 import type { ResolvedInputs, ResolvedPatch } from "./resolved-options";
 
-/** Where kubeadm finds patches on a machine. */
 export const patchesDirectory = "/etc/kubernetes/patches";
 
-/** What of a control plane is patched: what kubeadm has no setting for, then what the user wants. */
+/** The patches for a control-plane node: ours, for settings that kubeadm does not expose, followed by the user's. */
 export function controlPlanePatches({ patches = [] }: ResolvedInputs, stacked: boolean): ResolvedPatch[] {
   const pods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", ...(stacked ? ["etcd"] : [])];
-  return [...pods.map(startsSoon), ...patches];
+  return [...pods.map(fastStartupProbe), ...patches];
 }
 
 /**
- * kubeadm asks a starting pod first after 10 s, then every 10 s, and so calls one ready 20 s late, at each start. The
- * limit stays what `timeouts.controlPlaneComponentHealthCheck` makes it: 10 minutes.
+ * kubeadm's startup probe first runs after 10 s and then every 10 s, which reports a pod as ready 20 s late on every
+ * start. This patch probes more often. It keeps the 10-minute limit of `timeouts.controlPlaneComponentHealthCheck`.
  */
-function startsSoon(name: string): ResolvedPatch {
+function fastStartupProbe(name: string): ResolvedPatch {
   const startupProbe = { initialDelaySeconds: 1, periodSeconds: 2, failureThreshold: 300 };
   return { target: name, patch: stringify({ spec: { containers: [{ name, startupProbe }] } }) };
 }
 
-/** Patches as files of kubeadm's patches directory, text by file name. */
+/** The files for kubeadm's patches directory, keyed by file name. */
 export function patchFiles(list: ResolvedPatch[]): Record<string, string> {
-  // kubeadm reads target, optional suffix and type from the name, and applies files in alphabetical order.
+  // kubeadm reads the target and the patch type from the file name, and applies the files in alphabetical order.
   return Object.fromEntries(
     list.map(({ target, type, patch }, index) => [
       `${target}${String(index).padStart(2, "0")}+${type ?? "strategic"}.yaml`,

@@ -1,7 +1,7 @@
 import { type Cidr, type Family, parseCidr, rangeFamily } from "../util/addresses";
 import type { ControlPlaneOptions } from "./options";
 
-/** The ranges of addresses that a cluster has of its own, as configured or by default. */
+/** The pod and Service CIDRs, with defaults applied. */
 export function clusterRanges({
   podCidr = "10.244.0.0/16",
   serviceCidr = "10.96.0.0/12",
@@ -9,7 +9,7 @@ export function clusterRanges({
   return { podCidr, serviceCidr };
 }
 
-/** The ranges of a text that has one or two of them, each as it is written; those that are none are left out. */
+/** Parses a comma-separated list of CIDRs and keeps the original text of each. Invalid entries are skipped. */
 export function rangesOf(text: string): { text: string; cidr: Cidr }[] {
   return text.split(",").flatMap((each) => {
     const cidr = parseCidr(each);
@@ -17,12 +17,12 @@ export function rangesOf(text: string): { text: string; cidr: Cidr }[] {
   });
 }
 
-/** The families of a text that has one or two ranges, the primary one first. */
+/** The IP families of a comma-separated list of CIDRs. The primary family is first. */
 export function familiesOf(text: string): Family[] {
   return rangesOf(text).map(({ cidr }) => rangeFamily(cidr));
 }
 
-/** Ranges that a cluster of these families could have. */
+/** Example CIDRs for the given IP families, for use in error messages. */
 export function exampleRanges(families: Family[]): { podCidr: string; serviceCidr: string } {
   const of = (ranges: Record<Family, string>) => families.map((family) => ranges[family]).join(",");
   return {

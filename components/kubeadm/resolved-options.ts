@@ -3,21 +3,18 @@ import type { EtcdOptions } from "./etcd-options";
 import type { ComponentOptions, ControlPlaneOptions, Patch } from "./options";
 import type { SecurityOptions } from "./security-options";
 
-/** What API servers are secured with, once it is known. */
+/** The security options with their Pulumi inputs resolved. */
 export type ResolvedSecurity = Omit<SecurityOptions, "oidc"> & {
   oidc?: pulumi.Unwrap<NonNullable<SecurityOptions["oidc"]>>;
 };
 
-/** A component's options with their inputs resolved. */
 export type ResolvedComponent = pulumi.Unwrap<ComponentOptions>;
 
-/** etcd's options with their inputs resolved. */
 export type ResolvedEtcd = pulumi.Unwrap<EtcdOptions>;
 
-/** A patch with its text resolved. */
 export type ResolvedPatch = pulumi.Unwrap<Patch>;
 
-/** The options that may contain inputs, resolved. */
+/** The options that can contain Pulumi inputs, with those inputs resolved to plain values. */
 export interface ResolvedInputs {
   extraSans?: string[];
   security?: ResolvedSecurity;
@@ -28,8 +25,8 @@ export interface ResolvedInputs {
   patches?: ResolvedPatch[];
 }
 
-/** The options whose flags, variables or texts may be secrets. */
+/** The options whose flags, environment variables or patch contents can be secrets. */
 export type SecretOption = "apiServer" | "controllerManager" | "scheduler" | "etcd" | "patches";
 
-/** Options once it is known what they take from other resources. */
+/** All control-plane options, with their Pulumi inputs resolved to plain values. */
 export type ResolvedOptions = Omit<ControlPlaneOptions, keyof ResolvedInputs> & ResolvedInputs;

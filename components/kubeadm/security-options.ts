@@ -1,141 +1,149 @@
 import type * as pulumi from "@pulumi/pulumi";
-/** TLS versions that servers can be told to insist on. */
+/** A TLS version that servers can require as their minimum. */
 export const TlsVersion = { Tls12: "TLS1.2", Tls13: "TLS1.3" } as const;
 export type TlsVersion = (typeof TlsVersion)[keyof typeof TlsVersion];
 
-/** The Pod Security Standards: https://kubernetes.io/docs/concepts/security/pod-security-standards/ */
+/** A level of the Pod Security Standards. See https://kubernetes.io/docs/concepts/security/pod-security-standards/ */
 export const PodSecurityLevel = { Privileged: "privileged", Baseline: "baseline", Restricted: "restricted" } as const;
 export type PodSecurityLevel = (typeof PodSecurityLevel)[keyof typeof PodSecurityLevel];
 
-/** Encryption of Secrets in etcd. */
+/** Encryption at rest for Kubernetes Secrets in etcd. */
 export interface EncryptionOptions {
   /**
-   * Names of keys, which Pulumi makes: the first writes, all of them read. To rotate, put a new name first; when that
-   * is through, take the old one away. `identity` is the reserved name of no encryption.
+   * The names of the encryption keys. Pulumi generates one key for each name. The first key encrypts new data, and all
+   * keys can decrypt. To rotate keys, add a new name at the start of the list and run `pulumi up`, then remove the old
+   * name and run `pulumi up` again. Removing a key makes the Secrets in backups that were encrypted with it unreadable.
+   * The reserved name `identity` means no encryption.
    * @default ["key-1"]
    */
   keys?: string[];
 }
 
-/** The audit log of the API servers, `/var/log/kubernetes/audit/audit.log` on each control plane. */
+/** Audit logging for the API servers. Each control-plane node writes `/var/log/kubernetes/audit/audit.log`. */
 export interface AuditOptions {
   /**
-   * Whether there is one.
+   * Whether the API servers write an audit log.
    * @default true
    */
   enabled?: boolean;
   /**
-   * The policy (audit.k8s.io/v1), as YAML.
-   * @default who did what to which object, never a body; without the system's own reading
+   * The audit policy (audit.k8s.io/v1), as a YAML string. It replaces the default policy.
+   * @default A policy that logs request metadata, but no bodies and no routine requests from system components.
    */
   policy?: string;
   /**
-   * Days that a file is kept.
+   * The number of days to keep rotated audit log files.
    * @default 30
    */
   maxAge?: number;
   /**
-   * Number of files that are kept.
+   * The maximum number of rotated audit log files to keep.
    * @default 10
    */
   maxBackups?: number;
   /**
-   * Megabytes after which a new file is begun.
+   * The size in megabytes at which the audit log file is rotated.
    * @default 100
    */
   maxSize?: number;
 }
 
-/** An OpenID Connect provider whose users may log in. */
+/** An OpenID Connect (OIDC) provider whose ID tokens the API servers accept for authentication. */
 export interface OidcOptions {
-  /** The provider's address, `https://…`, as in the `iss` claim of its tokens. */
+  /** The provider's issuer URL. It must start with `https://` and match the `iss` claim of the tokens. */
   issuerUrl: pulumi.Input<string>;
-  /** The client that tokens have to be meant for (`aud`). */
+  /** The client ID that tokens must be issued for. It must be in their `aud` claim. */
   clientId: pulumi.Input<string>;
   /**
-   * The claim with the user's name.
+   * The token claim to use as the user name.
    * @default "sub"
    */
   usernameClaim?: string;
   /**
-   * What is put before a user's name, so that none can pass for a user of the cluster itself.
+   * The prefix that is added to user names, so that an OIDC user cannot impersonate a built-in cluster user.
    * @default "oidc:"
    */
   usernamePrefix?: string;
   /**
-   * The claim with the user's groups.
-   * @default none
+   * The token claim that lists the user's groups.
+   * @default Groups are not read from the token.
    */
   groupsClaim?: string;
   /**
-   * What is put before a group's name.
+   * The prefix that is added to the group names from `groupsClaim`.
    * @default "oidc:"
    */
   groupsPrefix?: string;
   /**
-   * Claims that a token must have with these very values.
-   * @default none
+   * Claims that every token must contain, as a map from the claim name to the exact value required.
+   * @default No additional claims are required.
    */
   requiredClaims?: { [claim: string]: string };
   /**
-   * The CA of the provider's certificate, in PEM.
-   * @default the system's CAs
+   * The CA certificate that is used to verify the provider's TLS certificate, in PEM format.
+   * @default The system's trusted CAs are used.
    */
   caCertificate?: pulumi.Input<string>;
 }
 
-/** What Pod Security admission does in a namespace that has no labels of its own; kube-system is exempt. */
+/**
+ * The default Pod Security admission levels for namespaces without `pod-security.kubernetes.io` labels. The
+ * `kube-system` namespace is always exempt.
+ */
 export interface PodSecurityOptions {
   /**
-   * What is not allowed by this level is refused.
+   * The Pod Security level to enforce. Pods that violate it are rejected.
    * @default PodSecurityLevel.Privileged
    */
   enforce?: PodSecurityLevel;
   /**
-   * What is not allowed by this level is marked in the audit log.
+   * The Pod Security level to audit. Violations are allowed, but are recorded in the audit log.
    * @default PodSecurityLevel.Baseline
    */
   audit?: PodSecurityLevel;
   /**
-   * What is not allowed by this level is answered with a warning.
+   * The Pod Security level to warn about. Violations are allowed, but the client receives a warning.
    * @default PodSecurityLevel.Baseline
    */
   warn?: PodSecurityLevel;
   /**
-   * Further namespaces that are exempt.
-   * @default none
+   * Namespaces that are exempt from Pod Security admission, in addition to `kube-system`.
+   * @default Only `kube-system` is exempt.
    */
   exemptNamespaces?: string[];
 }
 
-/**
- * How the control plane is hardened. The defaults are safe, and none of them keeps an ordinary workload from running.
- */
+/** Security settings for the cluster. The defaults harden the control plane without blocking ordinary workloads. */
 export interface SecurityOptions {
-  /** Encryption of Secrets in etcd. */
+  /** Encryption at rest for Kubernetes Secrets in etcd. It is enabled by default. */
   encryption?: EncryptionOptions;
-  /** The audit log. */
+  /**
+   * Audit logging for the API servers. It is enabled by default, and each control-plane node writes
+   * `/var/log/kubernetes/audit/audit.log`.
+   */
   audit?: AuditOptions;
   /**
-   * A provider of users.
-   * @default none
+   * An OpenID Connect (OIDC) provider for authenticating users.
+   * @default OIDC authentication is disabled.
    */
   oidc?: OidcOptions;
-  /** Pod Security admission. */
+  /** The default Pod Security admission levels for namespaces without `pod-security.kubernetes.io` labels. */
   podSecurity?: PodSecurityOptions;
   /**
-   * Paths apart from `/livez`, `/readyz` and `/healthz` that may be asked for without a name.
-   * @default none
+   * API server paths that accept anonymous requests, in addition to `/livez`, `/readyz` and `/healthz`. Each path must
+   * match exactly; wildcards are not supported.
+   * @default Only the three health endpoints accept anonymous requests.
    */
   anonymousPaths?: string[];
   /**
-   * The lowest TLS version that servers speak.
+   * The minimum TLS version that the control-plane components, etcd and the kubelets accept.
    * @default TlsVersion.Tls12
    */
   tlsMinVersion?: TlsVersion;
   /**
-   * Whether the cluster's CA signs the certificates of kubelets, and API servers insist on it. Requests are approved on
-   * the control planes, for machines of this cluster and their own addresses alone.
+   * Whether the cluster CA signs the kubelets' serving certificates and the API servers verify those certificates. A
+   * service on the control-plane nodes approves the certificate signing requests. It approves a request only if it
+   * comes from a configured node and contains only that node's names and addresses.
    * @default true
    */
   kubeletServingCertificates?: boolean;

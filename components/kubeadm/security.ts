@@ -6,14 +6,13 @@ import { type ExtraVolume, HostPathType } from "./options";
 import type { ResolvedSecurity } from "./resolved-options";
 import { PodSecurityLevel, type SecurityOptions, TlsVersion } from "./security-options";
 
-/** Where API servers find the files of this page; readable by root only. */
+/** The directory on control-plane nodes for the files that this module renders. Only root can read it. */
 const securityDirectory = "/etc/kubernetes/security";
-/** Where the audit log is. */
 const auditDirectory = "/var/log/kubernetes/audit";
-/** The reserved name of no encryption. */
+/** The reserved key name that means no encryption. */
 export const identity = "identity";
 
-/** TLS 1.2 with forward secrecy and authenticated encryption; the suites of TLS 1.3 cannot be chosen. */
+/** TLS 1.2 cipher suites with forward secrecy and authenticated encryption. TLS 1.3 suites are not configurable. */
 const cipherSuites = [
   "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
   "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
@@ -23,12 +22,11 @@ const cipherSuites = [
   "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
 ];
 
-/** The names of the encryption keys, the writing one first. */
+/** The names of the encryption keys. The first key encrypts new data. */
 export function encryptionKeys(security: Pick<SecurityOptions, "encryption"> = {}): string[] {
   return security.encryption?.keys ?? ["key-1"];
 }
 
-/** Flags of kube-apiserver. */
 export function apiServerFlags(security: ResolvedSecurity = {}): Record<string, string> {
   const audit = security.audit ?? {};
   const files = contentFiles(security);
@@ -54,19 +52,19 @@ export function apiServerFlags(security: ResolvedSecurity = {}): Record<string, 
   };
 }
 
-/** Flags of kube-controller-manager and kube-scheduler. */
+/** The security flags of kube-controller-manager and kube-scheduler. */
 export function componentFlags(security: SecurityOptions = {}): Record<string, string> {
   return { profiling: "false", ...componentTls(security) };
 }
 
-/** Flags of etcd, which has names of its own for the same. */
+/** The TLS flags of etcd, which uses different names than the Kubernetes components. */
 export function etcdFlags({ tlsMinVersion = TlsVersion.Tls12 }: SecurityOptions = {}): Record<string, string> {
-  // etcd refuses to start with a choice of suites where there is nothing to choose.
+  // etcd does not start if cipher suites are set and the minimum version is TLS 1.3.
   const version = { "tls-min-version": tlsMinVersion };
   return tlsMinVersion === TlsVersion.Tls12 ? { ...version, "cipher-suites": cipherSuites.join(",") } : version;
 }
 
-/** Fields of the KubeletConfiguration. */
+/** The security fields of the KubeletConfiguration. */
 export function kubeletFields(security: SecurityOptions = {}): object {
   const { tlsMinVersion = TlsVersion.Tls12 } = security;
   return {
@@ -76,7 +74,7 @@ export function kubeletFields(security: SecurityOptions = {}): object {
   };
 }
 
-/** What kubeadm mounts into the API server. */
+/** The API server volumes for the security files and the audit log. */
 export function apiServerVolumes({ audit }: Pick<SecurityOptions, "audit"> = {}): ExtraVolume[] {
   const volume = (name: string, path: string, readOnly: boolean) => ({
     name,
@@ -92,10 +90,11 @@ export function apiServerVolumes({ audit }: Pick<SecurityOptions, "audit"> = {})
 }
 
 /**
- * The files of {@link securityDirectory}, text by name; `keys` are 32 bytes in base64, by name.
+ * The files for {@link securityDirectory}, keyed by file name. `keys` maps each key name to 32 bytes in base64.
  *
- * API servers notice a new encryption.yaml by themselves. Every other name has its content's fingerprint: changed
- * content is a changed flag, by which the API server starts again, and the former file is there to go back to.
+ * API servers reload encryption.yaml automatically. The admission, authentication and audit files have a fingerprint of
+ * their content in their names. New content therefore changes a flag, which restarts the API server, and the previous
+ * file remains available for a rollback.
  */
 export function securityFiles(
   security: ResolvedSecurity | undefined,
@@ -105,12 +104,13 @@ export function securityFiles(
   return {
     ...Object.fromEntries(contentFiles(security ?? {}).map(({ name, text }) => [name, text])),
     "encryption.yaml": encryption([first, ...(second ? [second] : []), ...rest], keys),
-    // On the way there: every API server has to read a key before the first of them writes with it.
+    // The intermediate step of a key rotation: every API server must be able to decrypt with the new key before any API
+    // server encrypts with it.
     ...(second ? { "encryption-before.yaml": encryption([second, first, ...rest], keys) } : {}),
   };
 }
 
-/** One provider for each key, so that `identity` can stand anywhere among them. */
+/** Each key gets its own provider, so that `identity` can be at any position in the list. */
 function encryption(names: string[], keys: Record<string, string>): string {
   return yaml({
     apiVersion: "apiserver.config.k8s.io/v1",
@@ -139,8 +139,8 @@ function contentFiles(security: ResolvedSecurity): { name: string; text: string 
 
 /** https://kubernetes.io/docs/tasks/configure-pod-container/enforce-standards-admission-controller/ */
 function admission({ podSecurity = {} }: SecurityOptions): string {
-  const level = (mode: "enforce" | "audit" | "warn", usual: PodSecurityLevel) => ({
-    [mode]: podSecurity[mode] ?? usual,
+  const level = (mode: "enforce" | "audit" | "warn", defaultLevel: PodSecurityLevel) => ({
+    [mode]: podSecurity[mode] ?? defaultLevel,
     [`${mode}-version`]: "latest",
   });
   return yaml({
@@ -165,7 +165,7 @@ function admission({ podSecurity = {} }: SecurityOptions): string {
 }
 
 /**
- * Who may ask without a name, and for what; users of an OpenID Connect provider.
+ * Limits anonymous requests to the listed paths, and configures the OIDC provider.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-authentication-configuration
  */
 function authentication({ anonymousPaths = [], oidc }: ResolvedSecurity): string {
@@ -194,7 +194,7 @@ function authentication({ anonymousPaths = [], oidc }: ResolvedSecurity): string
   });
 }
 
-/** Of YAML 1.1, as Kubernetes reads it: a claim's value or a key's name may be `yes`. */
+/** Uses YAML 1.1 as Kubernetes does, so a claim value or key name such as `yes` is quoted. */
 function yaml(value: object): string {
   return stringify(value, { version: "1.1", lineWidth: 0 });
 }
@@ -208,7 +208,7 @@ function kubeletsSigned({ kubeletServingCertificates = true }: SecurityOptions):
   return kubeletServingCertificates;
 }
 
-/** `VersionTLS12`, as Go's programs have it. */
+/** The name of a TLS version in Go and in Kubernetes flags, such as `VersionTLS12`. */
 function goName(version: TlsVersion): string {
   return `Version${version.replace(".", "")}`;
 }

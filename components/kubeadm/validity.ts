@@ -1,6 +1,6 @@
 import type { SigningOptions } from "./certificate-options";
 
-/** Days that certificates and CAs are valid, with their defaults. */
+/** The validity periods of certificates and CAs in days, with defaults applied. */
 export function validity({
   validityDays = 365,
   authorityValidityDays = 3650,
@@ -8,7 +8,7 @@ export function validity({
   return { validityDays, authorityValidityDays };
 }
 
-/** Hours that what a CA signs is valid. */
+/** The validity period of leaf certificates, in hours. */
 export function leafHours(options?: SigningOptions): number {
   return 24 * validity(options).validityDays;
 }

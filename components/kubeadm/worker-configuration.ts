@@ -8,23 +8,23 @@ import type { ControlPlaneOptions } from "./options";
 import { patchesDirectory, patchFiles } from "./patches";
 import type { ResolvedInputs } from "./resolved-options";
 
-/** The label by which a pool's workers are known. */
+/** The Node label that holds the name of a worker's pool. */
 export const poolLabel = "kubeadm-ha/pool";
 
-/** A worker, and what its pool has it be. */
+/** A worker with the name and the taints of its pool. */
 export interface WorkerNode {
-  /** The machine. */
   node: Node;
-  /** The pool's name. */
   pool: string;
-  /** The pool's taints. */
   taints: Taint[];
 }
 
-/** Options with their patches resolved. */
+/** The cluster options with their patches resolved. */
 export type WorkerOptions = ControlPlaneOptions & Pick<ResolvedInputs, "patches">;
 
-/** What `kubeadm join` reads on a worker. Taints are there from the first moment, so that no pod slips in. */
+/**
+ * The configuration file for `kubeadm join` on a worker. The Node registers with its taints, so no pod can be scheduled
+ * on it before they apply.
+ */
 export function workerConfiguration(worker: WorkerNode, options: WorkerOptions): string {
   return documents({
     apiVersion: "kubeadm.k8s.io/v1beta4",
@@ -37,8 +37,8 @@ export function workerConfiguration(worker: WorkerNode, options: WorkerOptions):
 }
 
 /**
- * The kubeadm configuration for a worker's rollout: only what concerns a kubelet. Without a node: the part that all
- * workers share.
+ * The kubeadm configuration for a worker's rollout. It contains only the settings that affect the kubelet. Without
+ * `node`, it returns the part that all workers share.
  */
 export function workerKubeadm(node: Node | undefined, endpoint: string, options: WorkerOptions): string {
   const own = node && {
@@ -59,10 +59,10 @@ export function workerKubeadm(node: Node | undefined, endpoint: string, options:
   return joined(own ? documents(own, cluster) : documents(cluster), kubeletPart(options));
 }
 
-/** The same for all workers, and most of what they read. */
+/** Memoized, because this document is the same for all workers and is the largest part of their configuration. */
 const kubeletPart = memoize((options: ControlPlaneOptions) => documents(kubeletConfiguration(options)));
 
-/** The patches of a worker: of its kubelet's configuration, and none of a control plane's. */
+/** The patch files for a worker. Only `kubeletconfiguration` patches apply to workers. */
 export function workerPatches({ patches = [] }: Pick<ResolvedInputs, "patches">): Record<string, string> {
   return patchFiles(patches.filter(({ target }) => target === "kubeletconfiguration"));
 }

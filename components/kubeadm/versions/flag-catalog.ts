@@ -3,53 +3,58 @@ import known135 from "./flags-1.35.json";
 import known136 from "./flags-1.36.json";
 import known137 from "./flags-1.37.json";
 
-/** What the programs of one minor version take. */
+/** The flags, feature gates and configuration fields that one Kubernetes minor version accepts. */
 export interface FlagCatalog {
-  /** Flags, each with the type of its value as far as the program names that. */
+  /**
+   * Maps each flag to the type of its value, if the binary reports a type. The next three fields have the same form.
+   */
   apiServer: Record<string, string>;
   controllerManager: Record<string, string>;
   scheduler: Record<string, string>;
   etcd: Record<string, string>;
-  /** Plugins of the API server that can be switched on and off. */
+  /** The admission plugins that can be enabled or disabled. */
   admissionPlugins: string[];
-  /** Feature gates; true or false of one that is that for good. */
+  /** Maps each feature gate to the value that it is locked to, or to null if it can be changed. */
   featureGates: Record<string, boolean | null>;
-  /** Fields of a KubeletConfiguration. */
+  /** The field names of the KubeletConfiguration. */
   kubelet: string[];
-  /** Fields of a KubeProxyConfiguration. */
+  /** The field names of the KubeProxyConfiguration. */
   kubeProxy: string[];
 }
 
-/** By minor version, oldest first; test/e2e/flag-catalog.test.ts writes them, and compares them with the programs. */
+/**
+ * The catalogs by minor version, oldest first. test/e2e/flag-catalog.test.ts generates them from the real binaries and
+ * verifies them.
+ */
 const tables: { [minor: string]: FlagCatalog | undefined } = {
   "1.35": known135,
   "1.36": known136,
   "1.37": known137,
 };
 
-/** What the programs of a version such as `1.36.3` take; undefined where it was never tested. */
+/** The catalog for a version such as `1.36.3`, or undefined if its minor version is not supported. */
 export function flagCatalogOf(kubernetesVersion: string): FlagCatalog | undefined {
   return tables[minorOf(kubernetesVersion)];
 }
 
 /**
- * Since when a version does not have what `has` looks for, or from when on one has it: `; it went with 1.37`. Empty
- * where no other minor version has it either.
+ * Returns a message suffix such as `; it was removed in 1.37` for a name that `kubernetesVersion` does not have. `has`
+ * checks whether a catalog contains the name. The suffix is empty if no other minor version has the name.
  */
 export function historyOf(kubernetesVersion: string, has: (known: FlagCatalog) => boolean): string {
   const minors = Object.keys(tables);
   const at = minors.indexOf(minorOf(kubernetesVersion));
   const having = minors.filter((minor) => tables[minor] !== undefined && has(tables[minor]));
   const last = having.filter((minor) => minors.indexOf(minor) < at).pop();
-  if (last !== undefined) return `; it went with ${minors[minors.indexOf(last) + 1]}`;
+  if (last !== undefined) return `; it was removed in ${minors[minors.indexOf(last) + 1]}`;
   const next = having.find((minor) => minors.indexOf(minor) > at);
-  return next === undefined ? "" : `; it comes with ${next}`;
+  return next === undefined ? "" : `; it was added in ${next}`;
 }
 
-const integer: [RegExp, string] = [/^[+-]?\d+$/, "a whole number"];
+const integer: [RegExp, string] = [/^[+-]?\d+$/, "an integer"];
 const number: [RegExp, string] = [/^[+-]?\d+(\.\d*)?(e[+-]?\d+)?$/i, "a number"];
 
-/** Types of flags whose values have one form, and what that is to a reader. */
+/** The flag types that can be validated, each with a pattern and a description for error messages. */
 const types: Record<string, [RegExp, string] | undefined> = {
   bool: [/^(1|0|t|f|true|false|T|F|True|False|TRUE|FALSE)$/, "true or false"],
   duration: [/^-?(0|(\d+(\.\d*)?(ns|us|µs|ms|s|m|h))+)$/, "a duration, such as 30s or 1h30m"],
@@ -61,7 +66,7 @@ const types: Record<string, [RegExp, string] | undefined> = {
   Level: integer,
 };
 
-/** What is wrong with the value of a flag of a type; undefined where nothing is known to be. */
+/** Returns an error message if `value` is invalid for the flag type. Any value is accepted for an unknown type. */
 export function valueProblem(type: string, value: string): string | undefined {
   const [pattern, words] = types[type] ?? [/^/, ""];
   return pattern.test(value) ? undefined : `"${value}" is not ${words}`;

@@ -1,29 +1,30 @@
 import { minorOf } from "../../util/versions";
 import releases from "./releases.json";
 
-/** What goes with one minor version of Kubernetes. */
+/** The component versions that are used with one Kubernetes minor version. */
 export interface Release {
-  /** The image of the pod sandbox that kubeadm of this version names. */
+  /** The pod sandbox image that this kubeadm version expects. */
   pause: string;
   /**
-   * The tag of etcd's image where control planes have members of their own. What kubeadm 1.35 and 1.36 name, 3.6.6 and
-   * 3.6.8, admits no member while one is away, and does not go together with the 3.7 of Kubernetes 1.37:
-   * https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/
+   * The image tag for stacked etcd. It overrides the defaults of kubeadm 1.35 and 1.36 (etcd 3.6.6 and 3.6.8). Those
+   * etcd versions cannot add a member while a member is down, and are not compatible with etcd 3.7, which Kubernetes
+   * 1.37 uses: https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/
    */
   etcd: string;
-  /** The flannel image it was tested with. */
+  /** The flannel image that this version was tested with. */
   flannel: string;
-  /** The image with flannel's CNI plugin, for machines that no bundle brought it to. */
+  /** The image that installs flannel's CNI plugin on machines that did not get the plugin from a bundle. */
   flannelPlugin: string;
 }
 
 /**
- * The versions that were tested together, by minor version of Kubernetes. A version without a row is refused: kubeadm's
- * configuration format, image tags and join phases change between minors. The lab makes its images by the same table.
+ * The versions that were tested together, by Kubernetes minor version. A minor version without a row is rejected,
+ * because kubeadm's configuration format, image tags and join phases change between minor versions. The lab builds its
+ * images from the same table.
  */
 const rows: { [minor: string]: (typeof releases)["1.36"] } = releases;
 
-/** What goes with a version such as `1.36.3`, or undefined where it was never tested. */
+/** The release for a version such as `1.36.3`, or undefined if its minor version is not supported. */
 export function releaseOf(kubernetesVersion: string): Release | undefined {
   const row = rows[minorOf(kubernetesVersion)];
   return (
@@ -36,14 +37,14 @@ export function releaseOf(kubernetesVersion: string): Release | undefined {
   );
 }
 
-/** The versions that a message can offer. */
+/** The supported versions, formatted for error messages. */
 export function supportedVersions(): string {
   return Object.keys(rows)
     .map((minor) => `${minor}.x`)
     .join(", ");
 }
 
-/** The image of the pod sandbox, out of the registry that the others come from. */
+/** The pod sandbox image, from the same registry as the other Kubernetes images. */
 export function sandboxImage({ pause }: Release, imageRepository = "registry.k8s.io"): string {
   return pause.replace("registry.k8s.io", imageRepository);
 }

@@ -6,22 +6,18 @@ import { certificatesIn } from "../util/certificates";
 import { userError } from "../util/errors";
 import { type CaProblem, caProblems, traditionalKey } from "./custom-ca";
 
-/** A certificate authority. */
+/** A certificate authority (CA) with its private key. */
 export interface Authority {
-  /** Its certificate in PEM. */
+  /** The CA certificate in PEM format. */
   certPem: pulumi.Output<string>;
-  /** The same, with its issuers behind it where it is an intermediate, up to the root. */
+  /** The CA certificate in PEM format. For an intermediate CA, it is followed by its issuers up to the root. */
   chainPem: pulumi.Output<string>;
-  /** Its key in PEM. A secret. */
+  /** The private key of the CA in PEM format. This value is a secret. */
   privateKeyPem: pulumi.Output<string>;
 }
 
-/** How a CA is made. */
 export interface CaOptions extends SigningOptions {
-  /**
-   * Whether it refuses to be deleted or replaced.
-   * @default true
-   */
+  /** Protects the CA from deletion and replacement. Defaults to true. */
   protect?: boolean;
 }
 
@@ -32,7 +28,7 @@ const keyKinds: Record<KeyAlgorithm, tls.PrivateKeyArgs> = {
   "RSA-4096": { algorithm: "RSA", rsaBits: 4096 },
 };
 
-/** A key of the kind that was asked for, as the resource NAME-key. */
+/** Creates a private key as the resource `<name>-key`. */
 export function newKey(
   name: string,
   algorithm: KeyAlgorithm | undefined,
@@ -41,7 +37,7 @@ export function newKey(
   return new tls.PrivateKey(`${name}-key`, keyKinds[algorithm ?? KeyAlgorithm.EcdsaP256], opts);
 }
 
-/** A CA with a certificate of its own, as the resources NAME-key and NAME. */
+/** Creates a self-signed CA as the resources `<name>-key` and `<name>`. */
 export function newAuthority(
   name: string,
   commonName: string,
@@ -59,13 +55,13 @@ export function newAuthority(
       allowedUses: ["digital_signature", "key_encipherment", "cert_signing"],
       validityPeriodHours: 24 * validity(options).authorityValidityDays,
     },
-    // Another period would be another CA, and no cluster survives that.
+    // A new validity period would replace the CA, which would break the cluster.
     { parent, protect, ignoreChanges: ["validityPeriodHours"] },
   );
   return { certPem, chainPem: certPem, privateKeyPem };
 }
 
-/** A custom CA. What of it is known only now is judged now. */
+/** Wraps a user-provided CA. It is validated here too, because an Output cannot be validated until it resolves. */
 export function customCa({ certificate, privateKey }: CustomCa): Authority {
   const chain = pulumi.output(certificate).apply((text) => {
     refuse(caProblems(text));
@@ -83,5 +79,5 @@ export function customCa({ certificate, privateKey }: CustomCa): Authority {
 }
 
 function refuse([problem]: CaProblem[]): void {
-  if (problem) throw userError(`a custom CA: its ${problem.part} ${problem.message}`);
+  if (problem) throw userError(`invalid custom CA: ${problem.part}: ${problem.message}`);
 }

@@ -4,7 +4,7 @@ import type { PlainValues } from "../machines/plain-values";
 import type { Problem } from "../util/problems";
 import { caProblems } from "./custom-ca";
 
-/** How long certificates are valid; PATH is what comes before the options. */
+/** Validates the certificate validity periods. `path` is the prefix for the option names in messages. */
 export function signingProblems(options: SigningOptions | undefined, path: string): Problem[] {
   const { validityDays, authorityValidityDays } = validity(options);
   const problems = Object.entries({ validityDays, authorityValidityDays })
@@ -15,17 +15,17 @@ export function signingProblems(options: SigningOptions | undefined, path: strin
     }));
   if (problems.length > 0 || validityDays <= authorityValidityDays) return problems;
   const message =
-    `${validityDays} days are more than authorityValidityDays, ${authorityValidityDays}; a certificate is of no ` +
-    "use when its CA has expired";
+    `${validityDays} days is longer than authorityValidityDays (${authorityValidityDays}); a certificate cannot be ` +
+    "used after its CA expires";
   return [{ path: `${path}validityDays`, message }];
 }
 
-/** Custom CAs, each at its own path below PATH. */
+/** Validates all custom CAs, and reports problems under `<path>.<name>`. */
 export function authorityProblems(authorities: PlainValues<CustomCas> | undefined, path: string): Problem[] {
   return Object.entries(authorities ?? {}).flatMap(([name, ca]) => customCaProblems(ca, `${path}.${name}`));
 }
 
-/** One custom CA, as far as it is known. */
+/** Validates one custom CA. Values that are still unresolved Outputs are skipped. */
 export function customCaProblems(ca: PlainValues<CustomCa> | undefined, path: string): Problem[] {
   if (ca === undefined) return [];
   return caProblems(ca.certificate, ca.privateKey).map(({ part, message }) => ({ path: `${path}.${part}`, message }));

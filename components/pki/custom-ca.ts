@@ -2,16 +2,15 @@ import { createPrivateKey, type KeyObject, type X509Certificate } from "node:cry
 import { isPath, noCertificate, readCertificates } from "../util/certificates";
 import { loadX509 } from "./x509";
 
-/** What is wrong with one of the two parts of a custom CA. */
+/** A validation error in the certificate or the private key of a custom CA. */
 export interface CaProblem {
-  /** The part. */
   part: "certificate" | "privateKey";
-  /** What is there, and what is expected. */
   message: string;
 }
 
 /**
- * The key in the form that openssl, Go and Pulumi's providers all read: PKCS#1 or SEC 1, and nothing else in the file.
+ * Converts a private key to PKCS#1 or SEC 1, without any surrounding text. OpenSSL, Go and the Pulumi providers can all
+ * read these formats.
  */
 export function traditionalKey(text: string): string {
   const key = createPrivateKey(text);
@@ -20,7 +19,8 @@ export function traditionalKey(text: string): string {
 }
 
 /**
- * What keeps a certificate from being a CA's, or a key from being that of the certificate; either may be judged later.
+ * Checks that the certificate is a valid CA certificate and that the key matches it. An argument that is not known yet
+ * can be undefined, and is then skipped.
  */
 export function caProblems(certificate?: string, privateKey?: string, now = new Date()): CaProblem[] {
   const messages = certificate === undefined ? [] : certificateMessages(certificate, now);
@@ -35,11 +35,11 @@ function certificateMessages(text: string, now: Date): string[] {
   const chain = readCertificates(text);
   if (chain === undefined) return [noCertificate(text)];
   const links = chain.flatMap((certificate, position) => linkMessages(certificate, position, now));
-  // What is not a CA has issued nothing, either.
+  // Check the issuers only if every certificate is a valid CA. Otherwise they would cause follow-up errors.
   return links.length > 0 ? links : chain.flatMap((link, position) => issuerMessages(link, chain[position + 1]));
 }
 
-/** A certificate by itself; POSITION CAs are between it and what is signed for machines. */
+/** Validates one certificate of the chain. `position` is the number of CAs between it and the leaf certificates. */
 function linkMessages(certificate: X509Certificate, position: number, now: Date): string[] {
   const x509 = loadX509();
   const parsed = new x509.X509Certificate(certificate.raw);
@@ -49,12 +49,13 @@ function linkMessages(certificate: X509Certificate, position: number, now: Date)
   const messages: string[] = [];
   if (!constraints?.ca) messages.push(`${name} is not a CA; expected: basicConstraints with CA:TRUE`);
   if (usages !== undefined && !(usages & x509.KeyUsageFlags.keyCertSign))
-    messages.push(`${name} may not sign certificates; expected: keyUsage with keyCertSign`);
+    messages.push(`${name} is not allowed to sign certificates; expected: keyUsage with keyCertSign`);
   if (parsed.notAfter <= now) messages.push(`${name} expired on ${day(parsed.notAfter)}`);
-  if (parsed.notBefore > now) messages.push(`${name} is valid from ${day(parsed.notBefore)} on only`);
+  if (parsed.notBefore > now) messages.push(`${name} is not valid until ${day(parsed.notBefore)}`);
   if (constraints?.pathLength !== undefined && constraints.pathLength < position)
     messages.push(
-      `${name} allows a path length of ${constraints.pathLength}; needed: ${position}, for so many CAs are before it`,
+      `${name} allows a path length of ${constraints.pathLength}; expected: at least ${position}, the number of ` +
+        "intermediate CAs before it in the chain",
     );
   return messages;
 }
@@ -63,28 +64,26 @@ function issuerMessages(certificate: X509Certificate, next?: X509Certificate): s
   const issuer = next ?? certificate;
   if (certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey)) return [];
   return next
-    ? [`${nameOf(certificate)} was not issued by ${nameOf(next)}, which is behind it`]
-    : [`${nameOf(certificate)} is the last and not a root; put its issuers behind it, up to and with the root`];
+    ? [`${nameOf(certificate)} was not issued by ${nameOf(next)}, the next certificate in the chain`]
+    : [`${nameOf(certificate)} ends the chain but is not a root CA; append its issuers, including the root CA`];
 }
 
 function keyMessage(text: string, certificate?: X509Certificate): string | undefined {
   let key: KeyObject;
   if (isPath(text))
-    return `"${text}" is the path of a file; expected: the key that is in it, -----BEGIN PRIVATE KEY----- and so on`;
+    return `"${text}" is a file path; expected: the contents of the key file (-----BEGIN PRIVATE KEY----- …)`;
   try {
     key = createPrivateKey(text);
   } catch {
-    return "is not a private key in PEM, or one that is encrypted; expected: -----BEGIN PRIVATE KEY----- and so on";
+    return "is encrypted or is not a private key; expected: an unencrypted PEM key (-----BEGIN PRIVATE KEY----- …)";
   }
   const { asymmetricKeyType: type = "none", asymmetricKeyDetails: { modulusLength = 0, namedCurve = "" } = {} } = key;
   if (type === "rsa" ? modulusLength < 2048 : !["prime256v1", "secp384r1", "secp521r1"].includes(namedCurve))
     return (
-      `is a key of type ${[type, modulusLength || namedCurve].filter(Boolean).join(" ")}; allowed: RSA of 2048 bits ` +
-      "or more, ECDSA on P-256, P-384 or P-521"
+      `is a key of type ${[type, modulusLength || namedCurve].filter(Boolean).join(" ")}; allowed: RSA with at least ` +
+      "2048 bits, or ECDSA on P-256, P-384 or P-521"
     );
-  return certificate === undefined || certificate.checkPrivateKey(key)
-    ? undefined
-    : "does not belong to the certificate";
+  return certificate === undefined || certificate.checkPrivateKey(key) ? undefined : "does not match the certificate";
 }
 
 function nameOf(certificate: X509Certificate): string {

@@ -4,10 +4,11 @@ import type { Pki } from "./pki";
 import { signClient } from "./sign";
 
 /**
- * What makes a kubeconfig for a machine, by which its kubelet asks for its certificate: for four hours, in the group of
- * those that join with a token
- * (https://kubernetes.io/docs/reference/access-authn-authz/kubelet-tls-bootstrapping/). A secret, and another in every
- * run. All are signed by the CA as it was read once.
+ * Returns a function that creates the bootstrap kubeconfig of a machine. The kubelet uses that kubeconfig to request
+ * its own certificate: https://kubernetes.io/docs/reference/access-authn-authz/kubelet-tls-bootstrapping/
+ *
+ * The kubeconfig is a secret and is different in every run. Its client certificate is valid for four hours and has the
+ * same group as kubeadm's bootstrap tokens. All machines share one `authority` object, so the CA is parsed only once.
  */
 export function discovery(
   pki: Pki,

@@ -3,15 +3,15 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { withOldType } from "../util/aliases";
 
-/** The arguments of {@link EncryptionKeys}. */
 export interface EncryptionKeysArgs {
-  /** Their names. */
   names: string[];
 }
 
-/** Keys that encrypt what is in etcd. They live in the state, so that a machine that comes later gets the same. */
+/**
+ * The keys that encrypt Secrets in etcd. They are stored in the Pulumi state, so nodes that join later get them too.
+ */
 export class EncryptionKeys extends pulumi.ComponentResource {
-  /** 32 bytes in base64, by name. A secret. */
+  /** Maps each key name to 32 bytes in base64. This value is a secret. */
   readonly keys: pulumi.Output<Record<string, string>>;
 
   constructor(name: string, args: EncryptionKeysArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -23,7 +23,7 @@ export class EncryptionKeys extends pulumi.ComponentResource {
     );
     const keys = args.names.map((key) => {
       const source = new tls.PrivateKey(`${name}-${key}`, { algorithm: "ED25519" }, { parent: this });
-      // The PEM has the 32 random bytes of the private key and constants: its SHA-256 is as hard to guess as they are.
+      // The PEM contains the 32 random bytes of the private key, so its SHA-256 hash is as hard to guess as the key.
       const bytes = source.privateKeyPem.apply((pem) => createHash("sha256").update(pem).digest("base64"));
       return [key, bytes] as const;
     });

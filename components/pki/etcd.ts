@@ -7,21 +7,12 @@ import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { withOldType } from "../util/aliases";
 import { type Authority, newAuthority, newKey } from "./authority";
 
-/** The arguments of {@link EtcdCertificates}. */
 export interface EtcdCertificatesArgs {
-  /**
-   * The CA of etcd.
-   * @default one of its own
-   */
+  /** The etcd CA. If unset, a new CA is generated. */
   authority?: Authority;
-  /** How certificates are made. */
   certificates?: SigningOptions;
-  /**
-   * Whether a CA of its own refuses to be deleted or replaced.
-   * @default true
-   */
+  /** Protects a generated CA from deletion and replacement. Defaults to true. */
   protect?: boolean;
-  /** The machines of etcd. */
   machines: MachineArgs[];
 }
 
@@ -33,19 +24,21 @@ interface Leaf {
 }
 
 /**
- * The leaves of an external etcd, for its machines have no kubeadm that could sign them, nor the CA's key: names and
- * uses as kubeadm has them (https://kubernetes.io/docs/setup/best-practices/certificates/). They are made again by any
- * `pulumi up` in the last quarter of their validity, with the same key; etcd and API servers read the files at each
- * handshake.
+ * The leaf certificates of an external etcd. Pulumi signs them, because etcd machines have neither kubeadm nor the CA
+ * key. Their names and key usages follow kubeadm: https://kubernetes.io/docs/setup/best-practices/certificates/
+ *
+ * Any `pulumi up` in the last quarter of their validity period renews them with the same keys. No restart is needed,
+ * because etcd and the API servers read the files on each TLS handshake.
  */
 export class EtcdCertificates extends pulumi.ComponentResource {
   /**
-   * The files of `/etc/kubernetes/pki/etcd` on each machine, in the order of the machines: PEM by file name. Secrets.
+   * The files for `/etc/kubernetes/pki/etcd`, keyed by file name, for each machine in the order of `machines`. The
+   * values are secrets.
    */
   readonly members: pulumi.Output<Record<string, string>>[];
   /**
-   * What API servers need: the CA, their client certificate and its key, PEM by path below `/etc/kubernetes/pki`. A
-   * secret.
+   * The CA certificate, client certificate and client key for the API servers, keyed by path relative to
+   * `/etc/kubernetes/pki`. This value is a secret.
    */
   readonly client: pulumi.Output<Record<string, string>>;
 
@@ -90,7 +83,7 @@ export class EtcdCertificates extends pulumi.ComponentResource {
     this.registerOutputs();
   }
 
-  /** A certificate and its key as files `FILE.crt` and `FILE.key`. */
+  /** Creates a certificate and its key, and returns them as the files `<file>.crt` and `<file>.key`. */
   private pair(
     name: string,
     file: string,

@@ -19,51 +19,55 @@ import { pkiSchema } from "./schema";
 
 /** The arguments of {@link Pki}. */
 export interface PkiArgs extends SigningOptions {
-  /** Where clients reach the API server, as `host:port`. */
+  /** The API server endpoint for the generated kubeconfig, as `host:port`. */
   endpoint: pulumi.Input<string>;
   /**
-   * The cluster's name in the kubeconfig.
-   * @default the component's name
+   * The name of the cluster in the generated kubeconfig.
+   * @default The name of the component.
    */
   clusterName?: string;
   /**
-   * Whether CAs and the service-account key refuse to be deleted or replaced. A cluster does not survive the
-   * loss of these: unprotect only what is to be thrown away.
+   * Whether Pulumi protects the generated CAs and the service account key from deletion and replacement. A cluster
+   * stops working if they are lost, so set this to false only for a cluster that you intend to destroy.
    * @default true
    */
   protect?: boolean;
   /**
-   * Whether etcd has machines of its own. Then no control plane gets the key of its CA.
+   * Whether etcd runs on dedicated machines. If true, `files` omits the key of the etcd CA, so the control-plane nodes
+   * do not receive it.
    * @default false
    */
   externalEtcd?: boolean;
   /**
-   * Custom CAs, each a certificate with its key.
-   * @default none: all are made
+   * Your own CAs, each with its certificate and private key. Any CA that you omit is generated.
+   * @default All CAs are generated.
    */
   authorities?: CustomCas;
 }
 
 /**
- * The certificate authorities and the service-account key that every control plane shares, and the administrator's
- * kubeconfig. kubeadm takes what it finds and signs the leaves on the machines itself
- * (https://kubernetes.io/docs/setup/best-practices/certificates/), so nothing has to be read back from one.
+ * Creates the certificate authorities (CAs) and the service account key that all control-plane nodes share, and an
+ * administrator kubeconfig. kubeadm uses these CAs to sign each node's certificates on the node itself, so Pulumi does
+ * not have to read any keys back from a machine. See https://kubernetes.io/docs/setup/best-practices/certificates/
  */
 export class Pki extends pulumi.ComponentResource {
-  /** The cluster CA's certificate in PEM. */
+  /** The certificate of the cluster CA in PEM format. */
   readonly caCertificate: pulumi.Output<string>;
-  /** That, and its issuers up to the root where it is an intermediate: what clients trust that know roots only. */
+  /**
+   * The CA bundle for clients in PEM format: the certificate of the cluster CA and, for an intermediate CA, its issuers
+   * up to the root. Clients that trust only root CAs need the full chain.
+   */
   readonly trusted: pulumi.Output<string>;
-  /** The key of that CA in PEM. A secret. */
+  /** The private key of the cluster CA in PEM format. This value is a secret. */
   readonly caKey: pulumi.Output<string>;
   /**
-   * The files that control planes share, PEM by path below `/etc/kubernetes/pki`: put there before `kubeadm init`, and
-   * before `kubeadm join --control-plane`. A secret.
+   * The PEM files that all control-plane nodes share, keyed by path relative to `/etc/kubernetes/pki`. Write them to
+   * each node before you run `kubeadm init` or `kubeadm join --control-plane`. This value is a secret.
    */
   readonly files: pulumi.Output<Record<string, string>>;
-  /** The CA of etcd. */
+  /** The etcd CA, with its certificate and private key. */
   readonly etcd: Authority;
-  /** A kubeconfig for a user of the group `kubeadm:cluster-admins`. A secret. */
+  /** An administrator kubeconfig for a user in the group `kubeadm:cluster-admins`. This value is a secret. */
   readonly kubeconfig: pulumi.Output<string>;
 
   constructor(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -104,7 +108,7 @@ export class Pki extends pulumi.ComponentResource {
           "sa.key": serviceAccount.privateKeyPem,
           "sa.pub": serviceAccount.publicKeyPem,
         })
-        // Only of an intermediate: a root is its own.
+        // Only an intermediate CA needs the chain file. For a root CA, it would be the same as ca.crt.
         .apply(
           ({ [chainFile]: chain, ...files }): Record<string, string> =>
             certificatesIn(chain).length > 1 ? { ...files, [chainFile]: chain } : files,
@@ -112,8 +116,8 @@ export class Pki extends pulumi.ComponentResource {
     );
 
     const adminKey = newKey(`${name}-admin`, keyAlgorithm, leaf);
-    // The group is the one that `kubeadm init` binds to cluster-admin for its own admin.conf; unlike system:masters,
-    // which bypasses authorization, the binding can be taken away.
+    // `kubeadm init` binds this group to cluster-admin for its own admin.conf. That binding can be revoked, unlike
+    // system:masters, which bypasses authorization.
     const request = new tls.CertRequest(
       `${name}-admin`,
       {
@@ -157,7 +161,7 @@ export class Pki extends pulumi.ComponentResource {
   }
 }
 
-/** What the resources of each CA are called, behind the component's name. */
+/** The suffix that each CA's resources add to the component name. */
 const suffixes = { cluster: "ca", frontProxy: "front-proxy-ca", etcd: "etcd-ca" };
 
 function named(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
@@ -176,8 +180,8 @@ function pkiProblems(args: PkiArgs): Problem[] {
   const { endpoint, authorities } = options;
   const problems = [...signingProblems(options, ""), ...authorityProblems(authorities, "authorities")];
   if (!("endpoint" in options))
-    return [...problems, { path: "endpoint", message: "missing; expected: where clients reach the API, as host:port" }];
+    return [...problems, { path: "endpoint", message: "missing; expected: the API server endpoint, as host:port" }];
   if (endpoint === undefined || isSocketAddress(endpoint.toLowerCase())) return problems;
-  const message = `"${endpoint}" is not of the form host:port; example: api.example.com:${apiPort}`;
+  const message = `"${endpoint}" is not in the form host:port; example: api.example.com:${apiPort}`;
   return [...problems, { path: "endpoint", message }];
 }

@@ -3,13 +3,18 @@ import { KeyAlgorithm } from "../kubeadm/certificate-options";
 
 const text = z.string();
 
-/** A custom CA as far as it is known: what is known later is there without a value. */
+/** An unresolved Output appears as a key with an undefined value, so this schema requires only that the keys exist. */
 export const customCaSchema = z
   .strictObject({ certificate: text.optional(), privateKey: text.optional() })
-  .refine((ca) => "certificate" in ca, { path: ["certificate"], error: "missing; expected: the CA's, in PEM" })
-  .refine((ca) => "privateKey" in ca, { path: ["privateKey"], error: "missing; expected: the CA's key in PEM" });
+  .refine((ca) => "certificate" in ca, {
+    path: ["certificate"],
+    error: "missing; expected: the CA certificate in PEM format",
+  })
+  .refine((ca) => "privateKey" in ca, {
+    path: ["privateKey"],
+    error: "missing; expected: the CA's private key in PEM format",
+  });
 
-/** Custom CAs, by what they sign. */
 export const customCasSchema = z
   .strictObject({
     cluster: customCaSchema.optional(),
@@ -18,7 +23,7 @@ export const customCasSchema = z
   })
   .optional();
 
-/** What `Pki` is told, as far as it is known. */
+/** The arguments of `Pki`. `endpoint` is optional here because it may be an unresolved Output. */
 export const pkiSchema = z.strictObject({
   endpoint: text.optional(),
   clusterName: text.optional(),

@@ -2,20 +2,18 @@ import { createPrivateKey, generateKeyPairSync, type KeyObject, randomBytes, web
 import { memoize } from "../util/memoize";
 import { loadX509 } from "./x509";
 
-/** A key pair with its certificate. */
+/** A certificate and its private key, both in PEM format. */
 export interface Identity {
-  /** The certificate in PEM. */
   certificate: string;
-  /** The private key in PEM. */
   privateKey: string;
 }
 
-/** Clocks of machines that were just started may be behind. */
+/** Certificates are backdated by this many milliseconds, because the clock of a new machine may be behind. */
 const backdate = 5 * 60_000;
 
 /**
- * A client certificate, signed here and valid from now on. `@pulumi/tls` would keep it in the state, where its expiry
- * is a change for every later run; this one is of use only to the run that makes it.
+ * Signs a short-lived client certificate in this process. Only the current run needs it. `@pulumi/tls` would store it
+ * in the state, and its expiry would then appear as a change in every later run.
  */
 export async function signClient(
   authority: Identity,
@@ -32,7 +30,7 @@ export async function signClient(
       issuer: issuer.subjectName,
       notBefore: new Date(Math.max(Date.now() - backdate, issuer.notBefore.getTime())),
       notAfter: new Date(Date.now() + seconds * 1000),
-      publicKey: await imported("spki", pair.publicKey, algorithmOf(pair.publicKey), "verify"),
+      publicKey: await importKey("spki", pair.publicKey, algorithmOf(pair.publicKey), "verify"),
       signingKey,
       signingAlgorithm: algorithm,
       extensions: [
@@ -48,14 +46,14 @@ export async function signClient(
   };
 }
 
-/** A CA is read once, however many it signs for. */
+/** Memoized, so that a CA is parsed only once for all the certificates that it signs. */
 const signerOf = memoize(async ({ certificate, privateKey }: Identity) => {
   const { X509Certificate } = loadX509();
   const key = createPrivateKey(privateKey);
   const algorithm = algorithmOf(key);
   return {
     issuer: new X509Certificate(certificate),
-    signingKey: await imported("pkcs8", key, algorithm, "sign"),
+    signingKey: await importKey("pkcs8", key, algorithm, "sign"),
     algorithm,
   };
 });
@@ -67,7 +65,7 @@ function algorithmOf(key: KeyObject): { name: string; hash: string; namedCurve?:
   return { name: "ECDSA", hash: "SHA-256", namedCurve: curves[key.asymmetricKeyDetails?.namedCurve ?? ""] };
 }
 
-function imported(
+function importKey(
   format: "spki" | "pkcs8",
   key: KeyObject,
   algorithm: ReturnType<typeof algorithmOf>,

@@ -4,8 +4,8 @@ import type * as X509 from "@peculiar/x509";
 const load = createRequire(__filename);
 
 /**
- * \@peculiar/x509, loaded when the first certificate is read or signed: it takes as long to load as all else beside
- * the SDK, and a stack without workers and without custom CAs has no need of it.
+ * Loads \@peculiar/x509 on first use. It takes as long to load as all other modules together, excluding the Pulumi SDK,
+ * and a stack without workers or custom CAs does not need it.
  */
 export function loadX509(): typeof X509 {
   load("reflect-metadata");

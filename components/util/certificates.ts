@@ -1,14 +1,14 @@
 import { X509Certificate } from "node:crypto";
 
-/** Below `/etc/kubernetes/pki`: an intermediate with its issuers, for those that know roots only. */
+/** The file in `/etc/kubernetes/pki` with an intermediate CA and its issuers, for clients that trust only root CAs. */
 export const chainFile = "ca-chain.crt";
 
-/** The certificates in a text, as they follow each other, each in PEM with a newline at its end. */
+/** Extracts the PEM certificates from a string, in order. Each certificate ends with a newline. */
 export function certificatesIn(text: string): string[] {
   return [...text.matchAll(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g)].map(([pem]) => `${pem}\n`);
 }
 
-/** The same as they are read; undefined where there is none, or one that is broken. */
+/** Parses the PEM certificates in a string. Returns undefined if there are no certificates or if any is invalid. */
 export function readCertificates(text: string): X509Certificate[] | undefined {
   try {
     const all = certificatesIn(text).map((pem) => new X509Certificate(pem));
@@ -18,15 +18,15 @@ export function readCertificates(text: string): X509Certificate[] | undefined {
   }
 }
 
-/** What a message says of a text that is no certificate. */
+/** The error message for a string that `readCertificates` rejects. */
 export function noCertificate(text: string): string {
-  const expected = "-----BEGIN CERTIFICATE----- and so on";
+  const expected = "-----BEGIN CERTIFICATE----- …";
   return isPath(text)
-    ? `"${text}" is the path of a file; expected: the certificate that is in it, ${expected}`
-    : `is not a certificate in PEM; expected: ${expected}`;
+    ? `"${text}" is a file path; expected: the contents of the certificate file (${expected})`
+    : `is not a valid PEM certificate; expected: ${expected}`;
 }
 
-/** Whether a text names a file. */
+/** Whether a string looks like a file path. */
 export function isPath(text: string): boolean {
   return /^(~|\.{1,2}|[A-Za-z]:)?[\\/]\S*$/.test(text) || /^[\w./-]+\.(pem|crt|cer|key|pub)$/.test(text);
 }

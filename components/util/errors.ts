@@ -9,7 +9,10 @@ export function userError(message: string): Error {
   return Object.assign(new RunError(message), { stack: "" });
 }
 
-/** Throws one error with all problems, if there are any. Without `title` it refers to the stack configuration. */
+/**
+ * Throws one error that lists all problems, if there are any. `title` names the component. Without it, the message
+ * refers to the stack configuration.
+ */
 export function refuseProblems(problems: Problem[], title?: string): void {
   if (problems.length > 0) throw userError(problemText(problems, title));
 }

@@ -1,25 +1,28 @@
 const expected =
-  `expected: one line such as "ssh-ed25519 AAAA…", 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine ` +
-  "prints it";
+  `expected: one line such as "ssh-ed25519 AAAA…"; to print it, run 'cat /etc/ssh/ssh_host_ed25519_key.pub' ` +
+  "on the machine";
 
 /**
- * Kind and key of a line that has them: `ssh-keyscan` puts the host before them, and a file of a key a comment behind.
+ * Extracts the key type and the key from a line. This drops the host name that `ssh-keyscan` prints before them, and
+ * the comment that a `.pub` file has after them.
  */
 export function plainHostKey(line: string): string {
   const [, kind, key] = /(?:^|\s)(ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp\d+)\s+(\S+)/.exec(line) ?? [];
   return kind === undefined ? line.trim() : `${kind} ${key}`;
 }
 
-/** What is wrong with a line that is to be the public key of an SSH server; undefined where nothing is. */
+/** Returns an error message if the line is not a valid SSH host public key. */
 export function hostKeyProblem(line: string): string | undefined {
   const [, kind, text] = /^(\S+) ([A-Za-z0-9+/]+={0,2})$/.exec(plainHostKey(line)) ?? [];
-  if (kind === undefined) return `"${line.trim()}" is not a public host key; ${expected}`;
-  return isComplete(Buffer.from(text, "base64"), kind) ? undefined : `"${line.trim()}" is not whole; ${expected}`;
+  if (kind === undefined) return `"${line.trim()}" is not an SSH host public key; ${expected}`;
+  return isComplete(Buffer.from(text, "base64"), kind)
+    ? undefined
+    : `"${line.trim()}" is truncated or corrupt; ${expected}`;
 }
 
 /**
- * Whether a key is as long as it says: fields, each after its length, of which the first is its kind. One that was cut
- * short on its way here is not. https://www.rfc-editor.org/rfc/rfc4253#section-6.6
+ * Detects a truncated key. A valid key is a sequence of length-prefixed fields, and its first field is the key type.
+ * https://www.rfc-editor.org/rfc/rfc4253#section-6.6
  */
 function isComplete(key: Buffer, kind: string): boolean {
   const fields: string[] = [];

@@ -1,9 +1,9 @@
-/** A pure function of an object, worked out once for each object: a stack asks the same of hundreds of machines. */
-export function memoize<Key extends object, Value>(work: (key: Key) => Value): (key: Key) => Value {
-  const known = new WeakMap<Key, { value: Value }>();
+/** Caches the results of a pure function by object identity. A stack may repeat a call for hundreds of machines. */
+export function memoize<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
+  const cache = new WeakMap<Key, { value: Value }>();
   return (key) => {
-    const found = known.get(key) ?? { value: work(key) };
-    known.set(key, found);
+    const found = cache.get(key) ?? { value: compute(key) };
+    cache.set(key, found);
     return found.value;
   };
 }

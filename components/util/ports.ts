@@ -1,26 +1,23 @@
-/** The port of the API, in front of the load balancer and behind it. */
+/** The Kubernetes API port, on both the load balancer and the API servers. */
 export const apiPort = 6443;
 
-/** Where a member of etcd answers clients. */
 export const etcdClientPort = 2379;
 
-/** Where a member of etcd answers the other members. */
 export const etcdPeerPort = 2380;
 
-/** Where a member of etcd tells its metrics and its health, on loopback only. */
+/** etcd's metrics and health endpoints. They listen on loopback only. */
 export const etcdMetricsPort = 2381;
 
-/** The port of a kubelet. */
 export const kubeletPort = 10250;
 
 /** The UDP port of flannel's VXLAN tunnels. */
 export const vxlanPort = 8472;
 
-/** The port of sshd, unless a machine has another one. */
+/** The default SSH port. A machine can override it. */
 export const sshPort = 22;
 
-/** The port of the statistics, on loopback only. */
+/** The load balancer's statistics page. It listens on loopback only. */
 export const statsPort = 8404;
 
-/** A way to the API that is not logged, on loopback only: for keepalived's check. */
+/** The load balancer's listener for keepalived's check. It forwards to the API without logging, on loopback only. */
 export const checkPort = 8405;

@@ -2,23 +2,17 @@ import { createPrivateKey } from "node:crypto";
 import { isPath } from "./certificates";
 import type { Problem } from "./problems";
 
-/** What is known of a text that is to be a private key for SSH. */
+/** The result of inspecting an SSH private key. */
 interface SshKey {
-  /**
-   * What keeps it from being one, without a word of it.
-   * @default nothing
-   */
+  /** The error message if the key is invalid. It never contains any part of the key. */
   wrong?: string;
-  /**
-   * Whether it takes a passphrase to read it.
-   * @default false
-   */
+  /** Whether the key needs a passphrase. */
   encrypted?: boolean;
 }
 
 /**
- * A private key as both read it: from Windows it comes with other ends of lines, which ssh(1) takes for a broken key,
- * from an editor with a mark before it, out of YAML indented, which the provider takes for none.
+ * Normalizes a private key so that both ssh(1) and Pulumi's command provider can read it. This removes Windows line
+ * endings (which ssh rejects), a byte order mark from an editor, and YAML indentation (which the provider rejects).
  */
 export function plainSshKey(text: string): string {
   const lines = text
@@ -28,34 +22,34 @@ export function plainSshKey(text: string): string {
   return lines.map((line) => `${line.trim()}\n`).join("");
 }
 
-const expected = "expected: what is in the file of the private key, -----BEGIN OPENSSH PRIVATE KEY----- and so on";
+const expected = "expected: the contents of the private key file (-----BEGIN OPENSSH PRIVATE KEY----- …)";
 
-/** Reads a private key in the forms that Pulumi's command provider and ssh(1) both take, as far as it is readable. */
+/** Checks that a key has a format that both Pulumi's command provider and ssh(1) accept. It does not decrypt keys. */
 function readSshKey(raw: string): SshKey {
   const text = plainSshKey(raw);
   const wrong = (what: string): SshKey => ({ wrong: `${what}; ${expected}` });
-  if (isPath(text.trim())) return wrong("is the path of a file");
+  if (isPath(text.trim())) return wrong("is a file path");
   if (/^(ssh-|ecdsa-|sk-)\S+ AAAA|-----BEGIN (\w+ )?PUBLIC KEY-----/.test(text)) return wrong("is a public key");
   if (/^PuTTY-User-Key-File/.test(text))
-    return wrong("is in PuTTY's form; 'puttygen FILE -O private-openssh' reads it");
+    return wrong("is in PuTTY format; convert it with 'puttygen FILE -O private-openssh'");
   const [, before, kind, rest] = /^(.*?)-----BEGIN ([A-Z]+ )?PRIVATE KEY-----(.*)/s.exec(text) ?? [];
   if (rest === undefined) return wrong("is not a private key");
-  // Lines before it are read over, as `openssl pkcs12` writes them, unless it is in OpenSSH's own form.
+  // Lines before the header, as `openssl pkcs12` writes them, are allowed except in the OpenSSH format.
   if (before !== "" && (kind === "OPENSSH " || !before.endsWith("\n")))
-    return wrong("has something before its first line, quotation marks perhaps");
-  if (/^(\\r)?\\n/.test(rest)) return wrong("has \\n as two characters where its lines end");
-  if (!rest.startsWith("\n")) return wrong("has lost the ends of its lines");
+    return wrong("has extra characters, such as quotation marks, before its BEGIN line");
+  if (/^(\\r)?\\n/.test(rest)) return wrong("contains the literal characters \\n instead of line breaks");
+  if (!rest.startsWith("\n")) return wrong("has no line break after its BEGIN line");
   const [, body] = /^\s*(.*?)\s*-----END ([A-Z]+ )?PRIVATE KEY-----/s.exec(rest) ?? [];
-  if (body === undefined) return wrong("has lost its end");
+  if (body === undefined) return wrong("is truncated: its END line is missing");
   if (kind === "ENCRYPTED ")
-    return { wrong: "is encrypted in a form that is not read here; 'ssh-keygen -p -f FILE' gives it another" };
-  if (kind === "OPENSSH ") return readOpenSsh(Buffer.from(body, "base64")) ?? wrong("is broken");
+    return { wrong: "is an encrypted PKCS#8 key, which is not supported; convert it with 'ssh-keygen -p -f FILE'" };
+  if (kind === "OPENSSH ") return readOpenSsh(Buffer.from(body, "base64")) ?? wrong("is corrupt");
   if (/^Proc-Type: 4,ENCRYPTED/.test(body)) return { encrypted: true };
   try {
     createPrivateKey(text);
     return {};
   } catch {
-    return wrong("is broken");
+    return wrong("is corrupt");
   }
 }
 
@@ -66,7 +60,7 @@ function readOpenSsh(bytes: Buffer): SshKey | undefined {
   let at = magic.length;
   const field = () => {
     const end = at + 4 + bytes.readUInt32BE(at);
-    if (end > bytes.length) throw new RangeError("a field is longer than what is left");
+    if (end > bytes.length) throw new RangeError("a field is longer than the remaining data");
     const content = bytes.subarray(at + 4, end);
     at = end;
     return content;
@@ -75,7 +69,7 @@ function readOpenSsh(bytes: Buffer): SshKey | undefined {
     const cipher = field().toString("latin1");
     field();
     field();
-    // The number of keys, before the public one and the private one.
+    // Skip the number of keys. The public key and the private key follow it.
     at += 4;
     field();
     field();
@@ -85,15 +79,15 @@ function readOpenSsh(bytes: Buffer): SshKey | undefined {
   }
 }
 
-/** What is wrong with a private key that is used without a passphrase; undefined where nothing is. */
+/** Returns an error message if the key is invalid or needs a passphrase. */
 export function bareSshKeyProblem(key: string): string | undefined {
   const { wrong, encrypted } = readSshKey(key);
-  return wrong ?? (encrypted ? "is encrypted; expected: a key without a passphrase, for this alone" : undefined);
+  return wrong ?? (encrypted ? "is encrypted; expected: a dedicated key without a passphrase" : undefined);
 }
 
 /**
- * What is wrong with a private key at a path, and with its passphrase at another one; no message has either. Whether it
- * has one may be known later.
+ * Validates a private key, and checks that a passphrase is set exactly if the key is encrypted. `hasPassphrase` is
+ * undefined if that is not known yet. The messages never contain the key or the passphrase.
  */
 export function sshKeyProblems(
   key: string,
@@ -104,7 +98,7 @@ export function sshKeyProblems(
   const { wrong, encrypted = false } = readSshKey(key);
   if (wrong !== undefined) return [{ path, message: wrong }];
   if (encrypted && hasPassphrase === false)
-    return [{ path, message: `is encrypted; set ${passphrasePath}, or take a key without a passphrase` }];
+    return [{ path, message: `is encrypted; set ${passphrasePath}, or use a key without a passphrase` }];
   if (encrypted || !hasPassphrase) return [];
-  return [{ path: passphrasePath, message: "the key is not encrypted; leave its passphrase out" }];
+  return [{ path: passphrasePath, message: "the key is not encrypted; remove the passphrase" }];
 }

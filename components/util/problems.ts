@@ -1,41 +1,41 @@
-/** One thing that is wrong with what the user asked for. */
+/** A validation error. It is printed as `path: message`. */
 export interface Problem {
-  /** Where, as a path in the arguments or the configuration. */
+  /** The path of the value in the component arguments or the stack configuration. */
   path: string;
-  /** What is there, what is allowed, what to do. Lowercase, no period. */
+  /** States the value found, the expected value and the fix. It starts in lowercase and has no final period. */
   message: string;
 }
 
-/** Stands for a secret in a message. */
+/** Replaces a secret in a message. */
 export const hidden = "[secret]";
 
-/** Leaves a problem where something is not so. */
+/** Records a problem if `ok` is false. */
 export type Check = (ok: boolean, path: string, message: string) => void;
 
-/** Collects what is wrong; BEFORE stands before every path. */
-export function checks(before = ""): { problems: Problem[]; check: Check } {
+/** Returns an empty list of problems and a function that adds to it. `pathPrefix` is prepended to every path. */
+export function checks(pathPrefix = ""): { problems: Problem[]; check: Check } {
   const problems: Problem[] = [];
   const check: Check = (ok, path, message) => {
-    if (!ok) problems.push({ path: before + path, message });
+    if (!ok) problems.push({ path: pathPrefix + path, message });
   };
   return { problems, check };
 }
 
-/** One message with every problem, in the order of their paths; PART is what of a program has them. */
+/** Formats all problems as one message, sorted by path. `part` names the component that has the problems. */
 export function problemText(problems: Problem[], part?: string): string {
   const sorted = [...problems].sort((a, b) => a.path.localeCompare(b.path, "en", { numeric: true }));
   const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
   return [
     part === undefined
-      ? `the configuration has ${count}; nothing was touched:`
-      : `${part} has ${count}; nothing of it was made:`,
+      ? `the configuration has ${count}; nothing was changed:`
+      : `${part} has ${count}; it was not created or updated:`,
     ...sorted.map((p) => `  ${visible(withoutSecrets(`${p.path}: ${p.message}`))}`),
   ].join("\n");
 }
 
 /**
- * A text on one line, with what nobody sees in it, and what looks like a hyphen and is none, as its number: pasted from
- * a web page or a chat, that is what is wrong with a value.
+ * Escapes line breaks, invisible characters and dashes that look like a hyphen. In a value that was pasted from a web
+ * page or a chat, such a character is often the cause of the error.
  */
 export function visible(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?! )\p{Zs}|(?!-)\p{Pd}/gu, (character) => {
@@ -48,16 +48,16 @@ export function visible(text: string): string {
 }
 
 /**
- * A text as a terminal and the log of a pipeline may have it. Messages repeat what somebody wrote, and a key or a
- * password is easily written where another value belongs.
+ * Redacts private keys and URL credentials, so that the message is safe for terminals and CI logs. Messages quote the
+ * user's input, and it is easy to put a key or a password into the wrong field.
  */
 export function withoutSecrets(text: string): string {
   return (
     text
-      // What a message itself expects is no key.
-      .replace(/-----BEGIN [A-Z0-9 ]*PRIVATE KEY(?!----- and so on)[^"]*/g, "<a private key>")
+      // Keep the example header in our own "expected: …" hints. It is followed by an ellipsis instead of a key.
+      .replace(/-----BEGIN [A-Z0-9 ]*PRIVATE KEY(?!----- …)[^"]*/g, "<a private key>")
       .replace(/PuTTY-User-Key-File-\d[^"]*/g, "<a private key>")
-      // How every key in OpenSSH's form begins, should its first line be missing.
+      // Every OpenSSH private key starts with this base64 text, which identifies a key without its BEGIN line.
       .replace(/b3BlbnNzaC1rZXktdjE[^"]*/g, "<a private key>")
       .replace(/(\w:\/\/)[^"\n]*@/g, "$1…@")
   );

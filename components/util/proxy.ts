@@ -2,27 +2,31 @@ import { isHttpAddress } from "./addresses";
 import { checks, type Problem } from "./problems";
 import { quote } from "./shell-words";
 
-/** The proxies by which machines reach what they install, and containerd its registries. */
+/**
+ * The HTTP proxies that machines use to download software and that containerd uses to pull images. kubeadm and the
+ * control-plane components do not use them.
+ */
 export interface ProxyOptions {
   /**
-   * For http:// addresses, e.g. `http://proxy.example.com:3128`. Without a password: it would be readable on every
-   * machine.
-   * @default none
+   * The proxy for `http://` URLs, for example `http://proxy.example.com:3128`. It must not contain credentials, because
+   * every user on the machines could read them.
+   * @default No proxy is used.
    */
   http?: string;
   /**
-   * For https:// addresses, e.g. `http://proxy.example.com:3128`.
-   * @default none
+   * The proxy for `https://` URLs, for example `http://proxy.example.com:3128`. It must not contain credentials.
+   * @default No proxy is used.
    */
   https?: string;
   /**
-   * Hosts, domains and ranges of addresses that are reached without.
-   * @default only the machine itself
+   * Hosts, domains and CIDRs to connect to directly, without the proxy. `localhost`, `127.0.0.1` and `::1` are always
+   * included.
+   * @default No additional hosts.
    */
   noProxy?: string[];
 }
 
-/** What is wrong with proxies, at the path of their options. */
+/** Validates the proxy options, and reports problems under `path`. */
 export function proxyProblems(proxy: ProxyOptions | undefined, path: string): Problem[] {
   const { problems, check } = checks(`${path}.`);
   for (const key of ["http", "https"] as const) {
@@ -31,26 +35,27 @@ export function proxyProblems(proxy: ProxyOptions | undefined, path: string): Pr
     check(
       isHttpAddress(address),
       key,
-      `"${address}" is not an http(s) address; example: http://proxy.example.com:3128`,
+      `"${address}" is not an HTTP or HTTPS URL; example: http://proxy.example.com:3128`,
     );
     check(
       !/^\w+:\/\/[^/]*@/.test(address),
       key,
-      `"${address}" has a password, which every user of a machine could read there; name a proxy that ` +
-        "asks for none",
+      `"${address}" contains credentials, which every user on the machines could read; use a proxy that does not ` +
+        "require authentication",
     );
   }
   proxy?.noProxy?.forEach((host, i) => {
-    check(/^[^\s,'"\\]+$/.test(host), `noProxy[${i}]`, `"${host}" is not one host, domain or range of addresses`);
+    check(/^[^\s,'"\\]+$/.test(host), `noProxy[${i}]`, `"${host}" is not a single host, domain or CIDR`);
   });
   return problems;
 }
 
-/** The environment of whatever fetches something, as lines of shell. */
+/** The proxy variables for commands that download software, as shell `export` lines. */
 export function proxyEnvironment(proxy: ProxyOptions): string {
-  // curl heeds http_proxy in lowercase only, other programs the uppercase ones.
-  // A cloud's metadata service, which has the credentials of a machine, answers that alone.
+  // The cloud metadata service provides the machine's credentials and answers only the machine itself, so it must
+  // bypass the proxy.
   const noProxy = ["169.254.169.254", ...(proxy.noProxy ?? [])];
+  // curl reads only the lowercase http_proxy, and some other tools read only the uppercase names.
   const lines = proxyVariables({ ...proxy, noProxy }).flatMap(([name, value]) => [
     [name.toLowerCase(), value],
     [name, value],
@@ -58,15 +63,15 @@ export function proxyEnvironment(proxy: ProxyOptions): string {
   return lines.map(([name, value]) => `export ${name}=${quote(value)}\n`).join("");
 }
 
-/** What a script that fetches something reads of a proxy: text by path. */
+/** The input files that pass the proxy settings to a step's script, keyed by path. */
 export function proxyFiles(proxy?: ProxyOptions): Record<string, string> {
   return proxy ? { "proxy.env": proxyEnvironment(proxy) } : {};
 }
 
-/** The same as a part of a systemd unit. */
+/** The proxy variables as a systemd drop-in. */
 export function proxyUnit(proxy: ProxyOptions): string {
   return `[Service]\n${proxyVariables(proxy)
-    // A percent sign alone would begin a specifier.
+    // systemd treats a single percent sign as the start of a specifier.
     .map(([name, value]) => `Environment="${name}=${value.replaceAll("%", "%%")}"\n`)
     .join("")}`;
 }

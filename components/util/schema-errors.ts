@@ -1,61 +1,61 @@
 import type { z } from "zod";
 import type { Problem } from "./problems";
 
-/** A value that is not what the schema has, with its path as keys. */
+/** A schema violation. `keys` is its path as a list of property keys. */
 export type SchemaError = Problem & { keys: PropertyKey[] };
 
-/** What zod found wrong at one place; an object with several unknown keys has as many problems. */
+/** Converts a zod issue to errors. An object with several unknown keys gives one error for each key. */
 export function schemaErrors(issue: z.core.$ZodIssue): SchemaError[] {
   const names = issue.code === "unrecognized_keys" ? issue.keys.map((key) => [...issue.path, key]) : [issue.path];
   return names.map((keys) => ({ keys, path: pathText(keys), message: issue.message }));
 }
 
 /**
- * What a schema has against a value. LATER has the paths at which something may be there without a value, for it is an
- * output of another resource.
+ * Validates a value against a schema. At paths that match `deferredPaths`, a key may be present but undefined, because
+ * its value is an unresolved Output of another resource.
  */
-export function shapeProblems(schema: z.ZodType, value: unknown, later: RegExp[] = []): Problem[] {
+export function shapeProblems(schema: z.ZodType, value: unknown, deferredPaths: RegExp[] = []): Problem[] {
   const { error } = schema.safeParse(value, { error: explain });
   return (error?.issues ?? [])
     .flatMap(schemaErrors)
-    .filter(({ keys, path }) => !later.some((each) => each.test(path)) || !isThereWithoutValue(value, keys))
+    .filter(({ keys, path }) => !deferredPaths.some((each) => each.test(path)) || !isPresentButUndefined(value, keys))
     .map(({ path, message }) => ({ path, message }));
 }
 
-function isThereWithoutValue(value: unknown, path: PropertyKey[]): boolean {
+function isPresentButUndefined(value: unknown, path: PropertyKey[]): boolean {
   const [key, ...rest] = path;
   if (typeof value !== "object" || value === null || !(key in value)) return false;
   const inner = (value as Record<PropertyKey, unknown>)[key];
-  return rest.length === 0 ? inner === undefined : isThereWithoutValue(inner, rest);
+  return rest.length === 0 ? inner === undefined : isPresentButUndefined(inner, rest);
 }
 
-/** Whether what stands at a path is for nobody to read. */
+/** Whether the value at a path is a secret that messages must not show. */
 export function isSecret(path: string): boolean {
   return /(privateKey|passphrase|password)$/i.test(path);
 }
 
-/** What zod calls otherwise than people who write YAML. */
-const words: Record<string, string> = { array: "list", int: "whole number", record: "object" };
+/** Translates zod's type names to the names that YAML authors use. */
+const typeNames: Record<string, string> = { array: "list", int: "integer", record: "object" };
 
-/** What zod found, in the words of our other messages. */
+/** Describes a zod issue in the style of our other validation messages. */
 export function explain(issue: z.core.$ZodRawIssue): string {
   const { input } = issue;
-  const expected = "expected" in issue ? (words[`${issue.expected}`] ?? issue.expected) : "";
+  const expected = "expected" in issue ? (typeNames[`${issue.expected}`] ?? issue.expected) : "";
   const hidden = isSecret(String(issue.path?.at(-1) ?? ""));
   const shown =
     hidden || typeof input === "object" || /PRIVATE KEY/.test(`${input}`) ? "" : `${JSON.stringify(input)} `;
   switch (issue.code) {
     case "unrecognized_keys":
-      return `unknown; known here: ${Object.keys((issue.inst as z.ZodObject).def.shape).join(", ")}`;
+      return `unknown key; allowed keys: ${Object.keys((issue.inst as z.ZodObject).def.shape).join(", ")}`;
     case "invalid_type":
       if (issue.input === undefined) return `missing; expected: ${expected}`;
-      if (input === null) return `is empty; expected: ${expected}, or no such key`;
-      // YAML has changed it already, so what was written cannot be repeated.
+      if (input === null) return `is empty; expected: ${expected}; set a value or remove the key`;
+      // The YAML parser has already converted the value, so the message cannot quote the original text.
       if (issue.expected === "string" && typeof input === "number" && hidden)
-        return "is a number for YAML; expected: string, written in quotes";
+        return "was parsed as a number; expected: string, written in quotes";
       if (issue.expected === "string" && typeof input === "number")
-        return `is the number ${input} for YAML, as others are (2.10 is 2.1); expected: string, written in quotes`;
-      return `${shown}is of the wrong type; expected: ${expected}${
+        return `was parsed as the number ${input} (YAML reads 2.10 as 2.1); expected: string, written in quotes`;
+      return `${shown}has the wrong type; expected: ${expected}${
         issue.expected === "string" && shown ? ", written in quotes" : ""
       }${typeof input === "string" && /^(\d+|true|false)$/.test(input) ? ", without quotes" : ""}`;
     case "invalid_value":
@@ -72,14 +72,14 @@ export function explain(issue: z.core.$ZodRawIssue): string {
   }
 }
 
-/** A path as messages have it. */
+/** Formats property keys as a path, such as `machines.controlPlanes[0].name`. */
 export function pathText(keys: PropertyKey[]): string {
   return keys.map((key, i) => (typeof key === "number" ? `[${key}]` : `${i > 0 ? "." : ""}${String(key)}`)).join("");
 }
 
 type Tree = Record<PropertyKey, unknown>;
 
-/** A copy of a tree without the values at some paths. */
+/** Returns a deep copy of `tree` without the properties at `paths`. Array elements are not removed. */
 export function without(tree: unknown, paths: PropertyKey[][]): unknown {
   const copy = structuredClone(tree);
   for (const path of paths) {

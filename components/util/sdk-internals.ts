@@ -32,7 +32,7 @@ export function parentOf(resource: pulumi.Resource): pulumi.Resource | undefined
   return Reflect.get(resource, "__parentResource");
 }
 
-/** A component package gets only the URN of a parent. This gives the parent the types in that URN. */
+/** A component package receives only the URN of a parent. This restores the parent's type from that URN. */
 export async function restoreType(parent: pulumi.Resource): Promise<void> {
   const types = (await urnOf(parent)).split("::")[2];
   Reflect.set(parent, "__pulumiType", types);
@@ -40,8 +40,9 @@ export async function restoreType(parent: pulumi.Resource): Promise<void> {
 }
 
 /**
- * Passes the inputs of a component package through `change`. Only for the bug that Python's `None` in an object crashes
- * `containsOutputs`: https://github.com/pulumi/pulumi/blob/v3.248.0/sdk/nodejs/provider/server.ts
+ * Passes the inputs of a component package through `change`. This works around a bug in which Python's `None` inside an
+ * object crashes `containsOutputs`:
+ * https://github.com/pulumi/pulumi/blob/v3.248.0/sdk/nodejs/provider/server.ts
  */
 export function filterProviderInputs(change: (inputs: unknown) => unknown): void {
   const { deserializeProperties } = rpc;

@@ -1,9 +1,9 @@
-/** A word for a POSIX shell: as it is where nothing in it is special, else in single quotes. */
+/** Quotes a word for a POSIX shell. A word without special characters is returned unchanged. */
 export function quote(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** The same files in a folder. */
+/** Prepends `folder` to the path of each file. */
 export function prefixPaths(folder: string, files: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text]));
 }

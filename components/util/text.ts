@@ -1,6 +1,6 @@
 /**
- * The text of a file in UTF-8, or in UTF-16 as editors and shells of Windows mark it; undefined in anything else. The
- * mark itself is no part of it.
+ * Decodes UTF-8, or UTF-16 with a byte order mark as Windows editors and shells write it. The result does not include
+ * the byte order mark. Returns undefined for any other encoding.
  */
 export function decoded(content: Buffer): string | undefined {
   const mark = content.toString("latin1", 0, 2);
@@ -12,7 +12,7 @@ export function decoded(content: Buffer): string | undefined {
   }
 }
 
-/** With the line ends of Unix: what was read from a file on Windows is the same to machines as what Linux has of it. */
+/** Converts CRLF to LF, so that machines get the same file whether Pulumi runs on Windows or on Linux. */
 export function unixLines(text: string): string {
   return text.replaceAll("\r\n", "\n");
 }

@@ -1,4 +1,4 @@
-/** A whole string that is a version such as `1.37.2`. */
+/** Matches a string that contains only a version, such as `1.37.2`. */
 export const versionPattern = /^\d+\.\d+\.\d+$/;
 
 /** The first version in a string, such as `1.37.2` in `kube-apiserver:v1.37.2`. */
@@ -11,12 +11,12 @@ export function minorOf(version: string): string {
   return /^(\d+\.\d+)\.(0|[1-9]\d*)$/.exec(version)?.[1] ?? "";
 }
 
-/** How a version of Kubernetes such as `1.37.2` comes after another one in a cluster's life. */
+/** The kind of change between two Kubernetes versions. `leap` skips a minor version, and `back` is a downgrade. */
 export type VersionStep = "same" | "patch" | "minor" | "leap" | "back";
 
 /**
- * What it is to go from one version to another: a patch, one minor version up, a `leap` over one, or `back`. A cluster
- * does the first two: https://kubernetes.io/releases/version-skew-policy/
+ * Classifies a version change. A cluster supports only `patch` and `minor` upgrades:
+ * https://kubernetes.io/releases/version-skew-policy/
  */
 export function versionStep(before: string, after: string): VersionStep {
   if (before === after) return "same";

@@ -4,7 +4,7 @@ import type { Problem } from "../components/util/problems";
 import { isSecret } from "../components/util/schema-errors";
 import { internalsOf } from "../components/util/sdk-internals";
 
-/** A property of the schema: what it is, and whether its value has to be known before anything is made. */
+/** A property in the package schema. `plain` means that its value must be known before any resource is created. */
 export interface Property {
   type?: string;
   $ref?: string;
@@ -13,27 +13,28 @@ export interface Property {
   additionalProperties?: Property;
 }
 
-/** Types of the schema, by their tokens. */
+/** The types in the package schema, keyed by type token. */
 export interface Types {
   [token: string]: { properties?: { [name: string]: Property } };
 }
 
-/** What has been waited for. */
+/** The result of resolving an argument. */
 export interface Resolved {
-  /** The value as a component takes it; undefined where it is to do without. */
+  /** The value to pass to the component, or undefined if the argument is unset. */
   value?: unknown;
-  /** What it came from. */
+  /** The resources that the value depends on. */
   resources: pulumi.Resource[];
-  /** What it cannot be. */
   problems: Problem[];
 }
 
 const scalars = ["string", "number", "integer", "boolean"];
 
 /**
- * An argument as components take it. Plain values decide the graph, so they, and how many machines there are, have to
- * be known; addresses and keys inside may wait. What is not plain stays a secret if it is one, or if what it is in is
- * one as a whole (`secret`). What is null is not set: SDKs of other languages say so of what a program leaves out.
+ * Converts an argument to the form that the components expect. Plain values and the number of machines determine the
+ * resource graph, so they must be known now. Inputs such as addresses and keys can remain Outputs.
+ *
+ * An input stays secret if it is a secret itself, or if the value that contains it is a secret (`secret`). Null means
+ * unset, because the SDKs of other languages send null for omitted arguments.
  */
 export async function resolveArgument(
   path: string,
@@ -42,24 +43,24 @@ export async function resolveArgument(
   types: Types,
   secret = false,
 ): Promise<Resolved> {
-  const waits = !property.plain && scalars.includes(property.type ?? "");
+  const isScalarInput = !property.plain && scalars.includes(property.type ?? "");
   const isList = !property.plain && scalars.includes(property.items?.type ?? "");
   if (argument === null || argument === undefined) return resolvedAs(undefined);
-  if (waits && (secret || pulumi.Output.isInstance(argument)))
-    return waiting(path, secret ? pulumi.secret(argument) : (argument as pulumi.Output<unknown>));
-  // An SDK hands over a list with outputs in it; components take it as a whole.
+  if (isScalarInput && (secret || pulumi.Output.isInstance(argument)))
+    return resolveInput(path, secret ? pulumi.secret(argument) : (argument as pulumi.Output<unknown>));
+  // An SDK can send a list that contains Outputs, but the components expect one Output for the entire list.
   if (isList && Array.isArray(argument) && (secret || argument.some((each) => pulumi.Output.isInstance(each))))
-    return waiting(path, secret ? pulumi.secret(argument) : pulumi.output(argument));
-  if (!pulumi.Output.isInstance(argument)) return parts(path, argument, property, types, secret);
+    return resolveInput(path, secret ? pulumi.secret(argument) : pulumi.output(argument));
+  if (!pulumi.Output.isInstance(argument)) return resolveChildren(path, argument, property, types, secret);
   const output = argument as pulumi.Output<unknown>;
   const state = internalsOf(output);
   const known = await state.isKnown;
-  const own = await pulumi.isSecret(output);
-  if (isList && (!known || own)) return waiting(path, output);
-  if (!known) return { resources: [], problems: [unknown(path)] };
-  if (own && !keepsSecrets(property, types)) return { resources: [], problems: [shown(path)] };
-  // Of a list that is known whole, an engine has outputs inside where one of its elements is not.
-  const inner = await resolveArgument(path, await state.promise(), property, types, secret || own);
+  const isSecretOutput = await pulumi.isSecret(output);
+  if (isList && (!known || isSecretOutput)) return resolveInput(path, output);
+  if (!known) return { resources: [], problems: [unknownValueProblem(path)] };
+  if (isSecretOutput && !keepsSecrets(property, types)) return { resources: [], problems: [secretValueProblem(path)] };
+  // Resolve recursively, because a known list can still contain Outputs for its unknown elements.
+  const inner = await resolveArgument(path, await state.promise(), property, types, secret || isSecretOutput);
   return { ...inner, resources: [...(await state.allResources()), ...inner.resources] };
 }
 
@@ -67,8 +68,11 @@ function resolvedAs(value: unknown): Resolved {
   return { value, resources: [], problems: [] };
 }
 
-/** An output that components take as one. What it comes to is judged, if that is known, and no message repeats it. */
-async function waiting(path: string, output: pulumi.Output<unknown>): Promise<Resolved> {
+/**
+ * Resolves an argument that the components accept as an Output. If its value is known, the value is attached for
+ * validation. A secret value is attached only at paths whose values are never quoted in messages.
+ */
+async function resolveInput(path: string, output: pulumi.Output<unknown>): Promise<Resolved> {
   const state = internalsOf(output);
   if (!(await state.isKnown)) return resolvedAs(output);
   const value = await state.promise();
@@ -76,7 +80,7 @@ async function waiting(path: string, output: pulumi.Output<unknown>): Promise<Re
   return resolvedAs(isSecret(path) || !(await pulumi.isSecret(output)) ? withKnownValue(output, value) : output);
 }
 
-/** Whether a secret stays one somewhere in a value: where an input is expected. */
+/** Whether the property contains an input at any depth. Only inputs can keep a value secret. */
 function keepsSecrets(property: Property, types: Types): boolean {
   if (scalars.includes(property.type ?? "")) return !property.plain;
   const named = types[property.$ref?.replace("#/types/", "") ?? ""]?.properties ?? {};
@@ -84,8 +88,8 @@ function keepsSecrets(property: Property, types: Types): boolean {
   return inner.some((each) => each !== undefined && keepsSecrets(each, types));
 }
 
-/** The same of what is inside. */
-async function parts(
+/** Applies `resolveArgument` to the elements of a list or the properties of an object. */
+async function resolveChildren(
   path: string,
   value: unknown,
   property: Property,
@@ -97,8 +101,8 @@ async function parts(
     const all = await Promise.all(
       value.map((item, i) => resolveArgument(`${path}[${i}]`, item, property.items ?? {}, types, secret)),
     );
-    // One that is nothing is a mistake in a list.
-    return together(
+    // An unset list element is an error. Keep it as null, so that validation reports it.
+    return combine(
       all.map(({ value }) => value ?? null),
       all,
     );
@@ -109,7 +113,7 @@ async function parts(
   );
 }
 
-/** Every property of an object that has a value, each as EACH has it. */
+/** Resolves every property of an object with `each`, and omits the properties that are unset. */
 export async function resolveObject(
   object: object,
   each: (key: string, value: unknown) => Promise<Resolved>,
@@ -118,10 +122,10 @@ export async function resolveObject(
     Object.entries(object).map(async ([key, value]) => ({ key, ...(await each(key, value)) })),
   );
   const set = all.filter(({ value }) => value !== undefined);
-  return together(Object.fromEntries(set.map(({ key, value }) => [key, value])), all);
+  return combine(Object.fromEntries(set.map(({ key, value }) => [key, value])), all);
 }
 
-function together(value: unknown, all: Resolved[]): Resolved {
+function combine(value: unknown, all: Resolved[]): Resolved {
   return {
     value,
     resources: all.flatMap(({ resources }) => resources),
@@ -129,18 +133,18 @@ function together(value: unknown, all: Resolved[]): Resolved {
   };
 }
 
-function shown(path: string): Problem {
+function secretValueProblem(path: string): Problem {
   const message =
-    "is a secret, and would be in plain in the state and in previews; expected: a value that anybody may read (an " +
-    "API server takes files with secrets by extraVolumes)";
+    "is a secret, but would appear in plain text in the state and in previews; expected: a value that is not " +
+    "secret (to give the API server a secret file, mount it with extraVolumes)";
   return { path, message };
 }
 
-function unknown(path: string): Problem {
+function unknownValueProblem(path: string): Problem {
   const message =
-    "is not known before other resources are made; expected: a value of the program's own, or of resources that are " +
-    "there (addresses, keys and other inputs inside may be outputs). Write it out, or make what it comes from first, " +
-    "by 'pulumi up --skip-preview --target URN'";
+    "is unknown until other resources are created; expected: a plain value or an output of an existing resource " +
+    "(nested inputs such as addresses and keys can be unknown); set the value directly, or first create the " +
+    "resource that it comes from with 'pulumi up --skip-preview --target URN'";
   return { path, message };
 }
 

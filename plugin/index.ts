@@ -7,15 +7,15 @@ import { withoutNulls } from "./arguments";
 import { ComponentPackage } from "./package";
 
 /**
- * What Pulumi starts for a program in another language: `pulumi-resource-kubeadm-ha`, or this folder by way of
- * PulumiPlugin.yaml; for each run anew.
+ * The entry point of the component package for programs in other languages. Pulumi starts a new process for each run,
+ * either as `pulumi-resource-kubeadm-ha` or from this folder through PulumiPlugin.yaml.
  */
 isOneDeployment();
 filterProviderInputs(withoutNulls);
 void main(new ComponentPackage(readFileSync(join(__dirname, "schema.json"), "utf8")), process.argv.slice(2));
 
-// An engine that is killed tells nobody, and this would stay for ever.
-const starter = process.ppid;
+// If Pulumi is killed, it does not stop its plugins. Exit when the parent process is gone.
+const parentPid = process.ppid;
 setInterval(() => {
-  if (process.ppid !== starter) process.exit(1);
+  if (process.ppid !== parentPid) process.exit(1);
 }, 1000).unref();

@@ -7,26 +7,27 @@ import { markSecretOptions } from "./secret-options";
 
 type Component = new (name: string, args: unknown, opts: pulumi.ComponentResourceOptions) => pulumi.ComponentResource;
 
-/** What of a schema is needed to make a component by it. */
+/** The parts of the package schema that are needed to construct a component. */
 interface Schema {
   version: string;
   types: Types;
   resources: { [token: string]: { inputProperties: { [name: string]: Property }; properties: object } };
 }
 
-/** The components, made for programs in any language. */
+/** The provider that constructs the components for Pulumi programs in any language. */
 export class ComponentPackage implements pulumi.provider.Provider {
   readonly version: string;
-  private readonly known: Schema;
+  private readonly parsedSchema: Schema;
 
   constructor(readonly schema: string) {
-    this.known = JSON.parse(schema);
-    this.version = this.known.version;
-    for (const { properties } of Object.values(this.known.types)) markSecretOptions(properties, false);
-    for (const { inputProperties } of Object.values(this.known.resources)) markSecretOptions(inputProperties, false);
+    this.parsedSchema = JSON.parse(schema);
+    this.version = this.parsedSchema.version;
+    for (const { properties } of Object.values(this.parsedSchema.types)) markSecretOptions(properties, false);
+    for (const { inputProperties } of Object.values(this.parsedSchema.resources))
+      markSecretOptions(inputProperties, false);
   }
 
-  /** Makes a component. Fails with all that is wrong with its arguments, before anything is made. */
+  /** Constructs a component. If arguments are invalid, it reports all problems before it creates any resource. */
   async construct(
     name: string,
     token: string,
@@ -34,10 +35,10 @@ export class ComponentPackage implements pulumi.provider.Provider {
     opts: pulumi.ComponentResourceOptions,
   ): Promise<pulumi.provider.ConstructResult> {
     if (opts.parent) await restoreType(opts.parent);
-    const definition = this.known.resources[token];
-    if (!definition) throw new Error(`there is no ${token} in version ${this.version} of kubeadm-ha`);
+    const definition = this.parsedSchema.resources[token];
+    if (!definition) throw new Error(`kubeadm-ha ${this.version} has no component of type ${token}`);
     const { value, resources, problems } = await resolveObject(inputs, (key, value) =>
-      resolveArgument(key, value, definition.inputProperties[key] ?? {}, this.known.types),
+      resolveArgument(key, value, definition.inputProperties[key] ?? {}, this.parsedSchema.types),
     );
     const type = token.split(":")[2];
     refuseProblems(problems, `${type} "${name}"`);

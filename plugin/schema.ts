@@ -6,7 +6,7 @@ import ts from "typescript";
 import type { Property } from "./arguments";
 import { markSecretOptions } from "./secret-options";
 
-/** The package.json of the package. */
+/** The fields of package.json that the schema uses. */
 interface Manifest {
   name: string;
   version: string;
@@ -14,7 +14,7 @@ interface Manifest {
   license: string;
 }
 
-/** Properties that are secrets wherever they are. */
+/** Properties with these names are marked as secret in every type. */
 const secrets = [
   "privateKey",
   "privateKeyPassphrase",
@@ -39,8 +39,8 @@ interface Inferred extends Property {
 type Properties = { [name: string]: Inferred };
 
 /**
- * The schema of the component package, as Pulumi's SDK infers it from the sources. It leaves out what types are for,
- * and defaults; and knows of no secrets, since these travel with values. `root` is where the sources are.
+ * Builds the schema of the component package from the sources in `root`. The Pulumi SDK infers the types. This function
+ * adds what the SDK omits: type descriptions, defaults, and which properties are secret.
  */
 export function packageSchema(root: string, manifest: Manifest, exported: object): object {
   const folder = join(root, "plugin");
@@ -50,31 +50,31 @@ export function packageSchema(root: string, manifest: Manifest, exported: object
   const { components, typeDefinitions, dependencies } = analyzer.analyze();
   const { name, version, description, license } = manifest;
   const schema = generateSchema(name, version, description, components, typeDefinitions, dependencies);
-  // The analyzer keeps its program to itself, and another one would be the same work once more.
+  // Reuse the analyzer's private TypeScript program, because creating a second program would repeat the work.
   const { program } = analyzer as unknown as { program: ts.Program };
-  // TypeScript has slashes on every system.
+  // TypeScript uses forward slashes in paths on every operating system.
   const docs = documentation(program, dirname(main).replaceAll("\\", "/"), exported);
   for (const type of Object.values(schema.types)) if ("properties" in type) markSecretOptions(type.properties, true);
   for (const resource of Object.values(schema.resources)) markSecretOptions(resource.inputProperties, true);
-  const waiting = typesWithOutputs(schema.types);
+  const inputTypes = typesWithOutputs(schema.types);
 
   for (const [token, resource] of Object.entries(schema.resources)) {
     const component = token.split(":")[2];
     resource.description = docs[component]?.[""];
-    complete(resource.inputProperties, docs[`${component}Args`] ?? {}, waiting);
-    complete(resource.properties, docs[component] ?? {}, waiting);
+    complete(resource.inputProperties, docs[`${component}Args`] ?? {}, inputTypes);
+    complete(resource.properties, docs[component] ?? {}, inputTypes);
   }
   const types = Object.entries(schema.types).map(([token, type]) => {
     const own = docs[token.split(":")[2]] ?? {};
-    if ("properties" in type) complete(type.properties, own, waiting);
-    return [shorter(token), { ...type, description: own[""] }];
+    if ("properties" in type) complete(type.properties, own, inputTypes);
+    return [withoutArgsSuffix(token), { ...type, description: own[""] }];
   });
   return { ...schema, displayName: "Kubernetes with kubeadm", license, types: Object.fromEntries(types) };
 }
 
 /**
- * The types with a property, of their own or deeper, that may be an output. What refers to one of them is not plain, or
- * other languages could not put an output into it.
+ * The types that have a property, at any depth, that accepts an Output. A reference to such a type must not be plain,
+ * or programs in other languages could not put an Output inside it.
  */
 function typesWithOutputs(types: { [token: string]: object }): string[] {
   const found: string[] = [];
@@ -82,8 +82,8 @@ function typesWithOutputs(types: { [token: string]: object }): string[] {
     before = found.length;
     for (const [token, type] of Object.entries(types)) {
       const properties: Inferred[] = "properties" in type ? Object.values(type.properties as Properties) : [];
-      const waits = properties.some((each) => !(each.items ?? each).plain || refersTo(each, found));
-      if (waits && !found.includes(token)) found.push(token);
+      const acceptsOutputs = properties.some((each) => !(each.items ?? each).plain || refersTo(each, found));
+      if (acceptsOutputs && !found.includes(token)) found.push(token);
     }
   }
   return found;
@@ -95,49 +95,50 @@ function refersTo({ $ref, items, additionalProperties }: Inferred, tokens: strin
   );
 }
 
-/** Marks secrets and what may wait, and gives every property its description and types their names. */
-function complete(properties: Properties | undefined, docs: Docs[string], waiting: string[]): void {
+/** Adds descriptions to the properties, marks secrets and inputs, and renames the types that they refer to. */
+function complete(properties: Properties | undefined, docs: Docs[string], inputTypes: string[]): void {
   for (const [name, property] of Object.entries(properties ?? {})) {
     property.description = docs[name];
-    delete property.optional; // `required` has the others
+    delete property.optional; // the schema lists the required properties in `required` instead
     if (secrets.includes(name)) property.secret = true;
-    const waits = refersTo(property, waiting);
+    const acceptsOutputs = refersTo(property, inputTypes);
     for (const each of [property, property.items, property.additionalProperties]) {
       if (each === undefined) continue;
-      if (waits) delete each.plain;
-      // TypeScript has no other numbers, and there are only whole ones.
+      if (acceptsOutputs) delete each.plain;
+      // TypeScript has no integer type, but all of our numeric options are integers.
       if (each.type === "number") each.type = "integer";
-      // What a configuration of Kubernetes has is taken as it is.
+      // Free-form Kubernetes configuration is passed through as a plain value.
       if (each.$ref === "pulumi.json#/Any") each.plain = true;
-      if (each.$ref) each.$ref = shorter(each.$ref);
+      if (each.$ref) each.$ref = withoutArgsSuffix(each.$ref);
     }
   }
 }
 
-/** Generators of code put `Args` behind a type's name by themselves. */
-function shorter(token: string): string {
+/** The SDK generators append `Args` to type names themselves. */
+function withoutArgsSuffix(token: string): string {
   return token.replace(/Args$/, "");
 }
 
-/** What is said of a type (`""`) and of its properties, by its name. */
+/** Descriptions by type name and property name. The key `""` holds the description of the type itself. */
 type Docs = { [type: string]: { [property: string]: string } };
 
-/** The documentation in the sources, with defaults, in words of any language. */
+/** Extracts the JSDoc comments and defaults from the sources, without TypeScript-specific names. */
 function documentation(program: ts.Program, components: string, exported: object): Docs {
   const checker = program.getTypeChecker();
-  // Other languages have other names for types, and values where TypeScript has names for these.
-  const anywhere = (text: string) =>
+  // Types and constants have different names in other languages. Drop the `Args` suffix from linked types, and replace
+  // a constant such as `Cni.Flannel` with its value.
+  const languageNeutral = (text: string) =>
     text.replace(/\{@link (\w+?)(Args)?\}/g, "$1").replace(/\b([A-Z]\w+)\.([A-Z]\w+)\b/g, (name, type, key) => {
       const value = (Reflect.get(exported, type) as { [key: string]: unknown } | undefined)?.[key];
       return typeof value === "string" ? `"${value}"` : name;
     });
   const text = (symbol: ts.Symbol | undefined) =>
-    anywhere(
+    languageNeutral(
       [
         ts.displayPartsToString(symbol?.getDocumentationComment(checker)).replaceAll("\n", " "),
         ...(symbol?.getJsDocTags(checker) ?? [])
           .filter((tag) => tag.name === "default")
-          .map((tag) => `Default: ${ts.displayPartsToString(tag.text).replaceAll("\n", " ")}.`),
+          .map((tag) => `Default: ${ts.displayPartsToString(tag.text).replaceAll("\n", " ").replace(/\.$/, "")}.`),
       ]
         .filter(Boolean)
         .join(" "),

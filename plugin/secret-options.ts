@@ -5,7 +5,7 @@ import type { Property } from "./arguments";
 
 const names = ["extraArgs", "extraEnvs", "patches", "patch"];
 
-/** Marks these options, where they are among the properties, as plain or as inputs. */
+/** Sets `plain` on those of `properties` that are listed in `names`. */
 export function markSecretOptions(properties: { [name: string]: Property } | undefined, plain: boolean): void {
   for (const [name, property] of Object.entries(properties ?? {})) {
     if (!names.includes(name)) continue;

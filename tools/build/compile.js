@@ -1,6 +1,6 @@
 // Builds dist/ with tsc and a file copy, unless it is up to date.
 //
-//   node tools/build/compile.js [--package]    --package: also the schema of the component package
+//   node tools/build/compile.js [--package]    --package: also build the schema of the component package
 
 const { execFileSync, spawnSync } = require("node:child_process");
 const fs = require("node:fs");
@@ -11,7 +11,7 @@ const dist = join(root, "dist");
 const schema = join(dist, "plugin/schema.json");
 const manifest = join(dist, "plugin/package.json");
 
-/** Throws the compiler's messages, and then leaves dist/ as it was. */
+/** If compilation fails, this throws the compiler's messages and leaves dist/ unchanged. */
 function build(asPackage = false) {
   if (!isUpToDate()) {
     // A program in another language may be using the package.

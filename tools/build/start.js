@@ -1,4 +1,4 @@
-// What Pulumi runs for a stack: index.ts, compiled first if a source has changed.
+// The entry point that Pulumi runs for a stack. It rebuilds dist/ if a source has changed, and then runs index.ts.
 
 const { build } = require("./compile");
 const { exitWithPulumi, fixSdkPathsInTraces } = require("./workarounds");

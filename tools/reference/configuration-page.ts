@@ -2,30 +2,29 @@ import { linkTo, page, table, textOfComment } from "./markdown";
 import type { Schema } from "./stack-schema";
 
 const about = `\
-What \`stacks/Pulumi.<stack>.yaml\` may hold below \`config\`, each key with \`kubeadm-ha:\` before it. An unknown key
-is an error; all problems come in one message, before anything is touched. Any text but a name may be
-[a secret](../security.md#secrets-of-the-configuration).
+This page lists the keys that you can set under \`config\` in \`stacks/Pulumi.<stack>.yaml\`. Prefix each top-level key
+with \`kubeadm-ha:\`. Unknown keys are errors. The configuration is validated before anything is changed, and all
+problems are reported in one message. Any string can be a [secret](../security.md), except for the names of machines,
+worker pools and encryption keys.
 
-Editors that know the YAML language server (VS Code with Red Hat's extension YAML, for one) complete keys and values,
-say what they are, and mark what is wrong. They do it in a file whose first line is
-\`# yaml-language-server: $schema=schema.json\`, as in the examples; in one that \`machines.file\` names, with
-\`$schema=schema.json#/definitions/machines\`.`;
+Editors that use the YAML language server, such as VS Code with Red Hat's YAML extension, can complete, describe and
+validate these keys. To enable this, start the file with \`# yaml-language-server: $schema=schema.json\`, as the example
+stacks do. In the file that \`machines.file\` refers to, use \`$schema=schema.json#/definitions/machines\` instead.`;
 
-/** An object of the configuration. */
+/** A section of the page, which describes one object in the configuration. */
 interface Section {
-  /** Its heading: the path to it, and, where that is not enough, whose it is. */
+  /** The object's path, followed by the machine source if the keys depend on it. */
   heading: string;
-  /** Its schema. */
   schema: Schema;
 }
 
-/** The page of all keys, from the schema of a stack's file. */
+/** Renders the reference page for the stack configuration from its JSON Schema. */
 export function configurationPage({ definitions = {} }: Schema): string {
   const { text: _, machines, ...others } = definitions;
   const top = { machines: ofAnySource(machines), ...others };
   const objects = Object.entries(top).flatMap(([heading, schema]) => (schema.properties ? [{ heading, schema }] : []));
   const [first, ...rest] = objects;
-  const sections = [{ heading: "At the top", schema: { properties: top } }, first, ...bySource(machines), ...rest];
+  const sections = [{ heading: "Top-level keys", schema: { properties: top } }, first, ...bySource(machines), ...rest];
   const known = new Map(sections.map(({ heading, schema }) => [contentOf(schema), heading]));
   return page(
     "Configuration",
@@ -34,27 +33,30 @@ export function configurationPage({ definitions = {} }: Schema): string {
   );
 }
 
-/** What `machines` has whatever the source is. */
+/** The keys of `machines` that do not depend on the source. */
 function ofAnySource({ then: file, else: source, description }: Schema): Schema {
   return { description, properties: { ...source?.properties, ...file?.properties } };
 }
 
-/** What it has besides, for each source. */
+/** One section for each source, with the keys of `machines` that are specific to that source. */
 function bySource(machines: Schema): Section[] {
   return (machines.else?.allOf ?? []).map(({ then: schema = {} }) => {
     const { source, ...properties } = schema.properties ?? {};
-    return { heading: `machines of ${(source as Schema).const}`, schema: { ...schema, properties } };
+    return { heading: `machines (source: ${(source as Schema).const})`, schema: { ...schema, properties } };
   });
 }
 
-/** The section of an object and those of what is in it. KNOWN: the headings of what has one, by its content. */
+/**
+ * Renders the sections for an object and its nested objects. `known` maps the content of each object that already has a
+ * section to its heading, so that identical objects share one section.
+ */
 function sectionsOf({ heading, schema }: Section, known: Map<string, string>): string[] {
   const below: Section[] = [];
-  const [path, of] = heading.split(/(?= of )/);
+  const [path, source] = heading.split(/(?= \()/);
   const rows = Object.entries(schema.properties as Record<string, Schema>).map(([key, property]) => {
     const inner = objectIn(property);
     if (inner && !known.has(contentOf(inner))) {
-      const section = { heading: `${path}.${key}${of ?? ""}`, schema: inner };
+      const section = { heading: `${path}.${key}${source ?? ""}`, schema: inner };
       known.set(contentOf(inner), section.heading);
       below.push(section);
     }
@@ -62,7 +64,7 @@ function sectionsOf({ heading, schema }: Section, known: Map<string, string>): s
     return [`\`${key}\``, `${kindOf(property, known)}${isRequired}`, textOfComment(property.description)];
   });
   const description = schema.description ? [textOfComment(schema.description)] : [];
-  const text = [`## ${heading}`, ...description, table(["key", "value", "what"], rows)].join("\n\n");
+  const text = [`## ${heading}`, ...description, table(["Key", "Type", "Description"], rows)].join("\n\n");
   return [text, ...below.flatMap((section) => sectionsOf(section, known))];
 }
 
@@ -70,18 +72,19 @@ function contentOf({ properties }: Schema): string {
   return JSON.stringify(properties);
 }
 
-/** The object that a value is, or is a list of. */
+/** The object schema of a value, or of its elements if the value is a list. */
 function objectIn(schema: Schema): Schema | undefined {
   return schema.properties ? schema : schema.items && objectIn(schema.items);
 }
 
-/** What a value may be, in a word or two. */
+/** A short name for the type of a value, for the Type column. */
 function kindOf(schema: Schema, known: Map<string, string>): string {
   const { $ref, type, items, properties, additionalProperties } = schema;
-  if ($ref) return "text";
+  if ($ref) return "string";
   if (schema.enum) return schema.enum.map((value) => `\`${value}\``).join(", ");
-  if (properties) return linkTo(known.get(contentOf(schema)) ?? "", "keys");
-  if (items) return items.properties ? kindOf(items, known).replace("[keys]", "list of [these]") : "list of texts";
-  if (typeof additionalProperties === "object" && additionalProperties.$ref) return "texts by name";
-  return { string: "text", integer: "whole number", boolean: "true or false" }[`${type}`] ?? "values by name";
+  if (properties) return linkTo(known.get(contentOf(schema)) ?? "", "object");
+  if (items)
+    return items.properties ? kindOf(items, known).replace("[object]", "list of [objects]") : "list of strings";
+  if (typeof additionalProperties === "object" && additionalProperties.$ref) return "map of strings";
+  return ["string", "integer", "boolean"].find((name) => name === type) ?? "map";
 }

@@ -3,32 +3,28 @@ import ts from "typescript";
 
 /** A field of an interface, or an output of a component. */
 export interface Field {
-  /** Its comment. */
   doc: string;
-  /** What its comment says of its default. */
+  /** The text of the `@default` tag. */
   default?: string;
-  /** Its type as the source has it. */
+  /** The type as it is written in the source. */
   type: string;
-  /** Whether it may be left out. */
   optional: boolean;
 }
 
-/** What is declared under a name. */
+/** An interface, a class or an enum-like constant. */
 export interface Declaration {
-  /** Its comment. */
   doc: string;
-  /** Fields by name, inherited ones last. */
+  /** The fields by name. Inherited fields come last. */
   fields: Record<string, Field>;
-  /** Of a closed set of values, these by name, each with its comment. */
+  /** For an enum-like constant, its members by name. */
   values?: Record<string, { value: string; doc: string }>;
 }
 
-/** Declarations by name. */
 export type Declarations = Record<string, Declaration>;
 
 /**
- * The interfaces, classes and sets of values in some sources, with their comments. Read as they are written, without
- * the compiler's knowledge of types, which takes seconds: arguments here are flat interfaces.
+ * Reads the interfaces, classes and enum-like constants in `files`, with their comments. It only parses the syntax,
+ * because type checking takes seconds and our arguments are plain interfaces.
  */
 export function declarationsIn(files: string[]): Declarations {
   const declared: Declarations = {};
@@ -66,7 +62,7 @@ function isHidden({ kind }: ts.ModifierLike): boolean {
   return kind === ts.SyntaxKind.PrivateKeyword || kind === ts.SyntaxKind.StaticKeyword;
 }
 
-/** Closed sets of values, which are constants here. */
+/** Reads enum-like constants, which are declared as `const X = { … } as const`. */
 function valuesOf(statement: ts.VariableStatement): Declarations {
   const sets = statement.declarationList.declarations.flatMap(({ name, initializer }) => {
     const object = initializer && ts.isAsExpression(initializer) ? initializer.expression : undefined;
@@ -92,7 +88,7 @@ function commentOf(node: ts.Node): { doc: string; default?: string } {
   };
 }
 
-/** A part of a comment; what it links to stands there by its name. */
+/** The text of one part of a JSDoc comment. A link is replaced by the name of its target. */
 function partOf(part: ts.JSDocComment): string {
   return ts.isJSDocLink(part) ? `\`${part.name?.getText()}\`${part.text}` : part.text;
 }

@@ -4,7 +4,7 @@ import { configSchema } from "../../stacks/program/schema";
 import type { Declarations } from "./declarations";
 import { textWithDefault } from "./markdown";
 
-/** A JSON Schema, as far as these are made here. */
+/** The subset of JSON Schema that this generator produces. */
 export interface Schema {
   $schema?: string;
   $ref?: string;
@@ -13,7 +13,7 @@ export interface Schema {
   const?: unknown;
   enum?: unknown[];
   pattern?: string;
-  /** What editors say where a value is something else. */
+  /** The message that editors show for an invalid value. */
   errorMessage?: string;
   minimum?: number;
   properties?: Record<string, Schema | boolean>;
@@ -29,15 +29,15 @@ export interface Schema {
   definitions?: Record<string, Schema>;
 }
 
-/** Where the comments of an object's keys are. */
+/** Where to find the JSDoc comments for the keys of an object. */
 interface Place {
-  /** The interfaces that have them; the first one counts. */
+  /** The interfaces to search. The first interface that has the key is used. */
   types: string[];
-  /** What stands for a machine, where the interface has another word. */
+  /** The interface to use where a field has the generic type `Machine` or `MachineArgs`. */
   machine?: string;
 }
 
-/** The interface of what a stack's file has at its top, and those of keys that are in none. */
+/** `top` documents the top-level keys. `below` documents the nested keys of objects that are not interface fields. */
 const top: Place = { types: ["SshKeys"] };
 const below: Record<string, Place> = {
   cluster: { types: ["KubeadmClusterArgs"] },
@@ -45,14 +45,14 @@ const below: Record<string, Place> = {
   ssh: { types: ["StaticSsh"] },
 };
 
-/** The interfaces of `machines`, by the source. */
+/** The interfaces that document `machines`, for each source. */
 const machines: Record<string, Place> = {
   lab: { types: ["MachineLists", "LabMachinesArgs"], machine: "LabMachine" },
   static: { types: ["MachineLists"], machine: "StaticMachine" },
   aws: { types: ["AwsMachinesArgs", "MachineLists"], machine: "AwsMachine" },
 };
 
-/** The JSON Schema of a stack's file: what the program takes, with the comments of the interfaces that it is for. */
+/** Builds the JSON Schema of the stack configuration from the zod schema, with descriptions from the JSDoc comments. */
 export function stackSchema(declared: Declarations): Schema {
   const draft = { io: "input", target: "draft-7" } as const;
   const { machines: sources, ...own } = z.toJSONSchema(configSchema, draft).properties as Record<string, Schema>;
@@ -73,7 +73,7 @@ export function stackSchema(declared: Declarations): Schema {
       config: {
         type: "object",
         properties: Object.fromEntries(names.map((key) => [`kubeadm-ha:${key}`, { $ref: `#/definitions/${key}` }])),
-        // Those of Pulumi's providers have another word before the colon.
+        // Reject unknown keys only in our namespace. Pulumi providers use other namespaces, such as `aws:`.
         patternProperties: { [`^kubeadm-ha:(?!(${names.join("|")})$)`]: false },
         required: ["kubeadm-ha:machines", "kubeadm-ha:cluster"],
       },
@@ -82,39 +82,48 @@ export function stackSchema(declared: Declarations): Schema {
       ...keys,
       text: {
         type: ["string", "object"],
-        properties: { secure: { type: "string", description: "What `pulumi config set --secret` makes of it." } },
+        properties: {
+          secure: { type: "string", description: "The encrypted value, written by `pulumi config set --secret`." },
+        },
         required: ["secure"],
         additionalProperties: false,
-        errorMessage: "This is no text for YAML: write it in quotes.",
+        errorMessage: "Expected a string. Write the value in quotes.",
       },
     },
   };
 }
 
-/** By the source, and not one of several, so that an editor marks the key that is wrong and not the whole. */
+/**
+ * Selects the schema by `source` with if/then instead of `oneOf`, so that an editor marks the invalid key instead of
+ * the entire object.
+ */
 function machinesSchema({ oneOf = [], description }: Schema, file: Schema, declared: Declarations): Schema {
   const nameOf = ({ properties = {} }: Schema) => (properties.source as Schema).const as string;
   const names = oneOf.map(nameOf);
-  const source = { type: "string", description: "Where they come from.", enum: names };
+  const source = {
+    type: "string",
+    description: "Where the machines come from: the local lab, existing machines (`static`), or AWS.",
+    enum: names,
+  };
   return {
     description,
     type: "object",
     if: { required: ["file"] },
-    // biome-ignore lint/suspicious/noThenProperty: that is its name in JSON Schema
+    // biome-ignore lint/suspicious/noThenProperty: `then` is a JSON Schema keyword
     then: file,
     else: {
       properties: { source },
       required: ["source"],
       allOf: oneOf.map((each) => ({
         if: { properties: { source: { const: nameOf(each) } }, required: ["source"] },
-        // biome-ignore lint/suspicious/noThenProperty: as above
+        // biome-ignore lint/suspicious/noThenProperty: `then` is a JSON Schema keyword
         then: described(each, machines[nameOf(each)], declared),
       })),
     },
   };
 }
 
-/** A schema with the comments of the interfaces that it is for, and in which every text may be a secret. */
+/** Adds descriptions from the JSDoc comments to a schema, and allows every free-form string to be a secret. */
 function described(schema: Schema, place: Place, declared: Declarations): Schema {
   const { description, type, properties, items, additionalProperties } = schema;
   if (type === "string" && !schema.enum && schema.const === undefined && !schema.pattern)
@@ -138,18 +147,18 @@ function fieldOf(declared: Declarations, { types }: Place, key: string) {
   return types.map((type) => declared[type]?.fields[key]).find((field) => field !== undefined);
 }
 
-/** What is said of a key, with its default. */
+/** The description of a key, including its default. */
 function textOf(declared: Declarations, place: Place, key: string): string | undefined {
   const field = fieldOf(declared, place, key);
   return field && textWithDefault(field.doc, defaultOf(declared, field.default));
 }
 
-/** A default as a file has it: `Cni.Flannel` is `flannel` there. */
+/** Converts a default to the form that YAML uses. For example, `Cni.Flannel` becomes `flannel`. */
 function defaultOf(declared: Declarations, text?: string): string | undefined {
   return text?.replace(/^(\w+)\.(\w+)$/, (whole, set, name) => declared[set]?.values?.[name]?.value ?? whole);
 }
 
-/** Where the comments of what is below a key are. */
+/** Where to find the JSDoc comments for the keys that are nested under `key`. */
 function placeOf(declared: Declarations, place: Place, key: string): Place {
   const field = fieldOf(declared, place, key);
   if (field === undefined) return below[key] ?? place;

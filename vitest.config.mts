@@ -10,10 +10,10 @@ export default defineConfig({
     reporters: ["default", ...(results ? ["junit"] : []), "./test/support/totals.ts"],
     outputFile: results && { junit: join(results, "junit.xml") },
     globalSetup: "./test/support/scratch.ts",
-    // Node's pipes are sockets, and the outermost bash takes one for a remote login: it would read ~/.bashrc, with
-    // whatever that prints, costs and does to PATH, and not BASH_ENV. So none of the tests' is the outermost.
+    // Node's pipes are sockets, so a top-level bash assumes a remote login and reads ~/.bashrc instead of BASH_ENV.
+    // That file may print output, take time and change PATH. With SHLVL set, no bash in a test is a top-level shell.
     env: { SHLVL: "1" },
-    // By itself, vitest leaves one processor out.
+    // By default, vitest leaves one CPU unused.
     maxWorkers: availableParallelism(),
     projects: [
       {
@@ -21,14 +21,14 @@ export default defineConfig({
         test: {
           name: "unit",
           include: ["test/unit/**/*.test.ts"],
-          // Most of a file's time would be the loading of Pulumi's SDK, so that a worker loads it once for all its
-          // files. They lean on nothing that another one left: `vitest run --project unit --sequence.shuffle` in any
-          // order, and each file by itself, come to the same.
+          // Loading the Pulumi SDK would take most of each file's time, so a worker loads it once for all its files.
+          // Test files must not depend on each other: they must pass alone, and in any order (`vitest run --project
+          // unit --sequence.shuffle`).
           pool: "threads",
           isolate: false,
-          // Whoever runs them may have an agent that is gone; agent.test.ts has its own.
+          // The developer's SSH agent socket may be stale. agent.test.ts starts its own agent.
           env: { SSH_AUTH_SOCK: "" },
-          // Seconds; on a machine that is at other work, minutes.
+          // These tests take seconds, but can take minutes on a busy machine.
           testTimeout: 120_000,
           hookTimeout: 120_000,
           sequence: { groupOrder: 0 },
@@ -46,7 +46,7 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // The engine, kubeadm, containerd and etcd as they are, and no cluster.
+          // Uses the real Pulumi, kubeadm, containerd and etcd, without a cluster.
           name: "integration",
           include: ["test/integration/*.test.ts"],
           globalSetup: "./test/support/compiled.ts",

@@ -1,26 +1,33 @@
-/** What can happen, as a reader who knows Kubernetes wants to have it said. */
+/** An operation on a cluster, described in Kubernetes terms instead of Pulumi resources. */
 interface Action {
-  /** A row of the plan. The machines stand beside it, one or several. */
+  /** The text of the plan's row. The next column lists the affected machines. */
   says: string;
-  /** What becomes of the member of etcd on each machine, where there is one. */
+  /** The effect on the etcd member of each affected machine, if the machine has a member. */
   member?: "joins" | "leaves" | "restarts";
-  /** What begins with a first member, if that is where etcd is: the control planes, or machines of its own. */
+  /** Set if the action starts a new etcd cluster, provided that etcd runs on machines with this role. */
   begins?: "ControlPlane" | "EtcdCluster";
-  /** Whether the pods of the machine move, with heed of disruption budgets. */
+  /** Whether the node is drained. A drain respects PodDisruptionBudgets. */
   drains?: boolean;
-  /** What clients of the API notice. */
+  /** The effect on API clients, as complete sentences. */
   clients?: string;
-  /** What waits for this although this seems to wait for that: a machine goes after the last thing that it does. */
+  /**
+   * An action that runs after this action, although the preview's dependencies show the opposite order. For example, a
+   * machine is destroyed only after it has left the cluster.
+   */
   precedes?: string;
   /** Whether its steps are spread over the run. The order ignores them, because they would form cycles. */
   spread?: boolean;
 }
 
-const watches = "An API server that ends serves requests to their end, and clients begin watches anew at another one.";
+const apiServerStops =
+  "An API server finishes its current requests before it stops. Clients then restart their watches on a different " +
+  "API server.";
 
-const cut = "Connections by way of a load balancer that ends are cut; where another one has its address, for 2 s.";
+const balancerStops =
+  "When a load balancer stops, its connections are closed. If a second load balancer shares the virtual IP, " +
+  "failover takes about 2 s.";
 
-/** All there are, in the order of a cluster's life: what nothing else puts in order stands in this one. */
+/** All actions, in the order of a cluster's lifecycle. The plan uses this order if the dependencies give no order. */
 const all = {
   "unknown-generation": {
     says: "Unknown: if the generation is different, a new, empty cluster is created",
@@ -30,90 +37,97 @@ const all = {
     says: "Unknown: if the machine is different, the old machine is removed and the new machine takes its place",
     spread: true,
   },
-  surroundings: { says: "Make or change what machines stand in: network, rules, load balancer" },
+  surroundings: {
+    says: "Create, change or delete infrastructure, such as the network, firewall rules and load balancer",
+  },
   "leave-for-another": {
-    says: "Drain, and leave: another machine takes the place",
+    says: "Drain and remove the control-plane node, because its machine is replaced",
     member: "leaves",
     drains: true,
-    clients: watches,
+    clients: apiServerStops,
     precedes: "machine-anew",
   },
   "leave-etcd-for-another": {
-    says: "Leave etcd: another machine takes the place",
+    says: "Remove the etcd member, because its machine is replaced",
     member: "leaves",
     precedes: "machine-anew",
   },
   "leave-pool-for-another": {
-    says: "Drain: another machine takes the place",
+    says: "Drain the worker node, because its machine is replaced",
     drains: true,
     precedes: "machine-anew",
   },
-  authorities: { says: "Make CAs, keys and certificates" },
+  authorities: { says: "Create CAs, keys and certificates" },
   renew: { says: "Renew certificates" },
-  machine: { says: "Make the machine" },
-  "machine-anew": { says: "Destroy the machine, and make another one" },
+  machine: { says: "Create the machine" },
+  "machine-anew": { says: "Destroy the machine and create its replacement" },
   "machine-stops": {
-    says: "Stop the machine, undrained, and start it as another type",
+    says: "Stop the machine without draining it, and start it with the new instance type",
     member: "restarts",
-    clients: "What an API server has begun ends with its machine.",
+    clients: "Requests in progress on an API server fail when its machine stops.",
   },
-  prepare: { says: "Prepare: operating system and software" },
-  "start-etcd": { says: "Start the first member of a new etcd", begins: "EtcdCluster" },
-  "join-etcd": { says: "Join etcd", member: "joins" },
+  prepare: { says: "Prepare the operating system and install software" },
+  "start-etcd": { says: "Start the first member of a new etcd cluster", begins: "EtcdCluster" },
+  "join-etcd": { says: "Join the etcd cluster", member: "joins" },
   balance: { says: "Start the load balancer" },
-  reload: { says: "Reload the load balancer, which keeps connections" },
-  "balance-anew": { says: "Start another load balancer", clients: cut },
-  init: { says: "Make the cluster by kubeadm init", begins: "ControlPlane" },
-  network: { says: "Apply the pod network" },
-  share: { says: "Share certificates with machines that join" },
-  join: { says: "Join as control plane", member: "joins" },
-  "join-pool": { says: "Join as worker" },
+  reload: { says: "Reload the load balancer; connections stay open" },
+  "balance-anew": { says: "Replace the load balancer", clients: balancerStops },
+  init: { says: "Create the cluster with kubeadm init", begins: "ControlPlane" },
+  network: { says: "Install or update the pod network" },
+  share: { says: "Distribute certificates to joining nodes" },
+  join: { says: "Join as a control-plane node", member: "joins" },
+  "join-pool": { says: "Join as a worker node" },
   "record-machine": {
     says: "Record the machine's identity, which version 0.1 did not store; an existing member stays in the cluster",
   },
-  "remove-members": { says: "Leave etcd", member: "leaves" },
+  "remove-members": { says: "Remove the etcd member", member: "leaves" },
   "rollout-etcd": {
-    says: "Roll out what changed, one after the other; etcd restarts where it differs",
+    says: "Update etcd members one at a time; a member restarts only if it has changes",
     member: "restarts",
   },
   rollout: {
-    says: "Roll out what changed, one after the other; only what differs restarts",
+    says: "Update control-plane nodes one at a time; only changed components restart",
     member: "restarts",
-    clients: watches,
+    clients: apiServerStops,
   },
-  "rollout-pool": { says: "Roll out what changed, in batches; pods run on" },
+  "rollout-pool": { says: "Update worker nodes in batches; pods keep running" },
   upgrade: {
-    says: "Upgrade Kubernetes, one after the other: drain; API server and etcd, the other pods; containerd and kubelet",
+    says:
+      "Upgrade control-plane nodes one at a time: drain the node, then upgrade the API server and etcd, " +
+      "the other static pods, containerd and kubelet",
     member: "restarts",
     drains: true,
-    clients: watches,
+    clients: apiServerStops,
   },
   patch: {
-    says: "Upgrade Kubernetes, one after the other: API server and etcd, the other pods; containerd and kubelet",
+    says:
+      "Upgrade control-plane nodes one at a time, without draining: upgrade the API server and etcd, " +
+      "the other static pods, containerd and kubelet",
     member: "restarts",
-    clients: watches,
+    clients: apiServerStops,
   },
-  "upgrade-pool": { says: "Upgrade Kubernetes, in batches: drain; containerd and kubelet", drains: true },
-  "patch-pool": { says: "Upgrade Kubernetes, in batches: containerd and kubelet; pods run on" },
-  look: { says: "Look whether anything is left to do" },
-  keys: { says: "Write Secrets again, under the first encryption key" },
+  "upgrade-pool": {
+    says: "Upgrade worker nodes in batches: drain the node, then upgrade containerd and kubelet",
+    drains: true,
+  },
+  "patch-pool": { says: "Upgrade containerd and kubelet on worker nodes in batches; pods keep running" },
+  look: { says: "Verify the node's configuration" },
+  keys: { says: "Re-encrypt all Secrets with the first encryption key" },
   leave: {
-    says: "Drain, and leave, one after the other",
+    says: "Drain and remove control-plane nodes one at a time",
     member: "leaves",
     drains: true,
-    clients: watches,
+    clients: apiServerStops,
   },
-  "leave-pool": { says: "Drain, and leave, one after the other", drains: true },
-  settle: { says: "Settle labels, taints and provider IDs of Nodes" },
+  "leave-pool": { says: "Drain and remove worker nodes one at a time", drains: true },
+  settle: { says: "Reconcile node labels, taints and provider IDs" },
   "verify-network": { says: "Verify pod traffic and cluster DNS" },
-  "end-balancer": { says: "End the load balancer, which gives up a shared address", clients: cut },
-  reset: { says: "Let go: reset, unless the machine itself is deleted" },
+  "end-balancer": { says: "Stop the load balancer and release its virtual IP, if any", clients: balancerStops },
+  reset: { says: "Reset the removed machine, unless the machine is destroyed" },
   "destroy-machine": { says: "Destroy the machine" },
   rerun: { says: "During the run: rerun completed steps with unchanged settings", spread: true },
 } satisfies Record<string, Action>;
 
-/** The name of one. */
 export type ActionName = keyof typeof all;
 
-/** All there are, by name. */
 export const actions: Record<ActionName, Action> = all;

@@ -4,23 +4,22 @@ import type { Slot } from "./slots";
 import type { Step } from "./step";
 import { membersOf, stoppedBy, type Voters } from "./voters";
 
-/** What becomes of a cluster's API meanwhile. */
+/** The availability of a cluster's Kubernetes API during the update. */
 export interface Api {
   /**
    * Whether the API stays up (`stays`), is created (`comes`), is destroyed (`goes`), or is temporarily unavailable
    * (`interrupted`). The state is `unknown` if the preview does not show enough.
    */
   state: "stays" | "comes" | "goes" | "interrupted" | "unknown";
-  /** What clients notice. */
+  /** The effects on API clients, as complete sentences. */
   clients: string[];
 }
 
-/** What the plan has found for one cluster. */
 interface Findings {
   steps: Step[];
   events: Event[];
   slots: Slot[];
-  /** The figures of etcd at each event; empty if they are unknown. */
+  /** The etcd member counts at each event. Empty if they are unknown. */
   etcd: Voters[];
   /** Whether the preview succeeded and the effect of every step is known. */
   understood: boolean;
@@ -28,7 +27,7 @@ interface Findings {
   complete: boolean;
 }
 
-/** That, as far as it depends on what happens to the cluster. */
+/** Determines the availability of the API from the planned events. */
 export function apiOf({ steps, events, slots, etcd, understood, complete }: Findings): Api {
   const init = steps.find(({ kind }) => kind === "initCluster");
   if (init?.op === "create") return { state: "comes", clients: [] };
@@ -40,7 +39,7 @@ export function apiOf({ steps, events, slots, etcd, understood, complete }: Find
     slots.filter((slot) => slot.role === role && machines("machine-stops").includes(slot.machine)).length;
   const noticed = events.filter(({ action }) => action !== "machine-stops" || stopping("ControlPlane") > 0);
   const clients = [...new Set(noticed.flatMap(({ action }) => actions[action].clients ?? []))];
-  // Where two share an address, one at a time may be away.
+  // If two load balancers share a virtual IP, the API tolerates the loss of one load balancer.
   const spare = steps.some(({ component }) => component.name === "VirtualAddress") ? 1 : 0;
   const moved = machines("balance-anew").length + stopping("LoadBalancer");
   const members = membersOf(slots);

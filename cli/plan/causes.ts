@@ -19,13 +19,13 @@ export function withCauses(steps: Step[]): Step[] {
     const { machine } = step;
     if (machine !== undefined) byMachine.set(machine, [...(byMachine.get(machine) ?? []), step]);
   }
-  const notes = steps.filter(({ kind, op }) => settings.includes(kind) && op === "replace");
+  const settingsResources = steps.filter(({ kind, op }) => settings.includes(kind) && op === "replace");
   const causeOf = (step: Step): Cause =>
     identityPosition(step) === undefined
       ? overall(compareTriggers(step))
       : machineCause(step, byMachine.get(step.machine ?? "") ?? []);
   return steps.map((step) =>
-    step.op === "replace" ? { ...step, cause: causeOf(step), settings: settingsCause(step, notes) } : step,
+    step.op === "replace" ? { ...step, cause: causeOf(step), settings: settingsCause(step, settingsResources) } : step,
   );
 }
 
@@ -33,10 +33,10 @@ export function withCauses(steps: Step[]): Step[] {
  * Whether the arguments or files of a remote step change. A rollout or a load balancer also has the ID of a `-settings`
  * resource as a trigger. Every replacement gives that resource a new ID, which counts only if the settings differ.
  */
-function settingsCause(step: Step, notes: Step[]): Comparison {
+function settingsCause(step: Step, settingsResources: Step[]): Comparison {
   const isRollout = ({ component }: Step) => component.name === "Rollout";
-  const own = notes.filter((note) => isRollout(note) === isRollout(step));
-  const newIdOnly = own.length > 0 && !own.some((note) => compareTriggers(note).includes("different"));
+  const own = settingsResources.filter((each) => isRollout(each) === isRollout(step));
+  const newIdOnly = own.length > 0 && !own.some((each) => compareTriggers(each).includes("different"));
   const parts = compareTriggers(step).filter((part, index) => {
     if (index === position.machine) return part === "different";
     const value = triggerOf(step.after, index);

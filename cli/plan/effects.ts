@@ -4,14 +4,13 @@ import type { Step } from "./step";
 import { type CatalogEntry, catalogEntries } from "./step-catalog";
 import { parseUrn } from "./urn";
 
-/** One thing that comes of a step. */
 interface Effect {
   action: ActionName;
-  /** The machines that it happens on; none where it is about the whole cluster. */
+  /** Empty if the action affects the whole cluster. */
   machines: string[];
 }
 
-/** What comes of a step; undefined where nobody knows. */
+/** The effects of a step. Returns undefined if they cannot be determined. */
 export function effectsOf(step: Step, slots: Slot[]): Effect[] | undefined {
   if (["same", "read", "refresh"].includes(step.op)) return [];
   const found = catalogEntries(step);
@@ -51,7 +50,7 @@ const runsScript = ({ done, again }: CatalogEntry) => done !== undefined || agai
 
 /**
  * An update keeps the triggers, and the provider reruns the script. Steps ignore changes to their script and its input,
- * so a change to either comes from another version of the components.
+ * so a change to either comes from a different version of the components.
  */
 function whenUpdated(entry: CatalogEntry, { diff }: Step): Outcome {
   if (entry.subject === "resource") return entry.updated;
@@ -70,20 +69,19 @@ function whenReplaced(entry: CatalogEntry, { cause }: Step): Outcome[] {
   return [subject === "generation" ? "unknown-generation" : again];
 }
 
-/** Something that is destroyed for good. */
+/** Something that the update destroys permanently. */
 export interface Loss {
-  /** What it is, e.g. `the machine`. */
+  /** The words that precede the name in the plan, such as `the machine`. */
   what: string;
-  /** Its name. */
   name: string;
 }
 
-/** What is destroyed for good with what a step of CLUSTER stands for. */
+/** What deleting or replacing the step destroys permanently. `cluster` is the name of the step's cluster. */
 export function lossesOf(step: Step, cluster: string): Loss[] {
   if (step.op !== "replace" && step.op !== "delete") return [];
   const found = catalogEntries(step);
-  const whole = ["Init", "EtcdCluster"].includes(step.component.name);
-  const name = step.machine ?? (whole ? cluster : parseUrn(step.urn).name);
+  const isClusterWide = ["Init", "EtcdCluster"].includes(step.component.name);
+  const name = step.machine ?? (isClusterWide ? cluster : parseUrn(step.urn).name);
   const certain = ({ subject }: CatalogEntry) =>
     step.op === "delete" || subject === "resource" || step.cause === "different";
   return (found ?? []).filter(certain).flatMap(({ lost }) => (lost === undefined ? [] : [{ what: lost, name }]));

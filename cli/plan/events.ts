@@ -4,15 +4,15 @@ import type { Slot } from "./slots";
 import type { Step } from "./step";
 import { changedFiles } from "./triggers";
 
-/** One thing that happens, on all the machines where it does. */
+/** One action and all the machines that it affects. Each event is one row of the plan. */
 export interface Event {
   action: ActionName;
   machines: string[];
-  /** The files that differ, where that is why. */
+  /** The changed input files. Only listed for actions that can restart an etcd member. */
   files: string[];
 }
 
-/** What happens in a cluster, in its order, and the steps of which that is not known. */
+/** The events of a cluster in execution order, and the steps whose effects are unknown. */
 export function eventsOf(steps: Step[], slots: Slot[]): { events: Event[]; unknown: Step[] } {
   const found = steps.map((step) => ({ step, happens: effectsOf(step, slots) }));
   const actionsBy = new Map(found.map(({ step, happens = [] }) => [step.urn, happens.map(({ action }) => action)]));
@@ -34,10 +34,13 @@ export function eventsOf(steps: Step[], slots: Slot[]): { events: Event[]; unkno
   return { events, unknown: found.flatMap(({ step, happens }) => (happens === undefined ? [step] : [])) };
 }
 
-/** What happens before each step, by URN: what it waits for, through steps at which nothing happens. */
+/**
+ * The actions that directly precede each step, by URN. A dependency without actions is replaced by the actions that
+ * precede it.
+ */
 function actionsBefore(steps: Step[], actionsBy: Map<string, ActionName[]>): Map<string, Set<ActionName>> {
   const before = new Map<string, Set<ActionName>>();
-  // The engine comes to a resource after all that this waits for. What is deleted goes last.
+  // One pass is enough, because Pulumi lists each resource after its dependencies. Deletions come last.
   for (const { urn, after } of steps)
     before.set(
       urn,
@@ -51,7 +54,7 @@ function actionsBefore(steps: Step[], actionsBy: Map<string, ActionName[]>): Map
   return before;
 }
 
-/** The same by what happens. */
+/** Converts the dependencies between steps into dependencies between actions. */
 function waitsOf(actionsBy: Map<string, ActionName[]>, before: Map<string, Set<ActionName>>): Waits<ActionName> {
   const waits: Waits<ActionName> = new Map();
   for (const [urn, names] of actionsBy)
@@ -65,12 +68,12 @@ function waitsOf(actionsBy: Map<string, ActionName[]>, before: Map<string, Set<A
   return waits;
 }
 
-/** What each thing waits for. */
+/** Maps each name to the names that must come before it. */
 export type Waits<Name> = Map<Name, Set<Name>>;
 
 /**
- * Those of the names that are in WAITS, each behind what it waits for; what is in no order so far is in that of NAMES.
- * Where two wait for each other, as turns of a roll-out do, that order decides, too.
+ * Sorts the names that are keys of `waits` topologically. The order of `names` breaks ties. It also breaks cycles,
+ * which the steps of a rollout can form.
  */
 export function inOrder<Name>(names: Name[], waits: Waits<Name>): Name[] {
   const left = names.filter((name) => waits.has(name));

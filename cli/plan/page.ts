@@ -2,16 +2,16 @@ import { actions } from "./actions";
 import type { ClusterPlan, Plan } from "./plan-of";
 import type { Voters } from "./voters";
 
-/** A part of a page, for whatever shows it: names are in backticks. */
+/** A part of the plan's text, independent of the output format. Names are in backticks. */
 export type Block = { heading: string } | { bold: string } | { text: string } | { rows: string[][] };
 
-/** A plan as a page: what is destroyed for good comes first. */
+/** Converts a plan to text blocks. Permanent losses come before the details, so that the reader cannot miss them. */
 export function pageOf({ clusters, others, leftOut, failed, ordered }: Plan): Block[] {
   const lost = clusters.flatMap((cluster) => cluster.lost.map(({ what, name }) => `${what} ${code(name)}`));
   const changes = clusters.length > 0 || Object.keys(others).length > 0;
   return [
-    ...(failed ? [{ bold: "The preview failed: this is no whole plan. Its own output says why." }] : []),
-    ...(lost.length > 0 ? [{ bold: `Destroyed for good: ${lost.sort().join(", ")}.` }] : []),
+    ...(failed ? [{ bold: "The preview failed, so this plan is incomplete. See Pulumi's output for the error." }] : []),
+    ...(lost.length > 0 ? [{ bold: `Permanently destroyed: ${lost.sort().join(", ")}.` }] : []),
     ...(changes || failed ? [] : [{ text: "Nothing changes." }]),
     ...clusters.flatMap((cluster) => clusterBlocks(cluster, failed)),
     ...otherBlocks(others),
@@ -20,8 +20,8 @@ export function pageOf({ clusters, others, leftOut, failed, ordered }: Plan): Bl
       ? [
           {
             text:
-              `The preview leaves out ${leftOut} resources that do not change, and with them who the voters of etcd ` +
-              "are: `pulumi preview --json --show-sames` has them.",
+              `The preview omits ${leftOut} unchanged resources, so the plan cannot count the etcd members. ` +
+              "Use `pulumi preview --json --show-sames` to include them.",
           },
         ]
       : []),
@@ -44,21 +44,21 @@ function clusterBlocks(cluster: ClusterPlan, failed: boolean): Block[] {
   const { name, kind, refused, version, configured, drained, events, unknown } = cluster;
   const lines = [
     ...(version ? [`Kubernetes: ${version.before} → ${version.after}.`] : []),
-    ...(configured.length > 0 ? [`Configured otherwise: ${configured.map(code).join(", ")}.`] : []),
+    ...(configured.length > 0 ? [`Changed settings: ${configured.map(code).join(", ")}.`] : []),
     ...apiLine(cluster),
-    ...(drained.length > 0 ? [`Drained: ${machinesText(drained)}.`] : []),
+    ...(drained.length > 0 ? [`Nodes to drain: ${machinesText(drained)}.`] : []),
   ];
   return [
     { heading: `${kinds[kind] ?? kind} ${code(name)}` },
-    ...refused.map((each) => ({ bold: `The run will stop: ${each}.` })),
+    ...refused.map((each) => ({ bold: `The update will fail: ${each}.` })),
     ...(unknown.length > 0
-      ? [{ bold: `This version of kubeadm-ha does not know what comes of ${unknown.map(code).join(", ")}.` }]
+      ? [{ bold: `This kubeadm-ha version cannot predict the effect of changing ${unknown.map(code).join(", ")}.` }]
       : []),
     ...events.flatMap(uncertainty),
     ...(lines.length > 0 ? [{ text: lines.join("\n") }] : []),
     ...(events.length > 0 ? [{ rows: rowsOf(events) }] : []),
     ...(events.length === 0 && unknown.length === 0 && !failed
-      ? [{ text: "Nothing is done on any machine: the stack only notes something for later." }]
+      ? [{ text: "Nothing runs on any machine. Only the Pulumi state is updated." }]
       : []),
   ];
 }
@@ -66,10 +66,14 @@ function clusterBlocks(cluster: ClusterPlan, failed: boolean): Block[] {
 function uncertainty({ action, machines }: ClusterPlan["events"][number]): Block[] {
   const reason = "is secret or is only known during the run";
   if (action === "unknown-generation")
-    return [{ bold: `Unknown whether the cluster is replaced: its generation ${reason}.` }];
+    return [{ bold: `The preview does not show whether the cluster is replaced, because its generation ${reason}.` }];
   if (action === "unknown-machine")
     return [
-      { bold: `Unknown whether these machines are replaced: ${machinesText(machines)}. Their identity ${reason}.` },
+      {
+        bold:
+          `The preview does not show whether these machines are replaced: ${machinesText(machines)}. ` +
+          `Their identity ${reason}.`,
+      },
     ];
   return [];
 }
@@ -77,11 +81,11 @@ function uncertainty({ action, machines }: ClusterPlan["events"][number]): Block
 function apiLine({ api }: ClusterPlan): string[] {
   if (api === undefined) return [];
   const states = {
-    stays: `The API stays up.${api.clients.length > 0 ? "" : " Clients notice nothing."}`,
-    comes: "The API comes to be.",
-    goes: "The API goes.",
-    interrupted: "The API is out of reach for a while.",
-    unknown: "Whether the API stays up is unknown.",
+    stays: `The API stays up.${api.clients.length > 0 ? "" : " Clients are not affected."}`,
+    comes: "The cluster and its API are created.",
+    goes: "The cluster and its API are destroyed.",
+    interrupted: "The API is temporarily unavailable.",
+    unknown: "The preview does not show whether the API stays up.",
   };
   return [[states[api.state], ...api.clients].join(" ")];
 }
@@ -89,30 +93,30 @@ function apiLine({ api }: ClusterPlan): string[] {
 function rowsOf(events: ClusterPlan["events"]): string[][] {
   const counted = events.some(({ etcd }) => etcd !== undefined);
   return [
-    ["", "what happens", "machines", ...(counted ? ["voters of etcd", "quorum", "may fail"] : [])],
+    ["", "action", "machines", ...(counted ? ["etcd voters", "quorum", "failures tolerated"] : [])],
     ...events.map(({ action, machines, files, etcd }, i) => [
       `${i + 1}`,
-      `${actions[action].says}${files.length > 0 ? `: ${files.map(code).join(", ")}` : ""}`,
+      `${actions[action].says}${files.length > 0 ? `. Changed files: ${files.map(code).join(", ")}` : ""}`,
       machinesText(machines),
       ...(etcd ? countsOf(etcd) : []),
     ]),
   ];
 }
 
-/** Nobody reads a thousand names; whoever wants them has the plan as JSON. */
+/** Shortens long lists. The JSON output has all names. */
 function machinesText(names: string[]): string {
   const shown = names.length > 20 ? names.slice(0, 18) : names;
   const more = names.length - shown.length;
   return `${shown.map(code).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
-/** Nothing where there is no etcd yet. */
+/** The cells are empty while etcd does not exist yet. */
 function countsOf({ voters, quorum, mayFail }: Voters): string[] {
   if (Math.max(...voters) === 0) return ["", "", ""];
   return [voters, quorum, mayFail].map((counts) => (new Set(counts).size === 1 ? `${counts[0]}` : counts.join(" → ")));
 }
 
-/** What is deleted or replaced by name, and of all else how much. */
+/** Lists deleted and replaced resources by name, and only counts the resources of other operations. */
 function otherBlocks(others: Plan["others"]): Block[] {
   const { delete: deleted = [], replace: replaced = [], ...rest } = others;
   const parts = [
@@ -122,5 +126,5 @@ function otherBlocks(others: Plan["others"]): Block[] {
   return parts.length > 0 ? [{ text: `Other resources: ${parts.map((part) => part.join(" ")).join("; ")}.` }] : [];
 }
 
-/** A name that somebody gave, so that nothing in it is markup. */
+/** Formats a user-supplied name as inline code, so that it cannot inject Markdown. */
 const code = (name: string) => `\`${name.replaceAll(/[`\s]+/g, " ")}\``;

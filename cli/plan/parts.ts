@@ -4,29 +4,34 @@ import type { Preview, Resource } from "./preview";
 import type { Step } from "./step";
 import { classOf, ownerOf, parentsIn, parseUrn, withCurrentTypes } from "./urn";
 
-/** What the steps of our components are made of; whatever else is in one was put there by the program. */
-const ours = /^(command|tls|aws):/;
+/** The providers that our components use. Any other child resource was added by the user's program. */
+const stepProviders = /^(command|tls|aws):/;
 
-/** Components of one machine each. */
-const ofOneMachine = ["Host", "Software", "EtcdSoftware", "ControlPlane", "Worker", "LoadBalancer", "AwsInstance"];
+/** Components that belong to a single machine. */
+const perMachineComponents = [
+  "Host",
+  "Software",
+  "EtcdSoftware",
+  "ControlPlane",
+  "Worker",
+  "LoadBalancer",
+  "AwsInstance",
+];
 
-/** What makes machines, for the cluster that they are in. */
-const ofMachines = ["AwsMachines", "LabMachines"];
+/** Components that create the machines of a cluster. */
+const machineProviders = ["AwsMachines", "LabMachines"];
 
-/** One of our components, and the outermost that it is in. */
+/** One of our components, with the URN of the outermost of our components that contains it. */
 export type Component = Resource & Pick<Step, "owner">;
 
-/** A preview by whose its resources are. */
 interface Parts {
-  /** The steps of our components. */
   steps: Step[];
-  /** Our components themselves. */
   components: Component[];
-  /** What is none of ours. */
+  /** Resources that do not belong to our components. */
   others: Resource[];
 }
 
-/** Sorts resources by whose they are. */
+/** Splits the resources of a preview into our components, their steps, and all other resources. */
 export function partsOf(read: Preview): Parts {
   const preview = withCurrentTypes(read);
   const parentOf = parentsIn(preview);
@@ -37,7 +42,7 @@ export function partsOf(read: Preview): Parts {
     if (classOf(resource.urn) === "StateRecord") continue;
     const owner = ownerOf(resource.urn, parentOf);
     if (owner !== undefined && classOf(resource.urn) !== undefined) parts.components.push({ ...resource, owner });
-    else if (owner !== undefined && ours.test(parseUrn(resource.urn).type))
+    else if (owner !== undefined && stepProviders.test(parseUrn(resource.urn).type))
       parts.steps.push(stepOf(resource, owner, parentOf(resource.urn), resources));
     else parts.others.push(resource);
   }
@@ -62,34 +67,34 @@ function stepOf(resource: Resource, owner: string, parent: string, resources: Ma
     type: type.split(":")[2],
     key: rest,
     kind: known?.kind,
-    machine: ofOneMachine.includes(component)
+    machine: perMachineComponents.includes(component)
       ? above.replace(`${parseUrn(owner).name}-`, "")
       : (known?.machine ?? container),
   };
 }
 
-/** Machines that were made for a cluster are told of with it: its steps wait for them. */
+/** Assigns each component that creates machines to the cluster whose steps depend on those machines. */
 function withMachines({ steps, components, others }: Parts): Parts {
   const owners = new Map(steps.map(({ urn, owner }) => [urn, owner]));
   const clusters = new Map<string, string>();
   for (const { owner, before, after } of steps)
     for (const urn of [before, after].flatMap((state) => state?.dependencies ?? [])) {
       const other = owners.get(urn);
-      if (other !== undefined && other !== owner && ofMachines.includes(classOf(other) ?? ""))
+      if (other !== undefined && other !== owner && machineProviders.includes(classOf(other) ?? ""))
         clusters.set(other, owner);
     }
-  // The streaming form has no dependencies; then they are the only cluster's, if there is one.
+  // A streaming preview has no dependencies. If there is only one cluster, all machines are assigned to it.
   const all = [...new Set(steps.map(({ owner }) => owner))];
-  const [only, ...more] = all.filter((owner) => !ofMachines.includes(classOf(owner) ?? ""));
+  const [only, ...more] = all.filter((owner) => !machineProviders.includes(classOf(owner) ?? ""));
   if (only !== undefined && more.length === 0) for (const owner of all) clusters.set(owner, only);
-  const settled = <T extends { owner: string }>(each: T) => ({
+  const reassign = <T extends { owner: string }>(each: T) => ({
     ...each,
     owner: clusters.get(each.owner) ?? each.owner,
   });
-  return { steps: steps.map(settled), components: components.map(settled), others };
+  return { steps: steps.map(reassign), components: components.map(reassign), others };
 }
 
-/** The inputs of a component as it is to be, or was where it goes. */
+/** The new inputs of a component, or its old inputs if the component is deleted. */
 export function inputsOf(component?: Component): Record<string, unknown> {
   return (component?.after ?? component?.before)?.inputs ?? {};
 }

@@ -12,43 +12,42 @@ import { classOf, parseUrn } from "./urn";
 import { differing } from "./values";
 import { membersOf, type Voters, votersAt } from "./voters";
 
-/** What a preview would do to a cluster, or to a part of one that stands alone. */
+/** The planned changes to a cluster, or to a standalone component such as an external etcd. */
 export interface ClusterPlan {
   name: string;
-  /** `KubeadmCluster`, `ExternalEtcd`, or what else of ours is outermost. */
+  /** The class of the outermost component, such as `KubeadmCluster` or `ExternalEtcd`. */
   kind: string;
-  /** What is destroyed for good. */
+  /** What the update destroys permanently. */
   lost: Loss[];
-  /** What its machines refuse, so that the run stops there. */
+  /** The reasons why a safety check on the machines will fail the update. */
   refused: string[];
-  /** What becomes of its API; absent where it has none. */
+  /** Only set for a `KubeadmCluster`. */
   api?: Api;
-  /** The machines whose pods move. */
+  /** The nodes that are drained. */
   drained: string[];
-  /** The version of Kubernetes, where it is to be another one. */
+  /** Only set if the Kubernetes version changes. */
   version?: { before: string; after: string };
-  /** What is configured otherwise than before: paths, and never what is there. */
+  /** The paths of the changed settings. Values are never included, because they may be secret. */
   configured: string[];
-  /** What happens, in its order, and etcd meanwhile, as far as the preview tells who its members are. */
+  /** The events in execution order. `etcd` is only set if the preview shows all etcd members. */
   events: (Event & { etcd?: Voters })[];
-  /** Resources that change, and of which this version does not know what that means. */
+  /** Changed resources whose effect this version cannot determine. */
   unknown: string[];
 }
 
-/** What a preview would do. */
+/** The planned changes of a whole preview. `kubeadm-ha plan --output json` prints this object. */
 export interface Plan {
   clusters: ClusterPlan[];
-  /** Everything else of the program that changes: types and names, by what is done. */
+  /** The type and name of every other changed resource, grouped by Pulumi operation. */
   others: Record<string, string[]>;
-  /** How many resources that do not change the preview leaves out; among them may be members of etcd. */
+  /** The number of unchanged resources that the preview omits. They may include etcd members. */
   leftOut: number;
-  /** Whether the preview failed, and may lack anything. */
+  /** Whether the preview failed. The plan may then be incomplete. */
   failed: boolean;
   /** Whether the order of events comes from the preview's dependencies. If not, it is only the usual order. */
   ordered: boolean;
 }
 
-/** The plan of a preview. */
 export function planOf(preview: Preview): Plan {
   const { steps, components, others } = partsOf(preview);
   const changed = [...components, ...steps].filter(({ op }) => op !== "same");
@@ -110,7 +109,7 @@ function hidesVoters(events: Event[], slots: Slot[]): boolean {
   );
 }
 
-/** What of the cluster's own configuration differs, and what of labels and taints of pools that were there and stay. */
+/** The paths of changed cluster inputs, and of changed labels and taints of pools that exist before and after. */
 function changedSettings(cluster: Component | undefined, components: Component[]): string[] {
   if (!cluster?.before || !cluster.after) return [];
   const roster = components.find(({ urn }) => classOf(urn) === "Roster");
@@ -124,7 +123,7 @@ function changedSettings(cluster: Component | undefined, components: Component[]
   return [...differing(cluster.before.inputs, cluster.after.inputs), ...pools];
 }
 
-/** As a Roster has it. */
+/** A worker pool in the inputs of the `Roster` component. */
 interface Pool {
   name: string;
   labels?: unknown;
@@ -134,8 +133,10 @@ interface Pool {
 const versionKey = "kubernetesVersion";
 
 /**
- * Its versions of Kubernetes, where they differ; no other value of an input is ever in a plan. To the state a cluster
- * has its new version as soon as a run has begun, and a machine once its roll-out is through.
+ * The old and new Kubernetes versions, if they differ. These are the only input values that a plan ever shows.
+ *
+ * The old version comes from the rollout steps if possible. The state records the cluster's new version as soon as an
+ * update starts, but records a machine's new version only when the rollout on that machine has finished.
  */
 function versionsOf(component: Component | undefined, steps: Step[]): ClusterPlan["version"] {
   const [configured, after] = [component?.before, component?.after].map(
@@ -146,36 +147,38 @@ function versionsOf(component: Component | undefined, steps: Step[]): ClusterPla
   return before && after && before !== after ? { before, after } : undefined;
 }
 
-/** What a roll-out is where Kubernetes gets another version by it. */
+/** The action that replaces a rollout action if the Kubernetes version changes. */
 const upgrades: Partial<Record<VersionStep, Partial<Record<ActionName, ActionName>>>> = {
   minor: { rollout: "upgrade", "rollout-pool": "upgrade-pool" },
   patch: { rollout: "patch", "rollout-pool": "patch-pool" },
 };
 
-/** An event as that: nearly every file differs then, and says nothing. */
+/** Turns a rollout event into an upgrade event. The file list is dropped, because an upgrade changes most files. */
 function upgraded(event: Event, version: ClusterPlan["version"]): Event {
   const action = version && upgrades[versionStep(version.before, version.after)]?.[event.action];
   return action === undefined ? event : { ...event, action, files: [] };
 }
 
-/** What a cluster refuses on its way from one version to another. */
+/** The version changes that a cluster rejects, and the reason for each. */
 const refusedSteps: Partial<Record<VersionStep, string>> = {
-  leap: "one minor version of Kubernetes comes after the other",
-  back: "an older version of Kubernetes is refused once a control plane works with the newer one",
+  leap: "Kubernetes can only be upgraded one minor version at a time",
+  back: "Kubernetes cannot be downgraded after a control-plane node has completed the upgrade to the newer version",
 };
 
-/** Mirrors `REMOVAL_VOTERS` and `upgrade_refuse` of the scripts. */
+/** Predicts the checks that the scripts enforce. Keep it consistent with `REMOVAL_VOTERS` and `upgrade_refuse`. */
 function refusals(events: Event[], etcd: Voters[], version: ClusterPlan["version"]): string[] {
-  const alone = events.filter(
+  const belowMinimum = events.filter(
     ({ action }, i) => actions[action].member === "leaves" && Math.min(...(etcd[i]?.voters ?? [2])) < 2,
   );
   return [
-    ...(alone.length > 0 ? ["etcd is never left with fewer than 2 voters, unless those that leave are dead"] : []),
+    ...(belowMinimum.length > 0
+      ? ["etcd must keep at least 2 voting members, unless the removed members have already failed"]
+      : []),
     ...[version && refusedSteps[versionStep(version.before, version.after)]].flatMap((each) => each ?? []),
   ];
 }
 
-/** `aws:s3/bucket:Bucket logs` */
+/** The type and name of a resource, such as `aws:s3/bucket:Bucket logs`. */
 function titleOf(urn: string): string {
   const { type, name } = parseUrn(urn);
   return `${type} ${name}`;

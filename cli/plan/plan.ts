@@ -11,18 +11,17 @@ const formats: Record<string, (plan: Plan) => string> = {
   json: (plan) => `${JSON.stringify(plan, null, 2)}\n`,
 };
 
-/** `kubeadm-ha plan` */
 export const plan: Command = {
-  summary: "say in plain words what a preview of Pulumi would do to clusters",
+  summary: "explain what a Pulumi preview would do to each cluster",
   usage: `usage: pulumi preview --json --show-sames | kubeadm-ha plan [--output FORMAT] [FILE]
 
-Reads a preview from FILE, or from standard input, and says what would happen to each cluster, in which order, what
-becomes of etcd's quorum and of the API meanwhile, and what is destroyed for good. Nothing secret is ever in it.
+Reads a Pulumi preview from FILE or from standard input. For each cluster, prints the actions in order, their effect on
+etcd quorum and API availability, and what is permanently destroyed. The plan never contains secrets.
 
-  -o, --output FORMAT   markdown, table or json; default: table on a terminal, else markdown
+  -o, --output FORMAT   markdown, table or json (default: table on a terminal, otherwise markdown)
 
-Without --show-sames a preview leaves out what does not change, and the plan how many voters etcd has.
-Exit status: 0; 2 where this is no preview.
+Without --show-sames, the preview omits unchanged resources, and the plan cannot count the etcd members.
+Exit status: 0 on success, 2 if the arguments are invalid or the input is not a Pulumi preview.
 `,
   async run(args) {
     const { values, positionals } = parseArgs({
@@ -32,8 +31,8 @@ Exit status: 0; 2 where this is no preview.
     });
     const { output = process.stdout.isTTY ? "table" : "markdown" } = values;
     if (!Object.hasOwn(formats, output))
-      throw new Error(`there is no format "${output}"; expected one of: ${Object.keys(formats).join(", ")}`);
-    if (positionals.length > 1) throw new Error(`${positionals.length} files are named; expected: one at most`);
+      throw new Error(`unknown output format "${output}"; expected one of: ${Object.keys(formats).join(", ")}`);
+    if (positionals.length > 1) throw new Error(`${positionals.length} files were given; expected: at most one`);
     const [file = "-"] = positionals;
     process.stdout.write(formats[output](planOf(await previewIn(file))));
     return 0;

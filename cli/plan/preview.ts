@@ -3,43 +3,42 @@ import { buffer } from "node:stream/consumers";
 import { z } from "zod";
 import { decoded } from "../../components/util/text";
 
-/** A resource as it is, or as it will be: what a plan goes by. */
+/** The state of a resource before or after the update, reduced to the fields that the plan needs. */
 export interface State {
-  /** The URN of what it is in; "" for the stack itself. */
+  /** The URN of the parent. Empty for the stack resource. */
   parent: string;
-  /** URNs of what it waits for. */
+  /** The URNs of the resources that this resource depends on. */
   dependencies: string[];
-  /** Its inputs; what is secret is `[secret]`. */
+  /** Secret values appear as `[secret]`. */
   inputs: Record<string, unknown>;
 }
 
-/** A resource, and what the engine would do with it. */
+/** A resource and the operation that Pulumi plans for it. */
 export interface Resource {
-  /** Its URN. */
   urn: string;
-  /** `create`, `update`, `replace`, `delete`, `same`, or whatever else the engine says. */
+  /** `create`, `update`, `replace`, `delete`, `same`, or any other Pulumi operation. */
   op: string;
-  /** Absent where it is created. */
+  /** Absent if the resource is created. */
   before?: State;
-  /** Absent where it is deleted. */
+  /** Absent if the resource is deleted. */
   after?: State;
   /** The input paths that the provider reports as changed. Empty if Pulumi did not ask the provider. */
   diff: string[];
 }
 
-/** What a preview says. */
+/** A parsed Pulumi preview. */
 export interface Preview {
-  /** In the order in which the engine came to them. */
+  /** In the order in which Pulumi processed them. */
   resources: Resource[];
-  /** How many it leaves out that do not change. */
+  /** The number of unchanged resources that the preview omits. */
   leftOut: number;
-  /** How many errors it ended with. */
+  /** The number of errors that the preview reported. */
   errors: number;
   /** Whether the preview records dependencies. An event log does not. */
   hasDependencies: boolean;
 }
 
-// What is empty in Go is null here, or absent.
+// Pulumi is written in Go, so an empty value can be null or absent in its JSON.
 const state = z.object({
   parent: z.string().nullish(),
   dependencies: z.array(z.string()).nullish(),
@@ -49,7 +48,7 @@ const diagnostic = z.object({ severity: z.string().nullish() });
 const detailedDiff = z.record(z.string(), z.unknown()).nullish();
 const counts = z.record(z.string(), z.number()).nullish();
 
-/** What `pulumi preview --json` prints. */
+/** The output of `pulumi preview --json`. */
 const digest = z.object({
   steps: z
     .array(
@@ -60,7 +59,7 @@ const digest = z.object({
   diagnostics: z.array(diagnostic).nullish(),
 });
 
-/** A line of what it prints where PULUMI_ENABLE_STREAMING_JSON_PREVIEW is set. */
+/** One line of that output if PULUMI_ENABLE_STREAMING_JSON_PREVIEW is set. This format is called an event log. */
 const event = z.object({
   sequence: z.number(),
   resourcePreEvent: z
@@ -72,13 +71,13 @@ const event = z.object({
   diagnosticEvent: diagnostic.nullish(),
 });
 
-/** The preview in a file, or for "-" from standard input. A redirection in PowerShell makes that UTF-16. */
+/** Reads a preview from a file, or from standard input for "-". Accepts UTF-16, which PowerShell's `>` writes. */
 export async function previewIn(file: string): Promise<Preview> {
   const content = file === "-" ? await buffer(process.stdin) : readFileSync(file);
   return readPreview(decoded(content) ?? content.toString("latin1"));
 }
 
-/** Reads a preview in either form. Throws where it is none. */
+/** Parses a preview, either one JSON document or an event log. Throws if the text is neither. */
 export function readPreview(text: string): Preview {
   const { data } = digest.safeParse(json(text));
   if (data?.changeSummary || data?.diagnostics)
@@ -94,8 +93,8 @@ export function readPreview(text: string): Preview {
   const { data: events } = z.array(event).min(1).safeParse(lines.map(json));
   if (events === undefined)
     throw new Error(
-      `this is no preview of Pulumi${lines.length === 0 ? ", but nothing at all" : ""}; expected: what ` +
-        "'pulumi preview --json --show-sames' prints, and nothing else",
+      `the input is ${lines.length === 0 ? "empty" : "not a Pulumi preview"}; expected: only the output of ` +
+        "'pulumi preview --json --show-sames'",
     );
   const steps = events.flatMap(({ resourcePreEvent }) => resourcePreEvent?.metadata ?? []);
   return {
@@ -116,26 +115,30 @@ function json(text: string): unknown {
   }
 }
 
-type Read = z.infer<typeof state> | null | undefined;
+type ParsedState = z.infer<typeof state> | null | undefined;
 
 type Operation = { op: string; urn: string; detailedDiff?: z.infer<typeof detailedDiff> };
 
-function resource({ op, urn, detailedDiff }: Operation, before: Read, after: Read): Resource {
-  const whole = (part: Read) =>
+function resource({ op, urn, detailedDiff }: Operation, before: ParsedState, after: ParsedState): Resource {
+  const withDefaults = (part: ParsedState) =>
     part ? { parent: part.parent ?? "", dependencies: part.dependencies ?? [], inputs: part.inputs ?? {} } : undefined;
-  return { urn, op, before: whole(before), after: whole(after), diff: Object.keys(detailedDiff ?? {}) };
+  return { urn, op, before: withDefaults(before), after: withDefaults(after), diff: Object.keys(detailedDiff ?? {}) };
 }
 
-function preview(steps: Resource[], summary: z.infer<typeof counts>, said: z.infer<typeof diagnostic>[] | null = []) {
+function preview(
+  steps: Resource[],
+  summary: z.infer<typeof counts>,
+  diagnostics: z.infer<typeof diagnostic>[] | null = [],
+) {
   const byUrn = new Map<string, Resource[]>();
-  // What a failed run has left of a step that is done goes without a word to its machine.
+  // Skip old copies of replaced steps that a failed update left in the state. Deleting them runs nothing on a machine.
   for (const step of steps.filter(({ op }) => op !== "delete-replaced"))
     byUrn.set(step.urn, [...(byUrn.get(step.urn) ?? []), step]);
-  const resources = [...byUrn.values()].map(together);
+  const resources = [...byUrn.values()].map(mergeOperations);
   return {
     resources,
     leftOut: Math.max(0, (summary?.same ?? 0) - resources.filter(({ op }) => op === "same").length),
-    errors: (said ?? []).filter(({ severity }) => severity === "error").length,
+    errors: (diagnostics ?? []).filter(({ severity }) => severity === "error").length,
   };
 }
 
@@ -143,7 +146,7 @@ function preview(steps: Resource[], summary: z.infer<typeof counts>, said: z.inf
  * Merges the operations on one resource. A replacement has up to three. With `--refresh`, the result of the refresh
  * comes first, as `refresh`, `update` or `delete`. That has already happened, so the last operation counts.
  */
-function together(all: Resource[]): Resource {
+function mergeOperations(all: Resource[]): Resource {
   const replacement = all.filter(({ op }) => op.includes("replace"));
   if (replacement.length === 0) {
     const last = all.filter(({ op }) => op !== "refresh").pop();

@@ -1,18 +1,17 @@
 import type { ResourceKind } from "../../components/remote/step-kinds";
 import type { Step } from "./step";
 
-/** The place of a machine in a cluster, or in front of it. */
+/** One role of a machine: node, etcd member or load balancer. A machine that changes its role has two slots. */
 export interface Slot {
   machine: string;
-  /** As what it is there. */
   role: "ControlPlane" | "EtcdCluster" | "Worker" | "LoadBalancer";
-  /** Whether it has one before the run. */
+  /** Whether the machine has this role before the update. */
   before: boolean;
-  /** Whether it has one after it. */
+  /** Whether the machine has this role after the update. */
   after: boolean;
-  /** Whether it joins in this run. */
+  /** Whether the machine joins during this update, as a new machine or as a replacement. */
   joins: boolean;
-  /** Whether the preview hides if the machine is replaced. */
+  /** True if the preview does not show whether the machine is replaced. */
   uncertain: boolean;
 }
 

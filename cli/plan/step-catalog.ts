@@ -5,33 +5,31 @@ import type { Step } from "./step";
 import { position, triggerOf } from "./triggers";
 import { compare, isHidden } from "./values";
 
-/** What comes of a step, by what the engine does with it; nothing of what is left out. */
+/** The actions of a step, for each Pulumi operation. An omitted field without a default means no action. */
 export interface CatalogEntry {
-  /** When it is done. */
+  /** The action when the step is created. */
   done?: ActionName | Choice;
   /**
    * What a replacement depends on: the `machine` or the `generation` in the step's triggers. If the preview does not
-   * show whether that changes, the event is unknown. `resource` is for a key, a machine or a cloud resource, which
-   * every replacement creates again.
-   * @default any trigger
+   * show whether that value changes, the event is unknown. `resource` is for a key, a machine or a cloud resource,
+   * which every replacement creates again. If omitted, a change to any trigger counts.
    */
   subject?: "machine" | "generation" | "resource";
-  /** For a `resource`: when it is updated in place. An updated step only reruns its script. */
+  /** The action when a `resource` is updated in place. An updated step only reruns its script. */
   updated?: ActionName | Choice;
-  /**
-   * When it is replaced because its subject changes.
-   * @default done
-   */
+  /** The action when the step is replaced because its subject changes. Defaults to `done`. */
   again?: ActionName | Choice;
-  /** When it is replaced, for any cause. Takes precedence over `again`. */
+  /** The action when the step is replaced for any cause. Takes precedence over `again`. */
   replaced?: Choice;
-  /** When another machine takes the place: what the former one does first. */
+  /** The action on the old machine, before a new machine replaces it. */
   left?: ActionName;
-  /** When its machine or the whole cluster goes. */
+  /** The action when the step is deleted, because its machine or the whole cluster is removed. */
   gone?: ActionName | Choice;
-  /** What is permanently lost when it is deleted, or replaced because its subject changes. */
+  /** What is permanently lost when the step is deleted, or replaced because its subject changes. */
   lost?: string;
-  /** Set where one step has all of those leave that have no place any more: in which component they had one. */
+  /**
+   * Set for a step that removes all machines that are no longer configured. The value is the role of those machines.
+   */
   leavers?: Slot["role"];
 }
 
@@ -59,7 +57,7 @@ const authority: CatalogEntry = { ...resource, done: "authorities", lost: "the C
 const balancerHook: CatalogEntry = { subject: "machine", left: "end-balancer", gone: endedBalancer };
 const join = (done: ActionName): CatalogEntry => ({ subject: "machine", done });
 const leave = (left: ActionName): CatalogEntry => ({ subject: "machine", left, gone: "reset" });
-const init = (done: ActionName): CatalogEntry => ({ subject: "generation", done, lost: "all that is in" });
+const init = (done: ActionName): CatalogEntry => ({ subject: "generation", done, lost: "all data in" });
 
 /** The effects of each kind of step. */
 const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
@@ -122,17 +120,20 @@ const resources: Partial<Record<string, Partial<Record<string, CatalogEntry>>>> 
   AwsSecurity: { "*": infrastructure },
   AwsProfiles: { "*": infrastructure },
   AwsBastion: { "*": infrastructure },
-  AwsBalancer: { LoadBalancer: { ...infrastructure, lost: "the address of the API:" }, "*": infrastructure },
+  AwsBalancer: {
+    LoadBalancer: { ...infrastructure, lost: "the API address of the load balancer" },
+    "*": infrastructure,
+  },
   AwsInstance: {
     Instance: machine,
-    Volume: { ...resource, lost: "the volume for etcd of" },
-    NetworkInterface: { ...resource, lost: "the address of" },
+    Volume: { ...resource, lost: "the etcd volume of" },
+    NetworkInterface: { ...resource, lost: "the IP address of" },
     "*": nothing,
   },
   LabMachines: { "Command network": infrastructure, Command: machine, "*": nothing },
   Pki: {
     SelfSignedCert: authority,
-    "PrivateKey service-account-key": { ...authority, lost: "the key of service accounts" },
+    "PrivateKey service-account-key": { ...authority, lost: "the service account key" },
     "*": certificate,
   },
   EtcdCertificates: { SelfSignedCert: authority, "*": certificate },
@@ -148,7 +149,7 @@ export function catalogEntries({ kind, component, type, key }: Step): CatalogEnt
   return found && [found].flat();
 }
 
-/** EC2 stops an instance for another type, and changes tags while it runs. */
+/** EC2 stops an instance to change its type. Tags change while the instance keeps running. */
 function machineUpdated({ before, after, diff }: Step): ActionName | "unknown" {
   const type = compare(before?.inputs.instanceType, after?.inputs.instanceType);
   if (type === "different") return "machine-stops";
@@ -173,7 +174,7 @@ function kindOf(step: Step, side: "before" | "after"): unknown {
   return isHidden(kind) ? undefined : kind;
 }
 
-/** The hook is also deleted when a virtual address is added or removed. The load balancer keeps running then. */
+/** The hook is also deleted when a virtual IP is added or removed. The load balancer keeps running then. */
 function endedBalancer(_step: Step, slot?: Slot): ActionName | undefined {
   return slot === undefined || slot.after ? undefined : "end-balancer";
 }

@@ -13,19 +13,19 @@ export type Cause = Comparison | "unrecorded";
 
 type Inputs = Record<string, unknown>;
 
-/** A resource below one of our components: what it is a step of, and of which machine. */
+/** A child resource of one of our components, with its kind and its machine. */
 export interface Step extends Resource {
-  /** The URN of the outermost of our components that it is in: a cluster, say. */
+  /** The URN of the outermost of our components that contains the step, such as a cluster. */
   owner: string;
-  /** The one that it is in itself: its class and its inputs. */
+  /** The class and the inputs of the step's direct parent. */
   component: { name: string; before?: Inputs; after?: Inputs };
   /** The last part of its type, such as `Command` or `PrivateKey`. */
   type: string;
-  /** What follows the component's name in its own name. */
+  /** The step's name without the prefix that is the parent's name. */
   key: string;
   /** Undefined for a key, a certificate, a machine, a cloud resource, or a step of a different version. */
   kind?: ResourceKind;
-  /** The machine that it concerns. */
+  /** Undefined if the step does not belong to one specific machine. */
   machine?: string;
   /** For a replaced step: whether its subject changes. */
   cause?: Cause;

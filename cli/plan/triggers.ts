@@ -34,7 +34,7 @@ export function compareTriggers(step: Resource): Comparison[] {
   return Array.from({ length: count }, (_, index) => compareTrigger(step, index));
 }
 
-/** The version of Kubernetes that a roll-out brought a machine to. */
+/** The Kubernetes version that a rollout step installs on its machine, read from the step's triggers. */
 export function versionOf(state?: State): string | undefined {
   return versionIn(`${listOf(state).find((each) => `${each}`.startsWith("Kubernetes "))}`);
 }

@@ -1,18 +1,16 @@
 import type { Preview, State } from "./preview";
 
-/** What a URN tells of a resource. */
 interface Urn {
-  /** What is before the types: stack and project. */
+  /** The part before the types, which names the stack and the project. */
   stack: string;
-  /** The types of what it is in, outermost first. */
+  /** The types of the resource's ancestors, outermost first. */
   within: string[];
-  /** Its type, e.g. `command:remote:Command`. */
+  /** The resource's own type, such as `command:remote:Command`. */
   type: string;
-  /** Its name. */
   name: string;
 }
 
-/** The name of a component that a preview leaves out, where nothing tells it. */
+/** The placeholder name of a component that the preview omits and whose name cannot be inferred. */
 const unnamed = "?";
 
 /** Reads `urn:pulumi:<stack>::<project>::<type>$<type>::<name>`. */
@@ -45,8 +43,10 @@ export function withCurrentTypes(preview: Preview): Preview {
 }
 
 /**
- * What each resource is in, by URN; "" for the stack. Of a component that the preview leaves out the URN has the types
- * of what it is in, and its name begins with the name of that.
+ * Returns a function that maps a URN to the URN of its parent, or to "" for the stack.
+ *
+ * If the preview omits a component, its parent is inferred: the component's URN contains the types of its ancestors,
+ * and its name starts with the name of its parent.
  */
 export function parentsIn({ resources }: Preview): (urn: string) => string {
   const known = new Map(resources.map(({ urn, before, after }) => [urn, (after ?? before)?.parent ?? ""]));
@@ -62,12 +62,12 @@ export function parentsIn({ resources }: Preview): (urn: string) => string {
     const { stack, within, name } = parseUrn(urn);
     if (within.length === 0) return "";
     const types = within.join("$");
-    const fitting = (byTypes.get(types) ?? []).filter((other) => `${name}-`.startsWith(`${parseUrn(other).name}-`));
-    return fitting.length === 1 ? fitting[0] : [stack, types, unnamed].join("::");
+    const candidates = (byTypes.get(types) ?? []).filter((other) => `${name}-`.startsWith(`${parseUrn(other).name}-`));
+    return candidates.length === 1 ? candidates[0] : [stack, types, unnamed].join("::");
   };
 }
 
-/** The outermost of our components that a resource is in, or that it is itself; undefined for what is none of ours. */
+/** The outermost of our components among a resource and its ancestors. Undefined if there is no such component. */
 export function ownerOf(urn: string, parentOf: (urn: string) => string): string | undefined {
   let owner: string | undefined;
   for (let at = urn; at !== ""; at = parentOf(at)) if (classOf(at) !== undefined) owner = at;

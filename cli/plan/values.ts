@@ -48,7 +48,7 @@ export function overall(parts: Comparison[]): Comparison {
   return parts.includes("unknown") ? "unknown" : "same";
 }
 
-/** The paths at which two values differ, down to what is no object; a list is one value unless it has objects. */
+/** The paths of the leaf values that differ. An array counts as one value unless it contains objects. */
 export function differing(before: unknown, after: unknown, path = ""): string[] {
   if (isDeepStrictEqual(before, after)) return [];
   if (!isTree(before) && !isTree(after)) return [path];

@@ -3,13 +3,13 @@ import { actions } from "./actions";
 import type { Event } from "./events";
 import type { Slot } from "./slots";
 
-/** etcd while something happens: at the beginning, and after each machine. */
+/** The etcd member counts during one event: at its start, and after each change. */
 export interface Voters {
-  /** How many there are. */
+  /** The number of voting members. */
   voters: number[];
-  /** How many of them have to agree. */
+  /** The number of members that form a quorum. */
   quorum: number[];
-  /** How many more may fail; one that restarts counts as failed meanwhile. Never negative. */
+  /** How many more member failures etcd tolerates. A restarting member counts as failed. Never negative. */
   mayFail: number[];
 }
 
@@ -23,18 +23,18 @@ export function membersOf(slots: Slot[]): Slot[] {
 export function stoppedBy({ action, machines }: Event, members: Slot[]): number {
   if (actions[action].member !== "restarts") return 0;
   const count = members.filter(({ machine }) => machines.includes(machine)).length;
-  // Nothing makes EC2 stop instances one at a time.
+  // Instance type changes are not serialized, so EC2 may stop all affected instances at once.
   return action === "machine-stops" ? count : Math.min(1, count);
 }
 
-/** The voters of etcd at each event: those before the run, and what each event makes of them. */
+/** Computes the etcd member counts at each event, starting from the members that exist before the update. */
 export function votersAt(events: Event[], slots: Slot[]): Voters[] {
   const members = membersOf(slots);
   const leaving = new Set(
     events.flatMap(({ action, machines }) => (actions[action].member === "leaves" ? machines : [])),
   );
-  // Who is to go, or to join again, without a leave has left in a run that failed.
-  const there = new Set(
+  // If a machine is removed or joins again but has no removal event, it already left etcd in an earlier, failed update.
+  const current = new Set(
     members
       .filter(({ machine, before, after, joins }) => before && (leaving.has(machine) || (after && !joins)))
       .map(({ machine }) => machine),
@@ -43,18 +43,18 @@ export function votersAt(events: Event[], slots: Slot[]): Voters[] {
     const { action, machines } = event;
     const { member, begins } = actions[action];
     const own = machines.filter((machine) => members.some((slot) => slot.machine === machine));
-    const counts = [there.size];
+    const counts = [current.size];
     if (begins !== undefined && begins === members[0]?.role) {
-      there.clear();
-      // Whoever it is joins by the same code as the others.
-      there.add(first);
-      counts.push(there.size);
+      current.clear();
+      // The first member also runs a join step, like every other member. A placeholder counts for it until then.
+      current.add(firstMember);
+      counts.push(current.size);
     }
     for (const machine of member === "joins" || member === "leaves" ? own : []) {
-      there.delete(first);
-      if (member === "joins") there.add(machine);
-      else there.delete(machine);
-      counts.push(there.size);
+      current.delete(firstMember);
+      if (member === "joins") current.add(machine);
+      else current.delete(machine);
+      counts.push(current.size);
     }
     const voters = counts.filter((count, i) => count !== counts[i - 1]);
     const quorum = voters.map(quorumOf);
@@ -65,4 +65,4 @@ export function votersAt(events: Event[], slots: Slot[]): Voters[] {
   });
 }
 
-const first = "the first";
+const firstMember = "the first";

@@ -3,23 +3,23 @@ import { marks, styleOf } from "./marks";
 import { type Box, pageOf, type Row } from "./rows";
 import { type Area, type Shape, svg } from "./svg";
 
-// All in pixels. Fonts differ from system to system: letters are taken for as wide as in the widest of them.
+// All sizes are in pixels. Fonts differ between systems, so the character widths assume the widest font.
 const letter = { name: 8.2, note: 7.3 };
 const line = 18;
 const gap = 16;
 const margin = 24;
-/** What stands left of the rows. */
+/** The width of the label column, left of the rows. */
 const labels = 150;
-/** Between two rows, for the wires. */
+/** The space between two rows, for the connecting lines. */
 const between = 46;
-/** Of the longest row: a wider picture is made smaller where it is shown, and its letters with it. */
+/** The maximum width of a row. Viewers scale a wider picture down, which makes its text too small. */
 const widest = 920;
 const narrowest = 112;
 
-/** A cluster as SVG. */
+/** Draws a cluster as SVG. */
 export function drawing(cluster: DrawnCluster): string {
   const { title, rows } = pageOf(cluster);
-  // Machines of the control plane and of etcd stand below each other.
+  // Control-plane nodes and etcd machines get the same box width, so that their columns line up.
   const machines = rows.slice(2).flatMap(({ boxes }) => boxes);
   const most = Math.max(...rows.slice(2).map(({ boxes }) => boxes.length));
   const widths = rows.map(({ boxes }, i) => (i < 2 ? boxWidth(boxes, boxes.length) : boxWidth(machines, most)));
@@ -44,7 +44,7 @@ export function drawing(cluster: DrawnCluster): string {
     width: Math.round(Math.max(inner + labels, title.length * 10) + 2 * margin),
     height: y - between + margin + (used.length > 0 ? 26 : 0),
   };
-  return svg({ title, description: inWords(rows), size, shapes: [...shapes, ...legend] });
+  return svg({ title, description: describe(rows), size, shapes: [...shapes, ...legend] });
 }
 
 type Point = [x: number, y: number];
@@ -52,12 +52,12 @@ type Point = [x: number, y: number];
 const topOf = ({ x, y, width }: Area): Point => [x + width / 2, y];
 const middleOf = ({ x, y, width, height }: Area): Point => [x + width / 2, y + height / 2];
 
-/** The width in which the texts of these boxes fit, as far as there is room for so many of them. */
-function boxWidth(boxes: Box[], most: number): number {
+/** The box width that fits the texts of these boxes, limited so that `count` boxes fit in a row. */
+function boxWidth(boxes: Box[], count: number): number {
   const needed = boxes.map(({ name, note = "", badge = "" }) =>
     Math.max(name.length * letter.name, note.length * letter.note, badge.length * letter.note),
   );
-  return Math.round(Math.min(Math.max(narrowest, ...needed.map((each) => each + 20)), widest / most - gap));
+  return Math.round(Math.min(Math.max(narrowest, ...needed.map((each) => each + 20)), widest / count - gap));
 }
 
 function areasOf({ boxes }: Row, width: number, y: number, centre: number): Area[] {
@@ -66,7 +66,7 @@ function areasOf({ boxes }: Row, width: number, y: number, centre: number): Area
   return boxes.map((_, i) => ({ x: Math.round(left + i * (width + gap)), y, width, height: 16 + line * lines }));
 }
 
-/** From every box above to every box below, by one line for all. */
+/** Connects the boxes above to the boxes below through one shared horizontal line. */
 function wires(above: Point[], below: Point[]): Shape[] {
   if (above.length === 0) return [];
   const bus = below[0][1] - between / 2 - 4;
@@ -104,7 +104,7 @@ function wires(above: Point[], below: Point[]): Shape[] {
 function labelShapes(label: string[], middle: number): Shape[] {
   const first = middle - ((label.length - 1) * line) / 2 + 5;
   return label.map((text, i) => ({
-    text: fitting(text, labels, letter.note),
+    text: truncate(text, labels, letter.note),
     x: margin,
     y: first + i * line,
     as: i === 0 ? "name start" : "soft start",
@@ -126,7 +126,7 @@ function boxShapes(box: Box, area: Area): Shape[] {
   return [
     { area, as: box.mark ? styleOf(box.mark) : "box" },
     ...texts.map(({ text, as }, i) => ({
-      text: fitting(text, area.width - 12, as === "name" ? letter.name : letter.note),
+      text: truncate(text, area.width - 12, as === "name" ? letter.name : letter.note),
       x,
       y: first + i * line,
       as,
@@ -134,9 +134,9 @@ function boxShapes(box: Box, area: Area): Shape[] {
   ];
 }
 
-function fitting(text: string, width: number, each: number): string {
-  const room = Math.floor(width / each);
-  return text.length <= room ? text : `${text.slice(0, room - 1)}…`;
+function truncate(text: string, width: number, letterWidth: number): string {
+  const maxLength = Math.floor(width / letterWidth);
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
 function legendShapes(used: Mark[], y: number): Shape[] {
@@ -152,8 +152,8 @@ function legendShapes(used: Mark[], y: number): Shape[] {
   });
 }
 
-/** The same for who does not see it. */
-function inWords(rows: Row[]): string {
+/** A text description of the picture, for screen readers. */
+function describe(rows: Row[]): string {
   const words = (box: Box) => textsOf(box).map(({ text }) => text);
   return rows
     .map(({ label, boxes }) => `${label.join(", ")}: ${boxes.map((box) => words(box).join(" ")).join(", ")}.`)

@@ -5,33 +5,33 @@ import type { Preview } from "../plan/preview";
 import { type Slot, slotsOf } from "../plan/slots";
 import { classOf, parseUrn } from "../plan/urn";
 
-/** What becomes of something; nothing where it stays as it is. */
+/** How a machine or load balancer changes. An unchanged item has no mark. */
 export type Mark = "new" | "gone" | "replaced" | "changed" | "unknown";
 
-/** A machine, or a load balancer that is none of ours. */
+/** A machine, or a load balancer or etcd cluster whose machines this stack does not manage. */
 export interface Drawn {
   name: string;
-  /** The zone that it is in, or for whom it is there. */
+  /** The zone of a machine, or the scheme of an AWS load balancer. */
   zone?: string;
   mark?: Mark;
 }
 
-/** What a picture has of a cluster. */
+/** The facts about a cluster that the picture shows. */
 export interface DrawnCluster {
   name: string;
-  /** Its version of Kubernetes. */
+  /** The Kubernetes version. */
   version?: string;
-  /** What clients reach the API by. */
+  /** The load balancers through which clients reach the API. */
   front: { what: string; address?: string; members: Drawn[] };
   controlPlanes: Drawn[];
-  /** The machines of an external etcd, or one that is none of ours; none where it is on the control planes. */
+  /** The machines of an external etcd, or one placeholder for a user-managed etcd. Empty for stacked etcd. */
   etcd: Drawn[];
-  /** How many voters etcd has, before and after; the same where nothing changes. */
+  /** The number of voting etcd members before and after the update. */
   voters: [number, number];
   pools: { name: string; machines: Drawn[] }[];
 }
 
-/** The clusters of a preview, or of a state, which is a preview of no change. */
+/** The clusters in a preview. A stack's state is treated as a preview without changes. */
 export function clustersOf(preview: Preview): DrawnCluster[] {
   const { steps, components } = partsOf(preview);
   return components
@@ -52,15 +52,15 @@ function drawnCluster(cluster: Component, parts: Component[], slots: Slot[], eve
       return ["Host", "AwsInstance"].includes(classOf(part.urn) ?? "") && zone ? [[`${machine}`, `${zone}`]] : [];
     }),
   );
-  const seated = (role: Slot["role"]): Drawn[] =>
+  const withRole = (role: Slot["role"]): Drawn[] =>
     slots
       .filter((slot) => slot.role === role)
       .map((slot) => ({ name: slot.machine, zone: zones.get(slot.machine), mark: markOf(slot, events) }))
       .sort(byName);
-  const etcd = etcdEndpoints === undefined ? seated("EtcdCluster") : [yourOwn];
+  const etcd = etcdEndpoints === undefined ? withRole("EtcdCluster") : [userManaged];
   const members = slots.filter(({ role }) => role === (etcd.length > 0 ? "EtcdCluster" : "ControlPlane"));
   const voters = Array.isArray(etcdEndpoints) ? etcdEndpoints.map(() => ({ before: true, after: true })) : members;
-  const workers = seated("Worker");
+  const workers = withRole("Worker");
   const poolOf = (machine: string) =>
     parts.find((part) => classOf(part.urn) === "Worker" && inputsOf(part).machine === machine);
   const pools = new Map<string, Drawn[]>();
@@ -72,17 +72,16 @@ function drawnCluster(cluster: Component, parts: Component[], slots: Slot[], eve
     name,
     ...(kubernetesVersion === undefined ? {} : { version: `${kubernetesVersion}` }),
     front: frontOf(cluster, parts, slots, events),
-    controlPlanes: seated("ControlPlane"),
+    controlPlanes: withRole("ControlPlane"),
     etcd,
     voters: [voters.filter(({ before }) => before).length, voters.filter(({ after }) => after).length],
     pools: [...pools].map(([pool, machines]) => ({ name: pool, machines })).sort(byName),
   };
 }
 
-/** A state has resources as they were done, in another order each time. */
+/** The state lists resources in the order of completion, which varies. Sorting keeps the picture stable. */
 const byName = (a: { name: string }, b: { name: string }) => a.name.localeCompare(b.name, "en", { numeric: true });
 
-/** What becomes of a machine that has a place before or after. */
 function markOf({ machine, before, after, joins, uncertain }: Slot, events: Event[]): Mark | undefined {
   if (!before) return "new";
   if (!after) return "gone";
@@ -95,12 +94,12 @@ function markOf({ machine, before, after, joins, uncertain }: Slot, events: Even
   return restarts ? "changed" : undefined;
 }
 
-/** What stands for what somebody else sees to. */
-const yourOwn: Drawn = { name: "your own" };
+/** The placeholder for a load balancer or etcd cluster that the user manages. */
+const userManaged: Drawn = { name: "user-managed" };
 
 const kinds: Record<string, string> = { haproxy: "HAProxy", nginx: "NGINX" };
 
-/** The cluster's own load balancers, the cloud's, or somebody else's. */
+/** The load balancers of the API: managed by the cluster, an AWS NLB, or managed by the user. */
 function frontOf(cluster: Component, parts: Component[], slots: Slot[], events: Event[]): DrawnCluster["front"] {
   const { endpointName, controlPlaneEndpoint } = inputsOf(cluster);
   const own = parts.filter(({ urn }) => classOf(urn) === "LoadBalancer");
@@ -123,11 +122,11 @@ function frontOf(cluster: Component, parts: Component[], slots: Slot[], events: 
         })
         .sort(byName),
     };
-  const theirs = aws ? { name: "AWS NLB", zone: `${inputsOf(aws).scheme}`, mark: opMark(aws) } : yourOwn;
-  return { ...front, members: [theirs] };
+  const external = aws ? { name: "AWS NLB", zone: `${inputsOf(aws).scheme}`, mark: opMark(aws) } : userManaged;
+  return { ...front, members: [external] };
 }
 
-/** Whether an address is one: secrets are no text, or stand there as a word, and what is not known yet as a UUID. */
+/** Whether the preview shows the real value. A secret is an object or `[secret]`, and an unknown value is a UUID. */
 function isInPreview(value: unknown): value is string {
   return typeof value === "string" && !/^(\[secret\]|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$/.test(value);
 }

@@ -1,11 +1,11 @@
 import type { Mark } from "./drawn";
 
-/** How each mark is said without its colour: by a sign and a word on a box, and by the legend. */
+/** The sign, badge word and legend text of each mark, so that the picture does not depend on colour. */
 export const marks: Record<Mark, { sign: string; word: string; legend: string }> = {
   new: { sign: "+", word: "new", legend: "new" },
-  gone: { sign: "−", word: "leaves", legend: "leaves" },
-  replaced: { sign: "±", word: "replaced", legend: "another machine takes the place" },
-  changed: { sign: "~", word: "changes", legend: "changes in place" },
+  gone: { sign: "−", word: "removed", legend: "removed" },
+  replaced: { sign: "±", word: "replaced", legend: "replaced by a new machine" },
+  changed: { sign: "~", word: "updated", legend: "updated in place" },
   unknown: { sign: "?", word: "unknown", legend: "may be replaced" },
 };
 

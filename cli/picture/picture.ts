@@ -7,18 +7,18 @@ import { clustersOf } from "./drawn";
 import { readState } from "./state";
 
 export const picture: Command = {
-  summary: "draws a cluster as SVG: as it is, or what a preview would do to it",
+  summary: "draw a cluster, or the changes in a preview, as SVG",
   usage: `usage: kubeadm-ha picture [--stack STACK] [--cluster NAME] >cluster.svg
        pulumi preview --json --show-sames | kubeadm-ha picture [--cluster NAME] - >change.svg
 
-Draws a cluster's machines, by what they are and in which zone, who talks to whom, and the voters of etcd. Of a preview,
-which is read from a file or, for "-", from standard input, it also has what joins, leaves, is replaced and changes. It
-asks no machine, and nothing secret is in it.
+Draws a cluster's machines with their roles and zones, the connections between them, and the number of etcd voters.
+If you pass a preview file, or "-" for standard input, the picture also marks added, removed, replaced and updated
+machines. The command does not connect to any machine, and the picture contains no secrets.
 
-  --stack STACK    default: the one that is selected in this directory
-  --cluster NAME   which one, where there are several
+  --stack STACK    the stack (default: the stack selected in this directory)
+  --cluster NAME   the cluster to draw, if there are several
 
-Exit status: 0; 2 where there is nothing to draw.
+Exit status: 0 on success, 2 on an error, such as when there is no cluster to draw.
 `,
   async run(args) {
     const { values, positionals } = parseArgs({
@@ -27,11 +27,11 @@ Exit status: 0; 2 where there is nothing to draw.
       options: clusterOptions,
     });
     const { stack, cluster } = values;
-    if (positionals.length > 1) throw new Error(`${positionals.length} files are named; expected: one at most`);
+    if (positionals.length > 1) throw new Error(`${positionals.length} files were given; expected: at most one`);
     const [file] = positionals;
     if (file !== undefined && stack !== undefined)
-      throw new Error("--stack is for a stack as it is; a preview is of one already");
-    const shown = file === undefined ? readState(await stateOf(stack)) : whole(await previewIn(file));
+      throw new Error("--stack cannot be used with a preview, because the preview already belongs to a stack");
+    const shown = file === undefined ? readState(await stateOf(stack)) : requireComplete(await previewIn(file));
     const clusters = clustersOf(shown);
     if (clusters.length === 0) throw new Error("there is no KubeadmCluster to draw");
     process.stdout.write(drawing(chooseCluster(clusters, cluster)));
@@ -39,11 +39,11 @@ Exit status: 0; 2 where there is nothing to draw.
   },
 };
 
-/** A picture without the machines that do not change would be a wrong one. */
-function whole(preview: Preview): Preview {
+/** Rejects a preview that omits unchanged resources, because the picture would lack the unchanged machines. */
+function requireComplete(preview: Preview): Preview {
   if (preview.leftOut === 0) return preview;
   throw new Error(
-    `the preview leaves out ${preview.leftOut} resources that do not change, and they belong to the picture; ` +
-      "expected: what 'pulumi preview --json --show-sames' prints",
+    `the preview omits ${preview.leftOut} unchanged resources, which the picture needs; ` +
+      "expected: the output of 'pulumi preview --json --show-sames'",
   );
 }

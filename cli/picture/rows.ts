@@ -2,42 +2,40 @@ import { quorumOf } from "../../components/util/quorum";
 import type { Drawn, DrawnCluster, Mark } from "./drawn";
 import { marks } from "./marks";
 
-/** A box, and what it says. */
 export interface Box {
   name: string;
-  /** Below its name. */
+  /** A second line, below the name. */
   note?: string;
   mark?: Mark;
-  /** What its mark means, in a word. */
+  /** A short text that explains the mark, such as `+ new`. */
   badge?: string;
 }
 
-/** Boxes beside each other. */
 export interface Row {
   boxes: Box[];
-  /** What they are, and below that more of it. */
+  /** The lines left of the row: a heading, then details. */
   label: string[];
-  /** Whether they are members of etcd, which talk to each other. */
+  /** Whether the boxes are etcd members. A line connects them to each other. */
   peers?: boolean;
 }
 
-/** What a picture says of a cluster, from top to bottom. */
+/** The content of a picture, with its rows from top to bottom. */
 export interface Page {
   title: string;
   rows: Row[];
 }
 
-/** More pools than that are one box together. */
-const mostPools = 5;
+/** The maximum number of pool boxes. If there are more pools, the last box combines the remaining pools. */
+const maxPools = 5;
 
-/** A cluster in rows: who stands above talks to who stands below. */
+/** Arranges a cluster in rows. The machines in each row are clients of the row below. */
 export function pageOf(cluster: DrawnCluster): Page {
   const { name, version, front, controlPlanes, etcd, voters, pools } = cluster;
   const domains = new Set(controlPlanes.map((machine) => machine.name.replace(/^[^.]+/, "")));
   const [domain] = domains.size === 1 ? domains : [""];
   const boxes = (machines: Drawn[]) =>
-    machines.map((machine) => boxOf({ ...machine, name: withoutEnd(machine.name, domain) }));
-  const shown = pools.length > mostPools ? pools.slice(0, mostPools - 1) : pools;
+    machines.map((machine) => boxOf({ ...machine, name: withoutSuffix(machine.name, domain) }));
+  const shown = pools.length > maxPools ? pools.slice(0, maxPools - 1) : pools;
   const others = pools.slice(shown.length);
   const together = { name: `${others.length} more pools`, machines: others.flatMap(({ machines }) => machines) };
   const counts = votersText(voters);
@@ -52,7 +50,7 @@ export function pageOf(cluster: DrawnCluster): Page {
       { boxes: boxes(front.members), label: [front.what, ...(front.address ? [front.address] : [])] },
       {
         boxes: boxes(controlPlanes),
-        label: ["control planes", ...(external ? [] : ["with etcd", ...counts])],
+        label: ["control plane", ...(external ? [] : ["with etcd", ...counts])],
         peers: !external,
       },
       ...(external ? [{ boxes: boxes(etcd), label: ["etcd", ...counts], peers: true }] : []),
@@ -60,18 +58,19 @@ export function pageOf(cluster: DrawnCluster): Page {
   };
 }
 
-const withoutEnd = (text: string, end: string) => (text.endsWith(end) ? text.slice(0, text.length - end.length) : text);
+const withoutSuffix = (text: string, end: string) =>
+  text.endsWith(end) ? text.slice(0, text.length - end.length) : text;
 
 function boxOf({ name, zone, mark }: Drawn): Box {
   return {
     name,
-    // Those of clouds say by themselves what they are.
+    // A long name is usually a cloud zone, such as `eu-west-1a`, which is clear without the prefix.
     ...(zone === undefined ? {} : { note: zone.length < 8 ? `zone ${zone}` : zone }),
     ...(mark === undefined ? {} : { mark, badge: `${marks[mark].sign} ${marks[mark].word}` }),
   };
 }
 
-/** A pool is one box, however many machines it has. */
+/** Each pool is drawn as one box, regardless of its number of machines. */
 function poolBox({ name, machines }: DrawnCluster["pools"][number]): Box {
   const counted = (Object.keys(marks) as Mark[]).flatMap((mark) => {
     const count = machines.filter((machine) => machine.mark === mark).length;
@@ -85,7 +84,10 @@ function poolBox({ name, machines }: DrawnCluster["pools"][number]): Box {
   return { name, note, mark, badge: counted.map(({ text }) => text).join(" ") };
 }
 
-/** What etcd's voters come to; where it is made or goes, what it is while it is there. */
+/**
+ * The label lines for etcd: voters, quorum and tolerated failures. If etcd is created or destroyed, they show only the
+ * counts while it exists.
+ */
 function votersText([before, after]: [number, number]): string[] {
   const counts = (count: (voters: number) => number) =>
     before > 0 && after > 0 ? fromTo(count(before), count(after)) : `${count(before || after)}`;

@@ -1,14 +1,14 @@
 import { z } from "zod";
 import type { Preview } from "../plan/preview";
 
-// What `pulumi stack export` prints, as far as a picture needs it.
+// The parts of the output of `pulumi stack export` that the picture needs.
 const exported = z.object({
   deployment: z.object({
     resources: z
       .array(
         z.object({
           urn: z.string(),
-          // What a failed run has replaced, and not taken out yet.
+          // True for a resource that a failed update replaced but has not deleted yet.
           delete: z.boolean().default(false),
           parent: z.string().default(""),
           dependencies: z.array(z.string()).default([]),
@@ -19,7 +19,7 @@ const exported = z.object({
   }),
 });
 
-/** The state of a stack as a preview in which nothing changes. */
+/** Converts a stack's exported state to a preview without changes. */
 export function readState(text: string): Preview {
   const { resources } = exported.parse(JSON.parse(text)).deployment;
   return {

@@ -6,23 +6,22 @@ export interface Area {
   height: number;
 }
 
-/** A part of a picture; `as` has the classes of its style. */
+/** An element of a picture. `as` holds its CSS classes. */
 export type Shape = { as: string } & (
   | { area: Area }
   | { line: [x: number, y: number][]; arrow?: boolean }
   | { text: string; x: number; y: number }
 );
 
-/** What a picture is made of. */
 interface Picture {
   title: string;
-  /** What it shows, for who does not see it. */
+  /** The text for screen readers. */
   description: string;
   size: { width: number; height: number };
   shapes: Shape[];
 }
 
-/** Colours of what is filled, each with that of its edge. */
+/** Pairs of fill colour and border colour. `text` holds the normal and the muted text colour. */
 const light = {
   ground: ["#ffffff", "#d0d7de"],
   box: ["#f6f8fa", "#818b98"],
@@ -51,7 +50,7 @@ function rulesOf({ text: [strong, soft], ...filled }: typeof light): string {
   ].join("");
 }
 
-/** Light or dark as the reader's system is; with a ground of its own, so that it can be read on any page. */
+/** Follows the viewer's light or dark mode. The picture has its own background, so it is readable on any page. */
 const style = [
   "text{font:13px system-ui,-apple-system,'Segoe UI','DejaVu Sans',sans-serif;text-anchor:middle}",
   ".title{font-size:16px;font-weight:600}.title,.start{text-anchor:start}",
@@ -65,7 +64,6 @@ const arrowHead =
   '<marker id="arrow" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto">' +
   '<path class="arrow" d="M0 0 8 4 0 8Z"/></marker>';
 
-/** A picture as SVG. */
 export function svg({ title, description, size: { width, height }, shapes }: Picture): string {
   const ground = { area: { x: 0.5, y: 0.5, width: width - 1, height: height - 1 }, as: "ground" };
   return [

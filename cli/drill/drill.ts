@@ -10,33 +10,37 @@ import { type Run, runDrill } from "./run";
 const usage = `usage: kubeadm-ha drill --break-this-cluster [--only NAME[,NAME…]] [--seconds N] [--picture FILE]
                         [--output text|json] [--stack STACK] [--cluster NAME]
 
-Has machines and programs of a cluster fail, one after the other, under ten reads and ten writes a second, and says what
-clients saw of it. Each fault ends by itself; the next one waits until the cluster is whole.
+Tests failover by injecting faults into a cluster's machines and processes, one at a time. During each fault, the drill
+sends 10 reads and 10 writes per second to the API, and reports failed requests and the longest time without a response
+(the gap). Each fault ends automatically. The next fault starts only when the cluster is healthy again.
 
-  --break-this-cluster  says that this may happen to this cluster; without it nothing is done
-  --only NAME[,NAME…]   some faults, by the names below
-  --seconds N           how long a fault lasts; 20 by default
-  --picture FILE        where to draw what happened, as SVG
-  --output json         one object, as docs/reliability.md has it
-  --stack STACK         the stack; by default the one that is selected
-  --cluster NAME        the cluster, where the stack has several
+  --break-this-cluster  confirm that the drill may disrupt this cluster (required)
+  --only NAME[,NAME…]   inject only these faults, from the list below
+  --seconds N           the duration of each fault, from 5 to 600 (default: 20)
+  --picture FILE        write a timeline of the results to FILE, as SVG
+  --output json         print the report as one JSON object; see docs/cli.md
+  --stack STACK         the stack (default: the selected stack)
+  --cluster NAME        the cluster, if the stack has several
 
+Faults:
 ${chosen()
   .map(({ name, what }) => `  ${name.padEnd(22)}${what}\n`)
   .join("")}
-Exit status: 0 where all was as promised, 1 where something was not, 2 where nothing could be tried.
+Exit status: 0 if all guarantees were met, 1 if a guarantee was not met, 2 on an error or if every fault was skipped.
 `;
 
-/** Each takes a minute, and an interrupted drill prints no table: what is known is said at once. */
+/** Prints each result immediately, because a fault takes about a minute and an interrupted drill prints no table. */
 function progress(run: Run): void {
   const { what, leftOut, reads, writes } = faultReport(run);
-  const found = reads && writes && `no answer for ${inSeconds(reads.gap)} to reads, ${inSeconds(writes.gap)} to writes`;
-  process.stderr.write(`${what}: ${found ?? `left out: ${leftOut}`}\n`);
+  const found =
+    reads &&
+    writes &&
+    `longest time without a response: ${inSeconds(reads.gap)} for reads, ${inSeconds(writes.gap)} for writes`;
+  process.stderr.write(`${what}: ${found ?? `skipped: ${leftOut}`}\n`);
 }
 
-/** Tries what becomes of a cluster when something in it fails. */
 export const drill: Command = {
-  summary: "have machines fail, and say what clients see of it",
+  summary: "inject faults to test failover, and report the effect on API clients",
   usage,
   async run(args) {
     const text = { type: "string" } as const;
@@ -59,7 +63,7 @@ export const drill: Command = {
     const cluster = await clusterOfStack(values);
     if (!values["break-this-cluster"])
       throw new Error(
-        `a drill has machines of ${cluster.name} fail, one after the other; --break-this-cluster says that they may`,
+        `a drill makes the machines of ${cluster.name} fail, one at a time; pass --break-this-cluster to confirm`,
       );
     const runs = await runDrill({ cluster, faults, seconds: Number(seconds), tell: progress });
     if (values.picture !== undefined) writeFileSync(values.picture, picture(runs));

@@ -1,43 +1,45 @@
 #!/usr/bin/env bash
-# Has something go wrong on this machine, and sets it right again some seconds later. `kubeadm-ha drill` runs it.
+# Injects a fault on this machine, and reverts it after SECONDS. `kubeadm-ha drill` runs this script.
 #
 #   fault.sh FAULT SECONDS [WHAT]
 #
-#   killed       all that runs of a cluster here is killed, and no packet goes in or out: to all others, a loss of power
-#   frozen       it stands still, and no packet goes in or out
-#   stopped      it ends in order, as where a machine is shut down; then no packet goes in or out
-#   process      WHAT, a program, is killed once; who started it starts it again
-#   kubelet      there is none
-#   link         no packet goes to the address WHAT, or comes from there
-#   full         no block is left on the disk of etcd
+#   killed       kills all cluster processes and blocks the network; other machines see this as a power loss
+#   frozen       suspends all cluster processes and blocks the network
+#   stopped      stops all cluster processes gracefully, as a shutdown does, and then blocks the network
+#   process      kills the process named WHAT once; systemd or the kubelet restarts it
+#   kubelet      stops the kubelet
+#   link         drops all packets to and from the IP address WHAT
+#   full         fills the etcd disk
 #
-# WHAT is the port of SSH for the first three: that stays open, so that somebody can log in and end it before its time,
-# by 'systemctl stop kubeadm-ha-drill'. Ends when the fault has begun, or with 3 where it cannot be had here, and says
-# why. Guarantees: the fault ends by itself, whatever becomes of the connection and of whoever asked for it, and
-# whichever way it ends, all is set right.
+# For killed, frozen and stopped, WHAT is the SSH port. That port stays open, so that an operator can log in and end the
+# fault early with 'systemctl stop kubeadm-ha-drill'.
+# The script exits as soon as the fault has started. If the fault is not possible on this machine, the script prints the
+# reason and exits with status 3.
+# Guarantees: the fault ends automatically, even if the SSH connection or the drill is interrupted. All changes are
+# reverted, also when the fault is ended early.
 set -euo pipefail
 
 UNIT=kubeadm-ha-drill
 COPY=/run/kubeadm-ha/drill.sh
-# All that a machine of a cluster may run, beside pods.
+# All systemd services that a cluster machine may run.
 SERVICES=(kubelet containerd etcd haproxy nginx keepalived)
-# What is to be set right.
+# The changes that set_right must revert: stopped services, and the file that fills the disk.
 stopped=() ballast=""
 
-# processes: those of pods and of the services.
+# processes: prints the PIDs of all pods and of SERVICES.
 processes() {
   local names
   names=$(IFS='|' && echo "${SERVICES[*]}")
-  # One that ends while it is looked at is none.
+  # Ignore processes that exit while grep is reading /proc.
   (cd /proc/ && { grep -lsE "kubepods|/($names)\.service" [0-9]*/cgroup || true; }) | cut -d/ -f1
 }
 
-# signal NAME: to all of them; one may have ended meanwhile.
+# signal NAME: sends the signal to all cluster processes. Ignores processes that have already exited.
 signal() {
   processes | xargs -r kill "-$1" 2>/dev/null || true
 }
 
-# note_services: those that are to run again afterwards.
+# note_services: records the active services, so that set_right can start them again.
 note_services() {
   local service
   for service in "${SERVICES[@]}"; do
@@ -45,7 +47,7 @@ note_services() {
   done
 }
 
-# drop IN OUT: packets for which these conditions hold, before anything else sees them.
+# drop IN OUT: drops incoming and outgoing packets that match these nftables rules, before other firewall rules run.
 drop() {
   nft -f - <<NFT
 table inet kubeadm_ha_drill {
@@ -55,13 +57,14 @@ table inet kubeadm_ha_drill {
 NFT
 }
 
-# cut_off PORT: from all but SSH, which on IPv6 needs to know its neighbours.
+# cut_off PORT: blocks all traffic except loopback, SSH on PORT, and the neighbour discovery that SSH needs on IPv6.
 cut_off() {
   local ssh="tcp dport $1 accept" neighbours="icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept"
   drop "iifname lo accept; $ssh; $neighbours;" "oifname lo accept; ${ssh/dport/sport}; $neighbours;"
 }
 
-# give_address_up: that which two load balancers share. No packet filter keeps a kernel from claiming it by ARP.
+# give_address_up: removes the virtual IP from this machine. Otherwise the kernel would keep answering ARP requests for
+# it, because the packet filter does not block ARP.
 give_address_up() {
   local address interface
   address=$(sed -n '/virtual_ipaddress {/{n;s|^ *\([^ ]*\).*|\1|p;}' /etc/keepalived/keepalived.conf 2>/dev/null) ||
@@ -70,12 +73,12 @@ give_address_up() {
   [ -z "$interface" ] || ip address del "$address" dev "$interface"
 }
 
-# has_begun: tells whoever waits for it.
+# has_begun: notifies systemd that the fault has started, so that systemd-run returns.
 has_begun() {
   systemd-notify --ready
 }
 
-# stay SECONDS: for what is left of them.
+# stay SECONDS: sleeps until SECONDS have passed since the script started.
 stay() {
   sleep "$(($1 > SECONDS ? $1 - SECONDS : 0))"
 }
@@ -87,7 +90,7 @@ fault_killed() {
   give_address_up
   has_begun
   systemctl stop "${stopped[@]}"
-  # What was started again in between.
+  # Kill any process that was restarted in the meantime.
   signal KILL
   stay "$1"
 }
@@ -99,7 +102,7 @@ fault_frozen() {
   stay "$1"
 }
 
-# As systemd does it: services first, then whatever else runs, for the end of which it waits 90 s.
+# Imitates a systemd shutdown: stops the services, then gives the remaining processes up to 90 s to exit.
 fault_stopped() {
   note_services
   has_begun
@@ -129,7 +132,7 @@ fault_link() {
 fault_full() {
   local free
   ballast=$(data_directory)/kubeadm-ha-drill
-  # Root, which etcd is, may use what is set aside for it, too.
+  # etcd runs as root and can use the reserved blocks, so count those too.
   free=$(($(stat -f -c '%f * %S' "${ballast%/*}")))
   fallocate -l "$((free > 1048576 ? free - 1048576 : 1))" "$ballast"
   head -c 16M /dev/zero >>"$ballast" 2>/dev/null || true
@@ -143,15 +146,15 @@ data_directory() {
   sed -n 's|^[- ]*--data-dir=\([^ ]*\).*|\1|p' "$file"
 }
 
-# has_own_disk DIRECTORY: whether it is on a disk that is mounted there, and nowhere else.
+# has_own_disk DIRECTORY: succeeds if DIRECTORY is on a disk that is mounted only once and is not the root file system.
 has_own_disk() {
   local device target
-  # Of several mounts at one place, the last one is what is seen there.
+  # If several mounts share a mount point, only the last mount is visible.
   read -r device target < <(findmnt -rno MAJ:MIN,TARGET --target "$1" | tail -n 1)
   [ "$target" != / ] && [ "$(findmnt -rno MAJ:MIN | grep -cxF "$device")" = 1 ]
 }
 
-# set_right: all that a fault may have done.
+# set_right: reverts the changes of any fault.
 set_right() {
   set +e
   nft delete table inet kubeadm_ha_drill 2>/dev/null
@@ -175,14 +178,14 @@ main() {
       return
       ;;
     process)
-      pkill -KILL -x "$3" || refuse "no $3 runs there"
+      pkill -KILL -x "$3" || refuse "no $3 process is running"
       return
       ;;
-    full) has_own_disk "$(data_directory)" || refuse "etcd has no disk of its own there" ;;
+    full) has_own_disk "$(data_directory)" || refuse "etcd does not have a dedicated disk" ;;
     kubelet) ;;
-    *) command -v nft >/dev/null || refuse "nftables is not installed there" ;;
+    *) command -v nft >/dev/null || refuse "nftables is not installed" ;;
   esac
-  # This file goes with the step that brought it.
+  # Run a copy, because this file is deleted when the step exits.
   install -D -m 0700 "$0" "$COPY"
   systemd-run --quiet --collect --unit="$UNIT" --service-type=notify --property=NotifyAccess=all bash "$COPY" now "$@"
 }

@@ -2,127 +2,121 @@ import type { ListedCluster, ListedMachine } from "../../components/remote/inven
 import { membersOf } from "../run-step";
 import type { Report } from "../status/report";
 
-/** Seconds for which nobody may be without an answer. */
+/** The longest allowed time without a successful response, in seconds. */
 export interface Guarantee {
   read: number;
   write: number;
 }
 
-/** Something that goes wrong in a drill. */
+/** A failure that a drill can inject. */
 export interface Fault {
-  /** Its name, for `--only`. */
+  /** The name that `--only` accepts. */
   name: string;
-  /** What goes wrong, in words. */
+  /** The description in reports. Keep it under 30 characters, so that it fits in the picture. */
   what: string;
-  /** What `cli/drill/fault.sh` calls it. */
+  /** The FAULT argument of `cli/drill/fault.sh`. */
   does: "killed" | "frozen" | "stopped" | "process" | "kubelet" | "link" | "full";
-  /** Who has it. */
-  to: keyof typeof victims;
-  /**
-   * The program that is killed, as pkill(1) has it.
-   * @default none
-   */
+  /** Selects the machine on which the fault is injected. */
+  to: keyof typeof selectors;
+  /** The process to kill, as a pkill(1) pattern. */
   program?: string;
-  /**
-   * What is promised for it.
-   * @default that of {@link guarantees}
-   */
+  /** Overrides the default {@link guarantees}. */
   promise?: Guarantee;
 }
 
-/** What is promised unless a fault says otherwise. */
+/** The limits for every fault that does not set its own. */
 export const guarantees: Guarantee = { read: 1, write: 1.5 };
 
-/** etcd's members miss their leader after one to two seconds, and answer nobody before they have another one. */
+/** etcd detects a lost leader after 1 to 2 s, and serves no requests until it has elected a new leader. */
 const election: Guarantee = { read: 2.5, write: 2.5 };
 
-/** The other load balancer misses the first after 1.2 to 1.7 s. */
+/** The standby load balancer detects the failure of the active load balancer after 1.2 to 1.7 s. */
 const takeover: Guarantee = { read: 2, write: 2 };
 
-/** From gentle to rough. */
+/** Ordered from least to most disruptive. */
 export const faults: Fault[] = [
-  { name: "kubelet", what: "no kubelet", does: "kubelet", to: "controlPlane" },
+  { name: "kubelet", what: "kubelet stopped", does: "kubelet", to: "controlPlane" },
   { name: "api-server", what: "API server killed", does: "process", to: "controlPlane", program: "kube-apiserver" },
-  { name: "etcd", what: "etcd killed, a follower", does: "process", to: "follower", program: "etcd" },
+  { name: "etcd", what: "etcd follower killed", does: "process", to: "follower", program: "etcd" },
   {
     name: "etcd-leader",
-    what: "etcd killed, the leader",
+    what: "etcd leader killed",
     does: "process",
     to: "leader",
     program: "etcd",
     promise: election,
   },
   { name: "balancer", what: "load balancer killed", does: "process", to: "balancer", program: "haproxy|nginx" },
-  { name: "link", what: "no link to etcd's leader", does: "link", to: "follower" },
-  { name: "disk", what: "disk of etcd full", does: "full", to: "follower" },
-  { name: "stopped", what: "control plane shut down", does: "stopped", to: "controlPlane" },
-  { name: "killed", what: "control plane off", does: "killed", to: "controlPlane" },
-  { name: "frozen", what: "control plane frozen", does: "frozen", to: "controlPlane" },
-  { name: "leader-stopped", what: "etcd's leader shut down", does: "stopped", to: "leader", promise: election },
-  { name: "leader-killed", what: "etcd's leader off", does: "killed", to: "leader", promise: election },
-  { name: "leader-frozen", what: "etcd's leader frozen", does: "frozen", to: "leader", promise: election },
-  { name: "address", what: "machine with the address off", does: "killed", to: "holder", promise: takeover },
+  { name: "link", what: "link to etcd leader cut", does: "link", to: "follower" },
+  { name: "disk", what: "etcd disk full", does: "full", to: "follower" },
+  { name: "stopped", what: "control-plane node shut down", does: "stopped", to: "controlPlane" },
+  { name: "killed", what: "control-plane node power loss", does: "killed", to: "controlPlane" },
+  { name: "frozen", what: "control-plane node frozen", does: "frozen", to: "controlPlane" },
+  { name: "leader-stopped", what: "etcd leader node shut down", does: "stopped", to: "leader", promise: election },
+  { name: "leader-killed", what: "etcd leader node power loss", does: "killed", to: "leader", promise: election },
+  { name: "leader-frozen", what: "etcd leader node frozen", does: "frozen", to: "leader", promise: election },
+  { name: "address", what: "virtual IP holder power loss", does: "killed", to: "holder", promise: takeover },
 ];
 
-/** Those by these names, comma-separated, in the order of the drill; all without any. Throws for one that is none. */
+/** The faults named in a comma-separated list, in drill order, or all faults by default. Throws on an unknown name. */
 export function chosen(only?: string): Fault[] {
   const names = only?.split(",") ?? [];
   const known = faults.map(({ name }) => name);
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length > 0)
     throw new Error(
-      `--only has ${unknown.join(", ")}; expected some of: ${known.join(", ")}, with commas between them`,
+      `unknown fault in --only: ${unknown.join(", ")}; expected a comma-separated list of: ${known.join(", ")}`,
     );
   return faults.filter(({ name }) => only === undefined || names.includes(name));
 }
 
-/** A cluster that is whole, as a fault finds it. */
+/** The state of a healthy cluster just before a fault. */
 export interface Target {
   report: Pick<Report, "etcd" | "virtualAddress">;
   cluster: Pick<ListedCluster, "machines" | "etcdEndpoints">;
 }
 
-const leads = ({ report }: Target, { name }: ListedMachine) => name === report.etcd?.leader;
+const isLeader = ({ report }: Target, { name }: ListedMachine) => name === report.etcd?.leader;
 
-const victims = {
-  leader: (target: Target) => membersOf(target.cluster).find((each) => leads(target, each)),
-  follower: (target: Target) => membersOf(target.cluster).find((each) => !leads(target, each)),
+const selectors = {
+  leader: (target: Target) => membersOf(target.cluster).find((each) => isLeader(target, each)),
+  follower: (target: Target) => membersOf(target.cluster).find((each) => !isLeader(target, each)),
   controlPlane: (target: Target) =>
-    target.cluster.machines.find((each) => each.role === "control-plane" && !leads(target, each)),
+    target.cluster.machines.find((each) => each.role === "control-plane" && !isLeader(target, each)),
   balancer: (target: Target) =>
-    victims.holder(target) ?? target.cluster.machines.find(({ role }) => role === "load-balancer"),
+    selectors.holder(target) ?? target.cluster.machines.find(({ role }) => role === "load-balancer"),
   holder: ({ report, cluster }: Target) => {
-    // One that has the address alone hands it on to nobody.
+    // A single load balancer has no standby that could take over the virtual IP.
     const balancers = cluster.machines.filter(({ role }) => role === "load-balancer");
     return balancers.length < 2 ? undefined : balancers.find(({ name }) => name === report.virtualAddress?.holders[0]);
   },
 };
 
-/** Why there is nobody whom a fault could befall. */
-const missing: Partial<Record<Fault["to"], string>> = {
-  leader: "etcd is not the stack's",
-  follower: "etcd is not the stack's",
-  balancer: "the load balancer is not the stack's",
-  holder: "no two load balancers share an address",
+/** The reason for skipping a fault if no machine has the required role. */
+const skipReasons: Partial<Record<Fault["to"], string>> = {
+  leader: "etcd is not managed by this stack",
+  follower: "etcd is not managed by this stack",
+  balancer: "the load balancer is not managed by this stack",
+  holder: "the cluster has no virtual IP that two load balancers share",
 };
 
-/** Whom a fault befalls. */
+/** Where and how a fault is injected. */
 export interface Aim {
   machine: ListedMachine;
   /** The arguments of `cli/drill/fault.sh`. */
   args: string[];
 }
 
-/** Whom a fault befalls, or why nobody. Pure. */
+/** Selects the machine and the script arguments for a fault, or returns the reason for skipping the fault. */
 export function aim(fault: Fault, target: Target, seconds: number): Aim | string {
-  const machine = victims[fault.to](target);
-  if (machine === undefined) return missing[fault.to] ?? "there is no such machine";
+  const machine = selectors[fault.to](target);
+  if (machine === undefined) return skipReasons[fault.to] ?? "the cluster has no suitable machine";
   const what = {
     killed: `${machine.ssh.login.port}`,
     frozen: `${machine.ssh.login.port}`,
     stopped: `${machine.ssh.login.port}`,
     process: fault.program,
-    link: victims.leader(target)?.address,
+    link: selectors.leader(target)?.address,
     kubelet: undefined,
     full: undefined,
   }[fault.does];

@@ -2,16 +2,16 @@ import { type Figures, faultReport, gaps, inSeconds } from "./report";
 import type { Run, Tried } from "./run";
 import type { RequestRecord } from "./traffic";
 
-/** Pixels: the whole picture, the time within it, and what one fault takes. */
+/** In pixels: the picture's width, the edges of the timeline, and the heights of one fault and of one bar. */
 const [width, left, right, top, lane, strip] = [1000, 250, 855, 62, 44, 13];
 
-/** Milliseconds that are shown before a fault. */
+/** Milliseconds of traffic that are shown before a fault starts. */
 const before = 1_000;
 
-/** Milliseconds without an answer that are drawn as a gap; they come every 100 ms. */
-const least = 400;
+/** The shortest time without a response that is drawn as a gap, in milliseconds. The normal interval is 100 ms. */
+const minGap = 400;
 
-const title = "Ten reads and ten writes a second while something fails";
+const title = "API availability during each fault, at 10 reads and 10 writes per second";
 
 const colours = {
   ink: "#1f2328",
@@ -23,8 +23,8 @@ const colours = {
 };
 
 /**
- * What clients saw of a drill, as SVG: a lane for each fault, with its reads above its writes. It has a ground of its
- * own, so that it can be read on any page. Pure.
+ * Draws the results of a drill as SVG. Each fault has one lane, with reads above writes. The picture has its own
+ * background, so it is readable on any page.
  */
 export function picture(runs: Run[]): string {
   const tried = runs.flatMap((run) => ("leftOut" in run ? [] : [run]));
@@ -51,10 +51,10 @@ const endOf = ({ requests }: Tried) => Math.max(...requests.map(({ sent }) => se
 
 function legend(): string {
   const entries: [string, string][] = [
-    [colours.answered, "answered"],
-    [colours.gap, "nobody got an answer"],
-    [colours.ink, "a request that failed"],
-    [colours.fault, "the fault lasts"],
+    [colours.answered, "API responding"],
+    [colours.gap, "API not responding"],
+    [colours.ink, "failed request"],
+    [colours.fault, "fault active"],
   ];
   const keys = entries.map(([colour, what], i) => {
     const x = left + i * 160;
@@ -74,7 +74,7 @@ function laneOf(run: Run & Tried, y: number, scale: number): string {
     text(left - 6, y + 11, name, "end"),
     span(begun - before, end, y, strip, colours.answered),
     ...gaps(all)
-      .filter(([from, to]) => to - from >= least)
+      .filter(([from, to]) => to - from >= minGap)
       .map(([from, to]) => span(from, to, y, strip, colours.gap)),
     `<path stroke="${colours.ink}" d="${all
       .filter(({ failure }) => failure !== undefined)

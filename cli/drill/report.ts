@@ -3,56 +3,58 @@ import { type Guarantee, guarantees } from "./faults";
 import { findingsOf, type Run } from "./run";
 import type { RequestRecord } from "./traffic";
 
-/** What `kubeadm-ha drill --output json` prints. Fields may come, and what is there keeps its name and its meaning. */
+/**
+ * The output of `kubeadm-ha drill --output json`. Later versions may add fields, but existing fields keep their names
+ * and meanings.
+ */
 export interface DrillReport {
   version: 1;
   /** The cluster's name. */
   cluster: string;
-  /** Whether all was as promised. */
+  /** Whether all guarantees were met for every fault. */
   kept: boolean;
   faults: FaultReport[];
 }
 
-/** What came of one fault. */
+/** The result of one fault. */
 export interface FaultReport {
-  /** Its name, as `--only` has it, and in words. */
+  /** The name that `--only` accepts. */
   name: string;
+  /** A short description of the fault. */
   what: string;
-  /** Whether all was as promised; true, too, where it was left out. */
+  /** Whether the gaps stayed within their limits, no write was lost, and the cluster recovered. True if skipped. */
   kept: boolean;
-  /** Why it was not tried; then there is nothing below. */
+  /** The reason why the fault was skipped. If set, the fields below are absent. */
   leftOut?: string;
-  /** The machine that had it. */
+  /** The machine on which the fault was injected. */
   machine?: string;
   reads?: Figures;
   writes?: Figures;
-  /** How many writes were acknowledged and are not there. */
+  /** The number of acknowledged writes that were missing after the fault. */
   lost?: number;
-  /** The longest gaps that are promised, in seconds. */
+  /** The longest allowed gaps, in seconds. */
   promised?: Guarantee;
-  /** Seconds from its end until the cluster was whole; left out where it was not after 5 minutes. */
+  /** Seconds from the end of the fault until the cluster was healthy. Absent if it did not recover in 5 minutes. */
   wholeAfter?: number;
-  /** What was not as it should be by then. */
+  /** The remaining problems, if the cluster did not recover. */
   findings?: string;
 }
 
-/** What came of reads, or of writes. */
+/** The statistics of either the reads or the writes. */
 export interface Figures {
-  /** How many were sent. */
+  /** The number of requests sent. */
   sent: number;
-  /** How many of them failed. */
+  /** The number of requests that failed. */
   failed: number;
-  /** The longest time without an answer to any of them, in seconds. */
+  /** The longest time without a successful response to any request, in seconds. */
   gap: number;
 }
 
-/** What a drill has found out. Pure. */
 export function drillReport(cluster: string, runs: Run[]): DrillReport {
   const faults = runs.map(faultReport);
   return { version: 1, cluster, kept: faults.every(({ kept }) => kept), faults };
 }
 
-/** The same of one fault. Pure. */
 export function faultReport(run: Run): FaultReport {
   const { name, what, promise = guarantees } = run.fault;
   if ("leftOut" in run) return { name, what, kept: true, leftOut: run.leftOut };
@@ -60,17 +62,19 @@ export function faultReport(run: Run): FaultReport {
   const reads = figures(requests.filter(({ write }) => !write));
   const writes = figures(requests.filter(({ write }) => write));
   const lost = run.lost.length;
-  const whole = after.state === "whole";
+  const healthy = after.state === "whole";
   return {
     name,
     what,
-    kept: whole && lost === 0 && reads.gap <= promise.read && writes.gap <= promise.write,
+    kept: healthy && lost === 0 && reads.gap <= promise.read && writes.gap <= promise.write,
     machine,
     reads,
     writes,
     lost,
     promised: promise,
-    ...(whole ? { wholeAfter: Math.round((Date.parse(after.time) - over) / 1_000) } : { findings: findingsOf(after) }),
+    ...(healthy
+      ? { wholeAfter: Math.round((Date.parse(after.time) - over) / 1_000) }
+      : { findings: findingsOf(after) }),
   };
 }
 
@@ -80,8 +84,8 @@ function figures(requests: RequestRecord[]): Figures {
 }
 
 /**
- * The times between one answer and the next, whichever request that was to: who waits for a slow one has none yet.
- * In milliseconds since 1970. Pure.
+ * The intervals between consecutive successful responses, as Unix times in milliseconds. A response counts when it
+ * arrives, not when its request was sent, because a client that is still waiting has not been served.
  */
 export function gaps(requests: RequestRecord[]): [from: number, to: number][] {
   const sent = requests.map(({ sent }) => sent);
@@ -90,30 +94,30 @@ export function gaps(requests: RequestRecord[]): [from: number, to: number][] {
   return times.slice(1).map((time, i) => [times[i], time]);
 }
 
-const heading = ["FAULT", "ON", "READS FAILED", "GAP", "WRITES FAILED", "GAP", "WHOLE AFTER", ""];
+const heading = ["FAULT", "MACHINE", "READS FAILED", "GAP", "WRITES FAILED", "GAP", "HEALTHY AFTER", ""];
 
-/** The same for people: a line for each fault, and one for all. Pure. */
+/** Formats the report as text: one row per fault, and a summary line. */
 export function table({ cluster, faults, kept }: DrillReport): string {
   const lines = columns([heading, ...faults.map(cells)]).map((line) => line.trimEnd());
-  const verdict = triedNone({ faults }) ? "nothing could be tried" : `${kept ? "" : "not "}all as promised`;
+  const verdict = triedNone({ faults }) ? "every fault was skipped" : `${kept ? "" : "not "}all guarantees were met`;
   return `${lines.join("\n")}\n\n${cluster}: ${verdict}\n`;
 }
 
-/** Whether every fault was left out. */
+/** Whether every fault was skipped. */
 export function triedNone({ faults }: Pick<DrillReport, "faults">): boolean {
   return faults.every(({ leftOut }) => leftOut !== undefined);
 }
 
 function cells({ what, machine = "-", leftOut, reads, writes, lost = 0, promised, ...rest }: FaultReport): string[] {
   if (reads === undefined || writes === undefined || promised === undefined)
-    return [what, machine, "-", "-", "-", "-", "-", `left out: ${leftOut}`];
+    return [what, machine, "-", "-", "-", "-", "-", `skipped: ${leftOut}`];
   const { wholeAfter, findings } = rest;
   const share = ({ failed, sent }: Figures) => `${failed} of ${sent}`;
   const late = reads.gap > promised.read || writes.gap > promised.write;
   const broken = [
-    ...(late ? [`promised are ${promised.read} s and ${promised.write} s`] : []),
-    ...(lost > 0 ? [`${lost} acknowledged writes are lost`] : []),
-    ...(findings === undefined ? [] : [`not whole: ${findings}`]),
+    ...(late ? [`gap too long: the limit is ${promised.read} s for reads and ${promised.write} s for writes`] : []),
+    ...(lost > 0 ? [`${lost} acknowledged writes were lost`] : []),
+    ...(findings === undefined ? [] : [`cluster did not recover: ${findings}`]),
   ];
   return [
     what,
@@ -127,5 +131,4 @@ function cells({ what, machine = "-", leftOut, reads, writes, lost = 0, promised
   ];
 }
 
-/** With one digit behind the point. */
 export const inSeconds = (gap: number) => `${gap.toFixed(1)} s`;

@@ -7,51 +7,53 @@ import { factsOfCluster } from "../status/status";
 import { type Aim, aim, type Fault } from "./faults";
 import { type Traffic, trafficDuring } from "./traffic";
 
-/** A fault that was tried. */
+/** A fault that was injected, and its measurements. */
 export interface Tried extends Traffic {
   fault: Fault;
-  /** The machine that had it. */
+  /** The machine on which the fault was injected. */
   machine: string;
-  /** When it had begun, in milliseconds since 1970. */
+  /** When the fault started, as Unix time in milliseconds. */
   begun: number;
-  /** When it was over. */
+  /** When the fault ended, as Unix time in milliseconds. */
   over: number;
-  /** How the cluster was when it was whole again, or when that took too long. */
+  /** The cluster's status when it was healthy again, or when the wait timed out. */
   after: Report;
 }
 
-/** A fault that was not tried. */
+/** A fault that was skipped. */
 export interface LeftOut {
   fault: Fault;
-  /** Why. */
+  /** The reason for skipping the fault. */
   leftOut: string;
 }
 
 export type Run = Tried | LeftOut;
 
-/** What a drill does. */
 export interface Plan {
   cluster: ListedCluster;
   faults: Fault[];
-  /** How long each lasts. */
+  /** The duration of each fault. */
   seconds: number;
-  /** Gets each as soon as it is through. */
+  /** Called with the result of each fault as soon as it is known. */
   tell: (run: Run) => void;
 }
 
-/** Tries one fault after the other, as long as the cluster is whole. Throws where it is not so before the first. */
+/**
+ * Injects the faults one at a time. If the cluster does not recover from a fault, the remaining faults are skipped.
+ * Throws if the cluster is not healthy at the start.
+ */
 export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promise<Run[]> {
   let now = await waitUntilHealthy(cluster, 60);
   if (now.endpoint.by !== undefined)
-    throw new Error(`a drill asks the API all the time, and ${now.endpoint.url} is not to be reached from here`);
+    throw new Error(`a drill needs direct access to the API, but ${now.endpoint.url} is unreachable from this machine`);
   if (now.state !== "whole")
-    throw new Error(`a drill takes a cluster that is whole, and 'kubeadm-ha status' finds: ${findingsOf(now)}`);
+    throw new Error(`a drill needs a healthy cluster, but 'kubeadm-ha status' reports: ${findingsOf(now)}`);
   const runs: Run[] = [];
   for (const fault of faults) {
     const target = aim(fault, { report: now, cluster }, seconds);
     const run: Run =
       now.state !== "whole"
-        ? { fault, leftOut: "the cluster is not whole" }
+        ? { fault, leftOut: "the cluster did not recover from an earlier fault" }
         : typeof target === "string"
           ? { fault, leftOut: target }
           : await injectFault(cluster, fault, target, seconds);
@@ -64,10 +66,10 @@ export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promis
 
 type Outcome = Pick<Tried, "begun" | "over"> | Pick<LeftOut, "leftOut">;
 
-/** Milliseconds for which clients go on asking: who is back may be in somebody's way. */
-const rest = 10_000;
+/** Milliseconds for which traffic continues after a fault, because a recovering machine can also disrupt requests. */
+const recoveryTime = 10_000;
 
-/** Has a fault befall a machine while clients ask, then waits until all is well again. */
+/** Injects one fault while sending API requests, then waits until the cluster is healthy again. */
 async function injectFault(
   cluster: ListedCluster,
   fault: Fault,
@@ -79,21 +81,22 @@ async function injectFault(
     await pause(1_000);
     const answers = await runStep([machine], { kind: "injectFault", args, deadline: 60 });
     const begun = Date.now();
-    const [wrong] = failures([machine], answers);
-    if (wrong !== undefined && answers[0].status === 3) return { leftOut: wrong };
-    if (wrong !== undefined) throw new Error(`"${fault.what}" could not be tried: ${wrong}`);
-    // A program that is killed is started again at once.
+    const [failure] = failures([machine], answers);
+    if (failure !== undefined && answers[0].status === 3) return { leftOut: failure };
+    if (failure !== undefined) throw new Error(`cannot inject the fault "${fault.what}": ${failure}`);
+    // A killed process is restarted immediately, so this fault has no duration.
     if (fault.does !== "process") await pause(seconds * 1_000);
     const over = Date.now();
-    await pause(rest);
+    await pause(recoveryTime);
     return { begun, over };
   });
   if ("leftOut" in outcome) return { fault, leftOut: outcome.leftOut };
-  // Only now: a look at every machine is work for all of them, which clients would feel.
+  // Check the health only after the traffic has stopped. The check adds load to every machine and would skew the
+  // results.
   return { fault, machine: machine.name, ...traffic, ...outcome, after: await waitUntilHealthy(cluster, 300) };
 }
 
-/** Looks until a cluster is whole, for so many seconds; gives how it was last. */
+/** Polls the cluster's status until it is healthy, for at most `limit` seconds. Returns the last status. */
 async function waitUntilHealthy(cluster: ListedCluster, limit: number): Promise<Report> {
   const end = Date.now() + limit * 1_000;
   for (;;) {
@@ -103,7 +106,7 @@ async function waitUntilHealthy(cluster: ListedCluster, limit: number): Promise<
   }
 }
 
-/** What is to be done, on a line. */
+/** Joins the problems of a status report into one line. */
 export function findingsOf({ findings }: Report): string {
   return findings.map(({ on, found }) => `${on}: ${found}`).join("; ");
 }

@@ -2,43 +2,43 @@ import { type ClientHttp2Session, connect } from "node:http2";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "../kubeconfig";
 
-/** One request, and what came of it. */
+/** One API request and its result. */
 export interface RequestRecord {
-  /** Whether it was a write. */
   write: boolean;
-  /** When it was sent, in milliseconds since 1970. */
+  /** When the request was sent, as Unix time in milliseconds. */
   sent: number;
-  /** When it was answered or given up. */
+  /** When the response arrived or the request failed. */
   ended: number;
-  /** Why it failed; left out where it did not. */
+  /** The error message. Absent if the request succeeded. */
   failure?: string;
 }
 
-/** What came of all of them. */
 export interface Traffic {
-  /** As they ended. */
+  /** In the order of completion. */
   requests: RequestRecord[];
-  /** Names of objects whose writing was acknowledged, and that are not there afterwards. */
+  /** The names of objects that were missing afterwards, although the API had acknowledged their creation. */
   lost: string[];
 }
 
-/** Milliseconds between a read and a write, so that each comes ten times a second. */
-const pace = 50;
+/** Milliseconds between requests. Reads and writes alternate, which gives 10 of each per second. */
+const requestInterval = 50;
 
-/** Milliseconds that a client waits for an answer. */
-const patience = 2_000;
-
-/** Connections for all requests but a quarter, which have their own; the load balancer spreads them. */
-const kept = 3;
+/** Milliseconds that a client waits for a response. */
+const requestTimeout = 2_000;
 
 /**
- * Ten reads and ten writes a second while something is done, each sent once and never again. Most go by connections
- * that are kept as long as they last, as all who use client-go do. What is read is not in an API server's cache: etcd's
- * leader has a say in each.
+ * The number of persistent connections, which the load balancer spreads over the API servers. They carry three quarters
+ * of the requests. Each other request opens a new connection.
+ */
+const persistentConnections = 3;
+
+/**
+ * Sends 10 reads and 10 writes per second while `action` runs, without retries. Most requests use persistent
+ * connections, as client-go does. The reads bypass the API server's cache, so every request involves the etcd leader.
  */
 export async function trafficDuring<Outcome>(
   client: Client,
-  something: () => Promise<Outcome>,
+  action: () => Promise<Outcome>,
 ): Promise<Traffic & { outcome: Outcome }> {
   const { metadata } = await once(client, {
     method: "POST",
@@ -48,30 +48,30 @@ export async function trafficDuring<Outcome>(
   const namespace = `/api/v1/namespaces/${metadata.name}`;
   const path = `${namespace}/configmaps`;
   try {
-    const { requests, written, outcome } = await send(client, something, (name) =>
+    const { requests, written, outcome } = await send(client, action, (name) =>
       name === undefined ? { path: namespace } : { method: "POST", path, body: { metadata: { name } } },
     );
-    const { items } = await listed(client, path);
-    const there = new Set(items.map((item: Json) => item.metadata.name));
-    return { requests, lost: written.filter((name) => !there.has(name)), outcome };
+    const { items } = await listWithRetry(client, path);
+    const existing = new Set(items.map((item: Json) => item.metadata.name));
+    return { requests, lost: written.filter((name) => !existing.has(name)), outcome };
   } finally {
-    // Its name says what it was for, wherever it stays.
+    // A failed deletion is harmless: the name of the namespace shows that a drill created it.
     await once(client, { method: "DELETE", path: namespace }).catch(() => {});
   }
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: as Kubernetes has it
+// biome-ignore lint/suspicious/noExplicitAny: responses of the Kubernetes API are not typed here
 type Json = any;
 
 interface Request {
-  /** @default GET */
+  /** Defaults to GET. */
   method?: string;
   path: string;
   body?: object;
 }
 
-/** Sends reads and writes in turn; REQUEST gives that for an object to be written, or a read. */
-async function send<Outcome>(client: Client, something: () => Promise<Outcome>, request: (name?: string) => Request) {
+/** Alternates reads and writes. `request` builds a write if it receives an object name, and otherwise a read. */
+async function send<Outcome>(client: Client, action: () => Promise<Outcome>, request: (name?: string) => Request) {
   const sessions: ClientHttp2Session[] = [];
   const requests: RequestRecord[] = [];
   const written: string[] = [];
@@ -79,21 +79,21 @@ async function send<Outcome>(client: Client, something: () => Promise<Outcome>, 
   const next = async () => {
     const number = pending.length;
     const name = number % 2 === 1 ? `drill-${number}` : undefined;
-    const place = Math.floor(number / 2) % (kept + 1);
-    if (place === kept || !isOpen(sessions[place])) sessions[place] = open(client);
+    const place = Math.floor(number / 2) % (persistentConnections + 1);
+    if (place === persistentConnections || !isOpen(sessions[place])) sessions[place] = open(client);
     const session = sessions[place];
     const sent = Date.now();
-    const failure = await ask(client, session, request(name), patience).then(
+    const failure = await sendRequest(client, session, request(name), requestTimeout).then(
       () => undefined,
       (error: Error) => error.message,
     );
     requests.push({ write: name !== undefined, sent, ended: Date.now(), ...(failure && { failure }) });
     if (name !== undefined && failure === undefined) written.push(name);
-    if (place === kept) session.destroy();
+    if (place === persistentConnections) session.destroy();
   };
-  const clock = setInterval(() => pending.push(next()), pace);
+  const clock = setInterval(() => pending.push(next()), requestInterval);
   try {
-    return { requests, written, outcome: await something() };
+    return { requests, written, outcome: await action() };
   } finally {
     clearInterval(clock);
     await Promise.all(pending);
@@ -101,8 +101,8 @@ async function send<Outcome>(client: Client, something: () => Promise<Outcome>, 
   }
 }
 
-/** What was written, of the first API server that tells: one that has just begun refuses everybody for some seconds. */
-async function listed(client: Client, path: string): Promise<Json> {
+/** Lists the written objects, with retries. An API server that has just started rejects requests for a few seconds. */
+async function listWithRetry(client: Client, path: string): Promise<Json> {
   const end = Date.now() + 60_000;
   for (;;) {
     try {
@@ -114,18 +114,18 @@ async function listed(client: Client, path: string): Promise<Json> {
   }
 }
 
-/** One request on a connection of its own, which has to succeed. */
+/** Sends one request on a new connection. Throws if the request fails. */
 async function once(client: Client, request: Request): Promise<Json> {
   const session = open(client);
   try {
-    return await ask(client, session, request, 30_000);
+    return await sendRequest(client, session, request, 30_000);
   } finally {
     session.destroy();
   }
 }
 
 function open({ server, tls }: Client): ClientHttp2Session {
-  // Whoever waits for an answer hears of it.
+  // Connection errors also fail the pending requests, so they need no handling here.
   return connect(server, tls).on("error", () => {});
 }
 
@@ -133,7 +133,7 @@ function isOpen(session?: ClientHttp2Session): boolean {
   return session !== undefined && !session.closed && !session.destroyed;
 }
 
-function ask({ headers }: Client, session: ClientHttp2Session, request: Request, limit: number): Promise<Json> {
+function sendRequest({ headers }: Client, session: ClientHttp2Session, request: Request, limit: number): Promise<Json> {
   const { method = "GET", path, body } = request;
   return new Promise((resolve, reject) => {
     const stream = session.request({
@@ -142,13 +142,13 @@ function ask({ headers }: Client, session: ClientHttp2Session, request: Request,
       ":path": path,
       "content-type": "application/json",
     });
-    const late = setTimeout(() => stream.destroy(new Error(`no answer within ${limit / 1000} s`)), limit);
+    const timeout = setTimeout(() => stream.destroy(new Error(`no response within ${limit / 1000} s`)), limit);
     let status = 0;
     let text = "";
     stream
       .setEncoding("utf8")
-      .on("response", (answer) => {
-        status = Number(answer[":status"]);
+      .on("response", (responseHeaders) => {
+        status = Number(responseHeaders[":status"]);
       })
       .on("data", (part) => {
         text += part;
@@ -158,8 +158,8 @@ function ask({ headers }: Client, session: ClientHttp2Session, request: Request,
       )
       .once("error", reject)
       .once("close", () => {
-        clearTimeout(late);
-        reject(new Error("the connection ended"));
+        clearTimeout(timeout);
+        reject(new Error("the connection was closed"));
       })
       .end(body && JSON.stringify(body));
   });

@@ -1,4 +1,4 @@
-description: Clusters of kubeadm-ha that survive a failure, and keep their secrets
+description: High availability and security policies for kubeadm-ha clusters
 runtime:
   name: nodejs
   options:

@@ -1,13 +1,16 @@
 import { ours, policy, type ResourceCheck } from "./policy";
 
-/** Secrets are in etcd, and etcd is on disks and in backups. */
+/** Without encryption, anyone with access to an etcd disk or a backup can read the Secrets. */
 export const encryptedSecrets = policy({
   name: "encrypted-secrets",
   description: "Secrets are encrypted in etcd.",
   judges: {
     [ours("KubeadmCluster")]: ({ props }) =>
       props.security?.encryption?.keys?.[0] === "identity"
-        ? ["security.encryption.keys begins with identity, which writes Secrets in clear; expected: a key first"]
+        ? [
+            "security.encryption.keys starts with identity, so Secrets are stored unencrypted; " +
+              "expected: an encryption key as the first entry",
+          ]
         : [],
   },
 });
@@ -17,51 +20,58 @@ interface BackupConfig {
 }
 
 const backupProblems: ResourceCheck<BackupConfig> = ({ props }, { copied = false }) => {
-  // Whose etcd it is sees to them.
+  // The operator of an existing etcd cluster is responsible for its backups.
   if (props.etcdEndpoints !== undefined) return [];
-  if (!props.backup) return ["there are no backups of etcd; expected: `backup`, {} at least"];
+  if (!props.backup) return ["etcd backups are not enabled; expected: `backup` is set, at least to {}"];
   if (copied && !props.backup.copyTo)
-    return ["backups stay on the machines that they are of; expected: `backup.copyTo`, a place off them"];
+    return [
+      "backups are stored only on the machines that create them; " +
+        "expected: `backup.copyTo` is set to a remote location",
+    ];
   return [];
 };
 
-/** Without a backup a lost quorum is a lost cluster. */
+/** Without a backup, the loss of the etcd members can mean the loss of the cluster. */
 export const backups = policy<BackupConfig>({
   name: "backups",
   description: "etcd is backed up.",
   configSchema: {
     properties: {
-      copied: { type: "boolean", default: false, description: "Whether backups are copied off their machines, too." },
+      copied: {
+        type: "boolean",
+        default: false,
+        description: "Also require that backups are copied to a remote location.",
+      },
     },
   },
   judges: { [ours("KubeadmCluster")]: backupProblems, [ours("ExternalEtcd")]: backupProblems },
 });
 
-/** Whoever loses a CA makes the cluster anew. */
+/** If a CA is lost, the cluster must be created again. */
 export const protectedAuthorities = policy({
   name: "protected-authorities",
-  description: "CAs refuse to be deleted or replaced.",
+  description: "CAs are protected from deletion and replacement.",
   judges: {
     "tls:index/selfSignedCert:SelfSignedCert": ({ name, props, opts }) =>
       props.isCaCertificate && !opts.protect
-        ? [`the CA ${name} may be deleted by any \`pulumi up\`; expected: \`protect\`, as it is by default`]
+        ? [`the CA ${name} is not protected, so \`pulumi up\` can delete it; expected: \`protect: true\` (the default)`]
         : [],
   },
 });
 
-const world = ["0.0.0.0/0", "::/0"];
+const anyAddress = ["0.0.0.0/0", "::/0"];
 const apiPort = 6443;
 
-/** Only AWS's rules are in a program; what else stands in front of an API, nobody knows here. */
+/** Checks only AWS security group rules. Other firewalls in front of the API are not visible to this policy. */
 export const closedApi = policy({
   name: "closed-api",
-  description: "Not the whole world reaches the API: who does is in a list.",
+  description: "The Kubernetes API is open only to listed CIDRs, not to the whole internet.",
   judges: {
     "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule": ({ props }) => {
       const { cidrIpv4, cidrIpv6, ipProtocol, fromPort = 0, toPort = 65_535 } = props;
-      const open = [cidrIpv4, cidrIpv6].find((range) => world.includes(range));
+      const open = [cidrIpv4, cidrIpv6].find((range) => anyAddress.includes(range));
       return open && ["tcp", "-1"].includes(ipProtocol) && fromPort <= apiPort && apiPort <= toPort
-        ? [`${open} reaches the API, and that is everybody; expected: \`apiCidrs\` with the ranges of those who use it`]
+        ? [`the API is open to every address (${open}); expected: \`apiCidrs\` lists only the CIDRs of your clients`]
         : [];
     },
   },

@@ -7,58 +7,63 @@ interface VotersConfig {
 
 function countProblems(what: string, names: string[], { minimum = 3 }: VotersConfig): string[] {
   if (names.length % 2 === 1 && names.length >= minimum) return [];
-  return [`there are ${names.length} ${what} (${names.join(", ")}); expected: an odd number, ${minimum} or more`];
+  return [`there are ${names.length} ${what} (${names.join(", ")}); expected: an odd number, at least ${minimum}`];
 }
 
-/** An even number of voters stands no more failures than one less. */
+/** An even number of voting members tolerates no more failures than the next lower odd number. */
 export const oddVoters = policy<VotersConfig>({
   name: "odd-voters",
-  description: "etcd has an odd number of voters, so that each of them adds to what may fail.",
+  description: "etcd has an odd number of voting members, because an even number adds no fault tolerance.",
   configSchema: {
-    properties: { minimum: { type: "integer", minimum: 3, default: 3, description: "How many there are at least." } },
+    properties: {
+      minimum: { type: "integer", minimum: 3, default: 3, description: "The minimum number of voting etcd members." },
+    },
   },
   judges: {
     [ours("Roster")]: ({ props }, config) =>
-      props.voters === false ? [] : countProblems("control planes", props.controlPlanes, config),
-    [ours("EtcdCluster")]: ({ props }, config) => countProblems("members of etcd", props.members, config),
+      props.voters === false ? [] : countProblems("control-plane nodes", props.controlPlanes, config),
+    [ours("EtcdCluster")]: ({ props }, config) => countProblems("etcd members", props.members, config),
   },
 });
 
-/** The zone of each machine, by its cluster: machines are registered before the lists that they are in. */
+/**
+ * The zone of each machine, by cluster URN. Pulumi registers the machines before the member lists that name them, so
+ * the zones are known when a list is checked.
+ */
 const zones = new Map<string, Map<string, string | undefined>>();
 
-/** Stands for a zone that a preview does not know yet; the run itself judges it. */
-const later = "";
+/** The placeholder for a zone that is unknown during a preview. The policy checks that zone during the update. */
+const unknownZone = "";
 
-/** What is not known when a preview judges it may not be read. */
+/** The policy SDK throws when a policy reads a value that is unknown during a preview. */
 function zoneOf(props: { zone?: string }): string | undefined {
   try {
     return props.zone;
   } catch {
-    return later;
+    return unknownZone;
   }
 }
 
 function spreadProblems(what: string, names: string[], cluster = ""): string[] {
   const known = zones.get(cluster);
-  if (names.some((name) => known?.get(name) === later)) return [];
+  if (names.some((name) => known?.get(name) === unknownZone)) return [];
   const without = names.filter((name) => !known?.get(name));
-  if (without.length > 0) return [`no zone is known of ${without.join(", ")}; expected: \`zone\` of each machine`];
-  const may = names.length - quorumOf(names.length);
+  if (without.length > 0) return [`no zone is set for ${without.join(", ")}; expected: a \`zone\` for every machine`];
+  const tolerated = names.length - quorumOf(names.length);
   return [...new Set(names.map((name) => known?.get(name)))].flatMap((zone) => {
-    const there = names.filter((name) => known?.get(name) === zone);
-    if (there.length <= may) return [];
+    const inZone = names.filter((name) => known?.get(name) === zone);
+    if (inZone.length <= tolerated) return [];
     return [
-      `with zone ${zone} ${there.length} of ${names.length} ${what} are lost (${there.join(", ")}), and with them ` +
-        `etcd's quorum; expected: ${may} at most in a zone`,
+      `zone ${zone} contains ${inZone.length} of ${names.length} ${what} (${inZone.join(", ")}), so etcd loses ` +
+        `quorum if that zone fails; expected: at most ${tolerated} per zone`,
     ];
   });
 }
 
-/** Whoever has lost a quorum has lost the API, and restores. */
+/** If etcd loses quorum, the API is unavailable until the members return or the cluster is restored. */
 export const spreadZones = policy({
   name: "spread-zones",
-  description: "The loss of any one zone leaves etcd its quorum.",
+  description: "etcd keeps quorum if any single zone fails.",
   judges: {
     [ours("Host")]: ({ props, opts }) => {
       const cluster = opts.parent ?? "";
@@ -66,7 +71,7 @@ export const spreadZones = policy({
       return [];
     },
     [ours("Roster")]: ({ props, opts }) =>
-      props.voters === false ? [] : spreadProblems("control planes", props.controlPlanes, opts.parent),
-    [ours("Members")]: ({ props, opts }) => spreadProblems("members of etcd", props.members, opts.parent),
+      props.voters === false ? [] : spreadProblems("control-plane nodes", props.controlPlanes, opts.parent),
+    [ours("Members")]: ({ props, opts }) => spreadProblems("etcd members", props.members, opts.parent),
   },
 });

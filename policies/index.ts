@@ -3,8 +3,9 @@ import { PolicyPack } from "@pulumi/policy";
 import { policies } from "./policies";
 
 /**
- * What `pulumi preview --policy-pack` starts, by PulumiPolicy.yaml or by `pulumi-analyzer-kubeadm-ha`. The SDK takes
- * the version of a pack from where that runs.
+ * The entry point for `pulumi preview --policy-pack`, started through PulumiPolicy.yaml or
+ * `pulumi-analyzer-kubeadm-ha`. The SDK reads the pack's version from the working directory, so change to the package
+ * root first.
  */
 process.chdir(join(__dirname, "../.."));
 new PolicyPack("kubeadm-ha", { policies });

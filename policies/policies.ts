@@ -1,4 +1,4 @@
-/** Policies for packs of a team's own, as `kubeadm-ha/policies`. No program of a cluster loads them. */
+/** Exported as `kubeadm-ha/policies`, for use in your own policy pack. Cluster programs do not load this module. */
 
 import type { ResourceValidationPolicy } from "@pulumi/policy";
 import { refuseStaleBuild } from "../components/util/stale-build";
@@ -6,7 +6,7 @@ import { backups, closedApi, encryptedSecrets, protectedAuthorities } from "./cl
 import { oddVoters, spreadZones } from "./etcd";
 import { supportedVersion } from "./versions";
 
-/** All of them, each mandatory unless a pack's configuration says otherwise. */
+/** All kubeadm-ha policies. Each policy is mandatory unless the pack's configuration sets a different level. */
 export const policies: ResourceValidationPolicy[] = [
   oddVoters,
   spreadZones,

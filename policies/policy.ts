@@ -1,34 +1,34 @@
 import type { PolicyConfigSchema, ResourceValidationArgs, ResourceValidationPolicy } from "@pulumi/policy";
 
-/** What a policy says of one kind of resource: what is wrong with it, each in a message; nothing where nothing is. */
+/** Checks one resource. Returns one message per violation, or an empty array if the resource complies. */
 export type ResourceCheck<Config extends object = object> = (
   resource: ResourceValidationArgs,
   config: Config,
 ) => string[];
 
-/** A policy, as a list of resources that it is about. */
+/** The definition of a policy, with one check per resource type. */
 export interface PolicyOptions<Config extends object> {
-  /** Its name, by which a team switches it off or configures it. */
+  /** The name by which users configure or disable the policy. */
   name: string;
-  /** What it asks for, and why. */
+  /** What the policy requires, and why. */
   description: string;
-  /** What a team may configure of it, with defaults. */
+  /** The policy's settings and their defaults. */
   configSchema?: PolicyConfigSchema;
-  /** What judges, by the types of resources. */
+  /** The checks, by resource type. */
   judges: { [type: string]: ResourceCheck<Config> };
 }
 
-/** The type of one of our components. */
+/** The Pulumi type token of one of our components. */
 export const ours = (name: string): string => `kubeadm-ha:index:${name}`;
 
-/** A policy that is asked of each resource before anything is made: a preview has all of its violations. */
+/** Creates a policy that validates each resource before it is created, so a preview reports all violations. */
 export function policy<Config extends object>({ judges, ...about }: PolicyOptions<Config>): ResourceValidationPolicy {
   return {
     ...about,
     enforcementLevel: "mandatory",
     validateResource(resource, reportViolation) {
-      const judge = Object.hasOwn(judges, resource.type) ? judges[resource.type] : undefined;
-      for (const message of judge?.(resource, resource.getConfig()) ?? []) reportViolation(message);
+      const check = Object.hasOwn(judges, resource.type) ? judges[resource.type] : undefined;
+      for (const message of check?.(resource, resource.getConfig()) ?? []) reportViolation(message);
     },
   };
 }

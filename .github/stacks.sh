@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# Prints the stacks that a change touches, as JSON: those whose file in stacks/ it changes, or all where it changes the
-# program. Those of the lab belong to whoever runs them, and examples to nobody.
+# Prints the stacks that a change affects, as a JSON array. A change to a stack configuration in stacks/ affects that
+# stack. A change to the program affects all stacks. Lab stacks and example stacks are never printed.
 #
-#   stacks.sh [COMMIT]     what was before the change; without it, all stacks
+#   stacks.sh [COMMIT]     COMMIT: the commit before the change. Without COMMIT, prints all stacks.
 set -euo pipefail
 
-# What no stack is made of.
+# Paths that do not affect any stack.
 ASIDE='^(\.ci|\.github|cli|docs|examples|lab|plugin|test|tools/reference)/|\.md$'
 ASIDE+='|^(LICENSE|Makefile|biome\.json|stacks/schema\.json|vitest\.config\.mts)$'
 
-# names: of the stacks whose files it reads, one a line.
+# names: reads paths from standard input, and prints the stack name of each stack configuration, one per line.
 names() {
   sed -n 's|^stacks/Pulumi\.\(.*\)\.yaml$|\1|p' | grep -vE '^lab(-|$)|\.example$' | sort || true
 }
 
-# concerns_all: whether of the files that it reads one is part of every stack. A file of machines that a stack's file
-# names may be of any.
+# concerns_all: reads paths from standard input, and succeeds if any path affects all stacks. A machine list in stacks/
+# counts as such a path, because any stack configuration may refer to it.
 concerns_all() {
   grep -vE "$ASIDE|^stacks/Pulumi\.[^/]*\.yaml$" >/dev/null
 }

@@ -1,7 +1,7 @@
-// Has a stack's file hold nothing that is encrypted, for a preview of what comes from a fork: that gets no secrets, and
-// so sees the configuration alone, as of a cluster that is not there yet.
+// Replaces the encrypted values in a stack configuration with placeholders. A pull request from a fork has no access to
+// secrets or state, so its preview checks only the configuration, as if the cluster did not exist yet.
 //
-//   without-secrets.mjs FILE       run where the project's packages are installed
+//   without-secrets.mjs FILE       Run it in the directory where the project's packages are installed.
 
 import { generateKeyPairSync } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -17,14 +17,14 @@ const { privateKey } = generateKeyPairSync("ec", {
   publicKeyEncoding: { type: "spki", format: "pem" },
 });
 
-/** What stands in for a value: a key that no machine accepts where a key is asked for. */
-function open(name, value) {
-  if (Array.isArray(value)) return value.map((each) => open(name, each));
+/** Replaces each secret with a placeholder. A private key is replaced with a new key that no machine accepts. */
+function replaceSecrets(name, value) {
+  if (Array.isArray(value)) return value.map((each) => replaceSecrets(name, each));
   if (value === null || typeof value !== "object") return value;
   if (typeof value.secure === "string") return /privateKey$/i.test(name) ? privateKey : "secret";
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, open(key, each)]));
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, replaceSecrets(key, each)]));
 }
 
-// A key that is made here opens neither a CA nor anything that has a passphrase.
+// Drop custom CAs and SSH passphrases, because the generated key matches no CA certificate and has no passphrase.
 const kept = Object.entries(config ?? {}).filter(([key]) => !/:(authorities|ssh\w*Passphrase)$/.test(key));
-writeFileSync(file, stringify({ ...rest, config: open("", Object.fromEntries(kept)) }));
+writeFileSync(file, stringify({ ...rest, config: replaceSecrets("", Object.fromEntries(kept)) }));

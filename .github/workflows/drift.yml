@@ -1,5 +1,5 @@
-# Looks every night whether each stack is what the main branch says, and what the cloud has. What differs is an issue,
-# which is updated, and closed once nothing differs any more. Meant to be copied.
+# Checks every night that each stack and its cloud resources match the main branch. Differences are reported in an
+# issue, which later runs update, and close when no differences remain. You can copy this workflow to your project.
 name: drift
 on:
   schedule:
@@ -28,7 +28,7 @@ jobs:
     timeout-minutes: 30
     permissions:
       contents: read
-      id-token: write # the cloud trusts this run by it, and no key is kept here
+      id-token: write # for OIDC login to the cloud, so that no access key is stored
       issues: write
     strategy:
       fail-fast: false
@@ -45,11 +45,11 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts && node tools/build/compile.js
-      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command it installs Pulumi
+      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command, only installs Pulumi
       - if: vars.AWS_PREVIEW_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
         with:
-          role-to-assume: ${{ vars.AWS_PREVIEW_ROLE }} # one that reads: the state, and what the preview asks of AWS
+          role-to-assume: ${{ vars.AWS_PREVIEW_ROLE }} # needs read access to the state and the AWS resources
           aws-region: ${{ vars.AWS_REGION }}
       - uses: ./.github/actions/preview
         with:

@@ -1,5 +1,5 @@
-# Says in each pull request what it would do to the clusters of the stacks that it touches. Meant to be copied: with your
-# own project in place of this one, `npm ci` and the stacks' files are all that it needs of it.
+# Comments on each pull request with a plan for every stack that the pull request affects. You can copy this workflow to
+# your project. The project only needs a working `npm ci` and its stack configurations.
 name: preview
 on: pull_request
 permissions: {}
@@ -15,19 +15,19 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-          fetch-depth: 2 # the commit is a merge, whose first parent is what was before
+          fetch-depth: 2 # HEAD is a merge commit, and its first parent is the base branch
       - id: touched
         run: echo "stacks=$(.github/stacks.sh HEAD^1)" >>"$GITHUB_OUTPUT"
 
   preview:
     needs: stacks
-    # What comes from a fork gets neither secrets nor a way into the cloud.
+    # A pull request from a fork has no access to secrets or to the cloud.
     if: needs.stacks.outputs.stacks != '[]' && github.event.pull_request.head.repo.full_name == github.repository
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
       contents: read
-      id-token: write # the cloud trusts this run by it, and no key is kept here
+      id-token: write # for OIDC login to the cloud, so that no access key is stored
       pull-requests: write # for the comment
     strategy:
       fail-fast: false
@@ -47,18 +47,19 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts && node tools/build/compile.js
-      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command it installs Pulumi
+      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command, only installs Pulumi
       - if: vars.AWS_PREVIEW_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
         with:
-          role-to-assume: ${{ vars.AWS_PREVIEW_ROLE }} # one that reads: the state, and what the preview asks of AWS
+          role-to-assume: ${{ vars.AWS_PREVIEW_ROLE }} # needs read access to the state and the AWS resources
           aws-region: ${{ vars.AWS_REGION }}
       - uses: ./.github/actions/preview
         with:
           stack: ${{ matrix.stack }}
           command: node dist/cli/main.js
 
-  # What comes from a fork has no state and no secrets: it gets a plan of its configuration alone, in the run's summary.
+  # A pull request from a fork has no access to the state or to secrets. This job previews only its configuration, and
+  # writes the plan to the summary of the workflow run.
   configuration:
     needs: stacks
     if: needs.stacks.outputs.stacks != '[]' && github.event.pull_request.head.repo.full_name != github.repository
@@ -82,7 +83,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts && node tools/build/compile.js
-      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command it installs Pulumi
+      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command, only installs Pulumi
       - run: node .github/without-secrets.mjs "stacks/Pulumi.$STACK.yaml" && pulumi stack init "$STACK"
       - uses: ./.github/actions/preview
         with:

@@ -1,4 +1,5 @@
-# Publishes a version: of the tag v<version> that package.json names, with provenance (https://docs.npmjs.com/generating-provenance-statements).
+# Publishes the package to npm when a tag v<version> is pushed. The version must match package.json. The package is
+# published with provenance: https://docs.npmjs.com/generating-provenance-statements
 name: release
 on:
   push:
@@ -10,7 +11,7 @@ jobs:
     timeout-minutes: 20
     permissions:
       contents: read
-      id-token: write # provenance says which commit and which workflow made the package
+      id-token: write # for provenance, which records the commit and the workflow that built the package
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -20,16 +21,18 @@ jobs:
           node-version: 24
           registry-url: https://registry.npmjs.org
       - run: npm ci --ignore-scripts
-      - name: The tag is the version, and the changelog knows it
+      - name: Check that the tag matches package.json and CHANGELOG.md
         run: |
           version=$(node -p 'require("./package.json").version')
-          [[ $GITHUB_REF_NAME == "v$version" ]] || { echo "the tag is $GITHUB_REF_NAME, package.json says $version"; exit 1; }
+          [[ $GITHUB_REF_NAME == "v$version" ]] ||
+            { echo "tag $GITHUB_REF_NAME does not match version $version in package.json"; exit 1; }
           newest=$(grep -m1 '^## ' CHANGELOG.md)
-          [[ "$newest " == "## $version "* ]] || { echo "CHANGELOG.md begins with '$newest', not with $version"; exit 1; }
+          [[ "$newest " == "## $version "* ]] ||
+            { echo "the first entry in CHANGELOG.md is '$newest'; expected: $version"; exit 1; }
       - run: npm run check:types && npm run test:unit
-      - name: Provenance names the repository that the package says it is from
+      - name: Set the package's repository URL, which must match the provenance
         run: npm pkg set "repository.url=git+https://github.com/$GITHUB_REPOSITORY.git"
-      - name: What has a hyphen is for who asks for `next`, and a fix of an older line for who asks for that
+      - name: Publish with the npm tag `latest`, `next` for a prerelease, or `release-X.Y` for an older release line
         run: |
           version=${GITHUB_REF_NAME#v}
           latest=$(npm view kubeadm-ha version 2>view.txt) || grep -q E404 view.txt || { cat view.txt; exit 1; }

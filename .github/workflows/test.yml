@@ -1,4 +1,4 @@
-# The tests of this repository: linters and unit tests, and the smoke cluster on upstream's own releases.
+# Runs the linters and unit tests, and the integration and smoke suites with the official upstream releases.
 name: test
 on:
   pull_request:
@@ -45,8 +45,8 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
           node-version: 24
-      # Machines are system containers, which only root may start.
+      # The lab machines are system containers, which only root can start.
       - run: sudo env "PATH=$PATH" make lab
-      - name: The providers, binaries and images are upstream's, not the lab's substitutes
+      - name: Check that the providers, binaries and images are upstream releases, not lab substitutes
         run: sudo env "PATH=$PATH" lab/substitutes
       - run: sudo env "PATH=$PATH" make e2e SUITE="integration smoke"

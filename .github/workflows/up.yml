@@ -1,5 +1,6 @@
-# Brings up the stacks that a merge touches, each once a person has approved it: the environment of the stack's name says
-# who may (Settings, Environments, Required reviewers), and holds its secrets and variables. Meant to be copied.
+# Runs `pulumi up` for each stack that a merge affects, after a reviewer approves it. The GitHub environment with the
+# same name as the stack defines the reviewers (Settings > Environments > Required reviewers), and holds the stack's
+# secrets and variables. You can copy this workflow to your project.
 name: up
 on:
   push:
@@ -26,17 +27,18 @@ jobs:
   up:
     needs: stacks
     if: needs.stacks.outputs.stacks != '[]'
-    runs-on: ubuntu-24.04 # or one of your own: it has to reach the machines by SSH
-    timeout-minutes: 350 # a run that is cut off goes on with the next one, but why let it come to that
+    runs-on: ubuntu-24.04 # or a self-hosted runner; the runner must reach the machines over SSH
+    timeout-minutes: 350 # long enough to avoid interrupting an update, although the next run would resume it
     permissions:
       contents: read
-      id-token: write # the cloud trusts this run by it, and no key is kept here
+      id-token: write # for OIDC login to the cloud, so that no access key is stored
     strategy:
       fail-fast: false
       matrix:
         stack: ${{ fromJSON(needs.stacks.outputs.stacks) }}
     environment: ${{ matrix.stack }}
-    # Two runs of a stack wait for each other, and of those that wait the last one has all that the others have.
+    # Only one update of a stack runs at a time. GitHub keeps only the newest waiting run, which includes the commits of
+    # the older waiting runs.
     concurrency:
       group: stack-${{ matrix.stack }}
       cancel-in-progress: false
@@ -51,13 +53,13 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts
-      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command it installs Pulumi
+      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command, only installs Pulumi
       - if: vars.AWS_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
-          role-duration-seconds: 21600 # as long as the run may take
+          role-duration-seconds: 21600 # the credentials must stay valid until the job's timeout
       - run: pulumi up --stack "$STACK" --yes --skip-preview --non-interactive
         env:
           STACK: ${{ matrix.stack }}

@@ -1,22 +1,22 @@
 name: Preview a stack
-description: Previews a stack of Pulumi, and says in plain words what would happen to its clusters
+description: Previews a Pulumi stack and explains what the update would do to its clusters
 inputs:
   stack:
-    description: The stack
+    description: The name of the stack to preview
     required: true
   directory:
-    description: The folder of the Pulumi project, with its packages installed
+    description: The directory of the Pulumi project. Its packages must already be installed
     default: .
   command:
-    description: The command of the package kubeadm-ha
+    description: The command that runs the kubeadm-ha CLI
     default: npx --no kubeadm-ha
   drift:
     description: >-
-      Whether this looks for what differs from the program, also in the cloud: then an issue says it, and is closed
-      when nothing differs. Otherwise the pull request has it as a comment
+      Set to true to detect drift. The preview then refreshes the resources and reports differences in an issue, which
+      is closed when no differences remain. If false, the plan is posted as a pull request comment
     default: "false"
   token:
-    description: What that is written with; pull-requests or issues have to be writable
+    description: The GitHub token for the comment or issue. It needs write permission for pull-requests or issues
     default: ${{ github.token }}
 runs:
   using: composite
@@ -30,7 +30,7 @@ runs:
         DRIFT: ${{ inputs.drift }}
         ACTION: ${{ github.action_path }}
       run: |
-        # shellcheck disable=SC2086 # a command is several words
+        # shellcheck disable=SC2086 # COMMAND must be split into words
         "$ACTION/preview.sh" "$STACK" "$RUNNER_TEMP/preview-$STACK" $COMMAND
     - if: always() && steps.preview.outcome != 'skipped'
       shell: bash
@@ -38,7 +38,7 @@ runs:
         STACK: ${{ inputs.stack }}
         TOKEN: ${{ inputs.token }}
         DRIFT: ${{ inputs.drift }}
-        # None where nothing may be written there: what comes from a fork has a token that only reads.
+        # Empty for a pull request from a fork, because its token is read-only and cannot post a comment.
         PULL_REQUEST: ${{ github.event.pull_request.head.repo.full_name == github.repository && github.event.pull_request.number || '' }}
         ACTION: ${{ github.action_path }}
       run: node "$ACTION/say.mjs" "$STACK" "$RUNNER_TEMP/preview-$STACK"

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Previews a stack, and says in plain words what would happen.
+# Previews a stack, and writes a readable plan of the changes.
 #
 #   preview.sh STACK DIRECTORY COMMAND…
 #
-# COMMAND: that of the package kubeadm-ha. Environment: DRIFT=true also asks providers what there is by now.
+# COMMAND: the command that runs the kubeadm-ha CLI.
+# Environment: DRIFT=true adds --refresh, so that the providers read the current state of the resources.
 # Always writes details.txt (Pulumi's diff) and plan.md to DIRECTORY. Fails if either of the two previews fails.
 set -euo pipefail
 
@@ -24,7 +25,7 @@ main() {
   if [ -s "$directory/preview.json" ]; then
     "$@" plan --output markdown "$directory/preview.json" >"$directory/plan.md"
   else
-    echo "**The preview failed before it began: see below.**" >"$directory/plan.md"
+    echo "**The preview failed before it produced a plan. See the Pulumi output for the error.**" >"$directory/plan.md"
   fi
   return "$status"
 }

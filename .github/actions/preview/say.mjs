@@ -1,7 +1,7 @@
-// Says in the run's summary what a preview came to; and in the pull request, if there is one, or else in an issue where
-// it was for drift.
+// Writes the plan to the summary of the workflow run. Also reports it in an issue if DRIFT is true, or otherwise in a
+// pull request comment if PULL_REQUEST is set.
 //
-//   say.mjs STACK DIRECTORY       DIRECTORY: what preview.sh left
+//   say.mjs STACK DIRECTORY       DIRECTORY: the output directory of preview.sh
 
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,10 +17,10 @@ const run = `${env.GITHUB_SERVER_URL}/${repository}/actions/runs/${env.GITHUB_RU
 const github = new GitHub({ api: env.GITHUB_API_URL, repository, token });
 if (DRIFT === "true") {
   const marker = `<!-- kubeadm-ha: drift of ${stack} -->`;
-  const title = `${stack} is not what the main branch says`;
+  const title = `Drift detected: stack ${stack} differs from the main branch`;
   const differs = plan.trim() !== "Nothing changes.";
   await github.issue(marker, title, differs ? bodyOf({ marker, title, plan, details, run }) : undefined);
 } else if (PULL_REQUEST) {
   const marker = `<!-- kubeadm-ha: preview of ${stack} -->`;
-  await github.comment(PULL_REQUEST, marker, bodyOf({ marker, title: `What comes of ${stack}`, plan, details, run }));
+  await github.comment(PULL_REQUEST, marker, bodyOf({ marker, title: `Plan for ${stack}`, plan, details, run }));
 }

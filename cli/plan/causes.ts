@@ -1,3 +1,4 @@
+import { joinRoles } from "./slots";
 import type { Cause, Step } from "./step";
 import { compareTrigger, compareTriggers, position, triggerOf } from "./triggers";
 import { type Comparison, compare, isComputed, overall } from "./values";
@@ -9,7 +10,6 @@ const hooks: Step["kind"][] = [
   "removeBalancer",
   "releaseVirtualIp",
 ];
-const joins: Step["kind"][] = ["joinControlPlane", "joinEtcd", "joinWorker"];
 const settings: Step["kind"][] = ["balancerSettings", "etcdSettings", "controlPlaneSettings", "workerSettings"];
 
 /** Sets the cause of every replaced step of one cluster. */
@@ -49,7 +49,7 @@ function settingsCause(step: Step, settingsResources: Step[]): Comparison {
 /** The trigger that identifies the step's machine, for steps whose meaning depends on it. */
 function identityPosition({ kind }: Step): number | undefined {
   if (kind === "configureBalancer") return position.machine;
-  return joins.includes(kind) || hooks.includes(kind) ? 0 : undefined;
+  return (kind !== undefined && kind in joinRoles) || hooks.includes(kind) ? 0 : undefined;
 }
 
 /** Whether the resource is a machine itself, as opposed to a step that runs on it. */

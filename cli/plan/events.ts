@@ -69,13 +69,13 @@ function waitsOf(actionsBy: Map<string, ActionName[]>, before: Map<string, Set<A
 }
 
 /** Maps each name to the names that must come before it. */
-export type Waits<Name> = Map<Name, Set<Name>>;
+type Waits<Name> = Map<Name, Set<Name>>;
 
 /**
  * Sorts the names that are keys of `waits` topologically. The order of `names` breaks ties. It also breaks cycles,
  * which the steps of a rollout can form.
  */
-export function inOrder<Name>(names: Name[], waits: Waits<Name>): Name[] {
+function inOrder<Name>(names: Name[], waits: Waits<Name>): Name[] {
   const left = names.filter((name) => waits.has(name));
   const sorted: Name[] = [];
   while (left.length > 0) {

@@ -15,12 +15,14 @@ export interface Slot {
   uncertain: boolean;
 }
 
-const roles: Partial<Record<ResourceKind, Slot["role"]>> = {
+/** The role that each kind of join step gives to its machine. */
+export const joinRoles: Partial<Record<ResourceKind, Slot["role"]>> = {
   joinControlPlane: "ControlPlane",
   joinEtcd: "EtcdCluster",
   joinWorker: "Worker",
-  configureBalancer: "LoadBalancer",
 };
+
+const roles: typeof joinRoles = { ...joinRoles, configureBalancer: "LoadBalancer" };
 
 /** The slots before and after the update. A machine gets its slot by joining, or by running a load balancer. */
 export function slotsOf(steps: Step[]): Slot[] {

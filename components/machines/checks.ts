@@ -14,61 +14,59 @@ import type { Problem } from "../util/problems";
 import type { SshArgs } from "./machine";
 import type { PlainValues } from "./plain-values";
 
-/** A machine as far as it is known. */
+/** A machine as validation sees it. A field whose value is an Output is present but undefined. */
 export interface MachineWithPath {
-  /** The path that messages name it by. */
+  /** The machine's path in validation messages, such as `controlPlanes[0]`. */
   path: string;
-  /** Its name. */
   name: string;
-  /** Where SSH connects to. */
   address?: string;
-  /** Where the other machines reach it, if that is another address. */
   privateAddress?: string;
-  /** Where they reach it by the other family of addresses. */
   secondAddress?: string;
-  /** How SSH reaches it, as far as that is known. */
   ssh?: Partial<PlainValues<SshArgs>>;
 }
 
-/** What is wrong with a port and a user of SSH, at the path before them. */
+/** Validates an SSH port and user. `path` is a prefix that includes the trailing dot. */
 export function loginFieldProblems({ port, user }: { port?: number; user?: string }, path: string): Problem[] {
   const problems: Problem[] = [];
   if (port !== undefined && !(Number.isInteger(port) && port > 0 && port < 65536))
-    problems.push({ path: `${path}port`, message: `${port} is not a port; allowed: 1 to 65535` });
-  // ssh(1) has its own meaning for what begins with a hyphen.
+    problems.push({ path: `${path}port`, message: `${port} is not a valid port; allowed: 1 to 65535` });
+  // ssh(1) would parse a name that starts with a hyphen as an option.
   if (user !== undefined && !/^[^\s'"-][^\s'"]*$/.test(user))
-    problems.push({ path: `${path}user`, message: `"${user}" is not a login name; examples: root, admin` });
+    problems.push({ path: `${path}user`, message: `"${user}" is not a valid user name; examples: root, admin` });
   return problems;
 }
 
 /**
- * Machines of a component that SSH could not reach, or would reach whoever answers there: without a host key the
- * provider checks none.
+ * Reports missing SSH settings. The host key is required because Pulumi's command provider does not verify the server
+ * without it.
  */
 export function sshProblems(machines: MachineWithPath[]): Problem[] {
   return machines.flatMap((machine) => {
     const path = `${machine.path}.ssh`;
     const { ssh } = machine;
-    if (!("ssh" in machine)) return [{ path, message: "missing; expected: privateKey and hostKey at least" }];
+    if (!("ssh" in machine)) return [{ path, message: "missing; expected: at least privateKey and hostKey" }];
     const missing = (login: object | undefined, at: string, what: Record<string, string>): Problem[] => {
-      // What is known later is there without a value.
+      // A field whose value is an Output is present but undefined, so test for the key instead of the value.
       if (login === undefined)
-        return [{ path: at, message: "is an output as a whole; expected: an object of outputs" }];
+        return [{ path: at, message: "is an Output; expected: a plain object, whose fields may be Outputs" }];
       return Object.entries(what)
         .filter(([key]) => !(key in login))
         .map(([key, what]) => ({ path: `${at}.${key}`, message: `missing; expected: ${what}` }));
     };
-    const ofProxy =
+    const proxyProblems =
       ssh && "proxy" in ssh
-        ? missing(ssh.proxy, `${path}.proxy`, { host: "where SSH reaches the bastion", ...needed })
+        ? missing(ssh.proxy, `${path}.proxy`, { host: "the IP address or DNS name of the bastion", ...requiredFields })
         : [];
-    return [...missing(ssh, path, needed), ...ofProxy];
+    return [...missing(ssh, path, requiredFields), ...proxyProblems];
   });
 }
 
-const needed = { hostKey: "the machine's public host key, one line", privateKey: "a key that the machine accepts" };
+const requiredFields = {
+  hostKey: "the machine's public SSH host key, as one line",
+  privateKey: "a private SSH key that the machine accepts",
+};
 
-/** Keys by which SSH reaches machines. Many have the same one, which is named once. */
+/** Validates SSH settings. Machines often share a key, so each key is checked and reported only once. */
 function loginProblems(machines: MachineWithPath[]): Problem[] {
   const logins = machines.flatMap(({ path, ssh }) => [
     { path: `${path}.ssh`, login: ssh },
@@ -82,67 +80,65 @@ function loginProblems(machines: MachineWithPath[]): Problem[] {
     if (host !== undefined && !isHost(host.toLowerCase()))
       fields.push({ path: `${path}.host`, message: `"${host}" is neither an IP address nor a DNS name` });
     const { privateKey: key, privateKeyPassphrase: passphrase, hostKey } = login;
-    const ofKey = hostKey === undefined || seen.has(hostKey) ? [] : hostKeyProblems(`${path}.hostKey`, hostKey);
-    const ofHost = [...fields, ...ofKey];
+    const keyProblems = hostKey === undefined || seen.has(hostKey) ? [] : hostKeyProblems(`${path}.hostKey`, hostKey);
+    const hostProblems = [...fields, ...keyProblems];
     if (hostKey !== undefined) seen.add(hostKey);
-    if (key === undefined || seen.has(key)) return ofHost;
+    if (key === undefined || seen.has(key)) return hostProblems;
     seen.add(key);
-    // One that is known later is there without a value, as is one that is not set after all.
+    // If the passphrase is an Output, it may still resolve to undefined, so whether it is set is unknown.
     const given = passphrase === undefined && "privateKeyPassphrase" in login ? undefined : Boolean(passphrase);
-    return [...ofHost, ...sshKeyProblems(key, given, `${path}.privateKey`, `${path}.privateKeyPassphrase`)];
+    return [...hostProblems, ...sshKeyProblems(key, given, `${path}.privateKey`, `${path}.privateKeyPassphrase`)];
   });
 }
 
-/** Machines that others have to reach, at an address that is no other machine's for them. */
+/** Reports addresses that other machines cannot use, such as loopback addresses, or that are not in canonical form. */
 export function reachProblems(machines: MachineWithPath[]): Problem[] {
   return [...clusterHosts(machines), ...secondHosts(machines)].flatMap(({ path, host }) => {
     const problem = isReachable(host)
       ? addressProblem(host)
-      : "does not lead others to this machine; expected: the address that does";
+      : "is not reachable from other machines; expected: this machine's address on the cluster's network";
     return problem === undefined ? [] : [{ path, message: `"${host}" ${problem}` }];
   });
 }
 
 /**
- * Machines that are to be Nodes: an API server announces itself, and a kubelet registers its Node, by the address at
- * which the others reach it, and neither takes a name for it.
+ * Requires an IP address for each node, because neither the API server's advertise address nor the kubelet's node IP
+ * can be a DNS name.
  */
 export function nodeAddressProblems(machines: MachineWithPath[]): Problem[] {
   return clusterHosts(machines).flatMap(({ path, host }) => {
     if (isIp(host)) return [];
     const fix = path.endsWith(".address")
-      ? "set privateAddress beside it, and SSH goes on connecting to the name"
-      : "expected: the one that it leads to";
-    return [{ path, message: `"${host}" is a name, and a Node needs an IP address; ${fix}` }];
+      ? "also set privateAddress to the node's IP address (SSH keeps using the DNS name)"
+      : "use the IP address that the name resolves to";
+    return [{ path, message: `"${host}" is a DNS name, but a node needs an IP address; ${fix}` }];
   });
 }
 
-/** A host, and where it stands. */
-interface PlacedHost {
-  /** The path of the key that it is the value of. */
+/** An IP address or DNS name, with the path of the field that it came from. */
+interface HostWithPath {
   path: string;
-  /** An address or a name. */
   host: string;
 }
 
-/** Where the other machines of the cluster reach each, as far as it is known, and is a host at all. */
-export function clusterHosts(machines: MachineWithPath[]): PlacedHost[] {
+/** The address of each machine inside the cluster. Omits addresses that are invalid or not known yet. */
+export function clusterHosts(machines: MachineWithPath[]): HostWithPath[] {
   return machines.flatMap((machine) => {
-    // One that is known later is there without a value.
+    // A `privateAddress` that is an Output is present but undefined, and must not fall back to `address`.
     const key = "privateAddress" in machine ? "privateAddress" : "address";
     const host = machine[key];
     return host === undefined || !isHost(host) ? [] : [{ path: `${machine.path}.${key}`, host }];
   });
 }
 
-/** The addresses of the other family, as far as they are known. */
-function secondHosts(machines: MachineWithPath[]): PlacedHost[] {
+/** The `secondAddress` of each machine. Omits addresses that are invalid or not known yet. */
+function secondHosts(machines: MachineWithPath[]): HostWithPath[] {
   return machines.flatMap(({ path, secondAddress: host }) =>
     host === undefined || !isIp(host) ? [] : [{ path: `${path}.secondAddress`, host }],
   );
 }
 
-/** A machine's second address, beside the one at which the others reach it. */
+/** Checks that `secondAddress` is an IP address, and not of the same IP family as the machine's primary address. */
 function secondProblems(machines: MachineWithPath[]): Problem[] {
   return machines.flatMap((machine) => {
     const second = machine.secondAddress;
@@ -150,30 +146,30 @@ function secondProblems(machines: MachineWithPath[]): Problem[] {
     const problem = (message: string) => [{ path: `${machine.path}.secondAddress`, message: `"${second}" ${message}` }];
     const family = familyOf(second);
     if (family === undefined)
-      return problem("is not an IP address; expected: the machine's address of the other family");
+      return problem("is not an IP address; expected: the machine's address in the other IP family");
     const [first] = clusterHosts([machine]);
     if (first === undefined || familyOf(first.host) !== family) return [];
     const key = first.path.replace(/^.*\./, "");
     const other = family === "IPv4" ? "IPv6" : "IPv4";
-    return problem(`is ${family}, as ${key} "${first.host}" is; expected: the machine's ${other} address, or none`);
+    return problem(
+      `is ${family}, like ${key} "${first.host}"; use the machine's ${other} address, or remove secondAddress`,
+    );
   });
 }
 
-/** What is wrong with a public host key, at its path. */
 export function hostKeyProblems(path: string, hostKey: string): Problem[] {
   const message = hostKeyProblem(hostKey);
   return message === undefined ? [] : [{ path, message }];
 }
 
 /**
- * Whether a text can be what a machine is called. A Node may have a longer name, but not one that is longer than its
- * label `kubernetes.io/hostname` may be.
+ * Kubernetes allows longer node names, but the value of the `kubernetes.io/hostname` label is limited to 63 characters.
  */
 function isMachineName(text: string): boolean {
   return isDnsName(text) && !isIp(text) && text.length <= 63;
 }
 
-/** Names, addresses and keys of machines: their form, and that no two machines have the same name or address. */
+/** Validates the format of names, addresses and SSH keys, and checks that names and addresses are unique. */
 export function placeProblems(machines: MachineWithPath[]): Problem[] {
   const problems = [...loginProblems(machines), ...secondProblems(machines)];
   const names = new Map<string, string>();
@@ -183,15 +179,18 @@ export function placeProblems(machines: MachineWithPath[]): Problem[] {
     const own = path.replace(/\.\w+$/, "");
     if (first === undefined) seen.set(plainHost(value), own);
     else if (first !== own)
-      problems.push({ path, message: `${what} "${value}" is taken by ${first}; every machine needs its own` });
+      problems.push({
+        path,
+        message: `${what} "${value}" is already used by ${first}; each machine needs a unique ${what}`,
+      });
   };
   for (const { path, ...machine } of machines) {
     if (!isMachineName(machine.name)) {
       problems.push({
         path: `${path}.name`,
         message:
-          `"${machine.name}" is not the name of a machine; allowed: DNS names in lowercase, 63 characters at most, ` +
-          "for example cp-1 or cp-1.example.com",
+          `"${machine.name}" is not a valid machine name; expected: a lowercase DNS name of at most 63 characters, ` +
+          "such as cp-1 or cp-1.example.com",
       });
     }
     unique(names, machine.name, `${path}.name`, "name");
@@ -200,11 +199,11 @@ export function placeProblems(machines: MachineWithPath[]): Problem[] {
       if (address === undefined) continue;
       if (!isHost(address) && key !== "secondAddress")
         problems.push({ path: `${path}.${key}`, message: `"${address}" is neither an IP address nor a DNS name` });
-      // Where the others reach it there, too, that is said of it.
+      // Without `privateAddress`, `reachProblems` already reports this address.
       if (key === "address" && "privateAddress" in machine && isHost(address) && !isDialable(address))
         problems.push({
           path: `${path}.${key}`,
-          message: `"${address}" leads to no machine; expected: where SSH reaches it`,
+          message: `"${address}" is not a unicast address; expected: the address that SSH connects to`,
         });
       unique(addresses, address, `${path}.${key}`, "address");
     }

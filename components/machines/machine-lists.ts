@@ -1,30 +1,28 @@
 import type { Problem } from "../util/problems";
 import type { WorkerPool } from "./worker-pool";
 
-/** The machines of a cluster by role, as whatever describes one of them. */
+/** The machines of a cluster, grouped by role. */
 export interface MachineLists<Machine> {
-  /** The control planes: 3, 5 or 7. */
+  /** The control-plane nodes. There must be 3, 5 or 7. */
   controlPlanes: Machine[];
   /**
-   * The machines with a load balancer: one, or two with `cluster.loadBalancer.virtualAddress`.
-   * @default none, with `cluster.controlPlaneEndpoint`
+   * The machines that run the load balancer: one machine, or two that share `cluster.loadBalancer.virtualAddress`.
+   * @default No load balancer is installed, and `cluster.controlPlaneEndpoint` must point to an existing one
    */
   loadBalancers: Machine[];
   /**
-   * The machines of an external etcd: 3, 5 or 7.
-   * @default none: every control plane has a member of its own
+   * The machines of an external etcd cluster. There must be 3, 5 or 7.
+   * @default Each control-plane node runs an etcd member (stacked etcd)
    */
   etcd: Machine[];
   /**
-   * Workers, in pools of those that are alike.
-   * @default none
+   * The worker nodes, grouped into pools that share labels and taints.
+   * @default No workers
    */
   workerPools: (Omit<WorkerPool, "machines"> & { machines: Machine[] })[];
 }
 
-/**
- * Every machine with the path that messages name it by, in the order of the lists; `prefix` comes before their names.
- */
+/** All machines, each with its path for validation messages. Each path starts with `prefix`. */
 export function machinesWithPaths<Machine>(
   lists: MachineLists<Machine>,
   prefix: string,
@@ -37,20 +35,20 @@ export function machinesWithPaths<Machine>(
   ];
 }
 
-/** The machines of one list, each with the path that messages name it by. */
+/** Adds the path for validation messages, `<list>[<index>]`, to each machine. */
 export function withPaths<Machine>(machines: Machine[], list: string): (Machine & { path: string })[] {
   return machines.map((machine, i) => ({ ...machine, path: `${list}[${i}]` }));
 }
 
-/** Lists that are none, by their paths: in YAML what was left empty, or has no hyphens. */
+/** Reports values that are not arrays. In YAML, the usual cause is an empty value or missing hyphens. */
 export function listProblems(lists: { [path: string]: unknown }): Problem[] {
-  const expected = "expected: a list, in YAML each entry after a hyphen";
+  const expected = "expected: a list (in YAML, start each entry with a hyphen)";
   return Object.entries(lists)
     .filter(([, list]) => !Array.isArray(list))
-    .map(([path, list]) => ({ path, message: `${list === undefined ? "missing" : "is no list"}; ${expected}` }));
+    .map(([path, list]) => ({ path, message: `${list === undefined ? "missing" : "is not a list"}; ${expected}` }));
 }
 
-/** The lists in pools of workers, and that of these, as {@link listProblems} takes them. */
+/** `workerPools` and the `machines` of each pool, keyed by path, as input for {@link listProblems}. */
 export function poolLists(workerPools: unknown): { [path: string]: unknown } {
   const pools: { machines?: unknown }[] = Array.isArray(workerPools) ? workerPools : [];
   return { workerPools, ...Object.fromEntries(pools.map((pool, i) => [`workerPools[${i}].machines`, pool?.machines])) };

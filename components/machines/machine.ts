@@ -1,67 +1,70 @@
 import * as pulumi from "@pulumi/pulumi";
 
-/** The one SSH server (a bastion) by which machines are reached. It only forwards: nothing runs there. */
+/** An SSH bastion (jump host) in front of the machines. It only forwards connections; no commands run on it. */
 export interface SshProxyArgs {
-  /** Where SSH connects to. */
+  /** The IP address or DNS name of the bastion. */
   host: pulumi.Input<string>;
   /**
-   * The login name.
+   * The SSH user on the bastion.
    * @default "root"
    */
   user?: pulumi.Input<string>;
   /**
-   * The TCP port of its sshd.
+   * The SSH port of the bastion.
    * @default 22
    */
   port?: pulumi.Input<number>;
-  /** The private key that it accepts, in PEM or OpenSSH form. Always handled as a secret. */
+  /** The private key for the bastion, in PEM or OpenSSH format. It is always treated as a secret. */
   privateKey: pulumi.Input<string>;
   /**
-   * What that key is encrypted with. Always handled as a secret.
-   * @default none: it is not encrypted
+   * The passphrase of `privateKey`. It is always treated as a secret.
+   * @default The key is not encrypted
    */
   privateKeyPassphrase?: pulumi.Input<string>;
-  /** Its public host key, one line. It is checked at every connection. */
+  /** The bastion's public SSH host key, as one line. It is verified on every connection. */
   hostKey: pulumi.Input<string>;
 }
 
-/** How to reach a machine by SSH. */
+/** The SSH connection settings of a machine. */
 export interface SshArgs {
   /**
-   * The login name. Anyone but root needs sudo without a password.
+   * The SSH user. A user other than root needs passwordless sudo.
    * @default "root"
    */
   user?: pulumi.Input<string>;
   /**
-   * The TCP port of sshd.
+   * The SSH port.
    * @default 22
    */
   port?: pulumi.Input<number>;
-  /** The private key in PEM or OpenSSH form. Always handled as a secret. */
+  /** The private key, in PEM or OpenSSH format. It is always treated as a secret. */
   privateKey: pulumi.Input<string>;
   /**
-   * What that key is encrypted with. Always handled as a secret.
-   * @default none: it is not encrypted
+   * The passphrase of `privateKey`. It is always treated as a secret.
+   * @default The key is not encrypted
    */
   privateKeyPassphrase?: pulumi.Input<string>;
   /**
-   * The machine's public host key, one line as in `/etc/ssh/ssh_host_ed25519_key.pub`. It is checked at every
-   * connection. ECDSA works too. RSA works only if sshd enables `ssh-rsa` (SHA-1), which OpenSSH 8.8 and later do not.
+   * The machine's public SSH host key, as one line in the format of `/etc/ssh/ssh_host_ed25519_key.pub`. It is verified
+   * on every connection. ECDSA keys also work. RSA keys work only if sshd enables `ssh-rsa` (SHA-1), which OpenSSH 8.8
+   * and later disable by default.
    */
   hostKey: pulumi.Input<string>;
   /**
-   * The bastion that the connection goes by.
-   * @default none: the machine is reached directly
+   * The bastion to connect through.
+   * @default Pulumi connects to the machine directly
    */
   proxy?: SshProxyArgs;
   /**
-   * How many attempts to connect may fail, 5 seconds apart at most. A machine that is still booting needs some.
-   * @default 10: about 11 seconds where the machine refuses, almost 3 minutes where nothing answers
+   * The number of failed connection attempts before Pulumi gives up. Attempts are at most 5 seconds apart. Increase it
+   * for machines that may still be booting.
+   * @default 10, which takes about 11 seconds if the machine refuses connections and almost 3 minutes if it does not
+   * respond
    */
   dialErrorLimit?: number;
 }
 
-/** Where and how AwsMachines runs a machine. A cluster checks its options and its changes against this. */
+/** Where and how AwsMachines runs a machine. The cluster uses this to validate its options and changes. */
 export interface AwsPlacement {
   /** The EC2 instance type. */
   instanceType: string;
@@ -78,33 +81,34 @@ export interface AwsPlacement {
 }
 
 /**
- * One machine, whoever made it. Data only: this is where every source of machines (lab, static, a cloud) ends,
- * and all that the other rooms know of a machine.
+ * A machine that is reachable over SSH. This is plain data and creates no resources. Write it yourself, or get it from
+ * `staticMachines` or `AwsMachines`.
  */
 export interface MachineArgs {
   /**
-   * The machine's name: node name, etcd member name and part of every resource name. A DNS name in lowercase, of one
-   * label or of several, 63 characters at most; unique in the cluster, and with the cluster's name and a hyphen before
-   * it, in the program.
+   * The machine's name. It is used as the node name, as the etcd member name and in Pulumi resource names. It must be a
+   * lowercase DNS name of at most 63 characters, and may contain dots. The name must be unique in the cluster, and
+   * `<cluster name>-<machine name>` must be unique in the program.
    */
   name: string;
-  /** Where SSH connects to. */
+  /** The IP address or DNS name that SSH connects to. */
   address: pulumi.Input<string>;
   /**
-   * Where the other machines of the cluster reach it: node address, API server and etcd. Set it if `address` is a DNS
-   * name, or a public address that a cloud translates: a node needs an IP address of one of its own interfaces.
+   * The address that other machines in the cluster use to reach this machine. It is the node IP and the address of the
+   * API server and etcd. A node needs an IP address that is assigned to one of its own interfaces, so set this field if
+   * `address` is a DNS name or a public address behind NAT.
    * @default address
    */
   privateAddress?: pulumi.Input<string>;
   /**
-   * Where the others reach it by the other family of addresses: an IPv6 address beside one of IPv4, or the other way
-   * round. Every Node of a cluster with ranges of both has one; that of a load balancer is for clients.
-   * @default none
+   * The machine's address in the other IP family: IPv6 if the primary address is IPv4, and IPv4 if it is IPv6. Every
+   * node of a dual-stack cluster needs one. On a load balancer machine, it is an additional address for clients.
+   * @default No second address
    */
   secondAddress?: pulumi.Input<string>;
   /**
-   * Tells this machine from another one of its name (an instance id, say). A new value means new disks: every step on
-   * it runs again.
+   * An ID that distinguishes this machine from an earlier machine with the same name, such as a cloud instance ID. If
+   * it changes, the machine is treated as new, with empty disks, and every step runs on it again.
    * @default address
    */
   instanceId?: pulumi.Input<string>;
@@ -115,55 +119,60 @@ export interface MachineArgs {
    */
   incarnation?: pulumi.Input<string>;
   /**
-   * Labels of its Node, apart from zone and region. A kubelet may not set those below `kubernetes.io` and `k8s.io`, but
-   * for a few: https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction
-   * @default none
+   * Labels for the machine's Node. Use `zone` and `region` for the topology labels. With a few exceptions, a kubelet
+   * may not set labels in the `kubernetes.io` and `k8s.io` namespaces:
+   * https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction
+   * @default No additional labels
    */
   labels?: { [key: string]: string };
   /**
-   * The zone it is in, for the label `topology.kubernetes.io/zone`.
-   * @default none
+   * The value of the Node's `topology.kubernetes.io/zone` label.
+   * @default The label is not set
    */
   zone?: pulumi.Input<string>;
   /**
-   * The region it is in, for the label `topology.kubernetes.io/region`.
-   * @default none
+   * The value of the Node's `topology.kubernetes.io/region` label.
+   * @default The label is not set
    */
   region?: pulumi.Input<string>;
   /**
-   * What a cloud controller manager knows it by, e.g. `aws:///eu-central-1a/i-0123456789abcdef0`.
-   * @default none
+   * The Node's `spec.providerID`, which identifies the machine to a cloud controller manager, for example
+   * `aws:///eu-central-1a/i-0123456789abcdef0`. It cannot be changed after it is set.
+   * @default No provider ID is set
    */
   providerId?: pulumi.Input<string>;
   /**
-   * DNS names of the machine apart from its name, which a cloud controller manager tells its Node: the kubelet asks for
-   * a serving certificate with them, and gets none for a name that is not listed here.
-   * @default none
+   * Additional DNS names that a cloud controller manager adds to the Node's addresses. The kubelet requests a serving
+   * certificate for these names, and the request is not approved if it contains a name that is not listed here.
+   * @default No additional names
    */
   dnsNames?: pulumi.Input<string>[];
   /**
-   * Whether the machine itself is deleted when it leaves the cluster, as one is that a cloud makes. Otherwise it is
-   * reset then, so that it can be used again.
+   * Set to `true` if the machine is deleted when it leaves the cluster, as a cloud instance is. Otherwise the machine
+   * is reset when it leaves, so that it can be reused.
    * @default false
    */
   disposable?: boolean;
   /**
-   * Set by AwsMachines.
-   * @default none
+   * The machine's placement on AWS. AwsMachines sets this field.
+   * @default Not set
    */
   aws?: AwsPlacement;
-  /** How to reach it by SSH. */
+  /** The SSH connection settings. */
   ssh: SshArgs;
 }
 
-/** A control plane as load balancers know it, whoever made it. A machine of {@link MachineArgs} is one, too. */
+/** A control-plane node as a load balancer backend. A {@link MachineArgs} value can also be used here. */
 export interface ApiServerArgs {
-  /** Its name in the load balancers' configuration and journal: a DNS name in lowercase, 63 characters at most. */
+  /**
+   * The backend's name in the load balancer's configuration and logs. It must be a lowercase DNS name of at most 63
+   * characters.
+   */
   name: string;
-  /** Where its API server is reached, at port 6443. */
+  /** The address of the API server, which must listen on port 6443. */
   address: pulumi.Input<string>;
   /**
-   * Where load balancers reach it, if that is another address.
+   * The address that the load balancers connect to, if it differs from `address`.
    * @default address
    */
   privateAddress?: pulumi.Input<string>;
@@ -174,7 +183,7 @@ export function clusterAddress(machine: ApiServerArgs): pulumi.Input<string> {
   return machine.privateAddress ?? machine.address;
 }
 
-/** Machines by name, with the address at which the cluster reaches each. */
+/** The name and the resolved {@link clusterAddress} of each machine. */
 export function clusterAddresses(machines: ApiServerArgs[]): pulumi.Output<{ name: string; address: string }[]> {
   return pulumi.all(
     machines.map((machine) =>
@@ -183,7 +192,7 @@ export function clusterAddresses(machines: ApiServerArgs[]): pulumi.Output<{ nam
   );
 }
 
-/** The same as scripts read it: a line `NAME ADDRESS` for each. */
+/** {@link clusterAddresses} in the format that scripts read: one `NAME ADDRESS` line per machine. */
 export function addressLines(machines: MachineArgs[]): pulumi.Output<string> {
   return clusterAddresses(machines).apply((list) => list.map(({ name, address }) => `${name} ${address}\n`).join(""));
 }
@@ -193,7 +202,7 @@ export function kindOf({ aws }: Pick<MachineArgs, "aws">): string {
   return aws === undefined ? "" : `${aws.instanceType} in ${aws.zone}, ${aws.subnet}`;
 }
 
-/** What tells this machine from another one of its name. */
+/** The ID that distinguishes this machine from an earlier machine with the same name. */
 export function instanceOf({ incarnation, instanceId, address }: MachineArgs): pulumi.Input<string> {
   // `incarnation` comes first because programs for 0.1 set it on a copy of a machine that has an `instanceId`.
   return incarnation ?? instanceId ?? address;

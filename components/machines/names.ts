@@ -5,87 +5,74 @@ import type { Problem } from "../util/problems";
 import { parentOf } from "../util/sdk-internals";
 import type { MachineWithPath } from "./checks";
 
-/** A name that somebody gave. */
+/** A name that the user chose, with its path for validation messages. */
 export interface GivenName {
-  /** Where it is, for messages. */
   path: string;
-  /** The name. */
   given: string;
 }
 
-/** The name of a resource, as far as it is made of one that somebody gave. */
+/** A resource name that is built from a name that the user chose. */
 export interface DerivedName extends GivenName {
-  /** What kind of resource that is: two of one kind and one name, in components of the same types, have one URN. */
+  /** Two resources with the same kind and name get the same URN if their parents have the same types. */
   kind: string;
-  /** The resource's name. */
   name: string;
 }
 
-/** What machines are called. */
 export function namesOf(machines: Pick<MachineWithPath, "path" | "name">[]): GivenName[] {
   return machines.map(({ path, name }) => ({ path: `${path}.name`, given: name }));
 }
 
-/** The names of resources of one kind that have something before a given name, and maybe something after it. */
-export function derived(kind: string, before: string, names: GivenName[], after = ""): DerivedName[] {
-  return names.map((each) => ({ ...each, kind, name: `${before}-${each.given}${after}` }));
+/** Builds the resource name `<prefix>-<given name><suffix>` for each name. */
+export function derived(kind: string, prefix: string, names: GivenName[], suffix = ""): DerivedName[] {
+  return names.map((each) => ({ ...each, kind, name: `${prefix}-${each.given}${suffix}` }));
 }
 
-/** An address, as far as it is known, and how SSH gets into its network. */
-type Reached = Pick<MachineWithPath, "path" | "address" | "ssh">;
+/** An address, if it is known, and the SSH settings that identify its network. */
+type SshAddress = Pick<MachineWithPath, "path" | "address" | "ssh">;
 
-/** Where machines are reached. */
-export function addressesOf(machines: MachineWithPath[]): Reached[] {
+export function addressesOf(machines: MachineWithPath[]): SshAddress[] {
   return machines.map(({ path, address, ssh }) => ({ path: `${path}.address`, address, ssh }));
 }
 
 /**
- * The address that machines share, at a path; none where they reach each other in a network of their own: another one
- * may have the same addresses.
+ * The virtual IP of the machines, for conflict detection. It is omitted if the machines use `privateAddress`, because a
+ * different private network may use the same address.
  */
-export function sharedAddress(path: string, address: string | undefined, machines: MachineWithPath[]): Reached[] {
+export function sharedAddress(path: string, address: string | undefined, machines: MachineWithPath[]): SshAddress[] {
   const [first] = machines;
   return first === undefined || "privateAddress" in first ? [] : [{ path, address, ssh: first.ssh }];
 }
 
 /**
- * A component whose resources are called after it. A URN has the types of the components that a resource is in, not
- * their names: so those of two of them can be the same.
+ * A component whose name is the prefix of its resources' names. A URN contains the types of a resource's parents but
+ * not their names, so the resources of two components can get the same URN.
  */
 export interface NamedComponent {
-  /** What messages call it. */
+  /** The kind of component as messages name it, such as `cluster`. */
   word: string;
-  /** Its name. */
   name: string;
-  /**
-   * What it is in.
-   * @default the stack
-   */
   parent?: pulumi.Resource;
-  /** The names below it. */
+  /** The names of its child resources. */
   names: DerivedName[];
-  /**
-   * The addresses of its machines, and what these share.
-   * @default none that another one might have as well
-   */
-  addresses?: Reached[];
+  /** The addresses of its machines and its virtual IP. No other component of the same kind may use them. */
+  addresses?: SshAddress[];
 }
 
 /**
- * Who has which names, by the deployment: each has a connection to the engine of its own. Programs of the automation
- * API share a process and no connection, and neither do tests, whose mocks stand for it.
+ * The registered components of each deployment, keyed by Pulumi's resource monitor. Automation API programs and tests
+ * with mocks run several deployments in one process, but each deployment has its own monitor.
  */
 const deployments = new WeakMap<object, Map<string, NamedComponent>>();
 
-/** The one deployment that a process is for, if it is: a plugin has a connection for each component. */
-let only: object | undefined;
+/** Replaces the monitor as the key in the plugin, which serves one deployment but has a monitor per component. */
+let singleDeployment: object | undefined;
 
-/** Says that all components of this process are of one deployment. */
+/** Declares that all components in this process belong to the same deployment. */
 export function isOneDeployment(): void {
-  only = {};
+  singleDeployment = {};
 }
 
-/** Names that another component of its class has already, in the same deployment. */
+/** Reports resource names and addresses that a component of the same kind already uses in this deployment. */
 export function nameConflicts(component: NamedComponent): Problem[] {
   const { word, name } = component;
   const place = parentTypes(component);
@@ -98,19 +85,19 @@ export function nameConflicts(component: NamedComponent): Problem[] {
       const same = taken.get(`${kind} ${name}`);
       const message =
         `"${given}" of ${word} "${component.name}" and "${same?.given}" of ${word} "${other.name}" ` +
-        `would both have the resource "${name}"; give one of the two, or its ${word}, another name (what ` +
-        "is made already would be made again)";
+        `would both create a resource named "${name}"; rename one of them or its component ` +
+        "(renaming recreates any resources that already exist)";
       return same === undefined ? [] : [{ path, message }];
     });
   });
-  // One machine has many resources.
+  // A machine has many resources, so report only the first conflict for each path.
   return [
     ...problems.filter(({ path }, i) => problems.findIndex((other) => other.path === path) === i),
     ...addressConflicts(component),
   ];
 }
 
-/** Addresses that another component of its class has already: each would take the machine apart for itself. */
+/** Two components must not share a machine, because each would overwrite the other's configuration. */
 function addressConflicts(component: NamedComponent): Problem[] {
   const { word, addresses = [] } = component;
   const others = [...(components()?.entries() ?? [])].filter(
@@ -121,42 +108,45 @@ function addressConflicts(component: NamedComponent): Problem[] {
     return addresses.flatMap((each) => {
       const at = sshTarget(each);
       const path = at && taken.get(at);
-      const message = `"${each.address}" is ${path} of ${word} "${other.name}"; expected: one of its own`;
+      const message = `"${each.address}" is already used by ${path} of ${word} "${other.name}"; choose a new address`;
       return path === undefined ? [] : [{ path: each.path, message }];
     });
   });
 }
 
-/** Where SSH reaches a machine, as far as that is known: networks behind two bastions may have the same addresses. */
-function sshTarget({ address, ssh }: Reached): string | undefined {
+/**
+ * Identifies a machine by its SSH route, or returns undefined if the route is not known yet. The bastion is included
+ * because networks behind different bastions may use the same addresses.
+ */
+function sshTarget({ address, ssh }: SshAddress): string | undefined {
   const proxy = ssh?.proxy;
   if (address === undefined || (proxy !== undefined && proxy.host === undefined)) return undefined;
   return [proxy?.host, proxy?.port ?? sshPort, plainHost(address), ssh?.port ?? sshPort].join(" ");
 }
 
-/** Has the names of a component taken from now on. */
+/** Registers a component, so that components created later are checked against its names and addresses. */
 export function reserveNames(component: NamedComponent): void {
   components()?.set(keyOf(component), component);
 }
 
-/** Two that have this in common are one, made again, as mocks let tests do. */
+/** Components with equal keys count as the same component, because tests with mocks may construct it twice. */
 function keyOf(component: NamedComponent): string {
   return `${parentTypes(component)} ${component.word} ${component.name}`;
 }
 
 function components(): Map<string, NamedComponent> | undefined {
-  const deployment = only ?? pulumi.runtime.getMonitor();
+  const deployment = singleDeployment ?? pulumi.runtime.getMonitor();
   if (deployment === undefined) return undefined;
-  const theirs = deployments.get(deployment) ?? new Map<string, NamedComponent>();
-  deployments.set(deployment, theirs);
-  return theirs;
+  const registered = deployments.get(deployment) ?? new Map<string, NamedComponent>();
+  deployments.set(deployment, registered);
+  return registered;
 }
 
-/** What a URN has of where a component is; undefined where that is not known in this process. */
+/** The parent types as they appear in a URN, or undefined if this process does not know one of them. */
 function parentTypes({ parent }: NamedComponent): string | undefined {
   const types: string[] = [];
-  for (let above = parent; above; above = parentOf(above)) {
-    const each = pulumi.resourceType(above);
+  for (let ancestor = parent; ancestor; ancestor = parentOf(ancestor)) {
+    const each = pulumi.resourceType(ancestor);
     if (each === "") return undefined;
     if (each !== pulumi.runtime.rootPulumiStackTypeName) types.unshift(each);
   }

@@ -1,27 +1,21 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "./machine";
 
-/** A machine as the cluster's Node of it has it. */
+/** The resolved properties of a machine that its Kubernetes Node uses. See {@link MachineArgs} for the fields. */
 export interface Node {
-  /** Its name: node name and etcd member name. */
   name: string;
-  /** The address at which the cluster reaches it. */
+  /** The machine's `privateAddress` if it has one, otherwise its `address`. */
   address: string;
-  /** Its address of the other family. */
   secondAddress?: string;
-  /** Labels of the Node. */
   labels?: Record<string, string>;
-  /** The zone it is in. */
   zone?: string;
-  /** The region it is in. */
   region?: string;
-  /** What a cloud controller manager knows it by. */
   providerId?: string;
 }
 
 /**
- * What the cluster's Node is told of a machine. Not one Output for each: a whole list of plain ones then costs no more
- * than a single one.
+ * Returns an object of Inputs instead of an Output, so that a caller can resolve a list of machines with one Output
+ * instead of one per machine.
  */
 export function nodeOf(args: MachineArgs): Inputs<Node> {
   const { name, labels, zone, region, providerId, secondAddress, ...machine } = args;
@@ -29,12 +23,11 @@ export function nodeOf(args: MachineArgs): Inputs<Node> {
   return { name, address, secondAddress, labels, zone, region, providerId };
 }
 
-/** A value of which parts may be known later. */
 type Inputs<T> = { [Key in keyof T]: pulumi.Input<T[Key]> };
 
 /**
- * A machine as its roll-out knows it. What a kubelet registers its Node with is said once; from then on labels, zone,
- * region and provider ID are the roster's, and nothing is started again for them.
+ * A machine without the fields that the kubelet uses only when it first registers its Node. The membership module
+ * reconciles labels, zone, region and provider ID after that, so changing them must not trigger a rollout.
  */
 export function registered({ labels: _l, zone: _z, region: _r, providerId: _p, ...machine }: MachineArgs): MachineArgs {
   return machine;

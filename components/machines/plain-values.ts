@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Problem } from "../util/problems";
 
-/** A value as far as it is known before anything is made: what is known only later is there without a value. */
+/** The part of a value that is known before any resource is created. Outputs and Promises become undefined. */
 export type PlainValues<T> =
   T extends pulumi.OutputInstance<unknown>
     ? undefined
@@ -11,10 +11,10 @@ export type PlainValues<T> =
         ? { [K in keyof T]: PlainValues<T[K]> }
         : T;
 
-/** What outputs come to, of which somebody could wait for that. */
+/** The values of Outputs that a caller has already awaited. */
 const awaited = new WeakMap<object, unknown>();
 
-/** Has an output judged by the value that it comes to, as if it were plain. */
+/** Records the resolved value of an Output, so that validation can check it like a plain value. */
 export function withKnownValue<T>(output: pulumi.Output<T>, value: unknown): pulumi.Output<T> {
   awaited.set(output, value);
   return output;
@@ -25,7 +25,7 @@ export function isDeferred(part: unknown): boolean {
   return pulumi.Output.isInstance(part) || part instanceof Promise;
 }
 
-/** Where something inside a value is known only later: `kubelet.maxPods`. */
+/** The paths of all Outputs and Promises inside a value, such as `kubelet.maxPods`. */
 function deferredPaths(path: string, value: unknown): string[] {
   if (isDeferred(value)) return [path];
   if (typeof value !== "object" || value === null) return [];
@@ -34,24 +34,31 @@ function deferredPaths(path: string, value: unknown): string[] {
   );
 }
 
-/** Arguments as far as they are known, for what is judged before any resource is registered. */
+/**
+ * Copies arguments for the validation that runs before any resource is registered. An unresolved Output or Promise
+ * keeps its key and gets the value undefined, which distinguishes it from a field that is not set.
+ */
 export function plainValues<T>(value: T): PlainValues<T> {
   const plain = (part: unknown): unknown => {
     if (isDeferred(part)) return awaited.get(part as object);
-    // In a list, what is set to nothing is a mistake, and not known later.
+    // An undefined list entry is a mistake. Convert it to null so that it does not look like an Output.
     if (Array.isArray(part)) return part.map((each) => (each === undefined ? null : plain(each)));
     if (typeof part !== "object" || part === null) return part;
-    // What is set to nothing is not set.
+    // A field that is explicitly undefined counts as not set.
     const set = Object.entries(part).filter(([, each]) => each !== undefined);
     return Object.fromEntries(set.map(([key, each]) => [key, plain(each)]));
   };
   return plain(value) as PlainValues<T>;
 }
 
-/** Options that are outputs, though a plain value is needed; those of ALLOWED, by their paths, may be. */
+/** Reports options that are Outputs or Promises, unless their path matches a pattern in `allowed`. */
 export function deferredProblems(options: object, allowed: RegExp[]): Problem[] {
   return Object.entries(options)
     .flatMap(([name, value]) => deferredPaths(name, value))
     .filter((path) => !allowed.some((each) => each.test(path)))
-    .map((path) => ({ path, message: "is known only when other resources are made; expected: a plain value" }));
+    .map((path) => ({
+      path,
+      message:
+        "is an Output or a Promise, but the value is needed before resources are created; expected: a plain value",
+    }));
 }

@@ -5,23 +5,23 @@ import type { MachineWithPath } from "./checks";
 import { TaintEffect } from "./worker-pool";
 
 const text = z.string();
-/** Also what is known only later, and is there without a value. */
-const later = text.optional();
-const login = { user: later, port: z.int().optional(), privateKey: later, privateKeyPassphrase: later, hostKey: later };
+/** A string that may be an Output, which `plainValues` has replaced with undefined. */
+const input = text.optional();
+const login = { user: input, port: z.int().optional(), privateKey: input, privateKeyPassphrase: input, hostKey: input };
 
-/** A machine as far as it is known. */
+/** The schema of a machine after `plainValues`. */
 const machineSchema = z.strictObject({
   name: text,
-  address: later,
-  privateAddress: later,
-  secondAddress: later,
-  instanceId: later,
-  incarnation: later,
+  address: input,
+  privateAddress: input,
+  secondAddress: input,
+  instanceId: input,
+  incarnation: input,
   labels: z.record(text, text).optional(),
-  zone: later,
-  region: later,
-  providerId: later,
-  dnsNames: z.array(later).optional(),
+  zone: input,
+  region: input,
+  providerId: input,
+  dnsNames: z.array(input).optional(),
   disposable: z.boolean().optional(),
   aws: z
     .strictObject({
@@ -36,13 +36,13 @@ const machineSchema = z.strictObject({
   ssh: z
     .strictObject({
       ...login,
-      proxy: z.strictObject({ ...login, host: later }).optional(),
+      proxy: z.strictObject({ ...login, host: input }).optional(),
       dialErrorLimit: z.int().optional(),
     })
     .optional(),
 });
 
-/** Pools of workers, of whatever describes one machine. */
+/** The schema of a worker pool, given the schema of one machine. */
 export const poolSchema = <Machine extends z.ZodType>(machine: Machine) =>
   z.strictObject({
     name: text,
@@ -51,22 +51,22 @@ export const poolSchema = <Machine extends z.ZodType>(machine: Machine) =>
     machines: z.array(machine),
   });
 
-/** Their machines are judged one by one. */
+/** Accepts any machines, because they are validated separately. */
 const anyPool = poolSchema(z.any());
 
 /**
- * Machines, and pools of them, that are not what they should be: not every program is type-checked, and configuration
- * that it passes on never is. What judges machines relies on it.
+ * Checks the types of machines and pools at run time. Not every program is type-checked, and configuration values never
+ * are. The other machine checks assume that this check has passed.
  */
 export function machineShapeProblems(machines: MachineWithPath[], pools: object[] = []): Problem[] {
-  const at = (before: string, problems: Problem[]) =>
-    problems.map(({ path, message }) => ({ path: `${before}.${path}`, message }));
+  const at = (prefix: string, problems: Problem[]) =>
+    problems.map(({ path, message }) => ({ path: `${prefix}.${path}`, message }));
   return [
     ...machines.flatMap(({ path, ...machine }) => [
       ...at(path, shapeProblems(machineSchema, machine)),
       ...("address" in machine
         ? []
-        : [{ path: `${path}.address`, message: "missing; expected: where SSH connects to" }]),
+        : [{ path: `${path}.address`, message: "missing; expected: the IP address or DNS name that SSH connects to" }]),
     ]),
     ...pools.flatMap((pool, i) => at(`workerPools[${i}]`, shapeProblems(anyPool, pool))),
   ];

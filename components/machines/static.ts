@@ -5,77 +5,111 @@ import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "./machine
 import { listProblems } from "./machine-lists";
 import { deferredProblems } from "./plain-values";
 
-/** A machine that somebody else owns, as a configuration names it. */
+/** An existing machine that you manage yourself. */
 export interface StaticMachine {
-  /** The machine's name in the cluster. */
+  /** The machine's name, which is also its node name. It must be a lowercase DNS name of at most 63 characters. */
   name: string;
-  /** Where SSH connects to. */
+  /** The IP address or DNS name that SSH connects to. */
   address: string;
-  /** Where the other machines reach it, if `address` is a DNS name or a public address that a cloud translates. */
+  /**
+   * The IP address that other machines in the cluster use to reach this machine. Set it if `address` is a DNS name or a
+   * public address behind NAT.
+   * @default address
+   */
   privateAddress?: string;
-  /** Where they reach it by the other family of addresses. */
+  /**
+   * The machine's address in the other IP family (IPv4 or IPv6). Every node of a dual-stack cluster needs one.
+   * @default No second address
+   */
   secondAddress?: string;
-  /** The login name, if it is not that of all. */
+  /**
+   * The SSH user for this machine.
+   * @default The `user` of the shared SSH settings
+   */
   user?: string;
-  /** The port of sshd, if it is not that of all. */
+  /**
+   * The SSH port of this machine.
+   * @default The `port` of the shared SSH settings
+   */
   port?: number;
   /**
-   * The public host key, one line: `ssh-keyscan -t ed25519 ADDRESS`, compared with what the machine's console shows.
-   * ECDSA works too. RSA works only if sshd enables `ssh-rsa` (SHA-1), which OpenSSH 8.8 and later do not.
+   * The machine's public SSH host key, as one line. Get it with `ssh-keyscan -t ed25519 ADDRESS` and compare it with
+   * the key shown on the machine's console. ECDSA keys also work. RSA keys work only if sshd enables `ssh-rsa` (SHA-1),
+   * which OpenSSH 8.8 and later disable by default.
    */
   hostKey: string;
   /**
-   * Another value says that the machine was installed again, where address and host key are those that it had.
-   * @default none: address and host key tell
+   * Set this to a new value after you reinstall a machine that keeps its address and host key. The machine is then
+   * treated as new.
+   * @default The address and the host key identify the machine
    */
   instanceId?: string;
-  /** Labels of its Node. */
+  /**
+   * Labels for the machine's Node.
+   * @default No additional labels
+   */
   labels?: { [key: string]: string };
-  /** The zone it is in. */
+  /**
+   * The value of the Node's `topology.kubernetes.io/zone` label.
+   * @default The label is not set
+   */
   zone?: string;
-  /** The region it is in. */
+  /**
+   * The value of the Node's `topology.kubernetes.io/region` label.
+   * @default The label is not set
+   */
   region?: string;
-  /** What a cloud controller manager knows it by. */
+  /**
+   * The Node's `spec.providerID`, which identifies the machine to a cloud controller manager. It cannot be changed
+   * after it is set.
+   * @default No provider ID is set
+   */
   providerId?: string;
-  /** DNS names that its kubelet may have in its certificate, apart from its name. */
+  /**
+   * DNS names, in addition to `name`, that the kubelet's serving certificate may contain.
+   * @default No additional names
+   */
   dnsNames?: string[];
 }
 
-/** What static machines have in common. */
+/** The SSH settings that all static machines share. */
 export interface StaticSsh {
   /**
-   * The login name.
+   * The SSH user. A user other than root needs passwordless sudo.
    * @default "root"
    */
   user?: string;
   /**
-   * The port of sshd.
+   * The SSH port.
    * @default 22
    */
   port?: number;
-  /** The private key that all of them accept. */
+  /** The private key that all the machines accept, in PEM or OpenSSH format. */
   privateKey: pulumi.Input<string>;
   /**
-   * What that key is encrypted with.
-   * @default none: it is not encrypted
+   * The passphrase of `privateKey`.
+   * @default The key is not encrypted
    */
   privateKeyPassphrase?: pulumi.Input<string>;
-  /** The bastion in front of them, if there is one. */
+  /**
+   * The bastion to connect through.
+   * @default Pulumi connects to the machines directly
+   */
   proxy?: SshProxyArgs;
 }
 
-/** Machines as they are: nothing is made and nothing is asked. */
+/** Converts existing machines into {@link MachineArgs}. It creates no resources and connects to no machine. */
 export function staticMachines(machines: StaticMachine[], ssh: StaticSsh): MachineArgs[] {
-  const noList = [...listProblems({ machines }), ...deferredProblems({ machines, ssh }, [/^ssh\../])];
-  refuseProblems(noList, "staticMachines");
+  const problems = [...listProblems({ machines }), ...deferredProblems({ machines, ssh }, [/^ssh\../])];
+  refuseProblems(problems, "staticMachines");
   const { privateKey, privateKeyPassphrase, proxy } = ssh;
   return machines.map((given) => {
-    // Configuration that nobody has checked may lack any of it, or have something else there, which the components say.
+    // Unvalidated configuration may have missing or wrongly typed fields. The components report those later.
     const { user, port, hostKey: line, instanceId, ...machine } = given ?? {};
     const hostKey = typeof line === "string" ? plainHostKey(line) : line;
     return aliasIncarnation({
       ...machine,
-      // A host that was installed again has the address it had, and another key.
+      // A reinstalled machine usually keeps its address but gets a new host key.
       instanceId: [machine.address, hostKey, ...(instanceId === undefined ? [] : [instanceId])].join(" "),
       ssh: {
         user: user ?? ssh.user,

@@ -1,6 +1,6 @@
 import type { MachineArgs } from "./machine";
 
-/** What a taint does to pods that do not tolerate it. */
+/** The effect of a taint on pods that do not tolerate it. */
 export const TaintEffect = {
   NoSchedule: "NoSchedule",
   PreferNoSchedule: "PreferNoSchedule",
@@ -8,33 +8,34 @@ export const TaintEffect = {
 } as const;
 export type TaintEffect = (typeof TaintEffect)[keyof typeof TaintEffect];
 
-/** A taint: https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/ */
+/** A node taint. See https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/ */
 export interface Taint {
-  /** Its key. */
+  /** The taint key. */
   key: string;
   /**
-   * Its value.
+   * The taint value.
    * @default ""
    */
   value?: string;
-  /** What it does. */
+  /** The effect on pods that do not tolerate the taint. */
   effect: TaintEffect;
 }
 
-/** Workers that are alike. */
+/** A group of worker nodes with the same labels and taints. */
 export interface WorkerPool {
-  /** The pool's name: the value of the label `kubeadm-ha/pool`. */
+  /** The pool's name. Its Nodes get it as the value of the `kubeadm-ha/pool` label. */
   name: string;
   /**
-   * Labels of its Nodes. They are set from a control plane, so any may be, e.g. `node-role.kubernetes.io/worker`.
-   * @default none
+   * Labels for every Node in the pool. They are applied from a control-plane node, so labels that a kubelet may not set
+   * are allowed, such as `node-role.kubernetes.io/worker`.
+   * @default No additional labels
    */
   labels?: { [key: string]: string };
   /**
-   * Taints of its Nodes.
-   * @default none
+   * Taints for every Node in the pool.
+   * @default No taints
    */
   taints?: Taint[];
-  /** Its machines. */
+  /** The machines in the pool. */
   machines: MachineArgs[];
 }

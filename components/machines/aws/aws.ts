@@ -19,23 +19,26 @@ import { AwsProfiles } from "./profiles";
 import { bastionAddress, rulePlan } from "./rules";
 import { AwsSecurity } from "./security";
 
-/** Booting takes a minute or two; with pauses of 5 seconds this is five. */
+/** An instance takes a minute or two to boot. 60 attempts, 5 seconds apart, allow about five minutes. */
 const dialErrorLimit = 60;
 
-/** Machines on EC2 in private subnets over several zones, with all that stands around them. */
+/**
+ * Creates EC2 instances for a cluster, in private subnets across several availability zones. It also creates their
+ * security groups and instance profiles and, as configured, a VPC, a bastion and a Network Load Balancer.
+ */
 export class AwsMachines extends pulumi.ComponentResource implements MadeMachines {
-  /** Every machine. */
+  /** The machines of all roles. Select them by name to pass them to the cluster. */
   readonly machines: MachineArgs[];
-  /** Where the Network Load Balancer answers, as `host:port`. */
+  /** The endpoint of the Network Load Balancer as `host:port`, if there is one. */
   readonly endpoint?: pulumi.Output<string>;
-  /** How one logs in at the bastion that was made, as `user@host`. */
+  /** The SSH destination of the bastion as `user@host`, if this component created one. */
   readonly bastion?: pulumi.Output<string>;
 
   constructor(name: string, args: AwsMachinesArgs, opts?: pulumi.ComponentResourceOptions) {
-    const taken = { word: "machines", name, parent: opts?.parent, names: machineNames(name, args) };
-    const problems = [...awsProblems(args, ""), ...nameConflicts(taken), ...lengthProblems(name)];
+    const component = { word: "machines", name, parent: opts?.parent, names: machineNames(name, args) };
+    const problems = [...awsProblems(args, ""), ...nameConflicts(component), ...lengthProblems(name)];
     refuseProblems(problems);
-    reserveNames(taken);
+    reserveNames(component);
     const { cluster, zones, networkLoadBalancer, image = awsDefaults.image, tags = {} } = args;
     const placed = place(args);
     super(
@@ -66,11 +69,11 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       { roles: rolesOf(placed), cloudProvider: args.cloudProvider ?? false, backupsTo: args.backupsTo, tags },
       parent,
     );
-    // A machine is worth nothing before it has its way out and may be reached; a destroy goes the other way.
-    const inPlace = pulumi.mergeOptions(parent, { dependsOn: [...routes, ...security.rules] });
+    // Instances need their routes and security group rules at boot. A destroy deletes them in reverse order.
+    const afterNetwork = pulumi.mergeOptions(parent, { dependsOn: [...routes, ...security.rules] });
     const clientKey = new tls.PrivateKey(`${name}-client-key`, { algorithm: "ED25519" }, parent);
     const rootVolumeSize = args.rootVolumeSize ?? awsDefaults.rootVolumeSize;
-    const named = (machine: string) => ({
+    const tagsFor = (machine: string) => ({
       ...tags,
       Name: `${cluster}-${machine}`,
       [`kubernetes.io/cluster/${cluster}`]: "owned",
@@ -91,11 +94,11 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
           address: bastionEip,
           tags: bastionTags,
         },
-        inPlace,
+        afterNetwork,
       );
     this.bastion = bastion && pulumi.interpolate`${bastion.proxy.user}@${bastion.proxy.host}`;
     const proxy = bastion?.proxy ?? args.proxy;
-    const made = placed.map((machine) => {
+    const created = placed.map((machine) => {
       const instance = new AwsInstance(
         `${name}-${machine.name}`,
         {
@@ -109,14 +112,14 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
           profile: profiles[machine.role],
           refusesPublicAddress: args.network?.vpcId !== undefined,
           authorizedKeys: [clientKey.publicKeyOpenssh],
-          // Where there is HAProxy, its address is the cluster's endpoint.
+          // The address of the HAProxy machine is the cluster's endpoint, so it must survive a replacement.
           lastingAddress: machine.role === "load-balancer" ? { protect: args.protect ?? true } : undefined,
           etcdVolume: machine.etcd ? (args.etcdVolume ?? {}) : undefined,
-          // The controller of the EBS CSI driver is a pod, and takes the machine's credentials.
+          // The EBS CSI controller runs as a pod and gets its credentials from the instance metadata service.
           metadataForPods: machine.role === "control-plane" && args.cloudProvider,
-          tags: named(machine.name),
+          tags: tagsFor(machine.name),
         },
-        inPlace,
+        afterNetwork,
       );
       return { ...machine, instance };
     });
@@ -124,7 +127,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
     if (networkLoadBalancer) {
       const subnets =
         networkLoadBalancer.scheme === AwsScheme.InternetFacing ? network.publicSubnets : network.privateSubnets;
-      const targets = made.filter(({ role }) => role === "control-plane");
+      const targets = created.filter(({ role }) => role === "control-plane");
       const balancer = new AwsBalancer(
         `${name}-api`,
         {
@@ -137,14 +140,14 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
           protect: args.protect ?? true,
           tags,
         },
-        inPlace,
+        afterNetwork,
       );
       this.endpoint = balancer.endpoint;
       attached = balancer.attached;
     }
-    this.machines = made.map((machine) => ({
+    this.machines = created.map((machine) => ({
       ...machineArgs(machine, clientKey, proxy),
-      // A control plane is reached by others once the load balancer knows it.
+      // The address of a control-plane node resolves only after the node is registered with the load balancer.
       address: pulumi.all([machine.instance.privateIp, attached[machine.name]]).apply(([address]) => address),
       dnsNames: args.cloudProvider ? [machine.instance.privateDns] : undefined,
       aws: placementOf(args, machine),
@@ -178,11 +181,16 @@ function machineArgs(
   };
 }
 
-/** IAM allows a role 64 characters, of which Pulumi adds eight. */
+/** An IAM role name has at most 64 characters, and Pulumi's random suffix takes 8 of them. */
 function lengthProblems(name: string): Problem[] {
-  const most = 56 - "-profiles-control-plane".length;
-  if (name.length <= most) return [];
-  return [{ path: "name", message: `"${name}" is part of the names of IAM roles; allowed: ${most} characters` }];
+  const maxLength = 56 - "-profiles-control-plane".length;
+  if (name.length <= maxLength) return [];
+  return [
+    {
+      path: "name",
+      message: `"${name}" is too long for the IAM role names built from it; allowed: at most ${maxLength} characters`,
+    },
+  ];
 }
 
 const rolesOf = (placed: Placed[]): AwsRole[] => [...new Set(placed.map(({ role }) => role))];

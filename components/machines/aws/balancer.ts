@@ -7,29 +7,24 @@ import { balancerName } from "./names";
 import type { AwsBalancerOptions } from "./options";
 import { AwsScheme } from "./options";
 
-/** The arguments of {@link AwsBalancer}. */
 export interface AwsBalancerArgs extends AwsBalancerOptions {
-  /** The cluster's name. */
   cluster: string;
-  /** The VPC. */
   vpcId: pulumi.Input<string>;
-  /** A subnet in each zone. */
+  /** One subnet per availability zone. */
   subnetIds: pulumi.Input<string>[];
-  /** Its security group. */
   securityGroupId: pulumi.Input<string>;
-  /** The control planes' instances, by machine. */
+  /** The instance IDs of the control-plane nodes, by machine name. */
   targets: { [machine: string]: pulumi.Input<string> };
-  /** Whether it refuses to be deleted or replaced: its name is the cluster's endpoint. */
+  /** Protects the load balancer from deletion and replacement, because its DNS name is the cluster's endpoint. */
   protect: boolean;
-  /** Tags of everything. */
   tags: { [key: string]: string };
 }
 
-/** A Network Load Balancer that passes TCP to the API servers whose `/readyz` answers 200. */
+/** A Network Load Balancer that forwards TCP to the API servers whose `/readyz` returns 200. */
 export class AwsBalancer extends pulumi.ComponentResource {
-  /** Where it answers, as `host:port`. */
+  /** The endpoint as `host:port`. */
   readonly endpoint: pulumi.Output<string>;
-  /** One of each machine that is a target: there once it is. */
+  /** An Output per machine name that resolves when the machine is registered in the target group. */
   readonly attached: { [machine: string]: pulumi.Output<string> };
 
   constructor(name: string, args: AwsBalancerArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -63,12 +58,13 @@ export class AwsBalancer extends pulumi.ComponentResource {
         port: apiPort,
         protocol: "TCP",
         targetType: "instance",
-        // With the client's address a control plane could not reach itself by way of the load balancer.
+        // With client IP preservation, a control-plane node could not reach itself through the load balancer.
         preserveClientIp: "false",
         deregistrationDelay: 30,
         connectionTermination: true,
-        // An API server that ends in order says no at /readyz, and serves what it has begun: it gets nothing new, and
-        // its connections last until it is through. Deregistration comes too late: when the run tidies up.
+        // During a graceful shutdown, an API server fails /readyz but finishes its open requests. These settings keep
+        // its connections open while it does. Deregistration draining would start too late, because Pulumi deletes the
+        // attachment only at the end of the update.
         targetHealthStates: [{ enableUnhealthyConnectionTermination: false, unhealthyDrainingInterval: 30 }],
         healthCheck: {
           protocol: "HTTPS",

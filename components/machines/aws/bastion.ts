@@ -6,17 +6,15 @@ import type { SshProxyArgs } from "../machine";
 import { AwsInstance, type AwsInstanceArgs } from "./instance";
 import { forwardingOnly } from "./user-data";
 
-/** The arguments of {@link AwsBastion}. */
 export interface AwsBastionArgs extends Omit<AwsInstanceArgs, "machine" | "authorizedKeys"> {
-  /** The key that it lets in. */
+  /** The SSH key that the bastion accepts. */
   clientKey: tls.PrivateKey;
-  /** Its public address, which is there before it: rules that let it in name that. */
+  /** The bastion's Elastic IP. The caller creates it first, because security group rules refer to it. */
   address: ec2.Eip;
 }
 
-/** A machine with a fixed public address that forwards SSH; the key that it lets in can do nothing else there. */
+/** An SSH bastion with a fixed public address. The client key can forward connections but cannot run commands. */
 export class AwsBastion extends pulumi.ComponentResource {
-  /** How machines are reached by way of it. */
   readonly proxy: SshProxyArgs;
 
   constructor(name: string, args: AwsBastionArgs, opts?: pulumi.ComponentResourceOptions) {

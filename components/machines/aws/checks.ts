@@ -5,12 +5,9 @@ import { networkProblems } from "./network-checks";
 import { type AwsMachinesArgs, awsDefaults } from "./options";
 import { mostZones, type Placed, place, zoneOf } from "./placement";
 
-/**
- * What EC2 would refuse, or what would make a cluster that does not hold what it promises. Pure; `paths` comes before
- * every key.
- */
-export function awsProblems(args: AwsMachinesArgs, paths: string): Problem[] {
-  const { problems, check: expect } = checks(paths);
+/** Reports arguments that EC2 would reject or that would break high availability. `prefix` starts every path. */
+export function awsProblems(args: AwsMachinesArgs, prefix: string): Problem[] {
+  const { problems, check: expect } = checks(prefix);
   zoneProblems(args, expect);
   typeProblems(args, expect);
   volumeProblems(args, expect);
@@ -20,17 +17,17 @@ export function awsProblems(args: AwsMachinesArgs, paths: string): Problem[] {
   return problems;
 }
 
-/** Refuses zones outside the provider's region, if that is known. */
-export function regionProblems(zones: string[], region: string | undefined, paths: string): Problem[] {
+/** Reports zones outside the provider's region, if the region is known. */
+export function regionProblems(zones: string[], region: string | undefined, prefix: string): Problem[] {
   const wanted = zones[0]?.slice(0, -1);
   if (region === undefined || wanted === undefined || wanted === region) return [];
   const message =
-    `${zones.join(", ")} are not of ${region}, the region of the AWS provider; ` +
+    `${zones.join(", ")} are not in ${region}, the region of the AWS provider; change the zones, or run: ` +
     `pulumi config set aws:region ${wanted}`;
-  return [{ path: `${paths}zones`, message }];
+  return [{ path: `${prefix}zones`, message }];
 }
 
-/** The lists of machines, with the keys they are configured by. */
+/** The machine lists, keyed by their argument names. */
 function lists(args: AwsMachinesArgs) {
   const { controlPlanes, etcd = [], workers = [], loadBalancers = [] } = args;
   return { controlPlanes, etcd, workers, loadBalancers };
@@ -42,8 +39,8 @@ function zoneProblems(args: AwsMachinesArgs, expect: Check): void {
   expect(
     new Set(zones).size === zones.length && zones.length >= 3 && zones.length <= mostZones,
     "zones",
-    `${zones.join(", ") || "none"}; expected: 3 to ${mostZones} different zones, so that the loss of one leaves a ` +
-      "quorum",
+    `found ${zones.join(", ") || "no zones"}; expected: 3 to ${mostZones} different zones, so that etcd keeps ` +
+      "quorum if one zone fails",
   );
   zones.forEach((zone, i) => {
     expect(
@@ -54,23 +51,23 @@ function zoneProblems(args: AwsMachinesArgs, expect: Check): void {
     expect(
       !/^(cn|[a-z]{2}-(gov|iso[a-z]?))-/.test(zone),
       `zones[${i}]`,
-      `"${zone}" is of a partition with accounts, images and policies of its own; expected: a commercial region ` +
-        "(machines.source static takes machines of any)",
+      `"${zone}" is in an unsupported AWS partition, which has separate accounts, images and policies; ` +
+        "use a commercial region, or create the machines yourself and set machines.source to static",
     );
     expect(
       zone.slice(0, -1) === region,
       `zones[${i}]`,
-      `"${zone}" is not of the region of "${zones[0]}"; a VPC lies in one region`,
+      `"${zone}" is not in the same region as "${zones[0]}"; use one region, because a VPC cannot span regions`,
     );
   });
   const inZones = (path: string, machine: { name: string; zone?: string }) => {
     const zone = zoneOf(machine, zones);
     const known = zone === undefined || zones.includes(zone);
-    expect(known, `${path}.zone`, `"${zone}" is not one of zones; allowed: ${zones.join(", ")}`);
+    expect(known, `${path}.zone`, `"${zone}" is not listed in zones; allowed: ${zones.join(", ")}`);
     expect(
       zone !== undefined,
       `${path}.zone`,
-      `missing; "${machine.name}" does not end in a number, from which it would follow`,
+      `missing; "${machine.name}" does not end in a number, so no zone can be chosen automatically; set zone`,
     );
   };
   for (const [list, machines] of Object.entries(lists(args)))
@@ -81,24 +78,24 @@ function zoneProblems(args: AwsMachinesArgs, expect: Check): void {
   expect(
     bastion?.zone === undefined || zones.includes(bastion.zone),
     "bastion.zone",
-    `"${bastion?.zone}" is not one of zones; allowed: ${zones.join(", ")}`,
+    `"${bastion?.zone}" is not listed in zones; allowed: ${zones.join(", ")}`,
   );
   spreadProblems(args, expect);
 }
 
-/** No zone may hold so many of etcd's voters that its loss is the loss of the quorum. */
+/** etcd must keep quorum when any single zone fails. */
 function spreadProblems(args: AwsMachinesArgs, expect: Check): void {
   if (new Set(args.zones).size < 3) return;
   const voters = place(args).filter(({ etcd }) => etcd);
   const most = Math.floor((voters.length - 1) / 2);
   const list = args.etcd?.length ? "etcd" : "controlPlanes";
   for (const zone of new Set(voters.map((voter) => voter.zone))) {
-    const there = voters.filter((voter) => voter.zone === zone).map(({ name }) => name);
+    const inZone = voters.filter((voter) => voter.zone === zone).map(({ name }) => name);
     expect(
-      there.length <= most || voters.length < 3,
+      inZone.length <= most || voters.length < 3,
       list,
-      `${there.join(", ")} are all in ${zone}; allowed in one zone: ${most} of ${voters.length} etcd members, or ` +
-        "its loss takes the quorum",
+      `${inZone.join(", ")} are all in ${zone}, so etcd would lose quorum if that zone fails; ` +
+        `allowed: at most ${most} of the ${voters.length} etcd members in one zone`,
     );
   }
 }
@@ -111,12 +108,12 @@ function typeProblems(args: AwsMachinesArgs, expect: Check): void {
       const role = list === "controlPlanes" ? "controlPlane" : list;
       if (instanceType !== undefined) checkType(`${list}[${i}].instanceType`, instanceType, role, expect);
     });
-  const processors = architecturesOf(place(args).filter(({ role }) => role === "etcd"));
+  const architectures = architecturesOf(place(args).filter(({ role }) => role === "etcd"));
   expect(
-    processors.length < 2,
+    architectures.length < 2,
     "etcd",
-    `instance types with ${processors.join(" and ")} processors; expected: one kind, since they install from one ` +
-      "archive; members that live keep theirs",
+    `the instance types mix ${architectures.join(" and ")} CPUs; expected: one architecture, because all members ` +
+      "install etcd from the same archive; use the architecture of the existing members",
   );
 }
 
@@ -133,13 +130,13 @@ function checkType(path: string, type: string, role: string, expect: Check): voi
   expect(
     !["controlPlane", "etcd"].includes(role) || isNitro(type),
     path,
-    `"${type}" is older than the Nitro System, whose NVMe disks name their volume; expected: a newer generation, ` +
-      "such as m6i or m7g",
+    `"${type}" is not a Nitro instance type, so the etcd volume cannot be identified as an NVMe device; ` +
+      "expected: a newer generation, such as m6i or m7g",
   );
   expect(
     role !== "controlPlane" || isLargeEnough(type),
     path,
-    `"${type}" has less than the 2 processors and 1700 MB that kubeadm asks for`,
+    `"${type}" has less than the 2 CPUs and 1700 MB of memory that kubeadm requires; use a larger instance type`,
   );
 }
 
@@ -149,23 +146,23 @@ function volumeProblems(args: AwsMachinesArgs, expect: Check): void {
   expect(
     Number.isInteger(root) && root >= 20 && root <= 16384,
     "rootVolumeSize",
-    `${root} GiB; allowed: 20 to 16384 (the image alone has ${imageSize})`,
+    `${root} GiB is not a valid size; allowed: 20 to 16384 (the image alone takes ${imageSize} GiB)`,
   );
   const { size, iops, throughput } = { ...awsDefaults.etcdVolume, ...args.etcdVolume };
   expect(
     Number.isInteger(size) && size >= 8 && size <= 16384,
     "etcdVolume.size",
-    `${size} GiB; allowed: 8 (the largest database that etcd is made for) to 16384`,
+    `${size} GiB is not a valid size; allowed: 8 (etcd's recommended maximum database size) to 16384`,
   );
   expect(
     Number.isInteger(iops) && iops >= 3000 && iops <= Math.min(80000, Math.max(3000, size * 500)),
     "etcdVolume.iops",
-    `${iops}; allowed: 3000 to 80000, and no more than 500 for each GiB beyond that`,
+    `${iops} is out of range; allowed: 3000 to 80000, and above 3000 at most 500 per GiB of etcdVolume.size`,
   );
   expect(
     Number.isInteger(throughput) && throughput >= 125 && throughput <= Math.min(2000, iops / 4),
     "etcdVolume.throughput",
-    `${throughput} MiB/s; allowed: 125 to 2000, and no more than a quarter of iops (${iops})`,
+    `${throughput} MiB/s is out of range; allowed: 125 to 2000, and at most a quarter of iops (${iops})`,
   );
 }
 
@@ -175,23 +172,23 @@ function balancerProblems(args: AwsMachinesArgs, expect: Check): void {
   expect(
     !args.loadBalancers?.length,
     "networkLoadBalancer",
-    "there are loadBalancers, too; expected: one or the other",
+    "cannot be combined with loadBalancers; remove one of them",
   );
   const { dnsName, hostedZoneId } = balancer;
   expect(
     (dnsName === undefined) === (hostedZoneId === undefined),
     `networkLoadBalancer.${dnsName === undefined ? "dnsName" : "hostedZoneId"}`,
-    `missing, next to ${dnsName === undefined ? "hostedZoneId" : "dnsName"}; expected: both, or neither`,
+    `missing, but ${dnsName === undefined ? "hostedZoneId" : "dnsName"} is set; set both or neither`,
   );
   expect(
     dnsName === undefined || (isDnsName(dnsName) && dnsName.includes(".")),
     "networkLoadBalancer.dnsName",
-    `"${dnsName}" is not a DNS name in lowercase; example: api.example.com`,
+    `"${dnsName}" is not a lowercase, fully qualified DNS name; example: api.example.com`,
   );
   expect(
     hostedZoneId === undefined || /^Z[A-Z0-9]{1,31}$/.test(hostedZoneId),
     "networkLoadBalancer.hostedZoneId",
-    `"${hostedZoneId}" is not the id of a hosted zone; example: Z0123456789ABCDEFGHIJ`,
+    `"${hostedZoneId}" is not a Route 53 hosted zone ID; example: Z0123456789ABCDEFGHIJ`,
   );
 }
 
@@ -199,17 +196,22 @@ function balancerProblems(args: AwsMachinesArgs, expect: Check): void {
  * https://docs.aws.amazon.com/tag-editor/latest/userguide/best-practices-and-strats.html#id_tags_naming_best_practices
  */
 function tagProblems({ tags = {} }: AwsMachinesArgs, expect: Check): void {
-  expect(Object.keys(tags).length <= 40, "tags", `${Object.keys(tags).length} tags; allowed: 40, apart from our own`);
+  expect(
+    Object.keys(tags).length <= 40,
+    "tags",
+    `has ${Object.keys(tags).length} tags; allowed: at most 40, because kubeadm-ha adds its own tags`,
+  );
   for (const [key, value] of Object.entries(tags)) {
     expect(
       /^[\p{L}\p{N} _.:/=+@-]{1,128}$/u.test(key) && !/^aws:/i.test(key),
       `tags.${key}`,
-      `"${key}" is not a valid tag key; allowed: 128 letters, digits, spaces and _.:/=+-@, not beginning with aws:`,
+      `"${key}" is not a valid tag key; allowed: 1 to 128 letters, digits, spaces and _.:/=+-@, ` +
+        "not starting with aws:",
     );
     expect(
       /^[\p{L}\p{N} _.:/=+@-]{0,256}$/u.test(value),
       `tags.${key}`,
-      `"${value}" is not a valid tag value; allowed: 256 letters, digits, spaces and _.:/=+-@`,
+      `"${value}" is not a valid tag value; allowed: at most 256 letters, digits, spaces and _.:/=+-@`,
     );
   }
 }

@@ -1,4 +1,5 @@
-// Refuses changes that would stop or replace too many instances at once. EC2 does that without asking the cluster.
+// Rejects changes that would stop or replace too many instances at once. EC2 does not check etcd's quorum before it
+// stops or replaces an instance.
 
 import * as pulumi from "@pulumi/pulumi";
 import { checkMembers } from "../../membership/change-guards";
@@ -12,7 +13,7 @@ import { regionProblems } from "./checks";
 import type { AwsMachinesArgs, AwsRole } from "./options";
 import { place, placementOf } from "./placement";
 
-/** Compares the arguments of AwsMachines with its record and with the provider's region. */
+/** Compares the arguments of AwsMachines with the record of the previous update and with the provider's region. */
 export class AwsGuard {
   /** Resolves if the change is accepted. Every instance depends on it. */
   readonly passed: Promise<pulumi.Resource[]>;

@@ -1,22 +1,21 @@
 import type { AwsImage } from "./options";
 
-/** Processors, as EC2 calls them. */
+/** CPU architectures, as EC2 names them. */
 export type Architecture = "x86_64" | "arm64";
 
-/** Where an image comes from, and who one logs in as. */
+/** How to find an AMI and log in to its instances. */
 export interface ImageSource {
-  /** The account of its maker. */
+  /** The AWS account ID of the publisher. */
   owner: string;
-  /** The names that it has. */
+  /** The AMI name pattern, with wildcards. */
   name: string;
-  /** The login name, with sudo that asks for no password. */
+  /** The image's default user, which has passwordless sudo. */
   user: string;
 }
 
 const canonical = "099720109477"; // https://documentation.ubuntu.com/aws/aws-how-to/instances/find-ubuntu-images/
 const debian = "136693071363"; // https://wiki.debian.org/Cloud/AmazonEC2Image
 
-/** Where the image for a processor is found. */
 export function imageSource(image: AwsImage, architecture: Architecture): ImageSource {
   const arch = architecture === "arm64" ? "arm64" : "amd64";
   switch (image) {
@@ -34,28 +33,28 @@ export function imageSource(image: AwsImage, architecture: Architecture): ImageS
   }
 }
 
-/** GiB of the images' own root volumes: a smaller one is refused by EC2. */
+/** The size of the images' root volumes in GiB. EC2 rejects a smaller root volume. */
 export const imageSize = 8;
 
-/** The processor of an instance type: Graviton's have a g right behind the generation (and a1 is one). */
+/** Graviton (arm64) types have a `g` directly after the generation number, as in `m7g`. The exception is `a1`. */
 export function architectureOf(instanceType: string): Architecture {
   return /^(a1\.|[a-z]+\d+g)/.test(instanceType) ? "arm64" : "x86_64";
 }
 
-/** Whether a text has the form of an instance type. */
+/** Checks only the format, not whether the instance type exists. */
 export function isInstanceType(text: string): boolean {
   return /^[a-z][a-z0-9-]*\d[a-z0-9-]*\.(nano|micro|small|medium|large|\d*xlarge|metal(-\d+xl)?)$/.test(text);
 }
 
-/** Whether volumes show as NVMe disks that name their volume: those of before the Nitro System do not. */
+/** Only Nitro instances expose EBS volumes as NVMe devices that carry the volume ID, which etcd-volume.sh needs. */
 export function isNitro(instanceType: string): boolean {
   return !/^(([tm]1|t2|m[234]|c[134]|r[34]|i2|d2|h1|x1e?|g[23]|g3s|p[23]|f1|cc2|cr1|hs1)\.|i3\.(?!metal))/.test(
     instanceType,
   );
 }
 
-/** Whether kubeadm's preflight checks find 2 processors and 1700 MB. */
+/** Whether the instance type has the 2 CPUs and 1700 MB of memory that kubeadm's preflight checks require. */
 export function isLargeEnough(instanceType: string): boolean {
-  // Of those of this size only the burstable ones have two processors.
+  // Among the `medium` sizes, only the burstable (`t`) types have two CPUs.
   return !/\.(nano|micro)$/.test(instanceType) && !/^(?!t).*\.medium$/.test(instanceType);
 }

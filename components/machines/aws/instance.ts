@@ -10,70 +10,55 @@ import type { AwsEtcdVolumeOptions, AwsImage } from "./options";
 import { awsDefaults } from "./options";
 import { userData } from "./user-data";
 
-/** The arguments of {@link AwsInstance}. */
 export interface AwsInstanceArgs {
-  /** Its name in the cluster. */
+  /** The machine's name in the cluster, which becomes its hostname. */
   machine: string;
-  /** Its zone. */
   zone: string;
-  /** Its instance type. */
   instanceType: string;
-  /** What it boots from. */
   image: AwsImage;
-  /** GiB of its root volume. */
+  /** In GiB. */
   rootVolumeSize: number;
-  /** Its subnet, in its zone. */
+  /** Must be in `zone`. */
   subnetId: pulumi.Input<string>;
-  /** Its security group. */
   securityGroupId: pulumi.Input<string>;
-  /**
-   * The name of its instance profile.
-   * @default none
-   */
+  /** The name of the IAM instance profile. */
   profile?: pulumi.Input<string>;
   /** Lines of authorized_keys. */
   authorizedKeys: pulumi.Input<string>[];
-  /**
-   * The volume for etcd.
-   * @default none
-   */
+  /** Set only on machines that run etcd. */
   etcdVolume?: AwsEtcdVolumeOptions;
   /**
-   * Set where its address is to stay when it is replaced: it has a network interface of its own then, which refuses to
-   * be deleted or replaced where this says `protect`.
-   * @default none: its address goes with it
+   * Keeps the private IP when the instance is replaced, by giving it a separate network interface. `protect` protects
+   * that interface from deletion and replacement.
    */
   lastingAddress?: { protect: boolean };
   /**
-   * Refuses a public address, where the subnet might give one. An instance that has one later must not refuse it: what
-   * it reads then would replace it.
-   * @default false: as the subnet has it; our own give none
+   * Disables the public IP that an existing subnet might assign. Subnets that AwsNetwork creates assign none. Do not
+   * set this on an instance that gets an Elastic IP later: the provider would see a difference and replace it.
    */
   refusesPublicAddress?: boolean;
   /**
-   * Whether all pods of the machine reach its metadata service, which has the machine's credentials and user data.
-   * Pods with `hostNetwork` always do.
-   * @default false
+   * Lets all pods reach the instance metadata service, which exposes the instance's credentials and user data. Pods
+   * with `hostNetwork` can always reach it.
    */
   metadataForPods?: boolean;
-  /** Its tags, the name among them. */
+  /** Must include `Name`. */
   tags: { [key: string]: string };
 }
 
-/** A machine with a host key that was made for it and, where etcd runs, a volume for that. */
+/** An EC2 instance with a pre-generated SSH host key and, if it runs etcd, a dedicated EBS volume. */
 export class AwsInstance extends pulumi.ComponentResource {
-  /** The instance's id. */
   readonly instanceId: pulumi.Output<string>;
-  /** The address in the VPC; known when the machine is there with all that belongs to it. */
+  /** The address in the VPC. It resolves only after the instance exists and its etcd volume is attached. */
   readonly privateIp: pulumi.Output<string>;
   /**
-   * Its name in the DNS of the VPC, which the AWS cloud controller manager tells its Node; empty where the VPC gives
-   * none.
+   * The private DNS name, which the AWS cloud controller manager adds to the Node's addresses. It is empty if the VPC
+   * assigns no DNS names.
    */
   readonly privateDns: pulumi.Output<string>;
-  /** Its public host key. */
+  /** The public SSH host key. */
   readonly hostKey: pulumi.Output<string>;
-  /** The login name. */
+  /** The SSH user. */
   readonly user: pulumi.Output<string>;
 
   constructor(name: string, args: AwsInstanceArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -120,7 +105,7 @@ export class AwsInstance extends pulumi.ComponentResource {
               vpcSecurityGroupIds: [args.securityGroupId],
               associatePublicIpAddress: args.refusesPublicAddress ? false : undefined,
             }),
-        // IMDSv2 only; an answer that may not be passed on does not reach a pod.
+        // Allow only IMDSv2. With a hop limit of 1, responses do not reach pods on the pod network.
         metadataOptions: {
           httpEndpoint: "enabled",
           httpTokens: "required",
@@ -143,15 +128,15 @@ export class AwsInstance extends pulumi.ComponentResource {
             }),
           ),
         ),
-        // Who logs in belongs to the image that the machine was made from, and is recorded with it.
+        // The SSH user depends on the image at creation time, so record it on the instance.
         tags: { ...tags, [loginTag]: source.user },
       },
       {
         parent: this,
         dependsOn: opts?.dependsOn,
-        // Another image or another first boot is not a reason to replace a machine that lives.
+        // A new image or new user data must not replace an existing instance.
         ignoreChanges: ["ami", "userData", `tags["${loginTag}"]`],
-        // The new machine gets the old one's volume and place in the load balancer.
+        // The new instance takes over the old instance's volume and its place in the load balancer.
         deleteBeforeReplace: true,
         additionalSecretOutputs: ["userData"],
       },
@@ -160,8 +145,8 @@ export class AwsInstance extends pulumi.ComponentResource {
       volume &&
       new ec2.VolumeAttachment(
         `${name}-etcd`,
-        // A volume leaves with its instance; a mounted one leaves in no other way. Where the instance is replaced,
-        // `deletedWith` does not hold: https://github.com/pulumi/pulumi/issues/19924
+        // A mounted volume cannot be detached, but terminating the instance detaches it. `skipDestroy` is needed
+        // because `deletedWith` does not apply to a replacement: https://github.com/pulumi/pulumi/issues/19924
         { instanceId: instance.id, volumeId: volume.id, deviceName: etcdDevice, skipDestroy: true },
         { ...parent, deletedWith: instance, deleteBeforeReplace: true },
       );
@@ -171,12 +156,12 @@ export class AwsInstance extends pulumi.ComponentResource {
       .apply(([address]) => address);
     this.privateDns = instance.privateDns;
     this.hostKey = key.publicKeyOpenssh.apply((line) => line.trim());
-    // Machines of version 0.1 have no record of it.
+    // Instances created by version 0.1 do not have this tag.
     this.user = instance.tags.apply((recorded) => recorded?.[loginTag] ?? source.user);
     this.registerOutputs();
   }
 
-  /** The interface of a machine whose address outlives it. */
+  /** Creates a separate network interface if the private IP must outlive the instance. */
   private network(name: string, args: AwsInstanceArgs, opts?: pulumi.ComponentResourceOptions) {
     if (!args.lastingAddress) return undefined;
     const { subnetId, securityGroupId, tags } = args;
@@ -187,7 +172,10 @@ export class AwsInstance extends pulumi.ComponentResource {
     );
   }
 
-  /** Grows and gets faster in place; a replaced machine finds the old one's data next to its own directory. */
+  /**
+   * Creates the etcd volume. Size, IOPS and throughput change in place. A replacement instance gets its own directory
+   * on the volume, next to the data of the old instance.
+   */
   private volume(name: string, volume: AwsEtcdVolumeOptions, { zone, tags }: AwsInstanceArgs): ebs.Volume {
     return new ebs.Volume(
       `${name}-etcd`,
@@ -204,10 +192,10 @@ export class AwsInstance extends pulumi.ComponentResource {
   }
 }
 
-/** The tag that records the login name of the image. */
+/** The tag that records the image's SSH user. */
 const loginTag = "kubeadm-ha/login";
 
-/** Where the volume is attached; the root volume is /dev/sda1 or /dev/xvda. */
+/** The device name of the etcd volume. The root volume is /dev/sda1 or /dev/xvda. */
 const etcdDevice = "/dev/sdf";
 
 const volumeFiles = {

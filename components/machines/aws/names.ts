@@ -2,7 +2,7 @@ import { withPaths } from "../machine-lists";
 import { type DerivedName, derived, namesOf } from "../names";
 import type { AwsMachinesArgs } from "./options";
 
-/** The names of the resources of machines that are called NAME, as far as they are made of those of the machines. */
+/** The resource names that the AwsMachines component `name` derives from machine names, for conflict detection. */
 export function machineNames(name: string, args: AwsMachinesArgs): DerivedName[] {
   const { controlPlanes, etcd = [], workers = [], loadBalancers = [] } = args;
   const lists = Object.entries({ controlPlanes, etcd, workers, loadBalancers });
@@ -16,19 +16,20 @@ export function machineNames(name: string, args: AwsMachinesArgs): DerivedName[]
 }
 
 /**
- * 32 letters, digits and inner hyphens at most, and lowercase, since it becomes part of a DNS name that kubeadm checks.
+ * AWS allows at most 32 letters, digits and inner hyphens. The name is also lowercased, because it becomes part of a
+ * DNS name that kubeadm validates.
  */
 export function balancerName(cluster: string): string {
   return `${cluster
     .toLowerCase()
     .replace(/[^a-z0-9-]+/g, "-")
-    // AWS keeps the beginning for itself.
+    // AWS reserves the prefix `internal-`.
     .replace(/^-*internal-/, "int-")
     .slice(0, 28)
     .replace(/^-+|-+$/g, "")}-api`;
 }
 
-/** The name of the security group of a role. What begins with `sg-` would pass for an id. */
+/** AWS reserves the prefix `sg-` for security group IDs, so a name must not start with it. */
 export function securityGroupName(cluster: string, group: string): string {
   return `${cluster.replace(/^sg-/i, "cluster-sg-")}-${group}`;
 }

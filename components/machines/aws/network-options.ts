@@ -1,47 +1,52 @@
-/** How machines without a public address reach the world. */
+/** How machines in private subnets reach the internet. */
 export const AwsNat = {
-  /** A NAT gateway in every zone: the loss of a zone takes no other's way out. */
+  /** One NAT gateway in each zone. If a zone fails, the other zones keep their internet access. */
   PerZone: "per-zone",
-  /** One NAT gateway for all: a third of the cost, and lost with its zone. */
+  /**
+   * One NAT gateway, in the first zone. It costs a third as much as three, but all zones lose internet access if that
+   * zone fails.
+   */
   Single: "single",
-  /** None: machines install from where they are and pull from within. */
+  /** No NAT gateway. Machines have no internet access, so software and images must be available inside the VPC. */
   None: "none",
 } as const;
 export type AwsNat = (typeof AwsNat)[keyof typeof AwsNat];
 
-/** Where a load balancer can be reached from. */
+/** Whether a load balancer has private addresses (`internal`) or public addresses (`internet-facing`). */
 export const AwsScheme = { Internal: "internal", InternetFacing: "internet-facing" } as const;
 export type AwsScheme = (typeof AwsScheme)[keyof typeof AwsScheme];
 
-/** Protocols of the pod network. */
+/** The protocol of a pod network port. */
 export const AwsProtocol = { Tcp: "tcp", Udp: "udp" } as const;
 export type AwsProtocol = (typeof AwsProtocol)[keyof typeof AwsProtocol];
 
-/** The network that machines are in: a new VPC, or an existing one. */
+/** The network for the machines: a new VPC or an existing VPC. */
 export interface AwsNetworkOptions {
   /**
-   * The VPC's addresses, of an existing VPC, too.
+   * The IPv4 CIDR of the VPC, with a prefix length from /16 to /24. It is required for an existing VPC.
    * @default "10.0.0.0/16"
    */
   cidr?: string;
   /**
-   * The way out of the private subnets of a new VPC.
+   * How the private subnets of a new VPC reach the internet. Do not set it for an existing VPC.
    * @default AwsNat.PerZone
    */
   nat?: AwsNat;
   /**
-   * An existing VPC.
-   * @default a new one
+   * The ID of an existing VPC.
+   * @default A new VPC is created
    */
   vpcId?: string;
   /**
-   * The subnet for machines in each zone, of an existing VPC. They need a way out of their own.
-   * @default new ones
+   * For an existing VPC, the ID of the subnet for machines in each zone. You must provide outbound access for these
+   * subnets.
+   * @default Subnets are created in the new VPC
    */
   privateSubnets?: { [zone: string]: string };
   /**
-   * The subnet for a bastion and an internet-facing load balancer in each zone, of an existing VPC.
-   * @default new ones
+   * For an existing VPC, the ID of the public subnet in each zone. The bastion and an internet-facing load balancer use
+   * these subnets.
+   * @default Subnets are created in the new VPC
    */
   publicSubnets?: { [zone: string]: string };
 }
@@ -49,37 +54,38 @@ export interface AwsNetworkOptions {
 /** A Network Load Balancer in front of the API servers. */
 export interface AwsBalancerOptions {
   /**
-   * Whether it has public addresses.
+   * Whether the load balancer has private addresses (`internal`) or public addresses (`internet-facing`).
    * @default AwsScheme.Internal
    */
   scheme?: AwsScheme;
   /**
-   * A DNS name of your own for it, in the hosted zone `hostedZoneId`; it stays when the load balancer does not.
-   * @default the load balancer's own name
+   * A custom DNS name for the load balancer, created as a record in the hosted zone `hostedZoneId`. With it, the
+   * cluster's endpoint stays the same if the load balancer is replaced.
+   * @default The DNS name that AWS assigns to the load balancer
    */
   dnsName?: string;
   /**
-   * The hosted zone of Route 53 that gets `dnsName`.
-   * @default none
+   * The ID of the Route 53 hosted zone for `dnsName`. Set both fields or neither.
+   * @default No DNS record is created
    */
   hostedZoneId?: string;
 }
 
-/** The one machine with a public address; it forwards SSH, and nothing runs on it. */
+/** An SSH bastion. It is the only machine with a public address, and it only forwards connections. */
 export interface AwsBastionOptions {
-  /** Ranges of addresses that may reach its SSH port. */
+  /** The IPv4 CIDRs that may connect to the bastion's SSH port. */
   allowedCidrs: string[];
   /**
-   * Its zone.
-   * @default the first
+   * The bastion's availability zone.
+   * @default The first entry of `zones`
    */
   zone?: string;
 }
 
 /** A port that the pod network uses between nodes. */
 export interface AwsPodNetwork {
-  /** The protocol. */
+  /** The protocol: `tcp` or `udp`. */
   protocol: AwsProtocol;
-  /** The port. */
+  /** The port number, from 1 to 65535. */
   port: number;
 }

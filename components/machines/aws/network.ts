@@ -5,27 +5,22 @@ import type { AwsNetworkOptions } from "./options";
 import { AwsNat, awsDefaults } from "./options";
 import { subnetCidrs } from "./placement";
 
-/** The arguments of {@link AwsNetwork}. */
 export interface AwsNetworkArgs extends AwsNetworkOptions {
-  /** The zones. */
   zones: string[];
-  /** The cluster's name. */
   cluster: string;
-  /** Tags of everything. */
   tags: { [key: string]: string };
 }
 
-/** A VPC with a private and a public subnet in each zone, or an existing one. */
+/** Creates a VPC with a private and a public subnet in each zone, or passes on the IDs of an existing VPC. */
 export class AwsNetwork extends pulumi.ComponentResource {
-  /** The VPC. */
   readonly vpcId: pulumi.Input<string>;
-  /** The subnet for machines, by zone. */
+  /** The subnet IDs for machines, by zone. */
   readonly privateSubnets: { [zone: string]: pulumi.Input<string> };
-  /** The subnet for what has a public address, by zone. */
+  /** The subnet IDs for resources with a public address, by zone. */
   readonly publicSubnets: { [zone: string]: pulumi.Input<string> };
-  /** The public addresses that machines come from, by the zone of the NAT gateway. */
+  /** The public address of each NAT gateway, by zone. */
   readonly natAddresses: { [zone: string]: pulumi.Output<string> } = {};
-  /** What must be there for a machine to have its way out. */
+  /** The resources that must exist before a machine has outbound access. */
   readonly routes: pulumi.Resource[] = [];
 
   constructor(name: string, args: AwsNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -50,7 +45,8 @@ export class AwsNetwork extends pulumi.ComponentResource {
       { cidrBlock: cidr, enableDnsSupport: true, enableDnsHostnames: true, tags: tags("vpc") },
       parent,
     );
-    // The default group lets its members talk to each other; nothing is in it, and nothing shall be by mistake.
+    // The default security group allows all traffic between its members. Remove its rules, in case something is added
+    // to it by mistake.
     new ec2.DefaultSecurityGroup(`${name}-default`, { vpcId: vpc.id, tags: tags("default") }, parent);
     const gateway = new ec2.InternetGateway(`${name}-gateway`, { vpcId: vpc.id, tags: tags("gateway") }, parent);
     const subnet = (side: "private" | "public", zone: string, i: number) =>
@@ -67,16 +63,16 @@ export class AwsNetwork extends pulumi.ComponentResource {
         parent,
       );
     const table = (side: string, target: { gatewayId?: pulumi.Input<string>; natGatewayId?: pulumi.Input<string> }) => {
-      const made = new ec2.RouteTable(`${name}-${side}`, { vpcId: vpc.id, tags: tags(side) }, parent);
+      const resource = new ec2.RouteTable(`${name}-${side}`, { vpcId: vpc.id, tags: tags(side) }, parent);
       if (target.gatewayId ?? target.natGatewayId)
         this.routes.push(
           new ec2.Route(
             `${name}-${side}-out`,
-            { routeTableId: made.id, destinationCidrBlock: "0.0.0.0/0", ...target },
+            { routeTableId: resource.id, destinationCidrBlock: "0.0.0.0/0", ...target },
             parent,
           ),
         );
-      return made;
+      return resource;
     };
     const join = (subnetOf: ec2.Subnet, routeTable: ec2.RouteTable, what: string) =>
       this.routes.push(
@@ -106,10 +102,10 @@ export class AwsNetwork extends pulumi.ComponentResource {
       );
     });
     const privates = zones.map((zone, i) => {
-      const made = subnet("private", zone, i);
+      const resource = subnet("private", zone, i);
       const natGateway = gateways.length === 1 ? gateways[0] : gateways[i];
-      join(made, table(`private-${zone}`, { natGatewayId: natGateway?.id }), `private-${zone}`);
-      return made;
+      join(resource, table(`private-${zone}`, { natGatewayId: natGateway?.id }), `private-${zone}`);
+      return resource;
     });
     this.vpcId = vpc.id;
     this.publicSubnets = Object.fromEntries(zones.map((zone, i) => [zone, publics[i].id]));

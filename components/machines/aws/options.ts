@@ -10,7 +10,7 @@ import {
 
 export * from "./network-options";
 
-/** Images of the distributions' own makers. */
+/** The operating system images. Each is the official AMI of its distribution. */
 export const AwsImage = {
   Ubuntu2404: "ubuntu-24.04",
   Ubuntu2204: "ubuntu-22.04",
@@ -19,29 +19,29 @@ export const AwsImage = {
 } as const;
 export type AwsImage = (typeof AwsImage)[keyof typeof AwsImage];
 
-/** A machine that is to be made. */
+/** An EC2 instance to create. */
 export interface AwsMachine {
-  /** Its name in the cluster. */
+  /** The machine's name, which is also its hostname and node name. */
   name: string;
   /**
-   * Its zone.
-   * @default one of the first three, by the number at the end of its name: 1 is in the first zone, 2 in the second, 4
-   * in the first again
+   * The availability zone, which must be one of `zones`. Changing it replaces the instance.
+   * @default One of the first three zones, chosen by the number at the end of the name: `cp-1` is in the first zone,
+   * `cp-2` in the second, and `cp-4` in the first again
    */
   zone?: string;
   /**
-   * Its instance type.
-   * @default that of its role
+   * The EC2 instance type. Changing it stops the instance, or replaces it if the CPU architecture changes.
+   * @default The type for the machine's role in `instanceTypes`
    */
   instanceType?: string;
   /**
-   * Labels of its Node.
-   * @default none
+   * Labels for the machine's Node.
+   * @default No additional labels
    */
   labels?: { [key: string]: string };
 }
 
-/** The instance types of the roles. The image follows the processor: Graviton types get arm64. */
+/** The EC2 instance type for each role. Graviton types get the arm64 image. */
 export interface AwsInstanceTypes {
   /** @default "m6i.large" */
   controlPlane?: string;
@@ -55,20 +55,23 @@ export interface AwsInstanceTypes {
   bastion?: string;
 }
 
-/** A gp3 volume: https://docs.aws.amazon.com/ebs/latest/userguide/general-purpose.html#gp3-ebs-volume-type */
+/**
+ * The settings of a gp3 EBS volume. See
+ * https://docs.aws.amazon.com/ebs/latest/userguide/general-purpose.html#gp3-ebs-volume-type
+ */
 export interface AwsEtcdVolumeOptions {
   /**
-   * GiB.
+   * The size in GiB, from 8 to 16384.
    * @default 20
    */
   size?: number;
   /**
-   * Operations in a second, 3000 to 80000.
+   * The provisioned IOPS, from 3000 to 80000.
    * @default 3000
    */
   iops?: number;
   /**
-   * MiB in a second, 125 to 2000.
+   * The throughput in MiB/s, from 125 to 2000.
    * @default 125
    */
   throughput?: number;
@@ -76,107 +79,113 @@ export interface AwsEtcdVolumeOptions {
 
 /** The arguments of AwsMachines. */
 export interface AwsMachinesArgs {
-  /** The cluster's name, for the tag `kubernetes.io/cluster/<name>` and the names of load balancer and target group. */
+  /**
+   * The cluster's name. It is used in the `kubernetes.io/cluster/<name>` tag and in the names of the load balancer, the
+   * target group and the security groups.
+   */
   cluster: string;
   /**
-   * The availability zones, all of one region: three or more, so that the loss of one leaves a quorum. Only ever
-   * append: machines that name no zone are in the first three.
+   * The availability zones: 3 to 8, all in one region, so that etcd keeps quorum if a zone fails. Add new zones only at
+   * the end of the list, because subnets and machines are assigned by position. Machines without a `zone` use the first
+   * three.
    */
   zones: string[];
   /**
-   * The network.
-   * @default a new VPC
+   * The VPC and its subnets.
+   * @default A new VPC is created
    */
   network?: AwsNetworkOptions;
   /**
-   * What machines boot from. The newest image of its maker when a machine is made, and that one from then on.
+   * The operating system. A new machine gets the newest official AMI. Existing machines keep their image.
    * @default AwsImage.Ubuntu2404
    */
   image?: AwsImage;
   /**
-   * The instance types.
-   * @default those of each role
+   * The EC2 instance type for each role.
+   * @default Each role uses its default type
    */
   instanceTypes?: AwsInstanceTypes;
   /**
-   * GiB of every machine's root volume.
+   * The size of each machine's root volume in GiB, from 20 to 16384.
    * @default 40
    */
   rootVolumeSize?: number;
   /**
-   * The volume of its own that each member's etcd gets.
-   * @default 20 GiB, with 3000 operations and 125 MiB in a second
+   * The dedicated EBS volume of each etcd member.
+   * @default 20 GiB, 3000 IOPS and 125 MiB/s
    */
   etcdVolume?: AwsEtcdVolumeOptions;
-  /** The control planes. */
+  /** The control-plane nodes. There must be 3, 5 or 7. */
   controlPlanes: AwsMachine[];
   /**
-   * The machines of an external etcd.
-   * @default none: etcd runs on the control planes
+   * The machines of an external etcd cluster.
+   * @default Each control-plane node runs an etcd member (stacked etcd)
    */
   etcd?: AwsMachine[];
   /**
-   * The workers of all pools.
-   * @default none
+   * The worker nodes of all pools.
+   * @default No workers
    */
   workers?: AwsMachine[];
   /**
-   * One machine for HAProxy, in place of `networkLoadBalancer`. Its address is the endpoint, and stays when the machine
-   * is replaced in its zone.
-   * @default none
+   * One machine that runs HAProxy, as an alternative to `networkLoadBalancer`. Its private IP is the cluster's
+   * endpoint, and stays the same if the machine is replaced in the same zone.
+   * @default No load balancer machine is created
    */
   loadBalancers?: AwsMachine[];
   /**
-   * The Network Load Balancer.
-   * @default none
+   * Creates a Network Load Balancer in front of the API servers.
+   * @default No Network Load Balancer is created
    */
   networkLoadBalancer?: AwsBalancerOptions;
   /**
-   * The bastion.
-   * @default none
+   * Creates an SSH bastion, through which Pulumi reaches the machines.
+   * @default No bastion is created
    */
   bastion?: AwsBastionOptions;
   /**
-   * An existing bastion.
-   * @default none
+   * An existing SSH bastion, as an alternative to `bastion`.
+   * @default No existing bastion is used
    */
   proxy?: SshProxyArgs;
   /**
-   * Ranges of addresses that may reach the machines' SSH port: that of a proxy, or of whoever runs Pulumi inside the
-   * VPC.
-   * @default none
+   * The IPv4 CIDRs that may connect to the machines' SSH port. It is required without `bastion`. List the address of
+   * your existing bastion, or of the host inside the VPC that runs Pulumi.
+   * @default Only the bastion that `bastion` creates may connect
    */
   sshCidrs?: string[];
   /**
-   * Ranges of addresses that may reach the API by the load balancer, apart from the cluster's machines and its bastion.
-   * @default none
+   * The IPv4 CIDRs that may reach the Kubernetes API through the load balancer, in addition to the cluster's nodes and
+   * its bastion.
+   * @default No additional clients
    */
   apiCidrs?: string[];
   /**
-   * What the pod network uses between nodes.
-   * @default UDP 8472, flannel's VXLAN
+   * The ports that the pod network uses between nodes. The security groups open them.
+   * @default UDP 8472, for flannel's VXLAN
    */
   podNetwork?: AwsPodNetwork[];
   /**
-   * Whether control planes may do what the cloud controller manager and the EBS CSI driver do there.
-   * @default false: instances may do nothing
+   * Grants control-plane nodes the IAM permissions of the AWS cloud controller manager and the EBS CSI driver, and lets
+   * pods on those nodes reach the instance metadata service.
+   * @default false
    */
   cloudProvider?: boolean;
   /**
-   * Where machines with etcd may keep backups on S3: `bucket` or `bucket/path`.
-   * @default nowhere
+   * The S3 location for backups, as `bucket` or `bucket/path`. Machines that run etcd get IAM permissions for it.
+   * @default No S3 permissions are granted
    */
   backupsTo?: string;
   /**
-   * Whether what the cluster's endpoint is refuses to be deleted or replaced: the Network Load Balancer with its name,
-   * or the network interface with the address of a machine for HAProxy.
+   * Protects the resource that provides the cluster's endpoint from deletion and replacement. That resource is the
+   * Network Load Balancer, or the network interface of the HAProxy machine.
    * @default true
    */
   protect?: boolean;
   /**
-   * Machines that are permanently lost, each as `name address`. Allows one update to change or remove more of them than
-   * quorum permits. Pass the same list to the cluster.
-   * @default none
+   * Machines that are permanently lost, each as `name address`. This allows one update to replace or remove more
+   * machines than the quorum check normally permits. Pass the same list to the cluster.
+   * @default No machines are listed
    */
   giveUp?: string[];
   /**
@@ -185,26 +194,26 @@ export interface AwsMachinesArgs {
    */
   generation?: string;
   /**
-   * Tags of everything that is made.
-   * @default none
+   * Tags for the AWS resources that are created. At most 40 are allowed.
+   * @default No additional tags
    */
   tags?: { [key: string]: string };
 }
 
-/** What AwsMachines comes to. */
+/** The outputs of AwsMachines. */
 export interface MadeMachines {
-  /** Every machine, by no order that matters. */
+  /** The machines of all roles, in no particular order. */
   machines: MachineArgs[];
-  /** Where the Network Load Balancer answers, as `host:port`. */
+  /** The endpoint of the Network Load Balancer as `host:port`, if there is one. */
   endpoint?: pulumi.Output<string>;
-  /** How one logs in at the bastion that was made, as `user@host`. */
+  /** The SSH destination of the bastion as `user@host`, if AwsMachines created one. */
   bastion?: pulumi.Output<string>;
 }
 
-/** What a machine is there for; each has its security group and its instance profile. */
+/** The role of a machine. Each role has its own security group and instance profile. */
 export type AwsRole = "control-plane" | "etcd" | "worker" | "load-balancer";
 
-/** The defaults that several modules use. */
+/** The default values of the AwsMachines arguments. */
 export const awsDefaults = {
   cidr: "10.0.0.0/16",
   image: AwsImage.Ubuntu2404,

@@ -4,25 +4,22 @@ import { architectureOf } from "./images";
 import type { AwsMachine, AwsMachinesArgs, AwsRole } from "./options";
 import { awsDefaults } from "./options";
 
-/** A machine with its role, zone and instance type settled. */
+/** A machine with its role, zone and instance type resolved. */
 export interface Placed extends AwsMachine {
-  /** What it is there for. */
   role: AwsRole;
-  /** Its zone. */
   zone: string;
-  /** Its instance type. */
   instanceType: string;
-  /** Whether etcd runs on it. */
+  /** Whether the machine runs an etcd member. */
   etcd: boolean;
 }
 
-/** How many zones machines that name none are spread over: the fewest that hold a quorum when one is lost. */
+/** Machines without a `zone` are spread over three zones, the minimum that keeps quorum if one zone fails. */
 const spread = 3;
 
 /**
- * The zone of a machine: the one that it names, else one of the first three by the number at the end of its name. It
- * follows from the machine alone, so that neither another machine nor another zone moves it; undefined where there is
- * no number.
+ * Returns the machine's `zone`, or one of the first three zones, chosen by the number that ends the first label of its
+ * name. The result does not depend on other machines or on appended zones, so adding them never moves a machine.
+ * Returns undefined if the name has no such number.
  */
 export function zoneOf(machine: AwsMachine, zones: string[]): string | undefined {
   if (machine.zone !== undefined) return machine.zone;
@@ -31,7 +28,7 @@ export function zoneOf(machine: AwsMachine, zones: string[]): string | undefined
   return number === undefined ? undefined : first[(Number(number) + first.length - 1) % first.length];
 }
 
-/** Every machine, placed. */
+/** Resolves the role, zone and instance type of every machine. */
 export function place(args: AwsMachinesArgs): Placed[] {
   const types = { ...awsDefaults.instanceTypes, ...args.instanceTypes };
   const external = (args.etcd ?? []).length > 0;
@@ -66,11 +63,12 @@ export function placementOf(args: AwsMachinesArgs, { instanceType, zone }: Place
   };
 }
 
-/** The zones that a VPC has room for, with a private and a public subnet each. */
+/** The maximum number of zones. The VPC is split into 16 subnets, and each zone needs two. */
 export const mostZones = 8;
 
 /**
- * The subnets of a zone, a sixteenth of the VPC each: the private ones in its lower half, the public ones in its upper.
+ * The subnet CIDRs of the zone with the given index. Each is a sixteenth of the VPC. Private subnets are in the lower
+ * half of the VPC, and public subnets are in the upper half.
  */
 export function subnetCidrs(vpc: string, zone: number): { private: string; public: string } {
   const [network, prefix] = ipaddr.IPv4.parseCIDR(vpc);

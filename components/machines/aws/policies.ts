@@ -1,12 +1,12 @@
-/** Lets EC2 hand a role to its instances. */
+/** The trust policy that lets EC2 instances assume a role. */
 export function instanceTrust(): string {
   return policy([{ Principal: { Service: "ec2.amazonaws.com" }, Action: ["sts:AssumeRole"] }]);
 }
 
 /**
- * What the AWS cloud controller manager does from a control plane: it reads instances, and makes load balancers for
- * Services. https://cloud-provider-aws.sigs.k8s.io/prerequisites/, less what only the former in-tree volumes and routes
- * needed.
+ * The permissions of the AWS cloud controller manager, which reads instances and creates load balancers for Services.
+ * This is the list at https://cloud-provider-aws.sigs.k8s.io/prerequisites/ without the permissions that only the
+ * former in-tree volume plugin and routes needed.
  */
 export function cloudControllerPolicy(): string {
   return policy([
@@ -58,7 +58,7 @@ export function cloudControllerPolicy(): string {
       ],
       Resource: ["*"],
     },
-    // The first load balancer of an account needs that role of AWS's own.
+    // Creating the first load balancer in an account also creates this service-linked role.
     {
       Action: ["iam:CreateServiceLinkedRole"],
       Resource: ["*"],
@@ -67,21 +67,21 @@ export function cloudControllerPolicy(): string {
   ]);
 }
 
-/** Lets machines keep backups in PLACE, `bucket` or `bucket/path`: https://rclone.org/s3/#s3-permissions */
-export function backupPolicy(place: string): string {
-  const [bucket] = place.split("/");
+/** Lets machines store backups in `location` (`bucket` or `bucket/path`): https://rclone.org/s3/#s3-permissions */
+export function backupPolicy(location: string): string {
+  const [bucket] = location.split("/");
   return policy([
     { Action: ["s3:GetBucketLocation", "s3:ListBucket"], Resource: [`arn:aws:s3:::${bucket}`] },
     {
       Action: ["s3:DeleteObject", "s3:GetObject", "s3:PutObject", "s3:PutObjectAcl"],
-      Resource: [`arn:aws:s3:::${place.replace(/\/$/, "")}/*`],
+      Resource: [`arn:aws:s3:::${location.replace(/\/$/, "")}/*`],
     },
   ]);
 }
 
 /**
- * What the controller of the EBS CSI driver does, as AWS keeps it. Unlike the first policy of that name it is about
- * volumes that the driver has tagged, so that no pod detaches etcd's.
+ * The AWS-managed policy for the EBS CSI controller. Unlike the first version, V2 covers only volumes that the driver
+ * has tagged, so a pod cannot detach an etcd volume.
  * https://docs.aws.amazon.com/aws-managed-policy/latest/reference/AmazonEBSCSIDriverPolicyV2.html
  */
 export const ebsCsiPolicyArn = "arn:aws:iam::aws:policy/AmazonEBSCSIDriverPolicyV2";

@@ -4,24 +4,19 @@ import { withOldType } from "../../util/aliases";
 import type { AwsRole } from "./options";
 import { backupPolicy, cloudControllerPolicy, ebsCsiPolicyArn, instanceTrust } from "./policies";
 
-/** The arguments of {@link AwsProfiles}. */
 export interface AwsProfilesArgs {
-  /** The roles that there are machines of. */
+  /** The roles that have at least one machine. */
   roles: AwsRole[];
-  /** Whether control planes may do what the cloud integration does. */
+  /** Grants control-plane nodes the permissions of the cloud controller manager and the EBS CSI driver. */
   cloudProvider: boolean;
-  /**
-   * Where machines with etcd may keep backups on S3, `bucket` or `bucket/path`.
-   * @default nowhere
-   */
+  /** The S3 location, `bucket` or `bucket/path`, in which machines that run etcd may store backups. */
   backupsTo?: string;
-  /** Tags of everything. */
   tags: { [key: string]: string };
 }
 
-/** An instance profile for each role of machine. It allows nothing but what is asked for. */
+/** An instance profile for each machine role. It has no permissions unless `cloudProvider` or `backupsTo` is set. */
 export class AwsProfiles extends pulumi.ComponentResource {
-  /** The profiles' names, by role. */
+  /** The instance profile names, by role. */
   readonly names: { [role: string]: pulumi.Output<string> };
 
   constructor(name: string, args: AwsProfilesArgs, opts?: pulumi.ComponentResourceOptions) {

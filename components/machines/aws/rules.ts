@@ -2,54 +2,54 @@ import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, sshPort } from "../
 import type { AwsMachinesArgs, AwsPodNetwork, AwsRole } from "./options";
 import { AwsScheme, awsDefaults } from "./options";
 
-/** What has a security group. */
+/** The security groups. */
 export type Group = AwsRole | "network-load-balancer" | "bastion";
 
-/** One way that traffic may take. */
+/** A security group rule. */
 export interface Rule {
-  /** Who may begin: a group, a range of addresses, or a public address by name: `nat:<zone>`, `bastion:address`. */
+  /** The source: a group, a CIDR, or a named public address (`nat:<zone>` or `bastion:address`). */
   from: string;
-  /** Who is reached: a group, or a range of addresses. */
+  /** The destination: a group or a CIDR. */
   to: string;
-  /** The protocol; `-1` is every one, on every port. */
+  /** `-1` means all protocols and all ports. */
   protocol: "tcp" | "udp" | "-1";
-  /** The first port. */
+  /** The first port of the range. */
   first: number;
-  /** The last port. */
+  /** The last port of the range. */
   last: number;
-  /** What it is for. */
+  /** The rule's purpose, which is stored in its `Name` tag. */
   why: string;
 }
 
-/** What decides who may talk to whom. */
+/** The settings from which the security group rules are derived. */
 export interface RulePlan {
-  /** The groups that there are. */
+  /** The security groups that this cluster needs. */
   groups: Group[];
-  /** Whether etcd runs on the control planes. */
+  /** Whether etcd runs on the control-plane nodes. */
   stacked: boolean;
-  /** Ranges of addresses of the API's clients. */
+  /** The CIDRs of the Kubernetes API's clients. */
   clients: string[];
   /**
-   * Whether the Network Load Balancer has public addresses. Rules that name groups match private ones only: it is
-   * reached from public addresses then, and at any.
+   * Whether the Network Load Balancer has public addresses. A rule that refers to a security group matches only private
+   * addresses. An internet-facing load balancer therefore needs rules for its clients' public addresses, and the
+   * bastion needs an egress rule to any address.
    */
   internetFacing: boolean;
-  /** Zones with a NAT gateway, by which machines reach public addresses. */
+  /** The zones that have a NAT gateway. */
   nats: string[];
-  /** Ranges of addresses that may reach the bastion. */
+  /** The CIDRs that may connect to the bastion. */
   bastionClients: string[];
-  /** Ranges of addresses that may reach the machines' SSH. */
+  /** The CIDRs that may connect to the machines' SSH port. */
   sshCidrs: string[];
-  /** What the pod network uses between nodes. */
   podNetwork: AwsPodNetwork[];
 }
 
 const everywhere = "0.0.0.0/0";
-/** The bastion's public address, in rules. */
+/** The name that rules use for the bastion's public address. */
 export const bastionAddress = "bastion:address";
 const roles: Group[] = ["control-plane", "etcd", "worker", "load-balancer"];
 
-/** What may come in, group by group. Nothing else does. */
+/** The ingress rules of all groups. All other inbound traffic is denied. */
 export function ingressRules(plan: RulePlan): Rule[] {
   const has = (group: string) => plan.groups.includes(group as Group) || /[/:]/.test(group);
   const rules: Rule[] = [];
@@ -65,7 +65,7 @@ export function ingressRules(plan: RulePlan): Rule[] {
     if (front === "load-balancer" || !plan.internetFacing) tcp(front, [...nodes, "bastion"], apiPort, "Kubernetes API");
     tcp("control-plane", [front], apiPort, "Kubernetes API and its health");
   }
-  // One of somebody else's is among the clients.
+  // An external load balancer must be listed among the clients, so allow those to reach the API servers directly.
   if (!has("network-load-balancer") && !has("load-balancer"))
     tcp("control-plane", plan.clients, apiPort, "Kubernetes API");
   if (plan.internetFacing) {
@@ -88,8 +88,8 @@ export function ingressRules(plan: RulePlan): Rule[] {
 }
 
 /**
- * What may go out. Machines reach everything: images, packages, the APIs of AWS. The others reach what they are there
- * for.
+ * The egress rules of all groups. Machines may connect anywhere, because they need images, packages and the AWS APIs.
+ * The Network Load Balancer and the bastion may connect only to the ports that they need.
  */
 export function egressRules(plan: RulePlan): Rule[] {
   const rules: Rule[] = [];
@@ -112,7 +112,7 @@ export function egressRules(plan: RulePlan): Rule[] {
   return rules;
 }
 
-/** What the arguments of AwsMachines come to; `nats` are the zones with a NAT gateway. */
+/** Derives the rule settings from the arguments of AwsMachines. `nats` lists the zones that have a NAT gateway. */
 export function rulePlan(args: AwsMachinesArgs, nats: string[]): RulePlan {
   const { networkLoadBalancer: balancer, bastion } = args;
   const some = (list: unknown[] | undefined, group: Group) => (list?.length ? [group] : []);

@@ -5,23 +5,19 @@ import { withOldType } from "../../util/aliases";
 import { securityGroupName } from "./names";
 import { egressRules, type Group, ingressRules, type Rule, type RulePlan } from "./rules";
 
-/** The arguments of {@link AwsSecurity}. */
 export interface AwsSecurityArgs extends RulePlan {
-  /** The VPC. */
   vpcId: pulumi.Input<string>;
-  /** The public addresses that rules name. */
+  /** The public addresses that rules refer to by name, such as `nat:<zone>`. */
   addresses: { [name: string]: pulumi.Output<string> };
-  /** The cluster's name. */
   cluster: string;
-  /** Tags of everything. */
   tags: { [key: string]: string };
 }
 
-/** A security group for each role, with one rule for each way that traffic may take. */
+/** A security group for each role, with a separate resource for each rule. */
 export class AwsSecurity extends pulumi.ComponentResource {
-  /** The groups that there are. */
+  /** The security group IDs, by group. */
   readonly groups: { [group: string]: pulumi.Output<string> };
-  /** The rules: who waits for them can be reached, and reach others. */
+  /** Depend on these resources to wait until traffic is allowed. */
   readonly rules: pulumi.Resource[];
 
   constructor(name: string, args: AwsSecurityArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -41,7 +37,7 @@ export class AwsSecurity extends pulumi.ComponentResource {
             vpcId: args.vpcId,
             name: securityGroupName(args.cluster, group),
             description: `${describe[group]} of ${args.cluster}`,
-            // The cloud controller manager opens the node's one group that has the cluster's tag.
+            // The cloud controller manager adds its rules to the node's security group that has the cluster's tag.
             tags: { ...args.tags, ...owned(group, args.cluster), Name: `${args.cluster}-${group}` },
           },
           parent,
@@ -57,8 +53,8 @@ export class AwsSecurity extends pulumi.ComponentResource {
       const all = rule.protocol === "-1";
       const ports = all ? "all" : `${rule.protocol}-${rule.first}`;
       const [own, other] = side === "in" ? [rule.to, rule.from] : [rule.from, rule.to];
-      const make = side === "in" ? vpc.SecurityGroupIngressRule : vpc.SecurityGroupEgressRule;
-      return new make(
+      const RuleResource = side === "in" ? vpc.SecurityGroupIngressRule : vpc.SecurityGroupEgressRule;
+      return new RuleResource(
         `${name}-${own}-${side}-${other.replace(/[/:]/g, "-")}-${ports}`,
         {
           securityGroupId: groups[own],

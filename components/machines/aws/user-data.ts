@@ -1,23 +1,22 @@
 import { stringify } from "yaml";
 import { apiPort, sshPort } from "../../util/ports";
 
-/** What a machine is told at its first boot. */
+/** The settings that cloud-init applies at a machine's first boot. */
 export interface FirstBoot {
-  /** Its name. */
   hostname: string;
-  /** Its host key, in OpenSSH form. */
+  /** The SSH host key, in OpenSSH format. */
   hostKey: { private: string; public: string };
-  /** The lines of authorized_keys that let somebody in. */
+  /** Lines of authorized_keys. */
   authorizedKeys: string[];
-  /** The volume for etcd, and the texts of etcd-volume.sh and its unit; absent where no etcd runs. */
+  /** The etcd volume's ID and the contents of etcd-volume.sh and its unit. Set only on machines that run etcd. */
   etcdVolume?: { id: string; script: string; unit: string };
 }
 
 const etcdVolumeScript = "/usr/local/lib/kubeadm-ha/etcd-volume.sh";
 
 /**
- * The machine's cloud-config. Its host key is the one that SSH pins, so that the first connection is checked like any
- * other. Nothing of the cluster is in it: whoever may describe the instance can read it.
+ * Renders the machine's cloud-config. It installs the host key that SSH pins, so even the first connection is verified.
+ * It contains no cluster secrets, because anyone who may describe the instance can read it.
  * https://docs.cloud-init.io/en/latest/reference/modules.html
  */
 export function userData(boot: FirstBoot): string {
@@ -35,8 +34,8 @@ export function userData(boot: FirstBoot): string {
           { path: etcdVolumeScript, permissions: "0755", content: boot.etcdVolume.script },
           { path: "/etc/systemd/system/etcd-volume@.service", content: boot.etcdVolume.unit },
         ],
-        // cloud-init runs this at the first boot alone; from then on the unit does, should the machine stop before the
-        // volume is there.
+        // cloud-init runs these commands only at the first boot. The unit runs the script at later boots, in case the
+        // machine stopped before the volume was attached.
         runcmd: [
           ["systemctl", "enable", `etcd-volume@${boot.etcdVolume.id}.service`],
           ["bash", etcdVolumeScript, boot.etcdVolume.id],
@@ -47,7 +46,8 @@ export function userData(boot: FirstBoot): string {
   )}`;
 }
 
-// Until logins are open, sshd refuses everybody but root, and through a bastion a refused login is not tried again.
+// Start sshd after systemd-user-sessions. Before that, sshd rejects every user except root, and Pulumi does not retry a
+// rejected login through a bastion.
 const sshAfterLogins = [
   "mkdir -p /etc/systemd/system/ssh.service.d",
   "printf '[Unit]\\nAfter=systemd-user-sessions.service\\n' >/etc/systemd/system/ssh.service.d/kubeadm-ha.conf",
@@ -55,8 +55,8 @@ const sshAfterLogins = [
 ].join(" && ");
 
 /**
- * The line of authorized_keys for a bastion: the key forwards to SSH and the API, and does nothing else. `restrict`
- * alone still runs commands, and a way to any port would lead to the metadata service, too.
+ * The bastion's authorized_keys line. The key may only forward connections to the SSH and API server ports. `restrict`
+ * alone would still allow commands, and forwarding to any port would expose the metadata service.
  */
 export function forwardingOnly(publicKey: string): string {
   return (

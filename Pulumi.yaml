@@ -1,5 +1,5 @@
 name: kubeadm-ha
-description: A highly available Kubernetes control plane with kubeadm, from machines to kubeconfig
+description: Create and operate highly available Kubernetes clusters with kubeadm
 runtime:
   name: nodejs
   options:

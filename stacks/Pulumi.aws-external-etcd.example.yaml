@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=schema.json
-# Five control planes and five machines of external etcd, on Graviton, behind an internet-facing load balancer; any one zone may be lost.
-#   cp stacks/Pulumi.aws-external-etcd.example.yaml stacks/Pulumi.prod.yaml, put your own values in, then:
+# Five control-plane nodes and five external etcd members on Graviton instances, behind an internet-facing load
+# balancer. The cluster tolerates the loss of any one zone.
+#   cp stacks/Pulumi.aws-external-etcd.example.yaml stacks/Pulumi.prod.yaml    # then edit the copy
 #   pulumi stack init prod && pulumi preview
 config:
   aws:region: eu-central-1
@@ -43,10 +44,10 @@ config:
     tags: { team: platform }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
-    cloudProvider: external # then install examples/aws-cloud-controller
+    cloudProvider: external # install examples/aws-cloud-controller after the cluster is created
     install:
       mode: packages
-      containerd: docker # version 2, which Kubernetes 1.38 asks for; docs/hosts.md
-      # or a later release, with its line of SHA256SUMS
+      containerd: docker # installs containerd 2, which Kubernetes 1.38 requires; see docs/hosts.md
+      # You can use a later etcd release. Take the checksum from its SHA256SUMS file.
       etcdArchive: https://github.com/etcd-io/etcd/releases/download/v3.6.11/etcd-v3.6.11-linux-arm64.tar.gz
       etcdArchiveSha256: 5302f1a6157c34eb0568c75fba9d06da98353576df04399f08645bef634acd2d

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=schema.json
-# Three control planes with stacked etcd behind a Network Load Balancer, and two workers, over three zones. docs/aws.md has the rest.
-#   cp stacks/Pulumi.aws.example.yaml stacks/Pulumi.aws.yaml, put your own values in, then:
+# Three control-plane nodes with stacked etcd and two workers, across three zones, behind a Network Load Balancer.
+# See docs/aws.md for details.
+#   cp stacks/Pulumi.aws.example.yaml stacks/Pulumi.aws.yaml    # then edit the copy
 #   pulumi stack init aws && pulumi preview
 config:
   aws:region: eu-central-1
@@ -11,7 +12,7 @@ config:
     networkLoadBalancer:
       scheme: internal
     bastion:
-      allowedCidrs: [203.0.113.0/24] # where you and your CI connect from
+      allowedCidrs: [203.0.113.0/24] # the addresses that you and your CI connect from
     controlPlanes:
       - { name: cp-1 }
       - { name: cp-2 }
@@ -25,4 +26,4 @@ config:
     kubernetesVersion: 1.37.2
     install:
       mode: packages
-      containerd: docker # version 2, which Kubernetes 1.38 asks for; docs/hosts.md
+      containerd: docker # installs containerd 2, which Kubernetes 1.38 requires; see docs/hosts.md

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=schema.json
-# IPv4 and IPv6 at once, IPv4 first; behind NGINX.
+# A dual-stack cluster with IPv4 as the primary IP family, and NGINX as the load balancer.
 config:
   kubeadm-ha:machines:
     source: lab
@@ -20,7 +20,7 @@ config:
     podCidr: 10.244.0.0/16,fd00:10:244::/56
     serviceCidr: 10.96.0.0/12,fd00:10:96::/112
     loadBalancer: { kind: nginx }
-    # Every member of etcd saves itself every six hours, and for `make backup`.
+    # Back up each etcd member every six hours. `make backup` takes a backup on demand.
     backup: {}
-    # A lab is there to be thrown away.
+    # Allow the lab cluster to be destroyed.
     protect: false

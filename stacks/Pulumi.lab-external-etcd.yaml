@@ -22,7 +22,7 @@ config:
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
     loadBalancer: { virtualAddress: 10.89.41.10 }
-    # Every member of etcd saves itself every six hours, and for `make backup`.
+    # Back up each etcd member every six hours. `make backup` takes a backup on demand.
     backup: {}
-    # A lab is there to be thrown away.
+    # Allow the lab cluster to be destroyed.
     protect: false

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=schema.json
-# IPv6 and nothing else: machines, pods and Services.
+# An IPv6-only cluster: machines, pods and Services have no IPv4 addresses.
 config:
   kubeadm-ha:machines:
     source: lab
@@ -21,7 +21,7 @@ config:
     podCidr: fd00:10:244::/56
     serviceCidr: fd00:10:96::/112
     loadBalancer: { virtualAddress: "fd00:10:89:44::10" }
-    # Every member of etcd saves itself every six hours, and for `make backup`.
+    # Back up each etcd member every six hours. `make backup` takes a backup on demand.
     backup: {}
-    # A lab is there to be thrown away.
+    # Allow the lab cluster to be destroyed.
     protect: false

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=schema.json
-# As lab, with a worker, and with authorities that never leave the control planes.
+# Like the lab stack, but with a worker, and with CAs that kubeadm creates. Their keys stay on the control-plane nodes.
 config:
   kubeadm-ha:machines:
     source: lab
@@ -19,7 +19,7 @@ config:
     kubernetesVersion: 1.37.2
     certificates:
       mode: kubeadm
-    # Every member of etcd saves itself every six hours, and for `make backup`.
+    # Back up each etcd member every six hours. `make backup` takes a backup on demand.
     backup: {}
-    # A lab is there to be thrown away.
+    # Allow the lab cluster to be destroyed.
     protect: false

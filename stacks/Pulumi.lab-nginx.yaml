@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=schema.json
-# As lab, with NGINX in front. Its checks are weaker than HAProxy's: docs/design.md says in what.
+# Like the lab stack, but with NGINX, whose health checks are weaker than HAProxy's. See docs/networking.md.
 config:
   kubeadm-ha:machines:
     source: lab
@@ -13,7 +13,7 @@ config:
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
     loadBalancer: { kind: nginx }
-    # Every member of etcd saves itself every six hours, and for `make backup`.
+    # Back up each etcd member every six hours. `make backup` takes a backup on demand.
     backup: {}
-    # A lab is there to be thrown away.
+    # Allow the lab cluster to be destroyed.
     protect: false

@@ -11,7 +11,7 @@ config:
       - { name: lb-1, address: 10.89.40.10 }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
-    # Every member of etcd saves itself every six hours, and for `make backup`.
+    # Back up each etcd member every six hours. `make backup` takes a backup on demand.
     backup: {}
-    # A lab is there to be thrown away.
+    # Allow the lab cluster to be destroyed.
     protect: false

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=schema.json
-# Machines that are there already. Copy to stacks/Pulumi.<stack>.yaml, put your own values in, then:
+# A cluster on existing machines. Copy this file to stacks/Pulumi.<stack>.yaml, edit the values, then run:
 #   pulumi stack init <stack>
 #   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
 #   pulumi preview
@@ -7,10 +7,10 @@ config:
   kubeadm-ha:machines:
     source: static
     ssh:
-      user: admin # with sudo that asks for no password; root needs none
+      user: admin # a user other than root needs passwordless sudo
     controlPlanes:
-      # hostKey: cat /etc/ssh/ssh_host_ed25519_key.pub, on the machine itself
-      # If a cloud translates `address`, add `privateAddress` to every machine: docs/own-machines.md
+      # To get hostKey, run 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine.
+      # If `address` is a public address behind NAT, add `privateAddress` to every machine. See docs/hosts.md.
       - name: cp-1
         address: 192.0.2.11
         hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF
@@ -28,5 +28,5 @@ config:
     kubernetesVersion: 1.37.2
     extraSans: [api.example.com]
     install:
-      mode: packages # with apt or dnf; bundle and preinstalled are in docs/hosts.md
-      containerd: docker # the containerd of Debian 12 and 13 is too old for this Kubernetes
+      mode: packages # uses apt or dnf; see docs/hosts.md for the modes bundle and preinstalled
+      containerd: docker # the containerd package of Debian 12 and 13 is too old for this Kubernetes version

@@ -7,13 +7,13 @@ import { sourceOf } from "./machine-providers";
 import { configPaths } from "./machine-providers/lists";
 import type { Config } from "./schema";
 
-/** What is wrong around the program, before anything is made: every source has machines that SSH reaches. */
+/** Problems in the environment that Pulumi runs in. They apply to every machine source, because all use SSH. */
 export function environmentProblems(): SchemaError[] {
   return agentProblems().map((problem) => ({ ...problem, keys: [problem.path] }));
 }
 
-/** Problems that no schema sees. Those at or below a path that has a schema error already are left out. */
-export function semanticProblems(config: Config, known: string[] = []): Problem[] {
+/** Problems that the schema cannot detect. Omits those at or below a path in `reported`, which has a schema error. */
+export function semanticProblems(config: Config, reported: string[] = []): Problem[] {
   const { machines, cluster, authorities } = config;
   const source = sourceOf(machines);
   const controlPlaneEndpoint =
@@ -31,6 +31,6 @@ export function semanticProblems(config: Config, known: string[] = []): Problem[
     ...source.checks(machines, config),
   ];
   return problems.filter(
-    (problem) => !known.some((path) => problem.path === path || problem.path.startsWith(`${path}.`)),
+    (problem) => !reported.some((path) => problem.path === path || problem.path.startsWith(`${path}.`)),
   );
 }

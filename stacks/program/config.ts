@@ -10,12 +10,12 @@ import { placeMachines } from "./machines-file";
 import { type Config, configSchema } from "./schema";
 import { namedProblems, type SecretText, secretTexts, withoutTexts, writtenIn } from "./secrets";
 
-/** The folder of the stack configurations. In a run, this file is in `dist/stacks/program/`. */
+/** The folder of the stack configurations. At run time, this file is compiled into `dist/stacks/program/`. */
 export const stacksDirectory = join(__dirname, __filename.endsWith(".ts") ? ".." : "../../../stacks");
 
 /**
- * Reads and checks the whole configuration of the stack, and finds what of it is a secret; throws one error with every
- * problem in it, and no secret.
+ * Reads and validates the stack configuration, and finds the secret values in it. Throws one error that lists every
+ * problem, with secrets masked.
  */
 export function readConfig(): Config & { secrets: SecretText[] } {
   const project = pulumi.getProject();
@@ -39,8 +39,8 @@ export function readConfig(): Config & { secrets: SecretText[] } {
 }
 
 /**
- * The values of a stack's file, which holds objects and lists as JSON and everything else as text, and what could not
- * be read of it. Pure.
+ * Parses the configuration values, and returns them with any parse errors. Pulumi passes objects and lists as JSON, and
+ * all other values as plain strings.
  */
 export function parsed(texts: (readonly [string, string])[]): [Record<string, unknown>, SchemaError[]] {
   const raw: Record<string, unknown> = {};
@@ -51,23 +51,23 @@ export function parsed(texts: (readonly [string, string])[]): [Record<string, un
     } catch (error) {
       const message =
         `is not valid JSON (${(error as Error).message.replace(/,? *(\.\.\.)?".*$/s, "")}); write it as YAML in the ` +
-        `stack's file, or with 'pulumi config set --path ${key}.<key> <value>'`;
+        `stack configuration, or set it with 'pulumi config set --path ${key}.<key> <value>'`;
       errors.push({ keys: [key], path: key, message });
     }
   }
   return [raw, errors];
 }
 
-/** Whether a key is one whose value is a text, whatever that begins with. */
+/** Whether the key holds a string. Its value is then not JSON, even if it starts with `{` or `[`. */
 function isText(key: string): boolean {
   const { [key]: schema }: Record<string, z.ZodType> = configSchema.shape;
   return schema?.safeParse("").success ?? false;
 }
 
 /**
- * The checked form of a raw configuration. Pure; throws one error with every problem, of schema and of semantics.
- * `unread` is what could not even be read of it, `providers` the configuration of Pulumi's providers, `machinesFile`
- * the file that the machines stand in, if it is one of their own.
+ * Validates a raw configuration, and throws one error that lists all schema and semantic problems. `unread` holds the
+ * errors found while reading it, `providers` is the configuration of the Pulumi providers, and `machinesFile` is the
+ * file that the machines were read from, if any.
  */
 export function checkConfig(
   raw: unknown,
@@ -79,26 +79,26 @@ export function checkConfig(
   if (first.success && unread.length === 0) {
     const config = { ...first.data, providers };
     const problems = semanticProblems(config);
-    if (problems.length > 0) throw refusal(problems, machinesFile);
+    if (problems.length > 0) throw configError(problems, machinesFile);
     return config;
   }
   const found = (first.error?.issues ?? []).flatMap((issue) => schemaErrors(issue));
   const read = withFlatKeys(found, raw, Object.keys(configSchema.shape));
   const isRead = ({ keys }: SchemaError) => unread.every((other) => `${other.keys}` !== `${keys}`);
   const errors = [...unread, ...read.filter(isRead)];
-  // What is merely too much or optional is left out and the rest judged, so that all problems come at once.
+  // Remove the invalid keys and validate the rest, so that the user sees all problems at once.
   const keys = errors.map((problem) => problem.keys);
   const rest = configSchema.safeParse(without(raw, keys));
   const paths = errors.map((problem) => problem.path);
   const problems = rest.success ? semanticProblems({ ...rest.data, providers }, paths) : [];
-  throw refusal([...errors, ...problems], machinesFile);
+  throw configError([...errors, ...problems], machinesFile);
 }
 
-/** The paths are the same wherever machines stand, as the documents have them; the file is said once. */
-function refusal(problems: Problem[], machinesFile?: string): pulumi.RunError {
+/** Paths start with `machines` even if the machines are in a separate file. The last line names that file. */
+function configError(problems: Problem[], machinesFile?: string): pulumi.RunError {
   const text = problemText(problems);
-  const theirs = problems.some(({ path }) => /^machines\b/.test(path));
+  const aboutMachines = problems.some(({ path }) => /^machines\b/.test(path));
   return new pulumi.RunError(
-    machinesFile !== undefined && theirs ? `${text}\nwhat is below "machines" stands in ${machinesFile}` : text,
+    machinesFile !== undefined && aboutMachines ? `${text}\nthe keys below "machines" are in ${machinesFile}` : text,
   );
 }

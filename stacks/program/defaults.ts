@@ -1,14 +1,14 @@
 import type { KubeadmClusterArgs } from "../../components";
 
-/** Options that are maps, of which each key has its own default. */
+/** Options that are merged with their defaults key by key. */
 const maps = ["kubelet", "kubeProxy"] as const;
 
-/** Options that are lists of what may be besides, which add up. */
+/** Options whose entries are appended to their defaults. */
 const lists = ["ignorePreflightErrors"] as const;
 
 /**
- * What is configured over what a source of machines brings along. An entry of the user's in a map or a list takes none
- * of the source's own away; every other option is one whole. Pure.
+ * Applies the user's options on top of the machine source's defaults. The options in `maps` and `lists` are merged with
+ * their defaults. Any other option replaces its default completely.
  */
 export function withDefaults<Options extends Partial<KubeadmClusterArgs>>(
   options: Options,

@@ -6,52 +6,54 @@ import { visible } from "../../components/util/problems";
 import type { SchemaError } from "../../components/util/schema-errors";
 import { decoded } from "../../components/util/text";
 
-/** The key `machines` where a file of its own has what it would hold. */
+/** The schema of the `machines` key when the machines are in a separate file. */
 export const machinesFileSchema = z.strictObject({
-  file: z.string().describe("The file that has all other keys of `machines`: a path from `stacks/`, or a full one."),
+  file: z
+    .string()
+    .describe(
+      "A YAML file that contains all other keys of `machines`. The path is absolute, or relative to `stacks/`.",
+    ),
 });
 
-/** A raw configuration with its machines in place, wherever they stand. */
+/** A raw configuration in which `machines.file` has been replaced with the file's content. */
 export interface Placed {
-  /** The raw configuration. */
   raw: Record<string, unknown>;
-  /** What could not be read of it. */
+  /** The errors found while reading the file. */
   unread: SchemaError[];
-  /**
-   * The full path of the file that the machines stand in.
-   * @default they stand in the stack's own
-   */
+  /** The absolute path of the machines file, if there is one. */
   file?: string;
 }
 
 type Tree = Record<string, unknown>;
 
 /**
- * A raw configuration as if its machines stood in the stack's file. The engine hands all of that to the program in one
- * variable of the environment, for which Linux has 128 KiB; a file has no such limit. `directory` is where the stacks'
- * files are.
+ * Replaces `machines.file` with the content of that file, resolving a relative path against `directory`. A separate
+ * file avoids a size limit: Pulumi passes the stack configuration to the program in one environment variable, which
+ * Linux limits to 128 KiB.
  */
 export function placeMachines(raw: Tree, directory: string): Placed {
   const { machines, ...others } = raw;
   if (!isTree(machines) || !Object.hasOwn(machines, "file")) return { raw, unread: [] };
-  const { file, ...beside } = machines;
+  const { file, ...siblings } = machines;
   const refused = (...messages: string[]): Placed => ({
     raw: others,
     unread: messages.map((message) => ({ keys: ["machines"], path: "machines.file", message })),
   });
-  const keys = Object.keys(beside);
-  if (typeof file !== "string") return refused("is of the wrong type; expected: the path of a file, as text");
+  const keys = Object.keys(siblings);
+  if (typeof file !== "string") return refused("has the wrong type; expected: a file path, as a string");
   if (keys.length > 0)
-    return refused(`"${file}" stands beside ${keys.join(", ")}; move these to that file, or take "file" away`);
+    return refused(
+      `"${file}" cannot be combined with ${keys.join(", ")}; move those keys into the file, or remove "file"`,
+    );
   const path = resolve(directory, file);
   const found = contentOf(path);
   if ("problem" in found)
     return refused(
-      `"${file}" cannot be read: ${path} ${found.problem}; expected: a file, named from ${directory} or by its full ` +
-        "path",
+      `"${file}" cannot be read: ${path} ${found.problem}; expected: the path of a file, either absolute or ` +
+        `relative to ${directory}`,
     );
   const text = decoded(found.content);
-  if (text === undefined) return refused(`${path} is not in UTF-8; save it in that encoding`);
+  if (text === undefined) return refused(`${path} is not valid UTF-8; save it as UTF-8`);
   const read = parsedMachines(text);
   return "problems" in read
     ? refused(...read.problems.map((problem) => `${path}${problem}`))
@@ -65,31 +67,36 @@ function contentOf(path: string): { content: Buffer } | { problem: string } {
     return { problem: found.isDirectory() ? "is a directory" : "is not a regular file" };
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    return { problem: code === "ENOENT" ? "does not exist" : `fails with ${message.split(",")[0]}` };
+    return { problem: code === "ENOENT" ? "does not exist" : `returned the error ${message.split(",")[0]}` };
   }
 }
 
-const expected = 'expected: what the key "machines" would hold, beginning with "source: <where they come from>"';
+const expected = 'expected: the content of the "machines" key, starting with "source: <static, aws or lab>"';
 
-/** What a text holds as the key `machines`, or what is wrong with it, each to be put behind the file's path. Pure. */
+/** Parses a machines file. Each problem is worded to follow the file's path directly. */
 function parsedMachines(text: string): { machines: Tree } | { problems: string[] } {
   const lineCounter = new LineCounter();
-  // Merge keys and aliases without end are what a stack's file may have, too.
+  // Allow merge keys and any number of aliases, as the stack configuration does.
   const document = parseDocument(text, { lineCounter, prettyErrors: false, stringKeys: true, merge: true });
   const at = (offset: number) => {
     const { line, col } = lineCounter.linePos(offset);
     return `, line ${line}, column ${col}`;
   };
-  const wrong = [...document.errors, ...document.warnings];
-  // Copied from a page or a chat, and no space for YAML, whose word for it is another one each time.
+  const errors = [...document.errors, ...document.warnings];
+  // Text pasted from a web page or a chat can contain Unicode spaces. YAML does not treat them as whitespace, and the
+  // parser's errors do not point to them.
   const space = text.search(/[^\S \t\r\n]|\u200B/u);
-  if (wrong.length > 0 && space >= 0)
+  if (errors.length > 0 && space >= 0)
     return {
-      problems: [`${at(space)}: has a "${visible(text[space])}", which looks like a space and is none; type it anew`],
+      problems: [
+        `${at(space)}: the character "${visible(text[space])}" is not a normal space; replace it with a space`,
+      ],
     };
-  if (wrong.length > 0) return { problems: wrong.map((error) => `${at(error.pos[0])}: ${wordOf(error, text)}`) };
+  if (errors.length > 0)
+    return { problems: errors.map((error) => `${at(error.pos[0])}: ${yamlErrorMessage(error, text)}`) };
   const unknown = unknownAliases(document).map(
-    ({ range, source }) => `${at(range?.[0] ?? 0)}: "*${source}" has no "&${source}" before it`,
+    ({ range, source }) =>
+      `${at(range?.[0] ?? 0)}: the alias "*${source}" is not defined; add the anchor "&${source}" before it`,
   );
   if (unknown.length > 0) return { problems: unknown };
   if (document.contents === null) return { problems: [` is empty; ${expected}`] };
@@ -98,11 +105,11 @@ function parsedMachines(text: string): { machines: Tree } | { problems: string[]
   if (typeof machines === "string") return { problems: [` is not valid YAML (${machines})`] };
   const [key, ...others] = Object.keys(machines);
   if (others.length === 0 && /^([\w-]+:)?machines$|^config$/.test(key))
-    return { problems: [` holds the key "${key}" itself; write at its top what is below that`] };
+    return { problems: [` has "${key}" as its top-level key; move the content of "machines" to the top level`] };
   return { machines };
 }
 
-/** What a document holds; a text says what keeps it from that, such as a merge key that names no map. */
+/** The document's value, or an error message, for example if a merge key does not refer to a map. */
 function treeOf(document: Document): Tree | string {
   try {
     return document.toJS({ maxAliasCount: -1 });
@@ -111,7 +118,7 @@ function treeOf(document: Document): Tree | string {
   }
 }
 
-/** The library finds these one at a time, and without their lines. */
+/** Finds all aliases without an anchor. The YAML library reports only the first, and without its line number. */
 function unknownAliases(document: Document): Alias[] {
   const anchors = new Set<string>();
   const unknown: Alias[] = [];
@@ -122,12 +129,12 @@ function unknownAliases(document: Document): Alias[] {
   return unknown;
 }
 
-/** What a library says of a text, in the words of our other messages, and nothing that stands there but a key. */
-function wordOf({ code, message, pos }: YAMLError, text: string): string {
-  if (code === "MULTIPLE_DOCS") return "another document begins; expected: one";
+/** Rewords a YAML parser error. It quotes at most a key from the file, because values may be secret. */
+function yamlErrorMessage({ code, message, pos }: YAMLError, text: string): string {
+  if (code === "MULTIPLE_DOCS") return "a second YAML document starts here; expected: a single document";
   if (code !== "DUPLICATE_KEY") return `is not valid YAML (${message.replace(/\.$/, "")})`;
   const [key] = /^[^\s:]*/.exec(text.slice(pos[0])) ?? [];
-  return `key ${key} stands there twice; take one away`;
+  return `the key ${key} appears twice; remove one of them`;
 }
 
 function isTree(value: unknown): value is Tree {

@@ -10,7 +10,10 @@ import type { Config } from "./schema";
 
 type Lists = Pick<Config, "machines" | "cluster">;
 
-/** Makes the cluster's guards name configuration keys, and lets them fall back on the stack's outputs. */
+/**
+ * Makes the cluster's change guards use configuration keys in their messages. If the state has no record of the
+ * cluster, the guards use the outputs of the previous update instead.
+ */
 export function inStack(args: KubeadmClusterArgs, config: Lists): KubeadmClusterArgs {
   stackContexts.set(args, {
     paths: configPaths,
@@ -19,9 +22,7 @@ export function inStack(args: KubeadmClusterArgs, config: Lists): KubeadmCluster
   return args;
 }
 
-/**
- * The stack output `members`.
- */
+/** The stack output `members`. */
 export function membersOf<Address>(
   { machines, cluster: { generation = "1" } }: Lists,
   controlPlanes: { name: string; address?: Address }[],
@@ -29,15 +30,16 @@ export function membersOf<Address>(
 ) {
   const kinds = sourceOf(machines).kinds?.(machines) ?? {};
   const members = (list: typeof etcd) => list.map(({ name, address }) => ({ name, address, kind: kinds[name] }));
-  // What the configuration says of it; what a source says changes with all machines, and none has another name then.
+  // Use the configured generation, not the source's default. The default changes only when the source replaces all
+  // machines, and they keep their names in that case.
   return { generation, controlPlanes: members(controlPlanes), etcd: members(etcd) };
 }
 
-/** A processor alone, which former runs noted, says too little to tell another machine by. */
+/** Earlier versions recorded only the CPU architecture as the kind. That is too little to detect a replacement. */
 const kind = z
   .string()
   .optional()
-  .transform((noted) => (noted === "x86_64" || noted === "arm64" ? undefined : noted));
+  .transform((recorded) => (recorded === "x86_64" || recorded === "arm64" ? undefined : recorded));
 const list = z.array(z.object({ name: z.string(), address: z.string(), kind }));
 const shape = z.object({
   members: z.object({ generation: z.string(), controlPlanes: list, etcd: list }),
@@ -45,7 +47,7 @@ const shape = z.object({
   endpoint: z.string().optional(),
 });
 
-/** The stack's outputs `members`, `version` and `endpoint` as a record, if the previous update left them. */
+/** Builds a record from the stack outputs `members`, `version` and `endpoint` of the previous update, if present. */
 async function recordFromOutputs({ machines, cluster }: Lists, generation: string): Promise<ClusterRecord | undefined> {
   const stack = pulumi.runtime.getStackResource();
   const outputs = stack === undefined ? {} : await previousOutputs(stack);
@@ -60,7 +62,7 @@ async function recordFromOutputs({ machines, cluster }: Lists, generation: strin
         "'pulumi state edit'",
     );
   const { members, version, endpoint } = parsed.data;
-  // The outputs have the configured generation, and kinds in the source's own notation. Only a difference matters.
+  // The outputs hold the configured generation, and kinds in the source's format. Only whether they changed matters.
   if (members.generation !== (cluster.generation ?? "1")) return undefined;
   const kinds = sourceOf(machines).kinds?.(machines) ?? {};
   const converted = (machines: z.infer<typeof list>) =>

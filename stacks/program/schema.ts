@@ -4,18 +4,19 @@ import { giveUpSchema } from "../../components/membership/members";
 import { machinesSchema } from "./machine-providers";
 
 const authority = z.strictObject({ certificate: z.string(), privateKey: z.string() });
-/** The whole configuration. */
+/** The schema of the stack configuration. */
 export const configSchema = z.strictObject({
-  machines: machinesSchema.describe("The machines, by their roles in the cluster."),
-  cluster: clusterSchema.describe("The cluster: what `KubeadmCluster` is told, besides machines."),
+  machines: machinesSchema.describe("The cluster's machines, grouped by role."),
+  cluster: clusterSchema.describe("The cluster's settings: the arguments of `KubeadmCluster` other than the machines."),
   authorities: z
     .strictObject({ cluster: authority.optional(), etcd: authority.optional(), frontProxy: authority.optional() })
     .optional()
-    .describe("Custom CAs, each a certificate with its key. Default: all CAs are made."),
+    .describe("Your own CAs, each as a certificate and its private key. Default: All CAs are generated."),
   giveUp: giveUpSchema
     .optional()
     .describe(
-      "Machines that are lost, each as `name address`: lets a list pass that keeps no majority. Default: none.",
+      "Machines that are permanently lost, each as `name address`. This allows one update to replace or remove more " +
+        "machines than the quorum check normally permits. Default: No machines are listed.",
     ),
   sshPrivateKey: z.string().optional(),
   sshPrivateKeyPassphrase: z.string().optional(),
@@ -23,5 +24,5 @@ export const configSchema = z.strictObject({
   sshProxyPrivateKeyPassphrase: z.string().optional(),
 });
 
-/** The stack's configuration, checked, and that of the providers. */
+/** The validated stack configuration, plus the configuration of the Pulumi providers. */
 export type Config = z.infer<typeof configSchema> & { providers: { [key: string]: string } };

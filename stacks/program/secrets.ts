@@ -4,19 +4,19 @@ import { parse } from "yaml";
 import { visible, withoutSecrets } from "../../components/util/problems";
 import { pathText, type SchemaError } from "../../components/util/schema-errors";
 
-/** A text of a configuration that is a secret. */
+/** A secret string in the stack configuration. */
 export interface SecretText {
-  /** Where it is, as keys. */
+  /** Its path, as a list of keys. */
   keys: PropertyKey[];
-  /** The text. */
   text: string;
 }
 
 type Tree = Record<string, unknown>;
 
 /**
- * What a stack's file has below a key, where secrets are `secure:` and not what they come to; undefined where it is not
- * there. The engine hands over what they come to, and says of a whole key at most that there is a secret in it.
+ * Returns a function that looks up a key as it is written in the stack configuration file, where secrets are still
+ * `secure:` entries. Pulumi passes only decrypted values to the program. It reports which top-level keys contain a
+ * secret, but not which nested values are secret.
  */
 export function writtenIn(directory: string, stack: string, project: string): (key: string) => unknown {
   const written = readStack(join(directory, `Pulumi.${stack}.yaml`));
@@ -27,18 +27,18 @@ function readStack(path: string): Tree {
   try {
     return parse(readFileSync(path, "utf8"))?.config ?? {};
   } catch {
-    // It may be another file (--config-file), or none.
+    // The configuration may come from a different file (--config-file), or from no file.
     return {};
   }
 }
 
 /**
- * The secret texts below a key that has a secret somewhere. Where what is written is not what was handed over, it
- * cannot be known which they are: then all are, but those that are plain words of ours or part of the graph. What is a
- * secret whoever says so (keys of SSH and of CAs, passwords of registries) is none of these.
+ * Finds the secret strings below a top-level key that contains a secret. If the file does not match the value that
+ * Pulumi passed, the secrets cannot be located. All strings then count as secret, except for names and well-known
+ * values. Values that are always handled as secrets (SSH keys, CA keys, registry passwords) are never returned.
  */
 export function secretTexts(key: string, value: unknown, written: unknown): SecretText[] {
-  const all = textsIn(value, [key]).filter(({ keys }) => keys.length > 1 && !isAlways(keys));
+  const all = textsIn(value, [key]).filter(({ keys }) => keys.length > 1 && !isAlwaysSecret(keys));
   const secure = isSecure(written) ? undefined : secureIn(written, value, [key]);
   const known = secure !== undefined && secure.length > 0;
   return all.filter(({ keys }) =>
@@ -46,41 +46,42 @@ export function secretTexts(key: string, value: unknown, written: unknown): Secr
   );
 }
 
-/** Secrets that cannot stay any, since names of resources are made of them. */
+/** Reports secrets that are used in resource names, which Pulumi stores in plain text. */
 export function namedProblems(secrets: SecretText[]): SchemaError[] {
   return secrets
     .filter(({ keys }) => isName(keys))
     .map(({ keys }) => ({
-      // The name is there all the same, and what else is wrong with it is judged.
+      // No keys, so that the name stays in the configuration and is still validated.
       keys: [],
       path: pathText(keys),
-      message: "is a secret, and names of resources, which are none, are made of it; set it without --secret",
+      message:
+        "cannot be a secret, because it is used in resource names, which are not encrypted; set it without --secret",
     }));
 }
 
-/** A message without any of these texts; of one that is short, where it is the whole of what is quoted. */
+/** Masks the secrets in a message. A short secret is masked only where it is a complete quoted string. */
 export function withoutTexts(message: string, secrets: SecretText[]): string {
-  // Of an address, the user and the password are gone from it already.
+  // `problemText` has already removed the user and password from URLs, so also match that form.
   const forms = secrets.flatMap((secret) => [...formsOf(secret), withoutSecrets(secret.text.trim())]).filter(Boolean);
   return forms
     .sort((a, b) => b.length - a.length)
     .reduce(
       (text, form) =>
-        form.length < shortest ? text.replaceAll(`"${form}"`, '"[secret]"') : text.replaceAll(form, "[secret]"),
+        form.length < minLength ? text.replaceAll(`"${form}"`, '"[secret]"') : text.replaceAll(form, "[secret]"),
       message,
     );
 }
 
-/** Tells whether a text has one of the secrets in it; of one that is short, whether it is that. */
+/** Returns a test for whether a string contains a secret. A short secret must match the entire string. */
 export function hasSecret(secrets: SecretText[]): (text: string) => boolean {
   const forms = secrets.flatMap(formsOf).filter(Boolean);
-  return (text) => forms.some((form) => text.trim() === form || (form.length >= shortest && text.includes(form)));
+  return (text) => forms.some((form) => text.trim() === form || (form.length >= minLength && text.includes(form)));
 }
 
-/** What is shorter is part of many a word. */
-const shortest = 6;
+/** Secrets shorter than this would match parts of many ordinary words. */
+const minLength = 6;
 
-/** A text as our messages and command lines have it. */
+/** The forms in which a secret can appear in messages, JSON and shell commands. */
 function formsOf({ text }: SecretText): string[] {
   const plain = text.trim();
   return [...new Set([plain, visible(plain), JSON.stringify(plain).slice(1, -1), plain.replaceAll("'", "'\\''")])];
@@ -93,7 +94,7 @@ function textsIn(value: unknown, keys: PropertyKey[]): SecretText[] {
   return below.flatMap(([key, each]) => textsIn(each, [...keys, key]));
 }
 
-/** The places that are `secure:` where the rest is as it was handed over; undefined where it is not. */
+/** The paths of the `secure:` entries in `written`, or undefined if its other values do not match `value`. */
 function secureIn(written: unknown, value: unknown, keys: PropertyKey[]): PropertyKey[][] | undefined {
   if (isSecure(written)) return [keys];
   if (!isTree(written) || !isTree(value)) return `${written}` === `${value}` ? [] : undefined;
@@ -111,7 +112,7 @@ function isSecure(written: unknown): boolean {
   return isTree(written) && Object.keys(written).join() === "secure" && typeof written.secure === "string";
 }
 
-function isAlways(keys: PropertyKey[]): boolean {
+function isAlwaysSecret(keys: PropertyKey[]): boolean {
   return /^authorities\.\w+\.privateKey$|^cluster\.install\.registries\[\d+\]\.password$/.test(pathText(keys));
 }
 
@@ -120,7 +121,8 @@ function isName(keys: PropertyKey[]): boolean {
   return /^machines\..*\bname$|^cluster\.security\.encryption\.keys\[/.test(pathText(keys));
 }
 
-const words = [
+/** Keys whose values are not sensitive. Most are enumerations. */
+const harmlessKeys = [
   "autoCompactionMode",
   "cloudProvider",
   "cni",
@@ -140,9 +142,9 @@ const words = [
 function isHarmless(keys: PropertyKey[]): boolean {
   const last = keys[keys.length - 1];
   if (isName(keys)) return true;
-  // Of `install`, this is a place, whose address may have a password.
+  // Under `install`, `source` is a path or URL, and a URL may contain a password.
   if (last === "source") return keys[0] === "machines";
-  return words.includes(`${String(last)}`) || keys[2] === "podSecurity";
+  return harmlessKeys.includes(`${String(last)}`) || keys[2] === "podSecurity";
 }
 
 function isTree(value: unknown): value is Tree {

@@ -4,18 +4,15 @@ import { labSource } from "./lab/source";
 import type { MachineSource } from "./source";
 import { staticSource } from "./static/source";
 
-/**
- * Every source of machines by its name, the value of `machines.source`. Another one is a folder next to this file, and
- * a name here.
- */
+/** The machine sources, keyed by the value of `machines.source`. To add one, create a folder here and list it. */
 const sources = { lab: labSource, static: staticSource, aws: awsSource };
 
 const [first, ...others] = Object.values(sources).map(({ schema }) => schema);
 
-/** The key `machines`, of any source. */
+/** The schema of the `machines` key, for all sources. */
 export const machinesSchema = z.discriminatedUnion("source", [first, ...others]);
 
-/** The source of these machines. */
+/** The source that `machines.source` selects. */
 export function sourceOf<Machines extends { source: keyof typeof sources }>(
   machines: Machines,
 ): MachineSource<z.ZodType<Machines>> {

@@ -3,7 +3,7 @@ import { poolSchema } from "../../../components/machines/schema";
 
 const text = z.string();
 
-/** The lists of machines that every source has, of whatever describes one machine there. */
+/** The machine lists that every source has, given the source's schema of one machine. */
 export const lists = <Machine extends z.ZodType>(machine: Machine) => ({
   controlPlanes: z.array(machine),
   loadBalancers: z.array(machine).default([]),
@@ -11,7 +11,7 @@ export const lists = <Machine extends z.ZodType>(machine: Machine) => ({
   workerPools: z.array(poolSchema(machine)).default([]),
 });
 
-/** What the Node of a machine is told of it. */
+/** The fields of a machine that configure its Kubernetes Node. */
 export const nodeFields = {
   labels: z.record(text, text).optional(),
   zone: text.optional(),
@@ -20,5 +20,5 @@ export const nodeFields = {
   dnsNames: z.array(text).optional(),
 };
 
-/** The paths of a configuration. */
+/** The prefixes of paths in validation messages about a stack configuration. */
 export const configPaths = { machines: "machines.", options: "cluster." };

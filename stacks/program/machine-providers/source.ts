@@ -5,54 +5,45 @@ import type { MachineLists } from "../../../components/machines/machine-lists";
 import type { Problem } from "../../../components/util/problems";
 import type { SshKeys } from "./ssh";
 
-/** Where machines come from. Each source is a folder next to this file, with schema.ts, checks.ts and source.ts. */
+/** A source of machines. Each source is a folder next to this file, with schema.ts, checks.ts and source.ts. */
 export interface MachineSource<Schema extends z.ZodType> {
-  /** The schema of the key `machines`; `source` in it is a literal, the name of the source. */
+  /** The schema of the `machines` key. Its `source` field is a literal with the source's name. */
   schema: Schema;
-  /** What no schema sees. Pure. */
+  /** Reports problems that the schema cannot detect. It must have no side effects. */
   checks(machines: z.infer<Schema>, around: AroundMachines): Problem[];
-  /**
-   * Whether these machines bring an endpoint with them, known once they are made.
-   * @default they never do
-   */
+  /** Whether the source provides the control-plane endpoint, which is known only after the machines are created. */
   bringsEndpoint?(machines: z.infer<Schema>): boolean;
-  /**
-   * What machines are, by name, where one of another kind is another machine.
-   * @default nothing
-   */
+  /** A string per machine name that changes when the machine is replaced or must be stopped. */
   kinds?(machines: z.infer<Schema>): { [machine: string]: string };
   /**
-   * What the machines will have as {@link MachineArgs.aws}, by name, so that the cluster's checks of it run together
-   * with all others.
-   * @default nothing
+   * The value that {@link MachineArgs.aws} will have, by machine name. It lets the cluster's AWS checks run together
+   * with all other checks, before any machine is created.
    */
   placements?(machines: z.infer<Schema>): { [machine: string]: AwsPlacement };
-  /** Makes or finds the machines. `stack` is the name of what is made. */
+  /** Creates the machines, or returns existing machines. `stack` is the prefix of resource names. */
   machines(stack: string, machines: z.infer<Schema>, around: AroundMachines): SourcedMachines;
 }
 
-/** The roles of machines in a cluster. */
+/** The cluster arguments that list machines. */
 type Roles = Pick<KubeadmClusterArgs, "controlPlanes" | "loadBalancers" | "etcdMachines" | "workerPools">;
 
-/** What a source may want to know of the configuration besides its machines. */
+/** The parts of the stack configuration that a source may need in addition to `machines`. */
 export interface AroundMachines extends SshKeys {
-  /** The key `cluster`. */
   cluster: Omit<KubeadmClusterArgs, keyof Roles | "authorities">;
-  /** The key `giveUp`. */
   giveUp?: string[];
   /** The configuration of Pulumi's providers, such as `aws:region`. */
   providers: { [key: string]: string };
 }
 
-/** What a source hands over: the machines by role, and what they ask of the cluster on them. */
+/** The result of a source: the machines by role, and the cluster options that they need. */
 export type SourcedMachines = Roles & {
-  /** What holds where the configuration says nothing else. */
+  /** Cluster options that apply unless the stack configuration overrides them. */
   defaults: Partial<KubeadmClusterArgs>;
-  /** How one logs in at a bastion that was made for them, as `user@host`. */
+  /** The SSH destination of the bastion as `user@host`, if the source created one. */
   bastion?: pulumi.Output<string>;
 };
 
-/** The machines by role: each list of the configuration as `made` turns it into machines. */
+/** Converts each machine list of the configuration, and returns the lists under the cluster's argument names. */
 export function byRole<Machine>(lists: MachineLists<Machine>, made: (list: Machine[]) => MachineArgs[]): Roles {
   return {
     controlPlanes: made(lists.controlPlanes),
@@ -62,7 +53,7 @@ export function byRole<Machine>(lists: MachineLists<Machine>, made: (list: Machi
   };
 }
 
-/** Those of some machines that a list names, in its order. */
+/** Returns a function that selects the machines named in a list, in the order of that list. */
 export function named(machines: MachineArgs[]): (list: { name: string }[]) => MachineArgs[] {
   return (list) => list.flatMap(({ name }) => machines.filter((machine) => machine.name === name));
 }

@@ -8,7 +8,7 @@ import type { Problem } from "../../../components/util/problems";
 
 const text = z.string();
 
-/** The bastion in front of machines. */
+/** The schema of `machines.ssh.proxy`. */
 export const proxySchema = z.strictObject({
   host: text,
   user: text.default("root"),
@@ -16,42 +16,44 @@ export const proxySchema = z.strictObject({
   hostKey: text,
 });
 
-/** The keys of a configuration. */
+/** The SSH keys in the stack configuration. */
 export interface SshKeys {
-  /** The key that machines accept. */
+  /** The private SSH key for static machines, in PEM or OpenSSH format. Set it with `pulumi config set --secret`. */
   sshPrivateKey?: string;
-  /** What that is encrypted with. */
+  /** The passphrase of `sshPrivateKey`, if that key is encrypted. */
   sshPrivateKeyPassphrase?: string;
-  /** The key that a bastion accepts, if it is another one. */
+  /** The private SSH key for the bastion in `machines.ssh.proxy`, if it differs from `sshPrivateKey`. */
   sshProxyPrivateKey?: string;
-  /** What that is encrypted with. */
+  /** The passphrase of `sshProxyPrivateKey`, if that key is encrypted. */
   sshProxyPrivateKeyPassphrase?: string;
 }
 
-/** These keys, of all that is around. */
+/** Picks only the SSH keys and passphrases from a larger object. */
 export function sshKeys(around: SshKeys): SshKeys {
   const { sshPrivateKey, sshPrivateKeyPassphrase, sshProxyPrivateKey, sshProxyPrivateKeyPassphrase } = around;
   return { sshPrivateKey, sshPrivateKeyPassphrase, sshProxyPrivateKey, sshProxyPrivateKeyPassphrase };
 }
 
-/** What is wrong with these keys, each by its name. */
+/** Validates the private keys and their passphrases. */
 export function keyProblems(keys: SshKeys): Problem[] {
   return (["sshPrivateKey", "sshProxyPrivateKey"] as const).flatMap((name) => {
     const key = keys[name];
     const path = `${name}Passphrase` as const;
     const passphrase = keys[path];
     if (key !== undefined) return sshKeyProblems(key, passphrase !== undefined, name, path);
-    return passphrase === undefined ? [] : [{ path, message: `there is no ${name} that it would open; leave it out` }];
+    return passphrase === undefined
+      ? []
+      : [{ path, message: `is set, but ${name} is not; set ${name}, or remove the passphrase` }];
   });
 }
 
-/** What logs in at a bastion: a key of its own, or else that of the machines. All of it is secret. */
+/** The bastion's key and passphrase as Pulumi secrets. Falls back to the machines' key. */
 export function proxyKey(keys: SshKeys): ReturnType<typeof machineKey> {
   const { sshProxyPrivateKey: sshPrivateKey, sshProxyPrivateKeyPassphrase: sshPrivateKeyPassphrase } = keys;
   return machineKey(sshPrivateKey === undefined ? keys : { sshPrivateKey, sshPrivateKeyPassphrase });
 }
 
-/** What logs in at machines. All of it is secret. */
+/** The machines' key and passphrase as Pulumi secrets. */
 export function machineKey({ sshPrivateKey = "", sshPrivateKeyPassphrase: passphrase }: SshKeys) {
   return {
     privateKey: pulumi.secret(sshPrivateKey),
@@ -59,7 +61,7 @@ export function machineKey({ sshPrivateKey = "", sshPrivateKeyPassphrase: passph
   };
 }
 
-/** What is wrong with the bastion that is configured as `machines.ssh.proxy`. */
+/** Validates `machines.ssh.proxy`. */
 export function proxyProblems(proxy: { host: string; hostKey: string; port: number; user: string }): Problem[] {
   const { host, hostKey } = proxy;
   const path = "machines.ssh.proxy";

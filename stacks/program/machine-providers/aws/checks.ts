@@ -5,13 +5,13 @@ import type { AroundMachines } from "../source";
 import { keyProblems, proxyProblems, sshKeys } from "../ssh";
 import type { AwsConfig } from "./schema";
 
-/** The plain arguments of AwsMachines, from the key `machines`. */
+/** Converts the `machines` key into the arguments of AwsMachines, except for those that need other keys. */
 export function awsArgs(cluster: string, aws: AwsConfig): AwsMachinesArgs {
   const { source, ssh, workerPools, ...args } = aws;
   return { ...args, cluster, workers: workerPools.flatMap((pool) => pool.machines) };
 }
 
-/** What is wrong with machines on EC2, by the keys that they are configured with. */
+/** Validates an AWS configuration, and converts argument paths into configuration paths. */
 export function awsChecks(aws: AwsConfig, given: AroundMachines): Problem[] {
   const args = { ...awsArgs("cluster", aws), proxy: aws.ssh && { ...aws.ssh.proxy, privateKey: "" } };
   const pools = aws.workerPools.flatMap((pool, i) => pool.machines.map((_, j) => `workerPools[${i}].machines[${j}]`));
@@ -20,19 +20,20 @@ export function awsChecks(aws: AwsConfig, given: AroundMachines): Problem[] {
   return [
     ...awsProblems(args, "machines.").map((problem) => ({ ...problem, path: configured(problem.path) })),
     ...(aws.ssh ? [...proxyProblems(aws.ssh.proxy), ...keyProblems(given)] : []),
-    ...around(aws, given),
+    ...consistencyProblems(aws, given),
   ];
 }
 
-/** What fits the rest of the configuration, and what does not. */
-function around(aws: AwsConfig, { cluster, providers, ...keys }: AroundMachines): Problem[] {
+/** Checks that the AWS settings are consistent with the rest of the stack configuration. */
+function consistencyProblems(aws: AwsConfig, { cluster, providers, ...keys }: AroundMachines): Problem[] {
   const { sshPrivateKey, sshProxyPrivateKey } = keys;
   const { problems, check: expect } = checks();
   problems.push(...regionProblems(aws.zones, providers["aws:region"], "machines."));
   expect(
     !aws.networkLoadBalancer || cluster.controlPlaneEndpoint === undefined,
     "cluster.controlPlaneEndpoint",
-    "machines.networkLoadBalancer is the endpoint; leave one of the two out (its dnsName gives it a name of your own)",
+    "cannot be combined with machines.networkLoadBalancer, which provides the endpoint; remove one of them " +
+      "(for a custom DNS name, set machines.networkLoadBalancer.dnsName)",
   );
   expect(
     !aws.ssh || sshPrivateKey !== undefined || sshProxyPrivateKey !== undefined,
@@ -41,6 +42,10 @@ function around(aws: AwsConfig, { cluster, providers, ...keys }: AroundMachines)
       "~/.ssh/id_ed25519",
   );
   for (const [key, value] of Object.entries(sshKeys(keys)))
-    expect(value === undefined || aws.ssh !== undefined, key, "machines on AWS get a key of their own; leave it out");
+    expect(
+      value === undefined || aws.ssh !== undefined,
+      key,
+      "is not used, because the SSH key for AWS machines is generated; remove it",
+    );
   return problems;
 }

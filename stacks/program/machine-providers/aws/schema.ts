@@ -7,7 +7,6 @@ const text = z.string();
 const integer = z.int();
 const subnets = z.record(text, text).optional();
 
-/** One machine of those that are made on EC2. */
 const awsMachine = z.strictObject({
   name: text,
   zone: text.optional(),
@@ -15,7 +14,7 @@ const awsMachine = z.strictObject({
   labels: z.record(text, text).optional(),
 });
 
-/** The key `machines` for machines that are made on EC2: the arguments of AwsMachines, and the lists. */
+/** The schema of the `machines` key for `source: aws`. It mirrors the arguments of AwsMachines. */
 export const awsSchema = z.strictObject({
   source: z.literal("aws"),
   zones: z.array(text),
@@ -49,7 +48,7 @@ export const awsSchema = z.strictObject({
   ssh: z
     .strictObject({ proxy: proxySchema })
     .optional()
-    .describe("How one reaches them by a bastion that is there already. Default: none."),
+    .describe("The SSH settings for connecting through an existing bastion. Default: No existing bastion is used."),
   sshCidrs: z.array(text).optional(),
   apiCidrs: z.array(text).optional(),
   podNetwork: z.array(z.strictObject({ protocol: z.enum(AwsProtocol), port: integer })).optional(),
@@ -57,5 +56,4 @@ export const awsSchema = z.strictObject({
   ...lists(awsMachine),
 });
 
-/** Machines on EC2, as configured. */
 export type AwsConfig = z.infer<typeof awsSchema>;

@@ -10,20 +10,20 @@ import { proxyKey } from "../ssh";
 import { awsArgs, awsChecks } from "./checks";
 import { type AwsConfig, awsSchema } from "./schema";
 
-/** Machines made on EC2. */
+/** Creates the machines on EC2. */
 export const awsSource: MachineSource<typeof awsSchema> = {
   schema: awsSchema,
   checks: awsChecks,
   bringsEndpoint: (aws) => aws.networkLoadBalancer !== undefined && aws.loadBalancers.length === 0,
-  // EC2 stops an instance for another type, and makes it anew for another processor, zone or subnet.
+  // A new instance type stops the instance. A new architecture, zone or subnet replaces it.
   kinds: (config) =>
     Object.fromEntries(Object.entries(placements(config)).map(([name, aws]) => [name, kindOf({ aws })])),
   placements,
   machines(stack, aws, { cluster, giveUp, ...keys }) {
-    const { machines, endpoint, bastion } = makeMachines(`${stack}-aws`, {
+    const { machines, endpoint, bastion } = createMachines(`${stack}-aws`, {
       ...awsArgs(stack, aws),
       proxy: aws.ssh && { ...aws.ssh.proxy, ...proxyKey(keys) },
-      // `none` is a value, too, and gives no machine the cloud's permissions.
+      // Compare with `external`, because `none` is also a valid value and must not grant IAM permissions.
       cloudProvider: cluster.cloudProvider === CloudProvider.External,
       protect: cluster.protect,
       generation: cluster.generation,
@@ -39,7 +39,7 @@ function placements(aws: AwsConfig): { [machine: string]: AwsPlacement } {
   return Object.fromEntries(place(args).map((machine) => [machine.name, placementOf(args, machine)]));
 }
 
-/** Where machines copy backups to by their own role. */
+/** The S3 location for backups, if the machines access it with their instance role instead of an access key. */
 function backupsTo({
   url = "",
   endpoint,
@@ -51,18 +51,18 @@ function backupsTo({
 type AwsModule = { AwsMachines: new (name: string, args: AwsMachinesArgs) => MadeMachines };
 
 /**
- * \@pulumi/aws is large, slow to load and not installed everywhere: only a stack on AWS needs it, so nothing else may
- * name it, not even by its types, which ts-node would read.
+ * Loads AwsMachines on demand, because \@pulumi/aws is large, slow to load and not always installed. Only AWS stacks
+ * need it, so no other code may import it, not even for types, which ts-node would load.
  */
-function makeMachines(name: string, args: AwsMachinesArgs): MadeMachines {
+function createMachines(name: string, args: AwsMachinesArgs): MadeMachines {
   let module: AwsModule;
   try {
     module = createRequire(__filename)("../../../../components/machines/aws/aws");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "MODULE_NOT_FOUND") throw error;
     throw new pulumi.RunError(
-      "machines.source is aws, and @pulumi/aws is not installed\n  expected: the version of package.json\n" +
-        "  to do: npm ci, without --omit=dev",
+      "machines.source is aws, but @pulumi/aws is not installed\n  expected: the version listed in package.json\n" +
+        "  to do: run 'npm ci' without --omit=dev",
     );
   }
   return new module.AwsMachines(name, args);

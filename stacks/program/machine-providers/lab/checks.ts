@@ -7,7 +7,7 @@ import type { AroundMachines } from "../source";
 import { sshKeys } from "../ssh";
 import type { LabConfig } from "./schema";
 
-/** What is wrong with containers on this machine. */
+/** Validates a lab configuration. */
 export function labChecks(machines: LabConfig, { cluster, ...keys }: AroundMachines): Problem[] {
   const { problems, check } = checks();
   const { subnet: text } = machines;
@@ -17,29 +17,33 @@ export function labChecks(machines: LabConfig, { cluster, ...keys }: AroundMachi
   check(
     subnets.every((subnet) => subnet !== undefined),
     "machines.subnet",
-    `"${text}" is not a valid range of addresses; examples: 10.89.40.0/24, 10.89.40.0/24,fd00:10:89:40::/64`,
+    `"${text}" is not a valid CIDR; examples: 10.89.40.0/24, or 10.89.40.0/24,fd00:10:89:40::/64 for dual-stack`,
   );
   for (const { path, name, ...machine } of machinesWithPaths(machines, configPaths.machines)) {
     for (const key of ["address", "secondAddress"] as const)
-      check(inside(machine[key]), `${path}.${key}`, `"${machine[key]}" is outside of the lab's subnet ${text}`);
+      check(
+        inside(machine[key]),
+        `${path}.${key}`,
+        `"${machine[key]}" is outside the lab's subnet; use an address in ${text}`,
+      );
     check(
       name !== "network",
       `${path}.name`,
-      '"network" is what the network of the containers is called; take another',
+      '"network" is reserved for the container network; choose a different name',
     );
   }
   const { virtualAddress } = cluster.loadBalancer ?? {};
   check(
     inside(virtualAddress),
     "cluster.loadBalancer.virtualAddress",
-    `"${virtualAddress}" is outside of the lab's subnet ${text}`,
+    `"${virtualAddress}" is outside the lab's subnet; use an address in ${text}`,
   );
   check(
     cluster.install === undefined || cluster.install.mode === InstallMode.Packages,
     "cluster.install",
-    "lab machines install from the lab's own bundle, or from packages; leave it out, or set mode: packages",
+    "lab machines can install only from the lab's own bundle or from packages; remove this key, or set mode: packages",
   );
   for (const [key, value] of Object.entries(sshKeys(keys)))
-    check(value === undefined, key, "lab machines get a key of their own; leave it out");
+    check(value === undefined, key, "is not used, because the SSH key for lab machines is generated; remove it");
   return problems;
 }

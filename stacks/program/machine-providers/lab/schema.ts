@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { lists, nodeFields } from "../lists";
 
-/** The key `machines` for containers on this machine. */
+/** The schema of the `machines` key for `source: lab`. */
 export const labSchema = z.strictObject({
   source: z.literal("lab"),
   subnet: z.string(),
@@ -10,5 +10,4 @@ export const labSchema = z.strictObject({
   ),
 });
 
-/** The machines of the lab, as configured. */
 export type LabConfig = z.infer<typeof labSchema>;

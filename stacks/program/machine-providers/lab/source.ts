@@ -4,7 +4,7 @@ import { byRole, type MachineSource, named } from "../source";
 import { labChecks } from "./checks";
 import { labSchema } from "./schema";
 
-/** Machines made here, as containers. */
+/** Creates the machines as local containers. */
 export const labSource: MachineSource<typeof labSchema> = {
   schema: labSchema,
   checks: labChecks,
@@ -19,7 +19,7 @@ export const labSource: MachineSource<typeof labSchema> = {
     });
     return {
       ...byRole(lab, named(machines)),
-      // Another image replaces every machine at once, and with them the cluster.
+      // A new image replaces all machines at once, so it also starts a new generation of the cluster.
       defaults: {
         ...labOptions(facts),
         install: labInstall(facts),

@@ -6,7 +6,7 @@ import type { AroundMachines } from "../source";
 import { keyProblems, proxyProblems } from "../ssh";
 import type { StaticConfig } from "./schema";
 
-/** What is wrong with existing machines. */
+/** Validates the SSH settings and keys of static machines. */
 export function staticChecks(machines: StaticConfig, keys: AroundMachines): Problem[] {
   const { sshPrivateKey, sshProxyPrivateKey } = keys;
   const { proxy } = machines.ssh;
@@ -27,6 +27,9 @@ export function staticChecks(machines: StaticConfig, keys: AroundMachines): Prob
     });
   }
   if (sshProxyPrivateKey !== undefined && !proxy)
-    problems.push({ path: "sshProxyPrivateKey", message: "there is no machines.ssh.proxy that would accept it" });
+    problems.push({
+      path: "sshProxyPrivateKey",
+      message: "is set, but machines.ssh.proxy is not; configure the bastion, or remove this key",
+    });
   return problems;
 }

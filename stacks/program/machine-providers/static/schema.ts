@@ -5,7 +5,7 @@ import { proxySchema } from "../ssh";
 
 const text = z.string();
 
-/** The key `machines` for existing machines. */
+/** The schema of the `machines` key for `source: static`. */
 export const staticSchema = z.strictObject({
   source: z.literal("static"),
   ssh: z
@@ -15,7 +15,7 @@ export const staticSchema = z.strictObject({
       proxy: proxySchema.optional(),
     })
     .prefault({})
-    .describe("How one logs in at them; a machine may have a `user` and a `port` of its own."),
+    .describe("The SSH settings for all machines. Each machine can override `user` and `port`."),
   ...lists(
     z.strictObject({
       name: text,
@@ -31,5 +31,4 @@ export const staticSchema = z.strictObject({
   ),
 });
 
-/** Existing machines, as configured. */
 export type StaticConfig = z.infer<typeof staticSchema>;

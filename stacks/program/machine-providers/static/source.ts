@@ -6,11 +6,11 @@ import { machineKey, proxyKey } from "../ssh";
 import { staticChecks } from "./checks";
 import { staticSchema } from "./schema";
 
-/** Existing machines. */
+/** Uses existing machines. */
 export const staticSource: MachineSource<typeof staticSchema> = {
   schema: staticSchema,
   checks: staticChecks,
-  // A host that was installed again has the address it had.
+  // A reinstalled machine usually keeps its address, so detect it by its host key and `instanceId`.
   kinds: ({ controlPlanes, etcd }) =>
     Object.fromEntries(
       [...controlPlanes, ...etcd].map(({ name, hostKey, instanceId = "" }) => [

@@ -1,4 +1,4 @@
-# Copy to Pulumi.<stack>.yaml and put your own values in.
+# Copy this file to Pulumi.<stack>.yaml and edit the values.
 config:
-  application:clusterStack: organization/kubeadm-ha/prod # the stack that made the cluster; its output is kubeconfig
+  application:clusterStack: organization/kubeadm-ha/prod # the cluster's stack, which must export kubeconfig
   application:image: docker.io/library/nginx:1.29

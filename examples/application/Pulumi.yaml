@@ -1,4 +1,4 @@
 name: application
-description: An application on a cluster that another stack made
+description: An application on a cluster that a different stack created
 runtime: nodejs
 main: index.ts

@@ -1,15 +1,16 @@
-// An application on a cluster that another stack made. One gets: a Deployment that has a pod left while a node is
-// drained, and a Service, in a namespace of their own. The kubeconfig comes from that stack, and stays a secret.
+// Deploys an application to a cluster that a different stack created. It creates a namespace, a Deployment, a Service,
+// and a PodDisruptionBudget that keeps one pod running while a node is drained. The kubeconfig comes from the cluster's
+// stack and remains a secret.
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 const config = new pulumi.Config();
 const cluster = new pulumi.StackReference(config.require("clusterStack"));
 const provider = new k8s.Provider("cluster", { kubeconfig: cluster.requireOutput("kubeconfig") });
-const there = { provider };
+const opts = { provider };
 
 const labels = { app: "web" };
-const namespace = new k8s.core.v1.Namespace("web", {}, there).metadata.name;
+const namespace = new k8s.core.v1.Namespace("web", {}, opts).metadata.name;
 new k8s.apps.v1.Deployment(
   "web",
   {
@@ -23,17 +24,17 @@ new k8s.apps.v1.Deployment(
       },
     },
   },
-  there,
+  opts,
 );
 new k8s.policy.v1.PodDisruptionBudget(
   "web",
   { metadata: { namespace }, spec: { minAvailable: 1, selector: { matchLabels: labels } } },
-  there,
+  opts,
 );
 const service = new k8s.core.v1.Service(
   "web",
   { metadata: { namespace }, spec: { selector: labels, ports: [{ port: 80 }] } },
-  there,
+  opts,
 );
 
 export const name = pulumi.interpolate`${service.metadata.name}.${namespace}`;

@@ -1,5 +1,5 @@
 name: aws-cloud-controller
-description: The cloud controller manager of AWS and the CSI driver of its disks, on a cluster that kubeadm-ha made
+description: The AWS cloud controller manager and the EBS CSI driver for a kubeadm-ha cluster
 runtime:
   name: nodejs
   options:

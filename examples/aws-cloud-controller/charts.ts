@@ -1,28 +1,27 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-/** A chart of Helm, and what it is told. */
+/** A Helm chart and its values. */
 export interface Chart {
-  /** The name of the chart and of its release. */
+  /** The name of both the chart and its release. */
   name: string;
-  /** Where it is published. */
+  /** The URL of the chart repository. */
   repository: string;
-  /** Its version. */
+  /** The chart version. */
   version: string;
-  /** Its values. */
   values: pulumi.Inputs;
 }
 
 const onControlPlanes = { "node-role.kubernetes.io/control-plane": "" };
 const controlPlaneTaint = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" };
 
-/** The first release of the cloud controller manager for a Kubernetes version. Only the same minor is supported. */
+/** The `.0` release of the cloud controller manager for a Kubernetes version. The minor versions must match. */
 export function controllerTag(kubernetesVersion: string): string {
   return `v${kubernetesVersion.replace(/\.\d+$/, ".0")}`;
 }
 
 /**
- * The cloud controller manager of AWS: tells Nodes their zone and addresses, takes their first taint away, makes load
- * balancers for Services. Routes to pods are the pod network's business.
+ * The AWS cloud controller manager. It sets the zone and addresses of each Node, removes the `uninitialized` taint, and
+ * creates load balancers for Services. Routes are disabled because the CNI plugin routes pod traffic.
  * https://github.com/kubernetes/cloud-provider-aws/tree/master/charts/aws-cloud-controller-manager
  */
 export function cloudController(clusterName: string, imageTag: pulumi.Input<string>): Chart {
@@ -32,9 +31,9 @@ export function cloudController(clusterName: string, imageTag: pulumi.Input<stri
     version: "0.0.10",
     values: {
       args: ["--v=2", "--cloud-provider=aws", `--cluster-name=${clusterName}`, "--configure-cloud-routes=false"],
-      // The chart's default is for an older Kubernetes.
+      // The chart's default tag is for an older Kubernetes version.
       image: { tag: imageTag },
-      // It has to come up before there is a pod network or cluster DNS.
+      // It must start before the pod network and cluster DNS are available.
       hostNetworking: true,
       dnsPolicy: "Default",
       nodeSelector: onControlPlanes,
@@ -48,7 +47,7 @@ export function cloudController(clusterName: string, imageTag: pulumi.Input<stri
 }
 
 /**
- * The CSI driver of AWS's disks, with a class of storage that is the default.
+ * The EBS CSI driver, with a default StorageClass.
  * https://github.com/kubernetes-sigs/aws-ebs-csi-driver/tree/master/charts/aws-ebs-csi-driver
  */
 export function diskDriver(): Chart {
@@ -57,7 +56,7 @@ export function diskDriver(): Chart {
     repository: "https://kubernetes-sigs.github.io/aws-ebs-csi-driver",
     version: "2.59.0",
     values: {
-      // Beside the cloud controller manager: the machines there have the role in AWS that may make disks.
+      // Only control-plane nodes have the IAM role that may create volumes.
       controller: { nodeSelector: onControlPlanes, tolerations: [controlPlaneTaint] },
       node: { tolerateAllTaints: true },
       storageClasses: [
@@ -65,7 +64,7 @@ export function diskDriver(): Chart {
           name: "gp3",
           annotations: { "storageclass.kubernetes.io/is-default-class": "true" },
           parameters: { type: "gp3", encrypted: "true" },
-          // A disk is made in the zone of the pod that asks for it.
+          // Create each volume in the zone of the pod that uses it.
           volumeBindingMode: "WaitForFirstConsumer",
           allowVolumeExpansion: true,
         },

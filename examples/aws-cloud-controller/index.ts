@@ -4,7 +4,7 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { type Chart, cloudController, controllerTag, diskDriver } from "./charts";
 
-// The stack that made the cluster, with cluster.cloudProvider: external and a providerId for each machine.
+// The cluster must have `cluster.cloudProvider: external`, and a `providerId` for each machine.
 const config = new pulumi.Config();
 const cluster = new pulumi.StackReference(config.require("clusterStack"));
 const kubeconfig = cluster.requireOutput("kubeconfig").apply(String);
@@ -12,10 +12,10 @@ const kubeconfig = cluster.requireOutput("kubeconfig").apply(String);
 const clusterName = config.require("clusterName");
 const imageTag = config.get("controllerTag") ?? cluster.requireOutput("version").apply(controllerTag);
 const controller = install(cloudController(clusterName, imageTag));
-// Its controller is an ordinary pod, which no Node takes before the cloud controller manager has seen to it.
+// The CSI controller cannot be scheduled until the cloud controller manager has initialized the Nodes.
 install(diskDriver(), [controller]);
 
-/** A chart on the cluster, by the helm of this machine. Another chart or other values are an upgrade. */
+/** Installs a chart with the local `helm` binary. A new chart version or new values upgrade the release. */
 function install(chart: Chart, dependsOn: pulumi.Resource[] = []): local.Command {
   const words = [chart.name, chart.repository, chart.version];
   return new local.Command(

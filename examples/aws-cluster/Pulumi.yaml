@@ -1,4 +1,4 @@
 name: aws-cluster
-description: A cluster on machines that are made on AWS
+description: A cluster and its machines on AWS
 runtime: nodejs
 main: index.ts

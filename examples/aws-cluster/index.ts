@@ -1,5 +1,5 @@
-// A cluster on machines that are made on AWS. One gets: three control planes and two workers over three zones, in a VPC
-// of their own, a Network Load Balancer in front of them, and a bastion by which Pulumi reaches them.
+// Creates a cluster and its machines on AWS: three control-plane nodes and two workers across three zones, a new VPC, a
+// Network Load Balancer for the API, and a bastion through which Pulumi reaches the machines.
 import * as pulumi from "@pulumi/pulumi";
 import { ContainerdSource, InstallMode, KubeadmCluster } from "kubeadm-ha";
 import { AwsMachines } from "kubeadm-ha/aws";
@@ -10,22 +10,22 @@ const [controlPlanes, workers] = [
   ["cp-1", "cp-2", "cp-3"],
   ["general-1", "general-2"],
 ];
-const wanted = (names: string[]) => names.map((each) => ({ name: each }));
+const toMachines = (names: string[]) => names.map((each) => ({ name: each }));
 
 const aws = new AwsMachines(`${name}-aws`, {
   cluster: name,
   zones: config.requireObject<string[]>("zones"),
-  controlPlanes: wanted(controlPlanes),
-  workers: wanted(workers),
+  controlPlanes: toMachines(controlPlanes),
+  workers: toMachines(workers),
   networkLoadBalancer: {},
   bastion: { allowedCidrs: config.requireObject<string[]>("allowedCidrs") },
 });
-const made = (names: string[]) => aws.machines.filter((machine) => names.includes(machine.name));
+const machinesNamed = (names: string[]) => aws.machines.filter((machine) => names.includes(machine.name));
 
 const cluster = new KubeadmCluster(name, {
   kubernetesVersion: config.require("kubernetesVersion"),
-  controlPlanes: made(controlPlanes),
-  workerPools: [{ name: "general", machines: made(workers) }],
+  controlPlanes: machinesNamed(controlPlanes),
+  workerPools: [{ name: "general", machines: machinesNamed(workers) }],
   controlPlaneEndpoint: aws.endpoint,
   install: { mode: InstallMode.Packages, containerd: ContainerdSource.Docker },
 });

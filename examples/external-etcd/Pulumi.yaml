@@ -1,4 +1,4 @@
 name: external-etcd
-description: An etcd on machines of its own, for the API servers of somebody else's cluster
+description: An external etcd cluster for a Kubernetes cluster that you create with other tools
 runtime: nodejs
 main: index.ts

@@ -1,5 +1,5 @@
-// An etcd on machines of its own, for the API servers of a cluster that somebody else makes. One gets: three, five or
-// seven members with certificates, and what kubeadm's `etcd.external` takes: endpoints, caFile, certFile, keyFile.
+// Creates an external etcd cluster of 3, 5 or 7 members, for a Kubernetes cluster that you create with other tools. It
+// exports the values for kubeadm's `etcd.external`: the endpoints and the contents of caFile, certFile and keyFile.
 import * as pulumi from "@pulumi/pulumi";
 import { ExternalEtcd, InstallMode, type StaticMachine, staticMachines } from "kubeadm-ha";
 
@@ -10,7 +10,7 @@ const etcd = new ExternalEtcd("store", {
     user: config.get("user"),
     privateKey: config.requireSecret("sshPrivateKey"),
   }),
-  // Packages of distributions are too old: etcd comes from the archive of a release.
+  // Distribution packages are too old, so etcd is installed from a release archive.
   install: {
     mode: InstallMode.Packages,
     etcdArchive: config.require("etcdArchive"),

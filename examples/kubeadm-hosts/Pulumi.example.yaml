@@ -1,10 +1,10 @@
-# Copy to Pulumi.<stack>.yaml and put your own values in; then:
+# Copy this file to Pulumi.<stack>.yaml, edit the values, then run:
 #   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
 config:
   kubeadm-hosts:kubernetesVersion: 1.37.2
-  kubeadm-hosts:user: admin # with sudo that asks for no password; root needs none
+  kubeadm-hosts:user: admin # a user other than root needs passwordless sudo
   kubeadm-hosts:controlPlanes:
-    # hostKey: cat /etc/ssh/ssh_host_ed25519_key.pub, on the machine itself
+    # To get hostKey, run 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine.
     - { name: cp-1, address: 192.0.2.11, hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF }
   kubeadm-hosts:workers:
     - { name: node-1, address: 192.0.2.31, hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFqitD6NfWgc8Aq/t6jilyC8w5+3FBBxVJrY5wBAOQOi }

@@ -1,4 +1,4 @@
 name: kubeadm-hosts
-description: Machines that are ready for kubeadm, and no cluster
+description: Machines prepared for kubeadm, without a cluster
 runtime: nodejs
 main: index.ts

@@ -1,5 +1,5 @@
-// Machines that are ready for kubeadm, and no cluster. One gets on each of them: container runtime, kubelet, kubeadm
-// and images, swap off, and the kernel as a kubelet needs it; `kubeadm init` and `kubeadm join` are left to you.
+// Prepares machines for kubeadm without creating a cluster. It installs the container runtime, kubelet, kubeadm and
+// images, disables swap, and configures the kernel. You then run `kubeadm init` and `kubeadm join` yourself.
 import * as pulumi from "@pulumi/pulumi";
 import { ContainerdSource, InstallMode, KubeadmHosts, type StaticMachine, staticMachines } from "kubeadm-ha";
 

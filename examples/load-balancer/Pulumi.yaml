@@ -1,4 +1,4 @@
 name: load-balancer
-description: Load balancers in front of control planes that somebody else made
+description: Load balancers for control-plane nodes that you create with other tools
 runtime: nodejs
 main: index.ts

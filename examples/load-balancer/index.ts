@@ -1,5 +1,6 @@
-// Load balancers in front of control planes that somebody else made. One gets: HAProxy, which asks every API server for
-// /readyz, on one machine, or on two that share an address; and the endpoint for `kubeadm init` and for clients.
+// Installs HAProxy in front of control-plane nodes that you create with other tools. It runs on one machine, or on two
+// that share a virtual IP, and checks /readyz on each API server. Use the exported endpoint for `kubeadm init` and for
+// clients.
 import * as pulumi from "@pulumi/pulumi";
 import { type ApiServerArgs, LoadBalancers, type StaticMachine, staticMachines } from "kubeadm-ha";
 

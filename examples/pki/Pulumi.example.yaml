@@ -1,4 +1,4 @@
-# Copy to Pulumi.<stack>.yaml and put your own values in.
+# Copy this file to Pulumi.<stack>.yaml and edit the values.
 config:
   pki:endpoint: api.example.com:6443
   pki:validityDays: 90

@@ -1,4 +1,4 @@
 name: pki
-description: The certificate authorities of a cluster that somebody else makes, and a kubeconfig
+description: Certificate authorities and a kubeconfig for a cluster that you create with other tools
 runtime: nodejs
 main: index.ts

@@ -1,5 +1,5 @@
-// The certificate authorities of a cluster that somebody else makes. One gets: the files that every control plane has
-// below /etc/kubernetes/pki before kubeadm runs there, which takes what it finds, and an administrator's kubeconfig.
+// Creates the certificate authorities and an admin kubeconfig for a cluster that you create with other tools. Copy the
+// exported files to /etc/kubernetes/pki on each control-plane node before you run kubeadm, which then uses them.
 import * as pulumi from "@pulumi/pulumi";
 import { KeyAlgorithm, Pki } from "kubeadm-ha";
 
@@ -12,5 +12,5 @@ const pki = new Pki("cluster", {
 });
 
 export const caCertificate = pki.caCertificate;
-export const files = pki.files; // by path: pulumi stack output files --show-secrets
+export const files = pki.files; // contents by path; read them with: pulumi stack output files --show-secrets
 export const kubeconfig = pki.kubeconfig; // a secret

@@ -1,8 +1,8 @@
-# Copy to Pulumi.<stack>.yaml and put your own values in; then:
+# Copy this file to Pulumi.<stack>.yaml, edit the values, then run:
 #   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
 config:
   python:controlPlanes:
-    # hostKey: cat /etc/ssh/ssh_host_ed25519_key.pub, on the machine itself
+    # To get hostKey, run 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine.
     - name: cp-1
       address: 192.0.2.11
       hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF

@@ -1,9 +1,9 @@
-# Beside this file:
-#   npm install -g kubeadm-ha
+# kubeadm-ha is not published on npm. Build its tarball as described in docs/integrations.md, then run in this folder:
+#   npm install -g /path/to/kubeadm-ha-<version>.tgz
 #   pulumi install
 #   pulumi package add "$(command -v pulumi-resource-kubeadm-ha)"
 name: python
-description: A cluster of a program in Python
+description: A cluster defined in Python
 runtime:
   name: python
   options:

@@ -1,4 +1,4 @@
-"""Three control planes with a load balancer in front of them, by the SDK that Pulumi writes for the component package."""
+"""Creates three control-plane nodes and a load balancer, using the SDK that Pulumi generates for kubeadm-ha."""
 
 import pulumi
 import pulumi_kubeadm_ha as kubeadm_ha

@@ -1,10 +1,10 @@
-# Copy to Pulumi.<stack>.yaml and put your own values in; then:
+# Copy this file to Pulumi.<stack>.yaml, edit the values, then run:
 #   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
 config:
   two-clusters:kubernetesVersion: 1.37.2
   two-clusters:blue:
     controlPlanes:
-      # hostKey: cat /etc/ssh/ssh_host_ed25519_key.pub, on the machine itself
+      # To get hostKey, run 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine.
       - { name: cp-1, address: 192.0.2.11, hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF }
       - { name: cp-2, address: 192.0.2.12, hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFqitD6NfWgc8Aq/t6jilyC8w5+3FBBxVJrY5wBAOQOi }
       - { name: cp-3, address: 192.0.2.13, hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINKvDan44exx7hcKEVizc3g+F0fdF7lvlgbUdy0muCYJ }

@@ -1,5 +1,5 @@
-// Two clusters in one program. One gets: two control planes of three machines each, which share nothing but the stack;
-// whatever is made of a cluster is called after it, so that machines of both may have the same names.
+// Creates two independent clusters in one stack, each with three control-plane nodes. Resource names start with the
+// cluster's name, so both clusters can use the same machine names.
 import * as pulumi from "@pulumi/pulumi";
 import { ContainerdSource, InstallMode, KubeadmCluster, type StaticMachine, staticMachines } from "kubeadm-ha";
 

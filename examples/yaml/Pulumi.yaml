@@ -1,5 +1,6 @@
-# Three machines with a load balancer in front of them, in Pulumi YAML. Beside this file:
-#   npm install kubeadm-ha
+# Creates three control-plane nodes and a load balancer with Pulumi YAML.
+# kubeadm-ha is not published on npm. Build its tarball as described in docs/integrations.md, then run in this folder:
+#   npm install /path/to/kubeadm-ha-<version>.tgz
 #   pulumi stack init prod
 #   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
 #   pulumi up
@@ -14,7 +15,7 @@ config:
     type: string
     secret: true
 variables:
-  # cat /etc/ssh/ssh_host_ed25519_key.pub, on the machine itself
+  # The host keys. To get one, run 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine.
   cp-1: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF
   cp-2: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFqitD6NfWgc8Aq/t6jilyC8w5+3FBBxVJrY5wBAOQOi
   cp-3: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINKvDan44exx7hcKEVizc3g+F0fdF7lvlgbUdy0muCYJ

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "./machine";
+import { clusterAddress, type MachineArgs } from "./machine";
 
 /** The resolved properties of a machine that its Kubernetes Node uses. See {@link MachineArgs} for the fields. */
 export interface Node {
@@ -17,13 +17,10 @@ export interface Node {
  * Returns an object of Inputs instead of an Output, so that a caller can resolve a list of machines with one Output
  * instead of one per machine.
  */
-export function nodeOf(args: MachineArgs): Inputs<Node> {
-  const { name, labels, zone, region, providerId, secondAddress, ...machine } = args;
-  const address = machine.privateAddress ?? machine.address;
-  return { name, address, secondAddress, labels, zone, region, providerId };
+export function nodeOf(machine: MachineArgs): { [Key in keyof Node]: pulumi.Input<Node[Key]> } {
+  const { name, labels, zone, region, providerId, secondAddress } = machine;
+  return { name, address: clusterAddress(machine), secondAddress, labels, zone, region, providerId };
 }
-
-type Inputs<T> = { [Key in keyof T]: pulumi.Input<T[Key]> };
 
 /**
  * A machine without the fields that the kubelet uses only when it first registers its Node. The membership module

@@ -6,10 +6,8 @@ import { AwsMachines } from "kubeadm-ha/aws";
 
 const config = new pulumi.Config();
 const name = pulumi.getStack();
-const [controlPlanes, workers] = [
-  ["cp-1", "cp-2", "cp-3"],
-  ["general-1", "general-2"],
-];
+const controlPlanes = ["cp-1", "cp-2", "cp-3"];
+const workers = ["general-1", "general-2"];
 const toMachines = (names: string[]) => names.map((each) => ({ name: each }));
 
 const aws = new AwsMachines(`${name}-aws`, {

@@ -5,6 +5,7 @@ import type { Problem } from "../../components/util/problems";
 import type { SchemaError } from "../../components/util/schema-errors";
 import { sourceOf } from "./machine-providers";
 import { configPaths } from "./machine-providers/lists";
+import { byRole } from "./machine-providers/source";
 import type { Config } from "./schema";
 
 /** Problems in the environment that Pulumi runs in. They apply to every machine source, because all use SSH. */
@@ -20,14 +21,9 @@ export function semanticProblems(config: Config, reported: string[] = []): Probl
     cluster.controlPlaneEndpoint ?? (source.bringsEndpoint?.(machines) ? placeholderEndpoint : undefined);
   const placements = source.placements?.(machines) ?? {};
   const placed = (list: { name: string }[]) => list.map((machine) => ({ ...machine, aws: placements[machine.name] }));
-  const lists = {
-    controlPlanes: placed(machines.controlPlanes),
-    loadBalancers: placed(machines.loadBalancers),
-    etcd: placed(machines.etcd),
-    workerPools: machines.workerPools.map((pool) => ({ ...pool, machines: placed(pool.machines) })),
-  };
+  const { etcdMachines: etcd, ...lists } = byRole(machines, placed);
   const problems = [
-    ...validate({ ...lists, options: { ...cluster, controlPlaneEndpoint, authorities } }, configPaths),
+    ...validate({ ...lists, etcd, options: { ...cluster, controlPlaneEndpoint, authorities } }, configPaths),
     ...source.checks(machines, config),
   ];
   return problems.filter(

@@ -76,12 +76,6 @@ export function checkConfig(
   machinesFile?: string,
 ): Config {
   const first = configSchema.safeParse(raw, { error: explain });
-  if (first.success && unread.length === 0) {
-    const config = { ...first.data, providers };
-    const problems = semanticProblems(config);
-    if (problems.length > 0) throw configError(problems, machinesFile);
-    return config;
-  }
   const found = (first.error?.issues ?? []).flatMap((issue) => schemaErrors(issue));
   const read = withFlatKeys(found, raw, Object.keys(configSchema.shape));
   const isRead = ({ keys }: SchemaError) => unread.every((other) => `${other.keys}` !== `${keys}`);
@@ -90,8 +84,10 @@ export function checkConfig(
   const keys = errors.map((problem) => problem.keys);
   const rest = configSchema.safeParse(without(raw, keys));
   const paths = errors.map((problem) => problem.path);
-  const problems = rest.success ? semanticProblems({ ...rest.data, providers }, paths) : [];
-  throw configError([...errors, ...problems], machinesFile);
+  const config = rest.success ? { ...rest.data, providers } : undefined;
+  const problems = [...errors, ...(config ? semanticProblems(config, paths) : [])];
+  if (config === undefined || problems.length > 0) throw configError(problems, machinesFile);
+  return config;
 }
 
 /** Paths start with `machines` even if the machines are in a separate file. The last line names that file. */

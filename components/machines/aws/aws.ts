@@ -13,7 +13,7 @@ import { AwsGuard } from "./guard";
 import { AwsInstance } from "./instance";
 import { machineNames } from "./names";
 import { AwsNetwork } from "./network";
-import { type AwsMachinesArgs, type AwsRole, AwsScheme, awsDefaults, type MadeMachines } from "./options";
+import { type AwsMachinesArgs, AwsScheme, awsDefaults, type MadeMachines } from "./options";
 import { type Placed, place, placementOf } from "./placement";
 import { AwsProfiles } from "./profiles";
 import { bastionAddress, rulePlan } from "./rules";
@@ -44,7 +44,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
     super(
       "kubeadm-ha:index:AwsMachines",
       name,
-      { cluster, zones, image, machines: placed.map(plainly) },
+      { cluster, zones, image, machines: placed.map(({ name, zone, instanceType }) => ({ name, zone, instanceType })) },
       withOldType(opts, "kubeadm-ha:machines:AwsMachines"),
     );
     const guard = new AwsGuard(name, args, this);
@@ -64,9 +64,10 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       { ...rulePlan(args, Object.keys(natAddresses)), vpcId, addresses, cluster, tags },
       parent,
     );
+    const roles = [...new Set(placed.map(({ role }) => role))];
     const { names: profiles } = new AwsProfiles(
       `${name}-profiles`,
-      { roles: rolesOf(placed), cloudProvider: args.cloudProvider ?? false, backupsTo: args.backupsTo, tags },
+      { roles, cloudProvider: args.cloudProvider ?? false, backupsTo: args.backupsTo, tags },
       parent,
     );
     // Instances need their routes and security group rules at boot. A destroy deletes them in reverse order.
@@ -191,11 +192,4 @@ function lengthProblems(name: string): Problem[] {
       message: `"${name}" is too long for the IAM role names built from it; allowed: at most ${maxLength} characters`,
     },
   ];
-}
-
-const rolesOf = (placed: Placed[]): AwsRole[] => [...new Set(placed.map(({ role }) => role))];
-
-/** What a preview shows of a machine. */
-function plainly({ name, zone, instanceType }: Placed) {
-  return { name, zone, instanceType };
 }

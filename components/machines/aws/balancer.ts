@@ -4,8 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { withOldType } from "../../util/aliases";
 import { apiPort } from "../../util/ports";
 import { balancerName } from "./names";
-import type { AwsBalancerOptions } from "./options";
-import { AwsScheme } from "./options";
+import { type AwsBalancerOptions, AwsScheme } from "./options";
 
 export interface AwsBalancerArgs extends AwsBalancerOptions {
   cluster: string;

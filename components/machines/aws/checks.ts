@@ -1,9 +1,10 @@
 import { isDnsName } from "../../util/addresses";
 import { type Check, checks, type Problem } from "../../util/problems";
 import { architectureOf, imageSize, isInstanceType, isLargeEnough, isNitro } from "./images";
+import { listedMachines } from "./names";
 import { networkProblems } from "./network-checks";
 import { type AwsMachinesArgs, awsDefaults } from "./options";
-import { mostZones, type Placed, place, zoneOf } from "./placement";
+import { mostZones, place, zoneOf } from "./placement";
 
 /** Reports arguments that EC2 would reject or that would break high availability. `prefix` starts every path. */
 export function awsProblems(args: AwsMachinesArgs, prefix: string): Problem[] {
@@ -25,12 +26,6 @@ export function regionProblems(zones: string[], region: string | undefined, pref
     `${zones.join(", ")} are not in ${region}, the region of the AWS provider; change the zones, or run: ` +
     `pulumi config set aws:region ${wanted}`;
   return [{ path: `${prefix}zones`, message }];
-}
-
-/** The machine lists, keyed by their argument names. */
-function lists(args: AwsMachinesArgs) {
-  const { controlPlanes, etcd = [], workers = [], loadBalancers = [] } = args;
-  return { controlPlanes, etcd, workers, loadBalancers };
 }
 
 function zoneProblems(args: AwsMachinesArgs, expect: Check): void {
@@ -60,7 +55,7 @@ function zoneProblems(args: AwsMachinesArgs, expect: Check): void {
       `"${zone}" is not in the same region as "${zones[0]}"; use one region, because a VPC cannot span regions`,
     );
   });
-  const inZones = (path: string, machine: { name: string; zone?: string }) => {
+  for (const { path, ...machine } of listedMachines(args)) {
     const zone = zoneOf(machine, zones);
     const known = zone === undefined || zones.includes(zone);
     expect(known, `${path}.zone`, `"${zone}" is not listed in zones; allowed: ${zones.join(", ")}`);
@@ -69,11 +64,7 @@ function zoneProblems(args: AwsMachinesArgs, expect: Check): void {
       `${path}.zone`,
       `missing; "${machine.name}" does not end in a number, so no zone can be chosen automatically; set zone`,
     );
-  };
-  for (const [list, machines] of Object.entries(lists(args)))
-    machines.forEach((machine, i) => {
-      inZones(`${list}[${i}]`, machine);
-    });
+  }
   const { bastion } = args;
   expect(
     bastion?.zone === undefined || zones.includes(bastion.zone),
@@ -103,23 +94,18 @@ function spreadProblems(args: AwsMachinesArgs, expect: Check): void {
 function typeProblems(args: AwsMachinesArgs, expect: Check): void {
   const types = Object.entries({ ...awsDefaults.instanceTypes, ...args.instanceTypes });
   for (const [role, type] of types) checkType(`instanceTypes.${role}`, type, role, expect);
-  for (const [list, machines] of Object.entries(lists(args)))
-    machines.forEach(({ instanceType }, i) => {
-      const role = list === "controlPlanes" ? "controlPlane" : list;
-      if (instanceType !== undefined) checkType(`${list}[${i}].instanceType`, instanceType, role, expect);
-    });
-  const architectures = architecturesOf(place(args).filter(({ role }) => role === "etcd"));
+  for (const { path, list, instanceType } of listedMachines(args)) {
+    const role = list === "controlPlanes" ? "controlPlane" : list;
+    if (instanceType !== undefined) checkType(`${path}.instanceType`, instanceType, role, expect);
+  }
+  const members = place(args).filter(({ role }) => role === "etcd");
+  const architectures = [...new Set(members.map(({ instanceType }) => architectureOf(instanceType)))];
   expect(
     architectures.length < 2,
     "etcd",
     `the instance types mix ${architectures.join(" and ")} CPUs; expected: one architecture, because all members ` +
       "install etcd from the same archive; use the architecture of the existing members",
   );
-}
-
-/** The kinds of processors among machines. */
-function architecturesOf(machines: Placed[]): string[] {
-  return [...new Set(machines.map(({ instanceType }) => architectureOf(instanceType)))];
 }
 
 function checkType(path: string, type: string, role: string, expect: Check): void {

@@ -6,7 +6,6 @@ import { checkMembers } from "../../membership/change-guards";
 import { type Member, type Members, membersSchema } from "../../membership/members";
 import { StateRecord } from "../../remote/record";
 import { refuseProblems } from "../../util/errors";
-import type { Problem } from "../../util/problems";
 import { knownValue } from "../../util/sdk-internals";
 import { kindOf, type MachineArgs } from "../machine";
 import { regionProblems } from "./checks";
@@ -20,7 +19,7 @@ export class AwsGuard {
   private readonly record: StateRecord<Members>;
 
   constructor(
-    private readonly name: string,
+    name: string,
     private readonly args: AwsMachinesArgs,
     parent: pulumi.Resource,
   ) {
@@ -28,7 +27,7 @@ export class AwsGuard {
     this.passed = Promise.all([this.record.previous, regionOf(parent)]).then(([previous, region]) => {
       const paths = { controlPlanes: "controlPlanes", etcd: "etcd" };
       const { problems } = checkMembers(previous, this.members(), args.giveUp, paths);
-      this.refuse([...regionProblems(args.zones, region, ""), ...problems]);
+      refuseProblems([...regionProblems(args.zones, region, ""), ...problems], `AwsMachines "${name}"`);
       return [];
     });
   }
@@ -51,10 +50,6 @@ export class AwsGuard {
           kind: kindOf({ aws: placementOf(args, machine) }),
         }));
     return { generation: args.generation ?? "1", controlPlanes: withRole("control-plane"), etcd: withRole("etcd") };
-  }
-
-  private refuse(problems: Problem[]): void {
-    refuseProblems(problems, `AwsMachines "${this.name}"`);
   }
 }
 

@@ -6,8 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { withOldType } from "../../util/aliases";
 import { architectureOf, imageSource } from "./images";
-import type { AwsEtcdVolumeOptions, AwsImage } from "./options";
-import { awsDefaults } from "./options";
+import { type AwsEtcdVolumeOptions, type AwsImage, awsDefaults } from "./options";
 import { userData } from "./user-data";
 
 export interface AwsInstanceArgs {

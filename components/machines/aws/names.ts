@@ -2,16 +2,19 @@ import { withPaths } from "../machine-lists";
 import { type DerivedName, derived, namesOf } from "../names";
 import type { AwsMachinesArgs } from "./options";
 
+/** All machines, each with the name of its list and its path for validation messages. */
+export function listedMachines({ controlPlanes, etcd = [], workers = [], loadBalancers = [] }: AwsMachinesArgs) {
+  return Object.entries({ controlPlanes, etcd, workers, loadBalancers }).flatMap(([list, machines]) =>
+    withPaths(machines, list).map((machine) => ({ ...machine, list })),
+  );
+}
+
 /** The resource names that the AwsMachines component `name` derives from machine names, for conflict detection. */
 export function machineNames(name: string, args: AwsMachinesArgs): DerivedName[] {
-  const { controlPlanes, etcd = [], workers = [], loadBalancers = [] } = args;
-  const lists = Object.entries({ controlPlanes, etcd, workers, loadBalancers });
-  const machines = lists.flatMap(([list, each]) => namesOf(withPaths(each, list)));
+  const targets = args.networkLoadBalancer ? withPaths(args.controlPlanes, "controlPlanes") : [];
   return [
-    ...derived("AwsInstance", name, machines),
-    ...(args.networkLoadBalancer
-      ? derived("AwsBalancer", `${name}-api`, namesOf(withPaths(controlPlanes, "controlPlanes")))
-      : []),
+    ...derived("AwsInstance", name, namesOf(listedMachines(args))),
+    ...derived("AwsBalancer", `${name}-api`, namesOf(targets)),
   ];
 }
 

@@ -36,8 +36,7 @@ export function networkProblems(args: AwsMachinesArgs, expect: Check): void {
     "bastion.allowedCidrs",
     "is empty, so nobody could connect; expected: the CIDRs that Pulumi and administrators connect from",
   );
-  const ways = [bastion && "bastion", args.proxy && "proxy"].filter(Boolean);
-  expect(ways.length < 2, "proxy", "cannot be combined with bastion; remove one of them");
+  expect(!bastion || !args.proxy, "proxy", "cannot be combined with bastion; remove one of them");
   expect(
     bastion !== undefined || (args.sshCidrs ?? []).length > 0,
     "sshCidrs",

@@ -1,8 +1,7 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import { withOldType } from "../../util/aliases";
-import type { AwsNetworkOptions } from "./options";
-import { AwsNat, awsDefaults } from "./options";
+import { AwsNat, type AwsNetworkOptions, awsDefaults } from "./options";
 import { subnetCidrs } from "./placement";
 
 export interface AwsNetworkArgs extends AwsNetworkOptions {

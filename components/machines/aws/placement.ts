@@ -1,8 +1,7 @@
 import ipaddr from "ipaddr.js";
 import type { AwsPlacement } from "../machine";
 import { architectureOf } from "./images";
-import type { AwsMachine, AwsMachinesArgs, AwsRole } from "./options";
-import { awsDefaults } from "./options";
+import { type AwsMachine, type AwsMachinesArgs, type AwsRole, awsDefaults } from "./options";
 
 /** A machine with its role, zone and instance type resolved. */
 export interface Placed extends AwsMachine {

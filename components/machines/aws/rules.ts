@@ -1,6 +1,5 @@
 import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, sshPort } from "../../util/ports";
-import type { AwsMachinesArgs, AwsPodNetwork, AwsRole } from "./options";
-import { AwsScheme, awsDefaults } from "./options";
+import { type AwsMachinesArgs, type AwsPodNetwork, type AwsRole, AwsScheme, awsDefaults } from "./options";
 
 /** The security groups. */
 export type Group = AwsRole | "network-load-balancer" | "bastion";

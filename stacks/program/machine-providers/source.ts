@@ -44,12 +44,12 @@ export type SourcedMachines = Roles & {
 };
 
 /** Converts each machine list of the configuration, and returns the lists under the cluster's argument names. */
-export function byRole<Machine>(lists: MachineLists<Machine>, made: (list: Machine[]) => MachineArgs[]): Roles {
+export function byRole<Machine, Result>(lists: MachineLists<Machine>, convert: (list: Machine[]) => Result[]) {
   return {
-    controlPlanes: made(lists.controlPlanes),
-    loadBalancers: made(lists.loadBalancers),
-    etcdMachines: made(lists.etcd),
-    workerPools: lists.workerPools.map((pool) => ({ ...pool, machines: made(pool.machines) })),
+    controlPlanes: convert(lists.controlPlanes),
+    loadBalancers: convert(lists.loadBalancers),
+    etcdMachines: convert(lists.etcd),
+    workerPools: lists.workerPools.map((pool) => ({ ...pool, machines: convert(pool.machines) })),
   };
 }
 

@@ -7,41 +7,42 @@
 # LIBRARY is a path below components/ without `.sh`, such as shell/etcd/lock. Each library loads its own dependencies.
 # remote/sources.ts reads these lines to find the files that a step needs.
 #
-# A step finds its input files in $INPUT. It exits with 0 only when its work is done, and it is idempotent. Progress and
-# errors are short lines on standard error, without secrets. Standard output is stored in the state, and has only the
-# lines of `report`, unless the step's header says otherwise.
+# A step reads its input files from $INPUT. It is idempotent, and exits with 0 only when its work is done. It writes
+# progress and errors to standard error, as short lines without secrets. Standard output is stored in the Pulumi state.
+# It contains only the lines of `report`, unless the step's header says otherwise.
 #
 # The functions of a library start with the first word of its file name, or with the name of its folder.
-# shellcheck disable=SC2034  # what is set here is for whoever sources this
+# shellcheck disable=SC2034  # the scripts that source this file use these variables
 
 # Seconds that the whole step may take, counted from its start.
 DEADLINE=${DEADLINE:-900}
-# What unpacked this step keeps everything to root. What is installed is for the system to read, and what is secret says
-# so.
+# The step starts with umask 077. Installed files must be readable by all users, so code that writes a secret sets a
+# stricter mode itself.
 umask 022
 # The folder into which this step was unpacked.
 SCRIPT_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 INPUT=$SCRIPT_ROOT/input PKI=/etc/kubernetes/pki MANIFESTS=/etc/kubernetes/manifests
-# What is known of this machine beyond a step's end.
+# State that persists on this machine between steps.
 STATE=/var/lib/kubeadm-ha
 LOGS=/var/log/kubeadm-ha
-# The exit status with which a step of runOnAny passes its work on to the next machine (EX_TEMPFAIL).
+# The exit status with which a runOnAny step passes its work to the next machine (EX_TEMPFAIL).
 TRY_NEXT_MACHINE=75
-# The libraries that are loaded, each between two spaces.
+# The names of the loaded libraries, each with a space before and after it.
 loaded=" "
 doing="starting"
-# What a wait saw last.
+# The output of the last failed try of `poll`.
 seen=""
-# The status of what was attempted last.
+# The exit status of the last `attempt`.
 attempted=0
-# A command that tells whether there is nothing to wait for any more; a wait then ends the step, or what is attempted.
+# An optional command that succeeds when further waiting is pointless. `poll` then aborts the step, or the enclosing
+# `attempt`.
 abort_check=""
-# The directory of use_work.
+# The temporary directory that use_work creates.
 WORK=""
 
-trap 'say "error: the deadline of $DEADLINE s ran out while $doing${seen:+; last seen: $(last_seen 3)}"; exit 124' TERM
+trap 'say "error: the step timed out after $DEADLINE s while $doing${seen:+; last seen: $(last_seen 3)}"; exit 124' TERM
 
-# load LIBRARY…: sources each that is not loaded yet.
+# load LIBRARY…: sources each library that is not loaded yet.
 load() {
   local library
   for library; do
@@ -52,20 +53,21 @@ load() {
   done
 }
 
-# say TEXT…: one line of progress. That nobody listens is no failure. What others say of their machines may be part of
-# it, and a terminal is to show it, not to do it.
+# say TEXT…: prints a progress line. A closed standard error is not a failure. The text may include output from other
+# machines, so the control characters that could manipulate a terminal are removed.
 say() {
   local text=$* controls=$'\e\b\r'
   printf '%s\n' "${text//[$controls]/}" >&2 || true
 }
 
-# begin TEXT…: as say; what is named is what a message about the deadline speaks of.
+# begin TEXT…: like `say`, and also sets the activity that the timeout error names ("timed out … while TEXT").
 begin() {
   doing="$*" seen=""
   say "$@"
 }
 
-# report TEXT…: a result, on standard output and with the time, for remote/reports.ts. warn TEXT…: a warning as such.
+# report TEXT…: prints a result with a timestamp on standard output, where remote/reports.ts reads it. `warn TEXT…`
+# reports a warning in the same way.
 report() {
   printf '[%s] %s\n' "$(date -u +%FT%TZ)" "${*//[[:cntrl:]]/ }" || true
 }
@@ -74,7 +76,7 @@ warn() {
   report "warning: $*"
 }
 
-# fail FOUND [EXPECTED] [FIX]: ends the step with what was found, what was expected and what to do about it.
+# fail FOUND [EXPECTED] [FIX]: prints what was found, what was expected and what to do, then exits with status 1.
 fail() {
   say "error: $1"
   [ -z "${2:-}" ] || say "  expected: $2"
@@ -82,8 +84,9 @@ fail() {
   exit 1
 }
 
-# poll LIMIT WHAT COMMAND…: tries COMMAND until it succeeds, for LIMIT seconds or what is left of the step's deadline.
-# Fails with WHAT and the last thing that COMMAND printed, and says both every half minute, the first time after 10 s.
+# poll LIMIT WHAT COMMAND…: retries COMMAND until it succeeds, for LIMIT seconds or until the step's deadline. WHAT
+# completes the phrase "waiting for …". Prints WHAT and the last output of COMMAND after 10 s, then every 30 s, and in
+# the error on timeout.
 poll() {
   local limit=$1 what=$2 begun=$SECONDS end now pause=0.1 tell=$((SECONDS + 10))
   shift 2
@@ -105,32 +108,32 @@ poll() {
   seen=""
 }
 
-# is_orphaned: whether the step has ended that this is a part of, beside it; for `abort_check`.
+# is_orphaned: succeeds if the step that started this background process has exited. Meant for `abort_check`.
 is_orphaned() {
   ! kill -0 $$ 2>/dev/null
 }
 
-# last_seen LINES: so many of its last ones.
+# last_seen LINES: prints the last LINES lines of `seen`.
 last_seen() {
   tail -n "$1" <<<"$seen" | cut -c1-300
 }
 
-# logged NAME COMMAND…: runs COMMAND with its output in /var/log/kubeadm-ha/NAME.log (root only), and shows the end
-# of that when it fails. Returns the command's status.
+# logged NAME COMMAND…: runs COMMAND and appends its output to /var/log/kubeadm-ha/NAME.log, which only root can read.
+# Prints the end of the log if COMMAND fails. Returns the exit status of COMMAND.
 logged() {
   local log=$LOGS/$1.log status=0
   shift
   (umask 077 && { [ -d "$LOGS" ] || mkdir -p "$LOGS"; } && TZ=UTC printf '\n== %(%FT%TZ)T %s\n' -1 "$1 ${2:-}" >>"$log")
   "$@" >>"$log" 2>&1 </dev/null || status=$?
   if [ "$status" != 0 ]; then
-    say "$1 ${2:-} ended with status $status; the end of $log:"
+    say "$1 ${2:-} exited with status $status; last lines of $log:"
     say "$(tail -n 15 "$log" | cut -c1-400 | sed 's/^/  | /')"
   fi
   return "$status"
 }
 
-# attempt COMMAND…: runs it to its first failure, and notes its status in `attempted`; to be called by itself, never
-# where a command's status is asked for, for bash goes on after failures there.
+# attempt COMMAND…: runs COMMAND in a subshell until its first failure, and stores the exit status in `attempted`. Never
+# call it in a condition (`if`, `&&`, `||`), because bash ignores `set -e` there.
 attempt() {
   set +e
   (set -e && "$@")
@@ -138,27 +141,27 @@ attempt() {
   set -e
 }
 
-# save_original PATH: before the first file of ours comes there, keeps what is there at its own path below
-# $STATE/before, or notes that nothing is (PATH.absent, and the same for a directory that is made for it), for whoever
-# puts it back (original-files.sh). What a reset takes away whoever wrote it needs no note. This runs hundreds of times:
-# it starts no program where there is nothing new to note.
+# save_original PATH: call this before the first change to PATH, so that a reset can restore it (original-files.sh).
+# Copies the file to the same path under $STATE/before. If PATH does not exist, creates the marker PATH.absent there
+# instead, and a marker for each missing parent directory. Paths that a reset always deletes are skipped. This function
+# runs hundreds of times, so it starts no process unless there is something new to record.
 save_original() {
   local kept=$STATE/before$1 directory=${1%/*}
   [ -d "$STATE/before" ] || init_originals
   case $1 in [!/]* | "$STATE"/* | "$INPUT"/* | /etc/kubernetes/* | /var/lib/kubelet/* | /run/*) return 0 ;; esac
   if [ -e "$kept" ] || [ -L "$kept" ] || [ -e "$kept.absent" ]; then return 0; fi
   if [ -e "$1" ] || [ -L "$1" ]; then
-    # There it may be of an earlier version of ours.
+    # An earlier version of kubeadm-ha may have written this file, so it may not be the original.
     [ ! -e "$STATE/before-unknown" ] || return 0
-    # An empty copy must never be taken for what was there: the content is on disk before the name is.
+    # Sync before the rename, so that a crash cannot leave an empty file that looks like the original.
     mkdir -p "${kept%/*}" && cp -a "$1" "$kept.new" && sync -f "$STATE" && mv -f "$kept.new" "$kept"
   else
     { [ -d "${kept%/*}" ] || mkdir -p "${kept%/*}"; } && save_missing "$directory" && : >"$kept.absent"
-  fi || fail "could not note what $1 was on $(hostname)" "" \
-    "df tells whether the file system of $STATE is full; $1 was not changed"
+  fi || fail "cannot save the original state of $1 on $(hostname)" "" \
+    "check with df whether the file system of $STATE is full; $1 was not changed"
 }
 
-# save_missing DIRECTORY: notes it and those above it, as far as they are not there.
+# save_missing DIRECTORY: marks DIRECTORY and each of its parents as absent if it does not exist.
 save_missing() {
   local directory=$1
   while [ -n "$directory" ] && [ ! -e "$directory" ]; do
@@ -167,51 +170,53 @@ save_missing() {
   done
 }
 
-# Before the first note. A machine that an earlier version made has none, and what is there may be that version's.
+# Creates $STATE/before. Earlier versions saved no originals, so a machine that they set up is marked before-unknown:
+# its existing files may come from that version.
 init_originals() {
   mkdir -p "$STATE"
   if [ -e /etc/sysctl.d/90-kubeadm-ha.conf ] || [ -e "$STATE/etcd" ] || [ -e "$STATE/load-balancer" ]; then
-    # Another step of this very version may have begun meanwhile.
+    # A concurrent step of the current version may have created those files in the meantime.
     [ -d "$STATE/before" ] || : >"$STATE/before-unknown"
   fi
   (umask 077 && mkdir -p "$STATE/before") ||
-    fail "could not write to $STATE on $(hostname)" "" "df and mount there tell whether it is full or read-only"
+    fail "cannot write to $STATE on $(hostname)" "" \
+      "check with df and mount whether the file system is full or read-only"
 }
 
-# write_atomic SOURCE TARGET MODE: puts a file in place with its mode from the first byte, and atomically. On the way it
-# is hidden: the kubelet reads whatever is among the manifests, but for that.
+# write_atomic SOURCE TARGET MODE: replaces TARGET atomically. The file has MODE from the start. The temporary file is
+# hidden, because the kubelet reads every file in the manifests directory except hidden files.
 write_atomic() {
   local directory new
   save_original "$2"
   directory=${2%/*}
   new=$directory/.${2##*/}.new
-  # Callers ask for the result, and where they do, bash goes on after a command that failed.
+  # Check each command explicitly: callers use this function in conditions, where bash ignores `set -e`.
   { { [ -d "$directory" ] || mkdir -p "$directory"; } && install -m "$3" "$1" "$new" && mv -f "$new" "$2"; } || {
-    # Whoever puts back what was there needs the room.
+    # Free the disk space, which a rollback needs.
     rm -f "$new"
-    fail "could not write $2 on $(hostname)" "" "df and mount there tell whether its file system is full or read-only"
+    fail "cannot write $2 on $(hostname)" "" "check with df and mount whether the file system is full or read-only"
   }
 }
 
-# is_in_place SOURCE TARGET MODE: whether TARGET is this very file, with this mode.
+# is_in_place SOURCE TARGET MODE: succeeds if TARGET has the content of SOURCE and the mode MODE.
 is_in_place() {
   [ -f "$2" ] && cmp -s "$1" "$2" && [ "$(stat -c %a "$2")" = "${3#0}" ]
 }
 
-# write_if_changed SOURCE TARGET [MODE]: the same where TARGET is another file. Returns 0 when that changed something, 1
-# when it was so already.
+# write_if_changed SOURCE TARGET [MODE]: calls write_atomic if the content or the mode differs. Returns 0 if it wrote
+# the file, and 1 if the file was already up to date.
 write_if_changed() {
   ! is_in_place "$1" "$2" "${3:-0644}" || return 1
   write_atomic "$1" "$2" "${3:-0644}"
 }
 
-# url_host ADDRESS: the address as a URL has it; IPv6 in brackets.
+# url_host ADDRESS: prints the address for use in a URL, with brackets around an IPv6 address.
 url_host() {
   case $1 in *:*) echo "[$1]" ;; *) echo "$1" ;; esac
 }
 
-# proxied COMMAND…: by the proxies that are configured. For what fetches something and for nothing else: kubeadm writes
-# the proxies of its environment into manifests, and whoever asks an API server would go by them.
+# proxied COMMAND…: runs COMMAND with the configured proxies. Use it only for downloads and uploads. kubeadm copies
+# proxy variables from its environment into the manifests, and API clients would send their requests through the proxy.
 proxied() {
   (
     # shellcheck source=/dev/null
@@ -220,26 +225,26 @@ proxied() {
   )
 }
 
-# use_work: makes the directory WORK, for what is too large for memory, where many systems have /tmp; it is removed at
-# the end.
+# use_work: creates the temporary directory $WORK, which is removed when the step exits. It is in /var/tmp because many
+# systems keep /tmp in memory, which is too small for large files.
 use_work() {
   [ -z "$WORK" ] || return 0
   WORK=$(mktemp -d -p /var/tmp)
-  # shellcheck disable=SC2064  # the directory's name is wanted now
+  # shellcheck disable=SC2064  # expand the directory name now
   trap "rm -rf '$WORK'" EXIT
 }
 
-# is_older A B: whether version A comes before B.
+# is_older A B: succeeds if version A is older than version B.
 is_older() {
   [ "$1" != "$2" ] && [ "$(printf '%s\n' "$1" "$2" | sort -V | head -n 1)" = "$1" ]
 }
 
-# difference A B: the lines of A that are not in B, on one line. Both are sorted.
+# difference A B: prints the lines of file A that are not in file B, separated by commas. Both files must be sorted.
 difference() {
   comm -23 "$1" "$2" | paste -sd, | sed 's/,/, /g'
 }
 
-# [FIX=TEXT] require_programs PROGRAM…: fails with all of them that are missing.
+# [FIX=TEXT] require_programs PROGRAM…: fails with a list of all the binaries that are missing.
 require_programs() {
   local program missing=""
   for program; do

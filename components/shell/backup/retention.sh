@@ -1,30 +1,30 @@
 #!/usr/bin/env bash
-# Backups that are there: which are kept, where they are copied to, and what is said of them. Sourced, never run.
-# Settings of the machine: DIRECTORY, KEEP, KEEP_DAYS, COPY_TO, MOUNT, METRICS, NAME.
+# Retention, remote copies and status reporting of etcd backups. Sourced, never run.
+# Uses these variables from the machine's settings file: DIRECTORY, KEEP, KEEP_DAYS, COPY_TO, MOUNT, METRICS, NAME.
 load shell/kube/api
 
-# settings (lines of shell), recipients, rclone.conf, key, known_hosts, proxy.env
+# Contains settings (shell variable assignments), recipients, rclone.conf, key, known_hosts and proxy.env.
 BACKUP_SETTINGS=/etc/kubeadm-ha/backup
-# What came of the last one, as lines KEY=VALUE: `tried`, when that was (UTC), and `error`, empty where nothing went
-# wrong; of the last that was saved here `saved`, when that was, `file`, `revision` and `size` in bytes.
+# The backup status, as KEY=VALUE lines. `tried` (UTC) and `error` (empty on success) describe the last attempt. `saved`
+# (UTC), `file`, `revision` and `size` (bytes) describe the last backup that was saved on this machine.
 BACKUP_REPORT=$STATE/last-backup
 BACKUP_CONDITION=EtcdBackupFailed
-# The names of those that this machine has copied elsewhere.
+# The names of the backups that this machine has copied to COPY_TO.
 BACKUP_COPIED=$STATE/copied-backups
 
-# backup_value KEY: of lines KEY=VALUE on standard input.
+# backup_value KEY: prints the value of KEY from the KEY=VALUE lines on standard input.
 backup_value() {
   sed -n "s/^$1=//p"
 }
 
-# backup_own: the names on standard input that are this machine's backups, the newest first.
+# backup_own: filters the file names on standard input to this machine's backups, newest first.
 backup_own() {
   awk -v name="$NAME-" 'index($0, name) == 1 &&
     substr($0, length(name) + 1) ~ /^[0-9]+T[0-9]+Z-r[0-9]+\.tar\.gz(\.age)?$/' | LC_ALL=C sort -r
 }
 
-# backup_stale: those of them that are not kept any more: more than KEEP, or older than KEEP_DAYS; the newest always
-# is.
+# backup_stale: like backup_own, but prints only the backups to delete: those beyond the newest KEEP, and those older
+# than KEEP_DAYS. The newest backup is always kept.
 backup_stale() {
   local oldest
   oldest=$NAME-$(date -u -d "-$KEEP_DAYS days" +%Y%m%dT%H%M%SZ)
@@ -38,19 +38,19 @@ backup_keep_here() {
   done
 }
 
-# backup_copy FILE: off the machine, if that is configured; the same are kept there. What a machine of the same name
-# has copied before this one, of a cluster that was lost maybe, is for people to take away.
+# backup_copy FILE: copies the backup to COPY_TO, if that is set, and applies the same retention there. Copies from an
+# earlier machine with the same name are never deleted, because they may be the only backups of a lost cluster.
 backup_copy() {
   [ -n "$COPY_TO" ] || return 0
   [ -z "$MOUNT" ] || backup_is_mounted ||
-    fail "nothing is mounted at $MOUNT on $NAME; the backup is on the machine alone" \
-      "another file system than those of / and $DIRECTORY" "mount it"
-  begin "copying it to $COPY_TO"
-  # Where fewer are to be kept by now, that makes room; none goes for its age before there is another one.
+    fail "nothing is mounted at $MOUNT on $NAME; the backup exists only on this machine" \
+      "a file system other than those of / and $DIRECTORY" "mount the file system at $MOUNT"
+  begin "copying the backup to $COPY_TO"
+  # Free space first, in case KEEP was lowered. Do not delete by age until the new copy exists.
   KEEP_DAYS=36500 backup_keep_there
   backup_rclone copyto "$1" "$COPY_TO/${1##*/}" ||
-    fail "the backup is on $NAME alone: it could not be copied to $COPY_TO: $(backup_rclone_error)" "" \
-      "put cluster.backup.copyTo right, then 'pulumi up'"
+    fail "the backup exists only on $NAME, because the copy to $COPY_TO failed: $(backup_rclone_error)" "" \
+      "correct cluster.backup.copyTo, then run 'pulumi up'"
   echo "${1##*/}" >>"$BACKUP_COPIED"
   backup_keep_there
 }
@@ -61,26 +61,26 @@ backup_keep_there() {
   there=$(backup_rclone lsf "$COPY_TO" | grep -xF -f "$BACKUP_COPIED") || return 0
   echo "$there" >"$BACKUP_COPIED"
   for name in $(backup_stale <<<"$there"); do
-    # Who may write there but not delete loses nothing.
-    backup_rclone deletefile "$COPY_TO/$name" || say "note: $COPY_TO/$name stays: $(backup_rclone_error)"
+    # Not an error, because the credentials may allow writing but not deleting.
+    backup_rclone deletefile "$COPY_TO/$name" || say "note: cannot delete $COPY_TO/$name: $(backup_rclone_error)"
   done
 }
 
-# An empty mount point would take the copies to the machine's own disk: that of the backups, or of the system.
+# If nothing is mounted, the copies would go to the root file system or to the disk that already holds the backups.
 backup_is_mounted() {
   local place=$MOUNT
-  # rclone makes what is missing below it.
+  # Check the nearest existing parent, because rclone creates missing directories.
   until [ -d "$place/" ]; do place=${place%/*}; done
   ! stat -c %d "$DIRECTORY" / | grep -qx "$(stat -c %d "$place/")"
 }
 
-# Another try is the next backup's.
+# Retries only briefly, because the next scheduled backup tries again.
 backup_rclone() {
   proxied rclone --config "$BACKUP_SETTINGS/rclone.conf" --contimeout 20s --timeout 2m --retries 2 \
     --low-level-retries 2 "$@" 2>"$DIRECTORY/.rclone.log"
 }
 
-# The last thing that it said, which may be on several lines; each begins with the time.
+# Prints rclone's last log message. A message starts with a timestamp and may span several lines.
 backup_rclone_error() {
   awk '/^[0-9]+\// { said = "" } { said = said " " $0 } END { print said }' "$DIRECTORY/.rclone.log" |
     sed -E 's/^ [0-9/]+ [0-9:]+ //' | tr -s '\t ' ' ' | cut -c1-300
@@ -93,8 +93,8 @@ backup_note_saved() {
     "$(stat -c %s "$1")" >"$BACKUP_REPORT.saved"
 }
 
-# backup_note ERROR: what came of it, empty where nothing went wrong: in a file for who looks at this machine, in one
-# for the textfile collector of a node exporter, and at the Node.
+# backup_note ERROR: records the result of a backup in BACKUP_REPORT, in a file for the node exporter's textfile
+# collector, and in a Node condition. ERROR is empty on success.
 backup_note() {
   local saved=0 failed=0 status=False reason=Saved
   [ -z "$1" ] || failed=1 status=True reason=Failed
@@ -114,11 +114,11 @@ kubeadm_ha_backup_last_success_timestamp_seconds $saved
 METRICS
   mv "$METRICS/.kubeadm-ha-backup" "$METRICS/kubeadm-ha-backup.prom"
   [ ! -f "$KUBE_CONFIG" ] || backup_report "$status" "$reason" "${1:-$(backup_value file <"$BACKUP_REPORT")}" ||
-    say "note: the cluster could not be told"
+    say "note: cannot update the Node condition $BACKUP_CONDITION"
 }
 
-# backup_report STATUS REASON MESSAGE: the cluster, as a condition of the Node: `kubectl describe node` shows it, and
-# whoever watches Nodes. Best effort: without an API server there is nobody to tell.
+# backup_report STATUS REASON MESSAGE: sets the Node condition, which `kubectl describe node` and monitoring tools show.
+# Best effort: it returns 1 if no API server responds.
 backup_report() {
   local now before changed=""
   now=$(date -u +%FT%TZ)
@@ -130,14 +130,14 @@ backup_report() {
     "$BACKUP_CONDITION" "$1" "$2" "$(tr -d '"\\\000-\037' <<<"$3")" "$now" "$changed")" >/dev/null 2>&1
 }
 
-# backup_forget: nobody is told any more what came of the last one.
+# backup_forget: removes the backup metrics and the Node condition.
 backup_forget() {
   rm -f "$METRICS/kubeadm-ha-backup.prom"
   [ ! -f "$KUBE_CONFIG" ] || kube patch node "$NAME" --subresource=status --type=strategic --patch \
     "{\"status\":{\"conditions\":[{\"type\":\"$BACKUP_CONDITION\",\"\$patch\":\"delete\"}]}}" >/dev/null 2>&1 || true
 }
 
-# backup_list: what is here, the newest first.
+# backup_list: prints a table of the backups on this machine, newest first.
 backup_list() {
   local name size age
   printf '%-8s %-12s %-9s %s\n' AGE REVISION SIZE FILE
@@ -149,7 +149,7 @@ backup_list() {
   done
 }
 
-# backup_age SECONDS: in the largest unit that it has two of.
+# backup_age SECONDS: formats a duration in the largest unit that gives a value of at least 2.
 backup_age() {
   if [ "$1" -ge 172800 ]; then
     echo "$(($1 / 86400))d"

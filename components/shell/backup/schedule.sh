@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Backups of etcd on a machine that has a member: the timer, its settings, and the programs that it needs. Sourced,
-# never run.
-# Input: snapshots/ (see backup/files.ts), unless none are taken.
+# Sets up scheduled etcd backups on a machine that runs an etcd member: the systemd timer, its settings and the binaries
+# it needs. Sourced, never run.
+# Input: snapshots/ (see backup/files.ts). It is absent if backups are disabled.
 load shell/software/bundle shell/host/packages shell/software/images shell/backup/save
 
 BACKUP_UNITS=/etc/systemd/system
 BACKUP_TIMER=kubeadm-ha-backup.timer
-# The program, with the libraries that it loads, as a step has them.
+# Holds the backup script and the libraries it loads, in the same layout as in a step.
 BACKUP_HOME=/usr/local/lib/kubeadm-ha
 BACKUP_PROGRAM=$BACKUP_HOME/snapshots/backup.sh
 
-# backup_configure NAME: has this machine's member saved as configured, or not at all.
+# backup_configure NAME: installs or updates the backup timer, or removes it if backups are disabled.
 backup_configure() {
   local file changed=0
   if [ ! -d "$INPUT/snapshots" ]; then
@@ -48,8 +48,8 @@ backup_install_script() {
   rm -f "$BACKUP_HOME"/shell/{etcd,kube,snapshots-keep,snapshots-save}.sh
 }
 
-# backup_install_tools: etcdutl checks what is saved, unless packages are used and etcd's image has none; age and
-# rclone where there is something to do for them.
+# backup_install_tools: installs etcdutl, which verifies snapshots, and age and rclone if the settings need them. In
+# packages mode etcdutl is optional, because the etcd image may not contain it.
 backup_install_tools() {
   local programs=(tar) way source sha256
   [ ! -f "$INPUT/snapshots/recipients" ] || programs+=(age)
@@ -61,8 +61,8 @@ backup_install_tools() {
   require_programs "${programs[@]}"
 }
 
-# backup_install WAY PROGRAM…: those that are missing. Nothing that runs is started again for them.
-# shellcheck disable=SC2034  # of software/files.sh
+# backup_install WAY PROGRAM…: installs the missing binaries in the install mode WAY. No service is restarted.
+# shellcheck disable=SC2034  # used by software/files.sh
 backup_install() {
   local program software_keeps=""
   for program in "${@:2}"; do
@@ -76,19 +76,19 @@ backup_install() {
   done
 }
 
-# backup_now NAME WAY: saves this machine's member, as backups are configured, or to where they are by default.
+# backup_now NAME WAY: backs up this machine's etcd member now. Uses the default settings if backups are not configured.
 backup_now() {
   if [ -f "$BACKUP_SETTINGS/settings" ]; then
     bash "$BACKUP_PROGRAM"
     return
   fi
   backup_install "$2" etcdutl tar
-  # shellcheck disable=SC2034  # of backup/save.sh and backup/retention.sh
+  # shellcheck disable=SC2034  # used by backup/save.sh and backup/retention.sh
   NAME=$1 DIRECTORY=/var/backups/kubeadm-ha KEEP=28 KEEP_DAYS=30 WITH_PKI="" COPY_TO="" MOUNT=""
   backup_save
 }
 
-# backup_remove: takes no more. What was saved stays.
+# backup_remove: disables scheduled backups. Existing backups are kept.
 backup_remove() {
   [ -f "$BACKUP_UNITS/$BACKUP_TIMER" ] || return 0
   systemctl disable --quiet --now "$BACKUP_TIMER"

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# One machine's turn at etcd's members: the cluster's lock, and what is done under it, a restart or a removal, when the
-# quorum allows. Sourced, never run.
+# The cluster-wide etcd lock, and the operations that it serializes: restarting or removing a member when quorum allows.
+# Sourced, never run.
 load shell/etcd/client shell/etcd/quorum
 
-# etcd_hold SECONDS: takes the cluster's lock, under which voters go and are started again, one machine at a time,
-# whoever does it; until etcd_release, or until this shell ends, however it does. One that is lost with its machine is
-# free after 30 s. It is held by way of the members that are asked now.
+# etcd_hold SECONDS: acquires the lock, waiting up to SECONDS. The lock ensures that only one machine at a time restarts
+# or removes a voting member. It is held until etcd_release, or until this shell exits for any reason. If the machine
+# fails, the lock expires after 30 s. The lock is held through the members selected by etcd_use.
 etcd_hold() {
   local attempt
   ETCD_HELD=$INPUT/etcd-lock
@@ -15,24 +15,24 @@ etcd_hold() {
       --cert="$ETCD_PKI/healthcheck-client.crt" --key="$ETCD_PKI/healthcheck-client.key" --dial-timeout=3s \
       lock --ttl=30 kubeadm-ha/etcd >"$ETCD_HELD" 2>"$ETCD_HELD.log" </dev/null &
     ETCD_HOLDER=$!
-    poll "$1" "another machine's turn to be over, of those that change etcd's members" etcd_hold_settled
+    poll "$1" "another machine to release the etcd lock" etcd_hold_settled
     [ ! -s "$ETCD_HELD" ] || return 0
   done
-  fail "etcd gives nobody its lock: $(tail -n 1 "$ETCD_HELD.log"), $attempt times" "a majority of its members up" \
-    "see what is wrong with them; 'pulumi up' tries again"
+  fail "cannot acquire the etcd lock after $attempt attempts: $(tail -n 1 "$ETCD_HELD.log")" \
+    "a healthy majority of etcd members" "check the etcd members, then run 'pulumi up' again"
 }
 
-# etcd_lock NAME ID: returns when this member may be started again: it has the lock, until etcd_release, the others
-# are a quorum, and one of them leads. From then on they are asked.
+# etcd_lock NAME ID: returns when it is safe to restart this member: the lock is held (until etcd_release), the other
+# members have quorum, and one of them is the leader. Later queries go to the other members.
 etcd_lock() {
   etcd_use_members "$2" <<<"$(etcd_members)"
-  # What it waits for may be another machine's turn, so it waits before it takes its own.
-  etcd_quorum_await 300 "an etcd that can spare $1 for a moment" etcd_quorum_during_restart "$2"
+  # Wait for quorum before taking the lock, because another machine may need the lock to restore that quorum.
+  etcd_quorum_await 300 "etcd to have quorum without $1 during its restart" etcd_quorum_during_restart "$2"
   etcd_hold 900
-  etcd_quorum_await 120 "an etcd that can spare $1 for a moment" etcd_quorum_during_restart "$2"
+  etcd_quorum_await 120 "etcd to have quorum without $1 during its restart" etcd_quorum_during_restart "$2"
 }
 
-# Ends when it is held, or never will be.
+# Succeeds when the lock is acquired, or when etcdctl has exited without it.
 etcd_hold_settled() {
   [ -s "$ETCD_HELD" ] || ! kill -0 "$ETCD_HOLDER" 2>/dev/null
 }
@@ -44,15 +44,15 @@ etcd_release() {
   ETCD_HOLDER=
 }
 
-# Fails where the lock was lost since it was taken: then it is another machine's turn.
+# Fails if the lock was lost after it was acquired, because another machine may hold it now.
 etcd_refuse_lost_lock() {
   [ -z "${ETCD_HOLDER:-}" ] || kill -0 "$ETCD_HOLDER" 2>/dev/null ||
-    fail "the cluster's lock was lost: $(tail -n 1 "$ETCD_HELD.log")" "one machine that changes etcd's members" \
-      "'pulumi up' goes on"
+    fail "the etcd lock was lost: $(tail -n 1 "$ETCD_HELD.log")" \
+      "the lock to be held while this machine changes etcd members" "run 'pulumi up' again to resume"
 }
 
-# etcd_try_remove ID: gone is gone, whoever did it. Not while another machine's learner is in flight: its etcd is told
-# who the members are before its first start, and does not start among others.
+# etcd_try_remove ID: removes the member, and also succeeds if it is already gone. Fails while another machine's learner
+# is joining: the learner gets the member list before its first start, and does not start if that list has changed.
 etcd_try_remove() {
   local list
   etcd_quorum_settled "$1" || return 1
@@ -61,23 +61,23 @@ etcd_try_remove() {
   ! grep -q "^$1|" <<<"$list"
 }
 
-# etcd_remove ID WHAT: when quorum allows.
+# etcd_remove ID WHAT: removes the member as soon as quorum allows. WHAT describes the member in messages.
 etcd_remove() {
   begin "removing $2 ($1) from etcd"
-  # Another machine's learner is in flight for seconds while it joins.
-  etcd_quorum_await 120 "an etcd that can spare $2" etcd_quorum_after_removal "$1"
+  # This also waits for another machine's learner, which is normally promoted within seconds.
+  etcd_quorum_await 120 "etcd to have quorum without $2" etcd_quorum_after_removal "$1"
   etcd_refuse_lost_lock
-  # etcd has its own guard, which asks for 5 s of connections to every member.
+  # Retry, because etcd's own safety check requires 5 s of stable connections to every member.
   poll 120 "etcd to remove $2" etcd_try_remove "$1"
 }
 
-# etcd_hold_for ID SECONDS: as etcd_hold, for who is to remove that member. A learner has no vote and needs no turn; who
-# has the lock may wait for it to be gone.
+# etcd_hold_for ID SECONDS: calls etcd_hold before the removal of member ID, unless the member is a learner. A learner
+# does not affect quorum, and the current lock holder may be waiting for its removal.
 etcd_hold_for() {
   etcd_is_learner "$1" || etcd_hold "$2"
 }
 
-# etcd_prune NAME URL: removes the stale member of this name or address, in its turn and when quorum allows.
+# etcd_prune NAME URL: removes the stale member with this name or peer URL, under the lock and when quorum allows.
 etcd_prune() {
   local id
   id=$(etcd_member_id "$1" "$2")

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Voters of etcd that are lost: they were taken off the list, and do not answer. As long as they are members, etcd
-# counts on them, and may spare no other one for a moment. Sourced, never run.
+# Removes lost etcd members: voting members that are unreachable and no longer on the allowlist. They still count
+# towards the quorum size, so they can block the restart of a healthy member. Sourced, never run.
 load shell/etcd/client shell/etcd/lock shell/membership/allowlist
 
-# etcd_lost_remove [ID]: takes them out, one after the other, but for that. One that was never in a list is none of
-# ours: the list may be that of a backup, or of a cluster that was adopted in part.
+# etcd_lost_remove [ID]: removes the lost members one at a time, except member ID. A member that was never on the
+# allowlist is kept, because the allowlist may come from a backup or from a partly adopted cluster.
 etcd_lost_remove() {
   local away
   if allowlist_read 2>/dev/null && [ -s "$ALLOWLIST_FORMER" ] && away=$(etcd_unreachable 2>/dev/null); then
@@ -13,15 +13,15 @@ etcd_lost_remove() {
   fi
 }
 
-# etcd_lost_remove_of: of the voters that standard input names, as etcd_unreachable does, those that are in no list.
+# etcd_lost_remove_of: reads members in the format of etcd_unreachable, and removes those that are not on the allowlist.
 etcd_lost_remove_of() {
   local id name
   while read -r id name; do
     if [ -z "$id" ] || allowlist_has "$name"; then continue; fi
     etcd_hold 600
-    # Another machine's turn may have lasted.
+    # Check again, because the member may have recovered or been removed during the wait for the lock.
     ! grep -q "^$id " < <(etcd_unreachable) ||
-      etcd_remove "$id" "the member $name, which is in no list any more and does not answer"
+      etcd_remove "$id" "the unreachable, no longer configured member $name"
     etcd_release
   done
 }

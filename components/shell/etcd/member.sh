@@ -1,25 +1,25 @@
 #!/usr/bin/env bash
-# A member of an external etcd: whose etcd this machine has, its files, and how it is started. Sourced, never run.
-# Input: members (NAME ADDRESS of all, one a line), data-dir, etcd.service, pki/.
+# Manages a member of an external etcd cluster: the ownership check, its files and its startup. Sourced, never run.
+# Input: members (one "NAME ADDRESS" line per member), data-dir, etcd.service, pki/.
 load shell/etcd/client shell/host/original-files
 
 MEMBER_UNIT=/etc/systemd/system/etcd.service
 MEMBER_KEEPS=$MEMBER_UNIT.d/kubeadm-ha-data.conf
-# How the first start on an empty data directory finds the others; etcd never looks at it again.
+# The --initial-cluster settings. etcd uses them only when it starts with an empty data directory.
 MEMBER_INITIAL=$STATE/etcd-initial.env
-# Written before anything else: the fingerprint of the cluster's CA, and the data directory.
+# Records the fingerprint of the cluster's etcd CA and the data directory. Written before etcd first starts.
 MEMBER_OWNER=$STATE/etcd
-# What the running etcd was started with, as the unit itself notes at each start.
+# The checksum of the unit and the binary that the running etcd started with. The unit writes it at each start.
 MEMBER_STARTED=/run/kubeadm-ha/etcd.started
 
-# None where all that is asked is what is here.
+# Empty in steps that only inspect the machine, which have no data-dir input.
 MEMBER_DATA=$(cat "$INPUT/data-dir" 2>/dev/null || true)
 
 member_owner() {
   printf '%s\n%s\n' "$(sha256sum <"$INPUT/pki/ca.crt")" "$MEMBER_DATA"
 }
 
-# member_own_name: what the member here is called; nothing where there is none.
+# member_own_name: prints the name of this machine's member, or nothing if there is no member.
 member_own_name() {
   sed -n 's/^ *--name=\([^ ]*\).*/\1/p' "$MEMBER_UNIT" 2>/dev/null || true
 }
@@ -32,7 +32,7 @@ member_address() {
   awk -v name="$1" '$1 == name { print $2 }' "$INPUT/members"
 }
 
-# member_peer_url NAME, member_client_url NAME: of a member of the list.
+# member_peer_url NAME, member_client_url NAME: print the URL of a configured member.
 member_peer_url() {
   echo "https://$(url_host "$(member_address "$1")"):2380"
 }
@@ -41,12 +41,12 @@ member_client_url() {
   echo "https://$(url_host "$(member_address "$1")"):2379"
 }
 
-# member_others NAME: the names of all members but this one.
+# member_others NAME: prints the names of all configured members except NAME.
 member_others() {
   awk -v name="$1" '$1 != name { print $1 }' "$INPUT/members"
 }
 
-# Client URLs of members by name, as etcdctl takes them.
+# member_client_urls NAME…: prints the members' client URLs, separated by commas for etcdctl.
 member_client_urls() {
   local name urls=
   for name; do
@@ -55,21 +55,22 @@ member_client_urls() {
   echo "${urls#,}"
 }
 
-# Fails when the machine has an etcd that is not this cluster's, or has it elsewhere.
+# Fails if the machine has etcd data of a different cluster, or has this cluster's data in a different directory.
 member_refuse_foreign() {
   local remove
   if [ -f "$MEMBER_OWNER" ]; then
     remove="rm -rf $(tail -n 1 "$MEMBER_OWNER")/member $MEMBER_OWNER"
     [ "$(head -n 1 "$MEMBER_OWNER")" = "$(member_owner | head -n 1)" ] ||
-      fail "$(hostname) has an etcd of another cluster" \
-        "none, or a member of the cluster whose etcd CA was given" \
-        "if it is to be given up: systemctl disable --now etcd && $remove on $(hostname), then 'pulumi up' again"
+      fail "$(hostname) has an etcd member of a different cluster" \
+        "no etcd member, or a member that uses this cluster's etcd CA" \
+        "to delete that member's data, run 'systemctl disable --now etcd && $remove' on $(hostname), \
+then run 'pulumi up' again"
     [ "$(tail -n 1 "$MEMBER_OWNER")" = "$MEMBER_DATA" ] ||
       fail "etcd on $(hostname) has its data in $(tail -n 1 "$MEMBER_OWNER")" "$MEMBER_DATA" \
-        "set dataDir back; a member gets another one by being replaced"
+        "restore the previous dataDir; to change the data directory of a member, replace the member"
   elif member_has_data; then
-    fail "$(hostname) has data of an etcd that is not this cluster's in $MEMBER_DATA" "no data there" \
-      "move $MEMBER_DATA/member away if nobody needs it, then 'pulumi up' again"
+    fail "$(hostname) has etcd data of a different cluster in $MEMBER_DATA" "no etcd data in that directory" \
+      "if the data is no longer needed, move $MEMBER_DATA/member elsewhere, then run 'pulumi up' again"
   fi
 }
 
@@ -83,7 +84,7 @@ member_place_files() {
   done
   member_owner >"$INPUT/owner"
   write_if_changed "$INPUT/owner" "$MEMBER_OWNER" || true
-  # As another user's, it would be closed to root without the right to pass over that.
+  # root must own the directory, because etcd runs without the capability to override file permissions.
   install -d -m 0700 -o root -g root "$MEMBER_DATA"
 }
 
@@ -94,33 +95,33 @@ member_place_unit() {
   systemctl enable --quiet etcd
 }
 
-# Succeeds when etcd was started with the unit that was asked for, and with the program that is there.
+# Succeeds if the running etcd was started with the configured unit and the installed binary.
 member_runs_as_configured() {
   cmp -s "$INPUT/etcd.service" "$MEMBER_UNIT" &&
     [ "$(cat "$MEMBER_STARTED")" = "$(cat "$MEMBER_UNIT" "$(command -v etcd)" | sha256sum)" ]
 }
 
-# From now on etcd starts with the data that it has, or not at all: after a boot its disk may not be there, and on the
-# empty directory below it a cluster without a past would begin.
+# Prevents etcd from starting without its data. If the data disk is not mounted after a reboot, etcd would otherwise
+# create a new, empty cluster in the mount point.
 member_keep_data() {
   printf '[Service]\nExecStartPre=/bin/sh -c "test -e %s"\n' "$MEMBER_DATA/member" >"$INPUT/keep-data.conf"
   ! write_if_changed "$INPUT/keep-data.conf" "$MEMBER_KEEPS" || systemctl daemon-reload
 }
 
-# member_first_start STATE CLUSTER: on an empty data directory; both are etcd's --initial-cluster…, CLUSTER is
-# NAME=PEER_URL,…
+# member_first_start STATE CLUSTER: starts etcd with an empty data directory. STATE is the value of
+# --initial-cluster-state. CLUSTER is the value of --initial-cluster (NAME=PEER_URL,…).
 member_first_start() {
   printf 'ETCD_INITIAL_CLUSTER_STATE=%s\nETCD_INITIAL_CLUSTER=%s\n' "$1" "$2" >"$INPUT/initial.env"
   write_if_changed "$INPUT/initial.env" "$MEMBER_INITIAL" || true
   [ ! -e "$MEMBER_KEEPS" ] || { rm -f "$MEMBER_KEEPS" && systemctl daemon-reload; }
   member_place_unit "$INPUT/etcd.service"
-  # Not waited for: a member is up only with a quorum, and that may be what the others are about to make.
+  # Do not wait: a member is ready only when there is quorum, and the other members may not have started yet.
   systemctl restart --no-block etcd
 }
 
-# member_list_at_peer NAME: the cluster as that member has it at its peer port, which takes no quorum.
-# (The port offers HTTP/2 without speaking it.) One line a member: "PEER_URL NAME STATE", where STATE is "started" from
-# the moment on when it was up for the first time, and "unstarted" before.
+# member_list_at_peer NAME: prints the member list from that member's peer port, which works without quorum. Each line
+# is "PEER_URL NAME STATE". STATE is "unstarted" until the member has started once, and "started" afterwards. The peer
+# port advertises HTTP/2 but does not support it.
 member_list_at_peer() {
   local list line url name state
   list=$(curl -q -sS --fail --http1.1 --max-time 3 --cacert "$ETCD_PKI/ca.crt" --cert "$ETCD_PKI/peer.crt" \
@@ -132,8 +133,8 @@ member_list_at_peer() {
   done <<<"${list//'},{'/$'\n'}"
 }
 
-# Succeeds when this machine's member is healthy and has a vote; a learner that is in step gets it. Asks the others, too
-# (etcd_use).
+# member_is_voter NAME: succeeds if this machine's member is a healthy voting member. If it is still a learner, tries to
+# promote it. The caller must select the other members with etcd_use.
 member_is_voter() {
   local line
   line=$(etcd_member "$1" "$(member_peer_url "$1")") || return 1
@@ -145,7 +146,8 @@ member_is_voter() {
   [ -n "$line" ] && etcd_at "$(etcd_own_url)" endpoint health
 }
 
-# The ids of members that are not in the list any more; learners first, for no voter goes while there is one.
+# Prints the IDs of members that are no longer configured. Learners come first, because a learner blocks the removal of
+# voting members.
 member_unwanted() {
   local list id url name
   declare -A wanted=()

@@ -1,20 +1,21 @@
 #!/usr/bin/env bash
-# How large etcd's database may become. Sourced, never run.
+# Validates changes to etcd's database size quota. Sourced, never run.
 load shell/etcd/client
 
-# quota_refuse_small PRESENT NEXT: files with etcd's flags. One that the database does not fit in ends all writes in the
-# whole cluster, and the alarm of that stays when the flag is back.
+# quota_refuse_small PRESENT NEXT: fails if the new quota is too small for the database. Both arguments are files that
+# contain etcd's flags. Such a quota blocks all writes in the cluster, and its alarm stays after the flag is reverted.
 quota_refuse_small() {
   local next size
   next=$(quota_in "$2")
   [ "$next" -lt "$(quota_in "$1")" ] || return 0
   size=$(etcd_ctl endpoint status --write-out=json | grep -oE '"dbSize":[0-9]+' | cut -d: -f2 | sort -n | tail -n 1)
   [ "$size" -lt "$next" ] ||
-    fail "etcd's database has $((size >> 20)) MiB, and is to have $((next >> 20)) at most" \
-      "a larger cluster.etcd.quotaBackendBytes" "'kubeadm-ha defrag' may make it smaller; nothing was touched"
+    fail "the etcd database is $((size >> 20)) MiB, and the new quota is only $((next >> 20)) MiB" \
+      "a larger cluster.etcd.quotaBackendBytes" \
+      "raise the quota, or try to shrink the database with 'kubeadm-ha defrag'; nothing was changed"
 }
 
-# quota_in FILE: in bytes; etcd's own where there is none.
+# quota_in FILE: prints the quota in bytes, or etcd's default if FILE does not set it.
 quota_in() {
   local found
   found=$(sed -n 's/.*--quota-backend-bytes=\([0-9]*\).*/\1/p' "$1" 2>/dev/null) || true

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# etcd and etcdctl on a machine of an external etcd. Sourced, never run; the stage and the roll-out call it, and nobody
-# else.
+# Installs etcd and etcdctl on an external etcd machine. Sourced, never run. Only the install step and the rollout
+# install them.
 load shell/software/bundle
 
 ETCD_PROGRAMS=(etcd etcdctl)
@@ -21,40 +21,39 @@ etcd_software_from_bundle() {
 etcd_software_from_archive() {
   local archive=$1 marker=$STATE/etcd-archive found program
   if [ "$(cat "$marker" 2>/dev/null)" = "$2" ] && command -v "${ETCD_PROGRAMS[@]}" >/dev/null; then
-    say "etcd of $1 is in place"
+    say "etcd from $1 is already installed"
     return
   fi
-  begin "installing etcd of $1"
+  begin "installing etcd from $1"
   require_programs curl tar
   case $1 in
     http://* | https://*)
       archive=$WORK/archive
       proxied curl -fsSL --retry 3 --max-time 600 -o "$archive" "$1" 2>"$WORK/curl" ||
-        fail "could not fetch $1: $(tail -n 1 "$WORK/curl")" "" \
-          "see that $(hostname) reaches it; install.proxy names a proxy"
+        fail "cannot download $1: $(tail -n 1 "$WORK/curl")" "" \
+          "check that $(hostname) can reach this URL; if it needs a proxy, set install.proxy"
       ;;
     *)
-      [ -f "$1" ] || fail "no $1 on $(hostname)" "an archive of etcd" \
-        "put it there; or name an http(s) address in install.etcdArchive"
+      [ -f "$1" ] || fail "$1 does not exist on $(hostname)" "an etcd release archive" \
+        "copy the archive to that path, or set install.etcdArchive to an http(s) URL"
       ;;
   esac
   found=$(bundle_sha256 "$archive")
   [ "$found" = "$2" ] || fail "the archive at $1 has SHA-256 $found; nothing was installed" "$2" \
-    "the file SHA256SUMS beside a release of etcd says which is right"
+    "compare both checksums with the SHA256SUMS file of the etcd release"
   for program in "${ETCD_PROGRAMS[@]}"; do
     logged prepare tar -xzf "$archive" -C "$WORK" --no-same-owner --strip-components=1 --wildcards "*/$program" ||
-      fail "$1 holds no $program" "an archive as etcd's releases have it"
+      fail "$1 does not contain $program" "an archive with the layout of an official etcd release"
     software_put "$WORK/$program" "/usr/local/bin/$program" 0755
   done
-  # For what is saved of it, where the archive has it, as those of releases do.
+  # Backups use etcdutl. Official release archives contain it, but it is optional.
   ! tar -xzf "$archive" -C "$WORK" --no-same-owner --strip-components=1 --wildcards "*/etcdutl" 2>/dev/null ||
     software_put "$WORK/etcdutl" /usr/local/bin/etcdutl 0755
   echo "$2" >"$WORK/etcd-archive"
   software_put "$WORK/etcd-archive" "$marker" 0644
 }
 
-# etcd_software_install WAY [SOURCE SHA256]: brings the programs to their places; a running etcd runs on with what it
-# has.
+# etcd_software_install WAY [SOURCE SHA256]: installs the binaries. A running etcd is not restarted.
 etcd_software_install() {
   use_work
   case $1 in
@@ -63,14 +62,14 @@ etcd_software_install() {
   esac
 }
 
-# etcd_software_check: prints the version of what is there; fails where that will not do.
+# etcd_software_check: prints the installed etcd version. Fails if a binary is missing or etcd is too old.
 etcd_software_check() {
   local found
-  FIX="install them, or set install.mode: packages and install.etcdArchive to have etcd installed" \
+  FIX="install them, or set install.mode: packages and install.etcdArchive to install etcd automatically" \
     require_programs "${ETCD_PROGRAMS[@]}" curl
-  # 3.6 renamed flags that ours are among.
+  # etcd 3.6 renamed some of the flags that the unit uses.
   found=$(etcd --version | awk '/^etcd Version/ { print $3 }')
-  [[ $found =~ ^3\.([6-9]|[1-9][0-9]) ]] || fail "etcd on $(hostname) is $found" "3.6 or later" \
-    "install it from a bundle, name one of its releases in install.etcdArchive, or put it into /usr/local/bin by hand"
+  [[ $found =~ ^3\.([6-9]|[1-9][0-9]) ]] || fail "etcd on $(hostname) is version $found" "3.6 or later" \
+    "install etcd from a bundle, set install.etcdArchive to an etcd release, or copy etcd to /usr/local/bin manually"
   echo "$found"
 }

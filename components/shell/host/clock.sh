@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# The clock of this machine. Sourced, never run. Input: no-time-sync, where the clock is not to be looked at.
+# Checks time synchronization. Sourced, never run.
+# Input: no-time-sync, which skips the check if it exists.
 load shell/host/boot
 
 clock_synchronised() {
   timedatectl show --property=NTPSynchronized
   [ "$(timedatectl show --property=NTPSynchronized --value)" = yes ] && return
-  # chrony tells the kernel, which is asked above, only where it may set the hardware clock.
+  # timedatectl reads a kernel flag, which chrony sets only if it is allowed to set the hardware clock.
   command -v chronyc >/dev/null && chronyc -n tracking | grep 'Leap status' | grep -q Normal
 }
 
@@ -13,18 +14,18 @@ clock_service() {
   systemctl is-active --quiet systemd-timesyncd chrony chronyd ntp ntpd ntpsec openntpd
 }
 
-# clock_await INSTALL: waits until the clock is right: a certificate signed by one that is wrong is valid from tomorrow,
-# or no more. INSTALL, a command, installs and starts a time service where there is none; empty where that is for the
-# machine's owner.
+# clock_await INSTALL: waits until the clock is synchronized. A certificate signed with a wrong clock can be expired or
+# not yet valid. INSTALL is a command that installs and starts a time service if the machine has none. If INSTALL is
+# empty, the machine's owner must provide the service.
 clock_await() {
   [ ! -f "$INPUT/no-time-sync" ] || return 0
   if boot_in_container; then
-    say "note: $(hostname) is a container; its clock is its host's, and was not checked"
+    say "note: $(hostname) is a container and uses the clock of its host; skipping the time synchronization check"
     return
   fi
   clock_service || clock_synchronised >/dev/null || [ -z "$1" ] || "$1"
   clock_service || clock_synchronised >/dev/null ||
-    fail "nothing keeps the clock of $(hostname)" "systemd-timesyncd, chrony or ntpd to run" \
-      "install one of them; or set install.timeSync to false if the clock is kept in another way"
-  poll 180 "the clock of $(hostname) to be synchronised (timedatectl, chronyc tracking)" clock_synchronised
+    fail "$(hostname) has no time synchronization service" "a running systemd-timesyncd, chrony or ntpd" \
+      "install one of these services, or set install.timeSync to false if the clock is synchronized in another way"
+  poll 180 "the clock of $(hostname) to be synchronized (see timedatectl or chronyc tracking)" clock_synchronised
 }

@@ -17,8 +17,8 @@ firewall_require() {
 # firewall_refuse FIREWALL BLOCKED COMMAND…
 firewall_refuse() {
   fail "$1 on $(hostname) blocks ${2%, }" "a firewall that allows the cluster's traffic" \
-    "run these commands there as root, then 'pulumi up'. They open the ports to every source; narrow them to the \
-cluster's machines and API clients if the network is not private.$(printf '\n    %s' "${@:3}")"
+    "run these commands as root on that machine, then run 'pulumi up'. They open the ports to every source. If the \
+network is not private, restrict them to the cluster's machines and API clients.$(printf '\n    %s' "${@:3}")"
 }
 
 # firewall_check_firewalld PORTS CIDRS
@@ -38,7 +38,8 @@ firewall_check_firewalld() {
   [ -z "$blocked" ] || firewall_refuse firewalld "$blocked" "${commands[@]}" "firewall-cmd --reload"
 }
 
-# firewall_zone: the zone of the interface with the machine's address, or else of the default route.
+# firewall_zone: prints the zone of the interface that has the machine's address. If no address is given, uses the
+# interface of the default route.
 firewall_zone() {
   local address link
   address=$(head -n 1 "$INPUT/addresses" 2>/dev/null) || true
@@ -50,7 +51,7 @@ firewall_zone() {
   firewall-cmd --get-zone-of-interface="$link" 2>/dev/null || firewall-cmd --get-default-zone
 }
 
-# firewall_firewalld_may_open ZONE PORT CIDRS: false only if nothing in the configuration could open the port.
+# firewall_firewalld_may_open ZONE PORT CIDRS: fails only if nothing in the firewalld configuration could open the port.
 firewall_firewalld_may_open() {
   local zones word
   ! firewall-cmd --quiet --zone="$1" --query-port="$2" || return 0
@@ -78,7 +79,7 @@ firewall_firewalld_may_forward() {
   sources=$(awk '$1 == "target:" { accepts = $2 == "ACCEPT" }
     accepts && $1 == "sources:" { $1 = ""; print }' <<<"$zones")
   [[ $sources != *ipset:* ]] || return 0
-  # firewalld itself is written in Python.
+  # python3 is available, because firewalld is written in Python.
   # shellcheck disable=SC2086  # one argument per source
   python3 - "$1" $sources <<'PYTHON'
 import ipaddress, sys
@@ -109,7 +110,7 @@ firewall_check_ufw() {
   [ -z "$blocked" ] || firewall_refuse ufw "$blocked" "${commands[@]}"
 }
 
-# firewall_ufw_may_open PORT: whether the rules on standard input accept it, from any source.
+# firewall_ufw_may_open PORT: succeeds if the iptables rules on standard input accept the port from at least one source.
 firewall_ufw_may_open() {
   awk -v port="${1%/*}" -v protocol="${1#*/}" '
     function value(pattern) { for (i = 1; i < NF; i++) if ($i ~ pattern) return $(i + 1); return "" }

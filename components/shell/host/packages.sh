@@ -1,43 +1,44 @@
 #!/usr/bin/env bash
-# The machine's package manager: apt or dnf, whichever there is. Sourced, never run.
+# A common interface to the machine's package manager, apt or dnf. Sourced, never run.
 load shell/host/apt shell/host/dnf
 
-# Which of the two, by packages_use.
+# "apt" or "dnf"; set by packages_use.
 PACKAGES=
 PACKAGES_OUTPUT=$INPUT/packages.out
-# Seconds that somebody else's lock is waited for.
+# How long to wait for another process to release the package manager's lock, in seconds.
 PACKAGES_PATIENCE=600
 
-# packages_use [FIX]: looks which one it is; FIX is what a person can do where it is neither.
+# packages_use [FIX]: detects the package manager. FIX is the advice in the error if neither apt nor dnf is installed.
 packages_use() {
   if command -v apt-get >/dev/null; then
     PACKAGES=apt
   elif command -v dnf >/dev/null; then
     PACKAGES=dnf
   else
-    fail "neither apt-get nor dnf on $(hostname)" "Debian, Ubuntu, RHEL or one of its rebuilds, or Fedora" "${1:-}"
+    fail "neither apt-get nor dnf is installed on $(hostname)" \
+      "Debian, Ubuntu, RHEL or one of its rebuilds, or Fedora" "${1:-}"
   fi
 }
 
-# packages_install PACKAGE…: from the distribution, those that are missing.
+# packages_install PACKAGE…: installs packages from the distribution's repositories.
 packages_install() {
-  [ -n "$PACKAGES" ] || packages_use "install $* by hand"
+  [ -n "$PACKAGES" ] || packages_use "install $* manually"
   "${PACKAGES}_install" "$@"
 }
 
-# packages_install_clock: a time service.
+# packages_install_clock: installs and starts a time synchronization service.
 packages_install_clock() {
-  [ -n "$PACKAGES" ] || packages_use "install a time service by hand"
+  [ -n "$PACKAGES" ] || packages_use "install a time synchronization service manually"
   "${PACKAGES}_install_clock"
 }
 
-# packages_version PACKAGE: nothing where it is not installed.
+# packages_version PACKAGE: prints the installed version, or nothing if the package is not installed.
 packages_version() {
   "${PACKAGES}_version" "$1"
 }
 
-# packages_unlocked COMMAND…: runs one of its programs with its output in the log, and again while somebody else holds
-# the lock: unattended upgrades begin with the boot.
+# packages_unlocked COMMAND…: runs a package manager command and logs its output. Retries while another process holds
+# the lock, which is common because unattended upgrades start at boot.
 packages_unlocked() {
   local log=$LOGS/packages.log last=$PACKAGES_OUTPUT status said="" end=$((SECONDS + PACKAGES_PATIENCE))
   (umask 077 && mkdir -p "$LOGS" && touch "$log")
@@ -47,9 +48,9 @@ packages_unlocked() {
     { printf '\n== %s %s\n' "$(date -u +%FT%TZ)" "$*" && cat "$last"; } >>"$log"
     if [ "$status" = 0 ] || ! "${PACKAGES}_lock_is_held" "$status" "$last"; then break; fi
     [ "$SECONDS" -lt "$end" ] ||
-      fail "waited $PACKAGES_PATIENCE s for the lock of the package manager: $(packages_lock_holder "$last")" "" \
-        "see what it is doing there"
-    [ -n "$said" ] || begin "waiting for the lock of the package manager: $(packages_lock_holder "$last")"
+      fail "waited $PACKAGES_PATIENCE s for the package manager's lock: $(packages_lock_holder "$last")" "" \
+        "check the process that holds the lock on that machine"
+    [ -n "$said" ] || begin "waiting for the package manager's lock: $(packages_lock_holder "$last")"
     said=1
     sleep 1
   done

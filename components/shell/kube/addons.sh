@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# What kubeadm has in the cluster beside the control plane: kube-proxy and CoreDNS. Where somebody has taken one of them
-# away, as kube-proxy for Cilium, it stays away. Sourced, never run.
+# Updates kubeadm's add-ons, kube-proxy and CoreDNS. An add-on that the user has deleted, such as kube-proxy when Cilium
+# replaces it, is not reinstalled. Sourced, never run.
 load shell/kube/api shell/kube/node
 
-# What there is of them, a line "NAME IMAGE" each.
+# One "NAME IMAGE" line per installed add-on.
 ADDONS=$INPUT/addons
 
 addons_read() {
@@ -11,12 +11,12 @@ addons_read() {
     -o 'jsonpath={range .items[*]}{.metadata.name} {.spec.template.spec.containers[0].image}{"\n"}{end}' >"$ADDONS"
 }
 
-# addons_image NAME: nothing where there is none.
+# addons_image NAME: prints the add-on's image, or nothing if the add-on is not installed.
 addons_image() {
   sed -n "s/^$1 //p" "$ADDONS"
 }
 
-# Whether they are of the version that is configured.
+# Succeeds if the installed add-ons match the configured Kubernetes version.
 addons_are_current() {
   addons_read
   addons_proxy_is_current && addons_dns_is_current
@@ -28,8 +28,8 @@ addons_proxy_is_current() {
   [ -z "$image" ] || [ "${image##*:v}" = "$(node_version)" ]
 }
 
-# One that somebody has brought may be newer than kubeadm's. One whose configuration kubeadm cannot carry over stays
-# with whoever has said so, by ignoring its check of that.
+# A CoreDNS that is newer than kubeadm's version is kept. CoreDNS is also kept if the user ignores the preflight checks
+# which report that kubeadm cannot migrate its configuration.
 addons_dns_is_current() {
   local image wanted
   image=$(addons_image coredns)
@@ -38,8 +38,8 @@ addons_dns_is_current() {
     grep -qiE '^ *- (CoreDNSMigration|CoreDNSUnsupportedPlugins)$' "$INPUT/kubeadm.yaml"
 }
 
-# Workers that give up their pods at the same time must not take all of cluster DNS with them, which kubeadm does not
-# see to. A pod of two budgets cannot be evicted at all: whoever has one that may be for it has the say.
+# Creates a PodDisruptionBudget for CoreDNS, which kubeadm does not do, so that parallel drains cannot evict all
+# replicas. A pod that matches two budgets cannot be evicted at all, so ours is deleted if another budget may match.
 addons_guard_dns() {
   local budgets own=kubeadm-ha-coredns
   budgets=$(kube_query -n kube-system get poddisruptionbudgets \
@@ -48,7 +48,7 @@ addons_guard_dns() {
   if grep -qvxE "($own)?" <<<"$budgets"; then
     kube_retry -n kube-system delete poddisruptionbudget "$own" --ignore-not-found
   elif [ -z "$budgets" ]; then
-    poll 120 "the API server to take a disruption budget for cluster DNS" addons_create_budget "$own"
+    poll 120 "the API server to create the PodDisruptionBudget for CoreDNS" addons_create_budget "$own"
   fi
 }
 
@@ -60,19 +60,19 @@ addons_create_budget() {
 BUDGET
 }
 
-# What is configured of kube-proxy, and another version of both.
+# Applies the kube-proxy configuration, and upgrades both add-ons.
 addons_publish() {
   addons_read
   [ -z "$(addons_image coredns)" ] || addons_guard_dns
   [ -z "$(addons_image kube-proxy)" ] || addons_publish_proxy
   addons_dns_is_current || {
     addons_phase coredns
-    poll 300 "CoreDNS to run" kube -n kube-system rollout status deployment/coredns --timeout=5s
+    poll 300 "the CoreDNS rollout to finish" kube -n kube-system rollout status deployment/coredns --timeout=5s
   }
 }
 
-# Its pods read their settings when they start; with another version all of them do. Settings may have changed by a run
-# that was interrupted, too.
+# kube-proxy reads its configuration only at startup. A new version restarts all pods anyway. Otherwise, restart them if
+# the ConfigMap is newer than the oldest pod, which also covers a change made by an interrupted run.
 addons_publish_proxy() {
   local same="" settings
   ! addons_proxy_is_current || same=yes
@@ -85,8 +85,9 @@ addons_publish_proxy() {
   poll 300 "kube-proxy to run on every node" addons_rolled_out kube-system kube-proxy
 }
 
-# addons_rolled_out NAMESPACE DAEMONSET: whether its new pods are on every node, or on enough nodes to be known to work.
-# Kubernetes continues the rollout one node at a time, but stops at an unreachable node until that node is removed.
+# addons_rolled_out NAMESPACE DAEMONSET: succeeds if the new pods run on every node, or on enough nodes to show that
+# they work. Also succeeds if a node is not Ready. Kubernetes continues the rollout one node at a time, but stops at an
+# unreachable node until that node is removed.
 addons_rolled_out() {
   local told generation seen updated nodes ready='{.status.conditions[?(@.type=="Ready")].status}'
   kube -n "$1" rollout status "daemonset/$2" --timeout=5s && return
@@ -100,16 +101,16 @@ addons_rolled_out() {
 # addons_phase NAME
 addons_phase() {
   logged rollout kubeadm init phase addon "$1" --config "$INPUT/kubeadm.yaml" ||
-    fail "kubeadm could not change $1" "" "see $LOGS/rollout.log on $(hostname)"
+    fail "kubeadm could not update $1" "" "see $LOGS/rollout.log on $(hostname)"
 }
 
-# addons_settings: when somebody last changed those of kube-proxy.
+# addons_settings: prints the time of the last change to the kube-proxy ConfigMap.
 addons_settings() {
   kube_query -n kube-system get configmap kube-proxy \
     -o 'go-template={{range .metadata.managedFields}}{{.time}}{{"\n"}}{{end}}' | sort | tail -n 1
 }
 
-# addons_proxy_began: when the oldest kube-proxy did.
+# addons_proxy_began: prints the start time of the oldest kube-proxy pod.
 addons_proxy_began() {
   kube_query -n kube-system get pods -l k8s-app=kube-proxy \
     -o 'go-template={{range .items}}{{with .status.startTime}}{{.}}{{"\n"}}{{end}}{{end}}' | sort | head -n 1

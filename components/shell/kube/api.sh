@@ -1,40 +1,40 @@
 #!/usr/bin/env bash
-# The cluster's API as this machine asks it, and when a node counts as up. Sourced, never run.
+# Helpers for calling the Kubernetes API from this machine, and for waiting until a node is ready. Sourced, never run.
 
 # kubeadm's static pods.
 KUBE_PODS=(etcd kube-apiserver kube-controller-manager kube-scheduler)
-# What Kubernetes takes as it comes (kinds of owners, annotations, addresses, versions, names of requests) may hold a
-# line break, and another line is another object; so a template never prints it as it is. This is for pods, "UID
-# NAMESPACE NAME" each, with a dash before those that are not started elsewhere.
+# A template that prints "UID NAMESPACE NAME" per pod, with a leading dash for DaemonSet pods and static pods. Templates
+# must never print unvalidated fields (owner kinds, annotations, addresses, versions, request names) unquoted: such a
+# field may contain a line break, and the extra line would be parsed as a separate object.
 KUBE_PODS_MOVED='{{range .items}}{{range .metadata.ownerReferences}}{{if or (eq .kind "DaemonSet") (eq .kind "Node")}}-'
 KUBE_PODS_MOVED+='{{end}}{{end}}{{with .metadata}}{{.uid}} {{.namespace}} {{.name}}{{"\n"}}{{end}}{{end}}'
-# Who asks; a control plane's administrator, unless kube_use says otherwise.
+# The kubeconfig for API requests, set by kube_use.
 KUBE_CONFIG=/etc/kubernetes/admin.conf
 
-# kube_use FILE: asks with that kubeconfig from now on.
+# kube_use FILE: uses this kubeconfig for later requests.
 kube_use() {
   KUBE_CONFIG=$1
 }
 
-# kube WORD…: kubectl, which gives up a request after 10 s.
+# kube ARG…: runs kubectl with a request timeout of 10 s.
 kube() {
   kubectl --kubeconfig "$KUBE_CONFIG" --request-timeout=10s "$@"
 }
 
-# kube_apply WORD…: makes what is in files what they say. kubectl does not look at them first: for that the API server
-# would have to describe all that it knows, which takes it a second.
+# kube_apply ARG…: runs a server-side apply. Validation is off, because kubectl would have to download the OpenAPI
+# schema for it, which takes a second.
 kube_apply() {
   kube apply --server-side --force-conflicts --validate=false "$@"
 }
 
-# kube_retry WORD…: a kubectl command that can be repeated; no answer is not a refusal, and what is refused for long
-# ends the step.
+# kube_retry ARG…: retries an idempotent kubectl command, because the API may be briefly unavailable. Fails the step
+# after 120 s.
 kube_retry() {
-  poll 120 "the API server to take 'kubectl $1 $2 ${3:-}'" kube "$@"
+  poll 120 "the API server to accept 'kubectl $1 $2 ${3:-}'" kube "$@"
 }
 
-# kube_query WORD…: prints what a kubectl command prints. An API server that does not answer has said nothing of
-# anything.
+# kube_query ARG…: like kube_retry, but prints the command's output. A failed request is never mistaken for an empty
+# result.
 kube_query() {
   poll 120 "the API server to answer 'kubectl $1 $2 ${3:-}'" kube_answered "$@"
   cat "$INPUT/answer"
@@ -44,8 +44,9 @@ kube_answered() {
   kube "$@" >"$INPUT/answer"
 }
 
-# kube_control_planes: those that the cluster knows, whatever is configured; one line each, "NAME ADDRESS". A dual-stack
-# Node has a second address behind the one that its API server announces. What is none is left out.
+# kube_control_planes: prints "NAME ADDRESS" for each control-plane Node in the cluster, whether it is configured or
+# not. For a dual-stack Node it prints the first address, which the API server advertises. A value that is not an IP
+# address is omitted.
 kube_control_planes() {
   local list
   local address='{{range .status.addresses}}{{if eq .type "InternalIP"}} {{printf "%q" .address}}{{end}}{{end}}'
@@ -54,12 +55,12 @@ kube_control_planes() {
   awk 'NF > 0 { gsub(/"/, ""); print $1, ($2 ~ /^[0-9a-fA-F:.]+$/ ? $2 : "") }' <<<"$list"
 }
 
-# kube_identity FILE: the certificate and the key that a kubeconfig has in it, as curl and the kubelet read them.
+# kube_identity FILE: prints the client certificate and key of a kubeconfig as PEM, for curl and the kubelet.
 kube_identity() {
   sed -nE 's/^ *client-(certificate|key)-data: //p' "$1" | base64 -d
 }
 
-# kube_curl PATH WORD…: what an administrator gets there by curl, which takes a fifth of what kubectl does.
+# kube_curl PATH ARG…: sends an authenticated API request with curl, which takes a fifth of the time that kubectl takes.
 kube_curl() {
   local server own=$INPUT/administrator.pem
   server=$(sed -n 's/^ *server: //p' "$KUBE_CONFIG" 2>/dev/null) || return 1
@@ -67,39 +68,41 @@ kube_curl() {
   curl -q -sS --max-time 10 --cacert "$PKI/ca.crt" --cert "$own" "${@:2}" "$server$1"
 }
 
-# kube_require_here: ends the step with status 75 where this machine does not serve the cluster now whose CA is in the
-# input: another one is asked then (run-on-any.sh). It may have been given to another cluster meanwhile.
+# kube_require_here: exits with status 75 unless this machine has the CA in the input and can reach a ready API server.
+# run-on-any.sh then tries the next machine. The CA is checked because the machine may now be in a different cluster.
 kube_require_here() {
   local error end=$((SECONDS + 5))
   cmp -s "$INPUT/pki/ca.crt" "$PKI/ca.crt" && [ -f "$KUBE_CONFIG" ] || exit "$TRY_NEXT_MACHINE"
-  # One that is busy is not ready for a moment.
+  # Retry, because a busy API server can be unready for a moment.
   until error=$(kube_curl /readyz -f -o /dev/null 2>&1); do
-    [ "$SECONDS" -lt "$end" ] || { say "the API is not ready for $(hostname): $error" && exit "$TRY_NEXT_MACHINE"; }
+    [ "$SECONDS" -lt "$end" ] ||
+      { say "the API readiness check failed on $(hostname): $error" && exit "$TRY_NEXT_MACHINE"; }
     sleep 0.5
   done
 }
 
-# kube_ready_at ADDRESS: whether the API server there is ready. If not, curl's error is on standard error.
+# kube_ready_at ADDRESS: succeeds if the API server at ADDRESS is ready. Otherwise curl's error is on standard error.
 kube_ready_at() {
   kube_curl_at "$1" /readyz >/dev/null
 }
 
-# kube_curl_at ADDRESS PATH [WORD…]: what the API server there tells, to anybody unless words for curl say who asks.
-# Its certificate has to have a name that no kubelet gets: where machines are is told by Nodes, of which a pod of the
-# network may write the addresses.
+# kube_curl_at ADDRESS PATH [ARG…]: sends a request to the API server at ADDRESS, anonymously unless the curl arguments
+# add credentials. The server certificate must be valid for the name "kubernetes", which no kubelet certificate has. The
+# address alone is not trusted, because it comes from a Node object, which a CNI pod can modify.
 kube_curl_at() {
   curl -q -fsS --max-time 5 --cacert "$PKI/ca.crt" --connect-to "kubernetes:6443:$(url_host "$1"):6443" \
     "https://kubernetes:6443$2" "${@:3}"
 }
 
-# kube_server_at ADDRESS: what sed -E makes of a kubeconfig so that it asks the API server there, by that name.
+# kube_server_at ADDRESS: prints a `sed -E` expression that points a kubeconfig at the API server at ADDRESS, with the
+# TLS server name "kubernetes".
 kube_server_at() {
   printf '%s' 's|^( *)server: .*|\1server: https://' "$(url_host "$1")" ':6443\n\1tls-server-name: kubernetes|'
 }
 
-# kube_await_ready WHAT…: succeeds when all of it is Ready, and prints what that is, one "KIND/NAME" a line; fails after
-# 20 s, or where there is nothing: the caller looks why. Watching is one start of kubectl where asking again and again
-# is a hundred, each at the expense of the nodes that are just coming up.
+# kube_await_ready WHAT…: waits until all the objects are Ready, and prints one "KIND/NAME" line for each. Fails
+# silently after 20 s or if nothing matches; the caller finds the reason. A watch starts kubectl once, whereas polling
+# would start it a hundred times and take CPU from nodes that are starting.
 kube_await_ready() {
   timeout 30 kubectl --kubeconfig "$KUBE_CONFIG" wait --for=condition=Ready --timeout=20s -o name "$@" 2>/dev/null
 }
@@ -113,9 +116,10 @@ kube_node_ready() {
   [ "${status%% *}" = True ]
 }
 
-# Prints the pods of a namespace on this node that are not ready, but for those that have ended, as those of a job do;
-# none at all is not ready either, and neither is a static pod of which the kubelet has not told the API yet. Cluster
-# DNS belongs to no node: its replicas move between them while others join, and reconcile.sh waits for them at the end.
+# kube_pods_ready NODE NAMESPACE: succeeds if the namespace's pods on the node are ready, and otherwise prints the
+# unready pods. Finished pods, such as those of a Job, are ignored. Also fails if there are no pods yet, or if a static
+# pod has no mirror pod yet. CoreDNS is skipped: its replicas move while nodes join, and reconcile.sh waits for them at
+# the end.
 kube_pods_ready() {
   local list pod ready='{.status.conditions[?(@.type=="Ready")].status}'
   local own=(--namespace "$2" --field-selector "spec.nodeName=$1" --selector 'k8s-app!=kube-dns')
@@ -125,14 +129,14 @@ kube_pods_ready() {
   [ -n "$list" ] || { echo "no pods yet" && return 1; }
   for pod in "${KUBE_PODS[@]}"; do
     [ "$2" != kube-system ] || [ ! -f "$MANIFESTS/$pod.yaml" ] ||
-      [[ $'\n'$list$'\n' == *$'\n'"pod/$pod-$1"[$' \n']* ]] || { echo "no $pod-$1 yet" && return 1; }
+      [[ $'\n'$list$'\n' == *$'\n'"pod/$pod-$1"[$' \n']* ]] || { echo "pod $pod-$1 does not exist yet" && return 1; }
   done
-  # One that the kubelet rejected has no such condition.
+  # A pod that the kubelet rejected has no Ready condition.
   ! grep ' ' <<<"$list" | grep -vE ' (True|(Succeeded|Failed) (False)?)$'
 }
 
-# kube_register NODE: a Node that somebody has deleted is there again when its kubelet starts; and a reset that was
-# interrupted may have switched that off.
+# kube_register NODE: restarts the kubelet if its Node was deleted, so that it registers again. Also enables and starts
+# the kubelet, which an interrupted reset may have disabled.
 kube_register() {
   local found
   if ! { systemctl is-enabled --quiet kubelet && systemctl is-active --quiet kubelet; }; then
@@ -142,20 +146,21 @@ kube_register() {
   found=$(kube get node "$1" --ignore-not-found -o name) || return 0
   [ -n "$found" ] || {
     systemctl restart kubelet
-    say "note: the Node of $1 was gone, and is registered again; its pods have a network once the machine is rebooted"
+    say "note: Node $1 was deleted and is registering again; reboot the machine to restore its pod network"
   }
 }
 
-# kube_await_node NODE NAMESPACES: until it is Ready, its pods there are, and its kubelet has the certificate that it
-# asks the cluster for, without which there are no logs; without namespaces nothing makes a node Ready.
+# kube_await_node NODE NAMESPACES: waits until the node is Ready, its pods in NAMESPACES are ready, and its kubelet has
+# the serving certificate that `kubectl logs` needs. Returns at once if NAMESPACES is empty, because no CNI is installed
+# then and the node cannot become Ready.
 kube_await_node() {
   local node=$1 namespaces=$2 namespace
   [ -n "$namespaces" ] || return 0
   poll 300 "node $node to be Ready" kube_node_ready "$node"
   for namespace in ${namespaces//,/ }; do
-    poll 300 "the pods of $namespace on $node to be ready" kube_pods_ready "$node" "$namespace"
+    poll 300 "the $namespace pods on $node to be ready" kube_pods_ready "$node" "$namespace"
   done
   ! grep -q '^serverTLSBootstrap: true' /var/lib/kubelet/config.yaml ||
-    poll 300 "the kubelet of $node to have a certificate of the cluster" \
+    poll 300 "the kubelet on $node to receive its serving certificate" \
       test -s /var/lib/kubelet/pki/kubelet-server-current.pem
 }

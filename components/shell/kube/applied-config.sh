@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# What was applied: by this machine, and by the cluster in kubeadm-config, which every machine that joins is made by.
-# Sourced, never run.
-# Input: kubeadm.yaml; where there are any patches/, software/, approver/.
+# Tracks which configuration has been applied, both on this machine and in the kubeadm-config ConfigMap, from which
+# kubeadm configures every joining node. Sourced, never run.
+# Input: kubeadm.yaml, and optionally patches/, software/ and approver/.
 load shell/kube/node shell/kube/api
 
-# At kubeadm-config: the fingerprint of what it was written from, or that no machine has worked with it yet.
+# An annotation on kubeadm-config. Its value is the fingerprint of the configuration that was uploaded, or "unverified"
+# if no node has run with that configuration yet.
 APPLIED_ANNOTATION=kubeadm-ha/applied
 APPLIED_UNVERIFIED=unverified
 APPLIED=$INPUT/record
-# The fingerprint of what this machine works with.
+# The fingerprint of the configuration that this machine runs with.
 APPLIED_OWN=$STATE/applied
 
-# applied_fingerprint FILE PATH…: of the file, and of what there is of these files and folders of the input.
+# applied_fingerprint FILE PATH…: prints one hash of FILE and of the given files and folders in $INPUT that exist.
 applied_fingerprint() {
   local file=$1 path paths=(-false)
   shift
@@ -20,41 +21,41 @@ applied_fingerprint() {
     sha256sum | cut -d' ' -f1
 }
 
-# Of all that this machine is configured with. Files of the API server are in it by their names, which are of their
-# content; keys are not.
+# Covers this machine's entire configuration. The files that the API server reads are covered through their names, which
+# contain a hash of their content. Encryption keys are not covered.
 applied_own_fingerprint() {
   applied_fingerprint "$INPUT/kubeadm.yaml" patches software approver pki/apiserver-etcd-client.crt
 }
 
-# Succeeds when this machine works with what is configured.
+# Succeeds if this machine runs with the desired configuration.
 applied_own_is_current() {
   [ "$(cat "$APPLIED_OWN" 2>/dev/null)" = "$(applied_own_fingerprint)" ]
 }
 
-# This machine works with what is configured. Passwords of registries are in it, too: whoever could read it might try
-# which ones fit.
+# Records that this machine runs with the desired configuration. Only root may read the fingerprint, because it covers
+# registry passwords and could be used to guess them.
 applied_save_own() {
   (umask 077 && applied_own_fingerprint >"$APPLIED_OWN.new" && mv -f "$APPLIED_OWN.new" "$APPLIED_OWN")
 }
 
-# From here on nobody takes it for what it worked with before, whatever becomes of this run.
+# Call this before a change, so that the old fingerprint is not trusted if the run is interrupted.
 applied_clear_own() {
   rm -f "$APPLIED_OWN"
 }
 
-# Of what is the same on every machine; the first document is the machine's own.
+# Covers the configuration that all machines share. The first YAML document is specific to the machine, and is skipped.
 applied_shared_fingerprint() {
   sed '1,/^---$/d' "$INPUT/kubeadm.yaml" >"$INPUT/shared.yaml"
   applied_fingerprint "$INPUT/shared.yaml" patches
 }
 
-# Reads the record: the fingerprint, if there is one, and kubeadm's ClusterConfiguration.
+# Copies kubeadm-config to $APPLIED: the annotation on the first line (empty if unset), then the ClusterConfiguration.
 applied_read() {
   kube -n kube-system get configmap kubeadm-config \
     -o "jsonpath={.metadata.annotations.$APPLIED_ANNOTATION}{\"\n\"}{.data.ClusterConfiguration}" >"$APPLIED"
 }
 
-# Succeeds when the record was written from what is configured now.
+# Succeeds if kubeadm-config was uploaded from the desired configuration.
 applied_is_current() {
   [ "$(head -n 1 "$APPLIED")" = "$(applied_shared_fingerprint)" ]
 }
@@ -71,23 +72,24 @@ applied_annotate() {
   kube -n kube-system annotate configmap kubeadm-config --overwrite "$APPLIED_ANNOTATION=$1" >/dev/null
 }
 
-# applied_version: the version of Kubernetes that the cluster has.
+# applied_version: prints the Kubernetes version in kubeadm-config.
 applied_version() {
   sed -n 's/^kubernetesVersion: v//p' "$APPLIED"
 }
 
-# applied_upload LOG PHASE: writes what is configured. Before a machine works with it, it counts for nothing: one that
-# joins meanwhile, or after a run that ended here, writes what is configured then.
+# applied_upload LOG PHASE: uploads the desired configuration. It is marked unverified until a node runs with it. A node
+# that joins before then, for example after an interrupted run, uploads its own desired configuration again.
 applied_upload() {
-  poll 60 "the API server to take a note" applied_mark_unverified
+  poll 60 "the API server to annotate the kubeadm-config ConfigMap" applied_mark_unverified
   logged "$1" kubeadm init phase upload-config "$2" --config "$INPUT/kubeadm.yaml" --kubeconfig "$KUBE_CONFIG" ||
-    fail "kubeadm could not publish the changed configuration" "" "see $LOGS/$1.log on $(hostname)"
+    fail "kubeadm could not upload the changed configuration" "" "see $LOGS/$1.log on $(hostname)"
 }
 
-# Succeeds when no machine can be made by the record: none has worked with it yet, or it names files that are not here.
+# Succeeds if a node cannot join with the current kubeadm-config, because it is unverified or refers to files that this
+# machine does not have.
 applied_is_unusable() {
   local name
-  # What nobody has published from here may name any file.
+  # Without the annotation, kubeadm-ha did not upload the configuration, so it may refer to any file.
   case $(head -n 1 "$APPLIED") in "" | "$APPLIED_UNVERIFIED") return 0 ;; esac
   while read -r name; do
     [ -f "$name" ] || return 0
@@ -95,13 +97,13 @@ applied_is_unusable() {
   return 1
 }
 
-# The fields that no cluster can change in its life, of a ClusterConfiguration on standard input; one line a value.
+# Prints the immutable fields of the ClusterConfiguration on standard input, one per line.
 applied_immutable_fields() {
   awk '/^controlPlaneEndpoint:/ || /^  (podSubnet|serviceSubnet|dnsDomain|local|external):/ || /^ +dataDir:/ {
     $1 = $1; gsub(/["\x27]/, ""); print }' | sort
 }
 
-# Fails where a value has changed that no cluster can change in its life.
+# Fails if the desired configuration changes an immutable field.
 applied_refuse_immutable() {
   local wanted
   ! applied_is_current || return 0
@@ -109,17 +111,17 @@ applied_refuse_immutable() {
   applied_compare "$(applied_immutable_fields <"$APPLIED")" "$wanted"
 }
 
-# applied_refuse_other FIELD VALUE: the same for one of these fields.
+# applied_refuse_other FIELD VALUE: fails if VALUE differs from the cluster's value of the immutable FIELD.
 applied_refuse_other() {
   applied_compare "$(applied_immutable_fields <"$APPLIED" | grep "^$1: ")" "$1: $2"
 }
 
-# applied_compare LIVING WANTED: fails where they differ, with the lines in which they do.
+# applied_compare CURRENT WANTED: fails if the two strings differ, and shows the lines that differ.
 applied_compare() {
   local living wanted
   [ "$1" != "$2" ] || return 0
   living=$(difference <(echo "$1") <(echo "$2"))
   wanted=$(difference <(echo "$2") <(echo "$1"))
-  fail "the cluster was made with $living; configured is $wanted" \
-    "what it was made with: this never changes in a cluster's life" "put the configuration back; nothing was touched"
+  fail "the cluster was created with $living, but the configuration has $wanted" \
+    "the original values, because these settings are immutable" "revert the configuration change; nothing was changed"
 }

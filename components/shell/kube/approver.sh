@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# The service that approves serving certificates of kubelets, on control planes of a cluster that signs them. Sourced,
-# never run.
-# Input: approver/, unless kubelets sign their own.
+# Manages the service that approves kubelet serving certificate requests. It runs on the control-plane nodes if the
+# cluster CA signs those certificates. Sourced, never run.
+# Input: approver/. It is absent if kubelets use self-signed certificates.
 
 APPROVER=kubeadm-ha-approve.service
 APPROVER_SCRIPT=/usr/local/lib/kubeadm-ha/approve.sh
 APPROVER_UNIT=/etc/systemd/system/$APPROVER
 
-# Whether the service runs as configured: with these files, or not at all where there are none.
+# Succeeds if the service runs with the files in the input, or if it is neither configured nor installed.
 approver_is_current() {
   if [ ! -d "$INPUT/approver" ]; then
     [ ! -f "$APPROVER_UNIT" ]
@@ -17,14 +17,15 @@ approver_is_current() {
     systemctl is-active --quiet "$APPROVER"
 }
 
-# Runs it with the configured files, or takes it away where there are none.
+# Installs and starts the service, or removes it if it is not configured.
 approver_run() {
   if [ ! -d "$INPUT/approver" ]; then
     [ ! -f "$APPROVER_UNIT" ] || approver_remove
     return
   fi
-  command -v openssl >/dev/null || fail "no openssl on $(hostname), which reads certificate requests of kubelets" "" \
-    "install it, or set security.kubeletServingCertificates to false"
+  command -v openssl >/dev/null ||
+    fail "openssl is not installed on $(hostname); it is needed to check kubelet certificate requests" "" \
+      "install openssl, or set security.kubeletServingCertificates to false"
   ! approver_is_current || return 0
   write_if_changed "$INPUT/approver/approve.sh" "$APPROVER_SCRIPT" 0755 || true
   write_if_changed "$INPUT/approver/$APPROVER" "$APPROVER_UNIT" || true

@@ -1,36 +1,36 @@
 #!/usr/bin/env bash
-# Keys that Secrets are under in etcd, on a living control plane. Sourced, never run.
-# Input: security/, etcd-endpoints of an external etcd.
+# Manages the keys that encrypt Secrets in etcd, on a running control-plane node. Sourced, never run.
+# Input: security/, and etcd-endpoints if etcd is external.
 #
-# An order has to be kept: all API servers read a key before the first one writes with it, and none is without a key
-# that a Secret is still under. Joins come before the roll-out, and that before Secrets are written again (rollout.ts);
-# apart from that, API servers are asked what they have loaded, and etcd what is in it. They notice a changed file by
-# themselves, within a minute; none is started again for it.
+# Key rotation has two rules. Every API server must load a key before any API server encrypts with it. No API server may
+# lose a key that still encrypts a Secret. The order of steps helps to ensure this: joins, then the rollout, then the
+# rewrite of all Secrets (rollout.ts). These functions also check which file each API server has loaded, and which keys
+# the data in etcd uses. API servers reload a changed file within a minute, so no restart is needed.
 load shell/kube/node shell/etcd/client shell/kube/api shell/membership/allowlist
 
 ENCRYPTION_FILE=$NODE_SECURITY/encryption.yaml
-# What is configured, and where there are several keys the same with the second one first: all are read, and nobody
-# writes with the first yet.
+# ENCRYPTION_TARGET is the configured file. If there are several keys, ENCRYPTION_BEFORE is the same file with the
+# second key first. With that file, an API server can decrypt with the new key but does not encrypt with it yet.
 ENCRYPTION_TARGET=$INPUT/security/encryption.yaml
 ENCRYPTION_BEFORE=$INPUT/security/encryption-before.yaml
 ENCRYPTION_IN_USE=$INPUT/keys-in-use
 
-# encryption_keys FILE: the names of its keys, the writing one first.
+# encryption_keys FILE: prints the key names in order. The first key is the write key, which encrypts new data.
 encryption_keys() {
   awk '$1 == "-" && $2 == "name:" { print $3 } $1 == "-" && $2 == "identity:" { print "identity" }' "$1"
 }
 
-# encryption_without A B: the lines of A that are not in B.
+# encryption_without A B: prints the lines of string A that are not in string B.
 encryption_without() {
   grep -vxF -f <(echo "$2") <<<"$1" || true
 }
 
-# Reads the names of the keys that Secrets are under to $ENCRYPTION_IN_USE.
+# Writes the names of the keys that encrypt the stored Secrets to $ENCRYPTION_IN_USE.
 encryption_read_in_use() {
   etcd_encryption_keys encryption_etcd >"$ENCRYPTION_IN_USE"
 }
 
-# etcd as API servers reach it.
+# Runs etcdctl against the etcd cluster that the API servers use.
 encryption_etcd() {
   if [ -n "$NODE_ETCD_DATA" ]; then
     etcd_ctl "$@"
@@ -41,29 +41,29 @@ encryption_etcd() {
   fi
 }
 
-# encryption_sum FILE: what encryption_loaded_at prints of an API server that works with this file.
+# encryption_sum FILE: prints the hash that an API server reports after it has loaded FILE.
 encryption_sum() {
   sha256sum "$1" | cut -d' ' -f1
 }
 
-# encryption_loaded_at ADDRESS
+# encryption_loaded_at ADDRESS: prints the hash of the encryption configuration that this API server has loaded.
 encryption_loaded_at() {
   kube --server "https://$(url_host "$1"):6443" --tls-server-name kubernetes get --raw /metrics |
     sed -n 's/^apiserver_encryption_config_controller_last_config_info{.*,hash="sha256:\([0-9a-f]*\)".*/\1/p'
 }
 
-# encryption_loaded ADDRESS SUM…: succeeds when the API server there works with one of these files.
+# encryption_loaded ADDRESS SUM…: succeeds if the API server at ADDRESS has loaded a file with one of these hashes.
 encryption_loaded() {
   local address=$1 now
   shift
   now=$(encryption_loaded_at "$address") || return 1
   case " $* " in
     *" ${now:-none} "*) ;;
-    *) echo "the API server at $address has loaded ${now:0:12}" && return 1 ;;
+    *) echo "the API server at $address has loaded the configuration with hash ${now:0:12}" && return 1 ;;
   esac
 }
 
-# encryption_loaded_everywhere SUM…: the same for every control plane that the cluster knows, and that is to stay.
+# encryption_loaded_everywhere SUM…: checks encryption_loaded for every control-plane node that is not being removed.
 encryption_loaded_everywhere() {
   local known address
   known=$(allowlist_control_planes) || return 1
@@ -72,63 +72,69 @@ encryption_loaded_everywhere() {
   done <<<"$known"
 }
 
-# encryption_secrets FILE: the name of each key and its secret.
+# encryption_secrets FILE: prints the name and the secret of each key.
 encryption_secrets() {
   awk '$1 == "-" && $2 == "name:" { name = $3 } $1 == "secret:" { print name, $2 }' "$1" | sort
 }
 
-# Fails where the state has another secret by a name that is in use, as one does that is older than that key. By its
-# name alone it would take the place of the last copy, and nobody could read a Secret any more.
+# Fails if a key in the Pulumi state has the name of a key on the node but a different secret. This happens if the state
+# is older than the key. Writing that key could overwrite the last copy of the real key, and make Secrets unreadable.
 encryption_refuse_others() {
   local others
   others=$(join <(encryption_secrets "$ENCRYPTION_FILE") <(encryption_secrets "$ENCRYPTION_TARGET") |
     awk '$2 != $3 { print $1 }' | paste -sd,)
-  [ -z "$others" ] || encryption_refuse "the state has another secret by the name $others than $(hostname)" \
-    "that which Secrets are under" "the state is older than this key: 'pulumi stack import' a later one"
+  [ -z "$others" ] || encryption_refuse "the key $others differs between the Pulumi state and $(hostname)" \
+    "the key that encrypts the stored Secrets" \
+    "the state is older than this key, so import a newer state with 'pulumi stack import'"
 }
 
 encryption_refuse() {
-  fail "security.encryption.keys is $(encryption_keys "$ENCRYPTION_TARGET" | paste -sd,), and $1" "$2" \
-    "$3; no key was touched"
+  fail "security.encryption.keys is $(encryption_keys "$ENCRYPTION_TARGET" | paste -sd,), but $1" "$2" \
+    "$3; no key was changed"
 }
 
-# encryption_begin: for API servers that others made without keys. One that began to write with a key that the others
-# cannot read would take Secrets from them.
+# encryption_begin: writes the first encryption configuration of an adopted cluster. Only identity is allowed, because
+# the other API servers could not read Secrets that this API server encrypts.
 encryption_begin() {
   [ "$(encryption_keys "$ENCRYPTION_TARGET")" = identity ] ||
-    encryption_refuse "the API servers of this cluster were made without keys" "identity alone, at first" \
-      "set 'keys: [identity]'; docs/adopt.md says how Secrets get encrypted later"
+    encryption_refuse "this cluster was created without encryption keys" "only identity in the first update" \
+      "set 'keys: [identity]'; docs/adopt.md explains how to enable encryption later"
   node_place_security
   write_if_changed "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" 0600 || true
 }
 
-# A machine that joins starts with what all others can read and read themselves: Secrets tell which keys that goes for.
+# Writes the encryption configuration of a joining node. The node must encrypt with a key that all other API servers
+# have, and must have all keys that they use. The keys of the stored Secrets show which keys those are.
 encryption_place() {
   local in_use first file=$ENCRYPTION_TARGET missing
-  poll 60 "etcd to tell the keys of Secrets" encryption_read_in_use
+  poll 60 "etcd to return the key names of the stored Secrets" encryption_read_in_use
   in_use=$(cat "$ENCRYPTION_IN_USE")
   first=$(encryption_keys "$ENCRYPTION_TARGET" | head -n 1)
   missing=$(encryption_without "$in_use" "$(encryption_keys "$ENCRYPTION_TARGET")")
   [ -z "$missing" ] ||
-    encryption_refuse "Secrets are under $(paste -sd, <<<"$missing")" "every key that a Secret is under" \
-      "leave it in the list, behind the others; the change after this can take it away"
+    encryption_refuse "stored Secrets use the key $(paste -sd, <<<"$missing")" \
+      "a list with every key that is in use" \
+      "keep the old key at the end of the list, and remove it in a later update"
   if [ -n "$in_use" ] && [ -f "$ENCRYPTION_BEFORE" ] && ! grep -qxF -- "$first" <<<"$in_use"; then
     file=$ENCRYPTION_BEFORE
     first=$(encryption_keys "$file" | head -n 1)
     grep -qxF -- "$first" <<<"$in_use" ||
-      encryption_refuse "no Secret is under $first" "one new key at a time, before that which Secrets are under" \
-        "put the new key right before $(head -n 1 <<<"$in_use")"
+      encryption_refuse "no stored Secret uses the key $first" \
+        "one new key at a time, directly before the key that the Secrets use" \
+        "put the new key directly before $(head -n 1 <<<"$in_use")"
   fi
   write_if_changed "$file" "$ENCRYPTION_FILE" 0600 || true
 }
 
-# Whether the API server here has keys at all; one that others made has none until its first roll-out.
+# Succeeds if this node's API server uses an encryption configuration. An adopted API server has none until its first
+# rollout.
 encryption_is_read() {
   [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] ||
     grep -q -- '--encryption-provider-config=' "$MANIFESTS/kube-apiserver.yaml"
 }
 
-# encryption_read_new NODE ADDRESS: returns when the API server beside it reads the key that is to write from now on.
+# encryption_read_new NODE ADDRESS: adds the new write key for decryption only, and waits until this node's API server
+# has loaded it.
 encryption_read_new() {
   local now wanted first dropped
   encryption_refuse_others
@@ -137,43 +143,46 @@ encryption_read_new() {
   first=${wanted%%$'\n'*}
   [ "${now%%$'\n'*}" != "$first" ] || return 0
   encryption_is_read ||
-    encryption_refuse "the API server of $1 reads no keys yet" "identity alone, until another change has reached it" \
-      "set 'keys: [identity]' and change something else first; docs/adopt.md has more"
+    encryption_refuse "the API server on $1 has no encryption configuration yet" \
+      "only identity, until a different change has been rolled out to this node" \
+      "set 'keys: [identity]' and roll out a different change first (see docs/adopt.md)"
   dropped=$(encryption_without "$now" "$wanted")
   [ -z "$dropped" ] ||
-    encryption_refuse "Secrets may still be under $(paste -sd, <<<"$dropped")" "$first before the keys that are there" \
-      "put the new key first and leave the others; the change after this can take them away"
+    encryption_refuse "stored Secrets may still use the key $(paste -sd, <<<"$dropped")" \
+      "$first, followed by the existing keys" \
+      "put the new key first and keep the existing keys; remove them in a later update"
   [ "$(encryption_keys "$ENCRYPTION_BEFORE" | head -n 1)" = "${now%%$'\n'*}" ] ||
-    encryption_refuse "${now%%$'\n'*} writes now" "$first, then ${now%%$'\n'*}" \
-      "put the new key right before the one that writes"
+    encryption_refuse "the current write key is ${now%%$'\n'*}" "$first, then ${now%%$'\n'*}" \
+      "put the new key directly before the current write key"
   write_if_changed "$ENCRYPTION_BEFORE" "$ENCRYPTION_FILE" 0600 || true
-  begin "waiting for the API server of $1 to read the key $first"
-  PAUSE=3 poll 200 "the API server of $1 to read the key $first" encryption_loaded "$2" \
+  begin "waiting for the API server on $1 to load the key $first"
+  PAUSE=3 poll 200 "the API server on $1 to load the key $first" encryption_loaded "$2" \
     "$(encryption_sum "$ENCRYPTION_BEFORE")"
 }
 
-# The file as it is configured, once every API server reads what will be written, and nothing is left that it could not
-# read. Others may have what was configured, what is, or the step in between.
+# Writes the configured file. First waits until every API server has loaded the new write key, and checks that no Secret
+# uses a key that is being removed. The other API servers may have loaded this node's current file, the configured file
+# or the intermediate file.
 encryption_write_first() {
   local now dropped left first file loaded=()
   ! cmp -s "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" || return 0
   encryption_refuse_others
   first=$(encryption_keys "$ENCRYPTION_TARGET" | head -n 1)
   encryption_keys "$ENCRYPTION_FILE" | grep -qxF -- "$first" ||
-    encryption_refuse "no API server reads $first yet" "$first before the keys that are there" \
-      "put the new key first and leave the others; the change after this can take them away"
+    encryption_refuse "no API server has loaded $first yet" "$first, followed by the existing keys" \
+      "put the new key first and keep the existing keys; remove them in a later update"
   for file in "$ENCRYPTION_FILE" "$ENCRYPTION_TARGET" "$ENCRYPTION_BEFORE"; do
     [ ! -f "$file" ] || loaded+=("$(encryption_sum "$file")")
   done
-  PAUSE=3 poll 200 "every API server to read the key $first" encryption_loaded_everywhere "${loaded[@]}"
+  PAUSE=3 poll 200 "every API server to load the key $first" encryption_loaded_everywhere "${loaded[@]}"
   now=$(encryption_keys "$ENCRYPTION_FILE")
   dropped=$(encryption_without "$now" "$(encryption_keys "$ENCRYPTION_TARGET")")
   if [ -n "$dropped" ]; then
-    poll 60 "etcd to tell the keys of Secrets" encryption_read_in_use
+    poll 60 "etcd to return the key names of the stored Secrets" encryption_read_in_use
     left=$(grep -xF -f <(echo "$dropped") "$ENCRYPTION_IN_USE" | paste -sd,) || true
     [ -z "$left" ] ||
-      encryption_refuse "Secrets are still under $left" "a key that no Secret is under any more to be taken away" \
-        "put it back, behind the others, and have all Secrets written again: pulumi up --replace '**-rollout-secrets'"
+      encryption_refuse "stored Secrets still use the key $left" "a list with every key that is in use" \
+        "add the key back at the end of the list, and rewrite all Secrets: pulumi up --replace '**-rollout-secrets'"
   fi
   write_if_changed "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" 0600 || true
 }

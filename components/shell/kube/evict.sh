@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# How pods move away from a node that stays alive. Who asks may be its kubelet, which may evict what runs there.
-# Sourced, never run.
+# Evicts the pods of a running node. This also works with the node's kubelet credentials, which may evict the pods on
+# that node. Sourced, never run.
 load shell/kube/api
 
-# evict_movable NODE: its pods that run, and that something else starts elsewhere: "UID NAMESPACE NAME", one a line.
+# evict_movable NODE: prints "UID NAMESPACE NAME" for each pod on the node, except DaemonSet, static and finished pods.
 evict_movable() {
   local which="spec.nodeName=$1,status.phase!=Succeeded,status.phase!=Failed"
   kube get pods --all-namespaces --field-selector "$which" -o "go-template=$KUBE_PODS_MOVED" | sed '/^-/d'
@@ -15,12 +15,13 @@ evict_pod() {
     kube create --raw "/api/v1/namespaces/$1/pods/$2/eviction" -f - >/dev/null
 }
 
-# evict_list NODE: notes which ones are to go.
+# evict_list NODE: records the pods to evict.
 evict_list() {
   evict_movable "$1" >"$INPUT/to-go"
 }
 
-# evict_all NODE: asks for each of these that is there; a disruption budget may say no for now.
+# evict_all NODE: requests the eviction of each recorded pod that still exists, and succeeds when none remain. A
+# PodDisruptionBudget may reject a request temporarily.
 evict_all() {
   local list namespace name
   list=$(evict_movable "$1") || return 1
@@ -28,12 +29,13 @@ evict_all() {
   while read -r namespace name; do
     [ -z "$name" ] || evict_pod "$namespace" "$name" || true
   done <<<"$list"
-  [ -z "$list" ] || { echo "pods are left on $1: $(tr ' \n' '/ ' <<<"$list")" && return 1; }
+  [ -z "$list" ] || { echo "pods remaining on $1: $(tr ' \n' '/ ' <<<"$list")" && return 1; }
 }
 
-# evict_node NODE SECONDS: returns when those that are there now are gone. What tolerates every taint may be started
-# here again at once, and is not waited for.
+# evict_node NODE SECONDS: evicts the node's current pods and waits until they are gone. Ignores new pods, because a pod
+# that tolerates every taint may be scheduled on the node again immediately.
 evict_node() {
-  poll 60 "the API server to name the pods of $1" evict_list "$1"
-  PAUSE=2 poll "$2" "the pods of $1 to go (see 'kubectl get poddisruptionbudgets --all-namespaces')" evict_all "$1"
+  poll 60 "the API server to list the pods on $1" evict_list "$1"
+  PAUSE=2 poll "$2" "the pods on $1 to be evicted (see 'kubectl get poddisruptionbudgets --all-namespaces')" \
+    evict_all "$1"
 }

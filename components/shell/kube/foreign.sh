@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# What others have on this machine, which nobody here may touch. Sourced, never run. Input: as node.sh.
+# Refuses a machine that has a cluster or an etcd member that this stack did not create. Sourced, never run.
+# Input: the same as for node.sh.
 load shell/kube/node
 
-# Fails when the machine belongs to a cluster with another CA, be it for one of its purposes only. An empty file, which
-# a full disk leaves of one, is nobody's.
+# Fails if any of the machine's CAs differs from this cluster's CA. An empty file, as left by a full disk, is ignored.
 foreign_refuse_cluster() {
   local file found expected
   for file in ca.crt front-proxy-ca.crt etcd/ca.crt; do
@@ -11,30 +11,31 @@ foreign_refuse_cluster() {
     found=$(node_fingerprint "$PKI/$file")
     expected=$(node_fingerprint "$INPUT/pki/$file")
     [ "$found" = "$expected" ] || fail \
-      "$(hostname) belongs to another cluster: its CA ($PKI/$file) has SHA-256 ${found:0:16}…" \
-      "no cluster, or the one whose CA has SHA-256 ${expected:0:16}…" \
+      "$(hostname) belongs to a different cluster: its CA ($PKI/$file) has SHA-256 ${found:0:16}…" \
+      "a machine that is in no cluster, or in the cluster whose CA has SHA-256 ${expected:0:16}…" \
       "$(foreign_fix)"
   done
 }
 
 foreign_fix() {
   printf '%s' \
-    "a cluster's authorities never change in its life: set back what was changed about them; or take the machine " \
-    "off the list of that cluster, which resets it; if nobody has that any more, run " \
-    "'kubeadm reset --force && rm -rf /etc/kubernetes /var/lib/kubeadm-ha' on $(hostname), then 'pulumi up' again"
+    "if you changed the CA settings, revert them, because a cluster's CAs are immutable. Otherwise, remove the " \
+    "machine from the other cluster's configuration, which resets it. If that stack no longer exists, run " \
+    "'kubeadm reset --force && rm -rf /etc/kubernetes /var/lib/kubeadm-ha' on $(hostname), then run 'pulumi up' again"
 }
 
-# Fails where others made this machine a control plane of this very cluster, whose CAs were given to us, or run an etcd
-# of their own here: it looks like a half-done join, and would be cleared. On one of ours NODE_SECURITY is there before
-# kubeadm begins.
+# Fails if the machine is a control-plane node with this cluster's CA that kubeadm-ha did not create, or if it runs an
+# unrelated etcd. Both look like an incomplete join, and would be wiped. kubeadm-ha recognizes its own nodes by
+# NODE_SECURITY, which it creates before kubeadm runs.
 foreign_refuse_control_plane() {
   [ ! -d "$NODE_SECURITY" ] || return 0
   if [ -e "$MANIFESTS/kube-apiserver.yaml" ] && cmp -s "$INPUT/pki/ca.crt" "$PKI/ca.crt"; then
-    fail "$(hostname) is a control plane of this cluster already, and not made by kubeadm-ha" \
-      "a machine in no cluster" \
-      "'kubeadm-ha adopt' takes a cluster over that others made; its CAs stay where they are"
+    fail "$(hostname) is already a control-plane node of this cluster, but kubeadm-ha did not create it" \
+      "a machine that is in no cluster" \
+      "use 'kubeadm-ha adopt' to manage an existing cluster; its CAs stay on its nodes"
   fi
   [ -n "$NODE_ETCD_DATA" ] && [ -e "$NODE_ETCD_DATA/member" ] && [ -n "$(ss -Hltn 'sport = :2379')" ] || return 0
-  fail "an etcd runs on $(hostname) that is not this cluster's, with data in $NODE_ETCD_DATA" "no other etcd there" \
-    "name another machine, or end that etcd and move $NODE_ETCD_DATA/member away, then 'pulumi up' again"
+  fail "$(hostname) runs an etcd that is not part of this cluster, with data in $NODE_ETCD_DATA" \
+    "no other etcd on the machine" \
+    "use a different machine, or stop that etcd and move $NODE_ETCD_DATA/member elsewhere; then run 'pulumi up' again"
 }

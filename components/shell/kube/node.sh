@@ -1,29 +1,29 @@
 #!/usr/bin/env bash
-# A node of the cluster: whose machine this is, and the files that kubeadm finds here. Sourced, never run.
-# Input: pki/, and where there is one etcd-data-dir, patches/ and security/.
+# Identifies the cluster that this node belongs to, and manages the files that kubeadm reads. Sourced, never run.
+# Input: pki/, and optionally etcd-data-dir, patches/ and security/.
 load shell/host/instance
 
 NODE_SECURITY=/etc/kubernetes/security
 NODE_PATCHES=/etc/kubernetes/patches
-# Where the stacked etcd member has its data. No such input: etcd has machines of its own, and its members are none of
-# ours.
+# The data directory of the stacked etcd member. Empty if etcd is external; the node then manages no etcd members.
 NODE_ETCD_DATA=$(cat "$INPUT/etcd-data-dir" 2>/dev/null || true)
-# Written when init or join is through: the fingerprint of the cluster's CA.
+# Contains the fingerprint of the cluster CA. Written when init or join has finished.
 NODE_MARKER=$STATE/member
-# Says that kubeadm made the CAs here, and that nobody else has them; or that they came from such a machine.
+# Marker files for clusters whose CA keys exist only on the nodes. The first means that kubeadm generated the CAs on
+# this node. The second means that this node downloaded them from another node.
 NODE_AUTHORITY=$STATE/authority NODE_DOWNLOADED=$STATE/downloaded
-# There from the moment on when a node that others made is taken over, until its first roll-out.
+# A marker file that exists from the adoption of a node until its first rollout.
 # shellcheck disable=SC2034
 NODE_ADOPTED=$STATE/adopted
-# The static pods that kubeadm makes, as find(1) takes them; there may be others, such as a load balancer of one's own.
+# A find(1) expression for kubeadm's static pod manifests. The user may have others, such as a load balancer.
 NODE_PODS=("(" -name etcd.yaml -o -name kube-apiserver.yaml -o -name kube-controller-manager.yaml -o
   -name kube-scheduler.yaml ")")
-# What control planes share, below PKI, and where it is kept while kubeadm clears that.
+# The files in $PKI that all control-plane nodes share, and the directory that preserves them during `kubeadm reset`.
 NODE_SHARED=(ca.crt ca.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key sa.key sa.pub)
 NODE_KEPT=$STATE/shared
 [ -n "$NODE_ETCD_DATA" ] || NODE_SHARED+=(apiserver-etcd-client.crt apiserver-etcd-client.key)
 
-# node_version: the version of Kubernetes that is configured.
+# node_version: prints the configured Kubernetes version.
 node_version() {
   sed -n 's/^kubernetesVersion: v//p' "$INPUT/kubeadm.yaml"
 }
@@ -32,46 +32,46 @@ node_fingerprint() {
   sha256sum "$1" | cut -d' ' -f1
 }
 
-# Succeeds when an earlier init or join of this very cluster was finished on this machine.
+# Succeeds if this machine has completed an init or a join as a control-plane node of this cluster.
 node_is_member() {
   [ -f "$NODE_MARKER" ] && [ "$(cat "$NODE_MARKER")" = "$(node_fingerprint "$INPUT/pki/ca.crt")" ] &&
     [ -f /etc/kubernetes/kubelet.conf ] && [ -f "$MANIFESTS/kube-apiserver.yaml" ]
 }
 
-# Succeeds on a worker that has joined: no API server ever had a certificate there.
+# Succeeds on a worker that has joined. A worker has no API server certificate.
 node_is_worker() {
   [ -f "$NODE_MARKER" ] && [ -f /etc/kubernetes/kubelet.conf ] && [ ! -f "$PKI/apiserver.crt" ]
 }
 
-# node_own_name: what the kubelet here is in its cluster; nothing where it is in none.
+# node_own_name: prints the node name from the kubelet's client certificate, or nothing if the machine has not joined.
 node_own_name() {
   openssl x509 -noout -subject -nameopt multiline -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>/dev/null |
     sed -n 's/^ *commonName *= system:node://p' || true
 }
 
-# node_is_another NODE: whether this machine is in another cluster by now, in this one under another name, or another
-# instance to the stack, as with another address of the same host; says so.
+# node_is_another NODE: succeeds, with a message, if this machine is no longer NODE: it is now in a different cluster,
+# has a different name or role, or is a different instance (such as the same host with a new address).
 node_is_another() {
   local name
   name=$(node_own_name)
   if [ -f "$PKI/ca.crt" ] && ! cmp -s "$INPUT/pki/ca.crt" "$PKI/ca.crt"; then
-    say "$(hostname) belongs to another cluster now; it is left as it is"
+    say "$(hostname) now belongs to a different cluster; leaving it unchanged"
   elif [ -n "$name" ] && [ "$name" != "$1" ]; then
-    say "$(hostname) is $name of the cluster now; it is left as it is"
+    say "$(hostname) is now the node $name; leaving it unchanged"
   elif [ -f "$NODE_MARKER" ] || ! instance_has_another_role etcd load-balancer; then
     instance_is_another
   fi
 }
 
-# node_refuse_reset NODE: one that leaves as another machine than it is now (by another address, say) may be reset after
-# it was made ready to join again.
+# node_refuse_reset NODE: fails if the machine was reset after it was prepared. This can happen if one update removes a
+# host under its old identity (such as its old address) and adds it under a new identity.
 node_refuse_reset() {
   { [ -e /etc/sysctl.d/90-kubeadm-ha.conf ] && command -v kubeadm >/dev/null; } ||
-    fail "$(hostname) has left the cluster, and was reset for that" "a machine that is ready to join" \
+    fail "$(hostname) was reset when it was removed from the cluster" "a machine that is prepared to join" \
       "$(node_again "$1")"
 }
 
-# node_again NODE: what has a machine join that the stack takes for a member.
+# node_again NODE: prints the command that rejoins a machine which the Pulumi state already records as joined.
 node_again() {
   local step steps=("$1-prepare" "$1-stage" "$1-join" "rollout-$1")
   ! node_has_authority || steps+=(upload "$1-download")
@@ -79,14 +79,16 @@ node_again() {
   for step in "${steps[@]}"; do printf " --replace '**-%s'" "$step"; done
 }
 
-# Whether kubeadm shares the CAs' keys: on a control plane that made them or got them, or joins and was sent none.
+# Succeeds if kubeadm distributes the CA keys: this control-plane node generated or downloaded them, or is joining
+# without a CA key in its input.
 node_has_authority() {
   [ -f "$NODE_AUTHORITY" ] || [ -f "$NODE_DOWNLOADED" ] ||
     { [ -f "$INPUT/join.yaml" ] && [ -f "$INPUT/kubeadm.yaml" ] && [ ! -f "$INPUT/pki/ca.key" ]; }
 }
 
-# Succeeds when kubeadm has begun something here, finished or not. Its first own file on a control plane is the API
-# server's key, and one that a full disk cut short it would take for somebody's, and refuse for ever.
+# Succeeds if kubeadm has started an init or a join here, whether or not it finished. The first file that kubeadm writes
+# on a control-plane node is the API server key. If a full disk truncated that key, kubeadm would reject it on every
+# retry.
 node_has_traces() {
   [ -e /etc/kubernetes/kubelet.conf ] || [ -e /etc/kubernetes/bootstrap-kubelet.conf ] ||
     compgen -G "$PKI/apiserver.*" >/dev/null ||
@@ -94,17 +96,17 @@ node_has_traces() {
     [ -n "$(find "$MANIFESTS" "${NODE_PODS[@]}" -print -quit 2>/dev/null)" ]
 }
 
-# node_refuse_old_kernel FILE: fails where that configures a kube-proxy which this kernel is too old for.
+# node_refuse_old_kernel FILE: fails if FILE sets kube-proxy's nftables mode and the kernel is too old for it.
 # https://kubernetes.io/docs/reference/networking/virtual-ips/#proxy-mode-nftables
 node_refuse_old_kernel() {
   ! grep -qE '^ *mode: "?nftables' "$1" || ! is_older "$(uname -r)" 5.13 ||
-    fail "$(hostname) has Linux $(uname -r)" "5.13 or later, for a kube-proxy that uses nftables" \
-      "boot a later kernel, or set cluster.kubeProxy.mode to iptables"
+    fail "$(hostname) runs Linux $(uname -r)" "5.13 or later, which kube-proxy needs in nftables mode" \
+      "boot a newer kernel, or set cluster.kubeProxy.mode to iptables"
 }
 
-# What API servers read apart from certificates. Names carry the content's fingerprint: none of them ever changes, and
-# another one is not read before a manifest names it. encryption.yaml alone has a fixed name; what becomes of it is
-# decided elsewhere.
+# Installs the API server's configuration files. Each name contains a hash of the content, so a file never changes, and
+# a new file has no effect until a manifest refers to it. The exception is encryption.yaml, which has a fixed name and
+# is managed by encryption.sh.
 node_place_security() {
   local file
   (umask 077 && mkdir -p "$NODE_SECURITY" /var/log/kubernetes/audit)
@@ -113,7 +115,7 @@ node_place_security() {
   done
 }
 
-# Those that no manifest names any more.
+# Deletes the files that are no longer configured.
 node_tidy_security() {
   local file
   for file in "$NODE_SECURITY"/*; do
@@ -121,15 +123,15 @@ node_tidy_security() {
   done
 }
 
-# node_place_pki FILE: below PKI; a key is for root alone.
+# node_place_pki FILE: copies a file from the input to $PKI. Only root can read a key.
 node_place_pki() {
   local mode=0644
   [[ $1 != *.key ]] || mode=0600
   write_if_changed "$INPUT/pki/$1" "$PKI/$1" "$mode" || true
 }
 
-# The files that kubeadm takes as they are instead of making its own: those of the input, which may be none but the CA's
-# certificate, where the machines alone have the keys.
+# Installs the certificates, keys and other files that kubeadm uses instead of generating its own. If only the nodes
+# have the CA keys, the input may contain nothing but the CA certificate.
 node_place_shared() {
   local file
   node_restore_shared
@@ -137,25 +139,25 @@ node_place_shared() {
     node_place_pki "$file"
   done < <(cd "$INPUT/pki" && find . -type f -printf '%P\n')
   [ -f "$PKI/ca.key" ] ||
-    fail "the key of the cluster's CA is not on $(hostname)" "what was made or downloaded there before" \
+    fail "the cluster's CA key is missing on $(hostname)" "the key that an earlier step generated or downloaded" \
       "$(node_keyless_fix)"
   node_place_security
   node_place_patches
-  # A file system of its own has one, and kubeadm takes the directory for used. fsck makes it again when it needs it;
-  # one with something in it stays, and kubeadm says so.
+  # A dedicated file system contains lost+found, which makes kubeadm reject the directory as not empty. fsck recreates
+  # lost+found when needed. If lost+found contains files, it is kept and kubeadm reports the error.
   [ -z "$NODE_ETCD_DATA" ] || rmdir "$NODE_ETCD_DATA/lost+found" 2>/dev/null || true
 }
 
-# A machine that joins gets it again, also after somebody has reset it.
+# Prints the advice for a missing CA key. A joining machine can download the key again, even after a reset.
 node_keyless_fix() {
   if [ -f "$INPUT/join.yaml" ]; then
     node_again "$(cat "$INPUT/name")"
   else
-    echo "where no cluster was made yet and its first machine was replaced: set 'generation' to another value"
+    echo "if the first machine was replaced before the cluster was created, set 'generation' to a new value"
   fi
 }
 
-# kubeadm applies whatever is in its directory.
+# Replaces the entire directory, because kubeadm applies every patch in it.
 node_place_patches() {
   local file
   rm -rf "$NODE_PATCHES"
@@ -165,7 +167,7 @@ node_place_patches() {
   done
 }
 
-# Clears what a half-done init or join left, on this machine only. etcd's member list is the caller's business.
+# Cleans up after an incomplete init or join, on this machine only. The caller must remove the etcd member.
 node_clear() {
   local others=$STATE/manifests
   node_keep_shared
@@ -173,15 +175,15 @@ node_clear() {
   find "$MANIFESTS" -name '*.yaml' ! "${NODE_PODS[@]}" -exec cp -p -t "$others" {} +
   logged reset kubeadm reset --force --skip-phases=remove-etcd-member \
     --cri-socket=unix:///run/containerd/containerd.sock ||
-    fail "the half-done installation on $(hostname) could not be cleared" "" "see $LOGS/reset.log on $(hostname)"
+    fail "cannot clean up the incomplete installation on $(hostname)" "" "see $LOGS/reset.log on $(hostname)"
   [ -z "$NODE_ETCD_DATA" ] || rm -rf "$NODE_ETCD_DATA/member"
   cp -p "$others"/*.yaml "$MANIFESTS" 2>/dev/null || true
   rm -rf "$NODE_MARKER" "$STATE/applied" "$STATE/backup" "$others"
   node_restore_shared
 }
 
-# `kubeadm reset` empties the directory. Where kubeadm shares the certificates nobody brings them again, and the first
-# machine's are the only ones: they are kept beside meanwhile, on disk, for a machine may crash in between.
+# Saves the shared PKI files, because `kubeadm reset` deletes them. If only the nodes have the CA keys, no step sends
+# them again, and the first node may have the only copy. The copy is on disk so that it survives a crash.
 node_keep_shared() {
   local file
   [ -f "$PKI/ca.key" ] && [ ! -d "$NODE_KEPT" ] || return 0
@@ -190,7 +192,7 @@ node_keep_shared() {
   for file in "${NODE_SHARED[@]}"; do
     [ ! -f "$PKI/$file" ] || cp -p "$PKI/$file" "$NODE_KEPT.new/$file"
   done
-  # The files, not just the directory: in mode kubeadm there is no other copy.
+  # Sync the file contents as well as the directory, because in certificate mode kubeadm there may be no other copy.
   sync -f "$NODE_KEPT.new" && mv "$NODE_KEPT.new" "$NODE_KEPT" && sync -f "$STATE"
 }
 
@@ -202,21 +204,22 @@ node_restore_shared() {
   rm -rf "$NODE_KEPT"
 }
 
-# node_refuse_other_network NAMESPACES: of the files there containerd takes the first by name, and another network's
-# would keep the pods of this machine from all others while its Node is Ready.
+# node_refuse_other_network NAMESPACES: fails if a different CNI configuration sorts before flannel's. containerd uses
+# the first file by name, so this node's pods could not reach other pods although the Node is Ready.
 node_refuse_other_network() {
   local first
   [[ ,$1, == *,kube-flannel,* ]] || return 0
   first=$(find /etc/cni/net.d -maxdepth 1 \( -name '*.conf' -o -name '*.conflist' -o -name '*.json' \) -printf '%f\n' \
     2>/dev/null | LC_ALL=C sort | head -n 1) || true
-  # Multus is in front of another one, and hands on to it.
+  # Multus is allowed, because it delegates to the next CNI configuration.
   [[ -z $first || ! $first < 10-flannel.conflist ]] || grep -qs '"type": *"multus' "/etc/cni/net.d/$first" ||
-    fail "/etc/cni/net.d/$first on $(hostname) is of another network, and comes before flannel's" "none before it" \
-      "move it away, if nothing there needs it any more"
+    fail "/etc/cni/net.d/$first on $(hostname) belongs to a different CNI and takes precedence over flannel" \
+      "no CNI configuration that sorts before flannel's" \
+      "if the file is no longer needed, move it out of that directory"
 }
 
-# What a former cluster left in the kernel, which `kubeadm reset` does not touch: its Services and its pod network would
-# answer here until this cluster has written its own.
+# Removes a previous cluster's network state, which `kubeadm reset` leaves behind. Its Service rules and pod network
+# would otherwise stay active until this cluster replaces them.
 node_clear_network() {
   local family link
   for family in ip ip6; do

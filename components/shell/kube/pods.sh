@@ -1,28 +1,29 @@
 #!/usr/bin/env bash
-# The control plane's pods and etcd of this machine, stopped and started by hand. Sourced, never run.
+# Stops and starts this machine's control-plane static pods and its etcd member. Sourced, never run.
 load shell/kube/api shell/etcd/member
 
-# Manifests of what is stopped; it stays stopped over a boot.
+# The manifests of stopped pods are moved here, so the pods stay stopped after a reboot.
 PODS_STOPPED=$STATE/stopped
 
-# pods_manifest POD: where it is, running or stopped.
+# pods_manifest POD: prints the path of the manifest, whether the pod is running or stopped.
 pods_manifest() {
   if [ -f "$MANIFESTS/$1.yaml" ]; then echo "$MANIFESTS/$1.yaml"; else echo "$PODS_STOPPED/$1.yaml"; fi
 }
 
-# pods_etcd_flag FLAG: of this machine's member, stacked or not; nothing where it has none.
+# pods_etcd_flag FLAG: prints the flag's value for this machine's stacked or external etcd member, or nothing if there
+# is no member.
 pods_etcd_flag() {
   local file=$MEMBER_UNIT
   [ -f "$file" ] || file=$(pods_manifest etcd)
   [ ! -f "$file" ] || sed -nE "s/^ *(- )?--$1=([^ ]*).*/\2/p" "$file"
 }
 
-# pods_data: the directory of its data.
+# pods_data: prints the etcd data directory.
 pods_data() {
   pods_etcd_flag data-dir
 }
 
-# pods_api_ready: the API server beside, not that behind the endpoint.
+# pods_api_ready: checks this node's own API server directly, without the load balancer.
 pods_api_ready() {
   kube_ready_at "$(sed -n 's/^ *- --advertise-address=//p' "$(pods_manifest kube-apiserver)")"
 }
@@ -36,17 +37,17 @@ pods_port() {
   esac
 }
 
-# pods_stop POD…: those that there are, all at once.
+# pods_stop POD…: stops the pods in parallel, and waits until their ports are closed. Absent pods are ignored.
 pods_stop() {
   local pod
   (umask 077 && mkdir -p "$PODS_STOPPED")
-  # The kubelet is what ends them.
+  # The kubelet must be running, because it stops a pod when its manifest is removed.
   [ ! -f "$KUBE_CONFIG" ] || systemctl start kubelet
   for pod; do
     [ ! -f "$MANIFESTS/$pod.yaml" ] || mv "$MANIFESTS/$pod.yaml" "$PODS_STOPPED/$pod.yaml"
   done
   for pod; do
-    poll 120 "$pod on $(hostname) to end" pods_ended "$pod"
+    poll 120 "$pod on $(hostname) to stop" pods_ended "$pod"
   done
 }
 
@@ -54,7 +55,7 @@ pods_stop() {
 pods_ended() {
   local listening
   listening=$(ss -Hltn "sport = :$(pods_port "$1")") || return 1
-  [ -z "$listening" ] || { echo "it listens" && return 1; }
+  [ -z "$listening" ] || { echo "its port is still open" && return 1; }
 }
 
 pods_start() {
@@ -68,7 +69,7 @@ pods_stop_etcd() {
   if [ -f "$MEMBER_UNIT" ]; then systemctl stop etcd; else pods_stop etcd; fi
 }
 
-# pods_start_etcd: returns when its member is in a quorum.
+# pods_start_etcd: starts this machine's etcd member, and waits until it is part of a quorum.
 pods_start_etcd() {
   [ -n "$(pods_data)" ] || return 0
   if [ -f "$MEMBER_UNIT" ]; then systemctl start --no-block etcd; else pods_start etcd; fi

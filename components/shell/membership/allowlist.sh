@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# Which machines are to be in the cluster, and which were: the list that write-allowlist.sh has told it. Sourced,
-# never run.
+# Reads the allowlist: the ConfigMap in which write-allowlist.sh records the machines that belong in the cluster, and
+# those that belonged in it earlier. Sourced, never run.
 load shell/kube/api
 
 ALLOWLIST_CONFIGMAP=kubeadm-ha-nodes
-# What was read of it: one line a machine, its name first; and the names of those that were in an earlier list.
+# Local copies. ALLOWLIST has one line per machine, starting with its name. ALLOWLIST_FORMER has the names of the
+# machines that were removed from the allowlist.
 ALLOWLIST=$INPUT/admitted
 ALLOWLIST_FORMER=$INPUT/admitted-former
 
-# allowlist_read: fails where the API does not answer; where nobody was admitted yet, both are empty.
+# allowlist_read: writes both local copies, which are empty if no allowlist exists yet. Fails if the API request fails.
 allowlist_read() {
   local list
   list=$(kube -n kube-system get configmap "$ALLOWLIST_CONFIGMAP" --ignore-not-found \
@@ -21,19 +22,20 @@ allowlist_names() {
   cut -d' ' -f1 "$ALLOWLIST"
 }
 
-# allowlist_has NAME: no pipe, for it would fail where grep has found the name before all of a long list is written.
+# allowlist_has NAME: avoids a pipe, which would fail with SIGPIPE if grep finds the name early in a long list.
 allowlist_has() {
   grep -qxF -- "$1" < <(allowlist_names)
 }
 
-# allowlist_only: of lines on standard input those whose first word is a machine of the list; all where there is none.
+# allowlist_only: prints the lines of standard input whose first word is on the allowlist. Prints all lines if the
+# allowlist is empty.
 allowlist_only() {
   allowlist_read || return 1
   if [ -s "$ALLOWLIST" ]; then awk 'NR == FNR { listed[$1]; next } $1 in listed' "$ALLOWLIST" -; else cat; fi
 }
 
-# allowlist_control_planes: as kube_control_planes has them, without those that are to leave. Nobody waits for one of
-# these: it may be dead, and who takes it out comes last (reconcile.sh).
+# allowlist_control_planes: like kube_control_planes, but omits the nodes that are being removed. No step may wait for
+# such a node, because it may be down, and reconcile.sh removes it only at the end of the update.
 allowlist_control_planes() {
   local known
   known=$(kube_control_planes) || return 1

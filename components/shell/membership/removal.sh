@@ -4,14 +4,15 @@
 load shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/kube/node shell/kube/drain
 load shell/membership/allowlist
 
-# Seconds that the drain of one may take.
+# The timeout for draining a node, in seconds.
 REMOVAL_DRAIN=300
-# No cluster of this project has fewer than three control planes. So this many voters stay when one leaves, and while
-# one is replaced another one is not.
+# The minimum number of voting members that must remain after a removal. A cluster has at least three control-plane
+# nodes, so this limit prevents two of three nodes from being replaced at the same time.
 REMOVAL_VOTERS=2
 
-# removal_run NODE [STOP_API STOP_ETCD PEER_URL HOSTNAME]: the only route out of the cluster. A node that removes itself
-# passes the functions that stop its API server and its etcd, and the names by which etcd and its leases know it.
+# removal_run NODE [STOP_API STOP_ETCD PEER_URL HOSTNAME]: every removal of a control-plane node goes through this
+# function. A node that removes itself also passes the functions that stop its API server and its etcd, its etcd peer
+# URL, and the hostname that labels its API server lease.
 removal_run() {
   local node=$1 stop_api=${2:-:} stop_etcd=${3:-:} id=""
   [ -z "$NODE_ETCD_DATA" ] || removal_check_quorum "$node"
@@ -22,7 +23,7 @@ removal_run() {
   removal_delete_node "$node" "${5:-}"
 }
 
-# removal_drain NODE: no pod comes to it any more, and those it has move, as far as it is alive.
+# removal_drain NODE: cordons the node, and drains it if it is Ready.
 removal_drain() {
   local node=$1 found
   found=$(kube_query get node "$node" --ignore-not-found -o name)
@@ -31,20 +32,20 @@ removal_drain() {
   drain_if_alive "$node" "$REMOVAL_DRAIN"
 }
 
-# removal_keeps_quorum ID: succeeds when etcd can spare it; prints what it counted.
+# removal_keeps_quorum ID: succeeds if etcd keeps quorum and enough voting members without member ID. Prints the counts.
 removal_keeps_quorum() {
   local list stay
   list=$(etcd_members) || return 1
   etcd_quorum_after_removal "$1" || return 1
   stay=$(grep -v "^$1|" <<<"$list" | grep -c '|false$')
   if [ "$stay" -lt "$REMOVAL_VOTERS" ]; then
-    echo "$REMOVAL_VOTERS voters are to stay: one machine after the other"
+    echo "at least $REMOVAL_VOTERS voting members must remain; remove or replace one machine at a time"
     return 1
   fi
 }
 
-# removal_check_quorum NODE: fails where etcd cannot spare it, before a pod is moved. Others may leave at the same time;
-# so it is asked again under the lock.
+# removal_check_quorum NODE: fails before any pod is evicted if etcd would lose quorum without the node. Other nodes may
+# be leaving at the same time, so the check is repeated later under the lock.
 removal_check_quorum() {
   local id
   id=$(etcd_member_id "$1")
@@ -53,14 +54,14 @@ removal_check_quorum() {
   removal_guard "$1" "$id"
 }
 
-# removal_guard NODE ID: returns when it may go.
+# removal_guard NODE ID: waits until the member can be removed safely.
 removal_guard() {
-  begin "asking etcd whether it can spare $1"
-  etcd_quorum_await 300 "an etcd that can spare $1" removal_keeps_quorum "$2"
+  begin "checking that etcd keeps quorum without $1"
+  etcd_quorum_await 300 "etcd to have quorum without $1" removal_keeps_quorum "$2"
 }
 
-# removal_etcd_member NODE ID [COMMAND…]: has its member removed, in its turn and as soon as etcd can spare it; COMMAND
-# is run right before.
+# removal_etcd_member NODE ID [COMMAND…]: removes the node's etcd member, under the lock and when quorum allows. COMMAND
+# runs immediately before the removal.
 removal_etcd_member() {
   local node=$1 id=$2
   shift 2
@@ -71,8 +72,8 @@ removal_etcd_member() {
   etcd_release
 }
 
-# removal_delete_node NODE [HOSTNAME]: the Node, and the leases that have its name; its API server's has that of the
-# host. Whoever has put a finalizer there has its own time.
+# removal_delete_node NODE [HOSTNAME]: deletes the Node and its leases. The API server's lease is labelled with the
+# hostname, which may differ from the Node name. Does not wait for finalizers.
 removal_delete_node() {
   kube_retry delete node "$1" --ignore-not-found --wait=false
   kube_retry -n kube-node-lease delete lease "$1" --ignore-not-found
@@ -80,9 +81,9 @@ removal_delete_node() {
     -l "apiserver.kubernetes.io/identity=kube-apiserver,kubernetes.io/hostname in ($1${2:+,$2})"
 }
 
-# removal_stragglers: control planes that were in an earlier list, are not in the present one, and yet are in the
-# cluster by a Node or by a member of etcd. Fails where one of both does not tell. One that died while it joined has no
-# label yet that says what it is; a Node that lives without one is somebody else's.
+# removal_stragglers: prints the control-plane nodes that were removed from the allowlist but still have a Node or an
+# etcd member. Fails if the API or etcd cannot be queried. A node that failed during its join has no control-plane label
+# yet, so unlabelled Nodes count too, unless they are Ready: kubeadm-ha does not manage those.
 removal_stragglers() {
   local nodes members="" ready='{.status.conditions[?(@.type=="Ready")].status}'
   [ -s "$ALLOWLIST_FORMER" ] || return 0
@@ -90,7 +91,7 @@ removal_stragglers() {
     -o 'jsonpath={range .items[*]}{.metadata.name} '"$ready"' {.metadata.labels}{"\n"}{end}') || return 1
   nodes=$(awk 'NF > 0 && ($2 != "True" || /"node-role.kubernetes.io\/control-plane"/) { print $1 }' <<<"$nodes")
   if [ -n "$NODE_ETCD_DATA" ]; then
-    poll 60 "the member list of etcd" etcd_members
+    poll 60 "the etcd member list" etcd_members
     members=$(etcd_members) || return 1
   fi
   { cat <<<"$nodes" && awk -F'|' '{ print $3 }' <<<"$members"; } | sort -u | grep -xF -f "$ALLOWLIST_FORMER" || true

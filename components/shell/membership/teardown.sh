@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# Whether the whole cluster goes, and no machine has to ask others before it does. Sourced, never run.
+# Marks and detects a teardown of the entire cluster, during which machines leave without draining or checking quorum.
+# Sourced, never run.
 load shell/kube/api shell/etcd/client
 
-# When that was said, in seconds since the epoch: on a machine; at each Node for workers, who see no more of the
-# cluster; and in etcd for its members that are in no list any more, whom nobody tells. It holds for a quarter of an
-# hour: a run that was to take the cluster away, and did not, does not leave machines that go unasked.
+# The mark is a Unix timestamp. It is stored in a file on the machine, in a Node annotation (for workers, which can read
+# little else), and in etcd (for members that are no longer configured, and so are not notified). It expires after 15
+# minutes, so that an aborted destroy does not disable the safety checks permanently.
 TEARDOWN_FILE=$STATE/dissolving
 TEARDOWN_MARK=kubeadm-ha/dissolving
 
-# Says so. Nodes and etcd are told as far as they answer.
+# Sets the mark. The Node annotations and the etcd key are best effort.
 teardown_mark() {
   mkdir -p "$STATE"
   date +%s >"$TEARDOWN_FILE"
@@ -17,7 +18,7 @@ teardown_mark() {
   ! teardown_has_member || etcd_ctl put "$TEARDOWN_MARK" "$(cat "$TEARDOWN_FILE")" >/dev/null 2>&1 || true
 }
 
-# teardown_unmark: a machine that joins, or has joined, goes with nobody: what was to take it away did not.
+# teardown_unmark: clears the mark. Called when a machine joins or is updated, which shows that the destroy was aborted.
 teardown_unmark() {
   [ -f "$TEARDOWN_FILE" ] || return 0
   [ ! -f "$KUBE_CONFIG" ] || kube annotate nodes --all "$TEARDOWN_MARK-" >/dev/null 2>&1 || true
@@ -29,9 +30,9 @@ teardown_is_marked() {
   teardown_is_recent "$(cat "$TEARDOWN_FILE" 2>/dev/null)"
 }
 
-# teardown_or COMMAND…: runs it, unless the whole cluster goes. A machine that an interrupted run has left off the
-# lists hears of that only while it waits for others, who are gone by then.
-# shellcheck disable=SC2034,SC2154  # load.sh has these variables
+# teardown_or COMMAND…: runs COMMAND unless the cluster is being torn down. A machine that an interrupted update dropped
+# from the configuration is not notified. It finds the mark in etcd while it waits for members that are already gone.
+# shellcheck disable=SC2034,SC2154  # variables of load.sh
 teardown_or() {
   ! teardown_is_marked || return 0
   doing="leaving the cluster"
@@ -39,12 +40,12 @@ teardown_or() {
   attempt "$@"
   abort_check=""
   [ "$attempted" != 0 ] && ! teardown_in_etcd || return 0
-  [ ! -f "$TEARDOWN_FILE" ] || say "note: the whole cluster was to go, and that was over a quarter of an hour ago;" \
-    "if it still is, 'date +%s >$TEARDOWN_FILE' on $(hostname), then 'pulumi destroy'"
+  [ ! -f "$TEARDOWN_FILE" ] || say "note: a teardown of the cluster started more than 15 minutes ago and has expired;" \
+    "to resume it, run 'date +%s >$TEARDOWN_FILE' on $(hostname), then 'pulumi destroy'"
   exit "$attempted"
 }
 
-# By this machine's own member, which says what it knows also where there is no quorum any more.
+# Reads the mark from this machine's member with a serializable read, which works without quorum.
 teardown_in_etcd() {
   local said
   teardown_has_member || return 1
@@ -56,7 +57,7 @@ teardown_has_member() {
   [ -f "$MANIFESTS/etcd.yaml" ] || [ -f "$STATE/etcd" ]
 }
 
-# teardown_node NODE
+# teardown_node NODE: succeeds if the Node has a teardown mark that has not expired.
 teardown_node() {
   teardown_is_recent "$(kube get node "$1" -o "jsonpath={.metadata.annotations.kubeadm-ha/dissolving}" 2>/dev/null)"
 }

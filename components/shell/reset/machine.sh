@@ -1,24 +1,25 @@
 #!/usr/bin/env bash
-# What becomes of a machine that has left: it is as it was before it came, so that whoever wants it next can have it at
-# once. Sourced, never run. Its etcd member and its Node are gone already, or the whole cluster goes.
-# Input: pki/ca.crt, the CA of the cluster that it has left; etcd-data-dir, where a control plane had etcd's data (asked
-# only where no manifest tells any more).
-# Guarantees: only what came from here or from Kubernetes goes, and what it took the place of comes back
-# (original-files.sh). Either function can be interrupted anywhere and run again, needs neither kubeadm nor a containerd
-# that answers, and waits for nothing without a limit. A machine of another cluster is refused unchanged.
+# Resets a machine that has left the cluster to its original state, so that it can be reused immediately. Its etcd
+# member and its Node must already be removed, unless the entire cluster is being torn down. Sourced, never run.
+# Input: pki/ca.crt, the CA of the cluster that the machine has left; etcd-data-dir, the etcd data directory of a
+# control-plane node (used only if the etcd manifest is gone).
+# Guarantees: only files from kubeadm-ha or Kubernetes are deleted, and the files that they replaced are restored
+# (original-files.sh). reset_node and reset_etcd can be interrupted at any point and run again. They need neither
+# kubeadm nor a working containerd, and every wait has a timeout. A machine of a different cluster is refused unchanged.
 load shell/host/original-files shell/kube/node shell/etcd/member shell/kube/approver shell/backup/schedule
 load shell/reset/pods shell/reset/network shell/reset/software
 
-# What Kubernetes and we have in /etc/kubernetes, and that by which a machine is known to be a node, and whose.
+# The entries of /etc/kubernetes to delete. RESET_SIGNS are deleted last, because they show that the machine is a node
+# and which cluster it belongs to.
 RESET_CONFIGURATION=(patches tmp admin.conf super-admin.conf controller-manager.conf scheduler.conf)
 RESET_SIGNS=(discovery.conf manifests security bootstrap-kubelet.conf kubelet.conf pki)
 RESET_HOME=${PKI%/*}
 RESET_KUBELET=/var/lib/kubelet
 RESET_SELINUX=/etc/selinux/config
 
-# A control plane or a worker, however far it came.
+# Resets a control-plane node or a worker, even if its join was incomplete.
 reset_node() {
-  [ ! -f "$MEMBER_OWNER" ] || fail "$(hostname) has a member of an external etcd" "a node of the cluster"
+  [ ! -f "$MEMBER_OWNER" ] || fail "$(hostname) is an external etcd member" "a Kubernetes node"
   reset_refuse_foreign "$(cat "$NODE_MARKER" 2>/dev/null || true)" "$PKI/ca.crt"
   if reset_is_node; then
     begin "resetting $(hostname)"
@@ -35,13 +36,13 @@ reset_node() {
   reset_host
   reset_software
   reset_state
-  say "$(hostname) is reset after $SECONDS s"
+  say "$(hostname) was reset in $SECONDS s"
 }
 
-# A machine of an external etcd.
+# Resets an external etcd machine.
 reset_etcd() {
   local data
-  [ ! -f "$NODE_MARKER" ] || fail "$(hostname) is a node of a cluster" "a machine of an external etcd alone"
+  [ ! -f "$NODE_MARKER" ] || fail "$(hostname) is a Kubernetes node" "a machine that runs only an external etcd member"
   reset_refuse_foreign "$(head -n 1 "$MEMBER_OWNER" 2>/dev/null | cut -d' ' -f1)" "$ETCD_PKI/ca.crt"
   if [ -f "$MEMBER_OWNER" ]; then
     begin "resetting $(hostname)"
@@ -54,52 +55,51 @@ reset_etcd() {
   fi
   reset_software
   reset_state
-  say "$(hostname) is reset after $SECONDS s"
+  say "$(hostname) was reset in $SECONDS s"
 }
 
-# Whether Kubernetes has begun anything here.
+# Succeeds if the machine has any files from an init or a join.
 reset_is_node() {
   local name
   [ ! -f "$NODE_MARKER" ] || return 0
   for name in "${RESET_SIGNS[@]}"; do
-    # Packages come with empty directories.
+    # Ignore empty directories, which the packages create.
     [ -z "$(find "$RESET_HOME/$name" ! -type d -print -quit 2>/dev/null)" ] || return 0
   done
   return 1
 }
 
-# reset_refuse_foreign FINGERPRINT FILE: fails where one of them, if it is there, is not the given CA's. Without a CA
-# nobody says whose machine this may be, and what a cluster has here stays.
+# reset_refuse_foreign FINGERPRINT FILE: fails if the recorded FINGERPRINT or the CA in FILE exists and does not match
+# the CA in the input. If the input has no CA, ownership cannot be verified, so a machine of any cluster is refused.
 reset_refuse_foreign() {
   local found wanted=none
   [ ! -f "$INPUT/pki/ca.crt" ] || wanted=$(node_fingerprint "$INPUT/pki/ca.crt")
   for found in "$1" "$([ ! -f "$2" ] || node_fingerprint "$2")"; do
     if [ -z "$found" ] || [ "$found" = "$wanted" ]; then continue; fi
     [ "$wanted" != none ] ||
-      fail "$(hostname) belongs to a cluster (its CA has SHA-256 ${found:0:16}…), and no CA says that it is to leave" \
-        "pki/ca.crt of that cluster in the input" "run this with it; nothing was touched"
-    fail "$(hostname) belongs to another cluster: its CA has SHA-256 ${found:0:16}…" \
-      "the CA with SHA-256 ${wanted:0:16}…, of the cluster that it is to leave" \
-      "if it has moved, there is nothing to do here; nothing was touched"
+      fail "$(hostname) belongs to a cluster (its CA has SHA-256 ${found:0:16}…), but the input has no CA to compare" \
+        "that cluster's pki/ca.crt in the input" "run the reset again with that file; nothing was changed"
+    fail "$(hostname) belongs to a different cluster: its CA has SHA-256 ${found:0:16}…" \
+      "the CA of the cluster that the machine is leaving, with SHA-256 ${wanted:0:16}…" \
+      "if the machine was moved to that cluster on purpose, no action is needed; nothing was changed"
   done
 }
 
-# The data of a stacked member, where its manifest says.
+# Deletes the data of a stacked etcd member. The data directory in the manifest takes precedence over the input.
 reset_etcd_data() {
   local data
   data=$(sed -n 's/^ *- --data-dir=//p' "$MANIFESTS/etcd.yaml" 2>/dev/null || true)
   reset_data "${data:-$NODE_ETCD_DATA}"
 }
 
-# reset_data DIRECTORY: what etcd has in it. The directory may be a volume of its own, and what else is there is none of
-# etcd's.
+# reset_data DIRECTORY: deletes only etcd's data, because the directory may be a volume that contains other files.
 reset_data() {
   [ -n "$1" ] || return 0
   rm -rf "${1:?}/member"
   reset_remove_empty "$1"
 }
 
-# Users' data, the audit log above all: whoever keeps it has it sent elsewhere.
+# The logs contain user data, especially the audit log. Users who need them must ship them elsewhere before the reset.
 reset_logs() {
   rm -rf /var/log/pods /var/log/containers /var/log/kubernetes/audit
   reset_remove_empty /var/log/kubernetes
@@ -119,13 +119,13 @@ reset_configuration() {
   reset_remove_empty "$RESET_HOME"
 }
 
-# reset_remove_empty DIRECTORY…: a volume and what others have files in stay.
+# reset_remove_empty DIRECTORY…: keeps mount points and directories that are not empty.
 reset_remove_empty() {
   rmdir "$@" 2>/dev/null || true
 }
 
-# Only what we wrote into files of the machine's own, for they may have changed since. It counts from the next boot on:
-# what runs now may rely on what the kernel is set to.
+# Reverts only our own edits to system files, because the user may have changed the rest since. This takes effect at the
+# next boot, because running processes may depend on the current kernel settings.
 reset_host() {
   reset_edit /etc/fstab 's/^# kubeadm-ha: //'
   if grep -qs '^SELINUX=enforcing' "$STATE/before$RESET_SELINUX"; then
@@ -133,7 +133,7 @@ reset_host() {
   fi
 }
 
-# reset_edit FILE EXPRESSION: by sed, and the note of what the whole file was goes.
+# reset_edit FILE EXPRESSION: edits FILE with sed, and discards its saved original so that it is not restored later.
 reset_edit() {
   if [ -f "$1" ]; then
     sed "$2" "$1" >"$INPUT/edited"
@@ -142,7 +142,8 @@ reset_edit() {
   rm -f "$STATE/before$1" "$STATE/before$1.absent"
 }
 
-# What is known of the machine, last of all whose it was, and what failed steps have left, keys among it.
+# Deletes the files of failed steps, which include keys, and the machine's state. The ownership markers are deleted
+# last.
 reset_state() {
   local entry
   for entry in /run/kubeadm-ha/*; do
@@ -155,7 +156,7 @@ reset_state() {
   reset_remove_empty "$STATE"
 }
 
-# reset_is_volume PATH: whether something is mounted there, now or at the next boot.
+# reset_is_volume PATH: succeeds if PATH is a mount point now, or is listed in /etc/fstab.
 reset_is_volume() {
   [ -d "$1" ] && { mountpoint -q "$1" || grep -qsF " $1 " /etc/fstab; }
 }

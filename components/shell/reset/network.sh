@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# What pods and Services had in the kernel of a machine: interfaces and the packet filter. Sourced, never run.
+# Removes the network interfaces and packet filter rules of pods and Services from a machine. Sourced, never run.
 load shell/kube/node
 
-# The chains of kube-proxy, the kubelet and flannel. CNI plugins note with each rule whose it is; ours is flannel's
-# network, "cbr0".
+# The chains of kube-proxy, the kubelet and flannel. CNI plugins add a comment with the network name to each rule, and
+# flannel's network is named "cbr0".
 RESET_NETWORK_CHAINS='^(KUBE|FLANNEL)-'
 RESET_NETWORK_NOTE='name: \\"cbr0\\"'
-# Both backends and both families; a machine may have used either.
+# A machine may have used either iptables backend, with IPv4 or IPv6.
 RESET_NETWORK_FILTERS=(iptables-nft iptables-legacy ip6tables-nft ip6tables-legacy iptables ip6tables)
 
 reset_network() {
@@ -18,29 +18,30 @@ reset_network() {
     ! command -v "$filter-save" >/dev/null || reset_network_filter "$filter"
   done
   reset_network_sets
-  # Where packages have no plugin of that name, flannel itself brings it.
+  # The packages do not contain the flannel plugin, so flannel installed this file itself.
   [ ! -f /etc/cni/net.d/10-flannel.conflist ] || ! reset_software_has_packages || rm -f /opt/cni/bin/flannel
   node_clear_network
 }
 
-# reset_network_filter PROGRAM: what of it is ours goes in one piece for each table, and nobody else's rule is touched.
+# reset_network_filter PROGRAM: deletes the cluster's rules in one transaction per table, and keeps all other rules.
 reset_network_filter() {
   timeout 20 "$1-save" 2>/dev/null >"$INPUT/filter" || return 0
   reset_network_removal "$INPUT/filter" >"$INPUT/removal"
   [ -s "$INPUT/removal" ] || return 0
   timeout 30 "$1-restore" -w 10 --noflush <"$INPUT/removal" 2>"$INPUT/refused" ||
-    fail "$1 on $(hostname) still has rules of Kubernetes: $(tail -n 1 "$INPUT/refused")" "" \
-      "'$1-save' there shows them; 'pulumi up' goes on"
+    fail "$1 on $(hostname) still has Kubernetes rules that could not be deleted: $(tail -n 1 "$INPUT/refused")" "" \
+      "inspect the rules with '$1-save' on that machine, then run 'pulumi up' again"
 }
 
-# reset_network_removal FILE: of what iptables-save printed, what iptables-restore takes it away by.
+# reset_network_removal FILE: converts iptables-save output into iptables-restore input that deletes the cluster's
+# rules.
 reset_network_removal() {
   awk -v chains="$RESET_NETWORK_CHAINS" -v note="$RESET_NETWORK_NOTE" '
     function target(  i) {
       for (i = 2; i < NF; i++) if ($i == "-j" || $i == "-g") return $(i + 1)
       return ""
     }
-    # Those of host ports are shared: they go when nobody else has any.
+    # The host port chains are shared, so they are deleted only if no other network has rules in them.
     NR == FNR && /^\*/ { table = $1 }
     NR == FNR && /^:/ && substr($1, 2) ~ chains { ours[table, substr($1, 2)] = 1 }
     NR == FNR && /^:CNI-HOSTPORT-/ { shared[table, substr($1, 2)] = 1 }
@@ -60,8 +61,8 @@ reset_network_removal() {
     /^COMMIT/ && (body flush) != "" { printf "%s\n%s%s%sCOMMIT\n", table, body, flush, drop }' "$1" "$1"
 }
 
-# Host ports where the plugin works with nftables: it notes with each rule whose it is, in a table that is shared with
-# other users of CNI. Which were ours CNI has written down.
+# Deletes the hostPort rules that the portmap plugin created with nftables. The table is shared with other CNI users.
+# Each rule has a container ID as its comment, and CNI's result cache lists the IDs of this cluster's containers.
 reset_network_host_ports() {
   local family ids
   [ -d /var/lib/cni/results ] || return 0
@@ -74,11 +75,12 @@ reset_network_host_ports() {
         print "delete rule", family, "cni_hostport", chain, "handle", $NF
       }' >"$INPUT/host-ports" || true
     [ ! -s "$INPUT/host-ports" ] || timeout 10 nft -f "$INPUT/host-ports" ||
-      fail "nftables on $(hostname) still has host ports of pods" "" "'nft list table $family cni_hostport' shows them"
+      fail "nftables on $(hostname) still has hostPort rules of pods" "" \
+        "inspect the rules with 'nft list table $family cni_hostport'"
   done
 }
 
-# Virtual servers of a kube-proxy that was told to use IPVS: those at its own interface, and at ports of nodes.
+# Deletes the virtual servers of kube-proxy's IPVS mode: those on the addresses of kube-ipvs0, and those on NodePorts.
 reset_network_ipvs() {
   local addresses kind server rest
   [ -e /sys/class/net/kube-ipvs0 ] || return 0
@@ -91,7 +93,7 @@ reset_network_ipvs() {
       fi
     done < <(timeout 10 ipvsadm -Sn | grep '^-A')
   else
-    say "note: $(hostname) has no ipvsadm; what kube-proxy has in IPVS stays until the next boot"
+    say "note: ipvsadm is not installed on $(hostname), so kube-proxy's IPVS rules remain until the next reboot"
   fi
   timeout 10 ip link delete kube-ipvs0 2>/dev/null || true
 }

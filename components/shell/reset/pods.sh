@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
-# Pods of a machine whose kubelet has stopped: their processes, mounts and network namespaces. Sourced, never run.
+# Removes the processes, mounts and network namespaces of all pods. The kubelet must already be stopped.
+# Sourced, never run.
 
-# What containerd holds for pods.
+# containerd's runtime state for pods.
 RESET_PODS_RUNTIME=/run/containerd
 
-# By the kernel, for containerd waits for each; what records that keeps of them go where it answers.
+# Kills the processes directly, because containerd would wait for each container. Then deletes containerd's records of
+# them, if containerd responds.
 reset_pods() {
-  begin "ending the pods on $(hostname)"
-  poll 30 "the processes of pods on $(hostname) to end" reset_pods_kill
+  begin "stopping the pods on $(hostname)"
+  poll 30 "the pod processes on $(hostname) to exit" reset_pods_kill
   if timeout 10 ctr --connect-timeout 2s version >/dev/null 2>&1; then
     reset_pods_by_runtime tasks rm -f
     reset_pods_by_runtime containers rm
@@ -17,26 +19,27 @@ reset_pods() {
   reset_pods_namespaces
 }
 
-# reset_pods_by_runtime KIND WORD…: of the namespace of Kubernetes alone.
+# reset_pods_by_runtime KIND ARG…: runs `ctr KIND ARG…` on all objects of that kind in the k8s.io namespace only.
 reset_pods_by_runtime() {
   local ids
   ids=$(timeout 20 ctr -n k8s.io "$1" list -q 2>/dev/null) || return 0
   xargs -r timeout 20 ctr -n k8s.io "$@" <<<"$ids" >/dev/null 2>&1 || true
 }
 
-# Succeeds when there are no processes of pods.
+# Kills all pod processes. Succeeds only if there were none left.
 reset_pods_kill() {
   local pids
   pids=$(reset_pods_processes | sort -un | xargs)
   [ -n "$pids" ] || return 0
-  # shellcheck disable=SC2086  # a word is a number
+  # shellcheck disable=SC2086  # one argument per PID
   kill -KILL $pids 2>/dev/null || true
   echo "$pids"
   return 1
 }
 
-# Those in the kubelet's own cgroup (of every controller, before version 2), and those that watch over them for
-# containerd. A container on this machine may be a node itself: its cgroups lie deeper, and its PIDs are its own.
+# Prints the PIDs in the kubepods cgroups (one per controller with cgroup v1), and the PIDs of their containerd shims. A
+# container on this machine may itself be a Kubernetes node. Its pods are skipped, because their cgroups are nested
+# deeper and their shims are in a different PID namespace.
 reset_pods_processes() {
   local root file own
   for root in /sys/fs/cgroup/kubepods* /sys/fs/cgroup/*/kubepods*; do
@@ -50,8 +53,8 @@ reset_pods_processes() {
     /proc/[0-9]*/cmdline)
 }
 
-# reset_pods_unmount DIRECTORY…: what is mounted below, so that nothing of a volume is ever removed with what holds it.
-# One that does not answer any more is detached.
+# reset_pods_unmount DIRECTORY…: unmounts everything under the directories, so that deleting them can never delete data
+# on a volume. An unresponsive mount is detached lazily.
 reset_pods_unmount() {
   local directory mount left
   for directory; do
@@ -60,12 +63,12 @@ reset_pods_unmount() {
         timeout 20 umount -l "$mount" 2>/dev/null || true
     done < <(reset_pods_mounts "$directory" | tac)
     left=$(reset_pods_mounts "$directory" | xargs)
-    [ -z "$left" ] || fail "still mounted on $(hostname): $left" "nothing below $directory" \
-      "unmount that by hand, or boot the machine again; then 'pulumi up' goes on"
+    [ -z "$left" ] || fail "still mounted on $(hostname): $left" "no mounts under $directory" \
+      "unmount these paths manually or reboot the machine, then run 'pulumi up' again"
   done
 }
 
-# reset_pods_mounts DIRECTORY: in the order in which they were mounted.
+# reset_pods_mounts DIRECTORY: prints the mount points under DIRECTORY, in the order in which they were mounted.
 reset_pods_mounts() {
   local mount
   while read -r _ _ _ _ mount _; do
@@ -74,7 +77,7 @@ reset_pods_mounts() {
   done </proc/self/mountinfo
 }
 
-# Those that containerd made for pods, and in which nobody runs any more: others give them such names, too.
+# Deletes the network namespaces of pods. Other software also uses cni-* names, so a namespace with processes is kept.
 reset_pods_namespaces() {
   local path pids
   for path in /run/netns/cni-*; do

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# Services, units, programs and holds of a machine that has left. Sourced, never run.
+# Removes the services, units, binaries and package holds from a machine that has left the cluster. Sourced, never run.
 load shell/host/original-files shell/software/containerd shell/software/packages shell/etcd/software
 load shell/kube/approver shell/etcd/member
 
 RESET_SOFTWARE_PROGRAMS=/usr/local/bin
 RESET_SOFTWARE_UNITS=/etc/systemd/system
-# That an earlier version installed a bundle, which is forgotten with its images.
+# Records that an earlier version installed a bundle, because the reset deletes that evidence together with the images.
 RESET_SOFTWARE_BUNDLE=$STATE/had-bundle
 
-# Packages stay, for their removal runs scripts of others and takes with it what needs them; without holds, sources and
-# a service they are as if somebody had just installed them.
+# Packages stay installed, because removing them runs third-party scripts and removes the packages that depend on them.
+# Only their holds and repositories are removed, and the services that kubeadm-ha enabled are disabled.
 reset_software() {
   if reset_software_is_ours containerd; then
     reset_software_stop containerd
@@ -17,7 +17,7 @@ reset_software() {
   fi
   ! reset_software_is_ours kubelet || reset_software_stop kubelet
   if reset_software_has_packages; then
-    # shellcheck disable=SC2034  # of packages.sh
+    # shellcheck disable=SC2034  # used by packages.sh
     PACKAGES_PATIENCE=120
     software_packages_release
   fi
@@ -25,16 +25,16 @@ reset_software() {
   original_is_known || reset_software_former
   reset_software_by_name
   timeout 60 systemctl daemon-reload || true
-  # One that was there before has ours in memory.
+  # A containerd that was installed before kubeadm-ha still runs with our configuration, so restart it.
   if { [ -f "$CONTAINERD_STARTED" ] || [ -f "$NODE_MARKER" ]; } && systemctl cat containerd >/dev/null 2>&1; then
     timeout 100 systemctl try-restart containerd ||
-      fail "containerd on $(hostname) does not start with the configuration that it had before" "" \
-        "'journalctl -u containerd' there says why"
+      fail "containerd on $(hostname) does not start with its original configuration" "" \
+        "see 'journalctl -u containerd' on that machine"
   fi
 }
 
-# reset_software_is_ours SERVICE: whether it starts with the machine because of us. A containerd that had data before
-# may be started by what needs it, as Docker.
+# reset_software_is_ours SERVICE: succeeds if kubeadm-ha enabled the service. A containerd that already had data is not
+# ours even if it was disabled, because another service, such as Docker, may start it.
 reset_software_is_ours() {
   [ "$1" != containerd ] || ! original_is_known || original_was_absent "$CONTAINERD_DATABASE" ||
     [ ! -x /usr/bin/containerd ] || return 1
@@ -47,7 +47,7 @@ reset_software_is_ours() {
   esac
 }
 
-# Of an earlier version: known by the images that were imported with it.
+# Succeeds if a bundle was installed. For earlier versions, the only evidence is the record of imported images.
 reset_software_has_bundle() {
   if [ -d "$BUNDLE_IMPORTED" ] && [ -d "$STATE" ]; then : >"$RESET_SOFTWARE_BUNDLE"; fi
   [ -f "$RESET_SOFTWARE_BUNDLE" ]
@@ -58,19 +58,19 @@ reset_software_has_packages() {
     compgen -G "$DNF_REPOSITORIES/kubeadm-ha-*" >/dev/null
 }
 
-# reset_software_stop SERVICE: now, and for good where it starts with the machine because of us.
+# reset_software_stop SERVICE: stops the service, and disables it if kubeadm-ha enabled it.
 reset_software_stop() {
   local state
   timeout -k 5 100 systemctl stop "$1" 2>/dev/null || true
   state=$(timeout 10 systemctl show --property=ActiveState --value "$1" 2>/dev/null) || true
   case $state in
     "" | inactive | failed) ;;
-    *) fail "$1 on $(hostname) does not stop: it is $state" "" "'systemctl status $1' there says more" ;;
+    *) fail "cannot stop $1 on $(hostname): its state is $state" "" "see 'systemctl status $1' on that machine" ;;
   esac
   ! reset_software_is_ours "$1" || timeout 60 systemctl disable --quiet "$1" 2>/dev/null || true
 }
 
-# Images and what containers wrote, where containerd had none before it came with us.
+# Deletes containerd's images and container data, but only if containerd had no data before kubeadm-ha used it.
 reset_software_containerd_data() {
   original_was_absent "$CONTAINERD_DATABASE" || { ! original_is_known && reset_software_has_bundle; } || return 0
   reset_pods_unmount "$CONTAINERD_DATA" "$RESET_PODS_RUNTIME"
@@ -79,7 +79,7 @@ reset_software_containerd_data() {
   reset_remove_empty "$CONTAINERD_DATA"
 }
 
-# What has our name is ours, whoever took notes.
+# Deletes the files that are named after kubeadm-ha, even if save_original has no record of them.
 reset_software_by_name() {
   rm -f /etc/sysctl.d/90-kubeadm-ha.conf /etc/modules-load.d/kubeadm-ha.conf "$CONTAINERD_DROP_IN" \
     $RESET_SOFTWARE_UNITS/kubelet.service.d/{05-kubeadm-ha,20-kubeadm-ha-etcd}.conf "$APPROVER_SCRIPT" \
@@ -88,8 +88,8 @@ reset_software_by_name() {
   reset_remove_empty "${CONTAINERD_DROP_IN%/*}" $RESET_SOFTWARE_UNITS/kubelet.service.d "${APPROVER_SCRIPT%/*}"
 }
 
-# A machine that an earlier version made: what that version placed, by what it left to know it by. What it took the
-# place of, nobody has.
+# Cleans up a machine that an earlier version set up, using the marker files of that version. Those versions saved no
+# originals, so the files that they replaced cannot be restored.
 reset_software_former() {
   local name
   for name in $(containerd_hosts_stale); do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Kubernetes and its containerd by apt. Sourced, never run; software/packages.sh is what others call.
+# Installs Kubernetes and containerd with apt. Sourced, never run. Use it through software/packages.sh.
 
 APT_KEYRINGS=/etc/apt/keyrings
 APT_SOURCES=/etc/apt/sources.list.d
@@ -13,7 +13,7 @@ software_apt_tool() {
   echo "$1"
 }
 
-# That of Debian 11 is too old for any kubelet of today.
+# Debian 11's containerd is too old for every supported kubelet.
 software_apt_default_containerd() {
   local ID="" VERSION_ID=""
   # shellcheck source=/dev/null
@@ -21,22 +21,23 @@ software_apt_default_containerd() {
   if [ "$ID $VERSION_ID" = "debian 11" ]; then echo docker; else echo distribution; fi
 }
 
-# software_apt_repository NAME URL SUITE COMPONENT KEY: names it to apt, and fetches its list, and no other. apt refuses
-# what KEY did not sign.
+# software_apt_repository NAME URL SUITE COMPONENT KEY: adds the repository, and updates only its package list. apt
+# rejects anything that KEY did not sign.
 software_apt_repository() {
   local file=$INPUT/$1.sources
   printf 'Types: deb\nURIs: %s\nSuites: %s\n%sSigned-By: %s\n' "$2" "$3" "${4:+Components: $4
 }" "$5" >"$file"
   write_if_changed "$file" "$APT_SOURCES/$1.sources" || true
   apt_repair
-  begin "asking $2 for its packages"
+  begin "downloading the package list from $2"
   apt_run update -o "Dir::Etc::sourcelist=$APT_SOURCES/$1.sources" -o Dir::Etc::sourceparts=- \
     -o APT::Get::List-Cleanup=0 -o APT::Update::Error-Mode=any ||
-    fail "the repository at $2 cannot be used" "" "see $LOGS/packages.log on $(hostname); install.proxy names a proxy"
+    fail "cannot use the repository at $2" "" \
+      "see $LOGS/packages.log on $(hostname); if the machine needs a proxy, set install.proxy"
 }
 
-# software_apt_others URL: the sources of this machine that name a repository, apart from ours: FILE and KEYRING of
-# each. KEYRING is empty where the source has none, and "inside" where the source holds the key itself.
+# software_apt_others URL: prints "FILE KEYRING" for each apt source for URL that kubeadm-ha did not create. KEYRING is
+# empty if the source has no keyring, and "inside" if the key is embedded in the source.
 software_apt_others() {
   local file
   for file in "$APT_LIST" "$APT_SOURCES"/*.list "$APT_SOURCES"/*.sources; do
@@ -58,8 +59,9 @@ software_apt_others() {
   done
 }
 
-# software_apt_keyring URL FINGERPRINT KEY: the keyring to name the repository by: KEY, or that of a source which this
-# machine has already, if it holds the same key. apt has no repository by two keyrings, and none at all then.
+# software_apt_keyring URL FINGERPRINT KEY: prints the keyring to use for the repository. This is KEY, unless an
+# existing source for URL has a keyring with the same key. If two sources for one repository name different keyrings,
+# apt refuses to read any source.
 software_apt_keyring() {
   local file keyring
   read -r file keyring < <(software_apt_others "$1") || true
@@ -69,13 +71,13 @@ software_apt_keyring() {
     [ -z "$(software_keys_expired "$keyring")" ] || software_apt_refresh_keyring "$keyring" "$3"
     echo "$keyring"
   else
-    fail "$file of $(hostname) has $1 already, with ${keyring:-no keyring of its own}" \
-      "none, or one by a keyring with the key $2 alone" \
-      "remove that source, or have it signed by the key at ${1%/}"
+    fail "$file on $(hostname) already defines the repository $1 (keyring: ${keyring:-none})" \
+      "no other source for this repository, or a source whose keyring file contains only the key $2" \
+      "remove that source, or set its Signed-By to a file with the key from ${1%/}"
   fi
 }
 
-# software_apt_refresh_keyring KEYRING KEY: replaces an expired copy of KEY. apt tells the format by the file's name.
+# software_apt_refresh_keyring KEYRING KEY: replaces an expired copy of KEY. apt infers the format from the file name.
 software_apt_refresh_keyring() {
   say "refreshing the expired key $1"
   if [[ $1 == *.asc ]]; then cat "$2"; else software_keys_gpg --dearmor <"$2"; fi >"$WORK/keyring" ||
@@ -83,12 +85,12 @@ software_apt_refresh_keyring() {
   write_atomic "$WORK/keyring" "$1" 0644
 }
 
-# software_apt_key_file kubernetes|docker: the keyring that apt checks this repository with.
+# software_apt_key_file kubernetes|docker: prints the keyring that apt uses to verify this repository.
 software_apt_key_file() {
   sed -n 's/^Signed-By: //p' "$APT_SOURCES/kubeadm-ha-$1.sources" 2>/dev/null || true
 }
 
-# software_apt_add_kubernetes URL FINGERPRINT: URL without the folder of the format.
+# software_apt_add_kubernetes URL FINGERPRINT: URL does not include the trailing /deb.
 software_apt_add_kubernetes() {
   local key=$APT_KEYRINGS/kubeadm-ha-kubernetes.asc
   software_keys_fetch "the Kubernetes packages" "${KUBERNETES_KEY_URL:-$1/deb/Release.key}" "$2" "$key"
@@ -103,14 +105,14 @@ software_apt_add_docker() {
   . /etc/os-release
   case $ID in
     debian | ubuntu) ;;
-    *) fail "Docker has no packages for $ID" "debian or ubuntu" "install.containerd: distribution" ;;
+    *) fail "Docker has no packages for $ID" "debian or ubuntu" "set install.containerd: distribution" ;;
   esac
   software_keys_fetch "Docker's packages" "${DOCKER_KEY_URL:-$1/$ID/gpg}" "$2" "$key"
   key=$(software_apt_keyring "$1/$ID" "$2" "$key")
   software_apt_repository kubeadm-ha-docker "$1/$ID" "$VERSION_CODENAME" stable "$key"
 }
 
-# software_apt_newest PACKAGE VERSION: the newest of its versions that is VERSION, or begins so.
+# software_apt_newest PACKAGE VERSION: prints the newest available version that equals VERSION or has it as a prefix.
 software_apt_newest() {
   local found newest="" all
   all=$(apt-cache madison "$1" | awk '$NF != "Sources" { print $3 }')
@@ -119,25 +121,25 @@ software_apt_newest() {
     if [ -z "$newest" ] || dpkg --compare-versions "$found" gt "$newest"; then newest=$found; fi
   done
   [ -n "$newest" ] ||
-    fail "no package $1 ${2:-of any version} for $(hostname)" \
+    fail "package $1 ${2:-(any version)} is not available on $(hostname)" \
       "$([ -n "$all" ] && echo "one of: $(head -n 10 <<<"$all" | xargs)" || echo "a repository that has $1")" \
-      "'apt-get update' and 'apt-cache policy $1' there tell what apt knows"
+      "run 'apt-get update' and 'apt-cache policy $1' on that machine to list the available versions"
   echo "$newest"
 }
 
-# software_apt_install PACKAGE=VERSION…: these very versions, and held.
+# software_apt_install PACKAGE=VERSION…: installs exactly these versions, and holds them.
 software_apt_install() {
   apt_run install --no-install-recommends --allow-change-held-packages --allow-downgrades "$@" ||
-    fail "$* could not be installed on $(hostname)" "" "see $LOGS/packages.log there"
-  packages_unlocked apt-mark hold "${@%%=*}" || fail "${*%%=*} could not be held on $(hostname)"
+    fail "cannot install $* on $(hostname)" "" "see $LOGS/packages.log on that machine"
+  packages_unlocked apt-mark hold "${@%%=*}" || fail "cannot hold the packages ${*%%=*} on $(hostname)"
 }
 
 software_apt_release() {
-  packages_unlocked apt-mark unhold "$@" || fail "$* could not be released on $(hostname)" "" \
-    "see $LOGS/packages.log there"
+  packages_unlocked apt-mark unhold "$@" || fail "cannot remove the package hold of $* on $(hostname)" "" \
+    "see $LOGS/packages.log on that machine"
 }
 
-# software_apt_install_containerd PACKAGE VERSION: VERSION may be its beginning, or empty.
+# software_apt_install_containerd PACKAGE VERSION: VERSION may be a version prefix, or empty.
 software_apt_install_containerd() {
   local found
   [ "$1" = containerd.io ] || apt_update_all
@@ -164,12 +166,12 @@ software_apt_unpack_kubeadm() {
   local found
   found=$(software_apt_newest kubeadm "$1")
   (cd "$WORK" && apt_run download "kubeadm=$found") ||
-    fail "kubeadm $found could not be fetched on $(hostname)" "" "see $LOGS/packages.log there"
+    fail "cannot download kubeadm $found on $(hostname)" "" "see $LOGS/packages.log on that machine"
   dpkg-deb -x "$WORK"/kubeadm_*.deb "$WORK/kubeadm"
   write_atomic "$WORK/kubeadm/usr/bin/kubeadm" "$2/kubeadm" 0755
 }
 
-# software_apt_reinstall PACKAGE VERSION…: in pairs; what was there before a change.
+# software_apt_reinstall PACKAGE VERSION…: installs the given package and version pairs, for a rollback.
 software_apt_reinstall() {
   local wanted=()
   while [ $# -gt 0 ]; do

@@ -1,26 +1,26 @@
 #!/usr/bin/env bash
-# Software from a bundle: a directory on the machine or an http(s) address, every file of it checked.
-# Sourced, never run.
-# Input: software/bundle.env (SOURCE and SHA256, that of the bundle's SHA256SUMS), software/containerd-3.toml and
-# software/units/.
+# Installs software from a bundle, which is a directory on the machine or an http(s) URL. The checksum of every file is
+# verified. Sourced, never run.
+# Input: software/bundle.env (SOURCE, and SHA256, the checksum of the bundle's SHA256SUMS file),
+# software/containerd-3.toml and software/units/.
 load shell/software/containerd
 
-# All that a node needs.
+# The binaries that a node needs.
 BUNDLE_PROGRAMS=(kubeadm kubelet kubectl containerd containerd-shim-runc-v2 ctr runc etcdctl)
 
-# The list of the one that was installed last.
+# A copy of the SHA256SUMS file of the last installed bundle.
 BUNDLE_INSTALLED=$STATE/bundle
-# Where its files are in this step, and the SHA-256 that it says each has.
+# The local directory with the bundle's files, and the expected SHA-256 of each file.
 BUNDLE_FILES=
 declare -gA BUNDLE_SUMS=()
 
-# bundle_name SOURCE SHA256: for steps whose input does not say where it is.
+# bundle_name SOURCE SHA256: selects the bundle in steps that have no bundle.env in their input.
 bundle_name() {
   mkdir -p "$INPUT/software"
   printf 'SOURCE=%q SHA256=%q\n' "$1" "$2" >"$INPUT/software/bundle.env"
 }
 
-# bundle_use: reads where the bundle is, and its list of checksums. Whoever takes something out of it does so first.
+# bundle_use: locates the bundle, and loads and verifies its checksum list. Call it before reading from the bundle.
 bundle_use() {
   local found sum file
   [ -z "$BUNDLE_FILES" ] || return 0
@@ -32,19 +32,19 @@ bundle_use() {
     http://* | https://*) mkdir -p "$BUNDLE_FILES" ;;
     *)
       [ -f "$BUNDLE/SHA256SUMS" ] ||
-        fail "no bundle at $BUNDLE on $(hostname)" "a directory with SHA256SUMS, bin, cni and images"
+        fail "no bundle found at $BUNDLE on $(hostname)" "a directory with SHA256SUMS, bin, cni and images"
       ln -sfn "$BUNDLE" "$BUNDLE_FILES"
       ;;
   esac
   bundle_download SHA256SUMS
   found=$(bundle_sha256 "$BUNDLE_FILES/SHA256SUMS")
   [ "$found" = "$SHA256" ] ||
-    fail "the bundle at $BUNDLE is another one: its SHA256SUMS has SHA-256 $found" "$SHA256"
+    fail "the bundle at $BUNDLE does not match the configured checksum: its SHA256SUMS has SHA-256 $found" "$SHA256"
   while read -r sum file; do BUNDLE_SUMS[$file]=$sum; done <"$BUNDLE_FILES/SHA256SUMS"
 }
 
-# bundle_sums FILE…: a line "SUM FILE" for each. By openssl where there is one, which has the CPU's own instructions for
-# it; coreutils, mostly built without, takes six times as long for half a gigabyte of programs and images.
+# bundle_sums FILE…: prints "SUM FILE" for each file. Prefers openssl, which uses the CPU's SHA instructions. Most
+# builds of coreutils do not, and take six times as long for the 500 MB of binaries and images.
 bundle_sums() {
   if command -v openssl >/dev/null; then openssl dgst -sha256 -r "$@"; else sha256sum "$@"; fi | sed 's/ [ *]/ /'
 }
@@ -53,14 +53,15 @@ bundle_sha256() {
   bundle_sums "$1" | cut -d' ' -f1
 }
 
-# bundle_download FILE: one file of the bundle, if that is elsewhere.
+# bundle_download FILE: downloads one file if the bundle is at a URL.
 bundle_download() {
   [[ $BUNDLE == http://* || $BUNDLE == https://* ]] || return 0
   proxied curl -fsSL --retry 3 --max-time 600 --create-dirs -o "$BUNDLE_FILES/$1" "$BUNDLE/$1" ||
-    fail "could not fetch $BUNDLE/$1" "" "see that $(hostname) reaches it; install.proxy names a proxy"
+    fail "cannot download $BUNDLE/$1" "" \
+      "check that $(hostname) can reach this URL; if it needs a proxy, set install.proxy"
 }
 
-# bundle_fetch FILE…: brings files of the bundle, and checks them.
+# bundle_fetch FILE…: downloads the files if necessary, and verifies their checksums.
 bundle_fetch() {
   local file wanted=""
   for file; do
@@ -75,21 +76,22 @@ bundle_has() {
   [ -n "${BUNDLE_SUMS[$1]:-}" ]
 }
 
-# bundle_blame FILE…: names the first that is another one than it should be.
+# bundle_blame FILE…: fails with the name of the first file whose checksum is wrong.
 bundle_blame() {
   local file
   for file; do
     [ "$(bundle_sha256 "$BUNDLE_FILES/$file")" = "${BUNDLE_SUMS[$file]}" ] || break
   done
-  fail "$file of the bundle does not match its checksum" "what $BUNDLE/SHA256SUMS says" "make the bundle again"
+  fail "$file in the bundle does not match its checksum" "the checksum in $BUNDLE/SHA256SUMS" "rebuild the bundle"
 }
 
-# bundle_install FILE TARGET…: from the bundle, unless TARGET is this very file already; any number of both.
+# bundle_install FILE TARGET…: installs each FILE as its TARGET, unless TARGET already has the right checksum. Accepts
+# any number of pairs.
 bundle_install() {
   local i files=() targets=()
   bundle_use
   while [ "$#" != 0 ]; do
-    bundle_has "$1" || fail "the bundle at $BUNDLE has no $1"
+    bundle_has "$1" || fail "the bundle at $BUNDLE does not contain $1"
     [ -f "$2" ] && [ "$(bundle_sha256 "$2")" = "${BUNDLE_SUMS[$1]}" ] || files+=("$1") targets+=("$2")
     shift 2
   done
@@ -98,13 +100,13 @@ bundle_install() {
   for i in "${!files[@]}"; do software_put "$BUNDLE_FILES/${files[i]}" "${targets[i]}" 0755; done
 }
 
-# bundle_renew_etcdutl: where it is, for whoever saves etcd, it is of etcd's version.
+# bundle_renew_etcdutl: if etcdutl is installed for backups, keeps it at the same version as etcd.
 bundle_renew_etcdutl() {
   [ ! -e /usr/local/bin/etcdutl ] || ! bundle_has bin/etcdutl ||
     bundle_install bin/etcdutl /usr/local/bin/etcdutl
 }
 
-# bundle_install_node: all programs of a node, CNI plugins, units and containerd's configuration.
+# bundle_install_node: installs a node's binaries, CNI plugins, systemd units and containerd configuration.
 bundle_install_node() {
   local program file units=$INPUT/software/units unit=/etc/systemd/system all=()
   bundle_use
@@ -115,19 +117,20 @@ bundle_install_node() {
   bundle_install "${all[@]}"
   bundle_renew_etcdutl
   software_put "$units/containerd.service" $unit/containerd.service 0644
-  # The CIS benchmark asks for the mode; systemd notes that it hides nothing.
+  # The CIS benchmark requires mode 0600. systemd logs a harmless warning that this mode does not hide the unit.
   software_put "$units/kubelet.service" $unit/kubelet.service 0600
   software_put "$units/10-kubeadm.conf" $unit/kubelet.service.d/10-kubeadm.conf 0600
   containerd_place "$INPUT/software/containerd-3.toml"
   software_put "$BUNDLE_FILES/SHA256SUMS" "$BUNDLE_INSTALLED" 0644
 }
 
-# bundle_is_installed, after bundle_use: whether it is that one. Some of it runs in no service, as runc does.
+# bundle_is_installed: succeeds if this bundle is the last installed bundle. Call bundle_use first. bundle_runtime
+# cannot show this, because it omits binaries that are not services, such as runc.
 bundle_is_installed() {
   cmp -s "$BUNDLE_FILES/SHA256SUMS" "$BUNDLE_INSTALLED"
 }
 
-# What the services run with.
+# Prints the checksums and configuration whose change requires a restart of containerd and the kubelet.
 bundle_runtime() {
   bundle_use
   grep -E ' bin/(containerd|kubelet)' "$BUNDLE_FILES/SHA256SUMS"
@@ -135,11 +138,11 @@ bundle_runtime() {
   [ ! -f "$INPUT/software/proxy.conf" ] || cat "$INPUT/software/proxy.conf"
 }
 
-# A file for each archive of images that was imported, with their names.
+# Contains one file per imported image archive, which lists the names of the archive's images.
 BUNDLE_IMPORTED=$CONTAINERD_DATA/kubeadm-ha
 
-# bundle_missing_archives, after bundle_use: a line "SUM FILE" for each image archive that containerd lacks images of.
-# The kubelet removes unused images when the disk fills.
+# bundle_missing_archives: prints "SUM FILE" for each archive with an image that containerd does not have. Call
+# bundle_use first. Imported images can disappear, because the kubelet removes unused images when the disk fills.
 bundle_missing_archives() {
   local file sum there
   there=$([ ! -d "$BUNDLE_IMPORTED" ] || ctr -n k8s.io images list -q)
@@ -149,7 +152,7 @@ bundle_missing_archives() {
   done < <(awk '$2 ~ /^images\// { print $1, $2 }' "$BUNDLE_FILES/SHA256SUMS")
 }
 
-# bundle_images, after bundle_use: the names of the images that were imported from this bundle.
+# bundle_images: prints the names of the images that were imported from this bundle. Call bundle_use first.
 bundle_images() {
   local file
   for file in "${!BUNDLE_SUMS[@]}"; do
@@ -157,7 +160,7 @@ bundle_images() {
   done
 }
 
-# bundle_import: the bundle's images, unless they are there.
+# bundle_import: imports the bundle's missing images into containerd.
 bundle_import() {
   local file sum marker missing
   bundle_use
@@ -167,13 +170,13 @@ bundle_import() {
     marker=$BUNDLE_IMPORTED/$sum
     begin "importing ${file#images/}"
     bundle_fetch "$file"
-    logged prepare bundle_unpack "$BUNDLE_FILES/$file" || fail "containerd could not import $file of the bundle"
+    logged prepare bundle_unpack "$BUNDLE_FILES/$file" || fail "containerd could not import $file from the bundle"
     mkdir -p "${marker%/*}"
     sed -n 's/^unpacking \([^ ]*\) .*/\1/p' "$WORK/unpacked" >"$marker"
   done <<<"$missing"
 }
 
-# bundle_unpack FILE: by ctr itself (--local), in half the time of the transfer service that it asks otherwise.
+# bundle_unpack FILE: imports an archive with --local, which is twice as fast as containerd's default transfer service.
 bundle_unpack() {
   ctr -n k8s.io images import --local --all-platforms "$1" | tee "$WORK/unpacked"
 }

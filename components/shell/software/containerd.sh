@@ -1,40 +1,42 @@
 #!/usr/bin/env bash
-# containerd and the kubelet as services. Sourced, never run. Input: software/proxy.conf and software/certs.d/ (a folder
-# for each registry: hosts.toml, and ca.crt where it has a CA of its own), where configured.
+# Configures containerd, and starts the containerd and kubelet services. Sourced, never run.
+# Optional input: software/proxy.conf, and software/certs.d/ with one folder per registry (hosts.toml, and ca.crt if the
+# registry has a private CA).
 load shell/host/original-files shell/software/files
 
 CONTAINERD_DROP_IN=/etc/systemd/system/containerd.service.d/kubeadm-ha-proxy.conf
 CONTAINERD_DATA=/var/lib/containerd
-# Is there as soon as containerd has run.
+# Exists as soon as containerd has run once.
 CONTAINERD_DATABASE=$CONTAINERD_DATA/io.containerd.metadata.v1.bolt/meta.db
-# The fingerprint of what the services were started with.
+# The fingerprint of the binaries and configuration that the services were last started with.
 CONTAINERD_STARTED=$STATE/started
-# Says that its configuration is that of whoever made the node: there may be other runtimes in it, and passwords.
+# Marks an adopted node, whose containerd configuration is kept because it may contain other runtimes and passwords.
 CONTAINERD_OWN=$STATE/own-containerd
-# What containerd knows of registries. It reads that again for each image, so that nothing is started again for it.
+# The registry configuration. containerd reads it for each pull, so a change needs no restart.
 CONTAINERD_CERTS=/etc/containerd/certs.d
-# The files there that came from here, one a line.
+# Lists the files that kubeadm-ha wrote to CONTAINERD_CERTS, one per line.
 CONTAINERD_MIRRORS=$STATE/mirrors
 
-# What a package would change by itself: whether the services start with the machine, and that containerd has data.
+# Records the state that installing a package changes: whether the services are enabled, and whether containerd has
+# data.
 containerd_save_original() {
   original_save_enabled containerd
   original_save_enabled kubelet
   [ -e "$CONTAINERD_DATABASE" ] || save_original "$CONTAINERD_DATABASE"
 }
 
-# containerd_place CONFIG: its configuration, and what it is to know of proxies and registries.
+# containerd_place CONFIG: installs containerd's configuration, including its proxy and registry settings.
 containerd_place() {
   local file
   [ -e "$CONTAINERD_OWN" ] || software_put "$1" /etc/containerd/config.toml 0644
-  # A CA is there before a file names it, and goes after that.
+  # A CA file is written before the hosts.toml that refers to it, and deleted after it.
   for file in $(containerd_hosts_wanted); do
     software_put "$INPUT/software/certs.d/$file" "$CONTAINERD_CERTS/$file" "$(containerd_hosts_mode "$file")"
   done
   for file in $(containerd_hosts_stale); do
     software_keep "$CONTAINERD_CERTS/$file"
     rm -f "$CONTAINERD_CERTS/$file"
-    # A folder of a registry, even an empty one, comes before what holds for all registries.
+    # Even an empty registry folder overrides the default configuration for all registries.
     rmdir "$CONTAINERD_CERTS/${file%/*}" 2>/dev/null || true
   done
   containerd_hosts_wanted >"$INPUT/mirrors"
@@ -47,18 +49,18 @@ containerd_place() {
   fi
 }
 
-# containerd_hosts_wanted: the files of registries that are configured, those of CAs first.
+# containerd_hosts_wanted: prints the configured registry files, CA files first.
 containerd_hosts_wanted() {
   [ ! -d "$INPUT/software/certs.d" ] || (cd "$INPUT/software/certs.d" && find . -type f -printf '%P\n') | sort -t / -k 2
 }
 
-# containerd_hosts_mode FILE: a password is in what logs in.
+# containerd_hosts_mode FILE: prints the file mode. Only root may read a file that contains credentials.
 containerd_hosts_mode() {
   if grep -q '^ *Authorization = ' "$INPUT/software/certs.d/$1"; then echo 0600; else echo 0644; fi
 }
 
-# containerd_hosts_stale: files that came from here and are not configured any more, those of CAs last. A line without a
-# file is one of version 0.1: of a registry whose mirror came from here.
+# containerd_hosts_stale: prints the files that kubeadm-ha wrote and that are no longer configured, CA files last.
+# Version 0.1 recorded only the registry name, which stands for that registry's hosts.toml.
 containerd_hosts_stale() {
   local file
   [ -f "$CONTAINERD_MIRRORS" ] || return 0
@@ -68,7 +70,7 @@ containerd_hosts_stale() {
   done < <(sort -t / -r -k 2 "$CONTAINERD_MIRRORS")
 }
 
-# containerd_hosts_differ: whether what is known of a registry is not in place as it is configured.
+# containerd_hosts_differ: succeeds if the registry files on the machine differ from the configuration.
 containerd_hosts_differ() {
   local file
   for file in $(containerd_hosts_wanted); do
@@ -77,47 +79,48 @@ containerd_hosts_differ() {
   [ -n "$(containerd_hosts_stale)" ]
 }
 
-# containerd_runs_with FINGERPRINT: whether the services were started with this. It is kept beside them, and not known
-# from what this run changed: an earlier one may have been interrupted in between.
+# containerd_runs_with FINGERPRINT: succeeds if the services were started with this fingerprint. It is stored on disk,
+# because an interrupted run may have changed the files without restarting the services.
 containerd_runs_with() {
   systemctl is-active --quiet containerd && [ "$(cat "$CONTAINERD_STARTED" 2>/dev/null)" = "$1" ]
 }
 
-# containerd_start FINGERPRINT: starts both services with what is in place now. Pods go on running.
+# containerd_start FINGERPRINT: restarts both services with the installed files. Pods keep running.
 containerd_start() {
   begin "starting containerd"
   mkdir -p "$MANIFESTS"
   containerd_restart
-  poll 60 "containerd to answer" containerd_answers
+  poll 60 "containerd to respond" containerd_answers
   mkdir -p "$STATE"
   echo "$1" >"$CONTAINERD_STARTED"
 }
 
 containerd_restart() {
-  # Enabled, or a rebooted control plane would not come back (its Node would even look Ready for a while). That also has
-  # systemd read units that have changed.
+  # Without this, a control-plane node would not recover from a reboot, although its Node would look Ready for a while.
+  # Enabling also makes systemd reload changed units.
   systemctl enable --quiet containerd kubelet
   systemctl restart containerd
-  # Its restarts are counted from here on; nothing is of a unit that systemd has not loaded.
+  # Resets the kubelet's restart counter. This fails harmlessly if systemd has not loaded the unit.
   systemctl reset-failed kubelet 2>/dev/null || true
   systemctl try-restart kubelet
 }
 
-# containerd_check: fails where one that somebody else has configured serves no kubelet. Docker's package comes like
-# that.
+# containerd_check: fails if a preinstalled containerd does not provide the CRI. Docker's package disables the CRI
+# plugin by default.
 containerd_check() {
   containerd_answers >/dev/null 2>&1 ||
-    fail "containerd does not answer on $(hostname)" "" "systemctl enable --now containerd"
+    fail "containerd does not respond on $(hostname)" "" "run 'systemctl enable --now containerd' on that machine"
   ctr --connect-timeout 2s plugins ls | grep -E '^io\.containerd\.grpc\.v1 +cri .* ok *$' >/dev/null ||
-    fail "containerd on $(hostname) serves no kubelet: its plugin cri is off, or has failed" "" \
-      "take cri out of disabled_plugins in /etc/containerd/config.toml there, and restart containerd"
+    fail "containerd on $(hostname) cannot serve the kubelet: its cri plugin is disabled or has failed" "" \
+      "remove cri from disabled_plugins in /etc/containerd/config.toml on that machine, then restart containerd"
 }
 
 containerd_version() {
   containerd --version | awk '{ sub(/^v/, "", $3); sub(/[^0-9.].*/, "", $3); print $3 }'
 }
 
-# containerd_warn_unsupported KUBERNETES_VERSION WAY: by the table "Kubernetes Support" in containerd's RELEASES.md.
+# containerd_warn_unsupported KUBERNETES_VERSION WAY: warns if the table "Kubernetes Support" in containerd's
+# RELEASES.md does not list the installed version.
 containerd_warn_unsupported() {
   local found oldest fix supported=(2.2.0)
   [ "${1%.*}" != 1.35 ] || supported=(1.7.28 2.1.5 2.2.0)
@@ -127,7 +130,7 @@ containerd_warn_unsupported() {
     [ "${found%.*}" != "${oldest%.*}" ] || is_older "$found" "$oldest" || return 0
   done
   case $2 in
-    packages) fix="Set install.containerd: docker and install.containerdVersion (docs/hosts.md#containerd)" ;;
+    packages) fix="Set install.containerd: docker and install.containerdVersion (docs/hosts.md)" ;;
     bundle) fix="Put a supported version into the bundle" ;;
     *) fix="Upgrade containerd on that machine" ;;
   esac

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# How a file of the software comes to its place. Sourced, never run.
+# Installs software files, and optionally saves the replaced files for a rollback. Sourced, never run.
 load shell/host/rollback
 
-# Whether what is replaced is kept.
+# Non-empty if replaced files are saved for a rollback.
 software_keeps=
 
-# software_begin_keeping: from here on it is, for this machine lives.
+# software_begin_keeping: saves replaced files from now on. Call it before changing a running node.
 software_begin_keeping() {
   software_keeps=yes
 }
 
-# software_is_replaced SERVICE: whether it runs a program that is another one by now.
+# software_is_replaced SERVICE: succeeds if the service's binary was replaced after the service started.
 software_is_replaced() {
   [[ $(readlink "/proc/$(systemctl show --property=MainPID --value "$1")/exe") == *" (deleted)" ]]
 }
@@ -19,7 +19,7 @@ software_keep() {
   [ -z "$software_keeps" ] || rollback_keep "$1"
 }
 
-# software_put SOURCE TARGET MODE: places a file of the software, if it is another one.
+# software_put SOURCE TARGET MODE: installs the file if its content or mode differs.
 software_put() {
   if is_in_place "$@"; then return; fi
   software_keep "$2"

@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# The images of a control plane, pulled ahead of kubeadm, and the programs of etcd, which no package brings. Sourced,
-# never run.
-# Input: software/images.env (IMAGE_REPOSITORY, and ETCD_TAG of etcd's image); without it nothing is pulled.
+# Pulls the control-plane images before kubeadm runs, and extracts etcdctl and etcdutl from the etcd image, because no
+# package provides them. Sourced, never run.
+# Input: software/images.env (IMAGE_REPOSITORY and ETCD_TAG). Without it, nothing is pulled.
 load shell/software/files
 
-# images_pull VERSION: for a control plane, with etcd's own tools.
+# images_pull VERSION: pulls the images of a control-plane node, and installs etcdctl.
 images_pull() {
   images_config "$1" >"$INPUT/images.yaml"
   images_pull_missing "$1" "$INPUT/images.yaml"
   images_extract_etcdctl "$(grep '/etcd:' "$INPUT/images")"
 }
 
-# images_pull_missing VERSION CONFIGURATION: unless all are there; then no registry is asked.
+# images_pull_missing VERSION CONFIGURATION: pulls the images. Contacts no registry if all images are already present.
 images_pull_missing() {
   local missing
   (umask 077 && mkdir -p "$LOGS")
@@ -20,17 +20,17 @@ images_pull_missing() {
   missing=$(grep -cvxFf "$INPUT/images-there" "$INPUT/images") || return 0
   begin "pulling $missing images"
   logged prepare kubeadm config images pull --config "$2" ||
-    fail "the images of Kubernetes $1 could not be pulled on $(hostname)" "" \
-      "see that it reaches the registry; install.proxy, install.registryMirrors and imageRepository name other ways, \
-install.registries a CA and a password"
+    fail "cannot pull the Kubernetes $1 images on $(hostname)" "" \
+      "check that the machine can reach the registry. To use a proxy, a mirror or a different registry, set \
+install.proxy, install.registryMirrors or imageRepository. For a private CA or credentials, set install.registries."
 }
 
-# images_of_member: prints the image of the member of etcd that is here.
+# images_of_member: prints the image of this node's etcd member.
 images_of_member() {
   sed -n 's/^ *image: //p' "$MANIFESTS/etcd.yaml" 2>/dev/null
 }
 
-# images_config VERSION: what kubeadm knows its images by.
+# images_config VERSION: prints a minimal kubeadm configuration that determines the image names.
 images_config() {
   # shellcheck source=/dev/null
   . "$INPUT/software/images.env"
@@ -50,30 +50,31 @@ etcd:
 CONFIG
 }
 
-# images_extract_etcdctl IMAGE: by its own etcdctl an etcd is asked best. A member keeps that until it is of this image.
+# images_extract_etcdctl IMAGE: installs etcdctl from IMAGE. etcdctl should match the version of the local member, so an
+# existing etcdctl is kept until the member runs IMAGE.
 images_extract_etcdctl() {
   [ ! -x /usr/local/bin/etcdctl ] || [ ! -f "$MANIFESTS/etcd.yaml" ] ||
     grep -qF "image: $1" "$MANIFESTS/etcd.yaml" || return 0
   [ ! -x /usr/local/bin/etcdctl ] || [ "$(cat "$STATE/etcdctl" 2>/dev/null)" != "$1" ] || return 0
   images_extract "$1" etcdctl ||
-    fail "there is no etcdctl in $1" "" "put one into /usr/local/bin: releases of etcd have it"
-  # Where it is, for whoever saves etcd, it is of the same version.
+    fail "cannot extract etcdctl from the image $1" "" "copy etcdctl from an etcd release to /usr/local/bin"
+  # If etcdutl is installed for backups, keep it at the same version.
   [ ! -e /usr/local/bin/etcdutl ] || images_extract "$1" etcdutl || true
   software_keep "$STATE/etcdctl"
   echo "$1" >"$STATE/etcdctl"
 }
 
-# images_extract_etcdutl: from the image of the member that is here, if that has it.
+# images_extract_etcdutl: installs etcdutl from the image of this node's etcd member, if the image contains it.
 images_extract_etcdutl() {
   local image
   image=$(images_of_member) || return 1
   images_extract "$image" etcdutl
 }
 
-# images_extract IMAGE PROGRAM: out of an image that is there, to where programs are; fails where that has none.
+# images_extract IMAGE PROGRAM: copies a binary from a local image to /usr/local/bin. Fails if the image lacks it.
 images_extract() {
   local target=/usr/local/bin/$2
-  begin "taking $2 out of ${1##*/}"
+  begin "extracting $2 from ${1##*/}"
   save_original "$target"
   images_copy "$1" "$2" "$target.new" || return 1
   software_keep "$target"

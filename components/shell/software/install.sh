@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# The software of a node: container runtime, programs, images, in the way that is configured. Sourced, never run;
-# install.sh, the joins and the roll-out call it, and nobody else.
-# Input: software/way (bundle, packages or preinstalled) and what that way needs, as its own file says.
+# Installs a node's container runtime, binaries and images in the configured install mode. Sourced, never run. Only the
+# install step, the joins and the rollout use it.
+# Input: software/way (the install mode: bundle, packages or preinstalled), and the input that the mode's library lists.
 load shell/software/bundle shell/software/packages shell/software/images
 
 INSTALL_MODE=$(cat "$INPUT/software/way")
-# Where the packages' versions before a change are noted.
+# The package versions from before the change, for a rollback.
 SOFTWARE_VERSIONS=$ROLLBACK/packages
-# Where a kubeadm is whose version the machine is to get, beside the one that it has.
+# Holds the kubeadm binary of the target version during an upgrade, separate from the installed kubeadm.
 SOFTWARE_NEXT=$STATE/next
 
-# From here on, what an installation replaces is kept, so that software_restore can put it back.
+# Saves everything that later installations replace, so that it can be rolled back (software_restore).
 software_keep_replaced() {
   software_begin_keeping
   [ "$INSTALL_MODE" = packages ] && [ ! -f "$SOFTWARE_VERSIONS" ] || return 0
@@ -20,7 +20,7 @@ software_keep_replaced() {
   mv "$SOFTWARE_VERSIONS.new" "$SOFTWARE_VERSIONS"
 }
 
-# software_install VERSION: brings programs and configuration to their places; nothing that runs is restarted for it.
+# software_install VERSION: installs the binaries and their configuration. Does not restart any service.
 software_install() {
   [ "$INSTALL_MODE" = preinstalled ] || containerd_save_original
   case $INSTALL_MODE in
@@ -32,12 +32,12 @@ software_install() {
   esac
 }
 
-# software_use_kubeadm VERSION: from here on this step has kubeadm of that version. What is installed stays as it is.
+# software_use_kubeadm VERSION: makes the rest of this step use kubeadm VERSION. The installed kubeadm is not changed.
 software_use_kubeadm() {
   local found
   software_refuse_kubelet "$1"
   [ "$(software_version)" != "$1" ] || return 0
-  # The stage has brought it, unless whoever installs programs himself was asked to.
+  # The stage step has normally downloaded it already. In preinstalled mode, the user must install it.
   [ "$("$SOFTWARE_NEXT/kubeadm" version -o short 2>/dev/null)" = "v$1" ] || case $INSTALL_MODE in
     bundle) bundle_install bin/kubeadm "$SOFTWARE_NEXT/kubeadm" ;;
     packages) software_packages_unpack_kubeadm "$1" "$SOFTWARE_NEXT" ;;
@@ -45,31 +45,30 @@ software_use_kubeadm() {
   PATH=$SOFTWARE_NEXT:$PATH
   hash -r
   found=$(software_version)
-  [ "$found" = "$1" ] || fail "kubeadm on $(hostname) is $found" "$1" "$(software_fix)"
+  [ "$found" = "$1" ] || fail "kubeadm on $(hostname) is version $found" "$1" "$(software_fix)"
 }
 
-# software_refuse_kubelet VERSION: fails where programs are a person's business, and the kubelet is of another minor
-# version yet.
+# software_refuse_kubelet VERSION: in preinstalled mode, fails if the kubelet still has a different minor version.
 software_refuse_kubelet() {
   local found
   [ "$INSTALL_MODE" = preinstalled ] || return 0
   found=$(software_kubelet_version)
-  [ "${found%.*}" = "${1%.*}" ] || fail "the kubelet on $(hostname) is $found" "$1" "$(software_fix)"
+  [ "${found%.*}" = "${1%.*}" ] || fail "the kubelet on $(hostname) is version $found" "$1" "$(software_fix)"
 }
 
-# software_forget_kubeadm: the one beside has served.
+# software_forget_kubeadm: deletes the temporary kubeadm of software_use_kubeadm.
 software_forget_kubeadm() {
   rm -rf "$SOFTWARE_NEXT"
   hash -r
 }
 
-# software_is_to_come VERSION: whether the machine has another one, and not by somebody else's hands. With dnf a person
-# has brought kubeadm, and nothing else.
+# software_is_to_come VERSION: succeeds if kubeadm-ha still has to install VERSION. The kubelet is checked too, because
+# with dnf the user installs only the new kubeadm manually.
 software_is_to_come() {
   [ "$INSTALL_MODE" != preinstalled ] && [ "$(software_version) $(software_kubelet_version)" != "$1 $1" ]
 }
 
-# software_has_changed VERSION: whether software_prefetch has anything to do.
+# software_has_changed VERSION: succeeds if software_prefetch has work to do.
 software_has_changed() {
   ! software_is_to_come "$1" || return 0
   [ "$INSTALL_MODE" = bundle ] || return 1
@@ -77,14 +76,16 @@ software_has_changed() {
   [ -n "$(bundle_missing_archives)" ]
 }
 
-# software_prefetch VERSION: what a node needs beside what it runs with, before it gets a new version or a new bundle.
+# software_prefetch VERSION: downloads kubeadm and the images for a new version or bundle, without changing the running
+# software.
 software_prefetch() {
   software_has_changed "$1" || return 0
   software_use_kubeadm "$1"
   software_images "$1"
 }
 
-# software_runtime: the fingerprint of what the services are to run with, once it is installed.
+# software_runtime: prints the fingerprint of the binaries and configuration that the services must run with. Call it
+# after the installation.
 software_runtime() {
   case $INSTALL_MODE in
     bundle) bundle_runtime ;;
@@ -92,7 +93,7 @@ software_runtime() {
   esac | sha256sum
 }
 
-# software_use: reads where it comes from; fails where that cannot be reached.
+# software_use: loads the settings of the software source. Fails if the source is unavailable.
 software_use() {
   case $INSTALL_MODE in
     bundle) bundle_use ;;
@@ -100,7 +101,7 @@ software_use() {
   esac
 }
 
-# software_differs VERSION, after software_use: whether an installation would change anything.
+# software_differs VERSION: succeeds if an installation would change anything. Call software_use first.
 software_differs() {
   case $INSTALL_MODE in
     bundle) bundle_is_installed || return 0 ;;
@@ -110,7 +111,7 @@ software_differs() {
   ! containerd_runs_with "$(software_runtime)" || containerd_hosts_differ
 }
 
-# software_start: the services, with what is installed, unless they run with it.
+# software_start: restarts the services, unless they already run with the installed software.
 software_start() {
   local wanted
   [ "$INSTALL_MODE" != preinstalled ] || return 0
@@ -118,7 +119,7 @@ software_start() {
   containerd_runs_with "$wanted" || containerd_start "$wanted"
 }
 
-# software_images VERSION: what containerd is to have before kubeadm asks for it.
+# software_images VERSION: imports or pulls the images before kubeadm needs them.
 software_images() {
   case $INSTALL_MODE in
     bundle) bundle_import ;;
@@ -126,27 +127,27 @@ software_images() {
   esac
 }
 
-# software_check VERSION: fails where a program is missing, or is of another version.
+# software_check VERSION: fails if a binary is missing, kubeadm has a different version, or a service is not usable.
 software_check() {
   local found programs=("${BUNDLE_PROGRAMS[@]}")
-  # What a worker does not need, no package brings.
+  # Workers do not need etcdctl, and no package provides it.
   [ "$INSTALL_MODE" = bundle ] || [ -f "$INPUT/software/images.env" ] ||
     programs=(kubeadm kubelet kubectl containerd ctr runc)
   FIX=$(software_missing_fix) require_programs "${programs[@]}"
   found=$(software_version)
-  [ "$found" = "$1" ] || fail "kubeadm on $(hostname) is $found" "$1" "$(software_fix)"
+  [ "$found" = "$1" ] || fail "kubeadm on $(hostname) is version $found" "$1" "$(software_fix)"
   systemctl is-enabled --quiet kubelet ||
-    fail "the kubelet of $(hostname) is not enabled" "" "systemctl enable kubelet"
+    fail "the kubelet service on $(hostname) is not enabled" "" "run 'systemctl enable kubelet' on that machine"
   [ "$INSTALL_MODE" != preinstalled ] || containerd_check
   containerd_warn_unsupported "$1" "$INSTALL_MODE"
 }
 
 software_missing_fix() {
   [ "$INSTALL_MODE" = preinstalled ] || return 0
-  echo "set install.mode: packages to have them installed. The default mode, preinstalled, installs nothing"
+  echo "set install.mode: packages to install them automatically. The default mode, preinstalled, installs nothing"
 }
 
-# software_version: of Kubernetes, as the programs are.
+# software_version: prints the version of kubeadm, or nothing if kubeadm is not installed.
 software_version() {
   local found
   found=$(kubeadm version -o short 2>/dev/null) || return 0
@@ -159,13 +160,13 @@ software_kubelet_version() {
 
 software_fix() {
   case $INSTALL_MODE in
-    bundle) echo "name a bundle of that version in install.source and install.sha256" ;;
-    packages) echo "see $LOGS/packages.log there" ;;
+    bundle) echo "set install.source and install.sha256 to a bundle of that version" ;;
+    packages) echo "see $LOGS/packages.log on that machine" ;;
     *) echo "install that version" ;;
   esac
 }
 
-# software_ensure VERSION: all of it, for a machine that is not a node yet.
+# software_ensure VERSION: installs, starts and checks all software on a machine that is not a node yet.
 software_ensure() {
   software_install "$1"
   software_start
@@ -173,18 +174,19 @@ software_ensure() {
   software_check "$1"
 }
 
-# software_match_cluster VERSION: what the cluster has, where the machine that joins it has another. What is configured
-# beyond that comes with the roll-out.
+# software_match_cluster VERSION: installs the cluster's current version on a joining machine that has a different
+# version. The rollout later upgrades the machine to the configured version.
 software_match_cluster() {
   [ "$(software_version)" != "$1" ] || return 0
-  [ "$INSTALL_MODE" != bundle ] || fail "the cluster has Kubernetes $1, and the bundle $(software_version)" \
-    "the version that the cluster has, for a machine that joins it" "add machines before an upgrade or after it"
-  say "the cluster has Kubernetes $1"
+  [ "$INSTALL_MODE" != bundle ] || fail "the cluster runs Kubernetes $1, but the bundle contains $(software_version)" \
+    "the cluster's current version on a joining machine" \
+    "add machines before or after an upgrade, not in the same update"
+  say "installing Kubernetes $1 to match the cluster"
   use_work
   software_ensure "$1"
 }
 
-# software_restore: what was there before; the services are restarted by whoever asks for it.
+# software_restore: reinstalls the previous package versions. The caller must restart the services.
 software_restore() {
   [ "$INSTALL_MODE" != packages ] || software_packages_restore "$SOFTWARE_VERSIONS"
 }

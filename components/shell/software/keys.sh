@@ -1,22 +1,24 @@
 #!/usr/bin/env bash
-# The signing keys of package repositories. Sourced, never run; software/packages.sh is what others call.
+# Downloads and verifies the signing keys of package repositories. Sourced, never run. Use it through
+# software/packages.sh.
 
 # software_keys_fetch NAME URL FINGERPRINT FILE: installs the key at URL as FILE, if URL holds that key and no other.
 software_keys_fetch() {
   local found
   proxied curl -fsSL --retry 3 --max-time 60 -o "$WORK/key" "$2" 2>"$WORK/curl" ||
-    fail "could not fetch the key of $1 from $2: $(tail -n 1 "$WORK/curl")" "" \
-      "see that $(hostname) reaches it; install.proxy names a proxy"
+    fail "cannot download the signing key of $1 from $2: $(tail -n 1 "$WORK/curl")" "" \
+      "check that $(hostname) can reach this URL; if it needs a proxy, set install.proxy"
   found=$(software_keys_fingerprint "$WORK/key")
   [ "$found" = "$3" ] ||
-    fail "the key of $1 at $2 has the fingerprint ${found:-of no key at all}; nothing was installed" "$3" \
-      "find out whose key that is; if the repository's key was changed, put its fingerprint into the configuration"
+    fail "the signing key of $1 at $2 has an unexpected fingerprint: ${found:-no key found}; nothing was installed" \
+      "$3" \
+      "verify who owns this key; if the repository has changed its key, set the new fingerprint in the configuration"
   # gpg merges the copies, so a repository that serves an outdated copy cannot undo an extension of the expiry date.
   [ ! -f "$4" ] || software_keys_gpg --import "$4" || true
   software_keys_gpg --import "$WORK/key" || true
   # Export only the checked key, because apt accepts data that gpg ignores.
   software_keys_gpg --armor --export "$3" >"$WORK/key.asc" || true
-  [ -s "$WORK/key.asc" ] || fail "gpg on $(hostname) does not take the key of $1: $(tail -n 1 "$WORK/gpg")"
+  [ -s "$WORK/key.asc" ] || fail "gpg on $(hostname) cannot import the signing key of $1: $(tail -n 1 "$WORK/gpg")"
   software_keys_check_expiry "$1" "$2" "$WORK/key.asc"
   write_if_changed "$WORK/key.asc" "$4" || true
 }
@@ -33,12 +35,12 @@ software_keys_check_expiry() {
   warn "$found. If dnf rejects the packages, $fix."
 }
 
-# software_keys_gpg WORD…: with a keyring that is removed when the step ends.
+# software_keys_gpg ARG…: runs gpg with a temporary keyring that is removed when the step exits.
 software_keys_gpg() {
   GNUPGHOME=$WORK gpg --batch --quiet --no-autostart "$@" 2>"$WORK/gpg"
 }
 
-# software_keys_fingerprint FILE: of the keys in it.
+# software_keys_fingerprint FILE: prints the fingerprints of the primary keys in FILE.
 software_keys_fingerprint() {
   software_keys_gpg --show-keys --with-colons "$1" |
     awk -F: '$1 == "pub" { primary = 1 } $1 == "fpr" && primary { print $10; primary = 0 }' | xargs || true

@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
-# Software from package repositories: Debian and Ubuntu with apt, RHEL, its rebuilds and Fedora with dnf.
-# Sourced, never run.
-# Input: software/sources.env (repositories, fingerprints of their keys, whose containerd), software/containerd-2.toml
-# and software/containerd-3.toml (for containerd 1 and 2), software/05-kubeadm-ha.conf (for the kubelet's unit).
+# Installs software from package repositories: with apt on Debian and Ubuntu, and with dnf on RHEL, its rebuilds and
+# Fedora. Sourced, never run.
+# Input: software/sources.env (repositories, key fingerprints and the source of containerd), software/containerd-2.toml
+# and software/containerd-3.toml (for containerd 1 and 2), software/05-kubeadm-ha.conf (a drop-in for the kubelet unit).
 load shell/host/packages shell/software/containerd shell/software/keys shell/software/apt shell/software/dnf
 
-# Which of them were held before the first of ours.
+# Lists the packages that were already held before kubeadm-ha added its holds.
 SOFTWARE_PACKAGES_HELD=$STATE/held-before
 
-# software_packages WORD…: what the machine's own package manager does, software_apt_… or software_dnf_….
+# software_packages ACTION ARG…: calls software_apt_ACTION or software_dnf_ACTION, depending on the package manager.
 software_packages() {
   "software_${PACKAGES}_$1" "${@:2}"
 }
 
-# software_packages_add kubernetes VERSION, software_packages_add docker: the repository with its key.
+# software_packages_add kubernetes VERSION, software_packages_add docker: adds the repository and its signing key.
 software_packages_add() {
   local key=DOCKER_KEY_${PACKAGES^^}
   case $1 in
@@ -32,13 +32,14 @@ software_packages_refresh_keys() {
     [[ -f $key && -n $(software_keys_expired "$key") ]] || continue
     begin "refreshing the expired key $key"
     attempt software_packages_add "$repository" "$1"
-    # shellcheck disable=SC2154  # of load.sh
+    # shellcheck disable=SC2154  # set in load.sh
     [ "$attempted" = 0 ] ||
-      warn "the signing key $key on $(hostname) has expired and could not be refreshed (docs/hosts.md#signing-keys)"
+      warn "the signing key $key on $(hostname) has expired and could not be refreshed (docs/hosts.md)"
   done
 }
 
-# software_packages_containerd: which package, unless one is there already.
+# software_packages_containerd: prints the name of the containerd package to use: the configured package, else the
+# installed package, else the distribution's default. Fails if the other containerd package is installed.
 software_packages_containerd() {
   local wanted=$CONTAINERD package other
   if [ -z "$wanted" ]; then
@@ -55,24 +56,25 @@ software_packages_containerd() {
     *) package=containerd other=containerd.io ;;
   esac
   [ -z "$(packages_version "$other")" ] || fail "$(hostname) has the package $other $(packages_version "$other")" \
-    "$package (install.containerd: $wanted)" "take out that setting to keep $other, or remove the package first"
+    "$package (install.containerd: $wanted)" "remove that setting to keep $other, or uninstall $other first"
   echo "$package"
 }
 
-# software_packages_fits FOUND WANTED: whether a package's version is that version; WANTED may be its beginning, or
-# empty for any.
+# software_packages_fits FOUND WANTED: succeeds if the package version FOUND matches WANTED. WANTED may be a version
+# prefix, or empty to match any version.
 software_packages_fits() {
   [ -n "$1" ] || return 1
   case ${1#*:} in "$2" | "$2"[-.+~]*) ;; *) [ -z "$2" ] ;; esac
 }
 
-# software_packages_containerd_in_place PACKAGE: a later one comes when its version is configured, never beside another
-# Kubernetes: distributions soon forget the former one, and there would be no way back.
+# software_packages_containerd_in_place PACKAGE: succeeds if containerd is held at a matching version. containerd is
+# upgraded only when its configured version changes, never as part of a Kubernetes upgrade. Distributions soon drop old
+# versions, so a rollback would be impossible.
 software_packages_containerd_in_place() {
   software_packages_fits "$(packages_version "$1")" "$CONTAINERD_VERSION" && software_packages is_held "$1"
 }
 
-# software_packages_in_place VERSION CONTAINERD_PACKAGE: whether every package is there as asked for, and held.
+# software_packages_in_place VERSION CONTAINERD_PACKAGE: succeeds if every package is held at the requested version.
 software_packages_in_place() {
   local package
   software_packages_containerd_in_place "$2" || return 1
@@ -81,11 +83,11 @@ software_packages_in_place() {
   done
 }
 
-# software_packages_use: reads where packages come from.
+# software_packages_use: loads the repository settings, and detects the package manager.
 software_packages_use() {
   # shellcheck source=/dev/null
   . "$INPUT/software/sources.env"
-  packages_use "install.mode bundle suits any Linux"
+  packages_use "set install.mode: bundle, which works on any Linux distribution"
 }
 
 # software_packages_install VERSION
@@ -95,7 +97,7 @@ software_packages_install() {
   software_packages_note_held
   containerd=$(software_packages_containerd)
   if software_packages_in_place "$version" "$containerd"; then
-    say "the packages of Kubernetes $version and $containerd are in place"
+    say "the Kubernetes $version and $containerd packages are already installed"
     software_packages_refresh_keys "$version"
   else
     software_packages_refuse_hidden "$version"
@@ -117,14 +119,13 @@ software_packages_install() {
     begin "installing kubeadm, kubelet and kubectl $version"
     software_packages install_kubernetes "$version"
   fi
-  # Before there is anything to run, the kubelet of the packages would crash every ten seconds.
+  # Without this drop-in, the packaged kubelet would crash every ten seconds until kubeadm configures it.
   software_put "$INPUT/software/05-kubeadm-ha.conf" /etc/systemd/system/kubelet.service.d/05-kubeadm-ha.conf 0644
   containerd_place "$(software_packages_config)"
 }
 
-# software_packages_refuse_hidden VERSION: programs of others in front of those of packages, and units in front of
-# theirs, would run instead of them. A node that others made goes on with what it has, until it is to have another
-# kubelet.
+# software_packages_refuse_hidden VERSION: fails if manually installed binaries in /usr/local would shadow the packaged
+# binaries. An adopted node may keep its binaries until it needs a different kubelet version.
 software_packages_refuse_hidden() {
   local program path found=() programs=(containerd kubelet kubeadm)
   if [ -f "$STATE/member" ]; then
@@ -133,35 +134,36 @@ software_packages_refuse_hidden() {
   fi
   for program in "${programs[@]}"; do
     for path in /usr/local/{sbin,bin}/"$program"; do
-      # What came from here goes with the mode that brought it.
+      # Ignore the files that kubeadm-ha installed in a different install mode.
       [ ! -e "$path" ] || [ -e "$STATE/before$path" ] || [ -e "$STATE/before$path.absent" ] || found+=("$path")
     done
   done
   [ "${#found[@]}" = 0 ] ||
-    fail "$(hostname) has programs that come before those of packages: ${found[*]}" "none of them" \
-      "take them away, and their units in /etc/systemd/system and /usr/local/lib/systemd/system; then 'pulumi up'"
+    fail "$(hostname) has binaries that would shadow the packaged binaries: ${found[*]}" \
+      "no such binaries in /usr/local" \
+      "remove them and their units in /etc/systemd/system and /usr/local/lib/systemd/system, then run 'pulumi up'"
 }
 
-# software_packages_unpack_kubeadm VERSION DIRECTORY: into that directory, while another one is installed.
+# software_packages_unpack_kubeadm VERSION DIRECTORY: extracts kubeadm to DIRECTORY, and keeps the installed kubeadm.
 software_packages_unpack_kubeadm() {
   software_packages_use
   software_packages_add kubernetes "$1"
-  begin "fetching kubeadm $1"
+  begin "downloading kubeadm $1"
   software_packages unpack_kubeadm "$1" "$2"
 }
 
-# software_packages_config: the file for the containerd that is there.
+# software_packages_config: prints the path of the configuration file for the installed containerd version.
 software_packages_config() {
   local found
   found=$(containerd_version)
   case $found in
     1.[6-9].*) echo "$INPUT/software/containerd-2.toml" ;;
     2.*) echo "$INPUT/software/containerd-3.toml" ;;
-    *) fail "containerd on $(hostname) is of version $found" "1.6 or later" ;;
+    *) fail "containerd on $(hostname) is version $found" "1.6 or later" ;;
   esac
 }
 
-# What the services run with.
+# Prints the versions and configuration whose change requires a restart of containerd and the kubelet.
 software_packages_runtime() {
   local containerd
   software_packages_use
@@ -172,7 +174,7 @@ software_packages_runtime() {
   [ ! -f "$INPUT/software/proxy.conf" ] || cat "$INPUT/software/proxy.conf"
 }
 
-# software_packages_held: those packages of a node that are held.
+# software_packages_held: prints the Kubernetes and containerd packages that are held.
 software_packages_held() {
   local package
   for package in containerd containerd.io kubeadm kubelet kubectl cri-tools kubernetes-cni; do
@@ -180,14 +182,15 @@ software_packages_held() {
   done
 }
 
-# Where an earlier version was here, all holds may be its own.
+# Records the existing holds. Skipped on a machine that an earlier version set up, because the holds may be that
+# version's.
 software_packages_note_held() {
   if [ -f "$SOFTWARE_PACKAGES_HELD" ] || [ -e "$STATE/before-unknown" ]; then return; fi
   software_packages_held >"$INPUT/held"
   write_atomic "$INPUT/held" "$SOFTWARE_PACKAGES_HELD" 0644
 }
 
-# Takes the holds away that came from here.
+# Removes the holds that kubeadm-ha added.
 software_packages_release() {
   local package held=()
   packages_use
@@ -197,7 +200,7 @@ software_packages_release() {
   [ "${#held[@]}" = 0 ] || software_packages release "${held[@]}"
 }
 
-# software_packages_versions: the packages of a node with their versions, in pairs, for software_packages_restore.
+# software_packages_versions: prints "PACKAGE VERSION" for each installed node package, for software_packages_restore.
 software_packages_versions() {
   local package version
   for package in containerd containerd.io kubeadm kubelet kubectl cri-tools kubernetes-cni; do
@@ -206,11 +209,12 @@ software_packages_versions() {
   done
 }
 
-# software_packages_restore FILE: those versions again. Each minor version of Kubernetes has a repository of its own.
+# software_packages_restore FILE: reinstalls the versions in FILE. Adds their repository again first, because each
+# Kubernetes minor version has its own repository.
 software_packages_restore() {
   local versions minor
   [ -f "$1" ] && ! cmp -s "$1" <(software_packages_versions) || return 0
-  # With dnf somebody may have brought a later kubeadm already.
+  # Use the kubelet's version, because with dnf the user may already have installed a newer kubeadm.
   minor=$(sed -nE 's/^kubelet ([0-9]+:)?([0-9]+\.[0-9]+).*/\2/p' "$1")
   [ -z "$minor" ] || software_packages_add kubernetes "$minor"
   mapfile -t versions < <(tr ' ' '\n' <"$1")

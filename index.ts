@@ -28,7 +28,7 @@ async function program(): Promise<Record<string, unknown>> {
     ]),
     members: kept(membersOf(config, controlPlanes, etcdMachines)),
     version: kept(options.kubernetesVersion),
-    // Only where there is one: Pulumi warns of an output that has no value.
+    // Omit the key if there is no bastion, because Pulumi warns about an undefined output.
     ...(bastion ? { bastion: kept(bastion) } : {}),
   };
 }

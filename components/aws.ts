@@ -1,4 +1,4 @@
-/** The public surface of machines on AWS, as `kubeadm-ha/aws`: it alone loads `@pulumi/aws`. */
+/** The public API of `kubeadm-ha/aws`. It is a separate entry point, so that only its users load `@pulumi/aws`. */
 import { refuseStaleBuild } from "./util/stale-build";
 
 export { AwsMachines } from "./machines/aws/aws";

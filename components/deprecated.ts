@@ -1,4 +1,4 @@
-/** Type names from earlier releases. They are never removed (docs/package.md). */
+/** Type names from earlier releases. They are never removed (docs/integrations.md). */
 
 import type { InstallOptions } from "./host/options";
 import type { CustomCa, CustomCas } from "./kubeadm/certificate-options";
@@ -12,7 +12,7 @@ export type ProxyArgs = ProxyOptions;
 
 /** @deprecated Use {@link CustomCa}, whose certificate may also be an output. */
 export interface OwnAuthority extends CustomCa {
-  /** The certificate in PEM. Programs for 0.1 read it as a plain string. */
+  /** The PEM-encoded certificate. Programs written for version 0.1 read it as a plain string. */
   certificate: string;
 }
 

@@ -1,4 +1,4 @@
-/** The public surface: what other Pulumi programs import. */
+/** The public API that other Pulumi programs import. */
 import { refuseStaleBuild } from "./util/stale-build";
 
 export * from "./backup/options";

@@ -11,91 +11,98 @@ import type { UpgradeOptions } from "../rollout/options";
 
 /** The arguments of {@link KubeadmCluster}. */
 export interface KubeadmClusterArgs extends ControlPlaneOptions {
-  /** The control planes: 3, 5 or 7 machines. */
+  /** The machines that become control-plane nodes. The list must contain 3, 5 or 7 machines. */
   controlPlanes: MachineArgs[];
   /**
-   * The machines with a load balancer in front of them: one, or two that share `loadBalancer.virtualAddress`.
-   * @default none, with controlPlaneEndpoint
+   * The machines that run the load balancer for the API servers: one machine, or two that share the virtual IP
+   * `loadBalancer.virtualAddress`. Set either this or `controlPlaneEndpoint`.
+   * @default No load balancer is installed, and `controlPlaneEndpoint` is required.
    */
   loadBalancers?: MachineArgs[];
   /**
-   * Worker machines, in pools of those that are alike. One that is taken off is drained, and its Node deleted.
-   * @default none
+   * The worker nodes, grouped into pools that share labels and taints. If you remove a machine from a pool, its node is
+   * drained and its Node object is deleted.
+   * @default The cluster has no workers.
    */
   workerPools?: WorkerPool[];
   /**
-   * What runs on the load balancers.
-   * @default HAProxy, and no virtual address
+   * Settings for the machines in `loadBalancers`, such as the load balancer software and the virtual IP.
+   * @default HAProxy without a virtual IP.
    */
   loadBalancer?: LoadBalancerOptions;
   /**
-   * The machines of an external etcd: 3, 5 or 7.
-   * @default none: every control plane has a member of its own
+   * Dedicated machines for an external etcd cluster. The list must contain 3, 5 or 7 machines.
+   * @default Each control-plane node runs an etcd member (stacked etcd).
    */
   etcdMachines?: MachineArgs[];
   /**
-   * The members of an etcd that you run yourself, as `https://host:port`. With it `certificates.mode` is kubeadm, and
-   * docs/etcd.md says what the first control plane has to have before.
-   * @default none: etcd is the cluster's own
+   * The client URLs of an existing etcd cluster that you manage, each as `https://host:port`. Requires
+   * `certificates.mode` to be `kubeadm`. Before you create the cluster, copy the etcd CA certificate and the API
+   * servers' client certificate and key to the first control-plane node (see docs/etcd.md).
+   * @default kubeadm-ha creates and manages etcd.
    */
   etcdEndpoints?: pulumi.Input<string[]>;
   /**
-   * Where clients reach the API, as `host:port`, if you run the load balancer yourself.
-   * @default the virtual address, or else the load balancer's; port 6443
+   * The address of your own load balancer for the API servers, as `host:port`. Set either this or `loadBalancers`. The
+   * endpoint cannot be changed after the cluster is created.
+   * @default The virtual IP if there is one, otherwise the load balancer's address, with port 6443.
    */
   controlPlaneEndpoint?: pulumi.Input<string>;
   /**
-   * A DNS name for the cluster's own load balancers, so that their address may change later: clients and machines reach
-   * the API at it, port 6443. Its record is yours, and has to be there before the cluster is made.
-   * @default none: the address itself
+   * A DNS name for the machines in `loadBalancers`. Clients and nodes connect to this name on port 6443, so the load
+   * balancer's address can change later. You must create the DNS record before you create the cluster. The name cannot
+   * be changed afterwards.
+   * @default Clients and nodes connect to the virtual IP or to the load balancer's address.
    */
   endpointName?: pulumi.Input<string>;
   /**
    * The server of the exported kubeconfig, as `host` or `host:port`. Set it if clients reach the load balancer at a
    * different address than the nodes do, such as a cloud's public address. You can change it at any time.
-   * @default the endpoint that the nodes use
+   * @default The endpoint that the nodes use.
    */
   kubeconfigEndpoint?: pulumi.Input<string>;
   /**
-   * How machines get container runtime, kubelet, kubeadm and images.
-   * @default nothing is installed: mode preinstalled
+   * How the container runtime, kubelet, kubeadm and container images are installed on the machines.
+   * @default Nothing is installed (mode `preinstalled`).
    */
   install?: InstallOptions;
   /**
-   * Backups of etcd.
-   * @default none are taken
+   * The schedule, retention and destination of etcd backups.
+   * @default No backups are taken.
    */
   backup?: BackupOptions;
   /**
-   * How changes reach living machines.
-   * @default one control plane after the other, and a tenth of the workers at once
+   * How upgrades and configuration changes are rolled out to running nodes.
+   * @default Control-plane nodes are updated one at a time, and workers 10% at a time.
    */
   upgrade?: UpgradeOptions;
   /**
-   * The pod network.
+   * The CNI plugin to install for the pod network.
    * @default Cni.Flannel
    */
   cni?: Cni;
   /**
-   * Custom CAs, each a certificate with its key.
-   * @default all CAs are made
+   * Your own certificate authorities (CAs), each given as a certificate and its private key.
+   * @default All CAs are generated.
    */
   authorities?: CustomCas;
   /**
-   * Whether CAs and the service-account key refuse to be deleted or replaced; `pulumi destroy` does, too, as
-   * long as they do.
+   * Whether to protect the CAs and the service account key from deletion and replacement. While this is `true`, `pulumi
+   * destroy` fails.
    * @default true
    */
   protect?: boolean;
   /**
-   * Names the cluster's generation: a new value says that all machines of the former one are gone, and makes a new one.
+   * An identifier that you change to recreate the cluster after a total loss. Changing it reruns `kubeadm init` and
+   * creates an empty cluster. Change it only when all previous machines are gone.
    * @default "1"
    */
   generation?: string;
   /**
-   * Machines that are permanently lost, each as `name address`, such as `cp-2 10.0.0.12`. Allows one update to remove
-   * or replace them although no majority stays. The machines still check etcd's quorum.
-   * @default none
+   * Machines that are permanently lost, each as `name address`, such as `cp-2 10.0.0.12`. One update can then remove or
+   * replace all of them, even if fewer than a majority of the current machines remain. etcd's quorum is still checked
+   * before a member is removed.
+   * @default No machine is treated as lost.
    */
   giveUp?: string[];
 }

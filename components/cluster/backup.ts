@@ -9,7 +9,7 @@ import { hideConfigSecrets } from "../remote/secrets";
 import { refuseProblems } from "../util/errors";
 import { backupProblems } from "./validation/backup";
 
-/** What machines with a member of etcd are told of backups: text by path, none where none are taken. */
+/** Renders the backup input files for machines that run etcd, as content by path. Empty if backups are disabled. */
 export function backupFiles(
   options: BackupOptions | undefined,
   { mode, source = "", sha256 = "" }: InstallOptions,
@@ -20,31 +20,33 @@ export function backupFiles(
     withPki: certificates.mode === CertificateMode.Kubeadm,
     way: mode === InstallMode.Bundle ? [mode, source.replace(/\/$/, ""), sha256] : [mode],
   };
-  return pulumi.output(options).apply((settled) => {
-    validateResolvedBackup(options, settled);
-    return renderBackupFiles(settled, values);
+  return pulumi.output(options).apply((resolved) => {
+    validateResolvedBackup(options, resolved);
+    return renderBackupFiles(resolved, values);
   });
 }
 
 /**
- * What comes from other resources is judged when it is known, and before a machine is told: backups for nobody's key
- * are not encrypted.
+ * Validates the backup options again after their Outputs resolve, and before they reach a machine. If `recipients`
+ * resolved to nothing, the backups would not be encrypted.
  */
-export function validateResolvedBackup(options: BackupOptions, settled: Backup): void {
-  const problems = backupProblems({ options: { backup: plainValues(settled) } }, { machines: "", options: "" });
-  if (options.recipients !== undefined && settled.recipients === undefined)
-    problems.push({ path: "backup.recipients", message: "came to nothing; expected: public keys of age" });
+export function validateResolvedBackup(options: BackupOptions, resolved: Backup): void {
+  const problems = backupProblems({ options: { backup: plainValues(resolved) } }, { machines: "", options: "" });
+  if (options.recipients !== undefined && resolved.recipients === undefined)
+    problems.push({ path: "backup.recipients", message: "resolved to no value; expected: a list of age public keys" });
   refuseProblems(problems);
 }
 
-/** The options as everybody may see them. */
 function withoutKeys(options: BackupOptions): BackupOptions {
   if (options.copyTo === undefined) return options;
   const { privateKey, secretAccessKey, ...copyTo } = options.copyTo;
   return { ...options, copyTo };
 }
 
-/** The arguments of a component as everybody may see them. */
+/**
+ * Returns a component's arguments in a form that is safe to store as its inputs. Passwords and keys are removed, and
+ * values that are secrets in the stack configuration are marked as secrets.
+ */
 export function withoutSecretOptions<Args extends { install?: InstallOptions; backup?: BackupOptions }>(
   args: Args,
 ): Args {

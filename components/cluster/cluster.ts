@@ -11,13 +11,19 @@ import { type Cluster, createEtcd, createLoadBalancers, createPki, prepareHosts 
 import { reconcileMembership, rollOut, verify } from "./phases/update";
 import { clusterSpec } from "./validation/cluster-spec";
 
-/** A highly available Kubernetes control plane, made with kubeadm on machines that are there. */
+/** Creates and operates a highly available Kubernetes cluster with kubeadm on existing machines. */
 export class KubeadmCluster extends pulumi.ComponentResource {
-  /** Where clients reach the API, as `host:port`. */
+  /** The address of the Kubernetes API, as `host:port`. */
   readonly endpoint: pulumi.Output<string>;
-  /** What clients verify API servers with: the cluster CA's certificate in PEM, with its issuers up to the root. */
+  /**
+   * The PEM-encoded certificate of the cluster CA, followed by its issuers if it is an intermediate CA. Clients use it
+   * to verify the API servers.
+   */
   readonly caCertificate: pulumi.Output<string>;
-  /** A kubeconfig for a user of `kubeadm:cluster-admins`. A secret; it works once the cluster is up. */
+  /**
+   * An administrator's kubeconfig (group `kubeadm:cluster-admins`). It is a secret, and it resolves after all
+   * control-plane nodes have joined.
+   */
   readonly kubeconfig: pulumi.Output<string>;
 
   constructor(name: string, args: KubeadmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -46,7 +52,8 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     this.endpoint = endpoint;
     this.caCertificate = pki.trusted;
     this.kubeconfig = kubeconfig;
-    // `checked` has no value. It keeps a component package running until its warning is logged.
+    // `checked` has no value. As an output, it keeps the component provider's process running until the warning about
+    // an unreachable API server has been logged.
     this.registerOutputs({ endpoint, caCertificate: pki.trusted, kubeconfig, checked });
   }
 }

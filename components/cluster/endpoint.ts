@@ -6,15 +6,15 @@ import { apiPort } from "../util/ports";
 import type { KubeadmClusterArgs } from "./args";
 import type { Paths } from "./validation/plan";
 
-/** Where the API of a cluster is. */
+/** The addresses of a cluster's Kubernetes API. */
 export interface Endpoint {
-  /** Where clients reach it, as `host:port`; never changes in a cluster's life. */
+  /** The control-plane endpoint, as `host:port`. It cannot change after the cluster is created. */
   endpoint: pulumi.Output<string>;
-  /** Hosts of load balancers at which they reach it besides; these may change. */
+  /** Other load balancer addresses at which clients can reach the API. These may change. */
   alsoAt: pulumi.Input<string>[];
 }
 
-/** The argument that decides a cluster's endpoint. */
+/** Returns the path of the argument that determines the cluster's endpoint. */
 export function endpointPath(
   { controlPlaneEndpoint, endpointName, loadBalancer }: KubeadmClusterArgs,
   paths: Paths,
@@ -25,7 +25,7 @@ export function endpointPath(
   return `${paths.machines}loadBalancers`;
 }
 
-/** Where the API of a cluster is, whoever runs what is in front of it. */
+/** Returns the API's addresses, for either the user's own load balancer or the managed load balancers. */
 export function endpointOf({
   controlPlaneEndpoint,
   endpointName,

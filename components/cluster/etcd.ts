@@ -15,33 +15,31 @@ import type { Removal } from "../remote/run-on-delete";
 import type { RolloutRole } from "../rollout/rollout";
 import { prepareEtcd } from "./hosts";
 
-/** The arguments of {@link etcdOnMachines}. */
 export interface EtcdOnMachinesArgs extends Pick<EtcdClusterArgs, "machines" | "options" | "generation" | "removals"> {
   install: InstallOptions;
   tlsMinVersion?: TlsVersion;
   certificates?: SigningOptions;
-  /** Without it, a CA is created. */
+  /** The etcd CA. If it is omitted, a new CA is created. */
   authority?: Authority;
   protect?: boolean;
   /** The input files for backups. */
   backup: pulumi.Input<{ [path: string]: string }>;
-  /** The URNs of the certificates in version 0.1. */
+  /** The URNs that the certificates component had in version 0.1, for use as aliases. */
   former?: pulumi.Input<string>[];
 }
 
-/** An etcd on machines of its own, without the turns in which living members change: the roll-out has those. */
+/** The resources of an etcd cluster on dedicated machines. */
 export interface EtcdOnMachines {
-  /** Its members. */
   cluster: EtcdCluster;
-  /** Its certificates, and those of its clients. */
+  /** The certificates of the members and of their clients. */
   certificates: EtcdCertificates;
-  /** What sees to it that no others are members. */
+  /** Removes etcd members that are not in the list of machines. */
   members: EtcdMembers;
-  /** What is configured of each member. */
+  /** The desired configuration of each member. The caller passes it to a `Rollout`, which updates running members. */
   rollout: RolloutRole;
 }
 
-/** Makes machines ready for etcd, and an etcd of them. */
+/** Prepares the machines and creates an etcd cluster on them. */
 export function etcdOnMachines(
   name: string,
   args: EtcdOnMachinesArgs,
@@ -54,7 +52,7 @@ export function etcdOnMachines(
     { authority, certificates: args.certificates, protect, machines },
     pulumi.mergeOptions(parent, { aliases: args.former }),
   );
-  const given = {
+  const clusterArgs = {
     machines,
     hosts: ready.map(({ host }) => host),
     software: ready.map(({ software }) => software),
@@ -65,7 +63,7 @@ export function etcdOnMachines(
     flags: etcdFlags({ tlsMinVersion: args.tlsMinVersion }),
     generation,
   };
-  const cluster = new EtcdCluster(name, given, parent);
+  const cluster = new EtcdCluster(name, clusterArgs, parent);
   const listed = changeToken("etcdList", name, [addressLines(machines)], parent);
   const members = new EtcdMembers(
     `${name}-members`,
@@ -74,7 +72,7 @@ export function etcdOnMachines(
   );
   const filesOf = (index?: number) =>
     pulumi
-      .all([etcdFiles(given, index), args.backup])
+      .all([etcdFiles(clusterArgs, index), args.backup])
       .apply(([files, backup]) => ({ ...files, ...etcdSoftwareFiles(install), ...backup }));
   const rollout = { machines: machines.map((machine, i) => ({ machine, files: filesOf(i) })), shared: filesOf() };
   return { cluster, certificates, members, rollout };

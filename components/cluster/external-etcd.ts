@@ -34,72 +34,75 @@ import { securitySchema } from "./validation/security-schema";
 
 /** The arguments of {@link ExternalEtcd}. */
 export interface ExternalEtcdArgs {
-  /** The machines, which have nothing else to do: 3, 5 or 7. */
+  /** The dedicated machines that run etcd. The list must contain 3, 5 or 7 machines. */
   machines: MachineArgs[];
   /**
-   * How they get etcd and etcdctl: a bundle has them; with packages they come from `etcdArchive`.
-   * @default nothing is installed: mode preinstalled
+   * How etcd and etcdctl are installed. In mode `bundle` they come from the bundle, and in mode `packages` from
+   * `etcdArchive`.
+   * @default Nothing is installed (mode `preinstalled`).
    */
   install?: InstallOptions;
   /**
-   * Settings of etcd.
-   * @default as etcd has them
+   * etcd settings, such as timeouts, the storage quota and extra flags.
+   * @default Every setting has its default value.
    */
   etcd?: EtcdOptions;
   /**
-   * Backups of etcd.
-   * @default none are taken
+   * The schedule, retention and destination of etcd backups.
+   * @default No backups are taken.
    */
   backup?: BackupOptions;
   /**
-   * How certificates are made.
-   * @default ECDSA on P-256; valid for 365 days, the CA for 3650
+   * The key algorithm and validity periods of the certificates.
+   * @default ECDSA P-256 keys. Certificates are valid for 365 days, and the CA for 3650 days.
    */
   certificates?: SigningOptions;
   /**
-   * A CA of your own.
-   * @default one that is made
+   * Your own certificate authority (CA) for etcd, given as a certificate and its private key.
+   * @default A CA is generated.
    */
   authority?: CustomCa;
   /**
-   * The lowest version of TLS that members speak.
+   * The minimum TLS version that the etcd members accept.
    * @default TlsVersion.Tls12
    */
   tlsMinVersion?: TlsVersion;
   /**
-   * Whether the CA refuses to be deleted or replaced; `pulumi destroy` does, too, as long as it does.
+   * Whether to protect the CA from deletion and replacement. While this is `true`, `pulumi destroy` fails.
    * @default true
    */
   protect?: boolean;
   /**
-   * Names the generation of what is in etcd: a new value says that all machines of the former one are gone, and makes
-   * a new, empty one.
+   * An identifier that you change to recreate etcd after a total loss. Changing it creates a new, empty etcd cluster.
+   * Change it only when all previous machines are gone.
    * @default "1"
    */
   generation?: string;
   /**
-   * Machines that are permanently lost, each as `name address`, such as `cp-2 10.0.0.12`. Allows one update to remove
-   * or replace them although no majority stays. The machines still check etcd's quorum.
-   * @default none
+   * Machines that are permanently lost, each as `name address`, such as `etcd-2 10.0.0.22`. One update can then remove
+   * or replace all of them, even if fewer than a majority of the current machines remain. etcd's quorum is still
+   * checked before a member is removed.
+   * @default No machine is treated as lost.
    */
   giveUp?: string[];
 }
 
 /**
- * An etcd on machines of its own for the API servers of any cluster, as kubeadm's `etcd.external` takes it. A list that
- * changes adds and removes members; options that change restart one after the other.
+ * Creates and operates an etcd cluster on dedicated machines. Its outputs match kubeadm's `etcd.external` settings, so
+ * any Kubernetes cluster can use it. Changing `machines` adds and removes members. Changing etcd's settings restarts
+ * the members one at a time.
  */
 export class ExternalEtcd extends pulumi.ComponentResource {
-  /** Where API servers reach the members, as URLs. Whoever uses them thereby waits for every member. */
+  /** The client URLs of the members, for kubeadm's `endpoints`. This output resolves after all members have joined. */
   readonly endpoints: pulumi.Output<string[]>;
-  /** The CA's certificate in PEM: kubeadm's `caFile`. */
+  /** The PEM-encoded certificate of the etcd CA, for kubeadm's `caFile`. */
   readonly caCertificate: pulumi.Output<string>;
   /**
-   * The API servers' client certificate in PEM: kubeadm's `certFile`. Any `pulumi up` in the last quarter of its
-   * validity makes a new one, with the same key.
+   * The PEM-encoded client certificate of the API servers, for kubeadm's `certFile`. Any `pulumi up` in the last
+   * quarter of its validity period renews it with the same key.
    */
   readonly clientCertificate: pulumi.Output<string>;
-  /** Its key in PEM: kubeadm's `keyFile`. A secret. */
+  /** The PEM-encoded private key of the client certificate, for kubeadm's `keyFile`. It is a secret. */
   readonly clientKey: pulumi.Output<string>;
 
   constructor(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -156,7 +159,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
 
 const preinstalled: InstallOptions = { mode: InstallMode.Preinstalled };
 
-/** Options that outputs may be given for; machines are judged by themselves. */
+/** The argument paths that may hold Outputs. Machines have their own validation. */
 const inputs = [/^machines\[/, ...deferredOptions, /^authority\.(certificate|privateKey)$/];
 
 const optionsSchema = clusterSchema
@@ -187,19 +190,19 @@ function argumentProblems(args: WithPlainOptions<ExternalEtcdArgs>, component: (
   const { machines, authority, ...options } = plainValues(args);
   const { etcd, install, backup, certificates } = options;
   const paths = { machines: "", options: "" };
-  const noList = listProblems({ machines });
-  if (noList.length > 0) return noList;
+  const notList = listProblems({ machines });
+  if (notList.length > 0) return notList;
   const list = withPaths(machines, "machines");
   const shape = [...shapeProblems(optionsSchema, { ...options, authority }, inputs), ...machineShapeProblems(list)];
   if (shape.length > 0) return shape;
-  const ofEtcd = etcdProblems({ etcd: machines, options: { etcd } }, paths);
-  const none = { path: "machines", message: "0 machines of etcd; allowed: 3, 5 or 7" };
+  const etcdErrors = etcdProblems({ etcd: machines, options: { etcd } }, paths);
+  const none = { path: "machines", message: "0 etcd machines; allowed: 3, 5 or 7" };
   return [
     ...sshProblems(list),
     ...placeProblems(list),
     ...reachProblems(list),
-    // The list has another name in a cluster.
-    ...ofEtcd.map(({ path, message }) => ({ path: path === "etcd" ? "machines" : path, message })),
+    // `etcdProblems` reports the machine list as `etcd`, but this component calls it `machines`.
+    ...etcdErrors.map(({ path, message }) => ({ path: path === "etcd" ? "machines" : path, message })),
     ...flagProblems({ options: { etcd } }, paths),
     ...(machines.length === 0 ? [none] : []),
     ...installProblems({ etcd: machines, options: { install } }, paths),

@@ -1,4 +1,4 @@
-// Refuses changes that a running cluster would not survive, before any machine is touched.
+// Rejects changes that would break a running cluster, before any machine is modified.
 
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
@@ -30,41 +30,41 @@ const recordSchema = membersSchema.extend({
   endpoint: endpointSchema.optional(),
 });
 
-/** A cluster or an external etcd as of the last update in which all of its members joined. */
+/** The state of a cluster or an external etcd after the last update in which all of its members joined. */
 export type ClusterRecord = z.infer<typeof recordSchema>;
 
-/** What the stack program of this repository adds to a cluster's arguments. */
+/** Extra context that this repository's stack program attaches to a cluster's arguments. */
 export interface StackContext {
   /** Where the arguments are in the stack configuration. */
   paths: Paths;
-  /** The record in the stack's outputs, where version 0.2 kept it. */
+  /** Reads the record from the stack outputs, where version 0.2 stored it. */
   formerRecord(): Promise<ClusterRecord | undefined>;
 }
 
-/** By arguments object, because this is not part of the public arguments. */
+/** Keyed by the arguments object, so that the context stays out of the public argument type. */
 export const stackContexts = new WeakMap<object, StackContext>();
 
-/** What is wanted of a cluster or an external etcd. */
+/** The desired state of a cluster or an external etcd. */
 export interface GuardArgs {
-  /** Names the component in messages. Without it they refer to the stack configuration. */
+  /** The component's name in error messages. If it is omitted, the messages refer to the stack configuration. */
   title?: string;
   generation: string;
   controlPlanes: MachineArgs[];
   etcd: MachineArgs[];
   giveUp?: string[];
-  /** The paths of the two lists, for messages. */
+  /** The argument paths of the two machine lists, for error messages. */
   paths: Record<"controlPlanes" | "etcd", string>;
-  /** The version of Kubernetes. `anyAvailable` is true if a new node can install the cluster's older version. */
+  /** The Kubernetes version. `anyAvailable` is true if a new node can still install the cluster's previous version. */
   version?: { path: string; value: string; anyAvailable: boolean };
   /** The cluster's endpoint, as `host:port`. */
   endpoint?: { path: string; value: pulumi.Output<string> };
-  /** The validation of options that are resolved later. */
+  /** Rejects if an option that is given as an Output resolves to an invalid value. */
   validated: Promise<void>;
-  /** Stands in for a missing record. */
+  /** The fallback if the state contains no record yet. */
   formerRecord?: StackContext["formerRecord"];
 }
 
-/** Compares a component's arguments with its record. */
+/** Compares a component's arguments with the record of its last update, and rejects unsafe changes. */
 export class Guard {
   /** Resolves if the change is accepted. The first step on every machine depends on it. */
   readonly passed: Promise<pulumi.Resource[]>;
@@ -90,37 +90,39 @@ export class Guard {
   private async check(): Promise<void> {
     const { generation, controlPlanes, etcd, formerRecord } = this.args;
     const previous = (await this.record.previous) ?? (await formerRecord?.());
-    // Plain values come first: waiting for an instance ID lets the cloud replace the instance.
+    // Check the plain values first. By the time an instance ID resolves, the cloud may have replaced the instance.
     const plain = { generation, controlPlanes: plainMembers(controlPlanes), etcd: plainMembers(etcd) };
-    this.refuse(this.judge(previous, plain));
-    const judged = this.judge(previous, previous === undefined ? plain : this.preventable(await this.resolved()));
-    this.refuse(judged);
-    for (const note of judged.flatMap(({ notes }) => notes)) await pulumi.log.warn(note);
+    this.refuse(this.compare(previous, plain));
+    const results = this.compare(previous, previous === undefined ? plain : this.preventable(await this.resolved()));
+    this.refuse(results);
+    for (const note of results.flatMap(({ notes }) => notes)) await pulumi.log.warn(note);
   }
 
-  /** Leaves out the instance IDs whose change a refusal can no longer prevent. */
+  /** Omits the instance IDs of machines that are already replaced, because rejecting that change would be too late. */
   private preventable(wanted: ClusterRecord): ClusterRecord {
     const members = (list: "controlPlanes" | "etcd") =>
       wanted[list].map((each, i) => (isReplacedAlready(this.args[list][i]) ? { ...each, instance: undefined } : each));
     return { ...wanted, controlPlanes: members("controlPlanes"), etcd: members("etcd") };
   }
 
-  private judge(previous: ClusterRecord | undefined, wanted: Members & Partial<ClusterRecord>): GuardResult[] {
+  private compare(previous: ClusterRecord | undefined, wanted: Members & Partial<ClusterRecord>): GuardResult[] {
     const { giveUp, paths, version, endpoint } = this.args;
-    const judged = [checkMembers(previous, wanted, giveUp, paths)];
-    if (previous?.generation !== wanted.generation) return judged;
+    const results = [checkMembers(previous, wanted, giveUp, paths)];
+    if (previous?.generation !== wanted.generation) return results;
     if (endpoint && previous.endpoint && wanted.endpoint)
-      judged.push(checkEndpoint(previous.endpoint, wanted.endpoint, endpoint.path));
+      results.push(checkEndpoint(previous.endpoint, wanted.endpoint, endpoint.path));
     if (version && previous.version !== undefined && previous.version !== version.value) {
-      judged.push(checkVersion(previous.version, version.value, version.path));
+      results.push(checkVersion(previous.version, version.value, version.path));
       if (!version.anyAvailable)
-        judged.push(checkNewNodes(previous.controlPlanes, wanted.controlPlanes, previous.version, paths.controlPlanes));
+        results.push(
+          checkNewNodes(previous.controlPlanes, wanted.controlPlanes, previous.version, paths.controlPlanes),
+        );
     }
-    return judged;
+    return results;
   }
 
-  private refuse(judged: GuardResult[]): void {
-    const problems = judged.flatMap((each) => each.problems);
+  private refuse(results: GuardResult[]): void {
+    const problems = results.flatMap((each) => each.problems);
     refuseProblems(problems, this.args.title);
   }
 
@@ -137,7 +139,6 @@ export class Guard {
   }
 }
 
-/** The guard of a KubeadmCluster. */
 export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>, parent: pulumi.Resource): Guard {
   const { name, options: args, controlPlanes, etcdMachines, generation, validated } = spec;
   const stack = stackContexts.get(args);

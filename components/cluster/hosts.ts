@@ -8,30 +8,20 @@ import { type Release, sandboxImage } from "../kubeadm/versions/supported";
 import type { MachineArgs } from "../machines/machine";
 import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, vxlanPort } from "../util/ports";
 
-/** What {@link prepareNodes} is given. */
 export interface PrepareArgs {
-  /** The version of Kubernetes. */
   kubernetesVersion: string;
-  /** Its tested companions. */
+  /** The etcd, flannel and other versions that were tested with this Kubernetes version. */
   release: Release;
-  /** How machines get their software. */
   install: InstallOptions;
-  /**
-   * Where the images of Kubernetes come from.
-   * @default "registry.k8s.io"
-   */
   imageRepository?: string;
-  /**
-   * The name of the API's endpoint, where the machines have to find its address.
-   * @default none
-   */
+  /** The DNS name of the API endpoint. If it is set, each node must be able to resolve it. */
   endpointName?: pulumi.Input<string>;
 }
 
-/** What a step reads on a machine: text by path. */
+/** The input files of a step: content by path. */
 type Files = pulumi.Input<{ [path: string]: string }>;
 
-/** What a node's software is installed from, for a control plane and for a worker. */
+/** Renders the input files of the install step, for control-plane nodes and for workers. */
 export function nodeSoftware({ release, install, imageRepository }: PrepareArgs): {
   controlPlane: Files;
   worker: Files;
@@ -53,7 +43,7 @@ export function nodeSoftware({ release, install, imageRepository }: PrepareArgs)
 
 const etcdPorts = [`${etcdClientPort}/tcp`, `${etcdPeerPort}/tcp`];
 
-/** What control-plane nodes and workers need of their network. `flannelCidrs` is undefined without flannel. */
+/** Returns the network requirements of each node role. `flannelCidrs` is undefined if flannel is not used. */
 export function nodeNetworks(
   stackedEtcd: boolean,
   flannelCidrs?: string,
@@ -65,15 +55,15 @@ export function nodeNetworks(
   };
 }
 
-/** A machine that is made ready. */
-export interface Prepared<Programs> {
-  /** Its operating system: the first that is done there, by who reaches it. */
+/** The resources that prepare one machine. */
+export interface Prepared<Installer> {
+  /** Prepares the operating system. This is the first step that connects to the machine. */
   host: Host;
-  /** Its programs, after that. */
-  software: Programs;
+  /** Installs the software after `host` is ready. */
+  software: Installer;
 }
 
-/** Makes machines ready to become nodes, all at the same time: operating system, then software. */
+/** Prepares the operating system of each future node and then installs its software. The machines run in parallel. */
 export function prepareNodes(
   name: string,
   machines: MachineArgs[],
@@ -104,7 +94,7 @@ export function prepareNodes(
   });
 }
 
-/** Makes machines ready for etcd and nothing else. */
+/** Prepares dedicated etcd machines. They get no Kubernetes software. */
 export function prepareEtcd(
   name: string,
   machines: MachineArgs[],

@@ -22,39 +22,41 @@ import { clusterSchema, deferredOptions } from "./validation/schema";
 
 /** The arguments of {@link KubeadmHosts}. */
 export interface KubeadmHostsArgs {
-  /** The version of Kubernetes, e.g. `1.36.3`. */
+  /** The Kubernetes version to install, such as `1.36.3`. */
   kubernetesVersion: string;
   /**
-   * Machines that are to be control planes: the images of a control plane are there before kubeadm runs.
-   * @default none
+   * The machines to prepare as control-plane nodes. They also get the control-plane images before you run kubeadm.
+   * @default No control-plane nodes are prepared.
    */
   controlPlanes?: MachineArgs[];
   /**
-   * Machines that are to be workers.
-   * @default none
+   * The machines to prepare as worker nodes.
+   * @default No workers are prepared.
    */
   workers?: MachineArgs[];
-  /** How they get container runtime, kubelet, kubeadm and images. */
+  /** How the container runtime, kubelet, kubeadm and container images are installed on the machines. */
   install: InstallOptions;
   /**
-   * Where the images of Kubernetes come from.
+   * The registry, with an optional path, that the Kubernetes images are pulled from.
    * @default "registry.k8s.io"
    */
   imageRepository?: string;
 }
 
 /**
- * Machines that are ready for `kubeadm init` and `kubeadm join`, which are left to you: operating system, container
- * runtime, kubelet, kubeadm and images. A machine that is a node by then keeps its software and what that is told, also
- * for another version: an upgrade has an order that is not known here. One that you have reset since gets what changed
- * meanwhile by `pulumi up --replace '**-<machine>-stage'`.
+ * Prepares machines for kubeadm: configures the operating system and installs the container runtime, kubelet, kubeadm
+ * and images. You run `kubeadm init` and `kubeadm join` yourself.
+ *
+ * After a machine has joined a cluster, this component no longer changes its software or the software's configuration,
+ * even if you change `kubernetesVersion`. An upgrade must follow an order that this component does not know. If you
+ * later reset the node, apply the skipped changes with `pulumi up --replace '**-<machine>-stage'`.
  */
 export class KubeadmHosts extends pulumi.ComponentResource {
-  /** The names of the machines. Whoever uses them thereby waits until all are ready. */
+  /** The names of the machines. This output resolves when all machines are ready, so you can use it as a dependency. */
   readonly ready: pulumi.Output<string[]>;
   /**
-   * The tag of etcd's image that control planes have: kubeadm's `etcd.local.imageTag`. Without it kubeadm 1.35 and 1.36
-   * pull an older one, which admits no member while another one is away.
+   * The tag of the etcd image for the control-plane nodes. Set kubeadm's `etcd.local.imageTag` to this value. Otherwise
+   * kubeadm 1.35 and 1.36 pull an older etcd, which cannot add a member while another member is unreachable.
    */
   readonly etcdImageTag: pulumi.Output<string>;
 
@@ -78,9 +80,9 @@ export class KubeadmHosts extends pulumi.ComponentResource {
     );
     const prepared = { kubernetesVersion, release, install, imageRepository };
     const software = nodeSoftware(prepared);
-    const leaves = (files: Record<string, string>) => ({ ...files, "leave-nodes": "" });
+    const skipJoined = (files: Record<string, string>) => ({ ...files, "leave-nodes": "" });
     const prepare = (machines: MachineArgs[], files: pulumi.Input<{ [path: string]: string }>) =>
-      prepareNodes(name, machines, pulumi.output(files).apply(leaves), prepared, childOptions(this, opts));
+      prepareNodes(name, machines, pulumi.output(files).apply(skipJoined), prepared, childOptions(this, opts));
     const hosts = [...prepare(controlPlanes, software.controlPlane), ...prepare(workers, software.worker)];
     this.ready = pulumi
       .all(hosts.map(({ software }) => software.staged))
@@ -94,32 +96,32 @@ const optionsSchema = clusterSchema
   .pick({ kubernetesVersion: true, install: true, imageRepository: true })
   .required({ install: true });
 
-function placedHosts({ controlPlanes = [], workers = [] }: PlainValues<KubeadmHostsArgs>): MachineWithPath[] {
+function hostsWithPaths({ controlPlanes = [], workers = [] }: PlainValues<KubeadmHostsArgs>): MachineWithPath[] {
   return [...withPaths(controlPlanes, "controlPlanes"), ...withPaths(workers, "workers")];
 }
 
 function named(name: string, args: KubeadmHostsArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
-  const machines = placedHosts(plainValues(args));
+  const machines = hostsWithPaths(plainValues(args));
   const names = derived("Host", name, namesOf(machines));
   return { word: "hosts", name, parent: opts?.parent, names, addresses: addressesOf(machines) };
 }
 
 function argumentProblems(args: KubeadmHostsArgs, component: () => NamedComponent): Problem[] {
   const { controlPlanes = [], workers = [], ...options } = plainValues(args);
-  const noLists = listProblems({ controlPlanes, workers });
-  if (noLists.length > 0) return noLists;
-  const later = deferredProblems(args, [/^(controlPlanes|workers)\[/, ...deferredOptions]);
-  if (later.length > 0) return later;
-  const machines = placedHosts(plainValues(args));
+  const notLists = listProblems({ controlPlanes, workers });
+  if (notLists.length > 0) return notLists;
+  const deferred = deferredProblems(args, [/^(controlPlanes|workers)\[/, ...deferredOptions]);
+  if (deferred.length > 0) return deferred;
+  const machines = hostsWithPaths(plainValues(args));
   const shape = [...shapeProblems(optionsSchema, options, deferredOptions), ...machineShapeProblems(machines)];
   if (shape.length > 0) return shape;
   const paths = { machines: "", options: "" };
-  const none = { path: "controlPlanes", message: "no machine here nor in workers; needed: 1 at least, in either" };
+  const message = "controlPlanes and workers are both empty; add at least 1 machine to either list";
   return [
     ...optionProblems({ options }, paths),
     ...sshProblems(machines),
     ...placeProblems(machines),
-    ...(machines.length === 0 ? [none] : []),
+    ...(machines.length === 0 ? [{ path: "controlPlanes", message }] : []),
     ...installProblems({ etcd: [], options }, paths),
     ...agentProblems(),
     ...nameConflicts(component()),

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { clusterOf, withServer } from "../kubeadm/kubeconfig";
 import { normalizeEndpoint } from "../util/addresses";
 
-/** The administrator's kubeconfig as it is exported: with `kubeconfigEndpoint` as its server, if that is set. */
+/** Returns the administrator's kubeconfig, with `kubeconfigEndpoint` as its server if that option is set. */
 export function exportedKubeconfig(
   kubeconfig: pulumi.Output<string>,
   kubeconfigEndpoint?: pulumi.Input<string>,
@@ -15,8 +15,8 @@ export function exportedKubeconfig(
 }
 
 /**
- * If `due`, warns when the machine that runs Pulumi cannot reach the API with the kubeconfig. It is not an error,
- * because a cluster behind a bastion is often meant to be private. Does nothing in a preview.
+ * If `due` is true, warns when the machine that runs Pulumi cannot reach the API server in the kubeconfig. This is not
+ * an error, because a cluster behind a bastion is often meant to be private. Does nothing in a preview.
  */
 export function warnIfUnreachable(
   kubeconfig: pulumi.Output<string>,
@@ -42,7 +42,7 @@ async function check(kubeconfig: string, cluster: pulumi.Resource): Promise<void
   );
 }
 
-/** The code of the error that a TLS handshake with the kubeconfig's server ends with; undefined if it succeeds. */
+/** Tries a TLS handshake with the kubeconfig's server. Returns the error code, or undefined on success. */
 export function connectionProblem(kubeconfig: string, timeout = 5_000): Promise<string | undefined> {
   const { host, port, caCertificate, serverName } = clusterOf(kubeconfig);
   return new Promise((resolve) => {

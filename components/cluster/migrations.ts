@@ -4,12 +4,12 @@ import type { Removals } from "../remote/run-on-delete";
 import { stepName } from "../remote/step-kinds";
 import { refuseInPreview, replacedMark, retiredStep } from "../remote/unguarded";
 
-/** The type of the cluster in version 0.1. */
+/** The resource type of KubeadmCluster in version 0.1. */
 export const oldClusterType = "kubeadm-ha:cluster:KubeadmCluster";
 
 /**
- * The URNs of what stood below another component in version 0.1. There are two of each: a run that failed has left it
- * where it was, but below the cluster as it is called now.
+ * Returns the possible URNs of a resource that had a different parent in version 0.1. There are two: one under the
+ * cluster's old type, and one under its current type. A failed update can leave the resource at the second URN.
  */
 function oldUrns(
   path: [name: string, type: string][],
@@ -21,7 +21,7 @@ function oldUrns(
   return parents.map((parent) => path.reduce((urn, [name, type]) => pulumi.createUrn(name, type, urn), parent));
 }
 
-/** The certificates of an external etcd, which were children of that. */
+/** Returns the URNs of an external etcd's certificates in version 0.1, where they were children of EtcdCluster. */
 export function oldEtcdPkiUrns(name: string, cluster: pulumi.Resource, opts?: pulumi.ComponentResourceOptions) {
   const certificates: [string, string] = [`${name}-etcd-pki`, "kubeadm-ha:pki:EtcdCertificates"];
   return ["kubeadm-ha:etcd:EtcdCluster", "kubeadm-ha:index:EtcdCluster"].flatMap((type) =>
@@ -30,8 +30,9 @@ export function oldEtcdPkiUrns(name: string, cluster: pulumi.Resource, opts?: pu
 }
 
 /**
- * The step for labels, taints and drains of workers had a `delete` by which all of them left. A roll-out's turn cannot
- * take its place: that would be a replacement, which deletes.
+ * Retires the step that labelled, tainted and drained workers in earlier versions, without running its `delete`
+ * command, which removes every worker. A rollout step cannot take over that resource, because Pulumi would replace the
+ * resource and run the `delete` command.
  */
 export async function retireWorkerPools(
   name: string,

@@ -22,27 +22,27 @@ import { backupFiles } from "../backup";
 import type { EtcdOnMachines } from "../etcd";
 import type { Cluster, ClusterPki, Hosts } from "./prepare";
 
-/** The results of the phases so far. Each phase names those that it needs. */
+/** The results of the phases. Each phase picks the results that it depends on. */
 export interface Created {
   hosts: Hosts;
   pki: ClusterPki;
   etcd: EtcdOnMachines | undefined;
   balancers: Balancers;
   controlPlane: {
-    /** What all control-plane nodes are configured with. */
+    /** The configuration that all control-plane nodes share. */
     args: ControlPlaneArgs;
     members: ControlPlane[];
     init: Init;
   };
   network: Network[];
   joined: {
-    /** Each resolves when its node has joined. */
+    /** Each Output resolves when its node has joined. */
     controlPlanes: pulumi.Output<string>[];
     workers: RolloutRole;
-    /** Every node, as a dependency. */
+    /** The resources of all nodes, for use in `dependsOn`. */
     nodes: pulumi.Resource[];
     allowlist: NodeAllowlist;
-    /** For an administrator. A secret. */
+    /** The administrator's kubeconfig. It is a secret. */
     kubeconfig: pulumi.Output<string>;
   };
 }
@@ -68,18 +68,19 @@ export function initControlPlane(
     return new ControlPlane(`${name}-${machine.name}`, { ...args, machine, namespaces, host, removals }, opts);
   });
   const { loadBalancers, shared, leaves } = balancers;
-  // If `protect` refuses a destroy, the load balancers must still be running.
+  // Pulumi deletes the teardown marker before these resources. If `protect` blocks a destroy at the marker, the load
+  // balancers are therefore still running.
   const before = [...members.map(({ leave }) => leave), ...loadBalancers, ...(shared ? [shared] : []), ...leaves];
-  // A CA that kubeadm creates is not known yet.
+  // If kubeadm creates the CA, its certificate is not known yet.
   const marked = { machines, before, caCertificate: pki.signer && pki.caCertificate };
   const marker = teardown("teardown", name, marked, { ...opts, protect: options.protect });
-  // The other hosts may still be installing their software.
+  // Wait only for the first node's software. The other nodes can install theirs in parallel.
   const dependsOn = [hosts.controlPlanes[0].software, ...loadBalancers, ...(etcd ? [etcd.cluster] : []), marker];
   const init = new Init(name, { ...args, machines, namespaces, generation }, { ...opts, dependsOn });
   return { args, members, init };
 }
 
-/** Installs flannel, unless the user brings a CNI. */
+/** Installs flannel, unless the user installs a different CNI. */
 export function installNetwork(
   cluster: Cluster,
   { hosts, pki, controlPlane }: Pick<Created, "hosts" | "pki" | "controlPlane">,
@@ -98,7 +99,7 @@ export function installNetwork(
   return [new Network(`${cluster.name}-network`, args, { ...cluster.opts, dependsOn: controlPlane.init })];
 }
 
-/** Joins all control-plane nodes and workers. A node that is a member already is left as it is. */
+/** Joins all control-plane nodes and workers. Nodes that have already joined are not changed. */
 export function joinNodes(
   cluster: Cluster,
   { hosts, pki, controlPlane, network }: Pick<Created, "hosts" | "pki" | "controlPlane" | "network">,
@@ -108,7 +109,8 @@ export function joinNodes(
   const { init, members } = controlPlane;
   const listed = { caCertificate, generation: options.generation, controlPlanes, nodes };
   const allowlist = new NodeAllowlist(`${name}-admission`, listed, { ...opts, dependsOn: init });
-  // Pulumi runs a limited number of steps at once. If joins waited on the machines instead, they could take every slot.
+  // Wait through dependencies, not in the join scripts. Pulumi runs a limited number of steps in parallel, and join
+  // scripts that wait on the machines could occupy every slot.
   const joinable = [init, allowlist, ...network];
   const { kubeconfig, discoveryOf, shared } = joinCredentials(cluster, { hosts, pki, controlPlane });
   recordInventory(cluster, kubeconfig);
@@ -116,7 +118,8 @@ export function joinNodes(
   const joined = members.map((member, i) =>
     member.join([...joinable, hosts.controlPlanes[i].software, ...(shared ? [shared.downloads[i]] : [])]),
   );
-  // kubeadm does not retry some requests, and NGINX may send them to an API server that is not ready yet.
+  // With NGINX, workers wait for all control-plane nodes. NGINX may send a request to an API server that is not ready
+  // yet, and kubeadm does not retry some requests.
   const servers = options.loadBalancer?.kind === LoadBalancerKind.Nginx ? members : [];
   const common = {
     controlPlanes,
@@ -149,9 +152,9 @@ export function joinNodes(
 
 interface Credentials {
   kubeconfig: pulumi.Output<string>;
-  /** The kubeconfig with which a worker's kubelet requests its certificate. A secret. */
+  /** Returns the secret kubeconfig that a worker's kubelet uses to request its certificate. */
   discoveryOf(worker: string): pulumi.Output<string>;
-  /** Present if kubeadm shares the certificates. They are revoked when all nodes have joined. */
+  /** Set if kubeadm distributes the certificates. The join credentials are revoked after all nodes have joined. */
   shared?: KubeadmCertificates;
 }
 

@@ -15,14 +15,13 @@ import { type EtcdOnMachines, etcdOnMachines } from "../etcd";
 import { nodeNetworks, nodeSoftware, type Prepared, prepareNodes } from "../hosts";
 import type { ClusterSpec } from "../validation/cluster-spec";
 
-/** What every phase receives. */
+/** The context that every phase receives. */
 export interface Cluster extends ClusterSpec, Endpoint {
   removals: Removals;
-  /** The options of the cluster's children. They wait for the guards. */
+  /** Resource options for the cluster's children. They make each child wait until the guard has accepted the change. */
   opts: pulumi.ComponentResourceOptions;
 }
 
-/** The result of {@link prepareHosts}. */
 export interface Hosts {
   /** The input files from which each role installs its software. */
   files: ReturnType<typeof nodeSoftware>;
@@ -44,21 +43,20 @@ export function prepareHosts(cluster: Cluster): Hosts {
   };
 }
 
-/** The result of {@link createPki}. */
 export interface ClusterPki {
   /** The cluster CA's certificate in PEM. */
   caCertificate: pulumi.Output<string>;
-  /** The same, followed by its issuers if it is an intermediate. */
+  /** The CA certificate, followed by its issuers if it is an intermediate CA. */
   trusted: pulumi.Output<string>;
-  /** What every control-plane node receives: PEM by path below `/etc/kubernetes/pki`. */
+  /** The PEM files that every control-plane node receives, by path relative to `/etc/kubernetes/pki`. */
   files: pulumi.Output<Record<string, string>>;
-  /** The CA of etcd, if the program creates it. */
+  /** The etcd CA, if the Pulumi program creates it. */
   etcd?: Authority;
-  /** Signs for administrators and workers. Absent if only the machines have the CA's key. */
+  /** Signs the certificates of administrators and workers. Undefined if the CA key exists only on the machines. */
   signer?: Pki;
 }
 
-/** Creates the CAs: in the program, or with kubeadm on the first control-plane node. */
+/** Creates the CAs, either in the Pulumi program or with kubeadm on the first control-plane node. */
 export function createPki(cluster: Cluster, hosts: Hosts): ClusterPki {
   const { name, options, endpoint, generation, opts } = cluster;
   const { mode, ...signing }: CertificateOptions = options.certificates ?? {};
@@ -77,7 +75,7 @@ export function createPki(cluster: Cluster, hosts: Hosts): ClusterPki {
   return { caCertificate, trusted, files, etcd, signer };
 }
 
-/** Creates an external etcd, if it has machines. `former` are the URNs of its certificates in version 0.1. */
+/** Creates an external etcd if `etcdMachines` is set. `former` lists the URNs of its certificates in version 0.1. */
 export function createEtcd(
   cluster: Cluster,
   pki: ClusterPki,

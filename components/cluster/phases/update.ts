@@ -45,7 +45,8 @@ export function reconcileMembership(
     args,
     pulumi.mergeOptions(opts, { dependsOn: rollout.lastSteps }),
   );
-  // After a failed update, the cluster may still have nodes of the last complete one. A destroy must mark those too.
+  // After a failed update, the cluster may still contain nodes that are no longer listed. A destroy must mark those
+  // nodes for teardown too.
   const marked = { machines: controlPlanes, before: [membership], caCertificate: pki.caCertificate };
   teardown("teardownUnlisted", name, marked, { ...opts, protect: options.protect });
   return membership;
@@ -63,8 +64,8 @@ export function verify(
   const args = { controlPlanes, nodes, cni, dnsDomain, caCertificate: pki.caCertificate, repeatOn };
   const check = new NetworkCheck(`${name}-network-check`, args, { ...opts, dependsOn: membership });
   return {
-    // Users of the kubeconfig wait for every control-plane node. It is unknown until the cluster exists, or a
-    // Kubernetes provider would try to connect in a preview.
+    // Resources that use the kubeconfig wait for every control-plane node. The value stays unknown until the cluster
+    // exists, because otherwise a Kubernetes provider would try to connect during a preview.
     kubeconfig: pulumi.all([exported, controlPlane.init.init.id, ...joined.controlPlanes]).apply(([text]) => text),
     checked: warnIfUnreachable(exported, check.ran, component),
   };

@@ -3,11 +3,11 @@ import { parse } from "yaml";
 const levels = ["None", "Metadata", "Request", "RequestResponse"];
 const stages = ["RequestReceived", "ResponseStarted", "ResponseComplete", "Panic"];
 
-/** A rule as somebody wrote it: every field may be anything. */
+/** Unvalidated user input, so each field can have any type. */
 type Rule = { [field: string]: unknown };
 
 /**
- * What is wrong with an audit policy; an API server with one that is not as this says does not start:
+ * Validates an audit policy, because kube-apiserver does not start with an invalid policy:
  * https://kubernetes.io/docs/reference/config-api/apiserver-audit.v1/
  */
 export function policyProblem(text: string): string | undefined {
@@ -46,12 +46,16 @@ function ruleProblems(path: string, rule: Rule): string[] {
     ...stageProblems(`${path}.omitStages`, omitStages),
     ...urls
       .filter((url) => url !== "*" && !/^\/[^*]*\*?$/.test(url))
-      .map((url) => `"${url}" in ${path}.nonResourceURLs, allowed: "*", or a slash first and a * last at most`),
+      .map(
+        (url) =>
+          `"${url}" in ${path}.nonResourceURLs must be "*", or a path that starts with a slash and has no * except ` +
+          "at the end",
+      ),
     ...(urls.length > 0 && list(resources).length + list(namespaces).length > 0
-      ? [`${path} has nonResourceURLs beside resources or namespaces, allowed: a rule for each`]
+      ? [`${path} combines nonResourceURLs with resources or namespaces, which must be in separate rules`]
       : []),
     ...(named.some((each) => list(each?.resourceNames).length > 0 && list(each?.resources).length === 0)
-      ? [`${path}.resources has resourceNames without resources, expected: whose names they are`]
+      ? [`${path}.resources has resourceNames without resources, expected: the resource types of those names`]
       : []),
   ];
 }
@@ -59,5 +63,5 @@ function ruleProblems(path: string, rule: Rule): string[] {
 function stageProblems(path: string, value: unknown): string[] {
   return list(value)
     .filter((stage) => !stages.includes(String(stage)))
-    .map((stage) => `"${stage}" in ${path}, allowed: ${stages.join(", ")}`);
+    .map((stage) => `"${stage}" in ${path} is not an audit stage, allowed: ${stages.join(", ")}`);
 }

@@ -6,7 +6,7 @@ import { overlap, parseCidr } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
-/** Options that do not work on the machines of AwsMachines. */
+/** Reports options that do not work on machines created by AwsMachines. */
 export function awsFitProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const { controlPlanes, loadBalancers, workerPools, options } = plan;
   const onAws = (machines: ClusterPlan["etcd"]) => machines.flatMap(({ aws }) => aws ?? []);
@@ -32,7 +32,7 @@ export function awsFitProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   check(
     options.loadBalancer?.virtualAddress === undefined || onAws(loadBalancers).length === 0,
     "loadBalancer.virtualAddress",
-    "a virtual IP cannot move between machines in a VPC; remove it, or use networkLoadBalancer",
+    "a virtual IP cannot move between machines in a VPC; remove this setting, or use networkLoadBalancer",
   );
   const architectures = [...new Set([...nodes, ...onAws(plan.etcd)].map(({ architecture }) => architecture))];
   check(
@@ -45,17 +45,17 @@ export function awsFitProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   check(
     /^\/var\/lib\/etcd(\/|$)/.test(dataDir) || onAws(plan.etcd.length > 0 ? plan.etcd : controlPlanes).length === 0,
     "etcd.dataDir",
-    `"${dataDir}" is not on the etcd volume of the machines on AWS; allowed: /var/lib/etcd, or a folder below it`,
+    `"${dataDir}" is not on the etcd volume of the machines on AWS; allowed: /var/lib/etcd, or a subdirectory of it`,
   );
   check(
     options.security?.tlsMinVersion !== TlsVersion.Tls13 ||
       !onAws(controlPlanes).some(({ networkLoadBalancer }) => networkLoadBalancer),
     "security.tlsMinVersion",
-    "the health checks of a Network Load Balancer do not support TLS1.3, so every API server would count as down; " +
-      "remove it, or use loadBalancers",
+    "the health checks of a Network Load Balancer do not support TLS1.3, so every API server would be marked " +
+      "unhealthy; remove this setting, or use loadBalancers",
   );
   const second = onAws(loadBalancers).length > 1;
-  const message = `${loadBalancers.length} machines on AWS; allowed: 1, because a virtual IP cannot move between \
-machines in a VPC; use networkLoadBalancer`;
+  const message = `${loadBalancers.length} load balancer machines on AWS; allowed: 1, because a virtual IP cannot \
+move between machines in a VPC; for high availability, use networkLoadBalancer`;
   return [...problems, ...(second ? [{ path: `${paths.machines}loadBalancers`, message }] : [])];
 }

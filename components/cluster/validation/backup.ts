@@ -7,9 +7,9 @@ import { bareSshKeyProblem } from "../../util/private-key";
 import { type Check, checks, type Problem } from "../../util/problems";
 import type { Paths } from "./plan";
 
-const path = /^(\/[\w.-]+)+$/;
+const absolutePath = /^(\/[\w.-]+)+$/;
 
-/** What is configured of backups. */
+/** Validates the backup options. */
 export function backupProblems(plan: { options: { backup?: PlainValues<BackupOptions> } }, paths: Paths): Problem[] {
   const { backup } = plan.options;
   const { problems, check } = checks(`${paths.options}backup.`);
@@ -18,16 +18,16 @@ export function backupProblems(plan: { options: { backup?: PlainValues<BackupOpt
   check(
     schedule === undefined || /^[\w*.,:/~ +-]+$/.test(schedule),
     "schedule",
-    `${JSON.stringify(schedule)} is not a calendar event of systemd; examples: hourly, 00/6:00, Mon..Fri 03:30`,
+    `${JSON.stringify(schedule)} is not a systemd calendar expression; examples: hourly, 00/6:00, Mon..Fri 03:30`,
   );
-  check(keep > 0, "keep", `${keep} is not above zero`);
-  check(keepDays > 0, "keepDays", `${keepDays} is not above zero`);
+  check(keep > 0, "keep", `${keep} must be greater than 0`);
+  check(keepDays > 0, "keepDays", `${keepDays} must be greater than 0`);
   for (const key of ["directory", "metricsDirectory"] as const)
     check(
-      path.test(backup[key] ?? "/a"),
+      absolutePath.test(backup[key] ?? "/a"),
       key,
-      `"${backup[key]}" is not an absolute path of letters, digits, dots, hyphens and underscores; example: ` +
-        "/var/backups/kubeadm-ha",
+      `"${backup[key]}" must be an absolute path that contains only letters, digits, dots, hyphens and ` +
+        "underscores; example: /var/backups/kubeadm-ha",
     );
   recipients.forEach((key, i) => {
     if (key === undefined) return;
@@ -36,22 +36,22 @@ export function backupProblems(plan: { options: { backup?: PlainValues<BackupOpt
       /^(age1[a-z0-9]{58,}|ssh-(ed25519|rsa) [\w+/=]+( .*)?)$/.test(key),
       `recipients[${i}]`,
       isPrivate
-        ? "is a private key, which belongs on no machine of the cluster; expected: the public one, age1…"
-        : `"${key}" is not a public key of age; expected: age1…, as 'age-keygen' prints it, or ssh-ed25519 …`,
+        ? "is a private key, which must not be stored on the cluster's machines; expected: the public key (age1…)"
+        : `"${key}" is not an age public key; expected: age1… (printed by 'age-keygen') or ssh-ed25519 …`,
     );
   });
   if (copyTo !== undefined) {
     check(
       "recipients" in backup && backup.recipients?.length !== 0,
       "recipients",
-      "missing; what is copied off the machines has to be encrypted",
+      "missing; backups must be encrypted when copyTo is set, so add at least one age public key",
     );
     copyProblems(copyTo, (ok, key, message) => check(ok, `copyTo.${key}`, message));
   }
   return problems;
 }
 
-/** What is an output is there, and that is all that is known of it. */
+/** An Output appears as a key with an undefined value, so `in` is used to check whether an option is set. */
 function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): void {
   const { url, endpoint, hostKey, privateKey } = copyTo;
   if (url === undefined) return;
@@ -59,30 +59,35 @@ function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): voi
   check(
     kind !== undefined,
     "url",
-    `"${url}" is no place for copies; examples: /mnt/backups/prod, sftp://backup@10.0.0.9/srv/prod, s3://bucket/prod`,
+    `"${url}" is not a valid backup destination; examples: /mnt/backups/prod, sftp://backup@10.0.0.9/srv/prod, ` +
+      "s3://bucket/prod",
   );
   if (kind === undefined) return;
-  const belongs = { hostKey: "sftp", privateKey: "sftp", endpoint: "s3", region: "s3", accessKeyId: "s3" } as const;
-  for (const [key, wanted] of Object.entries({ ...belongs, secretAccessKey: "s3" }))
-    check(kind === wanted || !(key in copyTo), key, `is for ${wanted}://…; url is "${url}"`);
+  const kindByKey = { hostKey: "sftp", privateKey: "sftp", endpoint: "s3", region: "s3", accessKeyId: "s3" } as const;
+  for (const [key, wanted] of Object.entries({ ...kindByKey, secretAccessKey: "s3" }))
+    check(
+      kind === wanted || !(key in copyTo),
+      key,
+      `applies only to ${wanted}:// URLs, but url is "${url}"; remove it`,
+    );
   if (kind === "sftp") {
-    check("hostKey" in copyTo, "hostKey", "missing; expected: the server's public key");
-    const wrong = hostKey === undefined ? undefined : hostKeyProblem(hostKey);
-    check(wrong === undefined, "hostKey", wrong ?? "");
-    check("privateKey" in copyTo, "privateKey", "missing; expected: the key that the server accepts");
-    const ofKey = privateKey === undefined ? undefined : bareSshKeyProblem(privateKey);
-    check(ofKey === undefined, "privateKey", ofKey ?? "");
+    check("hostKey" in copyTo, "hostKey", "missing; expected: the SFTP server's public host key");
+    const hostKeyError = hostKey === undefined ? undefined : hostKeyProblem(hostKey);
+    check(hostKeyError === undefined, "hostKey", hostKeyError ?? "");
+    check("privateKey" in copyTo, "privateKey", "missing; expected: an SSH private key that the SFTP server accepts");
+    const privateKeyError = privateKey === undefined ? undefined : bareSshKeyProblem(privateKey);
+    check(privateKeyError === undefined, "privateKey", privateKeyError ?? "");
   }
   if (kind === "s3") {
-    check(endpoint === undefined || isHttpAddress(endpoint), "endpoint", `"${endpoint}" is not an http(s) address`);
+    check(endpoint === undefined || isHttpAddress(endpoint), "endpoint", `"${endpoint}" is not an http(s) URL`);
     const pair = ["accessKeyId", "secretAccessKey"] as const;
     check(
       pair[0] in copyTo === pair[1] in copyTo,
       pair[0] in copyTo ? pair[1] : pair[0],
-      "missing; accessKeyId and secretAccessKey go together",
+      "missing; accessKeyId and secretAccessKey must be set together",
     );
     for (const key of ["region", ...pair] as const)
-      check(/^\P{Cc}*$/u.test(copyTo[key] ?? ""), key, "has a line break or another control character in it");
+      check(/^\P{Cc}*$/u.test(copyTo[key] ?? ""), key, "contains a line break or another control character; remove it");
   }
 }
 

@@ -3,7 +3,7 @@ import { authorityProblems, signingProblems } from "../../pki/checks";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
-/** Custom CAs, and how long certificates are valid. */
+/** Validates the custom CAs and the validity periods of certificates. */
 export function certificateProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
   const { certificates, authorities } = options;
   const misplaced = certificates?.mode === CertificateMode.Kubeadm ? Object.keys(authorities ?? {}) : [];
@@ -12,8 +12,8 @@ export function certificateProblems({ options }: ClusterPlan, paths: Paths): Pro
     ...misplaced.map((name) => ({
       path: `authorities.${name}`,
       message:
-        "its key would be in the state, which certificates.mode kubeadm is there to avoid; leave it out, or set " +
-        "the mode to pulumi",
+        "cannot be used with certificates.mode kubeadm, because that mode keeps CA keys out of the Pulumi state; " +
+        "remove this CA, or set certificates.mode to pulumi",
     })),
     ...authorityProblems(authorities, "authorities"),
   ];

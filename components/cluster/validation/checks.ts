@@ -41,10 +41,10 @@ const checks = [
   awsFitProblems,
 ];
 
-/** Everything that semantic checks find; whoever read the input has checked it against a schema. Pure. */
+/** Runs all semantic checks. The caller must have validated the input against the schema. Has no side effects. */
 export function validate(plan: ClusterPlan, paths: Paths): Problem[] {
   const problems = checks.flatMap((check) => check(plan, paths));
-  // Nobody has to know what is refused for another reason.
-  const isRefused = (at: string) => problems.some(({ path }) => at === path || at.startsWith(`${path}.`));
-  return [...problems, ...unknownNameProblems(plan, paths).filter(({ path }) => !isRefused(path))];
+  // Do not report a name as unknown if its path already has a different problem.
+  const isReported = (at: string) => problems.some(({ path }) => at === path || at.startsWith(`${path}.`));
+  return [...problems, ...unknownNameProblems(plan, paths).filter(({ path }) => !isReported(path))];
 }

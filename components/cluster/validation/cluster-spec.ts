@@ -25,10 +25,10 @@ import { checkDeferredOptions, type WithPlainOptions, withoutDeferredOptions } f
 
 type Defaulted = "loadBalancers" | "etcdMachines" | "workerPools" | "cni" | "install" | "generation" | "schedulable";
 
-/** A cluster's arguments after validation, with their defaults and the values that follow from them. */
+/** A cluster's validated arguments, with defaults applied and derived values added. */
 export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, "controlPlanes" | "dnsDomain" | Defaulted>> {
   name: string;
-  /** The arguments as they were given. Renderers read their settings here, and leave unset ones to kubeadm. */
+  /** The original arguments. Renderers read these, so that unset options keep kubeadm's defaults. */
   options: KubeadmClusterArgs;
   /** The machines of all worker pools. */
   workers: MachineArgs[];
@@ -37,16 +37,16 @@ export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, "controlP
   /** Whether the control-plane nodes run etcd. */
   stackedEtcd: boolean;
   podCidr: string;
-  /** The namespaces whose pods on a node must be ready. Empty without a CNI. */
+  /** The namespaces whose pods must be ready before a node counts as ready. Empty if no CNI is installed. */
   namespaces: string[];
-  /** The names of the keys that encrypt Secrets. The first one writes. */
+  /** The names of the keys that encrypt Secrets. The first key encrypts new writes. */
   encryptionKeys: string[];
   release: Release;
-  /** Rejects if options that are resolved later turn out to be invalid. */
+  /** Rejects if an option that is given as an Output resolves to an invalid value. */
   validated: Promise<void>;
 }
 
-/** Throws one error with every problem of the arguments, before any resource is registered. */
+/** Validates the arguments before any resource is registered. Throws one error that lists every problem. */
 export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: pulumi.Resource): ClusterSpec {
   const title = `KubeadmCluster "${name}"`;
   const problemsOf = (given: WithPlainOptions<KubeadmClusterArgs>) => clusterProblems(name, given, parent);
@@ -70,18 +70,18 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
   };
 }
 
-/** Options that outputs may be given for. */
+/** The argument paths that may hold Outputs. */
 const inputs = [
   /^(controlPlaneEndpoint|etcdEndpoints)$/,
   ...deferredOptions,
   /^authorities\.\w+\.(certificate|privateKey)$/,
-  // Machines are judged by themselves.
+  // Machines have their own validation.
   /^(controlPlanes|loadBalancers|etcdMachines|workerPools)\[/,
 ];
 
 const optionsSchema = clusterSchema.extend({ authorities: customCasSchema, giveUp: giveUpSchema.optional() });
 
-/** Every problem of the arguments. If there is none, the cluster's names are reserved. */
+/** Returns every problem in the arguments. If there are no problems, it reserves the cluster's resource names. */
 function clusterProblems(
   name: string,
   args: WithPlainOptions<KubeadmClusterArgs>,
@@ -96,18 +96,21 @@ function clusterProblems(
     authorities,
     ...plain
   } = plainValues(args);
-  const later = deferredProblems(args, inputs);
-  const laterLists = later.filter(({ path }) => /^(controlPlanes|loadBalancers|etcdMachines|workerPools)$/.test(path));
-  if (laterLists.length > 0) return laterLists;
-  const noLists = listProblems({ controlPlanes, loadBalancers, etcdMachines: etcd, ...poolLists(workerPools) });
-  if (noLists.length > 0) return noLists;
+  const deferred = deferredProblems(args, inputs);
+  const deferredLists = deferred.filter(({ path }) =>
+    /^(controlPlanes|loadBalancers|etcdMachines|workerPools)$/.test(path),
+  );
+  if (deferredLists.length > 0) return deferredLists;
+  const notLists = listProblems({ controlPlanes, loadBalancers, etcdMachines: etcd, ...poolLists(workerPools) });
+  if (notLists.length > 0) return notLists;
   const options = { ...plain, authorities, controlPlaneEndpoint };
   const plan = { controlPlanes, loadBalancers, etcd, workerPools, options };
   const paths = { machines: "", options: "" };
   const machines = machinesWithPaths(plan, "");
-  // Not every program is type-checked, and configuration that it passes on never is. What judges options relies on it.
-  const ofMachines = machineShapeProblems(machines, workerPools);
-  const shape = [...shapeProblems(optionsSchema, { ...plain, authorities }, inputs), ...ofMachines];
+  // Check the types at run time, because the semantic checks rely on them. Some programs are not type-checked, and
+  // configuration values that a program passes through never are.
+  const machineShape = machineShapeProblems(machines, workerPools);
+  const shape = [...shapeProblems(optionsSchema, { ...plain, authorities }, inputs), ...machineShape];
   const names = shape.length > 0 ? [] : clusterNames(name, plan, paths);
   const balancers = withPaths(loadBalancers, "loadBalancers");
   const { virtualAddress } = options.loadBalancer ?? {};
@@ -116,16 +119,17 @@ function clusterProblems(
   const cluster = { word: "cluster", name, parent, names, addresses };
   const found =
     shape.length > 0
-      ? [...shape, ...(ofMachines.length > 0 ? [] : placeProblems(machines))]
+      ? [...shape, ...(machineShape.length > 0 ? [] : placeProblems(machines))]
       : [...validate(plan, paths), ...nameConflicts(cluster)];
   const problems = [
-    ...(ofMachines.length > 0 ? [] : sshProblems(machines)),
-    ...later,
-    // Without a value, it also looks as if it were missing.
-    ...found.filter(({ path }) => !later.some((each) => each.path === path)),
+    ...(machineShape.length > 0 ? [] : sshProblems(machines)),
+    ...deferred,
+    // A disallowed Output also looks like a missing value. Report it only once.
+    ...found.filter(({ path }) => !deferred.some((each) => each.path === path)),
     ...agentProblems(),
   ].map(({ path, message }) => ({
-    // A list in a configuration's `machines` is called etcd; among the arguments that is the name of its options.
+    // The checks call the list of etcd machines `etcd`, as the stack configuration does. The component's argument is
+    // `etcdMachines`, because `etcd` holds the etcd options.
     path: path.replace(/^etcd(?=\[|$)/, "etcdMachines"),
     message: message.replace(/\betcd(?=\[)/g, "etcdMachines"),
   }));

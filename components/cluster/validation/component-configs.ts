@@ -5,56 +5,56 @@ import type { ClusterPlan, Paths } from "./plan";
 
 type Fields = Record<string, unknown>;
 
-const ofDocument = "is what makes it a configuration; leave it out";
+const documentHeader = "is set automatically; remove it";
 
-/** Fields of the KubeletConfiguration that something else has, or that others rely on. */
+/** KubeletConfiguration fields that users may not set, each with its error message. */
 const ownedByKubelet: Record<string, string> = {
-  apiVersion: ofDocument,
-  kind: ofDocument,
-  clusterDomain: "use dnsDomain",
-  containerRuntimeEndpoint: "is containerd's socket, which kubeadm is told as well; leave it out",
-  healthzBindAddress: "is where kubeadm and the roll-out look whether it is healthy; leave it out",
-  healthzPort: "is where kubeadm and the roll-out look whether it is healthy; leave it out",
-  registerNode: "is what makes a Node of the machine; leave it out",
-  runOnce: "ends the kubelet once its pods run; leave it out",
-  staticPodPath: "is where kubeadm writes manifests; leave it out",
+  apiVersion: documentHeader,
+  kind: documentHeader,
+  clusterDomain: "cannot be set here; use dnsDomain instead",
+  containerRuntimeEndpoint: "must match the containerd socket that kubeadm uses; remove it",
+  healthzBindAddress: "cannot be changed, because kubeadm and the rollout use it for health checks; remove it",
+  healthzPort: "cannot be changed, because kubeadm and the rollout use it for health checks; remove it",
+  registerNode: "cannot be changed, because the kubelet must register the machine as a Node; remove it",
+  runOnce: "makes the kubelet exit after it has started its pods; remove it",
+  staticPodPath: "must be the directory where kubeadm writes the static pod manifests; remove it",
 };
 
-/** The same of the KubeProxyConfiguration, which is one for all machines. */
+/** KubeProxyConfiguration fields that users may not set. All nodes share one kube-proxy configuration. */
 const ownedByProxy: Record<string, string> = {
-  apiVersion: ofDocument,
-  kind: ofDocument,
-  clusterCIDR: "use podCidr",
-  hostnameOverride: "would be the name of every Node at once; leave it out",
+  apiVersion: documentHeader,
+  kind: documentHeader,
+  clusterCIDR: "cannot be set here; use podCidr instead",
+  hostnameOverride: "would give kube-proxy the same node name on every node; remove it",
 };
 
-const many = 2 ** 31 - 1;
+const maxInt32 = 2 ** 31 - 1;
 
-/** The limits of whole numbers: https://kubernetes.io/docs/reference/config-api/kubelet-config.v1beta1/ */
-const ofKubelet: Record<string, [number, number]> = {
-  containerLogMaxFiles: [2, many],
-  containerLogMaxWorkers: [1, many],
-  eventBurst: [0, many],
-  eventRecordQPS: [0, many],
+/** Ranges of the integer fields: https://kubernetes.io/docs/reference/config-api/kubelet-config.v1beta1/ */
+const kubeletRanges: Record<string, [number, number]> = {
+  containerLogMaxFiles: [2, maxInt32],
+  containerLogMaxWorkers: [1, maxInt32],
+  eventBurst: [0, maxInt32],
+  eventRecordQPS: [0, maxInt32],
   imageGCHighThresholdPercent: [0, 100],
   imageGCLowThresholdPercent: [0, 100],
-  kubeAPIBurst: [0, many],
-  kubeAPIQPS: [0, many],
+  kubeAPIBurst: [0, maxInt32],
+  kubeAPIQPS: [0, maxInt32],
   maxOpenFiles: [0, 2 ** 53 - 1],
-  maxParallelImagePulls: [1, many],
-  maxPods: [0, many],
-  nodeLeaseDurationSeconds: [1, many],
-  nodeStatusMaxImages: [-1, many],
+  maxParallelImagePulls: [1, maxInt32],
+  maxPods: [0, maxInt32],
+  nodeLeaseDurationSeconds: [1, maxInt32],
+  nodeStatusMaxImages: [-1, maxInt32],
   oomScoreAdj: [-1000, 1000],
   podPidsLimit: [-1, 2 ** 53 - 1],
-  podsPerCore: [0, many],
+  podsPerCore: [0, maxInt32],
   port: [1, 65535],
   readOnlyPort: [0, 65535],
-  registryBurst: [0, many],
-  registryPullQPS: [0, many],
+  registryBurst: [0, maxInt32],
+  registryPullQPS: [0, maxInt32],
 };
 
-const switches = [
+const booleans = [
   "cgroupsPerQOS",
   "cpuCFSQuota",
   "enableControllerAttachDetach",
@@ -82,7 +82,7 @@ const durations = [
   "syncFrequency",
   "volumeStatsAggPeriod",
 ];
-const textMaps = [
+const stringMaps = [
   "evictionHard",
   "evictionMinimumReclaim",
   "evictionSoft",
@@ -91,7 +91,7 @@ const textMaps = [
   "systemReserved",
 ];
 
-/** Fields with a few values; the kubelet reads them as they are written, in this case. */
+/** Fields with a fixed set of values. The values are case-sensitive. */
 const choices: Record<string, string[]> = {
   cpuManagerPolicy: ["none", "static"],
   hairpinMode: ["promiscuous-bridge", "hairpin-veth", "none"],
@@ -100,13 +100,13 @@ const choices: Record<string, string[]> = {
   topologyManagerScope: ["container", "pod"],
 };
 
-/** Fields that are, or hold, quantities; those of evictions may be a percentage. */
+/** Fields that hold a quantity or a map of quantities. The eviction fields also accept percentages. */
 const quantities = ["containerLogMaxSize", "kubeReserved", "systemReserved"];
 const evictions = ["evictionHard", "evictionMinimumReclaim", "evictionSoft"];
 
 const proxyModes = ["nftables", "iptables", "ipvs"];
 
-/** Fields of kubelets' and kube-proxies' configuration, as far as is known what these refuse. */
+/** Validates the kubelet and kube-proxy configuration. It covers only the values that are known to be rejected. */
 export function componentConfigProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
   const { kubelet = {}, kubeProxy = {} } = options;
   return [
@@ -118,41 +118,41 @@ export function componentConfigProblems({ options }: ClusterPlan, paths: Paths):
 function kubeletProblems(fields: Fields): Problem[] {
   const problems = [
     ...ownedProblems(fields, ownedByKubelet),
-    ...numberProblems(fields, ofKubelet),
-    ...kindProblems(fields, switches, (value) => typeof value === "boolean", "true or false, without quotes"),
-    ...kindProblems(fields, durations, isDuration, "a duration, such as 30s or 1h30m"),
-    ...kindProblems(
+    ...numberProblems(fields, kubeletRanges),
+    ...typeProblems(fields, booleans, (value) => typeof value === "boolean", "true or false, without quotes"),
+    ...typeProblems(fields, durations, isDuration, "a duration, such as 30s or 1h30m"),
+    ...typeProblems(
       fields,
-      textMaps,
+      stringMaps,
       (value) => isMapOf(value, "string"),
-      'a map of texts, such as { memory: "500Mi" }',
+      'a map of strings, such as { memory: "500Mi" }',
     ),
-    ...kindProblems(fields, ["featureGates"], (value) => isMapOf(value, "boolean"), "a map of true and false"),
+    ...typeProblems(fields, ["featureGates"], (value) => isMapOf(value, "boolean"), "a map of names to true or false"),
   ];
   const { cgroupDriver = "systemd", clusterDNS, serializeImagePulls = true, maxParallelImagePulls = 1 } = fields;
   const [low, high] = [fields.imageGCLowThresholdPercent ?? 80, fields.imageGCHighThresholdPercent ?? 85];
   if (cgroupDriver !== "systemd")
     problems.push({
       path: "cgroupDriver",
-      message: `${shown(cgroupDriver)} is not that of containerd here; allowed: systemd`,
+      message: `${shown(cgroupDriver)} does not match containerd's cgroup driver; allowed: systemd`,
     });
   if (clusterDNS !== undefined && !(Array.isArray(clusterDNS) && clusterDNS.every((each) => isIp(`${each}`))))
     problems.push({ path: "clusterDNS", message: `${shown(clusterDNS)} is not a list of IP addresses` });
   if (typeof low === "number" && typeof high === "number" && low >= high && low <= 100)
     problems.push({
       path: `image${"imageGCLowThresholdPercent" in fields ? "GCLow" : "GCHigh"}ThresholdPercent`,
-      message: `the low threshold, ${low}, is not below the high one, ${high}`,
+      message: `imageGCLowThresholdPercent (${low}) must be less than imageGCHighThresholdPercent (${high})`,
     });
   if (serializeImagePulls !== false && Number(maxParallelImagePulls) > 1)
     problems.push({
       path: "maxParallelImagePulls",
-      message: `${maxParallelImagePulls} images at once; set serializeImagePulls to false beside it`,
+      message: `${maxParallelImagePulls} requires parallel image pulls; also set serializeImagePulls to false`,
     });
-  const { shutdownGracePeriod: whole = "0s", shutdownGracePeriodCriticalPods: critical = "0s" } = fields;
-  if ((durationSeconds(`${critical}`) ?? 0) > (durationSeconds(`${whole}`) ?? 0) && isDuration(whole))
+  const { shutdownGracePeriod: total = "0s", shutdownGracePeriodCriticalPods: critical = "0s" } = fields;
+  if ((durationSeconds(`${critical}`) ?? 0) > (durationSeconds(`${total}`) ?? 0) && isDuration(total))
     problems.push({
       path: "shutdownGracePeriodCriticalPods",
-      message: `${shown(critical)} is a part of shutdownGracePeriod, and longer than that, ${shown(whole)}`,
+      message: `${shown(critical)} must not be longer than shutdownGracePeriod (${shown(total)}), which includes it`,
     });
   return [...problems, ...choiceProblems(fields, choices), ...quantityProblems(fields)];
 }
@@ -176,7 +176,10 @@ function quantityProblems(fields: Fields): Problem[] {
       if (quantity.test(text) || (evictions.includes(field) && /^\d+(\.\d+)?%$/.test(text))) return [];
       const example = field === "containerLogMaxSize" ? "10Mi" : "500m, 200Mi, 1Gi";
       return [
-        { path: key === "" ? field : `${field}.${key}`, message: `"${text}" is not a quantity; examples: ${example}` },
+        {
+          path: key === "" ? field : `${field}.${key}`,
+          message: `"${text}" is not a Kubernetes quantity; examples: ${example}`,
+        },
       ];
     });
   });
@@ -186,7 +189,10 @@ function proxyProblems(fields: Fields): Problem[] {
   const { mode = "nftables", bindAddress } = fields;
   const problems = [...ownedProblems(fields, ownedByProxy), ...numberProblems(fields, { oomScoreAdj: [-1000, 1000] })];
   if (!proxyModes.includes(`${mode}`))
-    problems.push({ path: "mode", message: `${shown(mode)} is not a mode; allowed: ${proxyModes.join(", ")}` });
+    problems.push({
+      path: "mode",
+      message: `${shown(mode)} is not a kube-proxy mode; allowed: ${proxyModes.join(", ")}`,
+    });
   if (bindAddress !== undefined && !isIp(`${bindAddress}`))
     problems.push({ path: "bindAddress", message: `${shown(bindAddress)} is not an IP address` });
   for (const path of ["healthzBindAddress", "metricsBindAddress"])
@@ -205,15 +211,15 @@ function ownedProblems(fields: Fields, owned: Record<string, string>): Problem[]
 }
 
 function numberProblems(fields: Fields, limits: Record<string, [number, number]>): Problem[] {
-  return Object.entries(limits).flatMap(([field, [least, most]]) => {
+  return Object.entries(limits).flatMap(([field, [min, max]]) => {
     const { [field]: value } = fields;
     if (value === undefined || value === null) return [];
-    if (Number.isInteger(value) && Number(value) >= least && Number(value) <= most) return [];
-    return [{ path: field, message: `${shown(value)} is not a whole number; allowed: ${least} to ${most}` }];
+    if (Number.isInteger(value) && Number(value) >= min && Number(value) <= max) return [];
+    return [{ path: field, message: `${shown(value)} must be an integer from ${min} to ${max}` }];
   });
 }
 
-function kindProblems(
+function typeProblems(
   fields: Fields,
   names: string[],
   ok: (value: unknown) => boolean,
@@ -221,10 +227,13 @@ function kindProblems(
 ): { path: string; message: string }[] {
   return names
     .filter((name) => fields[name] !== undefined && fields[name] !== null && !ok(fields[name]))
-    .map((name) => ({ path: name, message: `${shown(fields[name])} is of the wrong kind; expected: ${expected}` }));
+    .map((name) => ({
+      path: name,
+      message: `${shown(fields[name])} has the wrong type or format; expected: ${expected}`,
+    }));
 }
 
-/** As Go reads it; none of them may be negative. */
+/** Whether a value is a non-negative Go duration. */
 function isDuration(value: unknown): boolean {
   return typeof value === "string" && /^(0|(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+)$/.test(value);
 }
@@ -235,5 +244,5 @@ function isMapOf(value: unknown, kind: "string" | "boolean"): boolean {
 }
 
 function shown(value: unknown): string {
-  return typeof value === "object" ? "what is there" : JSON.stringify(value);
+  return typeof value === "object" ? "the value" : JSON.stringify(value);
 }

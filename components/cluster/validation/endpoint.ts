@@ -16,7 +16,7 @@ import { apiPort } from "../../util/ports";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
-/** Where clients reach the API: load balancers of this cluster, or an endpoint that the user brings. */
+/** Validates the API endpoint: either the managed load balancers or the user's own `controlPlaneEndpoint`. */
 export function endpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   return [
     ...countProblems(plan, paths),
@@ -27,7 +27,7 @@ export function endpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   ];
 }
 
-/** How many load balancers, and what goes with so many. */
+/** Validates the number of load balancers, and the options that this number requires. */
 function countProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const { loadBalancers, options } = plan;
   const { controlPlaneEndpoint } = options;
@@ -39,13 +39,14 @@ function countProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     return [
       {
         path,
-        message: `${found} together with controlPlaneEndpoint "${controlPlaneEndpoint}"; expected: one or the other`,
+        message: `${found} cannot be combined with controlPlaneEndpoint "${controlPlaneEndpoint}"; remove one setting`,
       },
     ];
   }
   if (count === 1 || count === 2) return sharingProblems(balancerPlan(plan, paths), `${paths.options}loadBalancer.`);
-  const own = "controlPlaneEndpoint, the address of one that you run yourself";
-  const allowed = `1, 2 with ${paths.options}loadBalancer.virtualAddress, or none together with ${own}`;
+  const allowed =
+    `1, or 2 with ${paths.options}loadBalancer.virtualAddress, or 0 with controlPlaneEndpoint set to the address of ` +
+    "your own load balancer";
   return [{ path, message: `${found}; allowed: ${allowed}` }];
 }
 
@@ -57,47 +58,51 @@ function ownEndpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     problems.push({
       path: `${paths.options}loadBalancer`,
       message:
-        `set, although controlPlaneEndpoint "${controlPlaneEndpoint}" names a load balancer that you run yourself; ` +
-        "leave one of them out",
+        `has no effect, because controlPlaneEndpoint "${controlPlaneEndpoint}" points to your own load balancer; ` +
+        "remove one of the two settings",
     });
   }
   return problems;
 }
 
-/** It is in every kubeconfig and every certificate, so one that leads to a single machine could never be mended. */
+/**
+ * The endpoint is in every kubeconfig and API server certificate, so an endpoint that points to a single machine could
+ * not be corrected later.
+ */
 function ownHostProblems(endpoint: string, plan: ClusterPlan, paths: Paths): Problem[] {
-  // As AWS prints it, a name has capitals; it is written without.
+  // AWS load balancer names can contain uppercase letters. The endpoint is converted to lowercase before use.
   const host = socketHost(endpoint.toLowerCase());
   const problem = (message: string) => [{ path: `${paths.options}controlPlaneEndpoint`, message }];
   if (host === undefined)
     return problem(`"${endpoint}" is not of the form host:port; example: api.example.com:${apiPort}`);
   const expected =
-    "expected: a load balancer in front of all control planes, or a name that leads to one; it never changes in a " +
-    "cluster's life";
-  if (!isReachable(host)) return problem(`"${endpoint}" does not lead clients to a load balancer; ${expected}`);
+    "expected: the address or DNS name of a load balancer in front of all control-plane nodes (the endpoint cannot " +
+    "be changed later)";
+  if (!isReachable(host))
+    return problem(`"${endpoint}" is not an address that other machines can connect to; ${expected}`);
   const own = machineOf(host, plan, paths);
-  if (own !== undefined) return problem(`"${endpoint}" is ${own.path}, one machine; ${expected}`);
+  if (own !== undefined) return problem(`"${endpoint}" points to a single machine (${own.path}); ${expected}`);
   const inside = insideProblem(host, plan);
   if (inside !== undefined) return problem(`"${endpoint}" ${inside}; ${expected}`);
   const form = addressProblem(host);
   return form === undefined ? [] : problem(`"${host}" ${form}`);
 }
 
-/** What only pods reach, or find: nodes need the endpoint before there are any. */
+/** Rejects Service names and pod or Service addresses, because nodes need the endpoint before any pod runs. */
 function insideProblem(host: string, { options }: ClusterPlan): string | undefined {
   const { dnsDomain = "cluster.local" } = options;
   if (!isIp(host))
     return host === dnsDomain || host.endsWith(`.${dnsDomain}`) || /^kubernetes(\.default(\.svc)?)?$/.test(host)
-      ? "is a name that only pods find"
+      ? "is a cluster-internal name that only pods can resolve"
       : undefined;
   const ranges = Object.entries(clusterRanges(options)).flatMap(([key, text]) =>
     rangesOf(text).map((range) => ({ key, ...range })),
   );
   const range = ranges.find(({ cidr }) => contains(cidr, host));
-  return range && `lies in ${range.key} "${range.text}"`;
+  return range && `is inside ${range.key} "${range.text}"`;
 }
 
-/** The machine that is known as a host. */
+/** Finds the machine that has `host` as its name, one of its addresses or one of its DNS names. */
 function machineOf(host: string, plan: ClusterPlan, paths: Paths) {
   return machinesWithPaths(plan, paths.machines).find(
     ({ name, address, privateAddress, secondAddress, dnsNames = [] }) =>
@@ -107,7 +112,7 @@ function machineOf(host: string, plan: ClusterPlan, paths: Paths) {
   );
 }
 
-/** A name for load balancers of this cluster. */
+/** Validates `endpointName`, the DNS name of the managed load balancers. */
 function endpointNameProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const { controlPlaneEndpoint, endpointName: name } = plan.options;
   if (!("endpointName" in plan.options)) return [];
@@ -115,16 +120,16 @@ function endpointNameProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     { path: `${paths.options}endpointName`, message: `"${name ?? "…"}" ${message}` },
   ];
   if (controlPlaneEndpoint !== undefined)
-    return problem("is a name for load balancers of this cluster, and its endpoint is another's; leave it out");
+    return problem("applies only to loadBalancers, but this cluster uses a different load balancer; remove it");
   if (name === undefined) return [];
   if (isIp(name) || !isHost(name))
-    return problem("is not a DNS name in lowercase; example: api.example.com, without a port");
-  if (!isReachable(name)) return problem("leads every machine to itself; example: api.example.com");
+    return problem("must be a lowercase DNS name without a port; example: api.example.com");
+  if (!isReachable(name)) return problem("resolves to the loopback address on every machine; example: api.example.com");
   const inside = insideProblem(name, plan);
   if (inside !== undefined) return problem(`${inside}; example: api.example.com`);
   const own = machineOf(name, { ...plan, loadBalancers: [] }, paths);
   if (own !== undefined)
-    return problem(`is ${own.path}, one machine; expected: a name that leads to the load balancers`);
+    return problem(`points to a single machine (${own.path}); expected: a name that resolves to the load balancers`);
   return [];
 }
 
@@ -135,7 +140,7 @@ function kubeconfigEndpointProblems({ options: { kubeconfigEndpoint } }: Cluster
   return [{ path: `${paths.options}kubeconfigEndpoint`, message }];
 }
 
-/** Each option of the load balancers, next to the cluster's machines and ranges of addresses. */
+/** Validates the load balancer options against the cluster's machines and CIDRs. */
 function optionProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const path = `${paths.options}loadBalancer.`;
   const { virtualAddress = "" } = plan.options.loadBalancer ?? {};
@@ -144,7 +149,7 @@ function optionProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     for (const { text } of rangesOf(configured).filter(({ cidr }) => contains(cidr, virtualAddress)))
       problems.push({
         path: `${path}virtualAddress`,
-        message: `"${virtualAddress}" lies in ${key} "${text}"; it has to be outside of it`,
+        message: `"${virtualAddress}" is inside ${key} "${text}"; choose an address outside that CIDR`,
       });
   return problems;
 }

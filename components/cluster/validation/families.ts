@@ -6,14 +6,14 @@ import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 /**
- * IPv4, IPv6 or both: the ranges, the machines and the endpoint have to be of the same. An API server does not start
- * with an address that is not of the first family of its Services, and a Node gets pods of the families that it has
- * addresses of: https://kubernetes.io/docs/concepts/services-networking/dual-stack/
+ * Checks that the CIDRs, the machines and the endpoint use the same IP families. kube-apiserver does not start unless
+ * its address is in the first family of the Service CIDR, and a node can run pods only in the families for which it has
+ * an address: https://kubernetes.io/docs/concepts/services-networking/dual-stack/
  */
 export function familyProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const { podCidr, serviceCidr } = clusterRanges(plan.options);
   const families = familiesOf(podCidr);
-  // What is no range, or is not one of each family, is told of by itself.
+  // `networkProblems` reports invalid CIDRs and repeated families.
   if (families.length === 0 || new Set(families).size !== podCidr.split(",").length) return [];
   return [
     ...rangeProblems(plan, paths, familiesOf(podCidr), familiesOf(serviceCidr)),
@@ -33,21 +33,21 @@ function rangeProblems(plan: ClusterPlan, paths: Paths, pods: Family[], services
     {
       path: `${paths.options}${key}`,
       message:
-        `${shown(plan, key)} is ${list(own)}, and ${other} "${ranges[other]}" is ${list(wanted)}; expected: the same ` +
-        `families in the same order, for example ${exampleRanges(wanted)[key]}`,
+        `${shown(plan, key)} is ${list(own)}, but ${other} "${ranges[other]}" is ${list(wanted)}; expected: the same ` +
+        `IP families in the same order, for example ${exampleRanges(wanted)[key]}`,
     },
   ];
 }
 
-/** At the address by which the others know it, every machine is of the first family. */
+/** Checks that the address each machine uses inside the cluster is in the primary IP family. */
 function machineProblems(plan: ClusterPlan, paths: Paths, [primary, second]: Family[]): Problem[] {
-  const of = (lists: ClusterPlan) =>
+  const withFamilies = (lists: ClusterPlan) =>
     clusterHosts(machinesWithPaths(lists, paths.machines)).flatMap((placed) => {
       const family = familyOf(placed.host);
       return family === undefined || !isReachable(placed.host) ? [] : [{ ...placed, family }];
     });
-  const wrong = of(plan).filter(({ family }) => family !== primary);
-  const nodes = of({ ...plan, loadBalancers: [], etcd: [] });
+  const wrong = withFamilies(plan).filter(({ family }) => family !== primary);
+  const nodes = withFamilies({ ...plan, loadBalancers: [], etcd: [] });
   const [first] = wrong;
   if (first === undefined) return [];
   if (nodes.length > 0 && nodes.every(({ family }) => family !== primary)) {
@@ -56,15 +56,16 @@ function machineProblems(plan: ClusterPlan, paths: Paths, [primary, second]: Fam
       {
         path: `${paths.options}podCidr`,
         message:
-          `${shown(plan, "podCidr")} ${second ? "begins with" : "is"} ${primary}, and every machine's address is ` +
-          `${first.family}; put the machines' family first, for example podCidr ${podCidr}, serviceCidr ${serviceCidr}`,
+          `${shown(plan, "podCidr")} ${second ? "begins with" : "is"} ${primary}, but every node's address is ` +
+          `${first.family}; put the nodes' IP family first, for example podCidr ${podCidr} and serviceCidr ` +
+          serviceCidr,
       },
     ];
   }
   return wrong.map(({ path, host, family }) => ({
     path,
     message:
-      `"${host}" is ${family}, and the first family of the cluster is ${primary}, by podCidr ` +
+      `"${host}" is ${family}, but the cluster's primary IP family is ${primary} because podCidr is ` +
       `${shown(plan, "podCidr").replace(/,$/, "")}; expected: the machine's ${primary} address`,
   }));
 }
@@ -73,32 +74,39 @@ function secondProblems(plan: ClusterPlan, paths: Paths, [primary, second]: Fami
   const nodes = machinesWithPaths({ ...plan, loadBalancers: [], etcd: [] }, paths.machines);
   const etcd = machinesWithPaths({ ...plan, controlPlanes: [], loadBalancers: [], workerPools: [] }, paths.machines);
   const at = (path: string, message: string): Problem => ({ path: `${path}.secondAddress`, message });
-  const idle = etcd.flatMap(({ path, secondAddress }) =>
+  const etcdErrors = etcd.flatMap(({ path, secondAddress }) =>
     secondAddress === undefined
       ? []
-      : [at(path, `"${secondAddress}" is of no use: etcd is reached at one address; leave it out`)],
+      : [at(path, `"${secondAddress}" has no effect, because an etcd member uses only one address; remove it`)],
   );
   const podCidr = shown(plan, "podCidr");
-  const ofNodes = nodes.flatMap((machine) => {
+  const nodeErrors = nodes.flatMap((machine) => {
     const { path, secondAddress } = machine;
     if (second === undefined && secondAddress !== undefined) {
-      const fix = `make both ranges two, for example podCidr ${exampleRanges([primary, other(primary)]).podCidr}`;
-      return [at(path, `"${secondAddress}", and podCidr ${podCidr} is ${primary} alone; ${fix}, or leave it out`)];
+      const example = exampleRanges([primary, other(primary)]).podCidr;
+      const message =
+        `"${secondAddress}" requires a dual-stack cluster, but podCidr ${podCidr} is ${primary} only; remove this ` +
+        `address, or set two CIDRs in both podCidr and serviceCidr, for example podCidr ${example}`;
+      return [at(path, message)];
     }
-    // What is known later is there without a value; a machine that its source makes may have no address here at all.
+    // An Output appears as a key with an undefined value. A machine that a provider has yet to create may have no
+    // `address` key at all.
     if (second !== undefined && "address" in machine && !("secondAddress" in machine))
-      return [at(path, `missing, and podCidr ${podCidr} has two ranges; set the machine's ${second} address`)];
+      return [at(path, `missing; podCidr ${podCidr} is dual-stack, so set the machine's ${second} address`)];
     return [];
   });
-  return [...idle, ...ofNodes];
+  return [...etcdErrors, ...nodeErrors];
 }
 
-/** Those who reach a load balancer of others are the machines, too. One that they share is judged beside theirs. */
+/**
+ * The nodes also connect to `controlPlaneEndpoint`, so it must be in one of their IP families. The virtual IP is
+ * checked separately, against the addresses of the load balancers.
+ */
 function endpointProblems({ options }: ClusterPlan, paths: Paths, families: Family[]): Problem[] {
   const host = socketHost(options.controlPlaneEndpoint ?? "") ?? "";
   const family = familyOf(host);
   if (family === undefined || families.includes(family) || !isReachable(host)) return [];
-  const message = `"${host}" is ${family}; machines of this cluster reach it by ${list(families)} alone`;
+  const message = `"${host}" is ${family}, but the nodes use only ${list(families)}; use an address in that family`;
   return [{ path: `${paths.options}controlPlaneEndpoint`, message }];
 }
 

@@ -3,7 +3,7 @@ import type { Problem } from "../../util/problems";
 import { minorOf } from "../../util/versions";
 import type { ClusterPlan, Paths } from "./plan";
 
-const programs = {
+const binaries = {
   apiServer: "kube-apiserver",
   controllerManager: "kube-controller-manager",
   scheduler: "kube-scheduler",
@@ -11,30 +11,30 @@ const programs = {
 } as const;
 
 /**
- * What the programs of the configured version do not know: with an unknown flag or feature gate they end at once, and
- * fields that they do not know are left out without a word.
+ * Reports flags, feature gates and configuration fields that the configured Kubernetes version does not have. A
+ * component exits at startup on an unknown flag or feature gate, and silently ignores an unknown field.
  */
 export function unknownNameProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
   const known = flagCatalogOf(options.kubernetesVersion);
   if (known === undefined) return [];
   const version = minorOf(options.kubernetesVersion);
   const { kubelet = {}, kubeProxy = {} } = options;
-  /** What another minor version tells of a name that is not in a list, or else the name that is meant. */
-  const instead = (name: string, names: (known: FlagCatalog) => string[]) =>
+  /** Returns a hint for an unknown name: the minor version that added or removed it, or else a similar name. */
+  const hint = (name: string, names: (known: FlagCatalog) => string[]) =>
     historyOf(options.kubernetesVersion, (other) => names(other).includes(name)) ||
     suggestion(name.trim(), names(known));
   const problems = [
-    ...(Object.keys(programs) as (keyof typeof programs)[]).flatMap((component) =>
+    ...(Object.keys(binaries) as (keyof typeof binaries)[]).flatMap((component) =>
       Object.entries(options[component]?.extraArgs ?? {}).map(([flag, value]) => ({
         path: `${component}.extraArgs.${flag}`,
-        message: flagProblem({ known, instead }, component, flag, value),
+        message: flagProblem({ known, hint }, component, flag, value),
       })),
     ),
     ...Object.entries({ "": options, "kubelet.": kubelet, "kubeProxy.": kubeProxy }).flatMap(
       ([path, { featureGates }]) =>
         Object.entries(featureGates ?? {}).map(([gate, on]) => ({
           path: `${path}featureGates.${gate}`,
-          message: gateProblem({ known, instead }, gate, on, version),
+          message: gateProblem({ known, hint }, gate, on, version),
         })),
     ),
     ...Object.entries({ kubelet, kubeProxy }).flatMap(([key, fields]) =>
@@ -42,7 +42,7 @@ export function unknownNameProblems({ options }: ClusterPlan, paths: Paths): Pro
         .filter((field) => !["apiVersion", "kind", ...known[key as "kubelet" | "kubeProxy"]].includes(field))
         .map((field) => ({
           path: `${key}.${field}`,
-          message: `unknown in Kubernetes ${version}${instead(field, (all) => all[key as "kubelet" | "kubeProxy"])}`,
+          message: `unknown field in Kubernetes ${version}${hint(field, (all) => all[key as "kubelet" | "kubeProxy"])}`,
         })),
     ),
   ];
@@ -51,52 +51,52 @@ export function unknownNameProblems({ options }: ClusterPlan, paths: Paths): Pro
   );
 }
 
-/** What is known of the configured version, and what is to be said of a name that it does not have. */
+/** The flag catalog of the configured version, and a function that returns a hint for an unknown name. */
 interface NameCheck {
   known: FlagCatalog;
-  instead: (name: string, names: (known: FlagCatalog) => string[]) => string;
+  hint: (name: string, names: (known: FlagCatalog) => string[]) => string;
 }
 
 function flagProblem(
-  { known, instead }: NameCheck,
-  component: keyof typeof programs,
+  { known, hint }: NameCheck,
+  component: keyof typeof binaries,
   flag: string,
   value: string,
 ): string | undefined {
-  // What is written otherwise than a flag is told of by itself.
+  // `flagProblems` reports malformed flag names.
   if (!/^[a-z][a-z0-9-]*$/.test(flag)) return undefined;
   const flags = known[component];
   if (!Object.hasOwn(flags, flag))
-    return `is no flag of ${programs[component]}${instead(flag, (all) => Object.keys(all[component]))}`;
-  // What is known later is there without a value.
+    return `is not a flag of ${binaries[component]}${hint(flag, (all) => Object.keys(all[component]))}`;
+  // The value is an Output that has not resolved yet.
   if (value === undefined) return undefined;
   if (!/^(en|dis)able-admission-plugins$/.test(flag)) return valueProblem(flags[flag], value);
   const { admissionPlugins: plugins } = known;
   const plugin = value.split(",").find((name) => !plugins.includes(name));
   return plugin === undefined
     ? undefined
-    : `"${plugin}" is no admission plugin${instead(plugin, (all) => all.admissionPlugins)}; ` +
-        "expected: names with commas between them";
+    : `"${plugin}" is not an admission plugin${hint(plugin, (all) => all.admissionPlugins)}; ` +
+        "expected: a comma-separated list of plugin names";
 }
 
-function gateProblem({ known, instead }: NameCheck, gate: string, on: unknown, version: string): string | undefined {
+function gateProblem({ known, hint }: NameCheck, gate: string, on: unknown, version: string): string | undefined {
   const { featureGates } = known;
   if (!Object.hasOwn(featureGates, gate))
-    return `is no feature gate of Kubernetes ${version}${instead(gate, (all) => Object.keys(all.featureGates))}`;
-  const { [gate]: always } = featureGates;
-  return always === null || always === on || on === undefined
+    return `is not a feature gate in Kubernetes ${version}${hint(gate, (all) => Object.keys(all.featureGates))}`;
+  const { [gate]: lockedTo } = featureGates;
+  return lockedTo === null || lockedTo === on || on === undefined
     ? undefined
-    : `is ${always} for good in Kubernetes ${version}; leave it out`;
+    : `is locked to ${lockedTo} in Kubernetes ${version}; remove it`;
 }
 
-/** The name that somebody will have meant, if there is one that differs in its case, or by a letter or two. */
+/** Suggests a known name that differs only in case or by one character. */
 function suggestion(name: string, names: string[]): string {
   const close =
     names.find((other) => other.toLowerCase() === name.toLowerCase()) ?? names.find((other) => isClose(name, other));
-  return close === undefined ? "" : `; is ${close} meant?`;
+  return close === undefined ? "" : `; did you mean ${close}?`;
 }
 
-/** Whether one text becomes another one by one letter more, less or changed. */
+/** Whether two strings differ by at most one inserted, deleted or changed character. */
 function isClose(a: string, b: string): boolean {
   let start = 0;
   while (start < a.length && a[start] === b[start]) start++;

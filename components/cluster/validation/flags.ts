@@ -1,93 +1,92 @@
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
-const other = "is what makes it a part of this cluster; leave it out";
-const kubeconfigs = { kubeconfig: other, "authentication-kubeconfig": other, "authorization-kubeconfig": other };
-/** Flags that are on, and what there would not be without them. */
+const managed = "is set by kubeadm, and the cluster depends on its value; remove it";
+const kubeconfigs = { kubeconfig: managed, "authentication-kubeconfig": managed, "authorization-kubeconfig": managed };
+/** Flags that must stay `true`, each with the effect of turning it off. */
 const needed: Record<string, Record<string, string>> = {
-  apiServer: { "allow-privileged": "refuse the pods of kube-proxy and of networks" },
+  apiServer: { "allow-privileged": "make the API server reject the kube-proxy and CNI pods" },
   controllerManager: {
-    "leader-elect": "have all of them work at once, one on each control plane",
-    "use-service-account-credentials": "leave its controllers without the rights that they need",
+    "leader-elect": "make the instances on all control-plane nodes active at the same time",
+    "use-service-account-credentials": "leave the controllers without the permissions that they need",
   },
-  scheduler: { "leader-elect": "have all of them work at once, one on each control plane" },
+  scheduler: { "leader-elect": "make the instances on all control-plane nodes active at the same time" },
 };
-const port = "is where kubeadm and the roll-out look whether it is healthy; leave it out";
+const port = "cannot be changed, because kubeadm and the rollout use this port for health checks; remove it";
 
 /**
- * Flags that something else has: another option, or a file or an address that kubeadm sets for each machine. With
- * another value a component does not start, or is no part of this cluster.
+ * Flags that users may not set, each with its error message. Either a different option controls the flag, or kubeadm
+ * sets it for each machine. With a different value, the component would not start or could not work with the cluster.
  */
 const owned = {
   apiServer: {
-    "advertise-address": "is the address of each machine; leave it out",
-    "client-ca-file": other,
-    "etcd-cafile": other,
-    "etcd-certfile": other,
-    "etcd-keyfile": other,
-    "etcd-servers": other,
-    "kubelet-client-certificate": other,
-    "kubelet-client-key": other,
-    "proxy-client-cert-file": other,
-    "proxy-client-key-file": other,
-    "requestheader-client-ca-file": other,
-    "secure-port": "is the port that load balancers lead to; leave it out",
-    "service-account-key-file": other,
-    "service-account-signing-key-file": other,
-    "service-cluster-ip-range": "use serviceCidr",
-    "tls-cert-file": other,
-    "tls-private-key-file": other,
+    "advertise-address": "is set automatically to each node's address; remove it",
+    "client-ca-file": managed,
+    "etcd-cafile": managed,
+    "etcd-certfile": managed,
+    "etcd-keyfile": managed,
+    "etcd-servers": managed,
+    "kubelet-client-certificate": managed,
+    "kubelet-client-key": managed,
+    "proxy-client-cert-file": managed,
+    "proxy-client-key-file": managed,
+    "requestheader-client-ca-file": managed,
+    "secure-port": "cannot be changed, because the load balancers forward to this port; remove it",
+    "service-account-key-file": managed,
+    "service-account-signing-key-file": managed,
+    "service-cluster-ip-range": "cannot be set as a flag; use serviceCidr instead",
+    "tls-cert-file": managed,
+    "tls-private-key-file": managed,
   },
   controllerManager: {
     ...kubeconfigs,
-    "client-ca-file": other,
-    "cluster-cidr": "use podCidr",
-    "cluster-signing-cert-file": other,
-    "cluster-signing-key-file": other,
-    "requestheader-client-ca-file": other,
-    "root-ca-file": other,
+    "client-ca-file": managed,
+    "cluster-cidr": "cannot be set as a flag; use podCidr instead",
+    "cluster-signing-cert-file": managed,
+    "cluster-signing-key-file": managed,
+    "requestheader-client-ca-file": managed,
+    "root-ca-file": managed,
     "secure-port": port,
-    "service-account-private-key-file": other,
-    "service-cluster-ip-range": "use serviceCidr",
+    "service-account-private-key-file": managed,
+    "service-cluster-ip-range": "cannot be set as a flag; use serviceCidr instead",
   },
   scheduler: { ...kubeconfigs, "secure-port": port },
   etcd: {},
 };
 
-/** Where a component may listen: the flag is the same on every machine, so it is no address of one. */
+/** The allowed values of `bind-address`. All nodes share the flag, so it cannot be the address of one node. */
 const listening: Record<string, string[]> = {
   apiServer: ["0.0.0.0", "::"],
-  // The roll-out asks there.
+  // The rollout's health checks connect to 127.0.0.1.
   controllerManager: ["127.0.0.1", "0.0.0.0", "::"],
   scheduler: ["127.0.0.1", "0.0.0.0", "::"],
 };
 
-/** What has flags. */
 interface FlagPlan {
-  /** What is configured of the components. */
   options: Pick<ClusterPlan["options"], "apiServer" | "controllerManager" | "scheduler" | "etcd">;
 }
 
-/** Names and values of flags; those that belong to options of `security` or of etcd are judged with these. */
+/** Validates `extraArgs`. `securityProblems` and `etcdProblems` check the flags that their own options control. */
 export function flagProblems({ options }: FlagPlan, paths: Paths): Problem[] {
   return (["apiServer", "controllerManager", "scheduler", "etcd"] as const).flatMap((component) => {
-    const mine: Record<string, string> = owned[component];
+    const reserved: Record<string, string> = owned[component];
     return Object.entries(options[component]?.extraArgs ?? {}).flatMap(([flag, value]) =>
       [
         /^[a-z][a-z0-9-]*$/.test(flag) || `"${flag}" is not a flag name; write it without the leading dashes`,
-        flag !== "feature-gates" || "feature gates are the same for every component; use featureGates",
-        !/^leader-elect-(lease-duration|renew-deadline|retry-period)$/.test(flag) || "use leaderElection",
+        flag !== "feature-gates" || "cannot be set for one component; use featureGates, which applies to all of them",
+        !/^leader-elect-(lease-duration|renew-deadline|retry-period)$/.test(flag) ||
+          "cannot be set as a flag; use leaderElection instead",
         needed[component]?.[flag] === undefined ||
           value === "true" ||
-          `"${value}" would ${needed[component][flag]}; leave it out`,
+          `"${value}" would ${needed[component][flag]}; remove this flag`,
         flag !== "authorization-mode" ||
           ["Node", "RBAC"].every((mode) => value.split(",").includes(mode)) ||
-          `"${value}" leaves kubelets or everybody without their rights; expected: Node and RBAC among them`,
+          `"${value}" must include both Node and RBAC; otherwise kubelets or users lose their permissions`,
         flag !== "bind-address" ||
           (listening[component]?.includes(value) ?? true) ||
-          `"${value}" is not where all of them can be reached; allowed: ${listening[component]?.join(", ")}`,
-        mine[flag] === undefined || mine[flag],
-        !/\p{Cc}/u.test(value) || "has a line break or another control character in it; expected: one line of text",
+          `"${value}" would make the component unreachable on some nodes; allowed: ${listening[component]?.join(", ")}`,
+        reserved[flag] === undefined || reserved[flag],
+        !/\p{Cc}/u.test(value) || "contains a line break or another control character; expected: one line of text",
       ].flatMap((message) =>
         typeof message === "string" ? [{ path: `${paths.options}${component}.extraArgs.${flag}`, message }] : [],
       ),

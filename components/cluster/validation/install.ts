@@ -7,7 +7,7 @@ import { proxyProblems } from "../../util/proxy";
 import type { Paths } from "./plan";
 import { registryChecks } from "./registries";
 
-/** What each mode alone knows of. */
+/** The options that apply to only one install mode. */
 const keysOf: Record<InstallMode, (keyof InstallOptions)[]> = {
   bundle: ["source", "sha256"],
   packages: [
@@ -26,28 +26,22 @@ const keysOf: Record<InstallMode, (keyof InstallOptions)[]> = {
   preinstalled: [],
 };
 
-/** What is told to a containerd that is installed here. */
+/** Options that configure containerd. They apply only if kubeadm-ha installs containerd. */
 const keysOfContainerd = ["registryMirrors", "registries"] as const;
 
-/** What it depends on where machines get their software. */
 export interface InstallPlan {
   /** The machines of an external etcd. */
   etcd: unknown[];
-  /** What is configured. */
   options: { install?: PlainValues<InstallOptions> };
 }
 
-/** Where machines get their software. */
+/** Validates the `install` options. */
 export function installProblems({ etcd, options: { install } }: InstallPlan, paths: Paths): Problem[] {
   if (!install) return [];
   const { problems, check } = checks(`${paths.options}install.`);
   for (const mode of Object.values(InstallMode).filter((other) => other !== install.mode)) {
     for (const key of keysOf[mode])
-      check(
-        install[key] === undefined,
-        key,
-        `has no meaning in mode ${install.mode}; take it out, or set mode: ${mode}`,
-      );
+      check(install[key] === undefined, key, `does not apply in mode ${install.mode}; remove it, or set mode: ${mode}`);
   }
   if (install.mode === InstallMode.Bundle) bundleChecks(install, check);
   if (install.mode === InstallMode.Packages) {
@@ -58,19 +52,19 @@ export function installProblems({ etcd, options: { install } }: InstallPlan, pat
     check(
       install[key] === undefined || install.mode !== InstallMode.Preinstalled,
       key,
-      "has no meaning in mode preinstalled, whose containerd you configure; take it out, or set mode: packages or " +
-        "bundle",
+      "does not apply in mode preinstalled, where you configure containerd yourself; remove it, or set mode to " +
+        "packages or bundle",
     );
   registryChecks(install, check);
   return [...problems, ...proxyProblems(install.proxy, `${paths.options}install.proxy`)];
 }
 
 function bundleChecks({ source = "", sha256 = "" }: PlainValues<InstallOptions>, check: Check): void {
-  check(isPlace(source), "source", `"${source}" is neither an absolute directory nor an http(s) address`);
+  check(isPathOrUrl(source), "source", `"${source}" must be an absolute directory path or an http(s) URL`);
   check(
     isSha256(sha256),
     "sha256",
-    `"${sha256}" is not a SHA-256; expected: 64 hex digits, 'sha256sum SHA256SUMS' prints it`,
+    `"${sha256}" is not a SHA-256 checksum; expected: the 64 hex digits that 'sha256sum SHA256SUMS' prints`,
   );
 }
 
@@ -80,42 +74,42 @@ function archiveChecks(
   check: Check,
 ) {
   if (source === undefined && sha256 === undefined) return;
-  check(external, "etcdArchive", "there are no machines of etcd to install it on; take it out");
+  check(external, "etcdArchive", "applies only to external etcd machines, and none are configured; remove it");
   check(
-    source !== undefined && isPlace(source),
+    source !== undefined && isPathOrUrl(source),
     "etcdArchive",
-    `"${source ?? ""}" is neither the absolute path of a file nor an http(s) address`,
+    `"${source ?? ""}" must be an absolute file path or an http(s) URL`,
   );
   check(
     sha256 !== undefined && isSha256(sha256),
     "etcdArchiveSha256",
-    `"${sha256 ?? ""}" is not a SHA-256; expected: 64 hex digits, the file SHA256SUMS of etcd's release has them`,
+    `"${sha256 ?? ""}" is not a SHA-256 checksum; expected: 64 hex digits from the etcd release's SHA256SUMS file`,
   );
 }
 
 function packageChecks(install: PlainValues<InstallOptions>, check: Check): void {
   for (const key of ["repository", "keyUrl", "containerdRepository", "containerdKeyUrl"] as const) {
     const address = install[key];
-    check(address === undefined || isHttpAddress(address), key, `"${address}" is not an http(s) address`);
+    check(address === undefined || isHttpAddress(address), key, `"${address}" is not an http(s) URL`);
   }
   for (const key of ["keyFingerprint", "containerdKeyFingerprint"] as const) {
     const text = install[key];
     check(
       text === undefined || /^[0-9A-F]{40}$/.test(fingerprint(text)),
       key,
-      `"${text}" is not the fingerprint of a key; expected: 40 hex digits, 'gpg --show-keys --with-fingerprint ` +
-        "FILE' prints it",
+      `"${text}" is not a GPG key fingerprint; expected: the 40 hex digits that ` +
+        "'gpg --show-keys --with-fingerprint FILE' prints",
     );
   }
   const version = install.containerdVersion;
   check(
     version === undefined || /^\d[\w.+~-]*$/.test(version),
     "containerdVersion",
-    `"${version}" is not the version of a package; examples: 2.2, 2.2.2`,
+    `"${version}" is not a package version; examples: 2.2, 2.2.2`,
   );
 }
 
-function isPlace(text: string): boolean {
+function isPathOrUrl(text: string): boolean {
   return text.startsWith("/") || isHttpAddress(text);
 }
 

@@ -3,7 +3,7 @@ import { machinesWithPaths } from "../../machines/machine-lists";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
-/** Counts, names and addresses of machines. */
+/** Validates the number of control-plane nodes, and the names and addresses of all machines. */
 export function machineProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const count = plan.controlPlanes.length;
   const nodes = machinesWithPaths({ ...plan, loadBalancers: [], etcd: [] }, paths.machines);
@@ -14,8 +14,8 @@ export function machineProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     {
       path: `${paths.machines}controlPlanes`,
       message:
-        `${count} control planes; allowed: 3, 5 or 7 (etcd keeps its quorum with 1, 2 or 3 of them lost; an even ` +
-        "number adds a machine that can fail, not one that may)",
+        `${count} control-plane nodes; allowed: 3, 5 or 7, with which etcd tolerates 1, 2 or 3 failures (an even ` +
+        "number does not improve fault tolerance)",
     },
     ...places,
   ];

@@ -4,9 +4,9 @@ import { type Cidr, contains, isReachable, overlap, parseCidr, rangeFamily } fro
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
-const example = "10.244.0.0/16, with no bit set beyond the prefix";
+const example = "10.244.0.0/16 (all host bits must be zero)";
 
-/** Ranges of addresses: their form, their size, and what they must not have in common. */
+/** Validates the pod and Service CIDRs: their format, their size, and overlaps with each other or with machines. */
 export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const at = (name: string) => `${paths.options}${name}`;
   const machines = machinesWithPaths(plan, paths.machines);
@@ -19,28 +19,27 @@ export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     for (const second of services.filter(({ cidr }) => overlap(first.cidr, cidr)))
       problems.push({
         path: at("podCidr"),
-        message: `"${first.text}" overlaps serviceCidr "${second.text}"; they must have no address in common`,
+        message: `"${first.text}" overlaps serviceCidr "${second.text}"; change one of the two CIDRs`,
       });
   for (const { name, text, cidr } of ranges) {
     const ipv4 = cidr[0].kind() === "ipv4";
-    // The tenth address of Services is that of DNS; of pods it takes some more.
+    // Cluster DNS uses the tenth Service address, and the pod CIDR needs even more addresses.
     if ((ipv4 ? 32 : 128) - cidr[1] < 4)
       problems.push({
         path: at(name),
-        message: `"${text}" is too small; kubeadm takes 16 addresses at least (/${ipv4 ? 28 : 124})`,
+        message: `"${text}" is too small; kubeadm requires at least 16 addresses (/${ipv4 ? 28 : 124})`,
       });
-    if (name === "podCidr") problems.push(...podRangeProblems(plan, paths, { text, cidr, both: pods.length > 1 }));
-    // kube-apiserver takes 20 bits of Services at most.
+    if (name === "podCidr") problems.push(...podRangeProblems(plan, paths, { text, cidr, dualStack: pods.length > 1 }));
     if (name === "serviceCidr" && (ipv4 ? 32 : 128) - cidr[1] > 20) {
       problems.push({
         path: at(name),
-        message: `"${text}" is too large; the API server takes 20 bits of addresses at most (/${ipv4 ? 12 : 108})`,
+        message: `"${text}" is too large; kube-apiserver allows at most 20 host bits (/${ipv4 ? 12 : 108})`,
       });
     }
     if (!isReachable(cidr[0].toString())) {
       problems.push({
         path: at(name),
-        message: `"${text}" is a range that no network leads to; example: ${example}`,
+        message: `"${text}" is not a routable CIDR; example: ${example}`,
       });
     }
     const inside = machines.filter((machine) =>
@@ -52,86 +51,90 @@ export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
       const names = inside.map((machine) => machine.name).join(", ");
       problems.push({
         path: at(name),
-        message: `"${text}" holds the addresses of ${names}; machines must lie outside of it`,
+        message: `"${text}" contains the addresses of ${names}; choose a CIDR that contains no machine's address`,
       });
     }
   }
   return problems;
 }
 
-/** One range, or two of which one is IPv4 and the other IPv6. */
+/** Checks that the value is one CIDR, or one IPv4 and one IPv6 CIDR. */
 function formProblems(text: string, path: string): Problem[] {
   const parts = text.split(",");
   const problem = (message: string) => [{ path, message }];
-  const two = "two are written as 10.244.0.0/16,fd00:10:244::/56";
-  if (parts.length > 2) return problem(`"${text}" is ${parts.length} ranges; allowed: 1, or one of each family`);
+  const two = "write two CIDRs as 10.244.0.0/16,fd00:10:244::/56";
+  if (parts.length > 2) return problem(`"${text}" has ${parts.length} CIDRs; allowed: 1, or 1 IPv4 and 1 IPv6`);
   const wrong = parts.filter((part) => parseCidr(part) === undefined);
   if (wrong.length > 0)
     return wrong.flatMap((part) =>
       problem(
-        `"${part}" is not a valid range of addresses; example: ${example}` +
-          (parts.length > 1 ? `; ${two}, without a space` : ""),
+        `"${part}" is not a valid CIDR; example: ${example}${parts.length > 1 ? `; ${two}, without a space` : ""}`,
       ),
     );
   const [first, second] = rangesOf(text).map(({ cidr }) => rangeFamily(cidr));
-  return first === second ? problem(`"${text}" is twice ${first}; allowed: one of each family; ${two}`) : [];
+  return first === second ? problem(`"${text}" has two ${first} CIDRs; allowed: one per IP family; ${two}`) : [];
 }
 
-/** One range of pods, and whether there is another one beside it. */
+/** One pod CIDR. `dualStack` is true if the cluster also has a pod CIDR of the other IP family. */
 interface PodRange {
   text: string;
   cidr: Cidr;
-  both: boolean;
+  dualStack: boolean;
 }
 
 /**
- * Every Node gets a part of the pods' range, of one size for all. kubeadm knows that size by the flag of the address
- * family alone, kube-controller-manager by the one for both as well:
+ * Checks that the pod CIDR can be split into one subnet per node, all of the same size. kubeadm reads that size only
+ * from the flag for the IP family, while kube-controller-manager also reads `node-cidr-mask-size`:
  * https://kubernetes.io/docs/reference/command-line-tools-reference/kube-controller-manager/
  */
-function podRangeProblems(plan: ClusterPlan, paths: Paths, { text, cidr, both: dual }: PodRange): Problem[] {
+function podRangeProblems(plan: ClusterPlan, paths: Paths, { text, cidr, dualStack }: PodRange): Problem[] {
   const [network, prefix] = cidr;
   const flags: Record<string, string> = plan.options.controllerManager?.extraArgs ?? {};
   if (flags["allocate-node-cidrs"] === "false") return [];
   const ipv4 = network.kind() === "ipv4";
   const [both, own] = ["node-cidr-mask-size", `node-cidr-mask-size-ipv${ipv4 ? 4 : 6}`];
-  const flag = own in flags || dual ? own : both;
+  const flag = own in flags || dualStack ? own : both;
   const path = (name: string) => `${paths.options}controllerManager.extraArgs.${name}`;
   const bits = ipv4 ? 32 : 128;
-  const usual = ipv4 ? 24 : 64;
-  const mask = Number(flags[flag] ?? usual);
-  if (!/^\d+$/.test(flags[flag] ?? `${usual}`) || mask < 1 || mask > bits)
-    return [{ path: path(flag), message: `"${flags[flag]}" is not the length of a prefix; allowed: 1 to ${bits}` }];
-  // kube-controller-manager does not start with two of them, nor with the one of a family that is not there.
-  const idle = Object.keys(flags).find((name) => (dual ? name === both : name.startsWith(both) && name !== flag));
+  const defaultMask = ipv4 ? 24 : 64;
+  const mask = Number(flags[flag] ?? defaultMask);
+  if (!/^\d+$/.test(flags[flag] ?? `${defaultMask}`) || mask < 1 || mask > bits)
+    return [{ path: path(flag), message: `"${flags[flag]}" is not a valid prefix length; allowed: 1 to ${bits}` }];
+  // kube-controller-manager does not start with both kinds of flag, or with the flag for an unused IP family.
+  const conflicting = Object.keys(flags).find((name) =>
+    dualStack ? name === both : name.startsWith(both) && name !== flag,
+  );
   const beside = flag in flags ? ` and ${flag}` : "";
-  if (idle !== undefined && dual)
-    // Said once, of the two ranges.
+  if (conflicting !== undefined && dualStack)
+    // This function runs for each of the two CIDRs. Report the problem only once.
     return ipv4
       ? [
           {
-            path: path(idle),
-            message: `is not allowed with a podCidr of two ranges; use ${both}-ipv4 and ${both}-ipv6`,
+            path: path(conflicting),
+            message: `is not allowed with a dual-stack podCidr; use ${both}-ipv4 and ${both}-ipv6`,
           },
         ]
       : [];
-  if (idle !== undefined)
+  if (conflicting !== undefined)
     return [
-      { path: path(idle), message: `is not allowed with a podCidr of IPv${ipv4 ? 4 : 6}${beside}; leave it out` },
+      { path: path(conflicting), message: `is not allowed with an IPv${ipv4 ? 4 : 6} podCidr${beside}; remove it` },
     ];
   const wanted = plan.controlPlanes.length + plan.workerPools.flatMap((pool) => pool.machines).length;
-  const room = Math.floor(2 ** (mask - prefix));
+  const capacity = Math.floor(2 ** (mask - prefix));
   const problem = (message: string) => [{ path: `${paths.options}podCidr`, message: `"${text}" ${message}` }];
-  if (room < wanted) {
-    const fix = flag in flags ? `; take a larger range, or a larger ${flag}` : "";
-    return problem(`has room for ${room} node${room === 1 ? "" : "s"}; needed: ${wanted}, with a /${mask} each${fix}`);
+  if (capacity < wanted) {
+    const fix = flag in flags ? `; use a larger CIDR, or increase ${flag}` : "";
+    return problem(
+      `fits only ${capacity} node${capacity === 1 ? "" : "s"} with a /${mask} each, but the cluster has ${wanted}${fix}`,
+    );
   }
-  const known = flag === own ? mask : usual;
+  const known = flag === own ? mask : defaultMask;
   if (prefix > known)
-    return problem(`is smaller than a /${known}, which kubeadm takes each node to get; set ${own} instead of ${both}`);
+    return problem(`is smaller than the /${known} that kubeadm assumes for each node; set ${own} instead of ${both}`);
   if (known - prefix > 16)
     return problem(
-      `is too large for a /${known} for each node; allowed by kubeadm: /${known - 16} at most, or another ${own}`,
+      `is too large for a /${known} per node; kubeadm allows at most a /${known - 16}; use a smaller CIDR, ` +
+        `or change ${own}`,
     );
   return [];
 }

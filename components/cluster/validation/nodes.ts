@@ -5,10 +5,10 @@ import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 /**
- * What a kubelet may say of its own Node:
+ * The labels under kubernetes.io that a kubelet may set on its own Node:
  * https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction
  */
-const own = [
+const kubeletLabels = [
   "kubernetes.io/hostname",
   "kubernetes.io/arch",
   "kubernetes.io/os",
@@ -17,7 +17,7 @@ const own = [
   "topology.kubernetes.io/zone",
 ];
 
-/** What Nodes are told of their machines: a kubelet that is told anything else does not start. */
+/** Validates each machine's labels, zone, region, provider ID and DNS names, before a kubelet rejects them. */
 export function nodeProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   return machinesWithPaths(plan, paths.machines).flatMap(
     ({ path, labels, zone, region, providerId, dnsNames = [] }) => {
@@ -38,7 +38,7 @@ export function nodeProblems(plan: ClusterPlan, paths: Paths): Problem[] {
         if (name !== undefined && !isDnsName(name))
           problems.push({
             path: `${path}.dnsNames[${i}]`,
-            message: `"${name}" is not a DNS name in lowercase; example: ip-10-0-0-11.eu-central-1.compute.internal`,
+            message: `"${name}" is not a lowercase DNS name; example: ip-10-0-0-11.eu-central-1.compute.internal`,
           });
       });
       return problems;
@@ -46,7 +46,7 @@ export function nodeProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   );
 }
 
-/** What is wrong with labels that a kubelet is to give its own Node. */
+/** Validates the labels that a kubelet sets on its own Node. */
 function labelProblems(labels: Record<string, string>, path: string): Problem[] {
   return Object.entries(labels).flatMap(([key, value]) => {
     const problems: Problem[] = [];
@@ -55,36 +55,37 @@ function labelProblems(labels: Record<string, string>, path: string): Problem[] 
       problems.push({ path: `${path}.${key}`, message: `"${key}" is not a valid label key; ${labelKeyRule}` });
     else if (
       /(^|\.)(kubernetes|k8s)\.io$/.test(prefix) &&
-      !own.includes(key) &&
+      !kubeletLabels.includes(key) &&
       !/(^|\.)(node|kubelet)\.kubernetes\.io$/.test(prefix)
     )
       problems.push({
         path: `${path}.${key}`,
         message:
-          `a kubelet may not set "${key}"; allowed below kubernetes.io and k8s.io: ${own.join(", ")}, and what is ` +
-          "below node.kubernetes.io and kubelet.kubernetes.io",
+          `a kubelet may not set "${key}"; allowed under kubernetes.io and k8s.io: ${kubeletLabels.join(", ")}, and ` +
+          "labels under node.kubernetes.io or kubelet.kubernetes.io",
       });
-    // A Node that has it is a worker, and leaves the cluster where it is in no pool.
+    // A Node with this label is treated as a worker, and is removed from the cluster if no pool lists it.
     if (key === poolLabel)
-      problems.push({ path: `${path}.${key}`, message: "is given to workers by their pool; leave it out" });
+      problems.push({ path: `${path}.${key}`, message: "is set automatically to a worker's pool name; remove it" });
     if (!isLabelValue(value))
       problems.push({ path: `${path}.${key}`, message: `"${value}" is not a valid label value; ${labelValueRule}` });
     return problems;
   });
 }
 
-/** How the value of a label is written. */
-export const labelValueRule = "allowed: letters, digits and inner ., _ and -, 63 at most";
+/** The rule for label values, as shown in messages. */
+export const labelValueRule =
+  "allowed: up to 63 letters, digits, '.', '_' and '-', starting and ending with a letter or digit";
 
-/** Whether a text can be the value of a label, or of a taint. */
+/** Whether a string is a valid label or taint value. */
 export function isLabelValue(value: string): boolean {
   return /^([A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?)?$/.test(value);
 }
 
-/** How the key of a label is written. */
+/** Examples of label keys, as shown in messages. */
 export const labelKeyRule = "examples: disk, example.com/disk";
 
-/** Whether a text can be the key of a label, or of a taint. */
+/** Whether a string is a valid label or taint key. */
 export function isLabelKey(text: string): boolean {
   const [, prefix, name = ""] = /^(?:(.*)\/)?([^/]*)$/.exec(text) ?? [];
   return /^[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$/.test(name) && isDnsName(prefix ?? "x");

@@ -5,7 +5,7 @@ import type { Check } from "../../util/problems";
 import type { ClusterPlan } from "./plan";
 
 /**
- * A provider of users, as API servers take one:
+ * Validates the OIDC provider against kube-apiserver's rules:
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-authentication-configuration
  */
 export function oidcChecks(oidc: PlainValues<OidcOptions>, options: ClusterPlan["options"], check: Check): void {
@@ -14,24 +14,24 @@ export function oidcChecks(oidc: PlainValues<OidcOptions>, options: ClusterPlan[
   check(
     issuer === undefined || (/^https:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/.test(issuer) && URL.canParse(issuer)),
     at("issuerUrl"),
-    `"${issuer}" is not a valid issuer; expected: https://…, without user, query and fragment`,
+    `"${issuer}" is not a valid issuer; expected: an https:// URL without credentials, query or fragment`,
   );
   check(
     issuer !== serviceAccountIssuer(options),
     at("issuerUrl"),
-    `"${issuer}" is the cluster's own issuer, of service accounts; expected: that of another provider`,
+    `"${issuer}" is the cluster's service account issuer; expected: the issuer URL of your OIDC provider`,
   );
   if (ca !== undefined) check(readCertificates(ca) !== undefined, at("caCertificate"), noCertificate(ca));
-  check(oidc.clientId !== "", at("clientId"), "is empty; expected: the client that tokens are meant for");
+  check(oidc.clientId !== "", at("clientId"), "is empty; expected: the client ID that tokens are issued for");
   check(
     oidc.usernameClaim !== "",
     at("usernameClaim"),
-    "is empty; expected: the claim with a user's name, such as sub",
+    "is empty; expected: the claim that holds the username, such as sub",
   );
   check(
     !Object.keys(oidc.requiredClaims ?? {}).includes(""),
     at("requiredClaims"),
-    "has a claim without a name; expected: the name of each before its value",
+    "has an empty claim name; expected: a map of claim names to values",
   );
 }
 

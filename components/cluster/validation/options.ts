@@ -14,7 +14,7 @@ const patchTargets = [
   "corednsdeployment",
 ];
 
-/** What is tuned about the control plane's components. */
+/** Validates the Kubernetes version and the general kubeadm options. */
 export function optionProblems({ options }: Pick<ClusterPlan, "options">, paths: Paths): Problem[] {
   const at = (name: string) => `${paths.options}${name}`;
   const { problems, check } = checks();
@@ -37,14 +37,14 @@ export function optionProblems({ options }: Pick<ClusterPlan, "options">, paths:
   check(
     options.imageRepository === undefined || isRepository(options.imageRepository),
     at("imageRepository"),
-    `"${options.imageRepository}" is not the beginning of an image's name; examples: registry.example.com/k8s, ` +
-      "10.0.0.5:5000",
+    `"${options.imageRepository}" is not a registry host with an optional path; examples: ` +
+      "registry.example.com/k8s, 10.0.0.5:5000",
   );
   options.ignorePreflightErrors?.forEach((name, i) => {
     check(
       /^[\w.-]+$/.test(name),
       at(`ignorePreflightErrors[${i}]`),
-      `"${name}" is not the name of one check of kubeadm; examples: NumCPU, FileContent--proc-sys-net-ipv4-ip_forward`,
+      `"${name}" is not a kubeadm preflight check name; examples: NumCPU, FileContent--proc-sys-net-ipv4-ip_forward`,
     );
   });
   options.patches?.forEach(({ target, type, patch }, i) => {
@@ -54,13 +54,14 @@ export function optionProblems({ options }: Pick<ClusterPlan, "options">, paths:
     check(
       documents !== undefined,
       at(`patches[${i}].patch`),
-      `is not ${expected}, as YAML or JSON; expected: the patch itself`,
+      `is not ${expected} in YAML or JSON; expected: the content of the patch`,
     );
     if (list)
       check(
         (documents ?? []).flat().every(isOperation),
         at(`patches[${i}].patch`),
-        `has an operation that is none; expected: a path that begins with a slash, and one of ${operations.join(", ")}`,
+        "contains an invalid JSON Patch operation; expected: a path that starts with a slash, and an op that is one " +
+          `of ${operations.join(", ")}`,
       );
     check(
       patchTargets.includes(target),
@@ -71,7 +72,10 @@ export function optionProblems({ options }: Pick<ClusterPlan, "options">, paths:
   return problems;
 }
 
-/** A registry, and words below it: https://github.com/distribution/reference/blob/main/reference.go */
+/**
+ * Whether a string is a registry host with an optional path:
+ * https://github.com/distribution/reference/blob/main/reference.go
+ */
 function isRepository(text: string): boolean {
   const [first, ...rest] = text.split("/");
   const word = /^[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*$/;
@@ -80,7 +84,10 @@ function isRepository(text: string): boolean {
   return (registry.test(first) || word.test(first)) && rest.every((each) => word.test(each));
 }
 
-/** The patches in a text, each a list or a map; undefined where there is none, or something else. */
+/**
+ * Parses the YAML documents of a patch. Returns undefined unless there is at least one document and each is a list (if
+ * `list` is true) or a map (otherwise).
+ */
 function patchesIn(text: string, list: boolean): unknown[] | undefined {
   const documents = parseAllDocuments(text);
   if (!Array.isArray(documents) || documents.some(({ errors }) => errors.length > 0)) return undefined;
@@ -97,10 +104,10 @@ function isOperation(value: unknown): boolean {
   return operations.includes(`${op}`) && typeof path === "string" && /^(\/.*)?$/s.test(path);
 }
 
-/** A version that was never tested. */
+/** Rejects Kubernetes versions that kubeadm-ha does not support. */
 function versionProblems(version: string, path: string): Problem[] {
   if (releaseOf(version) !== undefined) return [];
-  return [{ path, message: `"${version}" is not supported; supported: ${supportedVersions()}` }];
+  return [{ path, message: `"${version}" is not a supported Kubernetes version; supported: ${supportedVersions()}` }];
 }
 
 /**
@@ -115,7 +122,7 @@ function electionProblems(election: LeaderElection, path: string): Problem[] {
     if (seconds[key] === undefined)
       problems.push({
         path: `${path}.${key}`,
-        message: `"${text}" is not a duration above zero; examples: 15s, 1m30s`,
+        message: `"${text}" is not a positive duration; examples: 15s, 1m30s`,
       });
   }
   const less = (small: keyof LeaderElection, large: keyof LeaderElection, factor: number, why: string) => {
@@ -127,12 +134,15 @@ function electionProblems(election: LeaderElection, path: string): Problem[] {
       });
     }
   };
-  less("renewDeadline", "leaseDuration", 1, "it must be less than that");
-  less("retryPeriod", "renewDeadline", 1.2, "with a jitter of 1.2 it must be less than that");
+  less("renewDeadline", "leaseDuration", 1, "renewDeadline must be less than leaseDuration");
+  less("retryPeriod", "renewDeadline", 1.2, "1.2 times retryPeriod (for jitter) must be less than renewDeadline");
   return problems;
 }
 
-/** The seconds of `1m30s`; undefined where it is none of hours, minutes and seconds, zero, or endless. */
+/**
+ * Converts a duration such as `1m30s` to seconds. Returns undefined if the duration is malformed, uses a unit other
+ * than h, m or s, is zero, or does not fit in an int32.
+ */
 export function durationSeconds(text: string): number | undefined {
   const [match, hours, minutes, seconds] = /^(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?$/.exec(text) ?? [];
   const total = Number(hours ?? 0) * 3600 + Number(minutes ?? 0) * 60 + Number(seconds ?? 0);

@@ -5,26 +5,26 @@ import type { PlainValues } from "../../machines/plain-values";
 import { apiPort } from "../../util/ports";
 import type { KubeadmClusterArgs } from "../args";
 
-/** A machine as far as it is known. */
+/** A machine with only the values that are known before any Output resolves. */
 type KnownMachine = Pick<MachineArgs, "name"> &
   Partial<PlainValues<Omit<MachineArgs, "ssh">>> & { ssh?: Partial<PlainValues<SshArgs>> };
 
-/** What can be judged before anything is touched. */
+/** The part of a cluster's arguments that can be validated before any resource is created. */
 export interface ClusterPlan extends MachineLists<KnownMachine> {
-  /** What the cluster is given apart from its machines. */
+  /** All arguments except the machine lists. */
   options: PlainValues<
     Omit<KubeadmClusterArgs, "controlPlanes" | "loadBalancers" | "etcdMachines" | "workerPools" | SecretOption>
   > &
     Pick<ResolvedInputs, SecretOption>;
 }
 
-/** Stands for an endpoint that is there, but known only when its load balancer is. */
+/** Replaces a `controlPlaneEndpoint` that is set, but is unknown until its load balancer has been created. */
 export const placeholderEndpoint = `later.invalid:${apiPort}`;
 
-/** Names for the messages: where in the user's own input the parts of a plan come from. */
+/** Path prefixes for messages. They say where each part of a plan is in the user's input. */
 export interface Paths {
-  /** The path before `controlPlanes`, `loadBalancers`, `etcd` and `workerPools`. */
+  /** The prefix of `controlPlanes`, `loadBalancers`, `etcd` and `workerPools`. */
   machines: string;
-  /** The path before every option. */
+  /** The prefix of every other option. */
   options: string;
 }

@@ -5,7 +5,7 @@ import { isDnsLabel } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
-/** What kubeadm mounts into pods, by name and path; the last five where they are on the machine. */
+/** The certificate volumes that kubeadm mounts, as name and path. It mounts the last five only if they exist. */
 const certificates = [
   ["k8s-certs", "/etc/kubernetes/pki"],
   ["ca-certs", "/etc/ssl/certs"],
@@ -16,17 +16,20 @@ const certificates = [
   ["usr-local-share-ca-certificates", "/usr/local/share/ca-certificates"],
 ];
 
-/** Volumes and variables of the control plane's pods: a kubelet starts no pod whose manifest is not valid. */
+/**
+ * Validates the volumes and environment variables of the control-plane pods. The kubelet does not start a static pod
+ * whose manifest is invalid.
+ */
 export function podProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
   const { apiServer, controllerManager, scheduler, security } = options;
   const kubeconfig = (file: string) => ["kubeconfig", `/etc/kubernetes/${file}.conf`];
-  const ofApiServer = apiServerVolumes(security).map(({ name, mountPath }) => [name, mountPath]);
+  const securityVolumes = apiServerVolumes(security).map(({ name, mountPath }) => [name, mountPath]);
   const of = (name: string, component: ResolvedComponent | undefined, mounted: string[][]) => [
     ...volumeProblems(component?.extraVolumes ?? [], mounted, `${paths.options}${name}.extraVolumes`),
     ...variableProblems(component?.extraEnvs ?? {}, `${paths.options}${name}.extraEnvs`),
   ];
   return [
-    ...of("apiServer", apiServer, [...certificates, ...ofApiServer]),
+    ...of("apiServer", apiServer, [...certificates, ...securityVolumes]),
     ...of("controllerManager", controllerManager, [...certificates, kubeconfig("controller-manager")]),
     ...of("scheduler", scheduler, [kubeconfig("scheduler")]),
   ];
@@ -39,47 +42,55 @@ function volumeProblems(volumes: ExtraVolume[], mounted: string[][], path: strin
     check(
       isDnsLabel(name),
       "name",
-      `"${name}" is not a DNS label; allowed: lowercase letters, digits and inner hyphens, 63 at most`,
+      `"${name}" is not a DNS label; allowed: up to 63 lowercase letters, digits and hyphens (not first or last)`,
     );
     const before = volumes.slice(0, i);
-    const namesake = before.findIndex((other) => other.name === name);
-    check(namesake < 0, "name", `"${name}" is taken by extraVolumes[${namesake}]; every volume needs its own`);
+    const sameName = before.findIndex((other) => other.name === name);
+    check(sameName < 0, "name", `"${name}" is already used by extraVolumes[${sameName}]; choose a unique name`);
     check(
       mounted.every(([other]) => other !== name),
       "name",
-      `"${name}" is that of a volume which is mounted already; give this one another name`,
+      `"${name}" is the name of a built-in volume of this pod; choose a different name`,
     );
     for (const [key, text] of Object.entries({ hostPath, mountPath }))
       check(
         isAbsolute(text),
         key,
-        `"${text}" is not an absolute path; allowed: one without "..", colons and spaces, for example /etc/my-webhook`,
+        `"${text}" must be an absolute path without "..", colons or spaces; example: /etc/my-webhook`,
       );
-    const twin = before.findIndex((other) => plain(other.mountPath) === plain(mountPath));
-    check(twin < 0, "mountPath", `"${mountPath}" is that of extraVolumes[${twin}]; every volume needs its own`);
+    const samePath = before.findIndex((other) => normalize(other.mountPath) === normalize(mountPath));
+    check(
+      samePath < 0,
+      "mountPath",
+      `"${mountPath}" is already used by extraVolumes[${samePath}]; choose a unique path`,
+    );
     const [, taken] = mounted.find(([, other]) => within(mountPath, other) || within(other, mountPath)) ?? [];
     check(
       taken === undefined,
       "mountPath",
-      `"${mountPath}" collides with ${taken}, which is mounted already; take a path that is neither above nor below it`,
+      `"${mountPath}" overlaps the built-in mount ${taken}; choose a path that is neither above nor below it`,
     );
     check(
       pathType === undefined || types.includes(pathType),
       "pathType",
-      `"${pathType}" is not a type of path; allowed: ${types.join(", ")}`,
+      `"${pathType}" is not a hostPath type; allowed: ${types.join(", ")}`,
     );
     return problems;
   });
 }
 
-/** Variables of a pod, or of a unit of systemd, in which each is one line. */
+/** Validates environment variables for a pod or a systemd unit. In a unit, each variable must fit on one line. */
 export function variableProblems(variables: Record<string, string>, path: string): Problem[] {
   return Object.entries(variables).flatMap(([name, value]) => {
     const problem = (message: string) => ({ path: `${path}.${name}`, message });
     if (!/^[A-Za-z_][\w.-]*$/.test(name))
-      return [problem(`"${name}" is not the name of a variable; allowed: letters, digits, _, . and -, no digit first`)];
+      return [
+        problem(
+          `"${name}" is not a valid variable name; use letters, digits, _, . and -, and start with a letter or _`,
+        ),
+      ];
     return /\p{Cc}/u.test(value)
-      ? [problem("has a line break or another control character in it; expected: one line of text")]
+      ? [problem("contains a line break or another control character; expected: one line of text")]
       : [];
   });
 }
@@ -88,12 +99,12 @@ function isAbsolute(path: string): boolean {
   return /^\/[^\s:]*$/.test(path) && !path.split("/").includes("..");
 }
 
-/** Whether a path is another one, or below it. */
+/** Whether `path` is `other` or is inside it. */
 function within(path: string, other: string): boolean {
-  return `${plain(path)}/`.startsWith(`${plain(other)}/`);
+  return `${normalize(path)}/`.startsWith(`${normalize(other)}/`);
 }
 
-/** A path without what makes no difference. */
-function plain(path: string): string {
+/** Removes repeated slashes, `.` segments and a trailing slash. */
+function normalize(path: string): string {
   return path.replaceAll(/\/(\.?\/)*/g, "/").replace(/\/\.?$/, "");
 }

@@ -7,61 +7,73 @@ import type { Check } from "../../util/problems";
 
 const examples = "examples: registry.k8s.io, registry.example.com:5000";
 
-/** What containerd is told of registries. */
+/** Validates the registry mirrors and registry settings for containerd. */
 export function registryChecks(
   { registryMirrors = {}, registries = [] }: PlainValues<InstallOptions>,
   check: Check,
 ): void {
   for (const [registry, mirror] of Object.entries(registryMirrors)) {
     const key = `registryMirrors.${registry}`;
-    check(isRegistry(registry), key, `"${registry}" is not the name of a registry; ${examples}`);
-    check(isHttpAddress(mirror), key, `"${mirror}" is not an http(s) address`);
-    check(!hasPassword(mirror), key, `"${mirror}" has a password; put it into install.registries, for its host`);
+    check(isRegistry(registry), key, `"${registry}" is not a registry host; ${examples}`);
+    check(isHttpAddress(mirror), key, `"${mirror}" is not an http(s) URL`);
+    check(
+      !hasCredentials(mirror),
+      key,
+      `"${mirror}" contains credentials; move them to an install.registries entry for the mirror's host`,
+    );
   }
   registries.forEach((registry, i) => {
     const { host, ca, skipVerify = false } = registry;
     const at = (key: string) => `registries[${i}].${key}`;
-    check(isRegistry(host), at("host"), `"${host}" is not the name of a registry; ${examples}`);
+    check(isRegistry(host), at("host"), `"${host}" is not a registry host; ${examples}`);
     const first = registries.findIndex((other) => other.host === host);
-    check(first === i, at("host"), `"${host}" is there twice, also in registries[${first}]; put both into one`);
+    check(first === i, at("host"), `"${host}" is also listed in registries[${first}]; merge the two entries`);
     if (ca !== undefined) check(readCertificates(ca) !== undefined, at("ca"), noCertificate(ca));
     check(
       !skipVerify || !("ca" in registry),
       at("skipVerify"),
-      "true, and so the ca next to it would not count; allowed: one of the two, for a registry with a CA the ca",
+      "is true, so ca would be ignored; remove skipVerify to verify the registry with that CA, or remove ca",
     );
     loginChecks(registry, Object.values(registryMirrors), (ok, key, message) => check(ok, at(key), message));
   });
 }
 
-/** A password that is an output is there, and that is all that is known of it. */
+/** An Output appears as a key with an undefined value, so `in` is used to check whether an option is set. */
 function loginChecks(
   registry: NonNullable<PlainValues<InstallOptions>["registries"]>[number],
   mirrors: string[],
   check: Check,
 ): void {
   const { host, username, password } = registry;
-  const given = "password" in registry;
-  check(given || !("username" in registry), "password", `missing; expected: that of username "${username}"`);
-  check(!given || "username" in registry, "username", "missing; expected: who has the password next to it");
+  const hasPassword = "password" in registry;
+  check(
+    hasPassword || !("username" in registry),
+    "password",
+    `missing; expected: the password for username "${username}"`,
+  );
+  check(
+    !hasPassword || "username" in registry,
+    "username",
+    "missing; expected: the username that the password belongs to",
+  );
   check(
     username === undefined || /^[^:\p{Cc}]+$/u.test(username),
     "username",
-    `${JSON.stringify(username)} is not a user's name; allowed: any characters but colons and control characters`,
+    `${JSON.stringify(username)} is not a valid username; it must not be empty or contain colons or control characters`,
   );
   check(
     password === undefined || /^\P{Cc}+$/u.test(password),
     "password",
-    "is empty, or has a line break or another control character in it; expected: the password alone, on one line",
+    "is empty, or contains a line break or another control character; expected: only the password, on one line",
   );
-  const open = mirrors.find((mirror) => mirror.startsWith("http://") && isAt(mirror, host));
+  const httpMirror = mirrors.find((mirror) => mirror.startsWith("http://") && isAt(mirror, host));
   check(
-    !given || open === undefined,
+    !hasPassword || httpMirror === undefined,
     "password",
-    `would be sent to "${open}" for everybody on the way to read; expected: an https address in registryMirrors`,
+    `would be sent unencrypted to "${httpMirror}"; expected: an https URL in registryMirrors`,
   );
 }
 
-function hasPassword(address: string): boolean {
+function hasCredentials(address: string): boolean {
   return /^\w+:\/\/[^/]*@/.test(address);
 }

@@ -6,8 +6,8 @@ import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 /**
- * The names of a cluster's resources that are made of names that somebody gave: of each kind the shortest, for what is
- * below it, or called the same with a word more, is another's where that is. Pure.
+ * Returns the resource names that are derived from user-chosen names, to detect URN collisions. It lists only the
+ * shortest name of each kind: a child resource, or a name with a suffix, collides only if that shortest name does.
  */
 export function clusterNames(cluster: string, plan: ClusterPlan, paths: Paths): DerivedName[] {
   const { controlPlanes, loadBalancers, etcd, workerPools, options } = plan;
@@ -52,19 +52,19 @@ export function clusterNames(cluster: string, plan: ClusterPlan, paths: Paths): 
 
 const noMachines = { controlPlanes: [], loadBalancers: [], etcd: [], workerPools: [] };
 
-/** Names that are different, and would come to the same resource. */
+/** Reports different user-chosen names that would produce the same resource name. */
 export function nameProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const first = new Map<string, DerivedName>();
   return clusterNames("<cluster>", plan, paths).flatMap((each) => {
     const { kind, name, given, path } = each;
     const other = first.get(`${kind} ${name}`);
     if (other === undefined) first.set(`${kind} ${name}`, each);
-    // What is there twice is refused as such.
+    // Exact duplicates are reported by other checks.
     if (other === undefined || other.given === given) return [];
     const owner = path.replace(/\.name$/, "");
     const message =
-      `"${other.given}" and "${given}" of ${owner} would both have the resource "${name}"; give one of them another ` +
-      "name";
+      `"${other.given}" and "${given}" of ${owner} would both produce the resource name "${name}"; ` +
+      "rename one of them";
     return [{ path: other.path, message }];
   });
 }

@@ -22,7 +22,7 @@ const component = z
   .optional();
 const anyFields = z.record(text, z.any()).optional();
 
-/** Options of that schema that outputs may be given for, whichever component has them. */
+/** The paths in {@link clusterSchema} that may hold Outputs, in every component that has these options. */
 export const deferredOptions = [
   /^install\.registries\[\d+\]\.(ca|username|password)$/,
   /^backup\.(copyTo\.\w+|recipients(\[\d+\])?)$/,
@@ -31,7 +31,10 @@ export const deferredOptions = [
   /^security\.oidc\.(issuerUrl|clientId|caCertificate)$/,
 ];
 
-/** {@link KubeadmClusterArgs} without machines and CAs, as far as it is known: a configuration's key `cluster`. */
+/**
+ * The plain values of {@link KubeadmClusterArgs}, without machines and CAs. This is also the schema of the `cluster`
+ * key in the stack configuration.
+ */
 export const clusterSchema = z.strictObject({
   kubernetesVersion: text,
   loadBalancer: loadBalancerSchema.optional(),

@@ -12,10 +12,10 @@ const parts = ["apiServer", "controllerManager", "scheduler", "etcd"] as const;
 
 type SecretOptions = Pick<ControlPlaneOptions, SecretOption>;
 
-/** Arguments whose flags, variables and patches are plain values. */
+/** Arguments in which `extraArgs`, `extraEnvs` and `patches` contain no Outputs. */
 export type WithPlainOptions<Args> = Omit<Args, SecretOption> & Pick<ResolvedInputs, SecretOption & keyof Args>;
 
-/** Arguments without the flags, variables and patches that are not resolved yet. */
+/** Returns the arguments without the flags, environment variables and patches that are Outputs or Promises. */
 export function withoutDeferredOptions<Args extends SecretOptions>(args: Args): WithPlainOptions<Args> {
   const plain = (map: unknown) =>
     hasDeferredValues(map)
@@ -38,8 +38,8 @@ function isPlainObject(value: unknown): value is Record<string, unknown> {
 }
 
 /**
- * Validates the arguments again once these options are resolved. A preview skips this if it does not know them. The
- * messages come from a second validation with placeholders, so they cannot contain a secret.
+ * Validates the arguments again after these options resolve. A preview skips this if their values are unknown. The
+ * messages come from a second validation in which placeholders replace the secrets, so they cannot reveal a secret.
  */
 export async function checkDeferredOptions<Args extends SecretOptions>(
   title: string,
@@ -58,7 +58,9 @@ export async function checkDeferredOptions<Args extends SecretOptions>(
     ({ path }) =>
       masked.find((each) => each.path === path && !path.endsWith(".patch")) ?? {
         path,
-        message: "is not valid, and may be a secret; to see the reason, preview it as a plain value without the secret",
+        message:
+          "is not valid, and the reason is hidden because the value may be a secret; to see the reason, run " +
+          "'pulumi preview' with a plain value that does not contain the secret",
       },
   );
   throw userError(problemText(shown, title));

@@ -5,7 +5,7 @@ const text = z.string();
 const level = z.enum(PodSecurityLevel).optional();
 const count = z.int().min(0).optional();
 
-/** What is below `security` of the cluster's schema. */
+/** The schema of the cluster's `security` option. */
 export const securitySchema = z.strictObject({
   encryption: z.strictObject({ keys: z.array(text).optional() }).optional(),
   audit: z

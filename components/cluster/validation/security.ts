@@ -6,7 +6,8 @@ import { oidcChecks } from "./oidc";
 import type { ClusterPlan, Paths } from "./plan";
 
 /**
- * Flags that belong to an option of `security`: given twice, the API server would not start, or not mean what it says.
+ * kube-apiserver flags that a `security` option controls. If such a flag were also set in `extraArgs`, the API server
+ * would fail to start or would not apply the option.
  */
 const owned: Record<string, string> = {
   "anonymous-auth": "anonymousPaths",
@@ -19,7 +20,7 @@ const owned: Record<string, string> = {
   "tls-min-version": "tlsMinVersion",
 };
 
-/** How the control plane is hardened. */
+/** Validates the `security` options, and rejects flags and kubelet fields that conflict with them. */
 export function securityProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
   const { problems, check } = checks(paths.options);
   const { security = {} } = options;
@@ -27,16 +28,16 @@ export function securityProblems({ options }: ClusterPlan, paths: Paths): Proble
   check(
     keys.length > 0,
     "security.encryption.keys",
-    `no key; expected: the name of one at least, or "${identity}" alone for no encryption`,
+    `is empty; expected: at least one key name, or only "${identity}" to disable encryption`,
   );
   keys.forEach((key, i) => {
     const path = `security.encryption.keys[${i}]`;
     check(
       isDnsLabel(key),
       path,
-      `"${key}" is not a valid key name; allowed: lowercase letters, digits and inner hyphens`,
+      `"${key}" is not a valid key name; allowed: lowercase letters, digits and hyphens (not first or last)`,
     );
-    check(keys.indexOf(key) === i, path, `"${key}" is there twice`);
+    check(keys.indexOf(key) === i, path, `"${key}" is listed twice; remove the duplicate`);
   });
   const problem = security.audit?.policy === undefined ? undefined : policyProblem(security.audit.policy);
   check(problem === undefined, "security.audit.policy", problem ?? "");
@@ -44,30 +45,30 @@ export function securityProblems({ options }: ClusterPlan, paths: Paths): Proble
   const exempt = security.podSecurity?.exemptNamespaces ?? [];
   exempt.forEach((namespace, i) => {
     const path = `security.podSecurity.exemptNamespaces[${i}]`;
-    check(isDnsLabel(namespace), path, `"${namespace}" is not the name of a namespace; example: ingress-nginx`);
+    check(isDnsLabel(namespace), path, `"${namespace}" is not a valid namespace name; example: ingress-nginx`);
     check(
       namespace !== "kube-system" && exempt.indexOf(namespace) === i,
       path,
-      `"${namespace}" is ${namespace === "kube-system" ? "exempt anyway" : "there twice"}; take it out`,
+      `"${namespace}" is ${namespace === "kube-system" ? "always exempt" : "listed twice"}; remove this entry`,
     );
   });
   security.anonymousPaths?.forEach((path, i) => {
     check(
       /^\/[^\s*?#]*$/.test(path),
       `security.anonymousPaths[${i}]`,
-      `"${path}" is not a path; it begins with a slash, and only that very path is meant`,
+      `"${path}" must be an exact URL path that starts with a slash, without wildcards; example: /healthz`,
     );
   });
   for (const flag of Object.keys(options.apiServer?.extraArgs ?? {})) {
     const option = flag.startsWith("oidc-") ? "oidc" : owned[flag];
-    check(option === undefined, `apiServer.extraArgs.${flag}`, `use security.${option}`);
+    check(option === undefined, `apiServer.extraArgs.${flag}`, `cannot be set here; use security.${option} instead`);
   }
   const set = options.kubelet ?? {};
   for (const [field, option] of [
     ["serverTLSBootstrap", "kubeletServingCertificates"],
     ["tlsMinVersion", "tlsMinVersion"],
   ]) {
-    check(!(field in set), `kubelet.${field}`, `use security.${option}`);
+    check(!(field in set), `kubelet.${field}`, `cannot be set here; use security.${option} instead`);
   }
   return problems;
 }

@@ -3,7 +3,7 @@ import { checks, type Problem } from "../../util/problems";
 import { isLabelKey, isLabelValue, labelKeyRule, labelValueRule } from "./nodes";
 import type { ClusterPlan, Paths } from "./plan";
 
-/** Names, labels and taints of worker pools. */
+/** Validates the names, labels and taints of worker pools. */
 export function workerProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const { problems, check } = checks();
   const key = (text: string, path: string) =>
@@ -16,18 +16,18 @@ export function workerProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     check(
       first === i,
       `${path}.name`,
-      `name "${pool.name}" is taken by ${paths.machines}workerPools[${first}]; every pool needs its own`,
+      `name "${pool.name}" is already used by ${paths.machines}workerPools[${first}]; choose a unique name`,
     );
     check(
       isDnsLabel(pool.name),
       `${path}.name`,
-      `"${pool.name}" is not a DNS label; allowed: lowercase letters, digits and inner hyphens, 63 at most`,
+      `"${pool.name}" is not a DNS label; allowed: up to 63 lowercase letters, digits and hyphens (not first or last)`,
     );
     for (const [name, text] of Object.entries(pool.labels ?? {})) {
       const label = `${path}.labels.${name}`;
       key(name, label);
       value(text, label);
-      check(name !== "kubeadm-ha/pool", label, "the pool's name is this label's value; leave it out");
+      check(name !== "kubeadm-ha/pool", label, "is set automatically to the pool's name; remove it");
     }
     const seen = new Map<string, number>();
     pool.taints?.forEach((taint, j) => {
@@ -35,7 +35,7 @@ export function workerProblems(plan: ClusterPlan, paths: Paths): Problem[] {
       key(taint.key, `${at}.key`);
       value(taint.value ?? "", `${at}.value`);
       const same = seen.get(`${taint.key}:${taint.effect}`);
-      check(same === undefined, at, `key and effect are those of taints[${same}]; a Node has one taint of each`);
+      check(same === undefined, at, `has the same key and effect as taints[${same}]; remove one of the two taints`);
       seen.set(`${taint.key}:${taint.effect}`, same ?? j);
     });
   });

@@ -8,6 +8,7 @@ import { plainValues } from "../machines/plain-values";
 import { hideConfigSecrets } from "../remote/secrets";
 import { refuseProblems } from "../util/errors";
 import { backupProblems } from "./validation/backup";
+import { argumentPaths } from "./validation/plan";
 
 /** Renders the backup input files for machines that run etcd, as content by path. Empty if backups are disabled. */
 export function backupFiles(
@@ -31,7 +32,7 @@ export function backupFiles(
  * resolved to nothing, the backups would not be encrypted.
  */
 export function validateResolvedBackup(options: BackupOptions, resolved: Backup): void {
-  const problems = backupProblems({ options: { backup: plainValues(resolved) } }, { machines: "", options: "" });
+  const problems = backupProblems({ options: { backup: plainValues(resolved) } }, argumentPaths);
   if (options.recipients !== undefined && resolved.recipients === undefined)
     problems.push({ path: "backup.recipients", message: "resolved to no value; expected: a list of age public keys" });
   refuseProblems(problems);

@@ -28,6 +28,7 @@ import { backupProblems } from "./validation/backup";
 import { etcdProblems } from "./validation/etcd";
 import { flagProblems } from "./validation/flags";
 import { installProblems } from "./validation/install";
+import { argumentPaths } from "./validation/plan";
 import { clusterSchema, deferredOptions } from "./validation/schema";
 import { checkDeferredOptions, type WithPlainOptions, withoutDeferredOptions } from "./validation/secret-options";
 import { securitySchema } from "./validation/security-schema";
@@ -109,8 +110,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     const title = `ExternalEtcd "${name}"`;
     const problemsOf = (given: WithPlainOptions<ExternalEtcdArgs>) =>
       argumentProblems(given, () => named(name, given, opts));
-    const problems = problemsOf(withoutDeferredOptions(args));
-    refuseProblems(problems, title);
+    refuseProblems(problemsOf(withoutDeferredOptions(args)), title);
     reserveNames(named(name, args, opts));
     const { machines, install = preinstalled, authority, generation = "1" } = args;
     super(
@@ -189,13 +189,12 @@ function named(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentReso
 function argumentProblems(args: WithPlainOptions<ExternalEtcdArgs>, component: () => NamedComponent): Problem[] {
   const { machines, authority, ...options } = plainValues(args);
   const { etcd, install, backup, certificates } = options;
-  const paths = { machines: "", options: "" };
   const notList = listProblems({ machines });
   if (notList.length > 0) return notList;
   const list = withPaths(machines, "machines");
   const shape = [...shapeProblems(optionsSchema, { ...options, authority }, inputs), ...machineShapeProblems(list)];
   if (shape.length > 0) return shape;
-  const etcdErrors = etcdProblems({ etcd: machines, options: { etcd } }, paths);
+  const etcdErrors = etcdProblems({ etcd: machines, options: { etcd } }, argumentPaths);
   const none = { path: "machines", message: "0 etcd machines; allowed: 3, 5 or 7" };
   return [
     ...sshProblems(list),
@@ -203,10 +202,10 @@ function argumentProblems(args: WithPlainOptions<ExternalEtcdArgs>, component: (
     ...reachProblems(list),
     // `etcdProblems` reports the machine list as `etcd`, but this component calls it `machines`.
     ...etcdErrors.map(({ path, message }) => ({ path: path === "etcd" ? "machines" : path, message })),
-    ...flagProblems({ options: { etcd } }, paths),
+    ...flagProblems({ options: { etcd } }, argumentPaths),
     ...(machines.length === 0 ? [none] : []),
-    ...installProblems({ etcd: machines, options: { install } }, paths),
-    ...backupProblems({ options: { backup } }, paths),
+    ...installProblems({ etcd: machines, options: { install } }, argumentPaths),
+    ...backupProblems({ options: { backup } }, argumentPaths),
     ...signingProblems(certificates, "certificates."),
     ...customCaProblems(authority, "authority"),
     ...deferredProblems(args, inputs),

@@ -20,7 +20,7 @@ import { knownValue } from "../util/sdk-internals";
 import { versionPattern } from "../util/versions";
 import { endpointPath } from "./endpoint";
 import type { ClusterSpec } from "./validation/cluster-spec";
-import type { Paths } from "./validation/plan";
+import { argumentPaths, type Paths } from "./validation/plan";
 
 const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optional() });
 
@@ -142,7 +142,7 @@ export class Guard {
 export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>, parent: pulumi.Resource): Guard {
   const { name, options: args, controlPlanes, etcdMachines, generation, validated } = spec;
   const stack = stackContexts.get(args);
-  const paths = stack?.paths ?? { machines: "", options: "" };
+  const paths = stack?.paths ?? argumentPaths;
   const guardArgs: GuardArgs = {
     title: stack ? undefined : `KubeadmCluster "${name}"`,
     generation,

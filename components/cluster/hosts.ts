@@ -18,14 +18,13 @@ export interface PrepareArgs {
   endpointName?: pulumi.Input<string>;
 }
 
+type Role = "controlPlane" | "worker";
+
 /** The input files of a step: content by path. */
 type Files = pulumi.Input<{ [path: string]: string }>;
 
 /** Renders the input files of the install step, for control-plane nodes and for workers. */
-export function nodeSoftware({ release, install, imageRepository }: PrepareArgs): {
-  controlPlane: Files;
-  worker: Files;
-} {
+export function nodeSoftware({ release, install, imageRepository }: PrepareArgs): Record<Role, Files> {
   const { registries, ...plain } = install;
   const files = (controlPlane: boolean): Files => {
     const render = (all?: Registry[]) =>
@@ -44,10 +43,7 @@ export function nodeSoftware({ release, install, imageRepository }: PrepareArgs)
 const etcdPorts = [`${etcdClientPort}/tcp`, `${etcdPeerPort}/tcp`];
 
 /** Returns the network requirements of each node role. `flannelCidrs` is undefined if flannel is not used. */
-export function nodeNetworks(
-  stackedEtcd: boolean,
-  flannelCidrs?: string,
-): Record<"controlPlane" | "worker", HostNetwork> {
+export function nodeNetworks(stackedEtcd: boolean, flannelCidrs?: string): Record<Role, HostNetwork> {
   const ports = [`${kubeletPort}/tcp`, ...(flannelCidrs === undefined ? [] : [`${vxlanPort}/udp`])];
   return {
     controlPlane: { ports: [`${apiPort}/tcp`, ...(stackedEtcd ? etcdPorts : []), ...ports], flannelCidrs },
@@ -72,24 +68,12 @@ export function prepareNodes(
   parent: pulumi.ComponentResourceOptions,
   network?: HostNetwork,
 ): Prepared<Software>[] {
+  const selinuxPermissive = install.mode === InstallMode.Packages ? (install.selinuxPermissive ?? false) : undefined;
+  const hostArgs = { way: install.mode, looksUp: endpointName, network, selinuxPermissive, ...hostOptions(install) };
   return machines.map((machine) => {
-    const host = new Host(
-      `${name}-${machine.name}`,
-      {
-        machine,
-        way: install.mode,
-        looksUp: endpointName,
-        network,
-        ...hostOptions(install),
-        selinuxPermissive: install.mode === InstallMode.Packages ? (install.selinuxPermissive ?? false) : undefined,
-      },
-      parent,
-    );
-    const software = new Software(
-      `${name}-${machine.name}`,
-      { machine, kubernetesVersion, install, files },
-      { ...parent, dependsOn: host },
-    );
+    const id = `${name}-${machine.name}`;
+    const host = new Host(id, { machine, ...hostArgs }, parent);
+    const software = new Software(id, { machine, kubernetesVersion, install, files }, { ...parent, dependsOn: host });
     return { host, software };
   });
 }
@@ -102,14 +86,11 @@ export function prepareEtcd(
   parent: pulumi.ComponentResourceOptions,
 ): Prepared<EtcdSoftware>[] {
   const [way] = etcdInstallArgs(install);
+  const hostArgs = { role: HostRole.Etcd, way, network: { ports: etcdPorts }, ...hostOptions(install) };
   return machines.map((machine) => {
-    const host = new Host(
-      `${name}-${machine.name}`,
-      { machine, role: HostRole.Etcd, way, network: { ports: etcdPorts }, ...hostOptions(install) },
-      parent,
-    );
-    const after = { ...parent, dependsOn: host };
-    return { host, software: new EtcdSoftware(`${name}-${machine.name}`, { machine, install }, after) };
+    const id = `${name}-${machine.name}`;
+    const host = new Host(id, { machine, ...hostArgs }, parent);
+    return { host, software: new EtcdSoftware(id, { machine, install }, { ...parent, dependsOn: host }) };
   });
 }
 

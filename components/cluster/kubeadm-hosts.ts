@@ -18,6 +18,7 @@ import { shapeProblems } from "../util/schema-errors";
 import { nodeSoftware, prepareNodes } from "./hosts";
 import { installProblems } from "./validation/install";
 import { optionProblems } from "./validation/options";
+import { argumentPaths } from "./validation/plan";
 import { clusterSchema, deferredOptions } from "./validation/schema";
 
 /** The arguments of {@link KubeadmHosts}. */
@@ -115,14 +116,13 @@ function argumentProblems(args: KubeadmHostsArgs, component: () => NamedComponen
   const machines = hostsWithPaths(plainValues(args));
   const shape = [...shapeProblems(optionsSchema, options, deferredOptions), ...machineShapeProblems(machines)];
   if (shape.length > 0) return shape;
-  const paths = { machines: "", options: "" };
   const message = "controlPlanes and workers are both empty; add at least 1 machine to either list";
   return [
-    ...optionProblems({ options }, paths),
+    ...optionProblems({ options }, argumentPaths),
     ...sshProblems(machines),
     ...placeProblems(machines),
     ...(machines.length === 0 ? [{ path: "controlPlanes", message }] : []),
-    ...installProblems({ etcd: [], options }, paths),
+    ...installProblems({ etcd: [], options }, argumentPaths),
     ...agentProblems(),
     ...nameConflicts(component()),
   ];

@@ -18,7 +18,7 @@ import { type Problem, problemText } from "../../util/problems";
 import { shapeProblems } from "../../util/schema-errors";
 import type { KubeadmClusterArgs } from "../args";
 import { validate } from "./checks";
-import { placeholderEndpoint } from "./plan";
+import { argumentPaths, defaultDnsDomain, placeholderEndpoint } from "./plan";
 import { clusterNames } from "./resource-names";
 import { clusterSchema, deferredOptions } from "./schema";
 import { checkDeferredOptions, type WithPlainOptions, withoutDeferredOptions } from "./secret-options";
@@ -62,7 +62,7 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
     install: options.install ?? { mode: InstallMode.Preinstalled },
     generation: options.generation ?? "1",
     schedulable: options.schedulable ?? false,
-    dnsDomain: options.dnsDomain ?? "cluster.local",
+    dnsDomain: options.dnsDomain ?? defaultDnsDomain,
     stackedEtcd: etcdMachines.length === 0 && options.etcdEndpoints === undefined,
     podCidr: clusterRanges(options).podCidr,
     namespaces: namespacesOf[cni],
@@ -105,13 +105,12 @@ function clusterProblems(
   if (notLists.length > 0) return notLists;
   const options = { ...plain, authorities, controlPlaneEndpoint };
   const plan = { controlPlanes, loadBalancers, etcd, workerPools, options };
-  const paths = { machines: "", options: "" };
   const machines = machinesWithPaths(plan, "");
   // Check the types at run time, because the semantic checks rely on them. Some programs are not type-checked, and
   // configuration values that a program passes through never are.
   const machineShape = machineShapeProblems(machines, workerPools);
   const shape = [...shapeProblems(optionsSchema, { ...plain, authorities }, inputs), ...machineShape];
-  const names = shape.length > 0 ? [] : clusterNames(name, plan, paths);
+  const names = shape.length > 0 ? [] : clusterNames(name, plan, argumentPaths);
   const balancers = withPaths(loadBalancers, "loadBalancers");
   const { virtualAddress } = options.loadBalancer ?? {};
   const shared = sharedAddress("loadBalancer.virtualAddress", virtualAddress, balancers);
@@ -120,7 +119,7 @@ function clusterProblems(
   const found =
     shape.length > 0
       ? [...shape, ...(machineShape.length > 0 ? [] : placeProblems(machines))]
-      : [...validate(plan, paths), ...nameConflicts(cluster)];
+      : [...validate(plan, argumentPaths), ...nameConflicts(cluster)];
   const problems = [
     ...(machineShape.length > 0 ? [] : sshProblems(machines)),
     ...deferred,

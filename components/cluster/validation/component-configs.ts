@@ -1,5 +1,5 @@
 import { isIp, socketHost } from "../../util/addresses";
-import type { Problem } from "../../util/problems";
+import { type Check, checks, type Problem } from "../../util/problems";
 import { durationSeconds } from "./options";
 import type { ClusterPlan, Paths } from "./plan";
 
@@ -108,129 +108,98 @@ const proxyModes = ["nftables", "iptables", "ipvs"];
 
 /** Validates the kubelet and kube-proxy configuration. It covers only the values that are known to be rejected. */
 export function componentConfigProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
-  const { kubelet = {}, kubeProxy = {} } = options;
-  return [
-    ...kubeletProblems(kubelet).map(({ path, message }) => ({ path: `${paths.options}kubelet.${path}`, message })),
-    ...proxyProblems(kubeProxy).map(({ path, message }) => ({ path: `${paths.options}kubeProxy.${path}`, message })),
-  ];
+  const [kubelet, kubeProxy] = [checks(`${paths.options}kubelet.`), checks(`${paths.options}kubeProxy.`)];
+  kubeletChecks(options.kubelet ?? {}, kubelet.check);
+  proxyChecks(options.kubeProxy ?? {}, kubeProxy.check);
+  return [...kubelet.problems, ...kubeProxy.problems];
 }
 
-function kubeletProblems(fields: Fields): Problem[] {
-  const problems = [
-    ...ownedProblems(fields, ownedByKubelet),
-    ...numberProblems(fields, kubeletRanges),
-    ...typeProblems(fields, booleans, (value) => typeof value === "boolean", "true or false, without quotes"),
-    ...typeProblems(fields, durations, isDuration, "a duration, such as 30s or 1h30m"),
-    ...typeProblems(
-      fields,
-      stringMaps,
-      (value) => isMapOf(value, "string"),
-      'a map of strings, such as { memory: "500Mi" }',
-    ),
-    ...typeProblems(fields, ["featureGates"], (value) => isMapOf(value, "boolean"), "a map of names to true or false"),
-  ];
+function kubeletChecks(fields: Fields, check: Check): void {
+  ownedChecks(fields, ownedByKubelet, check);
+  numberChecks(fields, kubeletRanges, check);
+  const checkType = (names: string[], ok: (value: unknown) => boolean, expected: string) => {
+    for (const name of names.filter((each) => fields[each] !== undefined && fields[each] !== null))
+      check(ok(fields[name]), name, `${shown(fields[name])} has the wrong type or format; expected: ${expected}`);
+  };
+  checkType(booleans, (value) => typeof value === "boolean", "true or false, without quotes");
+  checkType(durations, isDuration, "a duration, such as 30s or 1h30m");
+  checkType(stringMaps, (value) => isMapOf(value, "string"), 'a map of strings, such as { memory: "500Mi" }');
+  checkType(["featureGates"], (value) => isMapOf(value, "boolean"), "a map of names to true or false");
   const { cgroupDriver = "systemd", clusterDNS, serializeImagePulls = true, maxParallelImagePulls = 1 } = fields;
   const [low, high] = [fields.imageGCLowThresholdPercent ?? 80, fields.imageGCHighThresholdPercent ?? 85];
-  if (cgroupDriver !== "systemd")
-    problems.push({
-      path: "cgroupDriver",
-      message: `${shown(cgroupDriver)} does not match containerd's cgroup driver; allowed: systemd`,
-    });
-  if (clusterDNS !== undefined && !(Array.isArray(clusterDNS) && clusterDNS.every((each) => isIp(`${each}`))))
-    problems.push({ path: "clusterDNS", message: `${shown(clusterDNS)} is not a list of IP addresses` });
-  if (typeof low === "number" && typeof high === "number" && low >= high && low <= 100)
-    problems.push({
-      path: `image${"imageGCLowThresholdPercent" in fields ? "GCLow" : "GCHigh"}ThresholdPercent`,
-      message: `imageGCLowThresholdPercent (${low}) must be less than imageGCHighThresholdPercent (${high})`,
-    });
-  if (serializeImagePulls !== false && Number(maxParallelImagePulls) > 1)
-    problems.push({
-      path: "maxParallelImagePulls",
-      message: `${maxParallelImagePulls} requires parallel image pulls; also set serializeImagePulls to false`,
-    });
+  check(
+    cgroupDriver === "systemd",
+    "cgroupDriver",
+    `${shown(cgroupDriver)} does not match containerd's cgroup driver; allowed: systemd`,
+  );
+  check(
+    clusterDNS === undefined || (Array.isArray(clusterDNS) && clusterDNS.every((each) => isIp(`${each}`))),
+    "clusterDNS",
+    `${shown(clusterDNS)} is not a list of IP addresses`,
+  );
+  check(
+    !(typeof low === "number" && typeof high === "number" && low >= high && low <= 100),
+    `image${"imageGCLowThresholdPercent" in fields ? "GCLow" : "GCHigh"}ThresholdPercent`,
+    `imageGCLowThresholdPercent (${low}) must be less than imageGCHighThresholdPercent (${high})`,
+  );
+  check(
+    !(serializeImagePulls !== false && Number(maxParallelImagePulls) > 1),
+    "maxParallelImagePulls",
+    `${maxParallelImagePulls} requires parallel image pulls; also set serializeImagePulls to false`,
+  );
   const { shutdownGracePeriod: total = "0s", shutdownGracePeriodCriticalPods: critical = "0s" } = fields;
-  if ((durationSeconds(`${critical}`) ?? 0) > (durationSeconds(`${total}`) ?? 0) && isDuration(total))
-    problems.push({
-      path: "shutdownGracePeriodCriticalPods",
-      message: `${shown(critical)} must not be longer than shutdownGracePeriod (${shown(total)}), which includes it`,
-    });
-  return [...problems, ...choiceProblems(fields, choices), ...quantityProblems(fields)];
-}
-
-function choiceProblems(fields: Fields, allowed: Record<string, string[]>): Problem[] {
-  return Object.entries(allowed)
-    .filter(([field, values]) => fields[field] !== undefined && !values.includes(`${fields[field]}`))
-    .map(([path, values]) => ({
-      path,
-      message: `${shown(fields[path])} is not allowed; allowed: ${values.join(", ")}`,
-    }));
+  check(
+    !isDuration(total) || (durationSeconds(`${critical}`) ?? 0) <= (durationSeconds(`${total}`) ?? 0),
+    "shutdownGracePeriodCriticalPods",
+    `${shown(critical)} must not be longer than shutdownGracePeriod (${shown(total)}), which includes it`,
+  );
+  for (const [field, values] of Object.entries(choices)) {
+    const message = `${shown(fields[field])} is not a valid value; allowed: ${values.join(", ")}`;
+    check(fields[field] === undefined || values.includes(`${fields[field]}`), field, message);
+  }
+  quantityChecks(fields, check);
 }
 
 /** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
-function quantityProblems(fields: Fields): Problem[] {
+function quantityChecks(fields: Fields, check: Check): void {
   const quantity = /^\+?(\d+\.?\d*|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/;
-  return [...quantities, ...evictions].flatMap((field) => {
+  for (const field of [...quantities, ...evictions]) {
     const { [field]: value = {} } = fields;
     const texts = typeof value === "string" ? { "": value } : isMapOf(value, "string") ? (value as object) : {};
-    return Object.entries(texts).flatMap(([key, text]) => {
-      if (quantity.test(text) || (evictions.includes(field) && /^\d+(\.\d+)?%$/.test(text))) return [];
-      const example = field === "containerLogMaxSize" ? "10Mi" : "500m, 200Mi, 1Gi";
-      return [
-        {
-          path: key === "" ? field : `${field}.${key}`,
-          message: `"${text}" is not a Kubernetes quantity; examples: ${example}`,
-        },
-      ];
-    });
-  });
+    const example = field === "containerLogMaxSize" ? "10Mi" : "500m, 200Mi, 1Gi";
+    for (const [key, text] of Object.entries(texts))
+      check(
+        quantity.test(text) || (evictions.includes(field) && /^\d+(\.\d+)?%$/.test(text)),
+        key === "" ? field : `${field}.${key}`,
+        `"${text}" is not a Kubernetes quantity; examples: ${example}`,
+      );
+  }
 }
 
-function proxyProblems(fields: Fields): Problem[] {
+function proxyChecks(fields: Fields, check: Check): void {
   const { mode = "nftables", bindAddress } = fields;
-  const problems = [...ownedProblems(fields, ownedByProxy), ...numberProblems(fields, { oomScoreAdj: [-1000, 1000] })];
-  if (!proxyModes.includes(`${mode}`))
-    problems.push({
-      path: "mode",
-      message: `${shown(mode)} is not a kube-proxy mode; allowed: ${proxyModes.join(", ")}`,
-    });
-  if (bindAddress !== undefined && !isIp(`${bindAddress}`))
-    problems.push({ path: "bindAddress", message: `${shown(bindAddress)} is not an IP address` });
-  for (const path of ["healthzBindAddress", "metricsBindAddress"])
-    if (fields[path] !== undefined && !isIp(socketHost(`${fields[path]}`) ?? ""))
-      problems.push({
-        path,
-        message: `${shown(fields[path])} is not an IP address with a port; example: 0.0.0.0:10249`,
-      });
-  return problems;
+  ownedChecks(fields, ownedByProxy, check);
+  numberChecks(fields, { oomScoreAdj: [-1000, 1000] }, check);
+  const modes = proxyModes.join(", ");
+  check(proxyModes.includes(`${mode}`), "mode", `${shown(mode)} is not a kube-proxy mode; allowed: ${modes}`);
+  const isBindable = bindAddress === undefined || isIp(`${bindAddress}`);
+  check(isBindable, "bindAddress", `${shown(bindAddress)} is not an IP address`);
+  for (const field of ["healthzBindAddress", "metricsBindAddress"]) {
+    const message = `${shown(fields[field])} is not an IP address with a port; example: 0.0.0.0:10249`;
+    check(fields[field] === undefined || isIp(socketHost(`${fields[field]}`) ?? ""), field, message);
+  }
 }
 
-function ownedProblems(fields: Fields, owned: Record<string, string>): Problem[] {
-  return Object.keys(fields)
-    .filter((field) => Object.hasOwn(owned, field))
-    .map((field) => ({ path: field, message: owned[field] }));
+function ownedChecks(fields: Fields, owned: Record<string, string>, check: Check): void {
+  for (const field of Object.keys(fields)) check(!Object.hasOwn(owned, field), field, owned[field]);
 }
 
-function numberProblems(fields: Fields, limits: Record<string, [number, number]>): Problem[] {
-  return Object.entries(limits).flatMap(([field, [min, max]]) => {
-    const { [field]: value } = fields;
-    if (value === undefined || value === null) return [];
-    if (Number.isInteger(value) && Number(value) >= min && Number(value) <= max) return [];
-    return [{ path: field, message: `${shown(value)} must be an integer from ${min} to ${max}` }];
-  });
-}
-
-function typeProblems(
-  fields: Fields,
-  names: string[],
-  ok: (value: unknown) => boolean,
-  expected: string,
-): { path: string; message: string }[] {
-  return names
-    .filter((name) => fields[name] !== undefined && fields[name] !== null && !ok(fields[name]))
-    .map((name) => ({
-      path: name,
-      message: `${shown(fields[name])} has the wrong type or format; expected: ${expected}`,
-    }));
+function numberChecks(fields: Fields, limits: Record<string, [number, number]>, check: Check): void {
+  for (const [field, [min, max]] of Object.entries(limits)) {
+    const value = fields[field] ?? min;
+    const inRange = Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
+    check(inRange, field, `${shown(value)} must be an integer from ${min} to ${max}`);
+  }
 }
 
 /** Whether a value is a non-negative Go duration. */

@@ -14,7 +14,7 @@ import {
 } from "../../util/addresses";
 import { apiPort } from "../../util/ports";
 import type { Problem } from "../../util/problems";
-import type { ClusterPlan, Paths } from "./plan";
+import { type ClusterPlan, defaultDnsDomain, type Paths } from "./plan";
 
 /** Validates the API endpoint: either the managed load balancers or the user's own `controlPlaneEndpoint`. */
 export function endpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
@@ -35,13 +35,8 @@ function countProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const found = `${count} load balancer${count === 1 ? "" : "s"}`;
   const path = `${paths.machines}loadBalancers`;
   if (controlPlaneEndpoint !== undefined) {
-    if (count === 0) return [];
-    return [
-      {
-        path,
-        message: `${found} cannot be combined with controlPlaneEndpoint "${controlPlaneEndpoint}"; remove one setting`,
-      },
-    ];
+    const conflict = `${found} cannot be combined with controlPlaneEndpoint "${controlPlaneEndpoint}"`;
+    return count === 0 ? [] : [{ path, message: `${conflict}; remove one of the two settings` }];
   }
   if (count === 1 || count === 2) return sharingProblems(balancerPlan(plan, paths), `${paths.options}loadBalancer.`);
   const allowed =
@@ -90,7 +85,7 @@ function ownHostProblems(endpoint: string, plan: ClusterPlan, paths: Paths): Pro
 
 /** Rejects Service names and pod or Service addresses, because nodes need the endpoint before any pod runs. */
 function insideProblem(host: string, { options }: ClusterPlan): string | undefined {
-  const { dnsDomain = "cluster.local" } = options;
+  const { dnsDomain = defaultDnsDomain } = options;
   if (!isIp(host))
     return host === dnsDomain || host.endsWith(`.${dnsDomain}`) || /^kubernetes(\.default(\.svc)?)?$/.test(host)
       ? "is a cluster-internal name that only pods can resolve"

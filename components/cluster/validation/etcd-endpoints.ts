@@ -1,5 +1,5 @@
 import { CertificateMode } from "../../kubeadm/certificate-options";
-import type { Problem } from "../../util/problems";
+import { checks, type Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 /** Validates `etcdEndpoints`, and rejects the options that apply only to an etcd that kubeadm-ha manages. */
@@ -9,41 +9,24 @@ export function etcdEndpointProblems({ etcd, options }: ClusterPlan, paths: Path
   if (!("etcdEndpoints" in options)) return [];
   const misplaced = (["etcd", "backup"] as const).filter((key) => options[key] !== undefined);
   const etcdPatches = (options.patches ?? []).flatMap(({ target }, i) => (target === "etcd" ? [`patches[${i}]`] : []));
-  return [
-    ...(etcdEndpoints?.length === 0 ? ["is empty; list the URL of each etcd member, or remove the setting"] : []).map(
-      (message) => ({
-        path: `${paths.options}etcdEndpoints`,
-        message,
-      }),
-    ),
-    ...(etcdEndpoints ?? []).flatMap((url, i) =>
-      isMemberUrl(url)
-        ? []
-        : { path: `${paths.options}etcdEndpoints[${i}]`, message: `"${url}" is not of the form https://host:port` },
-    ),
-    ...(etcd.length > 0
-      ? [
-          {
-            path: `${paths.options}etcdEndpoints`,
-            message: `cannot be combined with etcd machines (${paths.machines}etcd); remove one of the two settings`,
-          },
-        ]
-      : []),
-    ...(certificates?.mode === CertificateMode.Kubeadm
-      ? []
-      : [
-          {
-            path: `${paths.options}certificates.mode`,
-            message:
-              "must be kubeadm when etcdEndpoints is set, because kubeadm copies your etcd client certificate from " +
-              "the first control-plane node to the others",
-          },
-        ]),
-    ...[...misplaced, ...etcdPatches].map((key) => ({
-      path: `${paths.options}${key}`,
-      message: "does not apply with etcdEndpoints, because you manage that etcd yourself; remove it",
-    })),
-  ];
+  const { problems, check } = checks(paths.options);
+  check(etcdEndpoints?.length !== 0, "etcdEndpoints", "is empty; list each etcd member's URL, or remove the setting");
+  for (const [i, url] of (etcdEndpoints ?? []).entries())
+    check(isMemberUrl(url), `etcdEndpoints[${i}]`, `"${url}" is not of the form https://host:port`);
+  check(
+    etcd.length === 0,
+    "etcdEndpoints",
+    `cannot be combined with etcd machines (${paths.machines}etcd); remove one of the two settings`,
+  );
+  check(
+    certificates?.mode === CertificateMode.Kubeadm,
+    "certificates.mode",
+    "must be kubeadm when etcdEndpoints is set, because kubeadm copies your etcd client certificate from the first " +
+      "control-plane node to the others",
+  );
+  for (const key of [...misplaced, ...etcdPatches])
+    check(false, key, "does not apply with etcdEndpoints, because you manage that etcd yourself; remove it");
+  return problems;
 }
 
 function isMemberUrl(text: string): boolean {

@@ -46,44 +46,35 @@ export interface EtcdPlan {
 
 /** Validates the number of external etcd machines, and the settings of both stacked and external etcd. */
 export function etcdProblems({ etcd: machines, options }: EtcdPlan, paths: Paths): Problem[] {
-  const problems: Problem[] = [];
-  if (![0, 3, 5, 7].includes(machines.length)) {
-    problems.push({
-      path: `${paths.machines}etcd`,
-      message:
-        `${machines.length} etcd machines; allowed: 3, 5 or 7, which tolerate 1, 2 or 3 failures, or 0 for stacked ` +
-        "etcd (an even number does not improve fault tolerance)",
-    });
-  }
+  const { problems, check } = checks();
+  check(
+    [0, 3, 5, 7].includes(machines.length),
+    `${paths.machines}etcd`,
+    `${machines.length} etcd machines; allowed: 3, 5 or 7, which tolerate 1, 2 or 3 failures, or 0 for stacked etcd ` +
+      "(an even number does not improve fault tolerance)",
+  );
   options.patches?.forEach(({ target }, i) => {
-    if (target === "etcd" && machines.length > 0) {
-      problems.push({
-        path: `${paths.options}patches[${i}].target`,
-        message: `"etcd" cannot be patched, because an external etcd does not run as a static pod; use etcd.extraArgs`,
-      });
-    }
+    check(
+      target !== "etcd" || machines.length === 0,
+      `${paths.options}patches[${i}].target`,
+      `"etcd" cannot be patched, because an external etcd does not run as a static pod; use etcd.extraArgs`,
+    );
   });
   const { dataDir = defaultDataDir } = options.etcd ?? {};
-  if (machines.length > 0 && protectedPaths.test(dataDir)) {
-    problems.push({
-      path: `${paths.options}etcd.dataDir`,
-      message:
-        `"${dataDir}" is not writable for etcd's systemd unit (ProtectSystem=full, ProtectHome=yes); choose a ` +
-        "different directory, such as /var/lib/etcd",
-    });
-  }
-  const tuned = tuningProblems(options.etcd ?? {}).map(({ path, message }) => ({
-    path: `${paths.options}etcd.${path}`,
-    message,
-  }));
-  return [...problems, ...tuned];
+  check(
+    machines.length === 0 || !protectedPaths.test(dataDir),
+    `${paths.options}etcd.dataDir`,
+    `"${dataDir}" is not writable for etcd's systemd unit (ProtectSystem=full, ProtectHome=yes); choose a different ` +
+      "directory, such as /var/lib/etcd",
+  );
+  return [...problems, ...tuningProblems(options.etcd ?? {}, `${paths.options}etcd.`)];
 }
 
 /**
  * These rules come from etcd: https://etcd.io/docs/v3.6/tuning/ and https://etcd.io/docs/v3.6/op-guide/configuration/
  */
-function tuningProblems(etcd: ResolvedEtcd): Problem[] {
-  const { problems, check } = checks();
+function tuningProblems(etcd: ResolvedEtcd, prefix: string): Problem[] {
+  const { problems, check } = checks(prefix);
   for (const key of ["heartbeatInterval", "electionTimeout", "quotaBackendBytes", "snapshotCount"] as const)
     check((etcd[key] ?? 1) > 0, key, `${etcd[key]} must be greater than 0`);
   const { quotaBackendBytes: quota = minQuota } = etcd;
@@ -142,5 +133,5 @@ function tuningProblems(etcd: ResolvedEtcd): Problem[] {
     const option = optionOf[flag] ?? `extraArgs.${flag}`;
     check(!name.startsWith("ETCD_"), `extraEnvs.${name}`, `sets an etcd flag; use ${option} instead`);
   }
-  return [...problems, ...variableProblems(etcd.extraEnvs ?? {}, "extraEnvs")];
+  return [...problems, ...variableProblems(etcd.extraEnvs ?? {}, `${prefix}extraEnvs`)];
 }

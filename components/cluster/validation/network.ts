@@ -1,59 +1,44 @@
 import { clusterRanges, rangesOf } from "../../kubeadm/ranges";
 import { machinesWithPaths } from "../../machines/machine-lists";
 import { type Cidr, contains, isReachable, overlap, parseCidr, rangeFamily } from "../../util/addresses";
-import type { Problem } from "../../util/problems";
+import { checks, type Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 const example = "10.244.0.0/16 (all host bits must be zero)";
 
 /** Validates the pod and Service CIDRs: their format, their size, and overlaps with each other or with machines. */
 export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
-  const at = (name: string) => `${paths.options}${name}`;
+  const { problems, check } = checks(paths.options);
   const machines = machinesWithPaths(plan, paths.machines);
   const configured = clusterRanges(plan.options);
   const names = ["podCidr", "serviceCidr"] as const;
-  const problems: Problem[] = names.flatMap((name) => formProblems(configured[name], at(name)));
+  problems.push(...names.flatMap((name) => formProblems(configured[name], `${paths.options}${name}`)));
   const ranges = names.flatMap((name) => rangesOf(configured[name]).map((range) => ({ name, ...range })));
   const [pods, services] = names.map((name) => ranges.filter((range) => range.name === name));
   for (const first of pods)
-    for (const second of services.filter(({ cidr }) => overlap(first.cidr, cidr)))
-      problems.push({
-        path: at("podCidr"),
-        message: `"${first.text}" overlaps serviceCidr "${second.text}"; change one of the two CIDRs`,
-      });
+    for (const second of services)
+      check(
+        !overlap(first.cidr, second.cidr),
+        "podCidr",
+        `"${first.text}" overlaps serviceCidr "${second.text}"; change one of the two CIDRs`,
+      );
   for (const { name, text, cidr } of ranges) {
-    const ipv4 = cidr[0].kind() === "ipv4";
+    const bits = cidr[0].kind() === "ipv4" ? 32 : 128;
+    const hostBits = bits - cidr[1];
     // Cluster DNS uses the tenth Service address, and the pod CIDR needs even more addresses.
-    if ((ipv4 ? 32 : 128) - cidr[1] < 4)
-      problems.push({
-        path: at(name),
-        message: `"${text}" is too small; kubeadm requires at least 16 addresses (/${ipv4 ? 28 : 124})`,
-      });
+    check(hostBits >= 4, name, `"${text}" is too small; kubeadm requires at least 16 addresses (/${bits - 4})`);
     if (name === "podCidr") problems.push(...podRangeProblems(plan, paths, { text, cidr, dualStack: pods.length > 1 }));
-    if (name === "serviceCidr" && (ipv4 ? 32 : 128) - cidr[1] > 20) {
-      problems.push({
-        path: at(name),
-        message: `"${text}" is too large; kube-apiserver allows at most 20 host bits (/${ipv4 ? 12 : 108})`,
-      });
-    }
-    if (!isReachable(cidr[0].toString())) {
-      problems.push({
-        path: at(name),
-        message: `"${text}" is not a routable CIDR; example: ${example}`,
-      });
-    }
+    else
+      check(hostBits <= 20, name, `"${text}" is too large; kube-apiserver allows at most 20 host bits (/${bits - 20})`);
+    check(isReachable(cidr[0].toString()), name, `"${text}" is not a routable CIDR; example: ${example}`);
     const inside = machines.filter((machine) =>
       [machine.address, machine.privateAddress, machine.secondAddress].some(
         (address) => address !== undefined && contains(cidr, address),
       ),
     );
-    if (inside.length > 0) {
-      const names = inside.map((machine) => machine.name).join(", ");
-      problems.push({
-        path: at(name),
-        message: `"${text}" contains the addresses of ${names}; choose a CIDR that contains no machine's address`,
-      });
-    }
+    const listed = inside.map((machine) => machine.name).join(", ");
+    const message = `"${text}" contains the addresses of ${listed}; choose a CIDR that contains no machine's address`;
+    check(inside.length === 0, name, message);
   }
   return problems;
 }
@@ -105,28 +90,21 @@ function podRangeProblems(plan: ClusterPlan, paths: Paths, { text, cidr, dualSta
     dualStack ? name === both : name.startsWith(both) && name !== flag,
   );
   const beside = flag in flags ? ` and ${flag}` : "";
-  if (conflicting !== undefined && dualStack)
-    // This function runs for each of the two CIDRs. Report the problem only once.
-    return ipv4
-      ? [
-          {
-            path: path(conflicting),
-            message: `is not allowed with a dual-stack podCidr; use ${both}-ipv4 and ${both}-ipv6`,
-          },
-        ]
-      : [];
-  if (conflicting !== undefined)
-    return [
-      { path: path(conflicting), message: `is not allowed with an IPv${ipv4 ? 4 : 6} podCidr${beside}; remove it` },
-    ];
+  if (conflicting !== undefined) {
+    // This function runs for each CIDR of a dual-stack cluster. Report the problem only once.
+    if (dualStack && !ipv4) return [];
+    const message = dualStack
+      ? `is not allowed with a dual-stack podCidr; use ${both}-ipv4 and ${both}-ipv6`
+      : `is not allowed with an IPv${ipv4 ? 4 : 6} podCidr${beside}; remove it`;
+    return [{ path: path(conflicting), message }];
+  }
   const wanted = plan.controlPlanes.length + plan.workerPools.flatMap((pool) => pool.machines).length;
   const capacity = Math.floor(2 ** (mask - prefix));
   const problem = (message: string) => [{ path: `${paths.options}podCidr`, message: `"${text}" ${message}` }];
   if (capacity < wanted) {
     const fix = flag in flags ? `; use a larger CIDR, or increase ${flag}` : "";
-    return problem(
-      `fits only ${capacity} node${capacity === 1 ? "" : "s"} with a /${mask} each, but the cluster has ${wanted}${fix}`,
-    );
+    const nodes = `${capacity} node${capacity === 1 ? "" : "s"}`;
+    return problem(`fits only ${nodes} with a /${mask} each, but the cluster has ${wanted}${fix}`);
   }
   const known = flag === own ? mask : defaultMask;
   if (prefix > known)

@@ -1,7 +1,7 @@
 import { poolLabel } from "../../kubeadm/worker-configuration";
 import { machinesWithPaths } from "../../machines/machine-lists";
 import { isDnsName } from "../../util/addresses";
-import type { Problem } from "../../util/problems";
+import { type Check, checks, type Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 /**
@@ -21,25 +21,22 @@ const kubeletLabels = [
 export function nodeProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   return machinesWithPaths(plan, paths.machines).flatMap(
     ({ path, labels, zone, region, providerId, dnsNames = [] }) => {
-      const problems = labelProblems(labels ?? {}, `${path}.labels`);
-      for (const [key, value] of Object.entries({ zone, region })) {
-        if (value !== undefined && (value === "" || !isLabelValue(value)))
-          problems.push({
-            path: `${path}.${key}`,
-            message: `"${value}" is not a valid label value; ${labelValueRule}`,
-          });
-      }
-      if (providerId !== undefined && !/^[a-z0-9-]+:\/\/[^\s'"\\]+$/.test(providerId))
-        problems.push({
-          path: `${path}.providerId`,
-          message: `"${providerId}" is not a provider ID; example: aws:///eu-central-1a/i-0123456789abcdef0`,
-        });
+      const { problems, check } = checks(`${path}.`);
+      labelChecks(labels ?? {}, check);
+      for (const [key, value] of Object.entries({ zone, region }))
+        check(
+          value === undefined || (value !== "" && isLabelValue(value)),
+          key,
+          `"${value}" is not a valid label value; ${labelValueRule}`,
+        );
+      check(
+        providerId === undefined || /^[a-z0-9-]+:\/\/[^\s'"\\]+$/.test(providerId),
+        "providerId",
+        `"${providerId}" is not a provider ID; example: aws:///eu-central-1a/i-0123456789abcdef0`,
+      );
       dnsNames.forEach((name, i) => {
-        if (name !== undefined && !isDnsName(name))
-          problems.push({
-            path: `${path}.dnsNames[${i}]`,
-            message: `"${name}" is not a lowercase DNS name; example: ip-10-0-0-11.eu-central-1.compute.internal`,
-          });
+        const message = `"${name}" is not a lowercase DNS name; example: ip-10-0-0-11.eu-central-1.compute.internal`;
+        check(name === undefined || isDnsName(name), `dnsNames[${i}]`, message);
       });
       return problems;
     },
@@ -47,30 +44,23 @@ export function nodeProblems(plan: ClusterPlan, paths: Paths): Problem[] {
 }
 
 /** Validates the labels that a kubelet sets on its own Node. */
-function labelProblems(labels: Record<string, string>, path: string): Problem[] {
-  return Object.entries(labels).flatMap(([key, value]) => {
-    const problems: Problem[] = [];
+function labelChecks(labels: Record<string, string>, check: Check): void {
+  for (const [key, value] of Object.entries(labels)) {
+    const path = `labels.${key}`;
     const prefix = /^(.*)\//.exec(key)?.[1] ?? "";
-    if (!isLabelKey(key))
-      problems.push({ path: `${path}.${key}`, message: `"${key}" is not a valid label key; ${labelKeyRule}` });
-    else if (
-      /(^|\.)(kubernetes|k8s)\.io$/.test(prefix) &&
-      !kubeletLabels.includes(key) &&
-      !/(^|\.)(node|kubelet)\.kubernetes\.io$/.test(prefix)
-    )
-      problems.push({
-        path: `${path}.${key}`,
-        message:
-          `a kubelet may not set "${key}"; allowed under kubernetes.io and k8s.io: ${kubeletLabels.join(", ")}, and ` +
-          "labels under node.kubernetes.io or kubelet.kubernetes.io",
-      });
+    const restricted =
+      /(^|\.)(kubernetes|k8s)\.io$/.test(prefix) && !/(^|\.)(node|kubelet)\.kubernetes\.io$/.test(prefix);
+    check(isLabelKey(key), path, `"${key}" is not a valid label key; ${labelKeyRule}`);
+    check(
+      !isLabelKey(key) || !restricted || kubeletLabels.includes(key),
+      path,
+      `a kubelet may not set "${key}"; allowed under kubernetes.io and k8s.io: ${kubeletLabels.join(", ")}, and ` +
+        "labels under node.kubernetes.io or kubelet.kubernetes.io",
+    );
     // A Node with this label is treated as a worker, and is removed from the cluster if no pool lists it.
-    if (key === poolLabel)
-      problems.push({ path: `${path}.${key}`, message: "is set automatically to a worker's pool name; remove it" });
-    if (!isLabelValue(value))
-      problems.push({ path: `${path}.${key}`, message: `"${value}" is not a valid label value; ${labelValueRule}` });
-    return problems;
-  });
+    check(key !== poolLabel, path, "is set automatically to a worker's pool name; remove it");
+    check(isLabelValue(value), path, `"${value}" is not a valid label value; ${labelValueRule}`);
+  }
 }
 
 /** The rule for label values, as shown in messages. */

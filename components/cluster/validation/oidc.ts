@@ -2,7 +2,7 @@ import type { OidcOptions } from "../../kubeadm/security-options";
 import type { PlainValues } from "../../machines/plain-values";
 import { noCertificate, readCertificates } from "../../util/certificates";
 import type { Check } from "../../util/problems";
-import type { ClusterPlan } from "./plan";
+import { type ClusterPlan, defaultDnsDomain } from "./plan";
 
 /**
  * Validates the OIDC provider against kube-apiserver's rules:
@@ -35,7 +35,7 @@ export function oidcChecks(oidc: PlainValues<OidcOptions>, options: ClusterPlan[
   );
 }
 
-function serviceAccountIssuer({ dnsDomain = "cluster.local", apiServer }: ClusterPlan["options"]): string {
+function serviceAccountIssuer({ dnsDomain = defaultDnsDomain, apiServer }: ClusterPlan["options"]): string {
   const flags: Record<string, string> = apiServer?.extraArgs ?? {};
   return flags["service-account-issuer"] ?? `https://kubernetes.default.svc.${dnsDomain}`;
 }

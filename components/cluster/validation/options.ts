@@ -2,8 +2,8 @@ import { isMap, isSeq, parseAllDocuments } from "yaml";
 import { type LeaderElection, PatchType } from "../../kubeadm/options";
 import { releaseOf, supportedVersions } from "../../kubeadm/versions/supported";
 import { isDnsName, isHost, isIp } from "../../util/addresses";
-import { checks, type Problem } from "../../util/problems";
-import type { ClusterPlan, Paths } from "./plan";
+import { type Check, checks, type Problem } from "../../util/problems";
+import { type ClusterPlan, defaultDnsDomain, type Paths } from "./plan";
 
 const patchTargets = [
   "kube-apiserver",
@@ -16,13 +16,16 @@ const patchTargets = [
 
 /** Validates the Kubernetes version and the general kubeadm options. */
 export function optionProblems({ options }: Pick<ClusterPlan, "options">, paths: Paths): Problem[] {
-  const at = (name: string) => `${paths.options}${name}`;
-  const { problems, check } = checks();
-  problems.push(...versionProblems(options.kubernetesVersion, at("kubernetesVersion")));
-  problems.push(...electionProblems(options.leaderElection ?? {}, at("leaderElection")));
+  const { problems, check } = checks(paths.options);
   check(
-    isDnsName(options.dnsDomain ?? "cluster.local"),
-    at("dnsDomain"),
+    releaseOf(options.kubernetesVersion) !== undefined,
+    "kubernetesVersion",
+    `"${options.kubernetesVersion}" is not a supported Kubernetes version; supported: ${supportedVersions()}`,
+  );
+  electionChecks(options.leaderElection ?? {}, check);
+  check(
+    isDnsName(options.dnsDomain ?? defaultDnsDomain),
+    "dnsDomain",
     `"${options.dnsDomain}" is not a DNS domain; example: cluster.local`,
   );
   options.extraSans?.forEach((san, i) => {
@@ -30,20 +33,20 @@ export function optionProblems({ options }: Pick<ClusterPlan, "options">, paths:
     const name = san.replace(/^\*\./, "");
     check(
       isHost(name) && (name === san || !isIp(name)),
-      at(`extraSans[${i}]`),
+      `extraSans[${i}]`,
       `"${san}" is neither a DNS name nor an IP address`,
     );
   });
   check(
     options.imageRepository === undefined || isRepository(options.imageRepository),
-    at("imageRepository"),
+    "imageRepository",
     `"${options.imageRepository}" is not a registry host with an optional path; examples: ` +
       "registry.example.com/k8s, 10.0.0.5:5000",
   );
   options.ignorePreflightErrors?.forEach((name, i) => {
     check(
       /^[\w.-]+$/.test(name),
-      at(`ignorePreflightErrors[${i}]`),
+      `ignorePreflightErrors[${i}]`,
       `"${name}" is not a kubeadm preflight check name; examples: NumCPU, FileContent--proc-sys-net-ipv4-ip_forward`,
     );
   });
@@ -53,19 +56,19 @@ export function optionProblems({ options }: Pick<ClusterPlan, "options">, paths:
     const documents = patchesIn(patch, list);
     check(
       documents !== undefined,
-      at(`patches[${i}].patch`),
+      `patches[${i}].patch`,
       `is not ${expected} in YAML or JSON; expected: the content of the patch`,
     );
     if (list)
       check(
         (documents ?? []).flat().every(isOperation),
-        at(`patches[${i}].patch`),
+        `patches[${i}].patch`,
         "contains an invalid JSON Patch operation; expected: a path that starts with a slash, and an op that is one " +
           `of ${operations.join(", ")}`,
       );
     check(
       patchTargets.includes(target),
-      at(`patches[${i}].target`),
+      `patches[${i}].target`,
       `"${target}" cannot be patched; allowed: ${patchTargets.join(", ")}`,
     );
   });
@@ -104,39 +107,24 @@ function isOperation(value: unknown): boolean {
   return operations.includes(`${op}`) && typeof path === "string" && /^(\/.*)?$/s.test(path);
 }
 
-/** Rejects Kubernetes versions that kubeadm-ha does not support. */
-function versionProblems(version: string, path: string): Problem[] {
-  if (releaseOf(version) !== undefined) return [];
-  return [{ path, message: `"${version}" is not a supported Kubernetes version; supported: ${supportedVersions()}` }];
-}
-
 /**
  * The rules of client-go's leader election:
  * https://pkg.go.dev/k8s.io/client-go/tools/leaderelection#LeaderElectionConfig
  */
-function electionProblems(election: LeaderElection, path: string): Problem[] {
-  const problems: Problem[] = [];
+function electionChecks(election: LeaderElection, check: Check): void {
   const given = { leaseDuration: "15s", renewDeadline: "10s", retryPeriod: "2s", ...election };
   const seconds = Object.fromEntries(Object.entries(given).map(([key, text]) => [key, durationSeconds(text)]));
   for (const [key, text] of Object.entries(given)) {
-    if (seconds[key] === undefined)
-      problems.push({
-        path: `${path}.${key}`,
-        message: `"${text}" is not a positive duration; examples: 15s, 1m30s`,
-      });
+    const message = `"${text}" is not a positive duration; examples: 15s, 1m30s`;
+    check(seconds[key] !== undefined, `leaderElection.${key}`, message);
   }
   const less = (small: keyof LeaderElection, large: keyof LeaderElection, factor: number, why: string) => {
     const [a, b] = [seconds[small], seconds[large]];
-    if (a !== undefined && b !== undefined && a * factor >= b) {
-      problems.push({
-        path: `${path}.${small}`,
-        message: `"${given[small]}" is too long for ${large} "${given[large]}"; ${why}`,
-      });
-    }
+    const message = `"${given[small]}" is too long for ${large} "${given[large]}"; ${why}`;
+    check(a === undefined || b === undefined || a * factor < b, `leaderElection.${small}`, message);
   };
   less("renewDeadline", "leaseDuration", 1, "renewDeadline must be less than leaseDuration");
   less("retryPeriod", "renewDeadline", 1.2, "1.2 times retryPeriod (for jitter) must be less than renewDeadline");
-  return problems;
 }
 
 /**

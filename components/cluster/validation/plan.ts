@@ -21,6 +21,12 @@ export interface ClusterPlan extends MachineLists<KnownMachine> {
 /** Replaces a `controlPlaneEndpoint` that is set, but is unknown until its load balancer has been created. */
 export const placeholderEndpoint = `later.invalid:${apiPort}`;
 
+/** kubeadm's default for `dnsDomain`. */
+export const defaultDnsDomain = "cluster.local";
+
+/** A component's own arguments have no prefix. */
+export const argumentPaths: Paths = { machines: "", options: "" };
+
 /** Path prefixes for messages. They say where each part of a plan is in the user's input. */
 export interface Paths {
   /** The prefix of `controlPlanes`, `loadBalancers`, `etcd` and `workerPools`. */

@@ -1,3 +1,4 @@
+import { poolLabel } from "../../kubeadm/worker-configuration";
 import { isDnsLabel } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
 import { isLabelKey, isLabelValue, labelKeyRule, labelValueRule } from "./nodes";
@@ -27,7 +28,7 @@ export function workerProblems(plan: ClusterPlan, paths: Paths): Problem[] {
       const label = `${path}.labels.${name}`;
       key(name, label);
       value(text, label);
-      check(name !== "kubeadm-ha/pool", label, "is set automatically to the pool's name; remove it");
+      check(name !== poolLabel, label, "is set automatically to the pool's name; remove it");
     }
     const seen = new Map<string, number>();
     pool.taints?.forEach((taint, j) => {

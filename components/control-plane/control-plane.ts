@@ -18,69 +18,54 @@ import { chainFile } from "../util/certificates";
 import { prefixPaths } from "../util/shell-words";
 import { resolvedOptions } from "./resolve-options";
 
-/** What every machine of a control plane is told. */
+/** The settings that all control-plane nodes share. */
 export interface ControlPlaneArgs {
-  /** Where clients reach the API, as `host:port`; never changes in a cluster's life. */
+  /** The API endpoint, as `host:port`. It cannot change after the cluster is created. */
   endpoint: pulumi.Input<string>;
-  /**
-   * Hosts at which they reach it besides: those of load balancers.
-   * @default nowhere else
-   */
+  /** Additional hosts at which clients reach the API: the addresses of the load balancers. */
   alsoAt?: pulumi.Input<string>[];
-  /** The shared CAs and keys, PEM by path below `/etc/kubernetes/pki`. */
+  /** The shared CAs and keys in PEM, by path below `/etc/kubernetes/pki`. */
   pki: pulumi.Input<{ [path: string]: string }>;
-  /** Keys for what is encrypted in etcd: 32 bytes in base64, by name. */
+  /** The keys for encryption at rest, by name. Each key is 32 bytes in base64. */
   encryptionKeys: pulumi.Input<{ [name: string]: string }>;
-  /**
-   * The client URLs of an external etcd.
-   * @default none: every control plane has a member of its own
-   */
+  /** The client URLs of an external etcd. Absent with stacked etcd. */
   etcdEndpoints?: pulumi.Input<string[]>;
-  /** The tag of etcd's image, where every control plane has a member of its own. */
+  /** The tag of the etcd image. Only stacked etcd uses it. */
   etcdTag: string;
-  /** What the machine's software is installed from, as softwareFiles renders it. */
+  /** The input files for the software installation, from `softwareFiles`. */
   software: pulumi.Input<{ [path: string]: string }>;
-  /**
-   * What backups of its member of etcd are taken with, as renderBackupFiles renders it.
-   * @default none are taken
-   */
+  /** The input files for backups of the node's etcd member, from `renderBackupFiles`. Absent if it takes no backups. */
   backup?: pulumi.Input<{ [path: string]: string }>;
-  /** What can be tuned. */
   options: ControlPlaneOptions;
 }
 
-/** The arguments of {@link Init}. */
 export interface InitArgs extends ControlPlaneArgs {
-  /** All control planes; the first one makes the cluster. */
+  /** All control-plane nodes. `kubeadm init` runs on the first node. */
   machines: MachineArgs[];
-  /** Namespaces of the network and of the control plane; empty where somebody else brings a network. */
+  /** The namespaces of the CNI and of the control plane. Empty if the user installs the CNI. */
   namespaces: string[];
   /**
-   * Names the cluster's generation. A new value says that the former cluster is gone with all its machines, and that a
-   * new one is to be made; anything else never initialises a cluster a second time.
+   * Changing this reruns `kubeadm init` and creates an empty cluster, so all previous machines must be gone. No other
+   * change reruns it.
    * @default "1"
    */
   generation?: string;
 }
 
-/** The arguments of {@link ControlPlane}. */
 export interface ControlPlaneMachineArgs extends ControlPlaneArgs {
-  /** The machine. */
   machine: MachineArgs;
-  /** Namespaces whose pods on this node have to be ready; empty where no network makes nodes ready. */
+  /**
+   * The namespaces whose pods on this node must be ready. Empty without a CNI, because the node cannot become Ready.
+   */
   namespaces: string[];
-  /** What is done first on the machine: one that cannot be reached takes nobody's place. */
+  /** The first step on the machine. The removal depends on it, so an unreachable machine never replaces a node. */
   host: pulumi.Resource;
-  /** Registers the machine's removal. */
   removals: Removals;
 }
 
-/**
- * `kubeadm init`, once in a cluster's life, on the first machine of the list. What follows makes no difference between
- * machines.
- */
+/** Runs `kubeadm init` once per cluster, on the first listed machine. All later steps treat the machines equally. */
 export class Init extends pulumi.ComponentResource {
-  /** What the life of the cluster depends on. */
+  /** The `kubeadm init` step. Resources that need the cluster to exist depend on it. */
   readonly init: pulumi.CustomResource;
 
   constructor(name: string, args: InitArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -98,8 +83,7 @@ export class Init extends pulumi.ComponentResource {
           .all([controlPlaneFiles(args, machine), args.pki, peers])
           .apply(([files, pki, peers]) => ({ ...files, ...prefixPaths("pki", pki), peers: `${peers.join("\n")}\n` })),
         deadline: 1200,
-        // Done is done: whichever machine is the first of the list later, and whatever is configured, this never runs
-        // again.
+        // Only a new generation reruns this step. A different first machine or a configuration change does not.
         replaceOn: [generation],
       },
       childOptions(this, opts),
@@ -109,12 +93,12 @@ export class Init extends pulumi.ComponentResource {
 }
 
 /**
- * The place of one control plane. Who has it leaves the cluster when the place goes, or another machine gets it: then
- * before that joins. One that was taken off the list has left by then (membership/), and is reset. It is not let go of
- * while it is alive and cannot leave.
+ * One control-plane node. The node is removed from the cluster when this resource is deleted, or before a different
+ * machine joins under the same name. A node that is no longer listed has already been removed by then (membership/),
+ * and is only reset. If the machine is reachable but cannot be removed, the deletion fails.
  */
 export class ControlPlane extends pulumi.ComponentResource {
-  /** What it does when its place goes; there before there is a cluster. */
+  /** The resource whose deletion removes the node. It is created before the cluster exists. */
   readonly leave: Removal;
 
   constructor(
@@ -145,8 +129,8 @@ export class ControlPlane extends pulumi.ComponentResource {
   }
 
   /**
-   * Has the machine join after others: then its etcd member is a voter, its API server ready, its node Ready. Resolves
-   * once it is a control plane in every respect.
+   * Joins the machine after the resources in `others`. The result resolves when the node's etcd member is a voting
+   * member, its API server is ready, and its Node is Ready.
    */
   join(others: pulumi.Resource[]): pulumi.Output<string> {
     const { name, args } = this;
@@ -165,14 +149,13 @@ export class ControlPlane extends pulumi.ComponentResource {
             "join.yaml": joinConfiguration(node, options),
           })),
         deadline: 1200,
-        // A join only joins: what changes on a machine that lives is its roll-out's. A machine that is another joins
-        // again.
+        // Only a different machine reruns the join. The rollout applies configuration changes to a running node.
         replaceOn: [instanceOf(machine)],
       },
       { parent: this, dependsOn: [...others, this.leave] },
     );
     this.registerOutputs();
-    // Its id is not known before it has joined, and neither would be what waits for it.
+    // Return the URN, because the ID is unknown in a preview and would make every dependent value unknown too.
     return joined.urn;
   }
 }

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# The disk that a stacked member of etcd has its data on. Sourced, never run.
+# Makes the kubelet wait for the disk that holds the data of a stacked etcd member. Sourced, never run.
 load shell/kube/node
 
-# disk_require: has the kubelet start when that is mounted, and no sooner, at every boot. On the empty directory below
-# it the first control plane would begin a cluster of its own, and another one's voter come back without its log. Not by
-# RequiresMountsFor: a start that fails by a dependency is never tried again.
+# disk_require: lets the kubelet start only after the etcd data disk is mounted, at every boot. On the empty mount
+# point, the first control-plane node would create a new etcd cluster, and any other member would start without its Raft
+# log. RequiresMountsFor is not used, because systemd never retries a start that failed on a dependency.
 disk_require() {
   local drop_in=/etc/systemd/system/kubelet.service.d/20-kubeadm-ha-etcd.conf data=$NODE_ETCD_DATA above first=""
   [ -n "$data" ] || return 0
@@ -21,8 +21,8 @@ UNIT
   if write_if_changed "$INPUT/etcd-data.conf" "$drop_in"; then systemctl daemon-reload; fi
 }
 
-# disk_above DIRECTORY: the place further up at which its disk is mounted now; nothing where that has /var/lib as well,
-# without which nothing of a node is there.
+# disk_above DIRECTORY: prints the nearest mount point above DIRECTORY. Prints nothing if that mount point also contains
+# /var/lib, because the node cannot start without that file system anyway.
 disk_above() {
   local place=${1%/*}
   until [ -z "$place" ] || mountpoint -q "$place"; do place=${place%/*}; done

@@ -1,27 +1,28 @@
 #!/usr/bin/env bash
-# Room in etcd for one more member, and its turn to join. Sourced, never run.
+# Checks that etcd can accept a new member, and takes the etcd lock for the join. Sourced, never run.
 #
-# Up to 3.6.10 etcd takes none, not even a learner, while one of its voters is away. Later ones do as long as those that
-# answer would be a quorum with the new one, which counts as a voter that is away: 4 of 5 are enough, 2 of 3 are not
-# (isConnectedToQuorumAfterAddingNewMemberSince in
-# https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/util.go).
+# Up to version 3.6.10, etcd accepts no new member, not even a learner, while a voting member is unreachable. Later
+# versions accept it if the reachable members are a quorum of the enlarged cluster, in which the new member counts as
+# unreachable. So 4 reachable members of 5 are enough, but 2 of 3 are not. See
+# isConnectedToQuorumAfterAddingNewMemberSince in https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/util.go
 load shell/etcd/client shell/etcd/lock shell/etcd/lost shell/membership/allowlist
 
-# Voters that do not answer: of each its id and its name.
+# The unreachable voting members, one "ID NAME" per line.
 ETCD_JOIN_UNREACHABLE=$INPUT/away
 
-# etcd_join_prepare NODE: returns when etcd can take its member. Voters that are away and in no list any more are
-# removed, as far as the quorum allows; one that is in the list has a minute to come back.
+# etcd_join_prepare NODE: waits until etcd can accept the member of NODE. Removes unreachable voting members that are no
+# longer listed, provided quorum holds. An unreachable member that is still listed gets 90 s to recover.
 etcd_join_prepare() {
-  poll 90 "etcd to be able to take a member" etcd_join_has_slot "$1"
+  poll 90 "etcd to be able to accept a new member" etcd_join_has_slot "$1"
   etcd_lost_remove_of <"$ETCD_JOIN_UNREACHABLE"
 }
 
-# etcd_join_has_slot NODE: that it is in the list itself tells that the list is that of this run.
+# etcd_join_has_slot NODE: succeeds if no listed member blocks the join. NODE must be in the allowlist, which shows that
+# the current update has already written the allowlist.
 etcd_join_has_slot() {
   local name blocked=()
   allowlist_read || return 1
-  allowlist_has "$1" || { echo "$1 is not in the cluster's list of machines yet" && return 1; }
+  allowlist_has "$1" || { echo "$1 is not in the cluster's node allowlist yet" && return 1; }
   etcd_unreachable >"$ETCD_JOIN_UNREACHABLE" || return 1
   while read -r _ name; do
     ! allowlist_has "$name" || blocked+=("$name")
@@ -30,8 +31,8 @@ etcd_join_has_slot() {
     { etcd_blame_unreachable "${blocked[@]}" && return 1; }
 }
 
-# etcd_join_despite_unreachable STAY: so many of those that are away stay voters; the others are removed first. The
-# oldest that answers tells what etcd allows.
+# etcd_join_despite_unreachable STAY: succeeds if etcd accepts a new member while STAY unreachable members keep their
+# votes. The other unreachable members are removed first. The oldest version among the reachable members decides.
 etcd_join_despite_unreachable() {
   local answering version
   answering=$(($(etcd_members | grep -c '|false$') - $(wc -l <"$ETCD_JOIN_UNREACHABLE")))
@@ -41,13 +42,14 @@ etcd_join_despite_unreachable() {
   [ -n "$version" ] && ! is_older "$version" 3.6.11
 }
 
-# etcd has one learner at a time, and notes whom it refuses for that: a member that starts anew dials all of those ten
-# times a second, for good, which took 40 % of a processor each (applyConfChange in
-# https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/server.go).
+# Joins must run one at a time. etcd allows only one learner, and it records every rejected member addition. After a
+# restart, a member keeps connecting to each rejected address ten times a second, which used 40% of a CPU per rejection.
+# See applyConfChange in https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/server.go
 etcd_join_lock() {
-  # Who joins has the lock until its vote: a learner that does not answer then is in nobody's hands.
-  # shellcheck disable=SC2034  # etcd/quorum.sh has it
+  # A joining node holds the lock until its learner is promoted. So a learner that the next lock holder finds was
+  # abandoned.
+  # shellcheck disable=SC2034  # read by etcd/quorum.sh
   local ETCD_QUORUM_LOCK=yes
   etcd_hold 900
-  poll 300 "etcd's learner to get its vote, or to be given up" etcd_quorum_settled
+  poll 300 "the existing etcd learner to be promoted or removed" etcd_quorum_settled
 }

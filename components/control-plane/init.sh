@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
-# Makes the cluster: `kubeadm init` on its first control plane, once in the cluster's life.
+# Creates the cluster by running `kubeadm init` on the first control-plane node. Runs once per cluster.
 #
 #   init.sh NODE NAMESPACES
 #
-# NAMESPACES: those of the network and of the control plane, comma-separated; empty where somebody else brings one.
-# Input: kubeadm.yaml, pki/ (the shared CAs and keys), patches/ (optional), peers (addresses of the other control
-# planes, one a line). Guarantees: a cluster that exists is never initialised again, whether it lives here or on a peer;
-# a half-done init is cleared and repeated; a machine of another cluster is refused unchanged.
+# NAMESPACES: the namespaces of the CNI and of the control plane, comma-separated. Empty if the user installs the CNI.
+# Input: kubeadm.yaml, pki/ (the shared CAs and keys), patches/ (optional), peers (the addresses of the other
+# control-plane nodes, one per line).
+# Guarantees:
+# - An existing cluster is never initialized again, whether it runs on this machine or on a peer.
+# - An incomplete `kubeadm init` is cleaned up and repeated.
+# - A machine that belongs to a different cluster is rejected and not changed.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -14,12 +17,12 @@ set -euo pipefail
 load shell/etcd/client shell/kube/applied-config shell/kube/encryption shell/kube/approver shell/software/install
 load shell/kube/foreign shell/kube/ranges control-plane/disk
 
-# Prints the first peer whose API server has a certificate of this cluster's CA.
+# Prints the first peer whose API server has a certificate signed by this cluster's CA.
 living_peer() {
   local peer
   while read -r peer; do
     [ -n "$peer" ] || continue
-    # Any HTTP answer will do: what tells is that the TLS handshake succeeds with our CA.
+    # The HTTP status does not matter. A successful TLS handshake with our CA identifies the cluster.
     if curl -q -sS -o /dev/null --max-time 3 --cacert "$INPUT/pki/ca.crt" \
       "https://$(url_host "$peer"):6443/livez" 2>/dev/null; then
       echo "$peer"
@@ -29,22 +32,23 @@ living_peer() {
   return 1
 }
 
-# A half-done init has one etcd member at most, for joins begin after it. More means a cluster that somebody uses.
+# An incomplete init has at most one etcd member, because joins start only after init. More members mean that the
+# cluster is in use.
 refuse_grown_etcd() {
   local members
   [ -n "$NODE_ETCD_DATA" ] && [ -f "$PKI/etcd/healthcheck-client.crt" ] || return 0
   members=$(etcd_members 2>/dev/null | wc -l) || true
   [ "$members" -le 1 ] ||
-    fail "etcd on $(hostname) has $members members, although the cluster was never recorded as made" \
-      "a fresh machine, or what an interrupted 'kubeadm init' left" \
-      "if this cluster is to be kept, import its state; otherwise 'kubeadm reset --force' on each of its machines"
+    fail "etcd on $(hostname) has $members members, but the Pulumi state has no record of this cluster" \
+      "a fresh machine, or the remains of an interrupted 'kubeadm init'" \
+      "to keep this cluster, import its Pulumi state; otherwise run 'kubeadm reset --force' on each of its machines"
 }
 
 main() {
   local node=$1 namespaces=$2 peer
   foreign_refuse_cluster
   if node_is_member; then
-    say "the cluster exists on $node already"
+    say "the cluster already exists on $node"
     return
   fi
   foreign_refuse_control_plane
@@ -52,11 +56,11 @@ main() {
   node_refuse_other_network "$namespaces"
   require_programs etcdctl
   if peer=$(living_peer); then
-    say "the cluster exists already: $peer serves it"
+    say "the cluster already exists: its API server is running at $peer"
     return
   fi
   if node_has_traces; then
-    say "found a half-done kubeadm init; clearing it"
+    say "cleaning up an incomplete kubeadm init"
     refuse_grown_etcd
     node_clear
   fi
@@ -66,15 +70,15 @@ main() {
   disk_require
   node_place_shared
   write_if_changed "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" 0600 || true
-  begin "kubeadm init on $node"
+  begin "running kubeadm init on $node"
   logged init kubeadm init --config "$INPUT/kubeadm.yaml" --skip-token-print --skip-certificate-key-print ||
     fail "kubeadm init failed on $node" "" \
-      "read $LOGS/init.log on $node; 'pulumi up' clears what it left and tries again"
+      "read $LOGS/init.log on $node, then run 'pulumi up' to clean up and try again"
   node_mark_member
   applied_save_own
-  # Where that fails, the roll-out does it.
+  # If this fails, the rollout sets the annotation later.
   applied_mark_current || true
-  say "the control plane answers on $node after $SECONDS s"
+  say "the control plane is running on $node after $SECONDS s"
 }
 
 main "$@" </dev/null

@@ -1,15 +1,21 @@
 #!/usr/bin/env bash
-# Makes this machine a control plane of the cluster, and waits until it is one in every respect.
+# Joins this machine to the cluster as a control-plane node, and waits until the node is fully working.
 #
 #   join.sh NODE NAMESPACES
 #
-# NAMESPACES: where to wait for this node's pods, comma-separated; empty where there is no network to make a node ready.
-# Input: address (this machine's), kubeadm.yaml (the cluster's), join.yaml, pki/, software/; where there are any
-# patches/, security/, approver/. No token, no certificate key and no particular other machine is needed: the shared CA
-# key signs a client certificate of one hour here, and everything else goes through the endpoint. The machine gets the
-# version of Kubernetes that the cluster has.
-# Guarantees: a member is left as it is; a half-done join is cleared and repeated, on this machine only; no voter of
-# etcd is removed unless quorum allows; a machine of another cluster is refused unchanged.
+# NAMESPACES: the namespaces whose pods on this node must be ready, comma-separated. Empty without a CNI.
+# Input: address (of this machine), kubeadm.yaml (the cluster's configuration), join.yaml, pki/, software/. Optional:
+# patches/, security/, approver/.
+#
+# The join needs no bootstrap token, no certificate key and no specific other node. It signs a one-hour client
+# certificate with the shared CA key, and finds the cluster through the endpoint. The machine gets the Kubernetes
+# version that the cluster runs.
+#
+# Guarantees:
+# - A node that has already joined is not changed.
+# - An incomplete join is cleaned up, on this machine only, and repeated.
+# - A voting etcd member is removed only if quorum holds.
+# - A machine that belongs to a different cluster is rejected and not changed.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -19,71 +25,74 @@ load shell/software/install shell/membership/teardown control-plane/etcd-join-pr
 load shell/kube/addons control-plane/disk control-plane/handover control-plane/spread shell/kube/foreign
 load shell/kube/ranges
 
-# use_ready_server NODE: kubeadm asks for some things once. Behind a load balancer that does not ask for /readyz it may
-# meet an API server that has just begun, and refuses everybody until it knows who may do what.
+# use_ready_server NODE: points kubeadm at a ready API server, because kubeadm does not retry some requests. A load
+# balancer that does not check /readyz may pick an API server that has just started, and that rejects all requests until
+# it has loaded the RBAC rules.
 use_ready_server() {
-  poll 120 "an API server to join by" ready_other_than "$1"
+  poll 120 "a ready API server for the join" ready_other_than "$1"
   sed -i -E -e '/^ *tls-server-name: /d' -e "$(kube_server_at "$(cat "$INPUT/ready")")" "$SIGN_DISCOVERY"
 }
 
-# The others are known, unless etcd has machines of its own; those that came since are asked when none of these is.
+# With stacked etcd, the list of other nodes has already been read. If none of them is ready, the list is discarded, so
+# that the next attempt also finds nodes that have joined since.
 ready_other_than() {
   local address
   [ -s "$INPUT/others" ] || others_of "$1" || return 1
   while read -r _ address; do
     ! kube_ready_at "$address" || { echo "$address" >"$INPUT/ready" && return; }
   done <"$INPUT/others"
-  echo "none is ready of $(cut -d' ' -f1 "$INPUT/others" | paste -sd' ')"
+  echo "no API server is ready on these nodes: $(cut -d' ' -f1 "$INPUT/others" | paste -sd' ')"
   rm "$INPUT/others" && return 1
 }
 
-# The members of etcd are asked that the cluster has apart from this machine, whatever is configured.
+# Directs etcd requests to the other control-plane nodes that are in the cluster now, regardless of the configuration.
 use_other_members() {
   local node=$1
   [ -n "$NODE_ETCD_DATA" ] || return 0
-  poll 120 "the cluster to name its control planes" others_of "$node"
+  poll 120 "the list of control-plane nodes" others_of "$node"
   etcd_use_nodes <"$INPUT/others"
 }
 
-# others_of NODE: at least one, or there is nobody to join.
+# others_of NODE: writes the other control-plane nodes to $INPUT/others. Fails if there are none.
 others_of() {
   local known
   known=$(kube_control_planes) || return 1
   awk -v node="$1" '$1 != node && $2 != ""' <<<"$known" >"$INPUT/others"
-  [ -s "$INPUT/others" ] || { echo "none apart from $1" && return 1; }
+  [ -s "$INPUT/others" ] || { echo "the cluster has no control-plane node other than $1" && return 1; }
 }
 
-# Succeeds when there is no Node of this name, or no more. kubeadm refuses to join beside one that looks Ready; that of
-# a machine which was replaced does for 40 s, and that of an interrupted join may.
+# Deletes a stale Node with this name, because kubeadm refuses to join while that Node is Ready. The Node of a replaced
+# machine stays Ready for 40 s, and the Node of an interrupted join may be Ready too.
 forget_node() {
   local found
   [ "$(kube_curl "/api/v1/nodes/$1" -o /dev/null -w '%{http_code}')" != 404 ] || return 0
   found=$(kube get node "$1" --ignore-not-found -o \
     'jsonpath=is {.status.conditions[?(@.type=="Ready")].status} {.metadata.labels.kubeadm-ha/pool}') || return 1
-  [[ $found != "is True "?* ]] || { echo "it is a worker that lives, in the pool ${found##* }" && return 1; }
+  [[ $found != "is True "?* ]] || { echo "the Node is a running worker in the pool ${found##* }" && return 1; }
   [ -z "$found" ] || kube delete node "$1" --ignore-not-found --timeout=30s
 }
 
-# The member goes first and the data after it: a half-joined voter whose data vanishes takes the quorum of two with it.
+# Removes the etcd member before its data. In a two-member cluster, deleting the data of a voting member loses quorum.
 clear_half_join() {
   local node=$1 address=$2
-  say "found a half-done kubeadm join; clearing it"
-  # Its etcd may be one of the voters that the quorum needs until it is removed.
+  say "cleaning up an incomplete kubeadm join"
+  # Until the local etcd member is removed, the quorum may depend on it.
   systemctl start kubelet
   prune_etcd "$node" "$address"
-  # It may have been Ready, and others count on the pods that have come to it. No budget holds them here.
+  # The node may have been Ready and may run pods that are in use, so drain it. Disruption budgets are ignored here.
   logged join kube drain "$node" --ignore-daemonsets --delete-emptydir-data --force --disable-eviction --timeout=30s \
     2>/dev/null || true
   node_clear
 }
 
-# A stacked member of this name or address is an earlier machine's, or what an interrupted join left.
+# A stacked member with this name or address was left by a previous machine or by an interrupted join.
 prune_etcd() {
   [ -z "$NODE_ETCD_DATA" ] || etcd_prune "$1" "https://$(url_host "$2"):2380"
 }
 
-# was_removed NODE ADDRESS: whether the others have no such member any more, by the address at which it joined. They
-# took it out while it was away, and its data are of no use. One that serves is a member.
+# was_removed NODE ADDRESS: succeeds if the other etcd members no longer list the peer URL that this node joined with.
+# The member was then removed while the node was unreachable, and its data is useless. A node with a ready API server
+# always counts as a member.
 was_removed() {
   local members url
   ! kube_ready_at "$2" 2>/dev/null || return 1
@@ -106,11 +115,12 @@ preflight() {
   sign_administrator "$node"
   kube_use "$SIGN_ADMINISTRATOR"
   attempt poll 120 "the cluster's configuration" applied_read
-  # shellcheck disable=SC2154  # of load.sh
+  # shellcheck disable=SC2154  # set by load.sh
   [ "$attempted" = 0 ] ||
-    fail "no control plane tells $node of the cluster" "one of those that it has, behind the endpoint" \
-      "if the machine that made the cluster is off the list, put it back; if it is lost, and no other one had joined, \
-set cluster.generation to another value"
+    fail "$node cannot read the cluster's configuration from any control-plane node" \
+      "a running control-plane node behind the endpoint" \
+      "if you removed the machine that created the cluster from controlPlanes, add it back; if that machine is lost \
+and no other control-plane node had joined, set cluster.generation to a new value"
   applied_refuse_immutable
   software_match_cluster "$(applied_version)"
   sign_etcd_client
@@ -137,7 +147,7 @@ join_cluster() {
   node_clear_network
   ranges_refuse_taken_here "$3"
   publish_usable
-  poll 60 "the Node $node of an earlier machine to be deleted" forget_node "$node"
+  poll 60 "the stale Node $node to be deleted" forget_node "$node"
   sign_discovery "$node"
   sign_kubelet
   [ -z "$NODE_ETCD_DATA" ] || etcd_join_lock
@@ -151,17 +161,17 @@ join_cluster() {
   kube_use /etc/kubernetes/admin.conf
 }
 
-# kubeadm_join: ends with whoever waits for it. It would ask all members of etcd, for minutes one that is away;
-# etcd_join_prepare has asked them.
+# kubeadm_join: stops when its parent process exits. The check-etcd phase is skipped because it would wait minutes for
+# an unreachable member, and etcd_join_prepare has already checked the members. learner.sh replaces etcd-join.
 kubeadm_join() {
   setpriv --pdeathsig TERM kubeadm join --config "$INPUT/join.yaml" \
     ${NODE_ETCD_DATA:+--skip-phases=check-etcd,etcd-join}
 }
 
-# run_kubeadm NODE ADDRESS: with what is done beside it.
+# run_kubeadm NODE ADDRESS: runs `kubeadm join` and handover_end in parallel.
 run_kubeadm() {
   local node=$1 joining ending
-  begin "kubeadm join on $node"
+  begin "running kubeadm join on $node"
   use_work
   logged join kubeadm_join &
   joining=$!
@@ -169,22 +179,23 @@ run_kubeadm() {
   ending=$!
   wait "$joining" || {
     kill "$ending" 2>/dev/null || true
-    # It has said why.
+    # handover_end has already reported the error.
     [ ! -e "$HANDOVER_FAILED" ] || exit 1
     fail "kubeadm join failed on $node" "" \
-      "read $LOGS/join.log on $node; 'pulumi up' clears what it left and tries again"
+      "read $LOGS/join.log on $node, then run 'pulumi up' to clean up and try again"
   }
   wait "$ending" ||
-    fail "the kubelet of $node could not be started again" "" "'journalctl -u kubelet' on $node says why"
+    fail "could not restart the kubelet on $node" "" "check 'journalctl -u kubelet' on $node"
 }
 
-# kubeadm makes this machine by the published configuration. Where that has changed with this very run, it may name
-# files of the API server that are not here, and what an interrupted run published may work nowhere; then what is
-# configured is published by who needs it first; but for another version, which comes with the roll-out alone.
+# kubeadm configures this node from the kubeadm-config ConfigMap, which may be unusable. It may refer to API server
+# files that the current update no longer provides, or an interrupted update may have published settings that do not
+# work. In those cases this publishes the desired configuration first. The Kubernetes version is kept, because only the
+# rollout may change it.
 publish_usable() {
   local tag
   ! applied_is_current && applied_is_unusable || return 0
-  # So does its etcd; without a tag kubeadm takes that of its own version.
+  # Keep the etcd version too. Without an imageTag, kubeadm uses its own default.
   if [ "$(applied_version)" != "$(node_version)" ]; then
     tag=$(sed -n '/^etcd:/,/^[^ ]/s/^ *imageTag: //p' "$APPLIED" | head -n 1)
     sed -i -E "s/^( *imageTag: ).*/\1${tag:-none}/; /^ *imageTag: none$/d" "$INPUT/kubeadm.yaml"
@@ -194,7 +205,7 @@ publish_usable() {
   poll 60 "the cluster's configuration" applied_read
 }
 
-# is_ready ADDRESS: kubectl takes more, and tells what is missing.
+# is_ready ADDRESS: tries curl first, because it is cheaper. The kubectl fallback shows which readiness checks fail.
 is_ready() {
   kube_ready_at "$1" || kube --server "https://$(url_host "$1"):6443" get --raw "/readyz?verbose"
 }
@@ -202,31 +213,34 @@ is_ready() {
 # verify NODE ADDRESS NAMESPACES: waits until the node is a working control-plane node.
 verify() {
   local node=$1
-  # kubeadm leaves the first to the umask. It does not change the second if that is an existing volume.
+  # kubeadm creates the kubelet's config.yaml with the default umask, and does not change the mode of an existing etcd
+  # data directory.
   chmod 0600 /var/lib/kubelet/config.yaml
   [ -z "$NODE_ETCD_DATA" ] || chmod 0700 "$NODE_ETCD_DATA"
-  begin "waiting for $node to be up"
-  poll 300 "the API server of $node to be ready" is_ready "$2"
+  begin "waiting for $node to be ready"
+  poll 300 "the API server on $node to be ready" is_ready "$2"
   approver_run
   kube_await_node "$node" "$3"
   spread_dns "$node"
-  say "$node is up after $SECONDS s"
+  say "$node is ready after $SECONDS s"
 }
 
-# refuse_other_address ADDRESS: fails where its API server cannot be reached there: a cluster knows a machine by one
-# address.
+# refuse_other_address ADDRESS: fails if the API server's certificate is not valid for ADDRESS. A node cannot change its
+# address after it has joined.
 refuse_other_address() {
   local said
   said=$(openssl x509 -noout -checkip "$1" -in "$PKI/apiserver.crt" 2>/dev/null) || true
   [[ $said != *"does NOT match"* ]] ||
-    fail "the API server of $(hostname) has no certificate for $1" \
-      "the address by which it joined: $(sed -n 's/^ *- --advertise-address=//p' "$MANIFESTS/kube-apiserver.yaml")" \
-      "name that as privateAddress; or take the machine off the list, 'pulumi up', and add it again"
+    fail "the API server certificate on $(hostname) is not valid for $1" \
+      "the address that the node joined with: $(sed -n 's/^ *- --advertise-address=//p' \
+        "$MANIFESTS/kube-apiserver.yaml")" \
+      "set privateAddress to that address; or remove the machine from controlPlanes, run 'pulumi up', and add it again"
 }
 
 refuse_worker() {
-  ! node_is_worker || fail "$(hostname) is a worker of this cluster" "a machine for a control plane" \
-    "take it off the workers and run 'pulumi up', which resets it; then add it to the control planes"
+  ! node_is_worker || fail "$(hostname) is a worker of this cluster" \
+    "an unused machine for the new control-plane node" \
+    "remove the machine from its worker pool and run 'pulumi up', which resets it; then add it to controlPlanes"
 }
 
 main() {
@@ -236,13 +250,13 @@ main() {
   foreign_refuse_cluster
   teardown_unmark
   if node_is_member && was_removed "$node" "$address"; then
-    say "$node was taken out of the cluster while it was away; it joins anew"
+    say "$node was removed from the cluster while it was unreachable; joining it again"
     rm -f "$NODE_MARKER"
   fi
   if node_is_member; then
     instance_refuse_other_name "$(node_own_name)" "$node" "in the cluster"
     refuse_other_address "$address"
-    say "$node is a member already"
+    say "$node has already joined the cluster"
     kube_register "$node"
   else
     preflight "$node" "$namespaces"

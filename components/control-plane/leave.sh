@@ -1,16 +1,20 @@
 #!/usr/bin/env bash
-# Takes this control plane out of its cluster while the others serve, and resets the machine.
+# Removes this control-plane node from the cluster while the other nodes keep serving, and resets the machine.
 #
 #   leave.sh NODE keep|reset
 #
-# NODE: what the machine is in the cluster. keep: the machine goes with the stack, and is not reset.
-# Input: pki/ca.crt (the cluster's CA); etcd-data-dir where it has a member of etcd. Run on the machine that leaves, and
-# repeated until it has.
-# Guarantees: first its pods move, with heed of disruption budgets; then, under the cluster's lock and only if etcd can
-# spare its voter and another API server is ready, its own API server serves what it has begun and ends, its member is
-# removed, and its Node deleted. Where the quorum does not allow it nothing is changed. Of a machine that is not in this
-# cluster, or in it under another name or as a worker by now, nothing is touched. Where the whole cluster goes
-# (mark-teardown.sh) nobody is asked.
+# NODE: the node's name. keep: skip the reset, because Pulumi deletes the machine itself.
+# Input: pki/ca.crt (the cluster's CA), and etcd-data-dir with stacked etcd.
+# Runs on the node that is being removed. An interrupted removal resumes in the next update.
+#
+# Guarantees:
+# - The node is drained first, respecting disruption budgets.
+# - The removal then continues under the etcd lock, and only if etcd keeps quorum without this member and a different
+#   API server is ready. The local API server shuts down gracefully, the etcd member is removed, and the Node is
+#   deleted.
+# - If etcd would lose quorum, nothing is changed.
+# - A machine that now belongs to a different cluster, has a different node name, or is a worker is not changed.
+# - During a teardown of the cluster (mark-teardown.sh), the drain and these checks are skipped.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -18,10 +22,10 @@ set -euo pipefail
 load shell/kube/node shell/membership/removal shell/membership/teardown shell/kube/pods shell/reset/machine
 load shell/etcd/lock
 
-# The API that is asked: of a control plane that stays.
+# A kubeconfig for the API server of a control-plane node that stays.
 ELSEWHERE=$INPUT/elsewhere.conf
 
-# use_other NODE: another API server that is ready is asked from now on, whichever the load balancer has.
+# use_other NODE: writes a kubeconfig that bypasses the load balancer and uses a ready API server on a different node.
 use_other() {
   local known name address
   known=$(kube_control_planes) || return 1
@@ -31,29 +35,30 @@ use_other() {
     awk -v node="$1" '$1 != node && $2 != ""' <<<"$known" >"$INPUT/others"
     return
   done <<<"$known"
-  echo "no other control plane of ${known//$'\n'/, } has a ready API server"
+  echo "no other control-plane node has a ready API server (nodes: ${known//$'\n'/, })"
   return 1
 }
 
-# find_other NODE: returns when there is one.
+# find_other NODE: waits for a ready API server on a different node, and uses it for all later requests.
 find_other() {
   kube_use /etc/kubernetes/admin.conf
-  poll 60 "another control plane of the cluster to be ready" use_other "$1"
+  poll 60 "another control-plane node to be ready" use_other "$1"
   kube_use "$ELSEWHERE"
 }
 
-# Requests that have begun are served; it says at /readyz that it takes no more, and no load balancer sends it any.
+# Stops the API server gracefully. It completes the requests in progress and fails /readyz, so that the load balancers
+# send it no new requests.
 stop_serving() {
   [ -n "$NODE_ETCD_DATA" ] || [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || lock_external_etcd "$1"
-  begin "letting the API server of $1 end what it serves"
-  # It is what ends pods whose manifests are gone.
+  begin "shutting down the API server on $1 gracefully"
+  # The kubelet must be running to stop the pods whose manifests are removed.
   systemctl start kubelet 2>/dev/null || true
   rm -f "$MANIFESTS"/kube-{apiserver,controller-manager,scheduler}.yaml
-  attempt poll 120 "the API server of $1 to end" pods_ended kube-apiserver
-  # shellcheck disable=SC2154  # of load.sh
+  attempt poll 120 "the API server on $1 to stop" pods_ended kube-apiserver
+  # shellcheck disable=SC2154  # set by load.sh
   [ "$attempted" != 0 ] || return 0
-  say "the kubelet of $1 does not end it; it is killed"
-  poll 20 "the API server of $1 to end" kill_api_server
+  say "the kubelet on $1 did not stop the API server; killing the process"
+  poll 20 "the API server on $1 to stop" kill_api_server
 }
 
 stop_etcd() {
@@ -65,22 +70,23 @@ kill_api_server() {
   pods_ended kube-apiserver
 }
 
-# lock_external_etcd NODE: where etcd has machines of its own, nothing counts voters, and of control planes that leave
-# at the same time the last API server would go with the others. Who may not use the lock there goes without.
+# lock_external_etcd NODE: with an external etcd, no quorum check protects the control-plane nodes, so concurrent
+# removals could stop the last API server. The etcd lock prevents that. If the API server's etcd client certificate has
+# no access to the lock, the removal continues without it.
 lock_external_etcd() {
   local client=$INPUT/etcd part
   mkdir -p "$client"
   cp "$PKI/etcd/ca.crt" "$client/ca.crt"
   for part in crt key; do cp "$PKI/apiserver-etcd-client.$part" "$client/healthcheck-client.$part"; done
-  # shellcheck disable=SC2034  # of etcd/client.sh
+  # shellcheck disable=SC2034  # read by etcd/client.sh
   ETCD_PKI=$client
   etcd_use "$(sed -n 's/^ *- --etcd-servers=//p' "$MANIFESTS/kube-apiserver.yaml")"
   if ! etcd_ctl get --prefix kubeadm-ha/etcd >/dev/null 2>&1; then
-    say "note: etcd gives $1 no lock; let no other control plane leave meanwhile"
+    say "note: $1 cannot use the etcd lock; do not remove another control-plane node until this removal has finished"
     return
   fi
   etcd_hold 900
-  # The one that was asked may have left by now.
+  # The node that was chosen earlier may have been removed during the wait for the lock.
   find_other "$1"
 }
 
@@ -101,11 +107,11 @@ leave() {
 main() {
   ! node_is_another "$1" || return 0
   if node_is_worker; then
-    say "$(hostname) is a worker now; it is left as it is"
+    say "$(hostname) is now a worker; leaving it unchanged"
     return
   fi
   if [ ! -f /etc/kubernetes/admin.conf ]; then
-    say "$(hostname) is no control plane any more"
+    say "$(hostname) is no longer a control-plane node"
   else
     teardown_or leave "$1"
   fi

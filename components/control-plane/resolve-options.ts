@@ -3,7 +3,7 @@ import type { ControlPlaneOptions } from "../kubeadm/options";
 import type { ResolvedInputs, SecretOption } from "../kubeadm/resolved-options";
 import { resolveOptions } from "../remote/secrets";
 
-/** What options take from other resources, once it is known; the rest of them stays where it is, machines included. */
+/** Resolves only the options that may be outputs of other resources. The rest, including the machines, are left out. */
 export function resolvedOptions(
   options: ControlPlaneOptions,
 ): pulumi.Output<{ [Key in SecretOption | "extraSans" | "security"]: ResolvedInputs[Key] }> {

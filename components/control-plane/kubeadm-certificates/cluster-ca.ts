@@ -7,20 +7,19 @@ import { childOptions, printed, runOn } from "../../remote/run-on";
 import { withOldType } from "../../util/aliases";
 import { resolvedOptions } from "../resolve-options";
 
-/** The arguments of {@link ClusterCa}. */
 export interface ClusterCaArgs {
-  /** The control planes; the first one makes the CA, before there is a cluster. */
+  /** The control-plane nodes. The first node creates the CA, before the cluster exists. */
   machines: MachineArgs[];
-  /** Where clients reach the API, as `host:port`. */
+  /** The API endpoint, as `host:port`. */
   endpoint: pulumi.Input<string>;
-  /** What can be tuned. */
   options: ControlPlaneOptions;
-  /** Names the cluster's generation, as for `kubeadm init`. */
+  /** A new value reruns the step that creates the CA, as it reruns `kubeadm init`. */
   generation: string;
 }
 
 /**
- * The cluster CA, made by kubeadm on the first machine before anything else: load balancers check API servers with it.
+ * Creates the cluster CA with kubeadm on the first machine. This happens before `kubeadm init`, because the load
+ * balancers need the CA certificate to verify the API servers.
  */
 export class ClusterCa extends pulumi.ComponentResource {
   /** The cluster CA's certificate in PEM. */
@@ -35,7 +34,7 @@ export class ClusterCa extends pulumi.ComponentResource {
       withOldType(opts, "kubeadm-ha:control-plane:ClusterAuthority"),
     );
     const [machine] = args.machines;
-    const made = runOn(
+    const created = runOn(
       "createCa",
       name,
       {
@@ -48,18 +47,18 @@ export class ClusterCa extends pulumi.ComponentResource {
       },
       childOptions(this, opts),
     );
-    // It is in every kubeconfig and on every machine.
-    this.caCertificate = pulumi.unsecret(printed(made, "-----BEGIN")).apply((text) => `${text.trim()}\n`);
+    // The certificate is not a secret: it is in every kubeconfig and on every machine.
+    this.caCertificate = pulumi.unsecret(printed(created, "-----BEGIN")).apply((text) => `${text.trim()}\n`);
     this.registerOutputs();
   }
 }
 
-/** What kubeadm reads to sign on a machine. */
+/** The kubeadm configuration for signing certificates on a machine. */
 export function configuration(
   machine: MachineArgs,
   { endpoint, options }: Pick<ClusterCaArgs, "endpoint" | "options">,
 ): pulumi.Output<string> {
   return pulumi
     .all([nodeOf(machine), endpoint, resolvedOptions(options)])
-    .apply(([node, at, settled]) => initConfiguration(node, at, { ...options, ...settled }));
+    .apply(([node, at, resolved]) => initConfiguration(node, at, { ...options, ...resolved }));
 }

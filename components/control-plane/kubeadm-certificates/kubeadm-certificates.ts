@@ -12,37 +12,33 @@ import { withOldType } from "../../util/aliases";
 import { resolvedOptions } from "../resolve-options";
 import { type ClusterCaArgs, configuration } from "./cluster-ca";
 
-/** The arguments of {@link KubeadmCertificates}. */
 export interface KubeadmCertificatesArgs extends ClusterCaArgs {
-  /** What prepares each control plane, in the same order. */
+  /** The step that prepares each control-plane node, in the order of `machines`. */
   hosts: pulumi.Resource[];
-  /** The workers; they join with the same token. */
+  /** Workers join with the same bootstrap token as the control-plane nodes. */
   workers: MachineArgs[];
   /** The cluster CA's certificate in PEM. */
   caCertificate: pulumi.Input<string>;
   /** The cluster's name in a kubeconfig. */
   clusterName: string;
-  /**
-   * The client URLs of an external etcd.
-   * @default none: the CA of etcd is shared, too
-   */
+  /** The client URLs of an external etcd. Absent with stacked etcd, whose CA is then shared too. */
   etcdEndpoints?: pulumi.Input<string[]>;
 }
 
 /**
- * How control planes come by the CAs where kubeadm shares them: uploaded by a control plane under a key, and downloaded
- * with a token by the machines of one batch. Keys of CAs are on control planes only.
+ * Distributes the CAs with kubeadm. One control-plane node uploads them, encrypted with a certificate key, and the
+ * other nodes download them with a bootstrap token. The CA keys exist only on control-plane nodes.
  */
 export class KubeadmCertificates extends pulumi.ComponentResource {
   /** A kubeconfig for a user of the group `kubeadm:cluster-admins`. A secret. */
   readonly kubeconfig: pulumi.Output<string>;
-  /** What a worker's join waits for. */
+  /** The step that creates the bootstrap token. Worker joins depend on it. */
   readonly uploaded: pulumi.Resource;
-  /** What each control plane's join waits for, in their order. */
+  /** The download step of each control-plane node, in the order of `machines`. The node's join depends on it. */
   readonly downloads: pulumi.Resource[];
-  /** What the machines that are there now join with. A secret. */
+  /** The bootstrap token and the certificate key for the current set of machines. A secret. */
   readonly credentials: pulumi.Output<JoinCredentials>;
-  /** Names the machines that are there now. */
+  /** Identifies the current set of machines. A different set gets new credentials. */
   readonly batch: pulumi.Output<string>;
   /** The cluster CA's certificate in PEM. */
   readonly caCertificate: pulumi.Output<string>;
@@ -70,11 +66,11 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
         machines,
         args: [],
         input: {
-          // The phases that read it use nothing of what concerns one machine.
+          // Any node can use the first node's file, because the upload phases ignore node-specific settings.
           "upload.yaml": pulumi
             .all([nodeOf(first), endpoint, resolvedOptions(options), args.etcdEndpoints, this.credentials])
-            .apply(([node, at, settled, etcd, credentials]) =>
-              initConfiguration(node, at, { ...options, ...settled }, { etcd, credentials }),
+            .apply(([node, at, resolved, etcd, credentials]) =>
+              initConfiguration(node, at, { ...options, ...resolved }, { etcd, credentials }),
             ),
           "pki/ca.crt": caCertificate,
         },
@@ -121,7 +117,7 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
   }
 }
 
-/** A kubeconfig with the batch's token, as a kubelet needs it to ask for its certificate. A secret. */
+/** A kubeconfig with the bootstrap token, which a kubelet uses to request its certificate. A secret. */
 export function discoveryFor(
   machine: string,
   { clusterName, endpoint, caCertificate }: KubeadmCertificatesArgs,
@@ -136,15 +132,13 @@ export function discoveryFor(
   );
 }
 
-/** The arguments of {@link RevokeCredentials}. */
 export interface RevokeCredentialsArgs {
-  /** The control planes; whichever is alive does it. */
+  /** The control-plane nodes. The step runs on any available node. */
   machines: MachineArgs[];
-  /** What is revoked. */
   shared: KubeadmCertificates;
 }
 
-/** Token and upload are deleted once all have joined. */
+/** Deletes the bootstrap token and the uploaded certificates after all nodes have joined. */
 export class RevokeCredentials extends pulumi.ComponentResource {
   constructor(name: string, { machines, shared }: RevokeCredentialsArgs, opts: pulumi.ComponentResourceOptions) {
     super("kubeadm-ha:index:RevokeCredentials", name, {}, opts);

@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# Revokes what a batch of machines joined with: the token, and the uploaded certificates with theirs.
+# Revokes the join credentials: deletes the bootstrap token, the uploaded certificates, and the tokens that own them.
 #
 #   revoke.sh
 #
-# Input: token (its ID, the public half), pki/ca.crt. Run on any control plane.
-# Guarantees: nothing else is deleted; what has expired is not an error.
+# Input: token (the token ID, which is the public half), pki/ca.crt. Runs on any control-plane node.
+# Guarantees: nothing else is deleted. Credentials that have already expired do not cause an error.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/api
 
-# kubeadm ties what it uploads to tokens that are good for nothing else, and knows them by their description.
+# For each upload, kubeadm creates a token whose only purpose is to expire the upload. These tokens have this
+# description.
 UPLOAD='Proxy for managing TTL for the kubeadm-certs secret'
 
 uploads() {
@@ -25,10 +26,10 @@ uploads() {
 
 main() {
   kube_require_here
-  begin "revoking the credentials to join with"
-  poll 120 "the API server to name the tokens of uploads" uploads
+  begin "revoking the join credentials"
+  poll 120 "the API server to list the tokens of the uploaded certificates" uploads
   # shellcheck disable=SC2046  # names of Secrets
-  poll 60 "the credentials to be deleted" kube -n kube-system delete secret --ignore-not-found kubeadm-certs \
+  poll 60 "the join credentials to be deleted" kube -n kube-system delete secret --ignore-not-found kubeadm-certs \
     "bootstrap-token-$(cat "$INPUT/token")" $(cat "$INPUT/uploads")
 }
 

@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# Signs an administrator's certificate, and prints a kubeconfig with it.
+# Signs an administrator's client certificate, and prints a kubeconfig that contains it.
 #
 #   sign-admin.sh VALIDITY
 #
-# VALIDITY: of the certificate, as `8760h`. Input: kubeadm.yaml, pki/ca.crt. Prints: the kubeconfig, a secret. Run on
-# any control plane. Guarantees: nothing is left on the machine.
+# VALIDITY: the certificate's lifetime, such as `8760h`.
+# Input: kubeadm.yaml, pki/ca.crt. Runs on any control-plane node.
+# Output: the kubeconfig, which is a secret.
+# Guarantees: no copy of the kubeconfig stays on the machine.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -15,9 +17,10 @@ main() {
   [ -f "$PKI/ca.key" ] || exit "$TRY_NEXT_MACHINE"
   kube_require_here
   begin "signing the administrator's certificate"
-  # The group is the one that `kubeadm init` binds to cluster-admin for its own admin.conf.
+  # `kubeadm init` binds this group to the cluster-admin role for its own admin.conf.
   kubeadm kubeconfig user --config "$INPUT/kubeadm.yaml" --client-name kubeadm-ha-admin --org kubeadm:cluster-admins \
-    --validity-period "$1" 2>"$INPUT/log" || fail "kubeadm could not sign: $(tail -n 1 "$INPUT/log")"
+    --validity-period "$1" 2>"$INPUT/log" ||
+    fail "kubeadm could not sign the administrator's certificate: $(tail -n 1 "$INPUT/log")"
 }
 
 main "$@" </dev/null

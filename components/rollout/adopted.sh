@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# The first roll-out of a node that others made (cli/adopt/mark.sh): it changes nothing that runs, and says what would
-# be otherwise, had it been made here. Sourced, never run.
+# The first rollout of an adopted node (cli/adopt/mark.sh). It changes no running component, and only reports how the
+# node differs from the configuration. Sourced, never run.
 load shell/kube/node shell/kube/applied-config rollout/rollout
 
-# adopted_reconcile NODE ADDRESS PART…: takes what is there for what is configured.
+# adopted_reconcile NODE ADDRESS PART…: reports the differences, and records the node as up to date despite them.
 adopted_reconcile() {
   local node=$1 address=$2 part what found=""
   shift 2
-  begin "comparing $node, which others made, with its configuration"
+  begin "comparing the adopted node $node with the configuration"
   if [ -d "$NODE_PATCHES" ] && [ ! -e "$NODE_PATCHES.before" ]; then
     cp -a "$NODE_PATCHES" "$NODE_PATCHES.before"
-    say "note: patches for kubeadm are in $NODE_PATCHES.before on $node; cluster.patches has those that count now"
+    say "note: saved the existing kubeadm patches to $NODE_PATCHES.before on $node;" \
+      "from now on only cluster.patches is applied"
   fi
   node_place_patches
   (umask 077 && mkdir -p "$ROLLOUT_WANTED")
@@ -18,10 +19,11 @@ adopted_reconcile() {
     "${part}_render" "$node"
     if what=$("${part}_differs" "$node" "$address"); then
       found=yes
-      say "note: $node has other settings than are configured: ${what:-${part//_/ }}"
+      say "note: $node differs from the configuration: ${what:-${part//_/ }}"
     fi
   done
-  [ -z "$found" ] || say "note: $node stays as it is; these settings come with the next change of the cluster's own"
+  [ -z "$found" ] ||
+    say "note: $node is not changed now; the next change to the cluster's configuration applies these settings"
   applied_save_own
   rm -f "$NODE_ADOPTED"
 }

@@ -1,17 +1,16 @@
 #!/usr/bin/env bash
-# Part of a roll-out: the API server's certificates. It notices them by itself, and is not started again for them.
-# Sourced, never run.
+# The rollout part for the API server's certificates. The API server reloads them without a restart. Sourced, never run.
 load shell/kube/node shell/host/rollback
 
-# What it serves with, and what it shows an external etcd.
+# The API server's serving certificate, and its client certificate for an external etcd.
 CERTIFICATES_SERVING=$PKI/apiserver
 CERTIFICATES_ETCD=apiserver-etcd-client
 
 certificates_name() {
-  echo "the certificate"
+  echo "the API server certificate"
 }
 
-# kubeadm tells the names that are configured now by signing a certificate, in a directory of its own.
+# Signs a certificate in a temporary directory, to find the subject alternative names that kubeadm would use now.
 certificates_render() {
   local fresh=$ROLLOUT_WANTED/pki config=$ROLLOUT_WANTED/certificates.yaml
   rm -rf "$fresh"
@@ -25,7 +24,7 @@ certificates_differs() {
   local fresh=$ROLLOUT_WANTED/pki
   [ "$(certificates_names "$fresh/apiserver.crt")" != "$(certificates_names "$CERTIFICATES_SERVING.crt")" ] ||
     rollback_has "$CERTIFICATES_SERVING.crt" || return 1
-  printf "the names in the API server's certificate"
+  printf "the subject alternative names of the API server certificate"
 }
 
 certificates_apply() {
@@ -38,8 +37,8 @@ certificates_apply() {
   certificates_await "$1" "$2"
 }
 
-# certificates_place_etcd: what the API server shows an external etcd, before anything waits for other API servers: with
-# one that has expired none of them may be up.
+# certificates_place_etcd: installs the API server's client certificate for an external etcd. Call this before waiting
+# for other API servers, because all of them may be down if the old certificate has expired.
 certificates_place_etcd() {
   local file
   for file in "$CERTIFICATES_ETCD".{key,crt}; do
@@ -47,21 +46,22 @@ certificates_place_etcd() {
   done
 }
 
-# certificates_renew: all that kubeadm has signed here, as its own upgrade does. API servers and etcd read them anew;
-# what does not is started again by another version anyway.
+# certificates_renew: renews all certificates that kubeadm signed on this node, as `kubeadm upgrade` does. The API
+# server and etcd reload them. The upgrade restarts the other components anyway.
 certificates_renew() {
-  begin "renewing the certificates of $(hostname)"
+  begin "renewing the certificates on $(hostname)"
   logged rollout kubeadm certs renew all --config "$INPUT/kubeadm.yaml" ||
-    fail "kubeadm could not renew the certificates of $(hostname)" "" "see $LOGS/rollout.log there; nothing was touched"
+    fail "kubeadm could not renew the certificates on $(hostname)" "" \
+      "see $LOGS/rollout.log on that machine; nothing was changed"
 }
 
 # certificates_await NODE ADDRESS
 certificates_await() {
-  poll 150 "the API server of $1 to serve the certificate that is in place" certificates_served "$2"
+  poll 150 "the API server on $1 to serve the installed certificate" certificates_served "$2"
 }
 
 certificates_log() {
-  echo "it serves another certificate"
+  echo "the API server still serves a different certificate"
 }
 
 certificates_undo() {

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Asks the cluster whether it can get the version of Kubernetes that is configured, before its external etcd gets the
-# one that comes with it: once all members of that are of a newer minor version, none goes back.
+# Checks that the cluster can be upgraded to the configured Kubernetes version, before its external etcd is upgraded.
+# The check comes first because etcd cannot be downgraded once all members run a newer minor version.
 #
-#   check.sh VERSION      for the reader of a preview
+#   check.sh VERSION
 #
-# Input: as for control-plane.sh. Run on any control plane. Guarantees: nothing is changed. The first control plane asks
-# again when it is its turn.
+# VERSION: not used by the script. It shows the target version in previews.
+# Input: the same as for control-plane.sh. Runs on any control-plane node.
+# Guarantees: nothing is changed. The first control-plane node repeats the checks before its own upgrade.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -14,13 +15,13 @@ load shell/kube/node shell/kube/api shell/kube/applied-config rollout/upgrade-ch
 
 main() {
   local running
-  # Half upgraded, this one may serve nobody; all was asked before that.
+  # A partly upgraded node may have no working API server, and the checks passed before its upgrade started.
   ! upgrade_is_begun || return 0
   kube_require_here
   poll 60 "the cluster's configuration" applied_read
   running=$(applied_version)
   [ "$running" != "$(node_version)" ] || return 0
-  # Before anybody is asked to install that.
+  # Reject an invalid target version first, so that the user is not asked to install its kubeadm.
   upgrade_refuse "$running"
   use_work
   software_use_kubeadm "$(node_version)"

@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
-# Brings a living member of an external etcd to what is configured by now.
+# Applies the current configuration to a running member of an external etcd.
 #
 #   etcd.sh NAME
 #
-# Input: see shell/etcd/member.sh, where members is this machine's line alone: the others etcd names itself;
-# etcd-software, how its programs come to the machine, a word a line, and proxy.env where there is a proxy. Guarantees:
-# certificates are placed, which etcd reads at each handshake; it is started again only when what it is started with has
-# changed, one member at a time in the whole cluster (a lock in etcd) and when the others are a quorum; one that does
-# not come up gets back what it had, and the step fails.
+# Input: see shell/etcd/member.sh. Here `members` contains only this machine, and the script gets the other members from
+# etcd. Also etcd-software (the arguments of etcd_software_install, one per line), and proxy.env if there is a proxy.
+# Guarantees:
+# - New certificates need no restart, because etcd reads them at each TLS handshake.
+# - etcd is restarted only if its unit or its binary has changed.
+# - Only one member restarts at a time (under the etcd lock), and only if etcd keeps quorum without it.
+# - If the member does not become healthy, it is rolled back and the step fails.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -15,14 +17,14 @@ set -euo pipefail
 load shell/etcd/member shell/host/rollback shell/etcd/software shell/backup/schedule shell/etcd/quota
 load shell/membership/teardown shell/etcd/lock
 
-# fits_the_others: whether the programs that are there go together with every member.
+# fits_the_others: fails if the newly installed etcd version is incompatible with a running member.
 fits_the_others() {
   local version
   version=$(etcd_software_check)
   ! software_is_replaced etcd || etcd_refuse_leap "$version"
 }
 
-# Programs are in place before etcd is stopped; what they replace is kept until it runs with them.
+# Installs the new binaries while etcd is still running. The old binaries are kept until etcd runs with the new ones.
 install_binaries() {
   local way
   mapfile -t way <"$INPUT/etcd-software"
@@ -33,29 +35,31 @@ install_binaries() {
   [ "$attempted" = 0 ] || give_back
 }
 
-# Programs that etcd does not run with yet go again: it would start with them after a crash, unguarded.
+# Restores the old binaries and fails. Otherwise etcd would start with the new binaries after a crash, without any
+# checks.
 give_back() {
   rollback_restore_all
   exit 1
 }
 
-# mind_version NAME WAY: etcd is saved before the first member gets a later version. Once all are of a newer minor
-# version, none starts as an older one again, so it keeps what it has.
+# mind_version NAME WAY: backs up etcd before the first member is upgraded. Also prevents a downgrade: once all members
+# run a newer minor version, an older version cannot start, so the member keeps its current binaries.
 mind_version() {
   local file version versions oldest former=(/usr/local/bin/etcd{,ctl,utl} "$STATE/etcd-archive")
   version=$(etcd_software_check)
-  poll 60 "every member of etcd to tell its version" etcd_versions
+  poll 60 "every etcd member to report its version" etcd_versions
   versions=$(etcd_versions)
   oldest=$(head -n 1 <<<"$versions")
   if is_older "${version%.*}" "${oldest%.*}"; then
     [ "$2" != preinstalled ] ||
-      fail "etcd in /usr/local/bin of $1 is $version, and the members are $oldest" \
-        "their minor version: none goes back to an older one" "install that; the member runs on meanwhile"
-    say "note: etcd stays at $oldest, which does not go back to $version"
+      fail "/usr/local/bin/etcd on $1 is version $version, but the members run $oldest" \
+        "the minor version of the members, because etcd cannot be downgraded" \
+        "install etcd $oldest on $1; the member keeps running in the meantime"
+    say "note: etcd stays at $oldest, because it cannot be downgraded to $version"
     rollback_restore "${former[@]}"
     for file in "${former[@]}"; do rollback_forget "$file"; done
   elif is_older "$(tail -n 1 <<<"$versions")" "$version"; then
-    begin "saving etcd before it becomes $version"
+    begin "backing up etcd before the upgrade to $version"
     backup_now "$1" "$2"
   fi
 }
@@ -64,7 +68,8 @@ up_again() {
   member_runs_as_configured && member_is_voter "$1"
 }
 
-# has_settled NAME: whether it is up, or ends again and again. One with much data reads for minutes.
+# has_settled NAME: succeeds when etcd is healthy or keeps crashing. A member with a large database takes minutes to
+# start.
 has_settled() {
   up_again "$1" || [ "$(systemctl show --property=NRestarts --value etcd)" -ge 3 ] || systemctl is-failed --quiet etcd
 }
@@ -72,14 +77,14 @@ has_settled() {
 start() {
   rollback_replace "$INPUT/etcd.service" "$MEMBER_UNIT" 0644
   systemctl daemon-reload
-  # How often it ended before says nothing of these settings.
+  # Reset the restart counter, so that has_settled counts only crashes with the new settings.
   systemctl reset-failed etcd 2>/dev/null || true
   systemctl restart --no-block etcd
-  poll 360 "$1 to be a healthy voter again" has_settled "$1"
+  poll 360 "$1 to be a healthy voting member again" has_settled "$1"
   up_again "$1"
 }
 
-# What the running etcd wrote last, without what it writes when all is well.
+# Prints the last error lines of the etcd log, without routine messages.
 last_log_lines() {
   journalctl --unit=etcd --output=cat --lines=100 |
     grep -vE '"level":"(info|debug|warn)"|^[A-Z][a-z]+ing |^(Started|Stopped)|^ |systemd|etcd.service' |
@@ -92,10 +97,10 @@ roll_back() {
   rollback_restore_all
   systemctl daemon-reload
   systemctl restart --no-block etcd
-  poll 360 "$1 to be a healthy voter with the settings that it had" member_is_voter "$1"
+  poll 360 "$1 to be a healthy voting member with its previous settings" member_is_voter "$1"
   rollback_drop
-  fail "etcd on $1 does not come up with the changed settings: $log" "flags that etcd accepts" \
-    "put cluster.etcd right; etcd runs with the settings that it had"
+  fail "etcd on $1 did not become healthy with the new settings: $log" "flags that etcd accepts" \
+    "correct cluster.etcd; the member was rolled back and runs with its previous settings"
 }
 
 main() {
@@ -107,25 +112,26 @@ main() {
   backup_configure "$name"
   if member_runs_as_configured && ! rollback_is_unverified; then
     member_keep_data
-    say "$name is as configured"
+    say "$name is up to date"
     return
   fi
   systemctl is-active --quiet etcd || systemctl start --no-block etcd
-  # What an interrupted run left down has no vote to spare, and could not name its members either.
+  # Skip the checks if an interrupted update left this member down. Restarting it cannot affect quorum, and it cannot
+  # list the members.
   if ! rollback_is_unverified || etcd_comes_up 60; then
-    poll 180 "etcd on $name to name its members" etcd_members
+    poll 180 "etcd on $name to list its members" etcd_members
     attempt quota_refuse_small "$MEMBER_UNIT" "$INPUT/etcd.service"
     [ "$attempted" = 0 ] || give_back
     id=$(etcd_member "$name" "$(member_peer_url "$name")" | cut -d'|' -f1)
     etcd_lock "$name" "$id"
   fi
-  begin "starting etcd on $name again"
+  begin "restarting etcd on $name"
   attempt start "$name"
   [ "$attempted" = 0 ] || roll_back "$name"
   rollback_drop
   etcd_release
   member_keep_data
-  say "$name is as configured; etcd was started again"
+  say "$name is up to date; etcd was restarted"
 }
 
 main "$@" </dev/null

@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Part of a roll-out: the kubelet's configuration and flags, and with them what it tells of its Node. Pods go on running
-# meanwhile. Sourced, never run.
+# The rollout part for the kubelet's configuration file and flags. Pods keep running while the kubelet restarts.
+# Sourced, never run.
 load shell/host/rollback shell/software/files
 
 KUBELET_HOME=/var/lib/kubelet
-# What a kubelet is told for the moment when it registers its Node. A living Node has it from the roster.
+# The kubelet uses these flags only to register its Node. For an existing Node, membership/reconcile.sh sets the values.
 KUBELET_REGISTERS='^--(node-labels|register-with-taints|provider-id)='
 
 kubelet_name() {
   echo "the kubelet"
 }
 
-# Its flags count whatever their order.
+# The order of the flags is ignored.
 kubelet_differs() {
   local file differs=()
   for file in config.yaml kubeadm-flags.env; do
@@ -20,14 +20,15 @@ kubelet_differs() {
       differs+=("$file")
     fi
   done
-  # Whoever installs programs himself may have left the former one running.
-  ! software_is_replaced kubelet || differs+=("the program")
-  echo "${differs[*]} of the kubelet"
+  # A user who installs the binaries may have replaced the kubelet without restarting it.
+  ! software_is_replaced kubelet || differs+=("binary")
+  echo "the kubelet (${differs[*]})"
   [ "${#differs[@]}" != 0 ]
 }
 
-# kubelet_render: what kubeadm would write today. On a worker, which has the CA's certificate and no key, it would look
-# for an external CA: it is shown another directory there, and the one path of that in its output is put right.
+# kubelet_render: renders the kubelet's files with kubeadm. A worker has the CA certificate but not its key, so kubeadm
+# would assume an external CA. To avoid that, kubeadm gets a different certificate directory, and that path is corrected
+# in the output.
 kubelet_render() {
   local config=$INPUT/kubeadm.yaml elsewhere=$ROLLOUT_WANTED/none
   if [ ! -f "$PKI/ca.key" ]; then
@@ -39,7 +40,8 @@ kubelet_render() {
   kubelet_keep_registration "$ROLLOUT_WANTED/kubeadm-flags.env" "$KUBELET_HOME/kubeadm-flags.env"
 }
 
-# kubelet_keep_registration WANTED LIVING: has the flags that the kubelet registers with be as the living one has them.
+# kubelet_keep_registration WANTED CURRENT: replaces the registration flags in WANTED with those in CURRENT, so that
+# they never cause a restart.
 kubelet_keep_registration() {
   local flags
   flags=$(
@@ -62,7 +64,7 @@ kubelet_apply() {
   kubelet_await "$1"
 }
 
-# What counts from its next start on.
+# The files take effect at the kubelet's next start.
 kubelet_place() {
   local file
   for file in config.yaml kubeadm-flags.env; do
@@ -70,7 +72,7 @@ kubelet_place() {
   done
 }
 
-# Its last complaint.
+# Prints the kubelet's last error message.
 kubelet_log() {
   journalctl -u kubelet -o cat -n 200 | grep -iE 'err|fail' | tail -n 1 | cut -c1-300
 }
@@ -86,9 +88,9 @@ kubelet_undo() {
   kubelet_await "$1"
 }
 
-# Its restarts are counted from here on: those of a kubelet that did not come up are not those of the one put back.
+# Resets the restart counter first, so that the crashes of a failed kubelet do not count against the restored kubelet.
 kubelet_restart() {
-  # Nothing is counted of a unit that systemd has not loaded.
+  # This fails if systemd has not loaded the unit. Such a unit has no counter.
   systemctl reset-failed kubelet 2>/dev/null || true
   systemctl restart kubelet
 }
@@ -97,13 +99,13 @@ kubelet_is_healthy() {
   curl -q -fsS --max-time 3 http://127.0.0.1:10248/healthz
 }
 
-# Ends when it is healthy, or was started three times.
+# Succeeds when the kubelet is healthy or has been restarted three times.
 kubelet_has_settled() {
   kubelet_is_healthy || [ "$(systemctl show --property=NRestarts --value kubelet)" -ge 3 ]
 }
 
-# kubelet_await NODE: fails when it does not become healthy after a restart.
+# kubelet_await NODE: fails if the kubelet does not become healthy after a restart.
 kubelet_await() {
-  poll 120 "the kubelet of $1 to be healthy" kubelet_has_settled
+  poll 120 "the kubelet on $1 to be healthy" kubelet_has_settled
   kubelet_is_healthy >/dev/null
 }

@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
-# Manifests as kubeadm would write them today, beside those that are there. Sourced, never run.
+# Compares the static pod manifests that kubeadm renders with the manifests on the node. Sourced, never run.
 
-# manifests_flags POD: the names of the flags that are others now; a value may be nobody's business.
+# manifests_flags POD: prints the names of the flags that differ. Values are omitted because they may be secret.
 manifests_flags() {
   diff <(manifests_words "$MANIFESTS/$1.yaml") <(manifests_words "$ROLLOUT_WANTED/$1.yaml") |
     sed -n 's/^[<>] --\([^=]*\).*/\1/p' | sort -u | paste -sd, | sed 's/,/, /g' || true
 }
 
-# manifests_words FILE
+# manifests_words FILE: prints the flags of a manifest, sorted.
 manifests_words() {
   sed -n 's/^ *- \(--.*\)/\1/p' "$1" | sort
 }
 
-# How a member once joined is none of what is configured, and etcd does not look at it again, but where its data are
-# gone: then the first one would begin a cluster of its own. `kubeadm init` writes that so; where the manifest changes
-# anyway, it says that there are others.
+# Copies the --initial-cluster flags from the current etcd manifest, because they record how the member joined and are
+# not configuration. etcd reads them only if its data is missing. With the flags from `kubeadm init`, the first member
+# would then create a new cluster. So if the manifest changes anyway, this adds --initial-cluster-state=existing.
 manifests_keep_initial_cluster() {
   local wanted=$ROLLOUT_WANTED/etcd.yaml living=$MANIFESTS/etcd.yaml
   awk 'NR == FNR { if (/--initial-cluster(-state)?=/) kept = kept $0 "\n"; next }

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Part of a roll-out: a control plane whose kubelet gets another minor version. To that kubelet all static pods are
-# others, whatever their manifests say: it knows them by a hash of all that a pod can have in its version (applyDefaults
-# in https://github.com/kubernetes/kubernetes/blob/v1.37.2/pkg/kubelet/config/common.go). It would end them all at once,
-# etcd as well. So they end in order before it comes, and start once, as they are configured by now. Sourced, never run.
+# The rollout part for a control-plane node whose kubelet gets a new minor version. Sourced, never run.
+#
+# The kubelet identifies a static pod by a hash that includes the defaults of its own version. So the new kubelet treats
+# every static pod as changed, and would stop all of them at once, including etcd. This part instead stops the pods
+# gracefully before the new kubelet starts, and then starts them once, with the new configuration. See applyDefaults in
+# https://github.com/kubernetes/kubernetes/blob/v1.37.2/pkg/kubelet/config/common.go
 load rollout/runtime rollout/kubelet rollout/static-pods
 
 minor_version_name() {
@@ -42,7 +44,7 @@ minor_version_apply() {
   done
 }
 
-# minor_version_pods: etcd comes first, for an API server waits for it.
+# minor_version_pods: lists etcd first, because the API server needs etcd to start.
 minor_version_pods() {
   local pod
   for pod in "${KUBE_PODS[@]}"; do
@@ -50,7 +52,7 @@ minor_version_pods() {
   done
 }
 
-# minor_version_replace NODE: however this ends, there are manifests afterwards, those from before at the least.
+# minor_version_replace NODE: if this fails or is interrupted, the trap restores any missing manifest from its backup.
 minor_version_replace() (
   minor_version_trap
   minor_version_end
@@ -60,14 +62,14 @@ minor_version_replace() (
   kubelet_await "$1"
 )
 
-# Nobody may listen any more to what is said.
+# SIGPIPE is trapped because the SSH connection may be lost, and the manifests must be restored in that case too.
 minor_version_trap() {
   trap static_pods_repair EXIT
   trap 'exit 141' PIPE
   trap 'exit 143' TERM
 }
 
-# Without its member of etcd an API server keeps clients waiting, so it ends first.
+# Stops the API server before etcd. Without its etcd member, the API server would leave client requests hanging.
 minor_version_end() {
   static_pods_end kube-controller-manager &
   static_pods_end kube-scheduler &
@@ -85,7 +87,7 @@ minor_version_undo() {
   static_pods_spare_again "$1"
   minor_version_restore "$1"
   for pod in $(minor_version_pods); do
-    poll 300 "$pod of $1 to be back as it was" static_pods_is_healthy "$pod" "$2" ""
+    poll 300 "$pod on $1 to be healthy with its previous settings" static_pods_is_healthy "$pod" "$2" ""
   done
 }
 

@@ -1,9 +1,9 @@
-/** How changes reach living machines. */
+/** Controls how upgrades and configuration changes are rolled out to running nodes. */
 export interface UpgradeOptions {
   /**
-   * How many workers have their turn at once, in an upgrade and in any other change; control planes have theirs one
-   * after the other. 1 or more.
-   * @default a tenth of them, one at least
+   * The maximum number of workers that are updated at the same time, in an upgrade or any other change. Must be at
+   * least 1. Control-plane nodes are always updated one at a time.
+   * @default 10% of the workers, rounded down, and at least 1
    */
   maxUnavailable?: number;
 }

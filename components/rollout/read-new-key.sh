@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Lets the API server of a living control plane read the key that is to write from now on. All of them do before the
-# roll-out lets one write.
+# Adds a new encryption key to the API server on this control-plane node, for decryption only. Every API server must
+# have the key before the rollout lets any API server encrypt with it.
 #
 #   read-new-key.sh NODE
 #
-# Input: address, security/. Guarantees: nothing is started again; the key that writes stays the one it is.
+# Input: address, security/.
+# Guarantees: nothing is restarted. The API server keeps encrypting with its current key.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

@@ -1,25 +1,27 @@
 #!/usr/bin/env bash
-# Sees to it that every Secret is under the key that writes, when all control planes have their keys.
+# Re-encrypts every Secret with the first encryption key, after all control-plane nodes have the configured keys.
 #
-#   rewrite-secrets.sh KEYS      KEYS: their names, the writing one first, comma-separated
+#   rewrite-secrets.sh KEYS
 #
-# Input: etcd-data-dir or etcd-endpoints, pki/ca.crt. Run on any control plane. Guarantees: a Secret is only written as
-# it is, and none before every API server writes with that key.
+# KEYS: the key names, comma-separated. New data is encrypted with the first key.
+# Input: pki/ca.crt, and either etcd-data-dir or etcd-endpoints. Runs on any control-plane node.
+# Guarantees: the content of the Secrets does not change. No Secret is rewritten until every API server encrypts with
+# the first key.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/encryption
 
-# under KEY: succeeds when no Secret is under another one; prints those that are in use.
+# under KEY: succeeds if every Secret is encrypted with KEY. Prints the keys that are in use.
 under() {
   encryption_read_in_use || return 1
-  echo "Secrets are under $(paste -sd, "$ENCRYPTION_IN_USE")"
+  echo "Secrets are encrypted with $(paste -sd, "$ENCRYPTION_IN_USE")"
   ! grep -qvxF -- "$1" "$ENCRYPTION_IN_USE"
 }
 
-# rewritten KEY: writes every Secret as it is. One that changes meanwhile is refused, and was written by that very
-# change.
+# rewritten KEY: writes every Secret back unchanged. A conflict is harmless, because the concurrent write has already
+# re-encrypted that Secret.
 rewritten() {
   ! under "$1" || return 0
   kube --request-timeout=120s get secrets --all-namespaces -o json |
@@ -30,15 +32,15 @@ rewritten() {
 main() {
   local keys=$1 first=${1%%,*}
   kube_require_here
-  begin "looking which keys Secrets are under"
+  begin "checking which keys the Secrets are encrypted with"
   if [ "$keys" = "$first" ] && under "$first" >/dev/null; then return; fi
-  PAUSE=3 poll 200 "every API server to write with the key $first" encryption_loaded_everywhere \
+  PAUSE=3 poll 200 "every API server to encrypt with the key $first" encryption_loaded_everywhere \
     "$(encryption_sum "$ENCRYPTION_FILE")"
-  begin "writing Secrets again that are not under $first"
-  # All of them are in memory at once.
+  begin "re-encrypting the Secrets with the key $first"
+  # kubectl holds all Secrets in memory at once, so it needs normal garbage collection.
   export GOGC=100
-  poll 600 "every Secret to be under $first" rewritten "$first"
-  say "every Secret is under $first"
+  poll 600 "every Secret to be encrypted with the key $first" rewritten "$first"
+  say "every Secret is encrypted with the key $first"
 }
 
 main "$@" </dev/null

@@ -1,38 +1,41 @@
 #!/usr/bin/env bash
-# How a living node is changed: compare, guard, back up, apply, verify or roll back. Sourced, never run.
+# Updates a running node: compare, guard, back up, apply, and then verify or roll back. Sourced, never run.
 #
-# What can change are parts, each a library of this folder with the functions
-#   PART_render NODE             writes what is configured, as it would be written today, and fails where it cannot be
-#   PART_differs NODE ADDRESS    whether what is there is not that; prints what
-#   PART_apply NODE ADDRESS      puts it in place, having kept what was there (rollback.sh), and fails where it does not
-#                                work
-#   PART_name                    what it is called in a message
-#   PART_log                     what a part that does not work has to say
-#   PART_undo NODE ADDRESS       puts back what was there before, and returns when that works
-# Whoever sources this defines `guard NODE`, which returns when the node may be changed.
+# An update consists of parts. Each part is a library in this folder that defines these functions:
+#   PART_render NODE             renders the desired files; fails if the configuration is invalid
+#   PART_differs NODE ADDRESS    succeeds if the node differs from the desired state; prints the difference
+#   PART_apply NODE ADDRESS      backs up the current files (shell/host/rollback.sh) and installs the new files;
+#                                fails if the component does not become healthy
+#   PART_name                    prints the component's name for messages
+#   PART_log                     prints the last log lines of the failed component
+#   PART_undo NODE ADDRESS       restores the previous files, and waits until the component is healthy
+#
+# The script that loads this library must define `guard NODE`, which returns when it is safe to change the node.
 # shellcheck disable=SC2154  # load.sh sets `attempted`
 load shell/host/rollback shell/kube/api rollout/upgrade
 
-# What kubeadm would write today, for the parts.
+# The directory into which the parts render the desired files.
 # shellcheck disable=SC2034
 ROLLOUT_WANTED=$INPUT/wanted
-# Is there while a part waits for other machines: what fails then is not its own.
+# This file exists while a part waits for other etcd members. A failure during that wait is not caused by the new
+# settings.
 ROLLOUT_WAITS=$INPUT/waits
 
-# rollout_kubeadm WORD…: a phase of kubeadm init that writes into ROLLOUT_WANTED. What kubeadm refuses ends the step
-# before anything is touched.
+# rollout_kubeadm WORD…: runs a phase of `kubeadm init` that writes into ROLLOUT_WANTED. If kubeadm rejects the
+# configuration, the step fails before anything is changed.
 rollout_kubeadm() {
   KUBEADM_INIT_DRYRUN_DIR=$ROLLOUT_WANTED logged rollout kubeadm init phase "$@" ||
-    fail "kubeadm refuses the changed settings on $(hostname)" "" "see $LOGS/rollout.log there; nothing was touched"
+    fail "kubeadm rejected the new settings on $(hostname)" "" \
+      "see $LOGS/rollout.log on that machine; nothing was changed"
 }
 
-# rollout_certificates_in DIRECTORY: prints kubeadm.yaml with that for its certificates.
+# rollout_certificates_in DIRECTORY: prints kubeadm.yaml with certificatesDir set to DIRECTORY.
 rollout_certificates_in() {
   sed "s|^kind: ClusterConfiguration|&\ncertificatesDir: $1|" "$INPUT/kubeadm.yaml"
 }
 
-# rollout_run NODE ADDRESS PART…: the parts that differ, in their order; those that an interrupted run has changed count
-# as such.
+# rollout_run NODE ADDRESS PART…: applies the parts that differ, in the given order. A part that an interrupted update
+# has changed also counts as different.
 rollout_run() {
   local node=$1 address=$2 part what changed=()
   shift 2
@@ -41,19 +44,19 @@ rollout_run() {
   for part; do
     if what=$("${part}_differs" "$node" "$address"); then
       changed+=("$part")
-      say "$node differs: ${what:-${part//_/ }}"
+      say "changes to apply on $node: ${what:-${part//_/ }}"
     fi
   done
   [ "${#changed[@]}" != 0 ] || return 0
   guard "$node"
   for part in "${changed[@]}"; do
-    begin "changing the ${part//_/ } of $node"
+    begin "updating the ${part//_/ } on $node"
     attempt "${part}_apply" "$node" "$address"
     [ "$attempted" = 0 ] || rollout_back "$part" "$node" "$address" "$@"
   done
 }
 
-# rollout_back PART NODE ADDRESS PARTS…: undoes all that was changed, and fails with what PART has to say.
+# rollout_back PART NODE ADDRESS PARTS…: rolls back all PARTS, and fails with the last log line of the failed PART.
 rollout_back() {
   local culprit=$1 node=$2 address=$3 part words waits=""
   shift 3
@@ -61,22 +64,23 @@ rollout_back() {
     waits=yes
   else
     words=$("${culprit}_log") || true
-    say "it does not come up with the changed settings; its last log lines:"
+    say "$node did not become healthy with the new settings; last log lines of the failed component:"
     say "${words:-none}"
   fi
-  begin "going back to the former settings of $node"
-  # The others are looked at by way of what this one has broken.
+  begin "rolling back $node to its previous settings"
+  # Undo the failed part first, because the health checks of the other parts may depend on it.
   "${culprit}_undo" "$node" "$address"
   for part; do
     [ "$part" = "$culprit" ] || "${part}_undo" "$node" "$address"
   done
   rollback_drop
   upgrade_uncordon "$node"
-  [ -z "$waits" ] || fail "etcd could not spare its member on $node; nothing is wrong with the changed settings" \
-    "the other members healthy, and none that is about to join" \
-    "'pulumi up' goes on; 'kubeadm-ha status' tells how they are"
-  words=$(tail -n 1 <<<"${words:-it says nothing}")
-  fail "$("${culprit}_name") of $node does not come up with the changed settings: $words" \
-    "what is healthy with them; $node is back at its former settings, and the machines after it were not touched" \
-    "correct the configuration, then 'pulumi up'"
+  [ -z "$waits" ] ||
+    fail "cannot restart the etcd member on $node without risking quorum; the new settings did not cause this" \
+      "all other etcd members are healthy, and no member is joining" \
+      "check the members with 'kubeadm-ha status', then run 'pulumi up' to resume"
+  words=$(tail -n 1 <<<"${words:-no log output}")
+  fail "$("${culprit}_name") on $node did not become healthy with the new settings: $words" \
+    "a healthy component; $node was rolled back to its previous settings, and the remaining nodes were not changed" \
+    "correct the configuration, then run 'pulumi up'"
 }

@@ -25,7 +25,6 @@ export interface RolloutRole {
   shared: Files;
 }
 
-/** The arguments of {@link Rollout}. */
 export interface RolloutArgs {
   /** The members of an external etcd. */
   etcd?: RolloutRole;
@@ -35,18 +34,18 @@ export interface RolloutArgs {
   kubernetesVersion?: string;
   /** The shared CAs and keys in PEM, by path below `/etc/kubernetes/pki`. */
   pki: Files;
-  /** The names of the keys that encrypt Secrets. The first one writes. */
+  /** The names of the keys that encrypt Secrets. New data is encrypted with the first key. */
   encryptionKeys: string[];
   /** The namespaces whose pods on a node must be ready before the next node is updated. Empty without a CNI. */
   namespaces: string[];
   /**
-   * How many workers are updated at once.
-   * @default a tenth of them, and at least one
+   * How many workers are updated at the same time.
+   * @default 10% of the workers, and at least 1
    */
   maxUnavailable?: number;
 }
 
-/** Seconds. Every wait has its own limit, but copying a backup of etcd may take an hour. */
+/** In seconds. Each wait has its own shorter limit, but copying an etcd backup may take an hour. */
 const stepDeadline = 7200;
 
 /** The files that describe how a control-plane node reaches etcd. */
@@ -58,7 +57,9 @@ const etcdAccess = ["etcd-endpoints", "etcd-data-dir"];
  * finds nothing to do.
  */
 export class Rollout extends pulumi.ComponentResource {
-  /** The last updates of machines. Rewriting the Secrets disrupts nothing, so it is not among them. */
+  /**
+   * The final steps that update machines. The step that re-encrypts Secrets disrupts nothing, so it is not included.
+   */
   readonly lastSteps: pulumi.ResourceOptions["dependsOn"];
 
   constructor(name: string, args: RolloutArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -82,7 +83,7 @@ export class Rollout extends pulumi.ComponentResource {
   }
 }
 
-/** Updates machines in batches of `size`. Returns the options for what comes next, as the functions below do. */
+/** Updates machines in batches of `size`. Like the functions below, returns the resource options for the next step. */
 function update(
   kind: StepKind,
   settingsKind: ResourceKind,
@@ -102,7 +103,7 @@ function update(
   }, after);
 }
 
-/** An external etcd is updated first. Before that, checks that the cluster can be upgraded, and saves etcd. */
+/** An external etcd is upgraded before the nodes, so the upgrade checks and the etcd backup must come before it. */
 function checkUpgrade(
   name: string,
   { etcd, controlPlanes, kubernetesVersion = "", pki }: RolloutArgs & Record<"etcd" | "controlPlanes", RolloutRole>,
@@ -119,7 +120,7 @@ function checkUpgrade(
   return { parent, dependsOn: runOnAny("saveEtcd", name, save, { parent, dependsOn: checked }) };
 }
 
-/** Every API server must read a new encryption key before any of them writes with it. */
+/** Every API server must be able to decrypt with a new key before any API server encrypts with it. */
 function readNewKey(name: string, { machines }: RolloutRole, keys: string[], after: Options): Options {
   if (keys.length < 2) return after;
   const paths = ["address", ...etcdAccess, "security/encryption.yaml", "security/encryption-before.yaml"];
@@ -130,7 +131,7 @@ function readNewKey(name: string, { machines }: RolloutRole, keys: string[], aft
   return { parent: after.parent, dependsOn: steps };
 }
 
-/** Runs once every API server writes with the same key. */
+/** Re-encrypts the Secrets after all API servers have switched to the first key. */
 function rewriteSecrets(name: string, role: RolloutRole, { encryptionKeys, pki }: RolloutArgs, after: Options): void {
   const keys = [encryptionKeys.join(",")];
   const input = clusterFiles(role, pki, etcdAccess);
@@ -146,7 +147,7 @@ function withCertificates({ machines, shared }: RolloutRole, pki: Files): Rollou
   return { shared, machines: machines.map(({ machine, files }) => ({ machine, files: add(files) })) };
 }
 
-/** Some files of the first control-plane node, and the CA certificate. */
+/** The input for a step that runs on any control-plane node: `paths` from the first node, and the CA certificate. */
 function clusterFiles({ machines }: RolloutRole, pki: Files, paths: string[]): Files {
   return pulumi
     .all([machines[0].files, pki])

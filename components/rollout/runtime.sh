@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Part of a roll-out: container runtime and programs. Pods go on running while containerd and the kubelet start again.
-# Sourced, never run.
+# The rollout part for the container runtime and the Kubernetes binaries. Pods keep running while containerd and the
+# kubelet restart. Sourced, never run.
 load shell/kube/node shell/software/install rollout/kubelet
 
 runtime_name() {
   echo "the container runtime"
 }
 
-# Nothing but what the installation itself is made from.
+# There is nothing to render. This only prepares the installation source.
 runtime_render() {
   software_use
 }
@@ -16,7 +16,7 @@ runtime_differs() {
   software_differs "$(node_version)" || [ -n "$(runtime_replaced)" ] || [ -f "$SOFTWARE_VERSIONS" ]
 }
 
-# What a roll-out has replaced of it.
+# Prints the files of this part that the rollout has replaced.
 runtime_replaced() {
   rollback_targets | grep -vE "^($MANIFESTS|$PKI|/var/lib/kubelet)/" || true
 }
@@ -26,7 +26,7 @@ runtime_apply() {
   runtime_start "$1"
 }
 
-# What runs goes on with what it has.
+# Installs the new software. Running processes keep using the old version until runtime_start.
 runtime_install() {
   software_keep_replaced
   rollback_keep "$CONTAINERD_STARTED"
@@ -36,7 +36,7 @@ runtime_install() {
 runtime_start() {
   local version
   version=$(node_version)
-  # What one minor version is configured with, another one may not start with.
+  # Install the kubelet's new configuration first, because a new minor version may not start with the old configuration.
   kubelet_place
   software_start
   software_images "$version"
@@ -50,14 +50,14 @@ runtime_log() {
 
 runtime_undo() {
   local replaced
-  # The kubelet that comes back does not start with what the other one was given.
+  # The old kubelet may not start with the configuration of the new version.
   kubelet_restore
   replaced=$(runtime_replaced)
   [ -n "$replaced" ] || [ -f "$SOFTWARE_VERSIONS" ] || return 0
-  # shellcheck disable=SC2086  # paths of ours have no spaces
+  # shellcheck disable=SC2086  # these paths contain no spaces
   rollback_restore $replaced
   software_restore
   containerd_restart
-  poll 60 "containerd of $1 to answer as before" containerd_answers
+  poll 60 "containerd on $1 to respond after the rollback" containerd_answers
   kubelet_await "$1"
 }

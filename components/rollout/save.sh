@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Saves an external etcd before its cluster gets another version of Kubernetes.
+# Backs up an external etcd before its cluster is upgraded to a new Kubernetes version.
 #
-#   save.sh VERSION      the one that it gets
+#   save.sh VERSION
 #
-# Input: etcd-software, as for etcd.sh, and proxy.env where there is a proxy. Run on any member. Guarantees: nothing
-# else is changed; it fails where etcd cannot be saved.
+# VERSION: the target Kubernetes version.
+# Input: etcd-software (see etcd.sh), and proxy.env if there is a proxy. Runs on any etcd member.
+# Guarantees: nothing else is changed. The step fails if the backup fails.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -16,7 +17,7 @@ main() {
   etcd_ctl endpoint health >/dev/null 2>&1 || exit "$TRY_NEXT_MACHINE"
   running=$(etcd_kubernetes)
   if [ -z "$running" ] || [ "$running" = "$1" ]; then return 0; fi
-  begin "saving etcd before the cluster goes from Kubernetes $running to $1"
+  begin "backing up etcd before the upgrade from Kubernetes $running to $1"
   mapfile -t way <"$INPUT/etcd-software"
   [ "${way[0]}" != bundle ] || bundle_name "${way[1]%/}" "${way[2]}"
   backup_now "$(member_own_name)" "${way[0]}"

@@ -1,40 +1,41 @@
 #!/usr/bin/env bash
-# Whether a cluster can get another version of Kubernetes, asked before anything of it is touched. Sourced, never run.
+# The checks that run before a Kubernetes upgrade changes any node. Sourced, never run.
 load shell/kube/applied-config shell/etcd/client shell/etcd/lost shell/software/install shell/backup/schedule
 load rollout/upgrade rollout/space
 
-# upgrade_refuse RUNNING: fails where the cluster cannot go from there to what is configured. What may follow what is
+# upgrade_refuse RUNNING: fails if the configured version is older than RUNNING or skips a minor version. See
 # https://kubernetes.io/releases/version-skew-policy/
 upgrade_refuse() {
   local running=$1 wanted
   wanted=$(node_version)
   ! is_older "$wanted" "$running" ||
-    fail "the cluster runs Kubernetes $running; configured is $wanted" \
-      "$running or later: a control plane is through with it, and what it has written may be of use to no older one" \
+    fail "the cluster runs Kubernetes $running, but $wanted is configured" \
+      "$running or later: a control-plane node already runs it, and an older version may be unable to read its data" \
       "set kubernetesVersion to $running"
   [ "$(upgrade_minor "$wanted")" -le $(($(upgrade_minor "$running") + 1)) ] ||
-    fail "the cluster runs Kubernetes $running; configured is $wanted" "one minor version after the other" \
-      "set kubernetesVersion to 1.$(($(upgrade_minor "$running") + 1)).x, 'pulumi up', then go on from there"
+    fail "the cluster runs Kubernetes $running, but $wanted is configured" "an upgrade by at most one minor version" \
+      "set kubernetesVersion to 1.$(($(upgrade_minor "$running") + 1)).x and run 'pulumi up'; repeat this for each \
+further minor version"
 }
 
-# upgrade_is_begun: whether an interrupted run has changed this machine, which may serve nobody until that is through.
-# All was asked before it did.
+# upgrade_is_begun: succeeds if an interrupted upgrade has already changed this node. The checks passed before that
+# change, and the node's API server may be down until the upgrade completes.
 upgrade_is_begun() {
   rollback_is_unverified || return 1
   grep -qs "^ *image: .*:v$(node_version)$" "$MANIFESTS"/kube-*.yaml ||
     { [ "$INSTALL_MODE" != preinstalled ] && [ "$(software_kubelet_version)" = "$(node_version)" ]; }
 }
 
-# upgrade_begin RUNNING NODE: returns when the cluster may go from that version to what is configured, and etcd is
-# saved. Nothing is touched before.
+# upgrade_begin RUNNING NODE: checks that the cluster can be upgraded from RUNNING to the configured version, and backs
+# up a stacked etcd. Call this before changing the node.
 upgrade_begin() {
   local running=$1 wanted
   wanted=$(node_version)
   upgrade_refuse "$running"
-  begin "asking the cluster whether it can go from Kubernetes $running to $wanted"
+  begin "checking whether the cluster can be upgraded from Kubernetes $running to $wanted"
   poll 120 "every Node to be Ready before the upgrade" upgrade_nodes_ready
   upgrade_refuse_skew "$running" "$wanted"
-  # One that is lost tells no version.
+  # Remove lost members first, because they cannot report their version.
   [ -z "$NODE_ETCD_DATA" ] || { etcd_lost_remove && etcd_refuse_leap "$(upgrade_etcd)"; }
   space_refuse_full
   upgrade_refuse_expiring
@@ -44,7 +45,7 @@ upgrade_begin() {
   [ -z "$NODE_ETCD_DATA" ] || backup_now "$2" "$INSTALL_MODE"
 }
 
-# Prints those that are not.
+# Succeeds if all listed Nodes are Ready. Prints the Nodes that are not Ready.
 upgrade_nodes_ready() {
   local list ready='{.status.conditions[?(@.type=="Ready")].status}'
   list=$(kube get nodes -o "jsonpath={range .items[*]}{.metadata.name} $ready{\"\\n\"}{end}") || return 1
@@ -52,8 +53,8 @@ upgrade_nodes_ready() {
   ! grep -v ' True$' <<<"$list"
 }
 
-# upgrade_refuse_skew RUNNING WANTED: a kubelet may be three minor versions older than an API server, and API servers
-# one older than each other.
+# upgrade_refuse_skew RUNNING WANTED: enforces the version skew policy. A kubelet may be up to three minor versions
+# older than an API server. API servers may differ by one minor version.
 upgrade_refuse_skew() {
   local node version behind
   kube_query get nodes -o \
@@ -63,73 +64,77 @@ upgrade_refuse_skew() {
   while read -r node version; do
     behind=$(($(upgrade_minor "$2") - $(upgrade_minor "$version")))
     if [ "$behind" -gt 3 ]; then
-      fail "the kubelet of $node is $version, too old for API servers of $2" "three minor versions behind at most" \
-        "upgrade that node first, or take it out of the cluster"
+      fail "the kubelet on $node is version $version, which is too old for API servers of version $2" \
+        "a kubelet that is at most three minor versions older than the API servers" \
+        "upgrade that node first, or remove it from the cluster"
     elif [ "$behind" -gt 1 ] && grep -qxF "$node" "$INPUT/control-planes"; then
-      fail "$node is at $version yet, the cluster at $1; configured is $2" "every control plane at $1" \
-        "set kubernetesVersion to $1, 'pulumi up', then go on from there; if that changes nothing, as in a cluster \
-that was just adopted, install kubelet $1 on $node"
+      fail "$node still runs $version while the cluster runs $1, so the upgrade to $2 cannot start" \
+        "version $1 on every control-plane node" \
+        "set kubernetesVersion to $1, run 'pulumi up', then retry the upgrade; if that changes nothing, as in a \
+newly adopted cluster, install kubelet $1 on $node"
     fi
   done <"$INPUT/kubelets"
 }
 
-# upgrade_etcd: the version of etcd that is configured.
+# upgrade_etcd: prints the configured etcd version.
 upgrade_etcd() {
   sed -n 's/^ *imageTag: "\{0,1\}\([0-9.]*\).*/\1/p' "$INPUT/kubeadm.yaml"
 }
 
-# A certificate that ends in the middle of it is one more thing that fails. That for an external etcd has a successor in
-# the same run.
+# Fails if a certificate could expire during the upgrade. The client certificate for an external etcd is skipped,
+# because the same update renews it.
 upgrade_refuse_expiring() {
   local file fix
   for file in "$PKI"/*.crt "$PKI"/etcd/*.crt; do
     if [ ! -f "$file" ] || [[ $file = */apiserver-etcd-client.crt ]]; then continue; fi
-    fix="'kubeadm certs renew all' there, then 'pulumi up'"
-    [[ $file != *ca.crt ]] || fix="a CA is not renewed by that: see docs/security.md"
+    fix="run 'kubeadm certs renew all' on that machine, then 'pulumi up'"
+    [[ $file != *ca.crt ]] || fix="kubeadm cannot renew a CA certificate; see docs/security.md"
     openssl x509 -noout -checkend 172800 -in "$file" >/dev/null ||
-      fail "$file on $(hostname) expires within two days" "certificates that outlive the upgrade" "$fix"
+      fail "$file on $(hostname) expires within two days" "certificates that stay valid during the upgrade" "$fix"
   done
 }
 
-# upgrade_warn_apis VERSION: those that clients have asked for, and that this version does not have any more, as far as
-# one API server was asked.
+# upgrade_warn_apis VERSION: warns about APIs that clients have requested and that VERSION no longer serves. The metrics
+# cover only the requests to one API server.
 upgrade_warn_apis() {
   local group release resource version
   kube get --raw /metrics 2>/dev/null |
     sed -nE '/^apiserver_requested_deprecated_apis\{.*\} 1$/s/[a-z_]+="([^"]*)"/\1/gp' | tr '{},' '\n;;' |
     sed -n '/;/p' | while IFS=';' read -r group release resource _ version _; do
     [ -z "$release" ] || [ "$(upgrade_minor "$release")" -gt "$(upgrade_minor "$1")" ] ||
-      say "note: clients ask for $resource of ${group:-core}/$version, which went with $release"
+      say "note: clients still request $resource from ${group:-core}/$version, which was removed in Kubernetes $release"
   done || true
 }
 
-# Pods that move away for it, and that nothing starts elsewhere.
+# Warns about pods without a controller. The drain evicts them, and nothing recreates them.
 upgrade_warn_lost() {
   local lost each='{{.metadata.namespace}}/{{.metadata.name}} '
   lost=$(kube_query get pods --all-namespaces \
     -o "go-template={{range .items}}{{if not .metadata.ownerReferences}}$each{{end}}{{end}}")
-  [ -z "$lost" ] || say "note: these pods end for good with this upgrade, for no controller has them: ${lost% }"
+  [ -z "$lost" ] || say "note: the upgrade permanently deletes these pods, because they have no controller: ${lost% }"
 }
 
-# upgrade_run_kubeadm_plan VERSION: its own checks, among them a job that runs, and what CoreDNS is configured with.
+# upgrade_run_kubeadm_plan VERSION: runs kubeadm's own upgrade checks, which include running a test Job and checking the
+# CoreDNS configuration.
 upgrade_run_kubeadm_plan() {
   local ignored
-  # Its check of Nodes counts those, too, that are about to leave; upgrade_nodes_ready does not.
+  # Skip kubeadm's Node check, which also counts nodes that are about to be removed. upgrade_nodes_ready replaces it.
   ignored=$(awk '/^  ignorePreflightErrors:/ { on = 1; next } on && $1 == "-" { print $2; next } { on = 0 }' \
     "$INPUT/kubeadm.yaml" | paste -sd,)
   [ "$ignored" = all ] || ignored=ControlPlaneNodesReady${ignored:+,$ignored}
   upgrade_plan "v$1" --ignore-preflight-errors="$ignored" ||
-    fail "kubeadm does not let the cluster go to $1; nothing was touched" "" \
-      "see $LOGS/upgrade.log on $(hostname); cluster.ignorePreflightErrors names checks that may fail"
+    fail "'kubeadm upgrade plan' rejected the upgrade to $1; nothing was changed" "" \
+      "see $LOGS/upgrade.log on $(hostname); to ignore a failed check, add it to cluster.ignorePreflightErrors"
 }
 
-# upgrade_plan WORD…: it asks for some twenty things, each once and for 10 s. No answer is none of the cluster's.
+# upgrade_plan WORD…: retries after connection errors. `kubeadm upgrade plan` sends about twenty requests, each with a
+# 10 s timeout and no retry, and a timeout does not mean that a check has failed.
 upgrade_plan() {
   local try
   for try in 1 2 3; do
     ! logged upgrade kubeadm upgrade plan "$@" || return 0
     tail -n 5 "$LOGS/upgrade.log" | grep -qE 'Client\.Timeout|connection refused|unexpected EOF' || return 1
-    say "no answer came in time ($try of 3)"
+    say "'kubeadm upgrade plan' got no response from the API server (attempt $try of 3)"
   done
   return 1
 }

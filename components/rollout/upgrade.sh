@@ -1,43 +1,44 @@
 #!/usr/bin/env bash
-# Another version of Kubernetes on a living node, besides what a roll-out does anyway: where its kubelet gets another
-# minor version, its pods are elsewhere meanwhile. Sourced, never run.
+# The additional rollout steps for a Kubernetes upgrade of a running node. If the kubelet gets a new minor version, the
+# node is drained first and uncordoned afterwards. Sourced, never run.
 # shellcheck disable=SC2154  # load.sh sets `attempted`
 load shell/kube/node shell/kube/api shell/kube/drain shell/kube/evict
 
-# Seconds that they have to go.
+# Seconds to wait for the drain.
 UPGRADE_DRAIN=300
-# Is there from before the first of them goes until they may come again.
+# This file exists from before the first eviction until the node is uncordoned.
 UPGRADE_EMPTIED=$STATE/emptied
-# Says that this run gives the machine another version.
+# This file exists if the current update changes the node's Kubernetes version.
 UPGRADE_HERE=$INPUT/upgrade
 
-# upgrade_minor VERSION: 37 of 1.37.2; always a number, since a kubelet may tell anything.
+# upgrade_minor VERSION: prints 37 for 1.37.2. The result is always a number, because a kubelet can report any string as
+# its version.
 upgrade_minor() {
   local minor=${1#*.}
   minor=${minor%%[!0-9]*}
   echo "${minor:-0}"
 }
 
-# upgrade_kubelet NODE: the version that it runs, as the cluster has it.
+# upgrade_kubelet NODE: prints the kubelet version from the Node's status.
 upgrade_kubelet() {
   kube_query get node "$1" -o 'jsonpath={.status.nodeInfo.kubeletVersion}' | sed 's/^v//'
 }
 
-# upgrade_is_minor VERSION: whether what is configured has another minor version than that.
+# upgrade_is_minor VERSION: succeeds if VERSION and the configured version have different minor versions.
 upgrade_is_minor() {
   local wanted
   wanted=$(node_version)
   [ "${1%.*}" != "${wanted%.*}" ]
 }
 
-# upgrade_drain NODE: where the kubelet gets another minor version, pods run elsewhere meanwhile; where they cannot, the
-# node is as it was. One that somebody has cordoned stays so.
+# upgrade_drain NODE: drains the node if its kubelet gets a new minor version. If the drain fails, the node is
+# uncordoned and the step fails. A node that was already cordoned stays cordoned.
 upgrade_drain() {
   local running
   running=$(upgrade_kubelet "$1")
   [ "$running" = "$(node_version)" ] || : >"$UPGRADE_HERE"
   upgrade_is_minor "$running" || return 0
-  begin "moving the pods of $1 away: its kubelet goes from $running to $(node_version)"
+  begin "draining $1 to upgrade its kubelet from $running to $(node_version)"
   : >"$UPGRADE_EMPTIED"
   [ "$(kube_query get node "$1" -o 'jsonpath={.spec.unschedulable}')" = true ] || drain_mark "$1"
   drain_await_dns "$1"
@@ -48,21 +49,22 @@ upgrade_drain() {
   }
 }
 
-# upgrade_uncordon NODE: pods may come to it again.
+# upgrade_uncordon NODE: uncordons the node, unless it was cordoned outside kubeadm-ha.
 upgrade_uncordon() {
   drain_revert "$1"
   rm -f "$UPGRADE_EMPTIED"
 }
 
-# upgrade_revert NODE: of an upgrade that was interrupted before it changed anything, and is not wanted any more.
+# upgrade_revert NODE: uncordons a node whose upgrade was interrupted before any change, and has since been reverted in
+# the configuration.
 upgrade_revert() {
   [ ! -f "$UPGRADE_EMPTIED" ] || upgrade_uncordon "$1"
 }
 
-# upgrade_end NODE: returns when the cluster knows its kubelet by the version that is installed, and with another one
-# finds the Node Ready again, whoever sees to its network.
+# upgrade_end NODE: waits until the Node reports the installed kubelet version, and uncordons it. After an upgrade it
+# also waits until the Node is Ready, even if the user installs the CNI.
 upgrade_end() {
-  poll 120 "the cluster to know the kubelet of $1 by its version" upgrade_is_known "$1"
+  poll 120 "the Node $1 to report the installed kubelet version" upgrade_is_known "$1"
   [ ! -f "$UPGRADE_HERE" ] || poll 300 "node $1 to be Ready" kube_node_ready "$1"
   upgrade_uncordon "$1"
 }
@@ -72,6 +74,6 @@ upgrade_is_known() {
   local known installed
   known=$(kube get node "$1" -o 'jsonpath={.status.nodeInfo.kubeletVersion}') || return 1
   installed=$(kubelet --version)
-  echo "the cluster has $known, installed is $installed"
+  echo "the Node reports $known; installed: $installed"
   [ "$known" = "${installed##* }" ]
 }

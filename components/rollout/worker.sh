@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
-# Brings a living worker to what is configured by now, when the control planes are.
+# Applies the current configuration to a running worker, after all control-plane nodes have been updated.
 #
 #   worker.sh NODE NAMESPACES
 #
-# NAMESPACES: as for control-plane.sh. Input: kubeadm.yaml, address, pki/ca.crt; where there are any software/,
-# patches/.
-# Guarantees: pods go on running, but where the kubelet gets another minor version: then they move, with heed of
-# disruption budgets; what does not become healthy gets back what it had, and the step fails; a run that was interrupted
-# is gone on with.
+# NAMESPACES: the namespaces whose pods on this node must be ready, comma-separated. Empty without a CNI.
+# Input: kubeadm.yaml, address, pki/ca.crt. Optional: software/, patches/.
+# Guarantees:
+# - Pods keep running, unless the kubelet gets a new minor version. In that case the node is drained, respecting
+#   disruption budgets.
+# - If a component does not become healthy, the node is rolled back and the step fails.
+# - An interrupted update is resumed.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -15,7 +17,7 @@ set -euo pipefail
 load shell/kube/node shell/kube/api shell/kube/applied-config rollout/rollout rollout/runtime rollout/kubelet
 load rollout/upgrade rollout/adopted rollout/space
 
-# Neither containerd nor a kubelet that starts again stops a pod.
+# Only an upgrade needs preparation, because restarting containerd or the kubelet does not stop any pod.
 guard() {
   [ "$(upgrade_kubelet "$1")" = "$(node_version)" ] || space_refuse_full
   upgrade_drain "$1"
@@ -24,16 +26,17 @@ guard() {
 main() {
   local node=$1 namespaces=$2
   kube_use /etc/kubernetes/kubelet.conf
-  [ -f "$NODE_MARKER" ] || fail "$node is not a worker of this cluster" "one that has joined" "'pulumi up' joins it"
+  [ -f "$NODE_MARKER" ] ||
+    fail "$node is not a worker of this cluster" "a node that has joined the cluster" "run 'pulumi up' to join it"
   [ ! -f "$NODE_ADOPTED" ] || adopted_reconcile "$node" "$(cat "$INPUT/address")" kubelet
   if applied_own_is_current && ! rollback_is_unverified; then
     upgrade_revert "$node"
-    say "$node is as configured"
+    say "$node is up to date"
     return
   fi
   use_work
   software_use_kubeadm "$(node_version)"
-  begin "comparing $node with its configuration"
+  begin "comparing $node with the configuration"
   node_place_patches
   rollout_run "$node" "$(cat "$INPUT/address")" runtime kubelet
   kube_await_node "$node" "$namespaces"
@@ -42,7 +45,7 @@ main() {
   rollback_drop
   software_forget_kubeadm
   applied_save_own
-  say "$node is as configured"
+  say "$node is up to date"
 }
 
 main "$@" </dev/null

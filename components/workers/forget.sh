@@ -1,24 +1,25 @@
 #!/usr/bin/env bash
-# Deletes the Node of a worker whose place another machine gets, before that joins: a kubelet goes on with the Node of
-# its name, and a provider ID never changes in a Node's life.
+# Deletes the Node of a replaced worker before the new machine joins. The new kubelet would reuse the Node with its
+# name, and a Node's provider ID cannot be changed.
 #
 #   forget.sh NODE
 #
-# Input: provider-id, which the Node is to have; pki/ca.crt. Run on any control plane.
-# Guarantees: a Node goes only where it has another provider ID, and its machine has left or does not answer; where that
-# lives on this fails, and nothing joins.
+# Input: provider-id (of the new machine), pki/ca.crt. Runs on any control-plane node.
+# Guarantees: the Node is deleted only if it has a different provider ID and the old machine has left or is not Ready.
+# If the old machine is still an active node, this fails and the new machine does not join.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api shell/kube/drain
 
-# has_left NODE: by its own word, or by its silence.
+# has_left NODE: succeeds if the Node is marked as leaving, is not Ready, or does not exist.
 has_left() {
   local told
   told=$(kube get node "$1" --ignore-not-found \
     -o "jsonpath={.metadata.annotations.$DRAIN_MARK}|{.status.conditions[?(@.type==\"Ready\")].status}") || return 1
-  echo "its kubelet answers; if that is the machine of the list, it has another provider ID: docs/troubleshooting.md"
+  echo "the Node is still Ready; if it is the listed machine, its provider ID differs from the configured one:" \
+    "see docs/troubleshooting.md"
   [ "$told" != "|True" ]
 }
 
@@ -27,10 +28,10 @@ main() {
   kube_require_here
   found=$(kube_query get node "$node" --ignore-not-found -o 'jsonpath={.spec.providerID}')
   if [ -z "$found" ] || [ "$found" = "$(cat "$INPUT/provider-id")" ]; then return; fi
-  # A Node looks Ready for 40 s after its machine died.
-  poll 90 "the former $node, $found, to have left (it is to be reset or shut down)" has_left "$node"
+  # A Node stays Ready for 40 s after its machine fails.
+  poll 90 "the old machine of $node ($found) to leave the cluster (reset it or shut it down)" has_left "$node"
   kube_retry delete node "$node" --ignore-not-found --timeout=30s
-  say "the Node of the former $node is gone"
+  say "deleted the old Node $node"
 }
 
 main "$@" </dev/null

@@ -1,14 +1,19 @@
 #!/usr/bin/env bash
-# Makes this machine a worker of the cluster, and waits until its Node is Ready.
+# Joins this machine to the cluster as a worker, and waits until its Node is Ready.
 #
 #   join.sh NODE NAMESPACES
 #
-# NAMESPACES: where to wait for this node's pods, comma-separated; empty where there is no network to make a node ready.
-# Input: join.yaml, discovery.conf (a kubeconfig that lets a kubelet ask for its certificate, valid for hours),
-# pki/ca.crt, software/; where there are any patches/. The machine gets the version of Kubernetes
-# that the cluster has. Neither a key of the cluster nor an administrator's certificate ever comes here.
-# Guarantees: a worker of the cluster is left as it is; a half-done join is cleared and repeated; a control plane and a
-# machine of another cluster are refused unchanged.
+# NAMESPACES: the namespaces whose pods on this node must be ready, comma-separated. Empty without a CNI.
+# Input: join.yaml, discovery.conf (a kubeconfig, valid for a few hours, with which the kubelet requests its
+# certificate), pki/ca.crt, software/. Optional: patches/.
+#
+# The machine gets the Kubernetes version that the cluster runs. It never receives a CA key or an administrator's
+# certificate.
+#
+# Guarantees:
+# - A worker that has already joined is not changed.
+# - An incomplete join is cleaned up and repeated.
+# - A control-plane node, or a machine that belongs to a different cluster, is rejected and not changed.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -16,36 +21,37 @@ set -euo pipefail
 load shell/kube/applied-config shell/software/install shell/kube/drain shell/kube/foreign shell/kube/ranges
 
 DISCOVERY=/etc/kubernetes/discovery.conf
-# The kubelet's own identity sees its Node and the pods on it, and that is all there is to ask.
+# The kubelet's credentials can read its Node and the pods on it, which is all that this script needs after the join.
 KUBELET=/etc/kubernetes/kubelet.conf
 
-# Succeeds when an earlier run was through on this machine.
+# Succeeds if this machine has already completed a join to this cluster.
 is_worker() {
   [ -f "$NODE_MARKER" ] && [ "$(cat "$NODE_MARKER")" = "$(node_fingerprint "$INPUT/pki/ca.crt")" ] && [ -f "$KUBELET" ]
 }
 
 refuse_control_plane() {
-  [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || fail "$(hostname) is a control plane" "a machine for a worker" \
-    "take it off the control planes and run 'pulumi up', which resets it; then add it to the workers"
+  [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] ||
+    fail "$(hostname) is a control-plane node" "an unused machine for the new worker" \
+      "remove the machine from controlPlanes and run 'pulumi up', which resets it; then add it to a worker pool"
 }
 
-# kubeadm refuses to join beside a Node of this name that looks Ready, as that of a machine which was replaced does for
-# 40 s. That of a control plane would make this one a control plane to the others, and hide that its member of etcd is
-# to go.
+# kubeadm refuses to join while a Node with this name is Ready, and the Node of a replaced machine stays Ready for 40 s.
+# The worker must never reuse the Node of a control-plane node: the cluster would treat the worker as a control-plane
+# node, and the old etcd member would not be removed.
 stale_node_down() {
   local found
   found=$(kube get node "$1" --ignore-not-found \
     -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status} {.metadata.labels} {.spec.taints}') || return 1
   echo "${found%% *}"
   [[ $found != *'"node-role.kubernetes.io/control-plane"'* ]] ||
-    { echo "it is a control plane's: take this worker off the list first, and 'pulumi up'" && return 1; }
+    { echo "it is a control-plane Node; first remove this worker from its pool and run 'pulumi up'" && return 1; }
   [ "${found%% *}" != True ]
 }
 
 join_cluster() {
   local node=$1 namespaces=$2
   if node_has_traces; then
-    say "found a half-done kubeadm join; clearing it"
+    say "cleaning up an incomplete kubeadm join"
     node_clear
   fi
   node_clear_network
@@ -55,21 +61,20 @@ join_cluster() {
   kube_use "$DISCOVERY"
   attempt poll 120 "the cluster's configuration" applied_read
   [ "$attempted" = 0 ] ||
-    fail "the cluster tells $node nothing; what it joins with may be out of date" "" \
-      "if nothing else is wrong: pulumi up --replace '**-upload' --replace '**-$node-join'"
+    fail "$node cannot read the kubeadm-config ConfigMap; its join credentials may have expired" "" \
+      "if the cluster is healthy and reachable, run: pulumi up --replace '**-upload' --replace '**-$node-join'"
   if is_older "$(uname -r)" 5.13; then
-    # Where there is no kube-proxy, nobody may ask for this.
+    # In a cluster without kube-proxy, this request is forbidden.
     kube get configmap kube-proxy -n kube-system -o 'jsonpath={.data.config\.conf}' >"$INPUT/kube-proxy" 2>/dev/null ||
       true
     node_refuse_old_kernel "$INPUT/kube-proxy"
   fi
   software_match_cluster "$(applied_version)"
-  poll 120 "the API server to know this machine, and the Node $node of an earlier one to be down" stale_node_down \
-    "$node"
-  begin "kubeadm join on $node"
+  poll 120 "the API server to accept this machine and to report no Ready Node named $node" stale_node_down "$node"
+  begin "running kubeadm join on $node"
   logged join kubeadm join --config "$INPUT/join.yaml" ||
     fail "kubeadm join failed on $node" "" \
-      "read $LOGS/join.log on $node; 'pulumi up' clears what it left and tries again"
+      "read $LOGS/join.log on $node, then run 'pulumi up' to clean up and try again"
   rm -f "$DISCOVERY"
   node_mark_member
 }
@@ -81,7 +86,7 @@ main() {
   refuse_control_plane
   if is_worker; then
     instance_refuse_other_name "$(node_own_name)" "$node" "in the cluster"
-    say "$node is a worker already"
+    say "$node has already joined as a worker"
     kube_use "$KUBELET"
     kube_register "$node"
   else
@@ -91,11 +96,11 @@ main() {
     joined=1
   fi
   kube_use "$KUBELET"
-  begin "waiting for $node to be up"
+  begin "waiting for $node to be ready"
   kube_await_node "$node" "$namespaces"
-  # The Node may be that of the machine before, which let no pod come to it any more when it left.
+  # This machine may have reused the Node of the previous machine, which cordoned the Node when it left.
   [ "$joined" = 0 ] || drain_revert "$node"
-  say "$node is up after $SECONDS s"
+  say "$node is ready after $SECONDS s"
 }
 
 main "$@" </dev/null

@@ -13,35 +13,31 @@ import { withOldType } from "../util/aliases";
 import { memoize } from "../util/memoize";
 import { prefixPaths } from "../util/shell-words";
 
-/** The arguments of {@link Worker}. */
 export interface WorkerArgs {
-  /** The machine, one of the pool's. */
   machine: MachineArgs;
-  /** The pool it belongs to. */
   pool: WorkerPool;
-  /** The control planes, any of which has the Node of a former machine deleted. */
+  /** Any of these nodes can delete the Node of the machine that this worker replaces. */
   controlPlanes: MachineArgs[];
-  /** A kubeconfig that lets a kubelet ask for its certificate; short-lived, a secret. */
+  /** A short-lived kubeconfig with which the kubelet requests its certificate. A secret. */
   discovery: pulumi.Input<string>;
-  /** Where clients reach the API, as `host:port`. */
+  /** The API endpoint, as `host:port`. */
   endpoint: pulumi.Input<string>;
   /** The cluster CA's certificate in PEM. */
   caCertificate: pulumi.Input<string>;
-  /** Namespaces whose pods on this node have to be ready; empty where no network makes nodes ready. */
+  /**
+   * The namespaces whose pods on this node must be ready. Empty without a CNI, because the node cannot become Ready.
+   */
   namespaces: string[];
-  /** What the machine's software is installed from, as softwareFiles renders it. */
+  /** The input files for the software installation, from `softwareFiles`. */
   software: pulumi.Input<{ [path: string]: string }>;
-  /** What can be tuned. */
   options: ControlPlaneOptions;
-  /** Registers the machine's removal. */
   removals: Removals;
 }
 
-/** One worker: joined, its Node Ready. */
+/** Joins one worker, and waits until its Node is Ready. */
 export class Worker extends pulumi.ComponentResource {
-  /** Its join. */
   readonly joined: pulumi.Resource;
-  /** What is configured of the machine: what its roll-out reads. Text by path. */
+  /** The input files for this worker's rollout, by path. */
   readonly files: pulumi.Output<Record<string, string>>;
 
   constructor(name: string, args: WorkerArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -54,7 +50,7 @@ export class Worker extends pulumi.ComponentResource {
       withOldType(opts, "kubeadm-ha:workers:Worker"),
     );
     this.files = workerFiles(args, machine);
-    const former = args.removals.runOnDelete(
+    const removal = args.removals.runOnDelete(
       "removeWorker",
       name,
       {
@@ -68,10 +64,10 @@ export class Worker extends pulumi.ComponentResource {
       { parent: this },
     );
     const { providerId } = machine;
-    // A kubelet goes on with the Node of its name, whose provider ID never changes.
-    const forgotten =
+    // The new kubelet would reuse the Node with its name, and a Node's provider ID cannot be changed.
+    const oldNodeDeleted =
       providerId === undefined
-        ? former
+        ? removal
         : runOnAny(
             "deleteOldNode",
             name,
@@ -82,7 +78,7 @@ export class Worker extends pulumi.ComponentResource {
               deadline: 300,
               replaceOn: [instanceOf(machine)],
             },
-            withDependencies(childOptions(this, opts), former),
+            withDependencies(childOptions(this, opts), removal),
           );
     this.joined = runOn(
       "joinWorker",
@@ -101,11 +97,11 @@ export class Worker extends pulumi.ComponentResource {
             "discovery.conf": discovery,
           })),
         deadline: 900,
-        // What it joins with is new in every run, and of use only to the one that really joins. A machine that is
-        // another joins again.
+        // The join credentials can change in every update, so they are not a trigger. Only a different machine reruns
+        // the join.
         replaceOn: [instanceOf(machine)],
       },
-      withDependencies(childOptions(this, opts), forgotten),
+      withDependencies(childOptions(this, opts), oldNodeDeleted),
     );
     this.registerOutputs();
   }

@@ -5,34 +5,30 @@ import { runOnAny } from "../remote/run-on-any";
 import { fingerprint } from "../util/fingerprint";
 import { allowlistLine } from "./node";
 
-/** The arguments of {@link NodeAllowlist}. */
 export interface NodeAllowlistArgs {
-  /** The control planes; whichever is alive takes the list. */
+  /** The control-plane nodes. The step runs on any available node. */
   controlPlanes: MachineArgs[];
-  /** Every machine that is to be a Node. */
+  /** All machines that should be Nodes of the cluster. */
   nodes: MachineArgs[];
-  /** The cluster CA's certificate in PEM, by which the cluster is known. */
+  /** The cluster CA's certificate in PEM. The step uses it to identify the cluster. */
   caCertificate: pulumi.Input<string>;
-  /**
-   * Names the generation of the cluster: another one is an empty cluster, which has no list yet.
-   * @default none
-   */
+  /** A new generation is an empty cluster, so the allowlist must be written again. */
   generation?: string;
 }
 
 /**
- * For which names and addresses kubelets get serving certificates: those of the machines in the lists, kept in the
- * cluster itself. So a machine more changes nothing on the control planes that approve.
+ * The names and addresses for which kubelets may get serving certificates. The list is stored in a ConfigMap, so adding
+ * a machine changes nothing on the control-plane nodes that approve the requests.
  */
 export class NodeAllowlist extends pulumi.ComponentResource {
-  /** Another one each time that the list was told. */
+  /** Changes each time the allowlist is written. */
   readonly revision: pulumi.Output<string>;
 
   constructor(name: string, args: NodeAllowlistArgs, opts?: pulumi.ComponentResourceOptions) {
     const { controlPlanes, nodes, caCertificate, generation } = args;
     super("kubeadm-ha:index:Admission", name, { nodes: nodes.map((machine) => machine.name) }, opts);
     const lines = nodeLines(nodes);
-    const admitted = runOnAny(
+    const written = runOnAny(
       "writeAllowlist",
       name,
       {
@@ -44,12 +40,12 @@ export class NodeAllowlist extends pulumi.ComponentResource {
       },
       childOptions(this, opts),
     );
-    this.revision = admitted.id;
+    this.revision = written.id;
     this.registerOutputs();
   }
 }
 
-/** What the machines may ask certificates for, one line each. */
+/** The allowlist, with one line per machine. */
 function nodeLines(machines: MachineArgs[]): pulumi.Output<string> {
   return pulumi
     .all(

@@ -1,31 +1,32 @@
 #!/usr/bin/env bash
-# Tells every machine of the cluster that all of it goes, so that each leaves without asking the others. Runs where
-# Pulumi does.
+# Marks every machine for the teardown of the cluster, so that its removal skips the drain and the quorum check. Runs on
+# the machine that runs Pulumi.
 #
-#   announce-teardown.sh NAMES     (for the reader of a preview)
+#   announce-teardown.sh NAMES
 #
-# Input: see remote/listed.sh, and remote/ssh-bundle.ts with the step `dissolve`. An unreachable machine is skipped
-# after about 10 s. If the step fails on a reachable machine, this script fails.
+# NAMES: not used by the script. It shows the machine names in previews.
+# Input: see remote/listed.sh, and remote/ssh-bundle.ts with the step `dissolve`.
+# An unreachable machine is skipped after about 10 s. If the step fails on a reachable machine, this script fails.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load remote/listed remote/ssh
 
-# tell NAME
+# tell NAME: runs mark-teardown.sh on the machine NAME.
 tell() {
   local status=0
   cd "$INPUT/$1"
   ssh_step 60 "$INPUT/dissolve.step" "$(cat dissolve)" || status=$?
   [ "$status" != 0 ] || return 0
   ssh_is_unreachable "$status" || exit "$status"
-  say "note: $1 could not be reached"
+  say "note: $1 is unreachable and was not marked for teardown"
 }
 
 main() {
   local name told=() failed=0
   if listed_still; then
-    say "the machines are still listed; the cluster is left as it is"
+    say "the machines are still listed; leaving the cluster unchanged"
     return
   fi
   ssh_require
@@ -34,7 +35,7 @@ main() {
     told+=($!)
   done <"$INPUT/machines"
   for name in "${told[@]}"; do wait "$name" || failed=1; done
-  [ "$failed" = 0 ] || fail "not every machine took it that the cluster goes" "" "'pulumi destroy' tries again"
+  [ "$failed" = 0 ] || fail "could not mark every machine for teardown" "" "run 'pulumi destroy' again"
 }
 
 main "$@" </dev/null

@@ -4,17 +4,19 @@ import { quorumOf } from "../util/quorum";
 import { versionStep } from "../util/versions";
 import type { Member, Members } from "./members";
 
-/** What is wrong with lists, by who is in the cluster already, and what is to be said of `giveUp`. */
+/** Problems block the update. Notes are logged as warnings. */
 export interface GuardResult {
   problems: Problem[];
   notes: string[];
 }
 
 /**
- * Judges lists by who is in the cluster. The machines count for themselves before one goes; what a plan can tell is
- * told before anything is touched: to lose a majority of those that are there, or two places at once to other machines.
- * `giveUp` lifts that for machines that are lost. It names each with its address, so that it is spent once they are
- * gone. Pure.
+ * Compares the configured machines with the current members. Rejects an update that does not keep a majority of the
+ * members, or that replaces more than one member. The scripts check quorum again before each removal, but this check
+ * fails before anything is changed.
+ *
+ * `giveUp` lifts these limits for lost machines. Each entry includes the machine's address, so the entry has no effect
+ * once that machine is gone.
  */
 export function checkMembers(
   present: Members | undefined,
@@ -25,36 +27,42 @@ export function checkMembers(
   const same = present?.generation === listed.generation;
   const lists = same
     ? ([
-        [paths.controlPlanes, "control planes", present.controlPlanes, listed.controlPlanes],
-        [paths.etcd, "machines of etcd", present.etcd, listed.etcd],
+        [paths.controlPlanes, "control-plane nodes", present.controlPlanes, listed.controlPlanes],
+        [paths.etcd, "etcd members", present.etcd, listed.etcd],
       ] as const)
     : [];
   const all = [present, listed].flatMap((each) => [...(each?.controlPlanes ?? []), ...(each?.etcd ?? [])]);
   const shown = (entry: string) => (all.some(({ secretAddress }) => secretAddress) ? withoutAddress(entry) : entry);
-  const judged = lists.map(([path, what, before, after]) => checkList({ path, what, before, after, giveUp, shown }));
-  const leaving = judged.flatMap((each) => each.leaving);
+  const results = lists.map(([path, what, before, after]) => checkList({ path, what, before, after, giveUp, shown }));
+  const leaving = results.flatMap((each) => each.leaving);
   return {
-    problems: judged.flatMap(({ problem }) => problem ?? []),
+    problems: results.flatMap(({ problem }) => problem ?? []),
     notes: [
-      ...judged.flatMap(({ note }) => note ?? []),
+      ...results.flatMap(({ note }) => note ?? []),
       ...giveUp
         .filter((entry) => !leaving.includes(entry))
-        .map((entry) => `giveUp: "${shown(entry)}" has no effect, for no such machine leaves; take it out`),
+        .map(
+          (entry) =>
+            `giveUp: "${shown(entry)}" has no effect because no such machine is being removed or replaced; ` +
+            "delete the entry",
+        ),
     ],
   };
 }
 
 /**
- * Judges a version of Kubernetes by that of the last run. Whether an older one may come back the machines know: it may
- * as long as none works with the newer one. Pure.
+ * Compares the configured Kubernetes version with the version of the previous update. A downgrade is only a warning
+ * here. It is allowed until a control-plane node runs the newer version, and only the nodes can check that.
  */
 export function checkVersion(present: string, wanted: string, path: string): GuardResult {
   const step = versionStep(present, wanted);
   const next = present.replace(/^1\.(\d+)\..*/, (_, minor) => `1.${Number(minor) + 1}.x`);
-  const leap = `"${wanted}" leaves out a minor version: the cluster has ${present}; allowed: that minor's, and ${next}`;
+  const leap =
+    `"${wanted}" skips a minor version: the cluster runs ${present}; allowed: a patch release of the same minor ` +
+    `version, or ${next}`;
   const back =
-    `${path}: ${wanted} is older than ${present}, which the last run was for; control planes refuse that once one of ` +
-    "them works with the newer one";
+    `${path}: ${wanted} is older than ${present}, the version of the previous update; the downgrade fails if a ` +
+    "control-plane node already runs the newer version";
   return {
     problems: step === "leap" ? [{ path, message: leap }] : [],
     notes: step === "back" ? [back] : [],
@@ -64,7 +72,7 @@ export function checkVersion(present: string, wanted: string, path: string): Gua
 /** An endpoint as `host:port`. */
 interface Endpoint {
   address: string;
-  /** Whether messages must leave it out. */
+  /** Whether messages must hide the address. */
   secret?: boolean;
 }
 
@@ -75,14 +83,16 @@ export function checkEndpoint(present: Endpoint, wanted: Endpoint, path: string)
   if (normal(present) === normal(wanted)) return { problems: [], notes: [] };
   const [before, after] = [present, wanted].map(({ address }) => (present.secret || wanted.secret ? hidden : address));
   const message =
-    `clients reach the API at ${before}, and would at "${after}"; this never changes in a cluster's life: put the ` +
-    "address or the name back, also for another machine in its place (endpointName is for the next cluster)";
+    `the API endpoint would change from ${before} to "${after}", but it cannot change after the cluster is created; ` +
+    "restore the previous address or name, even if a different machine now serves it (endpointName can only be " +
+    "chosen for a new cluster)";
   return { problems: [{ path, message }], notes: [] };
 }
 
 /**
- * Tells of machines that are to join a cluster which is to get another version: they join with the one that it has,
- * which is the former one until a control plane is through with the other, and no bundle has both. Pure.
+ * Warns if an update both adds machines and changes the Kubernetes version. New nodes join with the version that the
+ * cluster runs, which is the old version until the first control-plane node is upgraded. A bundle contains only one
+ * version.
  */
 export function checkNewNodes(present: Member[], listed: Member[], version: string, path: string): GuardResult {
   const newcomers = listed.filter(
@@ -90,8 +100,8 @@ export function checkNewNodes(present: Member[], listed: Member[], version: stri
   );
   if (newcomers.length === 0) return { problems: [], notes: [] };
   const note =
-    `${path}: ${namesOf(newcomers)} cannot join with another kubernetesVersion than the ` +
-    `cluster has (${version}, unless an upgrade has begun); go in two runs of 'pulumi up', first the machines`;
+    `${path}: ${namesOf(newcomers)} can join only with the kubernetesVersion that the cluster runs (${version}, ` +
+    "unless an upgrade has started); run 'pulumi up' twice: first add the machines, then change the version";
   return { problems: [], notes: [note] };
 }
 
@@ -101,7 +111,7 @@ interface List {
   before: readonly Member[];
   after: readonly Member[];
   giveUp: string[];
-  /** An entry of `giveUp` as a message may show it. */
+  /** Formats an entry of `giveUp` for a message, and hides a secret address. */
   shown(entry: string): string;
 }
 
@@ -119,19 +129,19 @@ function checkList({ path, what, before, after, giveUp, shown }: List) {
   const stay = before.filter((member) => !gone.includes(member) && !replaced.includes(member));
   const leaving = [...gone, ...replaced].map(lineOf);
   const needed = quorumOf(before.length);
-  const wrong = wrongWith({ stay, replaced, needed, what, of: before.length });
-  if (before.length === 0 || after.length === 0 || wrong === undefined) return { leaving };
+  const violation = violatedRule({ stay, replaced, needed, what, of: before.length });
+  if (before.length === 0 || after.length === 0 || violation === undefined) return { leaving };
   const missing = leaving.filter((line) => !giveUp.includes(line));
   if (missing.length === 0)
-    return { leaving, note: `giveUp: ${wrong}, as configured; etcd's quorum is counted on the machines all the same` };
+    return { leaving, note: `giveUp overrides this check: ${violation}; each removal still checks etcd quorum` };
   const message =
-    `${wrong}; before: ${namesOf(before)}; after: ${namesOf(after)}; go in several runs of 'pulumi up', one machine ` +
-    "after the other; where they are lost for good, and etcd is not, or where they live and have new host keys " +
-    `alone: giveUp with ${missing.map(shown).map(quoted).join(", ")}`;
+    `${violation}; before: ${namesOf(before)}; after: ${namesOf(after)}; change one machine per 'pulumi up'; if the ` +
+    "machines are permanently lost but etcd still works, or if only their host keys changed, add to giveUp: " +
+    missing.map(shown).map(quoted).join(", ");
   return { leaving, problem: { path, message } };
 }
 
-interface Counted {
+interface ListChange {
   stay: Member[];
   replaced: Member[];
   needed: number;
@@ -139,19 +149,22 @@ interface Counted {
   of: number;
 }
 
-/** What a list does that none may; nothing where it does neither. */
-function wrongWith({ stay, replaced, needed, what, of }: Counted): string | undefined {
+/** Describes the membership rule that a change violates, if any. */
+function violatedRule({ stay, replaced, needed, what, of }: ListChange): string | undefined {
   if (stay.length < needed)
     return (
-      `${stay.length} of the ${of} present ${what} stay${stay.length === 1 ? "s" : ""} by name, address and host key ` +
-      `(${namesOf(stay) || "none"}); allowed: ${needed} at least, a majority`
+      `this update keeps ${stay.length} of the ${of} current ${what} with the same name, address and host key ` +
+      `(${namesOf(stay) || "none"}); allowed: at least ${needed}, a majority`
     );
   if (replaced.length > 1)
-    return `${replaced.length} of the ${of} present ${what} are replaced (${namesOf(replaced)}); allowed: 1 in a run`;
+    return (
+      `this update replaces ${replaced.length} of the ${of} current ${what} (${namesOf(replaced)}); ` +
+      "allowed: 1 per update"
+    );
   return undefined;
 }
 
-/** A machine as `giveUp` names it. */
+/** The `giveUp` entry for a machine. */
 function lineOf({ name, address }: Member): string {
   return address === undefined ? name : `${name} ${address}`;
 }

@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# Which taints and labels of Nodes came from here, and may be taken off when they are configured no more: a ConfigMap of
-# kube-system has that. A kubelet may write what it likes at its Node, but may take off neither taints nor all labels;
-# nor is it to have that done by who settles Nodes. Sourced, never run.
-# shellcheck disable=SC2034  # what is read here is for whoever sources this
+# Records which Node taints and labels kubeadm-ha has set, so that only those are removed when they are no longer
+# configured. Sourced, never run.
+#
+# The record is a ConfigMap in kube-system. Node annotations cannot be trusted for this, because a kubelet can write
+# them. It could then make reconcile.sh remove taints and labels that the kubelet itself is not allowed to remove.
+# shellcheck disable=SC2034  # the script that loads this library reads these variables
 load shell/kube/api
 
 MANAGED_CONFIGMAP=kubeadm-ha-settled
-# Of the last run, comma-separated, by Node.
+# The taints and labels from the previous update, by Node name, comma-separated.
 declare -gA MANAGED_TAINTS=() MANAGED_LABELS=()
-# Of this one, a line "NODE|TAINTS|LABELS" each.
+# The record for the current update, one line "NODE|TAINTS|LABELS" per Node.
 MANAGED_NOW=$INPUT/settled-now
 
 managed_read() {
@@ -25,7 +27,8 @@ managed_add() {
   echo "$1|$2|$3" >>"$MANAGED_NOW"
 }
 
-# managed_write DIRECTORY: for the apply there that brings the Nodes what they are to have.
+# managed_write DIRECTORY: writes the ConfigMap's manifest into DIRECTORY, so that it is applied together with the
+# Nodes.
 managed_write() {
   [ -f "$MANAGED_NOW" ] || return 0
   {

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# Tells this machine that the whole cluster goes, in the minutes to come: it leaves without asking the others.
+# Marks this machine for the teardown of the cluster. For the next 15 minutes, its removal skips the drain and the
+# quorum check.
 #
 #   mark-teardown.sh
 #
-# Input: pki/ca.crt, the cluster's CA, where it is known. A machine that is in another cluster by now is not told.
+# Input: pki/ca.crt (the cluster's CA, optional). With this file, a machine that now belongs to a different cluster is
+# not marked.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -12,7 +14,7 @@ load shell/membership/teardown
 
 main() {
   if [ -f "$INPUT/pki/ca.crt" ] && [ -f "$PKI/ca.crt" ] && ! cmp -s "$INPUT/pki/ca.crt" "$PKI/ca.crt"; then
-    say "$(hostname) belongs to another cluster now"
+    say "$(hostname) now belongs to a different cluster; leaving it unchanged"
     return
   fi
   teardown_mark

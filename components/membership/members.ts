@@ -2,7 +2,7 @@ import { z } from "zod";
 
 const memberSchema = z.object({
   name: z.string(),
-  /** Where SSH connects to. `giveUp` names a machine with it. */
+  /** The SSH address. `giveUp` identifies a machine by its name and this address. */
   address: z.string().optional(),
   /** Whether the address is a secret, which no message may contain. */
   secretAddress: z.boolean().optional(),

@@ -12,21 +12,18 @@ import { fingerprint } from "../util/fingerprint";
 import { prefixPaths } from "../util/shell-words";
 import { controlPlaneTaint, nodeManifest } from "./node";
 
-/** The arguments of {@link Membership}. */
 export interface MembershipArgs {
-  /** The control planes; whichever is alive does the work. */
+  /** The control-plane nodes. The reconciliation runs on any available node. */
   controlPlanes: MachineArgs[];
-  /** All pools of workers. */
   pools: WorkerPool[];
-  /** Whether ordinary pods may run on control planes. */
+  /** Whether workloads may run on control-plane nodes. */
   schedulable: boolean;
-  /** Whether control planes have the members of etcd. */
   stackedEtcd: boolean;
-  /** How a control plane leaves the cluster. */
+  /** The step that removes a control-plane node from the cluster. */
   leave: BundledStep;
   /**
-   * Another value each time that the cluster was told who is to be in it. A run that was interrupted may have let
-   * somebody in whom neither the former list has nor the present one.
+   * Changes each time the allowlist is written. It reruns the reconciliation, because an interrupted update may have
+   * joined a node that is in neither the previous list nor the current list.
    */
   allowlistRevision: pulumi.Input<string>;
 }
@@ -34,13 +31,15 @@ export interface MembershipArgs {
 /** Seconds that the drain of one node may take. */
 const drainLimit = 300;
 
-/** Seconds for the whole, a backstop: who leaves is for the cluster to know, and each one's drain has its own limit. */
+/**
+ * In seconds. This is only a backstop: the number of nodes to remove is unknown here, and each drain has its own limit.
+ */
 const deadline = 4 * 3600;
 
 /**
  * Reconciles the cluster's Nodes with the lists: sets labels, taints and provider IDs, and removes the nodes that are
  * no longer listed. It runs after new nodes have joined, so that evicted pods can move there, and before Pulumi deletes
- * any machine. docs/design.md has a diagram.
+ * any machine. docs/architecture.md has a diagram.
  */
 export class Membership extends pulumi.ComponentResource {
   constructor(name: string, args: MembershipArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -105,24 +104,24 @@ function removeControlPlanes(
   );
 }
 
-/** The Nodes by role, text by path, and the provider IDs of those that have one. */
+/** The input files of reconcile.sh: a Node manifest for each machine, in a folder per role, and the provider IDs. */
 function nodeFiles(controlPlanes: MachineArgs[], pools: WorkerPool[], schedulable: boolean) {
   const nodes = (machines: MachineArgs[]) => pulumi.all(machines.map(nodeOf));
   return pulumi
     .all([nodes(controlPlanes), pulumi.all(pools.map((pool) => nodes(pool.machines)))])
-    .apply(([leaders, workers]): Record<string, string> => {
+    .apply(([controlPlaneNodes, workers]): Record<string, string> => {
       const taints = schedulable ? [] : [controlPlaneTaint];
       const manifests = workers.flatMap((list, i) => {
         const { name: pool, labels, taints = [] } = pools[i];
         return list.map((node) => [`${node.name}.yaml`, nodeManifest({ node, pool, labels, taints })]);
       });
-      const ids = [...leaders, ...workers.flat()].flatMap(({ name, providerId }) =>
+      const ids = [...controlPlaneNodes, ...workers.flat()].flatMap(({ name, providerId }) =>
         providerId === undefined ? [] : [`${name} ${providerId}\n`],
       );
       return {
         ...prefixPaths(
           "control-planes",
-          Object.fromEntries(leaders.map((node) => [`${node.name}.yaml`, nodeManifest({ node, taints })])),
+          Object.fromEntries(controlPlaneNodes.map((node) => [`${node.name}.yaml`, nodeManifest({ node, taints })])),
         ),
         ...prefixPaths("workers", Object.fromEntries(manifests)),
         "provider-ids": ids.join(""),

@@ -4,27 +4,23 @@ import { poolLabel } from "../kubeadm/worker-configuration";
 import type { Node } from "../machines/node";
 import type { Taint } from "../machines/worker-pool";
 
-/** What a Node is to be, as far as the lists have a say in it. */
+/** The properties of a Node that the configuration determines. */
 export interface DesiredNode {
-  /** The machine. */
   node: Node;
-  /**
-   * The pool that it is in.
-   * @default none: it is a control plane
-   */
+  /** The worker pool. Absent for a control-plane node. */
   pool?: string;
-  /** Labels apart from the machine's own. */
+  /** Labels in addition to the machine's own labels. */
   labels?: Record<string, string>;
-  /** Its taints. */
   taints: Taint[];
 }
 
-/** The taint of a control plane that takes no ordinary pods. */
+/** Keeps workloads off a control-plane node. */
 export const controlPlaneTaint: Taint = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" };
 
 /**
- * The Node for a server-side apply. Taints are a note, for the list is not ours alone; so are the keys of the labels,
- * for the kubelet is the owner of some, too, and an apply that leaves one out would not take it away.
+ * Renders a Node for a server-side apply. The taints go into an annotation, because other controllers also write
+ * `spec.taints`. The label keys go into an annotation too: the kubelet co-owns some labels, so omitting a label from
+ * the apply would not remove it.
  */
 export function nodeManifest({ node, pool, labels, taints }: DesiredNode): string {
   const all: Record<string, string> = {
@@ -32,7 +28,7 @@ export function nodeManifest({ node, pool, labels, taints }: DesiredNode): strin
     ...labels,
     ...(pool === undefined ? {} : { [poolLabel]: pool }),
   };
-  // kubeadm gives it once, at the join; a Node that somebody has deleted comes back without.
+  // kubeadm sets this label only at the join. A Node that was deleted registers again without it.
   const role = pool === undefined ? { "node-role.kubernetes.io/control-plane": "" } : {};
   const list = taints.map(({ key, value = "", effect }) => `${key}=${value}:${effect}`).sort();
   return stringify(
@@ -52,9 +48,11 @@ export function nodeManifest({ node, pool, labels, taints }: DesiredNode): strin
   );
 }
 
-/** A machine as the approver of serving certificates reads it: name, addresses, and other names as `DNS:name`. */
+/**
+ * A machine's line in the allowlist, which approve.sh reads: its name, its addresses, and other names as `DNS:name`.
+ */
 export function allowlistLine(name: string, addresses: string[], dnsNames: string[]): string {
-  // An instance of a VPC that gives no DNS names has an empty one.
+  // In a VPC without DNS hostnames, an instance's DNS name is an empty string.
   const others = dnsNames.filter((other) => other !== "").map((other) => `DNS:${other}`);
   return `${[name, ...new Set([...addresses, ...others])].join(" ")}\n`;
 }

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Prints the names of the machines that are to be in the cluster, one a line; asked on any control plane.
+# Prints the names of the machines in the cluster's allowlist, one per line. Runs on any control-plane node.
 #
 #   read-allowlist.sh
 #
-# Input: pki/ca.crt. Guarantees: a machine that is in another cluster by now tells nothing of that (status 75): all of
-# this one would leave by its list.
+# Input: pki/ca.crt.
+# Guarantees: a machine that now belongs to a different cluster prints nothing and exits with status 75. The allowlist
+# of that cluster would cause every control-plane node of this cluster to be removed.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -13,7 +14,7 @@ load shell/membership/allowlist
 
 main() {
   kube_require_here
-  poll 30 "the list of who is in the cluster" allowlist_read
+  poll 30 "the cluster's node allowlist" allowlist_read
   allowlist_names
 }
 

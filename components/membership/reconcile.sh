@@ -1,31 +1,40 @@
 #!/usr/bin/env bash
-# Makes the cluster's Nodes what the lists say: labels, taints, provider IDs, and nobody there that is in no list.
+# Reconciles the cluster's Nodes with the configuration: sets labels, taints and provider IDs, and removes the nodes
+# that are no longer listed.
 #
 #   reconcile.sh WORKERS DRAIN
 #
-# WORKERS: the names of all that are to be, comma-separated; empty for none. DRAIN: seconds for the drain of one.
-# Input: control-planes/<name>.yaml and workers/<name>.yaml, each Node as the lists have it; its annotations
-# kubeadm-ha/taints and kubeadm-ha/labels name what of it comes from here; provider-ids, one line "NAME ID" for each
-# that has one; etcd-data-dir where control planes have members of etcd; pki/ca.crt. Run on any control plane.
-# Guarantees: only Nodes with the label kubeadm-ha/pool are ever removed, and control planes that were in an earlier
-# list (they have left, but for those that could not); only labels and taints that came from here are taken away. Who
-# leaves is drained first, with heed of disruption budgets; where they do not let it go in time it is not deleted, and
-# the message says which pods are left. One that is dead is not waited for. No voter of etcd is removed that it needs.
-# A control plane that is in the list alone makes it fail at its end.
+# WORKERS: the names of all listed workers, comma-separated. May be empty.
+# DRAIN: the time limit in seconds for draining one worker.
+# Input:
+# - control-planes/<name>.yaml and workers/<name>.yaml: the desired Nodes. Their annotations kubeadm-ha/taints and
+#   kubeadm-ha/labels list the taints and labels that kubeadm-ha manages.
+# - provider-ids: one line "NAME ID" for each machine that has a provider ID.
+# - pki/ca.crt, and etcd-data-dir with stacked etcd.
+# Runs on any control-plane node.
+#
+# Guarantees:
+# - Only two kinds of nodes are removed: workers with the label kubeadm-ha/pool, and previously listed control-plane
+#   nodes that could not remove themselves.
+# - Only labels and taints that kubeadm-ha has set are removed.
+# - A node is drained before it is deleted, respecting disruption budgets. If the drain times out, the Node is kept and
+#   the error lists the remaining pods. A node that is not Ready is deleted without a drain.
+# - A voting etcd member is removed only if quorum holds.
+# - If a listed control-plane node is missing from the cluster, the script fails after it has done all other work.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api shell/kube/drain shell/membership/removal membership/managed-labels
 
-# Every Node that there was at the beginning, one a line: its name, "=" for each of these notes that it has, its taints,
-# "=" and its pool, whether it is Ready, its provider ID.
+# The Nodes at the start of the script, one per line. The fields are separated by "|": the name; "=" for each annotation
+# in NOTES that is present; the taints; "=" followed by the pool; the Ready status; the provider ID.
 NODES=$INPUT/nodes
 NOTES=(kubeadm-ha/taints "$DRAIN_MARK")
-# What kubeadm gives a control plane by itself.
+# kubeadm adds this taint to every control-plane node.
 CONTROL_PLANE_TAINT='node-role.kubernetes.io/control-plane=:NoSchedule'
 
-# A kubelet writes status and provider ID of its Node, and might write lines about others with them.
+# The status and the provider ID are escaped, because a kubelet controls them and could inject lines about other Nodes.
 list_nodes() {
   local template='{{range .items}}{{.metadata.name}}|' note
   for note in "${NOTES[@]}"; do
@@ -38,26 +47,26 @@ list_nodes() {
   kube_query get nodes -o "go-template=$template" | sed 's/|"\(.*\)"$/|\1/' >"$NODES"
 }
 
-# wanted NOTE FILE: what an annotation of the Node of a list says.
+# wanted NOTE FILE: prints the annotation kubeadm-ha/NOTE from the Node manifest FILE.
 wanted() {
   sed -n "s|^ *kubeadm-ha/$1: \"\(.*\)\"$|\1|p" "$2"
 }
 
-# node_line NODE: its line of the list. A name has dots, and is no pattern.
+# node_line NODE: prints the Node's line from $NODES. The name may contain dots, so it must not be used as a pattern.
 node_line() {
   awk -F'|' -v node="$1" '$1 == node' "$NODES"
 }
 
-# reconcile_node FILE: brings one Node in line, but for what the apply does. What is taken away goes before that, which
-# notes what came from here.
+# reconcile_node FILE: updates the taints of one Node, removes its obsolete labels, and queues its manifest for the
+# apply. Removals must come before the apply, because the apply overwrites the record of managed taints and labels.
 reconcile_node() {
   local file=$1 node line settled taints labels leaving there new_taints new_labels
   node=$(basename "$file" .yaml)
   line=$(node_line "$node")
   taints=${MANAGED_TAINTS[$node]:-} labels=${MANAGED_LABELS[$node]:-}
   [ -n "$line" ] || {
-    say "note: there is no Node $node; it registers again when the machine is rebooted"
-    # With what it had, perhaps.
+    say "note: the Node $node does not exist; reboot the machine to register it again"
+    # Keep the record, because the Node may register again with its old taints and labels.
     managed_add "$node" "$taints" "$labels"
     return
   }
@@ -66,7 +75,7 @@ reconcile_node() {
   if [ -n "$leaving" ] && { [[ $file != */control-planes/* ]] || serves "$node"; }; then
     drain_unmark "$node"
   fi
-  # One that has joined since has kubeadm's.
+  # A control-plane Node that has never been reconciled still has the taint from kubeadm.
   [ -n "$settled" ] || [[ $file != */control-planes/* ]] || taints=$CONTROL_PLANE_TAINT
   reconcile_taints "$node" "$taints" "$new_taints" "$there"
   reconcile_labels "$node" "$labels" "$new_labels"
@@ -74,8 +83,8 @@ reconcile_node() {
   managed_add "$node" "$new_taints" "$new_labels"
 }
 
-# reconcile_taints NODE FORMER WANTED THERE: lists of KEY=VALUE:EFFECT. The new ones come first: no pod slips in
-# between.
+# reconcile_taints NODE PREVIOUS WANTED CURRENT: each argument after NODE is a list of KEY=VALUE:EFFECT. New taints are
+# added before old taints are removed, so that no pod is scheduled in between.
 reconcile_taints() {
   local node=$1 taint
   for taint in ${3//,/ }; do
@@ -83,11 +92,11 @@ reconcile_taints() {
   done
   for taint in ${2//,/ }; do
     has_taint "$3" "$taint" || ! has_taint "$4" "$taint" ||
-      poll 120 "the API server to take the taint ${taint%%=*} off $node" untaint "$node" "${taint%%=*}:${taint##*:}"
+      poll 120 "the API server to remove the taint ${taint%%=*} from $node" untaint "$node" "${taint%%=*}:${taint##*:}"
   done
 }
 
-# has_taint LIST TAINT: of the same key and effect; the value does not tell one from another.
+# has_taint LIST TAINT: compares only the key and the effect, because those two identify a taint.
 has_taint() {
   local taint
   for taint in ${1//,/ }; do
@@ -96,15 +105,15 @@ has_taint() {
   return 1
 }
 
-# untaint NODE KEY:EFFECT: gone is gone, whoever did it; kubectl refuses to take off what is not there.
+# untaint NODE KEY:EFFECT: checks first, because kubectl fails if the taint has already been removed.
 untaint() {
   local there
   there=$(kube get node "$1" -o 'jsonpath={range .spec.taints[*]}{.key}:{.effect}{"\n"}{end}') || return 1
   ! grep -qxF -- "$2" <<<"$there" || kube taint node "$1" "$2-"
 }
 
-# reconcile_labels NODE FORMER WANTED: takes off those that came from here and are not wanted any more. The apply does
-# not where the kubelet registered with them, and so owns them, too.
+# reconcile_labels NODE PREVIOUS WANTED: removes the managed labels that are no longer configured. The server-side apply
+# does not remove a label that the kubelet registered with, because the kubelet co-owns it.
 reconcile_labels() {
   local node=$1 label gone=()
   for label in ${2//,/ }; do
@@ -113,17 +122,18 @@ reconcile_labels() {
   [ "${#gone[@]}" = 0 ] || kube_retry label node "$node" "${gone[@]}"
 }
 
-# Provider IDs: before anything is changed, for what a Node once has of it never changes in its life.
+# Fails if a Node's provider ID differs from the configuration. A provider ID cannot be changed once it is set, so this
+# check runs before any change.
 refuse_other_ids() {
   local node id found=""
   while read -r node id; do
     found+=$(awk -F'|' -v node="$node" -v id="$id" '$1 == node && $NF != "" && $NF != id {
       printf "%s has %s (configured: %s); ", node, $NF, id }' "$NODES")
   done <"$INPUT/provider-ids"
-  [ -z "$found" ] || fail "another provider ID than is configured: ${found%; }" \
-    "what the Node has: this never changes in its life; nothing was touched" \
-    "put providerId back; or take --provider-id out of /var/lib/kubelet/kubeadm-flags.env there, delete the Node, and \
-reboot the machine, which registers it again"
+  [ -z "$found" ] || fail "the provider ID of a Node differs from the configuration: ${found%; }" \
+    "the Node's current provider ID, which cannot be changed; nothing was changed" \
+    "restore providerId; or remove --provider-id from /var/lib/kubelet/kubeadm-flags.env on that machine, delete the \
+Node, and reboot the machine to register it again"
 }
 
 set_ids() {
@@ -133,17 +143,17 @@ set_ids() {
   done <"$INPUT/provider-ids"
 }
 
-# remove_others WORKERS
+# remove_others WORKERS DRAIN: drains and deletes the workers that are not in WORKERS.
 remove_others() {
   local node pool ready leaving=()
   while IFS='|' read -r node _ _ _ pool _; do
-    # Whoever may write the status of a Node may write its labels.
+    # Never remove a listed control-plane node here. Any client that can write a Node's status could add the pool label.
     if [ -z "$pool" ] || [[ ",$1," == *",$node,"* ]] || [ -f "$INPUT/control-planes/$node.yaml" ]; then continue; fi
     leaving+=("$node")
   done <"$NODES"
-  # All of them first, or the pods of one would move to the next that leaves.
+  # Cordon all of these workers first. Otherwise evicted pods could move to a worker that is removed next.
   for node in ${leaving[@]+"${leaving[@]}"}; do
-    # A cloud's controller may have deleted it meanwhile.
+    # A cloud controller manager may have deleted the Node in the meantime.
     ready=$(drain_readiness "$node")
     [ -z "$ready" ] || drain_mark "$node"
   done
@@ -153,20 +163,20 @@ remove_others() {
 remove_control_planes() {
   local node found
   if [ -s "$ALLOWLIST_FORMER" ] && [ -n "$NODE_ETCD_DATA" ]; then
-    # Another machine can tell where the etcd of this one does not answer.
+    # If the local etcd member is unhealthy, pass the step to the next control-plane node.
     etcd_ctl endpoint health >/dev/null 2>&1 || exit "$TRY_NEXT_MACHINE"
-    # One that was never started has no name to be known by.
-    poll 300 "etcd's learner to get its vote, or to be given up" etcd_quorum_settled
+    # A learner that never started has no name, so removal_stragglers would not find it.
+    poll 300 "the existing etcd learner to be promoted or removed" etcd_quorum_settled
   fi
   found=$(removal_stragglers)
   for node in $found; do
-    begin "taking $node out of the cluster, which did not leave by itself"
+    begin "removing $node from the cluster, because it did not remove itself"
     removal_run "$node"
-    say "$node is out of the cluster"
+    say "$node was removed from the cluster"
   done
 }
 
-# serves NODE: whether its API server is ready, at any address that the list has of it.
+# serves NODE: succeeds if the node's API server is ready at any of its addresses in the allowlist.
 serves() {
   local line address
   line=$(awk -v node="$1" '$1 == node { $1 = ""; print }' "$ALLOWLIST")
@@ -176,9 +186,10 @@ serves() {
   return 1
 }
 
-# Control planes of the list that have left: by a run that failed, after which the list was set back, or by hand. To the
-# stack they have joined. The kubelet of one that serves brings its Node back. One that had begun to leave has a Node,
-# with the mark of that, and may have no API server any more.
+# Fails if a listed control-plane node has left the cluster, although the Pulumi state says that it has joined. This
+# happens after a manual removal, or if a failed update removed the node and the configuration was then reverted.
+# A node whose API server is ready is not missing, because its kubelet registers the Node again. A partly removed node
+# still has a Node, marked as leaving, but may have no API server.
 refuse_missing() {
   local file node there leaving missing=()
   for file in "$INPUT"/control-planes/*.yaml; do
@@ -189,21 +200,23 @@ refuse_missing() {
     if ! serves "$node"; then missing+=("$node"); elif [ -n "$there" ]; then drain_revert "$node"; fi
   done
   [ "${#missing[@]}" = 0 ] ||
-    fail "not in the cluster, though in its list: ${missing[*]}" "control planes that have joined" \
+    fail "these control-plane nodes are listed but are not in the cluster: ${missing[*]}" \
+      "every listed control-plane node has joined the cluster" \
       "$(node_again "${missing[0]}")"
 }
 
-# warn_missing_workers WORKERS: one that is dead may come back. One that has left does not by itself: by a run that
-# failed, after which the list was set back.
+# warn_missing_workers WORKERS: warns about unreachable workers. A failed machine may recover. A worker that was reset
+# does not rejoin by itself, for example if a failed update removed it and the configuration was then reverted.
 warn_missing_workers() {
   local away
   away=$(awk -F'|' -v workers=",$1," '$6 == "Unknown" && index(workers, "," $1 ",") { print $1 }' "$NODES" |
     paste -sd' ')
   [ -z "$away" ] ||
-    say "note: workers that do not answer: $away; one that was reset joins again by: $(node_again "${away%% *}")"
+    say "note: these workers are unreachable: $away; to rejoin a worker that was reset, run:" \
+      "$(node_again "${away%% *}")"
 }
 
-# Those who joined have not waited for cluster DNS. Where it stays away the cluster is up all the same: it is only said.
+# The joins do not wait for CoreDNS, so this does. If CoreDNS does not become ready, it only prints a note.
 await_dns() {
   local dns=(--namespace kube-system --selector k8s-app=kube-dns --field-selector 'spec.nodeName!=') pods
   ! kube_await_ready pod "${dns[@]}" >/dev/null || return 0
@@ -211,14 +224,15 @@ await_dns() {
     -o 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}') ||
     return 0
   pods=$(awk 'NF > 0 && $2 != "True" { print $1 }' <<<"$pods" | paste -sd' ')
-  [ -z "$pods" ] || say "note: cluster DNS is not whole yet: $pods; 'kubectl -n kube-system logs' of one says why"
+  [ -z "$pods" ] ||
+    say "note: these CoreDNS pods are not ready yet: $pods; check them with 'kubectl -n kube-system logs'"
 }
 
 main() {
   local workers=$1 seconds=$2 file
   kube_require_here
-  poll 60 "the list of who is in the cluster" allowlist_read
-  begin "settling the Nodes"
+  poll 60 "the cluster's node allowlist" allowlist_read
+  begin "reconciling the Nodes"
   mkdir -p "$INPUT/apply"
   list_nodes
   managed_read
@@ -229,7 +243,7 @@ main() {
   set_ids
   managed_write "$INPUT/apply"
   [ -z "$(ls "$INPUT/apply")" ] ||
-    poll 120 "the API server to take the Nodes" kube_apply --field-manager=kubeadm-ha -f "$INPUT/apply"
+    poll 120 "the API server to accept the Node updates" kube_apply --field-manager=kubeadm-ha -f "$INPUT/apply"
   remove_control_planes
   remove_others "$workers" "$seconds"
   await_dns

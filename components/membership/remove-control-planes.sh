@@ -1,26 +1,29 @@
 #!/usr/bin/env bash
-# Has control planes leave the cluster that are not in its list any more, one after the other. Runs where Pulumi does,
-# when the list changes, and has what was known of the machines of the former one.
+# Removes the control-plane nodes that are no longer listed, one at a time. Runs on the machine that runs Pulumi
+# whenever the list changes. Its input comes from the state, so it has the SSH settings of the previously listed
+# machines.
 #
-#   remove-control-planes.sh NAMES     of the former list, comma-separated (for the reader of a preview)
+#   remove-control-planes.sh NAMES
 #
-# Input: see remote/ssh-bundle.ts, with the steps `admitted` (prints the names of the list as it is now) and `leave`.
-# Guarantees: one that cannot leave ends it, and the next one stays; one that cannot be reached costs some 10 s, and is
-# left to the others (reconcile.sh).
+# NAMES: the previous list, comma-separated. Not used by the script; it shows the names in previews.
+# Input: see remote/ssh-bundle.ts, with the steps `admitted` (prints the currently listed names) and `leave`.
+# Guarantees:
+# - If the removal fails on a reachable node, the script fails and removes no further node.
+# - An unreachable node is skipped after about 10 s. reconcile.sh removes it later from a remaining node.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load remote/ssh
 
-# on_machine NAME STEP SECONDS: has it run there.
+# on_machine NAME STEP SECONDS: runs STEP on the machine NAME, with a time limit.
 on_machine() {
   cd "$INPUT/$1"
   ssh_step "$3" "$INPUT/$2.step" "$(cat "$2")"
 }
 
-# Those that are in the list now, as the first machine tells that can. There is no cluster of nobody: a list that is
-# lost tells nothing, and by an empty one all would leave.
+# Reads the current allowlist from the first machine that can provide it. An empty allowlist is treated as missing,
+# because it would cause every node to be removed.
 read_allowlist() {
   local name
   while read -r name; do
@@ -31,17 +34,17 @@ read_allowlist() {
 
 depart() {
   local name=$1 status=0
-  begin "$name leaves"
+  begin "removing $name from the cluster"
   (on_machine "$name" leave 2000) || status=$?
   [ "$status" = 0 ] || ssh_is_unreachable "$status" || exit "$status"
-  [ "$status" = 0 ] || say "note: $name could not be reached; the others do what it does not"
+  [ "$status" = 0 ] || say "note: $name is unreachable; a remaining control-plane node will remove it"
 }
 
 main() {
   local name
   ssh_require
   if ! read_allowlist; then
-    say "note: no machine of the former list tells who is in the cluster now"
+    say "note: cannot read the node allowlist from any previously listed control-plane node; skipping this step"
     return
   fi
   while read -r name; do

@@ -7,7 +7,7 @@ import type { Member } from "./members";
 /** Differs from every instance ID. Pulumi plans to replace whatever depends on a value that a preview does not know. */
 const unknownInstance = "";
 
-/** The members as far as plain values describe them. */
+/** The members with only the fields that are known without resolving an output. */
 export function plainMembers(machines: MachineArgs[]): Member[] {
   return machines.map((machine) => ({ name: machine.name, kind: kindOf(machine) }));
 }

@@ -5,17 +5,16 @@ import { localStep } from "../remote/local-step";
 import { sshBundle } from "../remote/ssh-bundle";
 import { stepName } from "../remote/step-kinds";
 
-/** The arguments of {@link teardown}. */
 export interface TeardownArgs {
-  /** The machines that are notified. */
+  /** The machines to mark for teardown. */
   machines: MachineArgs[];
   /** The resources that a destroy deletes only after this one. */
   before: pulumi.Input<pulumi.Resource>[];
-  /** The cluster CA's certificate, if it is known by then. */
+  /** The cluster CA's certificate, if it is available when this resource is created. */
   caCertificate?: pulumi.Input<string>;
 }
 
-/** Stored delete commands look for keys that are derived from these. */
+/** Do not change these values: delete commands in existing states look for keys that are derived from them. */
 const listingRoles = { teardown: "dissolve", teardownEtcd: "dissolve-etcd", teardownUnlisted: "dissolve-roster" };
 
 /**

@@ -1,18 +1,21 @@
 #!/usr/bin/env bash
-# Tells the cluster which machines are to be Nodes, with their addresses and names: the approver of serving certificates
-# goes by that, and so does who leaves.
+# Writes the allowlist: a ConfigMap with the names and addresses of all machines that should be Nodes. The approver of
+# kubelet serving certificates and the node removal both use it.
 #
-#   write-allowlist.sh NAMES     (for the reader of a preview)
+#   write-allowlist.sh NAMES
 #
-# Input: nodes, one line a machine: its name, its addresses, and its other names as "DNS:name"; pki/ca.crt. Run on any
-# control plane. Guarantees: the list is what it says, whatever it was; who was in it and is no more is noted beside it.
+# NAMES: the machine names, comma-separated. Used only for previews and progress output.
+# Input: nodes (one line per machine: its name, its addresses, and other names as "DNS:name"), pki/ca.crt. Runs on any
+# control-plane node.
+# Guarantees: the allowlist is replaced completely. Machines that are no longer listed are recorded under the key
+# `former` of the same ConfigMap.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/membership/allowlist
 
-# approve.sh reads the list.
+# approve.sh reads the key `nodes` of this ConfigMap.
 admit() {
   allowlist_read || return 1
   { allowlist_names && cat "$ALLOWLIST_FORMER"; } | sort -u | grep -vxF -f <(cut -d' ' -f1 "$INPUT/nodes") \
@@ -24,8 +27,8 @@ admit() {
 
 main() {
   kube_require_here
-  begin "admitting ${1//,/, }"
-  poll 120 "the API server to take the list of nodes" admit
+  begin "writing the node allowlist: ${1//,/, }"
+  poll 120 "the API server to accept the node allowlist" admit
 }
 
 main "$@" </dev/null

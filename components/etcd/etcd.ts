@@ -9,43 +9,39 @@ import { withOldType } from "../util/aliases";
 import { prefixPaths } from "../util/shell-words";
 import { clientUrl, etcdUnit } from "./unit";
 
-/** The arguments of {@link EtcdCluster}. */
 export interface EtcdClusterArgs {
-  /** The machines: 3, 5 or 7. */
+  /** 3, 5 or 7 machines. The lists below have the same order. */
   machines: MachineArgs[];
-  /** What is done first on each of them, in the same order: one that cannot be reached takes nobody's place. */
+  /** The first step on each machine. The removal depends on it, so an unreachable machine never replaces a member. */
   hosts: pulumi.Resource[];
-  /** What brings etcd to each of them, in the same order. */
+  /** The step that installs etcd on each machine. */
   software: pulumi.Resource[];
-  /** What is to be there before the first of them is a member, given how they leave. */
+  /** Given the removals of the members, creates the resource that must exist before the first member starts. */
   first: (leaves: Removal[]) => pulumi.Resource;
-  /** Registers the removal of each machine. */
   removals: Removals;
-  /** The files of `/etc/kubernetes/pki/etcd` on each of them, in the same order: PEM by file name. Secrets. */
+  /** The files in `/etc/kubernetes/pki/etcd` on each machine, in PEM, by file name. They are secrets. */
   certificates: pulumi.Input<{ [file: string]: string }>[];
-  /** What can be tuned. */
   options?: EtcdOptions;
-  /**
-   * Flags that every etcd of the cluster gets; options go before them.
-   * @default none
-   */
+  /** Flags for every member. `options` takes precedence over them. */
   flags?: { [flag: string]: string };
   /**
-   * Names the cluster's generation, as for the control plane.
+   * Changing this reruns the step that creates the etcd cluster, as it reruns `kubeadm init`.
    * @default "1"
    */
   generation?: string;
 }
 
 /**
- * etcd on machines of its own. Its first member is started once in the cluster's life; from then on all are alike, and
- * join at the same time. Through when every member is a healthy voter. What changes later is the roll-out's, and who
- * leaves is removed by prune.ts.
+ * An etcd cluster on dedicated machines. One step creates the cluster by starting the first member. Then all machines
+ * run the same join step in parallel, until every member is a healthy voting member. The rollout applies later changes,
+ * and prune.ts removes the members that are no longer listed.
  */
 export class EtcdCluster extends pulumi.ComponentResource {
-  /** Where clients reach the members, in the order of the machines. */
+  /** The client URLs of the members, in the order of the machines. */
   readonly endpoints: pulumi.Output<string[]>;
-  /** One of each member: known in a preview, and yet only there once it is a healthy voter. */
+  /**
+   * One value per member. It is known in a preview. In an update, it resolves when the member is healthy and voting.
+   */
   readonly joined: pulumi.Output<string>[];
 
   constructor(name: string, args: EtcdClusterArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -82,7 +78,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         args: [names[0]],
         input: joinFiles(args, files[0]),
         deadline: 300,
-        // Done is done, as for `kubeadm init`: no member that comes later ever begins a cluster.
+        // Only a new generation reruns this step, so a member that is added later never creates a cluster.
         replaceOn: [generation],
       },
       { parent: this, dependsOn: [software[0], args.first(leaves)] },
@@ -96,7 +92,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
           args: [machine.name],
           input: joinFiles(args, files[i]),
           deadline: 900,
-          // A join only joins, and is done again for another machine in its place.
+          // Only a different machine reruns the join. The rollout applies configuration changes.
           replaceOn: [instanceOf(machine)],
         },
         { parent: this, dependsOn: [init, software[i], leaves[i]] },
@@ -127,12 +123,12 @@ export function etcdFiles(args: EtcdClusterArgs, index?: number): pulumi.Output<
   );
 }
 
-/** What tells whose member it is. */
+/** The input files of the removal, which identify the member and its cluster. */
 function leaveFiles(files: Record<string, string>): Record<string, string> {
   return Object.fromEntries(["members", "data-dir", "pki/ca.crt"].map((path) => [path, files[path]]));
 }
 
-/** The same, and who the others are that it joins. */
+/** The input files of the join: the member's own files, and the list of all members. */
 function joinFiles({ machines }: EtcdClusterArgs, files: pulumi.Output<Record<string, string>>) {
   return pulumi.all([files, addressLines(machines)]).apply(([files, members]) => ({ ...files, members }));
 }

@@ -1,20 +1,22 @@
 #!/usr/bin/env bash
-# Makes this machine a member of an external etcd, and waits until it is a healthy voter.
+# Joins this machine to an external etcd cluster, and waits until it is a healthy voting member.
 #
 #   join.sh NAME
 #
-# Input: see shell/etcd/member.sh. Guarantees: a member is left as it is; a machine without data never begins a cluster
-# of its own: it takes a slot that a living member has for it. One change of membership at a time in the whole cluster
-# (a lock in etcd), and none that the quorum does not allow.
+# Input: see shell/etcd/member.sh.
+# Guarantees:
+# - An existing member is not changed.
+# - A machine without data never creates a new cluster. It starts only if a running member has it in its member list.
+# - Membership changes happen one at a time (under the etcd lock), and only if quorum holds.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/instance shell/etcd/member shell/membership/teardown shell/etcd/software shell/etcd/lock
 
-# At the initial bootstrap there is no quorum to ask. A member that has an unstarted slot for this machine, in a cluster
-# in which nobody was ever up, names it: nothing was written there yet, so a start with state "new" can lose nothing.
-# Prints the cluster as etcd's --initial-cluster has it.
+# Prints the value for --initial-cluster during the initial bootstrap, when there is no quorum yet. Succeeds only if a
+# different member lists this machine and no member has ever served clients. Such a cluster has no data, so starting
+# with the state "new" cannot lose anything.
 initial_cluster() {
   local other list
   for other in $(member_others "$1"); do
@@ -27,71 +29,74 @@ initial_cluster() {
   return 1
 }
 
-# Prints how this machine joins: "existing" when the other members have a quorum, else the initial cluster.
+# Prints "existing" if the other members have a quorum. Otherwise prints the value for --initial-cluster.
 join_mode() {
   if etcd_members >/dev/null 2>&1; then
     echo existing
   elif ! initial_cluster "$1"; then
-    echo "of $(member_others "$1" | xargs), no majority answers, and none has a slot for $1 that was never started;" \
-      "without data $1 begins no cluster of its own"
+    echo "the other members ($(member_others "$1" | xargs)) have no quorum, and none of them is waiting for $1 to" \
+      "bootstrap a new cluster; $1 has no data, so it will not start etcd by itself"
     return 1
   fi
 }
 
-# find_mode NAME: notes that. Asked twice, it might find nothing the second time, while the others have just begun.
+# find_mode NAME: saves the result of join_mode. A second call could fail while the other members are just starting.
 find_mode() {
   join_mode "$1" >"$INPUT/mode" || { cat "$INPUT/mode" && return 1; }
 }
 
-# Dead ones that are in the list no more, as far as etcd can spare them: they would keep it from taking a learner. Who
-# lives stays until this one has its vote.
+# Removes failed members that are no longer listed, provided quorum holds, because they would stop etcd from accepting a
+# learner. A healthy unlisted member stays until the new member has been promoted.
 prune_dead() {
   local list ids id client learner
   { list=$(etcd_members) && ids=$(member_unwanted); } ||
-    fail "etcd does not tell its members" "a majority of them up"
+    fail "cannot list etcd members" "a healthy majority of the members"
   for id in $ids; do
-    # A learner, and a voter that was never up, keep it from that as well.
+    # An unlisted learner, or a voting member that never started, also blocks the new learner.
     IFS='|' read -r _ _ _ _ client learner < <(grep "^$id|" <<<"$list") || continue
     if [ "$learner" = false ] && [ -n "$client" ] && etcd_is_healthy "$client" >/dev/null; then continue; fi
-    ! etcd_quorum_after_removal "$id" >/dev/null || etcd_remove "$id" "a dead member that is not to be any more"
+    ! etcd_quorum_after_removal "$id" >/dev/null || etcd_remove "$id" "a failed member that is no longer listed"
   done
 }
 
-# refuse_older NAME: an etcd ends at once among members that are all of a later minor version, as after an upgrade that
-# went back.
+# refuse_older NAME: fails if all members run a newer minor version than this machine, because its etcd would exit
+# immediately. This can happen after an upgrade was reverted.
 refuse_older() {
   local own oldest
   own=$(etcd_software_check)
   oldest=$(etcd_versions | head -n 1) || return 0
   ! is_older "${own%.*}" "${oldest%.*}" ||
-    fail "etcd on $1 is $own, and the members are $oldest" "their minor version: none goes back to an older one" \
-      "put etcd and etcdctl $oldest into /usr/local/bin there, or go on with the upgrade; then 'pulumi up'"
+    fail "etcd on $1 is version $own, but the members run $oldest" \
+      "the minor version of the members, because etcd cannot be downgraded" \
+      "install etcd and etcdctl $oldest in /usr/local/bin on $1, or continue the upgrade; then run 'pulumi up'"
 }
 
-# add_learner NAME: in its turn. As a learner first: it has no vote before it has caught up.
+# add_learner NAME: adds this machine under the etcd lock. It starts as a learner, so that it does not vote until it has
+# caught up.
 add_learner() {
   local name=$1 line client id cluster
   etcd_hold 900
   prune_dead
   line=$(etcd_member "$name" "$(member_peer_url "$name")")
   IFS='|' read -r id _ _ _ client _ <<<"$line"
-  # A slot that was never started is ours: from an interrupted run, or from the initial bootstrap.
+  # Reuse a member entry that never started. It comes from an interrupted update or from the initial bootstrap.
   if [ -n "$line" ] && [ -n "$client" ]; then
-    etcd_remove "$id" "the member $name of an earlier machine"
+    etcd_remove "$id" "the stale member $name of a previous machine"
     line=
   fi
   if [ -z "$line" ]; then
     refuse_older "$name"
     begin "adding $name to etcd"
-    poll 120 "etcd to take a learner" try_add "$name"
+    poll 120 "etcd to add $name as a learner" try_add "$name"
   fi
   cluster=$(etcd_initial_cluster "$name" "$(member_peer_url "$name")")
   member_first_start existing "$cluster"
-  poll 300 "$name to catch up and get its vote" member_is_voter "$name"
+  poll 300 "$name to catch up and be promoted to a voting member" member_is_voter "$name"
   etcd_release
 }
 
-# etcd wants 5 s of connections to enough voters before it adds one, and has one learner at a time.
+# Needs retries: etcd allows only one learner, and adds a member only after it has been connected to enough voting
+# members for 5 s.
 try_add() {
   local away
   etcd_quorum_settled || return 1
@@ -101,7 +106,7 @@ try_add() {
   return 1
 }
 
-# Succeeds when the others have no slot for this machine: it was removed, and its data are of no use.
+# Succeeds if the other members no longer list this machine. Its member was then removed, and its data is useless.
 was_removed() {
   local list
   list=$(etcd_members 2>/dev/null) || return 1
@@ -110,24 +115,24 @@ was_removed() {
 
 main() {
   local name=$1 mode
-  begin "looking at etcd on $name"
+  begin "checking etcd on $name"
   member_refuse_foreign
   teardown_unmark
   member_place_files
-  # shellcheck disable=SC2046  # a word is a name
+  # shellcheck disable=SC2046  # names contain no spaces
   etcd_use "$(member_client_urls $(member_others "$name"))"
   if member_has_data && was_removed "$name"; then
-    # By its name it may be one yet, at another address.
+    # A member with this name may still exist at a different address.
     etcd_prune "$name" "$(member_peer_url "$name")"
-    say "$name was removed from etcd; clearing its data"
+    say "$name was removed from etcd; deleting its data"
     systemctl stop etcd
     rm -rf "$MEMBER_DATA/member"
   fi
-  ! member_has_data || instance_refuse_other_name "$(member_own_name)" "$name" "a member of etcd"
+  ! member_has_data || instance_refuse_other_name "$(member_own_name)" "$name" "an etcd member"
   if ! member_has_data; then
     systemctl stop etcd 2>/dev/null || true
     begin "joining etcd as $name"
-    poll 180 "a way into etcd" find_mode "$name"
+    poll 180 "an etcd cluster that $name can join" find_mode "$name"
     mode=$(cat "$INPUT/mode")
     if [ "$mode" = existing ]; then add_learner "$name"; else member_first_start new "$mode"; fi
   elif ! systemctl is-active --quiet etcd; then
@@ -135,9 +140,9 @@ main() {
     systemctl restart --no-block etcd
   fi
   etcd_use "$(etcd_urls),$(etcd_own_url)"
-  poll 180 "$name to be a healthy voter of etcd" member_is_voter "$name"
+  poll 180 "$name to be a healthy voting etcd member" member_is_voter "$name"
   member_keep_data
-  say "$name is a member of etcd after $SECONDS s"
+  say "$name is a healthy etcd member after $SECONDS s"
 }
 
 main "$@" </dev/null

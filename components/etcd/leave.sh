@@ -1,24 +1,27 @@
 #!/usr/bin/env bash
-# Takes this machine's member out of an external etcd, and resets the machine.
+# Removes this machine's member from an external etcd cluster, and resets the machine.
 #
 #   leave.sh NAME keep|reset
 #
-# NAME: the member's. keep: the machine goes with the stack, and is not reset.
-# Input: members (this machine's line), data-dir, pki/ca.crt. One that was taken off the list is no member any more
-# (prune.sh).
-# Guarantees: the member is removed by the others, under the cluster's lock and only if etcd can spare its voter; where
-# the quorum does not allow it nothing is changed, and neither where there is none: this may be the last copy. Where the
-# whole cluster goes (mark-teardown.sh) nobody is asked. Of an etcd of another cluster, or a member that has another
-# name by now, nothing is touched.
+# NAME: the member's name. keep: skip the reset, because Pulumi deletes the machine itself.
+# Input: members (only this machine's line), data-dir, pki/ca.crt.
+#
+# If the machine is no longer listed, prune.sh has already removed its member.
+#
+# Guarantees:
+# - The member is removed through the other members, under the etcd lock, and only if etcd keeps quorum without it.
+# - If etcd would lose quorum or already has none, nothing is changed. This machine may hold the last copy of the data.
+# - During a teardown of the cluster (mark-teardown.sh), the quorum check and the member removal are skipped.
+# - An etcd that now belongs to a different cluster, or has a different member name, is not changed.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/instance shell/etcd/member shell/membership/removal shell/membership/teardown shell/reset/machine
 
-# use_others NAME: asks the other members from now on, as the one here knows them at its peer port, which takes no
-# quorum, or knew them when it began. It may be a learner, which tells no client of them, or hang, and has its vote all
-# the same.
+# use_others NAME: directs later requests to the other members. Their URLs come from the local member's peer port, which
+# needs no quorum, or else from its initial cluster setting. The local client port is not used, because a learner does
+# not serve the member list, and a member that hangs still counts as a voting member.
 use_others() {
   local urls
   urls=$(member_list_at_peer "$1" | cut -d' ' -f1) ||
@@ -27,8 +30,8 @@ use_others() {
   [ -n "$urls" ] && etcd_at "$urls" member list --write-out=simple >/dev/null 2>&1 && etcd_use "$urls"
 }
 
-# One that was removed ends by itself, and those whom it knew may all have been replaced since. One that starts again
-# and again, or waits for others, may have the last copy.
+# Succeeds if the etcd service has stopped. A removed member exits by itself, and all peers that it knew may have been
+# replaced since. A member that keeps restarting or waits for its peers may hold the last copy of the data.
 has_ended() {
   case $(systemctl show --property=ActiveState --value etcd) in inactive | failed) ;; *) return 1 ;; esac
 }
@@ -38,20 +41,22 @@ leave() {
   if use_others "$name"; then
     :
   elif list=$(member_list_at_peer "$name"); then
-    # Where nobody ever was up nothing was written, and there is no quorum to ask.
+    # If no member has ever started, the cluster has no data and no quorum to check.
     grep -q ' started$' <<<"$list" || return 0
   elif has_ended || ! member_has_data; then
-    say "note: etcd on $name has ended, and knows nobody who answers; its member is removed by the others"
+    say "note: etcd on $name has stopped, and none of its known peers responds;" \
+      "the remaining machines will remove its member"
     return
   else
-    say "note: nobody whom etcd on $name knows answers; if others have its data: systemctl disable --now etcd, there"
+    say "note: none of the known peers of etcd on $name responds; if other members have the data," \
+      "run 'systemctl disable --now etcd' on $name"
   fi
-  poll 120 "a quorum of etcd, by which $name is to be let go" etcd_members
+  poll 120 "an etcd quorum, which is required to remove $name" etcd_members
   list=$(etcd_members)
   id=$(awk -F'|' -v url="$(member_peer_url "$name")" '$4 == url { print $1 }' <<<"$list")
   [ -n "$id" ] || return 0
   etcd_use_members "$id" <<<"$list"
-  # Who joins before it can be spared needs the lock.
+  # Wait for quorum before taking the lock. Quorum may depend on a joining member, which needs the lock too.
   removal_guard "$name" "$id"
   removal_etcd_member "$name" "$id"
   say "$name has left etcd"
@@ -64,12 +69,12 @@ main() {
   if [ ! -f "$MEMBER_OWNER" ] && instance_has_another_role member load-balancer; then
     return
   elif [ ! -f "$MEMBER_OWNER" ]; then
-    say "$(hostname) has no etcd of this cluster any more"
+    say "$(hostname) no longer has an etcd member of this cluster"
   elif [ "$(head -n 1 "$MEMBER_OWNER")" != "$(member_owner | head -n 1)" ]; then
-    say "$(hostname) has an etcd of another cluster now; it is left as it is"
+    say "$(hostname) now belongs to a different etcd cluster; leaving it unchanged"
     return
   elif [ "${own:-$name}" != "$name" ]; then
-    say "$(hostname) is the member $own now; it is left as it is"
+    say "$(hostname) is now the etcd member $own; leaving it unchanged"
     return
   else
     teardown_or leave "$name"

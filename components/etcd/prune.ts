@@ -4,25 +4,17 @@ import { addressLines, type MachineArgs } from "../machines/machine";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 
-/** The arguments of {@link EtcdMembers}. */
 export interface EtcdMembersArgs {
-  /** The machines of the external etcd. */
   machines: MachineArgs[];
-  /**
-   * The directory of its data.
-   * @default "/var/lib/etcd"
-   */
   dataDir?: string;
   /**
-   * Another value each time that the list was another one, whatever became of that run: who joined in one that failed
-   * is in neither the former list nor the present one.
+   * Changes whenever the list of machines changes, even if that update fails. A member that joined in a failed update
+   * may be in neither the previous list nor the current list.
    */
   listed: pulumi.Input<string>;
 }
 
-/**
- * The members of an external etcd: those of the list, and no others. Any member that is alive removes those who left.
- */
+/** Removes the members of an external etcd that are no longer listed. The step runs on any healthy member. */
 export class EtcdMembers extends pulumi.ComponentResource {
   constructor(name: string, args: EtcdMembersArgs, opts?: pulumi.ComponentResourceOptions) {
     const { machines, dataDir = defaultDataDir, listed } = args;

@@ -6,13 +6,13 @@ import { etcdClientPort, etcdMetricsPort, etcdPeerPort } from "../util/ports";
 
 /** One member of an external etcd. */
 export interface EtcdMachine {
-  /** Its name: member name and machine name. */
+  /** The name of both the member and the machine. */
   name: string;
   /** The address at which the other members and the API servers reach it. */
   address: string;
 }
 
-/** The certificates of etcd on a machine, where kubeadm has those of a stacked member. */
+/** The same directory that kubeadm uses for a stacked member. */
 const etcdPkiDirectory = "/etc/kubernetes/pki/etcd";
 
 /** The URL at which clients reach a member. */
@@ -21,19 +21,21 @@ export function clientUrl({ address }: EtcdMachine): string {
 }
 
 /**
- * The systemd unit of a member. Flags as kubeadm gives them to a stacked one; how it finds the others at its first
- * start (--initial-cluster…) is in the environment file, because only the machine knows that.
- * Without a machine: the part that all members share.
+ * Renders the systemd unit of a member, with the flags that kubeadm uses for a stacked member. The --initial-cluster
+ * settings are in an environment file, because they are determined on the machine when it joins. Without a machine,
+ * renders the part that all members share.
+ *
+ * Any change to the text, including its comments, restarts every member.
  */
 export function etcdUnit(
   machine: EtcdMachine | undefined,
   options: ResolvedEtcd = {},
-  flagsOfAll: Record<string, string> = {},
+  sharedFlags: Record<string, string> = {},
 ): string {
   const flags = Object.entries({
     ...(machine && memberFlags(machine)),
     ...commonFlags(options.dataDir ?? defaultDataDir),
-    ...flagsOfAll,
+    ...sharedFlags,
     ...tuningFlags(options),
   })
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -76,12 +78,13 @@ WantedBy=multi-user.target
 
 function memberFlags(machine: EtcdMachine): Record<string, string> {
   const { name, address } = machine;
-  // etcd binds to addresses only; behind a name it listens on all, among which it takes no other one.
+  // etcd can bind only to IP addresses. For a DNS name it listens on 0.0.0.0, which already includes the loopback
+  // address.
   const listen = isIP(address) > 0 ? address : "0.0.0.0";
-  const itself = listen === address ? [`https://127.0.0.1:${etcdClientPort}`] : [];
+  const loopback = listen === address ? [`https://127.0.0.1:${etcdClientPort}`] : [];
   return {
     name,
-    "listen-client-urls": [...itself, `https://${socketAddress(listen, etcdClientPort)}`].join(","),
+    "listen-client-urls": [...loopback, `https://${socketAddress(listen, etcdClientPort)}`].join(","),
     "advertise-client-urls": clientUrl(machine),
     "listen-peer-urls": `https://${socketAddress(listen, etcdPeerPort)}`,
     "initial-advertise-peer-urls": `https://${socketAddress(address, etcdPeerPort)}`,
@@ -107,13 +110,13 @@ function commonFlags(dataDir: string): Record<string, string> {
   };
 }
 
-/** A word as systemd reads it: specifiers, variables and quotes mean themselves. */
+/** Escapes an argument for `ExecStart=`, so that systemd does not interpret specifiers, variables or quotes in it. */
 function word(text: string): string {
   const plain = text.replaceAll("%", "%%").replaceAll("$", "$$$$");
   return /^[\w@%+=:,./$[\]-]+$/.test(plain) ? plain : inQuotes(plain);
 }
 
-/** The same where no variable is looked for. */
+/** Escapes a value for `Environment=`, where systemd does not expand variables. */
 function quoted(text: string): string {
   return inQuotes(text.replaceAll("%", "%%"));
 }

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Saves this machine's member of etcd, or says what is saved.
+# Backs up this machine's etcd member, or lists the backups.
 #
-#   backup.sh         now; kubeadm-ha-backup.timer runs it
-#   backup.sh list    what is here, the newest first: age, revision, size and file
+#   backup.sh         takes a backup; kubeadm-ha-backup.timer runs this
+#   backup.sh list    lists the backups on this machine, newest first: age, revision, size and file
 #
-# Settings are in /etc/kubeadm-ha/backup. What came of it: /var/lib/kubeadm-ha/last-backup, the metrics and the
-# condition EtcdBackupFailed of the Node. Guarantees: a file that is listed is whole, and was checked; older ones go
-# after that alone.
+# The settings are in /etc/kubeadm-ha/backup. The result is recorded in /var/lib/kubeadm-ha/last-backup, the metrics and
+# the Node condition EtcdBackupFailed. A listed backup is complete and verified. Older backups are deleted only after a
+# new one has been verified.
 #
 # Writes archive format 1. Keep this number equal to BACKUP_FORMAT: existing machines receive new libraries only when
 # this file changes.
@@ -16,19 +16,19 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/backup/save
 
-# reason LOG: why it failed, in a line.
+# reason LOG: prints the cause of the failure, as one line.
 reason() {
   local said
   said=$(sed -n 's/^error: //p' "$1" | tail -n 1)
   [ -n "$said" ] || said=$(tail -n 1 "$1")
-  echo "${said:-it ended with status $attempted}"
+  echo "${said:-the backup exited with status $attempted}"
 }
 
 main() {
   local log
   # shellcheck source=/dev/null
   . "$BACKUP_SETTINGS/settings"
-  # For the proxies.
+  # The proxy settings are read from $INPUT.
   # shellcheck disable=SC2034
   INPUT=$BACKUP_SETTINGS
   if [ "${1:-}" = list ]; then
@@ -39,8 +39,8 @@ main() {
   exec 9>/run/kubeadm-ha/backup.lock
   flock 9
   log=/run/kubeadm-ha/backup.log
-  # Its unit gives it an hour.
-  trap 'backup_note "it was ended after $SECONDS s"; backup_clear; exit 124' TERM
+  # systemd terminates the backup after one hour.
+  trap 'backup_note "the backup was terminated after $SECONDS s"; backup_clear; exit 124' TERM
   attempt backup_save 2>"$log"
   backup_clear
   cat "$log" >&2

@@ -77,7 +77,7 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   upgrade?: UpgradeOptions;
   /**
-   * The CNI plugin to install for the pod network.
+   * The CNI plugin to install for the pod network. flannel does not enforce NetworkPolicy.
    * @default Cni.Flannel
    */
   cni?: Cni;

@@ -122,7 +122,7 @@ export class ControlPlane extends pulumi.ComponentResource {
         machine,
         args: words(machine),
         insists: true,
-        fix: "shut it down; the others take its member and its Node out of the cluster",
+        fix: "power it off. The remaining nodes remove its etcd member and its Node",
       },
       { parent: this, dependsOn: host },
     );

@@ -65,7 +65,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
           input: files[i].apply((all) => leaveFiles(all)),
           deadline: 1500,
           insists: true,
-          fix: "shut it down; whoever takes its place removes its member",
+          fix: "power it off. The remaining machines remove its etcd member",
         },
         { parent: this, dependsOn: hosts[i] },
       ),

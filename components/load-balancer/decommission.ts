@@ -30,7 +30,7 @@ export function decommission(
       args: [machine.name, ...(virtualAddress === undefined ? [] : [virtualAddress])],
       input: { component: pulumi.interpolate`${component}\n` },
       deadline: 120,
-      fix: "'systemctl disable --now keepalived haproxy nginx' there, or it goes on claiming a virtual address",
+      fix: "run 'systemctl disable --now keepalived haproxy nginx' on it, so that it releases the virtual IP",
     },
     opts,
   );

@@ -83,7 +83,7 @@ function lock(id: string, script: string, deadline: number): string[] {
     `dir=/run/kubeadm-ha/${id.replaceAll("/", "-")}`,
     "mkdir -p /run/kubeadm-ha",
     'exec 9>"$dir.lock"',
-    `flock -w ${deadline - 5} 9 || { echo "error: waited $SECONDS s for an earlier run of ${script} to end on ` +
+    `flock -w ${deadline - 5} 9 || { echo "error: waited $SECONDS s for an earlier run of ${script} to finish on ` +
       `this machine (lock $dir.lock)" >&2; exit 1; }`,
   ];
 }

@@ -27,7 +27,8 @@ main() {
   local node=$1 namespaces=$2
   kube_use /etc/kubernetes/kubelet.conf
   [ -f "$NODE_MARKER" ] ||
-    fail "$node is not a worker of this cluster" "a node that has joined the cluster" "run 'pulumi up' to join it"
+    fail "$node is not a worker of this cluster" "a node that has joined the cluster" \
+      "to rejoin it, run: $(node_again "$node")"
   [ ! -f "$NODE_ADOPTED" ] || adopted_reconcile "$node" "$(cat "$INPUT/address")" kubelet
   if applied_own_is_current && ! rollback_is_unverified; then
     upgrade_revert "$node"

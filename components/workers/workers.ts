@@ -59,7 +59,7 @@ export class Worker extends pulumi.ComponentResource {
         input: pulumi.output(args.caCertificate).apply((pem): Record<string, string> => ({ "pki/ca.crt": pem })),
         deadline: 600,
         insists: true,
-        fix: "'kubeadm reset --force' there",
+        fix: "run 'kubeadm reset --force' on it",
       },
       { parent: this },
     );

@@ -4,26 +4,26 @@ import { onMachine } from "../ssh";
 import { stored, tell } from "./api";
 import type { ApiFacts } from "./facts";
 
-/** Seconds for all requests together, the way to the machine included. */
+/** The timeout in seconds for all requests together, including the SSH connection. */
 const limit = 10;
 
 /**
- * Asks the API by way of the first control plane that reaches it, for whoever does not: behind a bastion, an endpoint
- * is often for the cluster's own network alone. Undefined where none does.
+ * Queries the API endpoint from the control-plane nodes over SSH, and uses the first successful result. Behind a
+ * bastion host, the endpoint is often reachable only from the cluster's network. Returns undefined if all nodes fail.
  */
 export async function queryApiOverSsh(controlPlanes: Reached[]): Promise<Omit<ApiFacts, "endpoint"> | undefined> {
-  const asked = controlPlanes.map(async ({ name, ssh }) => {
+  const attempts = controlPlanes.map(async ({ name, ssh }) => {
     const { stdout } = await onMachine(ssh, { text: script(["/readyz", ...stored]), limit });
     const [ready, ...rest] = answersOf(stdout);
-    if (ready?.status !== 200) throw new Error(`${name} does not reach it`);
+    if (ready?.status !== 200) throw new Error(`${name} cannot reach the API endpoint`);
     const answers = new Map(stored.map((path, i) => [path, rest[i]]));
-    const told = await tell(async (path) => answers.get(path) ?? { status: 0, body: "", date: 0 });
-    return { by: name, milliseconds: Math.round(ready.seconds * 1000), ...told };
+    const state = await tell(async (path) => answers.get(path) ?? { status: 0, body: "", date: 0 });
+    return { by: name, milliseconds: Math.round(ready.seconds * 1000), ...state };
   });
-  return Promise.any(asked).catch(() => undefined);
+  return Promise.any(attempts).catch(() => undefined);
 }
 
-/** As the administrator that kubeadm has there. curl by its own name gets JSON for people, on many lines. */
+/** Authenticates with kubeadm's admin.conf. The custom user agent stops the API from pretty-printing JSON for curl. */
 function script(paths: string[]): string {
   return `conf=/etc/kubernetes/admin.conf
 umask 077
@@ -38,7 +38,7 @@ curl -sS -A kubeadm-ha --noproxy '*' --fail-early --max-time 2 --cacert /etc/kub
 `;
 }
 
-/** What that printed: when it was, then each body before its status and its time. Pure. */
+/** Parses the script's output: a timestamp, then each response body followed by a line with its status and duration. */
 function answersOf(text: string): { status: number; seconds: number; body: string; date: number }[] {
   const [date, ...lines] = text.split("\n");
   const found: ReturnType<typeof answersOf> = [];

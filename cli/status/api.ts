@@ -7,49 +7,49 @@ import { apiPort } from "../../components/util/ports";
 import type { Client } from "../kubeconfig";
 import type { ApiFacts, NodeFacts } from "./facts";
 
-/** Milliseconds that one request may take. */
+/** The timeout of one request, in milliseconds. */
 const limit = 2_500;
 
-/** Control loops of which one replica works at a time, by the lease that says which. */
+/** The components that use leader election. Each has a Lease with the same name. */
 const loops = ["kube-controller-manager", "kube-scheduler"];
 
-// biome-ignore lint/suspicious/noExplicitAny: as Kubernetes has it
+// biome-ignore lint/suspicious/noExplicitAny: untyped Kubernetes objects
 type Json = any;
 
-/** What else the cluster says of itself, for whoever has no list of its machines. */
+/** Records stored in the cluster. They replace the machine list when `status` runs without a stack. */
 export interface ApiRecords {
-  /** Names of the machines that are to be Nodes, as the last `up` has told the cluster. */
+  /** The expected Node names, which the last `pulumi up` wrote to the kubeadm-ha-nodes ConfigMap. */
   admitted?: string[];
   /** kubeadm's ClusterConfiguration. */
   configuration?: string;
 }
 
 /**
- * Asks the API whether it is ready, and who is in the cluster. Where the endpoint does not answer, the control planes
- * are asked themselves, as far as they can be reached from here.
+ * Checks that the API is ready, and reads the cluster's state. If the endpoint does not respond, it tries to read the
+ * state directly from the API servers at the `controlPlanes` addresses.
  */
 export async function queryApi(client: Client, controlPlanes: string[]): Promise<ApiFacts & ApiRecords> {
   const begun = performance.now();
   const { begins, expires } = client;
   const endpoint = client.server;
   try {
-    const [ready, told] = await Promise.all([ask(client, "/readyz"), tell((path) => ask(client, path))]);
+    const [ready, state] = await Promise.all([ask(client, "/readyz"), tell((path) => ask(client, path))]);
     const milliseconds = Math.round(ready.at - begun);
-    const answered = told.nodes?.find(({ name }) => ready.names.includes(name))?.name;
-    const asked = { endpoint, begins, expires, answered, ...told };
-    if (ready.status === 200) return { ...asked, milliseconds };
-    return { ...asked, failure: `HTTP status ${ready.status} at /readyz`, refused: true };
+    const answered = state.nodes?.find(({ name }) => ready.names.includes(name))?.name;
+    const facts = { endpoint, begins, expires, answered, ...state };
+    if (ready.status === 200) return { ...facts, milliseconds };
+    return { ...facts, failure: `HTTP status ${ready.status} at /readyz`, refused: true };
   } catch (error) {
     const servers = controlPlanes.map((address) => `https://${socketAddress(address, apiPort)}`);
     const others = servers.map((server) => tell((path) => ask({ ...client, server }, path)));
-    const told = await Promise.any(others).catch(() => nothing);
-    return { endpoint, begins, expires, failure: (error as Error).message, ...told };
+    const state = await Promise.any(others).catch(() => nothing);
+    return { endpoint, begins, expires, failure: (error as Error).message, ...state };
   }
 }
 
 const nothing = { leaders: {} };
 
-/** What is read of the API. From its cache, which it has as well while etcd has no quorum. */
+/** The paths to read. `resourceVersion=0` uses the API server's cache, which also works while etcd has no quorum. */
 export const stored = [
   "/api/v1/nodes",
   "/api/v1/namespaces/kube-system/configmaps/kubeadm-ha-nodes",
@@ -58,12 +58,12 @@ export const stored = [
   ...loops.map((name) => `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`),
 ].map((path) => `${path}?resourceVersion=0`);
 
-/** What the API has stored, by whoever asks it for a path. */
+/** Reads the `stored` paths with the given request function, and extracts the facts. */
 export async function tell(
-  asker: (path: string) => Promise<Pick<ApiResponse, "status" | "body" | "date">>,
+  request: (path: string) => Promise<Pick<ApiResponse, "status" | "body" | "date">>,
 ): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns"> & ApiRecords> {
   const get = async (path: string) => {
-    const { status, body, date } = await asker(path);
+    const { status, body, date } = await request(path);
     return status === 200 ? { ...JSON.parse(body), date } : undefined;
   };
   const [nodes, admitted, kubeadm, coredns, ...leases] = await Promise.all(stored.map(get));
@@ -76,11 +76,11 @@ export async function tell(
   };
 }
 
-/** A lease that nobody has renewed in its time is nobody's, by the clock of the API server. */
+/** A lease that was not renewed in time has no holder. The API server's clock is used, because ours may differ. */
 function leaderOf(name: string, lease: Json): [string, string][] {
   const { holderIdentity, renewTime, leaseDurationSeconds } = lease?.spec ?? {};
   const alive = holderIdentity && Date.parse(renewTime) + leaseDurationSeconds * 1000 > lease.date;
-  // Behind the machine's name there is a unique id.
+  // The holder identity has the form NODE_UUID.
   return alive ? [[name.replace("kube-", ""), holderIdentity.replace(/_.*/, "")]] : [];
 }
 
@@ -101,21 +101,21 @@ function nodeOf({ metadata, spec, status }: Json): NodeFacts {
   };
 }
 
-/** What the API answers to one request. */
 interface ApiResponse {
   status: number;
   body: string;
-  /** When it was answered, as performance.now() has it, and as the API server has it. */
+  /** When the response arrived, from `performance.now()`. */
   at: number;
+  /** The API server's time from the Date header, in milliseconds since 1970. */
   date: number;
-  /** The names in the API server's certificate, its machine's among them. */
+  /** The DNS names in the API server's certificate. They include the name of its node. */
   names: string[];
 }
 
 function ask({ server, tls, headers }: Client, path: string): Promise<ApiResponse> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(limit);
-    // A list of hundreds of Nodes is some megabytes, and a tenth of that compressed.
+    // A list of hundreds of Nodes is several megabytes, and compression reduces it to about a tenth.
     const accepting = { ...headers, "accept-encoding": "gzip" };
     const request = https.get(`${server}${path}`, { ...tls, headers: accepting, agent: false, signal }, (response) => {
       const isGzip = response.headers["content-encoding"] === "gzip";

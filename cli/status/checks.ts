@@ -1,188 +1,212 @@
 import { etcdReport } from "./etcd";
-import { type Facts, isReachable, type Listed, type NodeFacts } from "./facts";
-import { ending, type Found, machineFindings, nodeFindings, page } from "./machine-checks";
+import { type Facts, isReachable, type Listed } from "./facts";
+import type { Finding } from "./finding";
+import { ending, type Found, machineFindings, nodeFindings, renewWithKubeadm } from "./machine-checks";
 import { virtualAddress } from "./virtual-address";
 
-/** Something that is not as it should be. */
-export interface Finding {
-  /**
-   * `degraded`: the cluster serves, and can do without what failed. `broken`: it does not, or takes no writes.
-   * `unknown`: what would tell does not answer.
-   */
-  severity: "degraded" | "broken" | "unknown";
-  /** The machine that has it, or `API`, `etcd`. */
-  on: string;
-  /** What was found. */
-  found: string;
-  /** What to do. */
-  fix: string;
-}
-
 /**
- * All that is not as it should be, the worst first. What follows from something else is not said again: of a machine
- * that is dead, that its Node is not ready and that load balancers find it down. Pure.
+ * Returns all findings, the most severe first. Obvious consequences are omitted: for a machine that is down, there is
+ * no finding that its Node is not ready or that the load balancers mark it as down.
  */
 export function findProblems(facts: Facts): Finding[] {
-  const findings = [
-    ...ofApi(facts),
-    ...ofEtcd(facts),
-    ...ofAddress(facts),
-    ...facts.listed.flatMap((machine) => ofListed(facts, machine)),
+  const all = [
+    ...apiFindings(facts),
+    ...etcdFindings(facts),
+    ...virtualIpFindings(facts),
+    ...facts.listed.flatMap((machine) => listedMachineFindings(facts, machine)),
+    ...unlistedNodeFindings(facts),
   ];
-  const all = [...findings, ...ofOthers(facts)];
   return [
     ...all.filter(({ severity }) => severity !== "degraded"),
-    ...all.filter((each) => each.severity === "degraded"),
+    ...all.filter(({ severity }) => severity === "degraded"),
   ];
 }
 
-function ofApi({ api, machines, now }: Facts): Finding[] {
+function finding(severity: Finding["severity"], on: string, [kind, found, fix, certificate]: Found): Finding {
+  return { severity, on, kind, found, fix, certificate };
+}
+
+function apiFindings(facts: Facts): Finding[] {
+  const { api, now } = facts;
   const found: Finding[] = [];
   const { begins = 0, expires = Number.POSITIVE_INFINITY } = api;
-  const end = ending(now, { begins, expires });
-  if (end !== undefined)
-    found.push({
-      severity: expires < now ? "unknown" : "degraded",
-      on: "API",
-      found: `the certificate of its administrator ${end}`,
-      fix: "'pulumi up' renews it; where the keys of the CAs are on machines alone: --replace '**-sign-admin'",
-    });
-  // Who is let in nowhere knows nothing else.
+  const expiry = ending(now, { begins, expires });
+  if (expiry !== undefined)
+    found.push(
+      finding(expires < now ? "unknown" : "degraded", "API", [
+        expires < now ? "admin-certificate-expired" : "certificate-expiring",
+        `the client certificate in the admin kubeconfig ${expiry}`,
+        "run 'pulumi up' to renew it; if certificates.mode is kubeadm, add --replace '**-sign-admin'",
+      ]),
+    );
+  // The API rejects an expired client certificate, so the other checks would only report that rejection.
   if (expires < now) return found;
-  const looked = Object.values(machines).filter(isReachable);
-  if (api.failure !== undefined) {
-    const ready = looked.filter(({ apiServer }) => apiServer?.status === 200).length;
-    const nobody = looked.length === 0 && api.nodes === undefined;
-    found.push({
-      severity: nobody ? "unknown" : "broken",
-      on: "API",
-      found: `${api.endpoint} does not serve from here: ${api.failure}`,
-      fix: nobody
-        ? "see whether this machine reaches that address at all; nothing else of the cluster answers either"
-        : ready > 0
-          ? `${ready} API servers are ready: see to the load balancer in front of them, and to the way there`
-          : "see what is wrong with the API servers below",
-    });
-  } else if (api.nodes === undefined) {
-    found.push({
-      severity: "unknown",
-      on: "API",
-      found: "it does not tell its Nodes to this user",
-      fix: "use the kubeconfig of an administrator; 'pulumi up' renews that of the stack",
-    });
-  }
-  // A lease of one that died is taken over within seconds; only where all can be asked is it known that nobody did.
+  if (api.failure !== undefined) found.push(endpointFinding(facts));
+  else if (api.nodes === undefined)
+    found.push(
+      finding("unknown", "API", [
+        "api-forbidden",
+        "the user of this kubeconfig cannot list Nodes",
+        "use an admin kubeconfig; 'pulumi up' renews the kubeconfig of the stack",
+      ]),
+    );
+  // A missing leader is certain only if the API works, because the leases are read from it.
   for (const loop of api.nodes === undefined || api.failure !== undefined ? [] : ["controller-manager", "scheduler"])
     if (api.leaders[loop] === undefined)
-      found.push({
-        severity: "degraded",
-        on: "API",
-        found: `no ${loop} is at work`,
-        fix: `wait for 15 s, in which another one takes over; then see 'kubectl -n kube-system logs kube-${loop}-…'`,
-      });
+      found.push(
+        finding("degraded", "API", [
+          "no-leader",
+          `kube-${loop} has no leader`,
+          `wait 15 s for another replica to take over; then check 'kubectl -n kube-system logs kube-${loop}-…'`,
+        ]),
+      );
   if (api.dns === 0)
-    found.push({
-      severity: "degraded",
-      on: "API",
-      found: "cluster DNS is down: no replica of CoreDNS is ready",
-      fix: "'kubectl -n kube-system describe pods -l k8s-app=kube-dns' says why",
-    });
+    found.push(
+      finding("degraded", "API", [
+        "dns-down",
+        "cluster DNS is down: no CoreDNS replica is ready",
+        "run 'kubectl -n kube-system describe pods -l k8s-app=kube-dns' to find the reason",
+      ]),
+    );
   return found;
 }
 
-/** Who has the address that load balancers share; where one of them does not answer, nobody may seem to. */
-function ofAddress(facts: Facts): Finding[] {
+/** Explains a failed request to the API endpoint. The advice depends on what else responds. */
+function endpointFinding({ api, machines }: Facts): Finding {
+  const reachable = Object.values(machines).filter(isReachable);
+  const ready = reachable.filter(({ apiServer }) => apiServer?.status === 200).length;
+  const nothingResponds = reachable.length === 0 && api.nodes === undefined;
+  const found = `the endpoint ${api.endpoint} is unavailable from this computer: ${api.failure}`;
+  // Without SSH access, the TLS error is the only evidence that the server's certificate has expired.
+  if (nothingResponds && /certificate has expired/.test(api.failure ?? ""))
+    return finding("unknown", "API", ["certificate-expired", found, renewWithKubeadm]);
+  if (nothingResponds)
+    return finding("unknown", "API", [
+      "cluster-unreachable",
+      found,
+      "check the network connection from this computer to the cluster; no other part of the cluster responds either",
+    ]);
+  if (ready === 0)
+    return finding("broken", "API", [
+      "api-down",
+      found,
+      "check kube-apiserver on the control-plane nodes with 'crictl ps -a' and 'crictl logs'",
+    ]);
+  const servers = ready === 1 ? "1 API server is" : `${ready} API servers are`;
+  return finding("broken", "API", [
+    "endpoint-unreachable",
+    found,
+    `check the load balancer and the network path to it, because ${servers} ready`,
+  ]);
+}
+
+/** Exactly one load balancer must hold the virtual IP. If none seems to, an unreachable load balancer may hold it. */
+function virtualIpFindings(facts: Facts): Finding[] {
   const shared = virtualAddress(facts);
   const all = facts.listed.every(({ name, role }) => role !== "load-balancer" || isReachable(facts.machines[name]));
   if (shared === undefined || shared.holders.length === 1 || (shared.holders.length === 0 && !all)) return [];
   const { address, holders } = shared;
-  return [
-    {
-      severity: "degraded",
-      on: holders.join(", ") || "load balancers",
-      found: holders.length === 0 ? `nobody has ${address}` : `each of them has ${address}`,
-      fix: "see that keepalived runs, and that VRRP (IP protocol 112) gets from one to the other",
-    },
-  ];
+  const fix = "check that keepalived is running, and that VRRP (IP protocol 112) is allowed between the load balancers";
+  const found: Found =
+    holders.length === 0
+      ? ["virtual-ip-unassigned", `no load balancer holds the virtual IP ${address}`, fix]
+      : ["virtual-ip-conflict", `more than one load balancer holds the virtual IP ${address}`, fix];
+  return [finding("degraded", holders.join(", ") || "load balancers", found)];
 }
 
-function ofEtcd(facts: Facts): Finding[] {
+function etcdFindings(facts: Facts): Finding[] {
   const etcd = etcdReport(facts);
   if (etcd === undefined) return [];
-  const finding = (severity: Finding["severity"], found: string, fix: string) => ({ severity, on: "etcd", found, fix });
   const { voters, healthy, quorum, bytes, quotaBytes = Number.POSITIVE_INFINITY } = etcd;
-  const lost = `it has lost its quorum: ${healthy} of ${voters} members are healthy, ${quorum} are needed`;
-  const alarms = etcd.errors.filter((error) => /alarm/i.test(error));
-  const isCorrupt = (alarm: string) => /CORRUPT/.test(alarm);
+  const broken: Found[] = [];
+  const degraded: Found[] = [];
+  if (healthy === 0)
+    broken.push([
+      "etcd-quorum-lost",
+      `quorum is lost: ${healthy} of ${voters} members are healthy, ${quorum} are needed`,
+      "start or reconnect the failed members with their data; if they are permanently lost, see docs/backup.md",
+    ]);
+  for (const alarm of etcd.errors.filter((error) => /alarm/i.test(error)))
+    broken.push(
+      /CORRUPT/.test(alarm)
+        ? [
+            "etcd-corrupt",
+            `the data of one member differs from the other members: ${alarm}`,
+            "replace the machine of that member; see docs/nodes.md",
+          ]
+        : ["etcd-full", `writes are rejected because of an alarm: ${alarm}`, "run 'kubeadm-ha defrag' to free space"],
+    );
+  if (bytes > 0.8 * quotaBytes)
+    degraded.push([
+      "etcd-nearly-full",
+      `the database uses ${Math.round((100 * bytes) / quotaBytes)}% of its quota; etcd rejects writes at 100%`,
+      "delete unneeded objects and run 'kubeadm-ha defrag', or increase etcd.quotaBackendBytes",
+    ]);
+  for (const { name, id, peer } of etcd.unlisted)
+    degraded.push([
+      "etcd-member-unlisted",
+      `the member ${name} (${peer}) is not in the cluster's machine list`,
+      `add its machine to the configuration, or run 'etcdctl member remove ${id}' on a machine that runs etcd`,
+    ]);
+  for (const name of etcd.learners)
+    degraded.push([
+      "etcd-learner",
+      `the member ${name} is still a learner and cannot vote`,
+      "wait for its join to finish; if the join was interrupted, run 'pulumi up'",
+    ]);
   return [
-    ...(healthy === 0 ? [finding("broken", lost, `bring members back with their disks: ${page}`)] : []),
-    ...alarms.map((alarm) =>
-      isCorrupt(alarm)
-        ? finding("broken", `a member has other data than the others: ${alarm}`, `have its machine made anew: ${page}`)
-        : finding("broken", `it takes no writes: ${alarm}`, "'kubeadm-ha defrag' frees space in it"),
-    ),
-    ...(bytes > 0.8 * quotaBytes
-      ? [
-          finding(
-            "degraded",
-            `its database has ${Math.round((100 * bytes) / quotaBytes)} % of the size at which it takes no more writes`,
-            "see what fills it; 'kubeadm-ha defrag' frees what is deleted; etcd.quotaBackendBytes is the limit",
-          ),
-        ]
-      : []),
-    ...etcd.unlisted.map(({ name, id, peer }) =>
-      finding(
-        "degraded",
-        `the member ${name} (${peer}) is in no list`,
-        `add its machine to the list, or 'etcdctl member remove ${id}' on a machine with a member`,
-      ),
-    ),
-    ...etcd.learners.map((name) =>
-      finding("degraded", `${name} has no vote yet`, "it gets it at the end of its join; 'pulumi up' repeats one"),
-    ),
+    ...broken.map((found) => finding("broken", "etcd", found)),
+    ...degraded.map((found) => finding("degraded", "etcd", found)),
   ];
 }
 
-function ofListed(facts: Facts, listed: Listed): Finding[] {
+function listedMachineFindings(facts: Facts, listed: Listed): Finding[] {
   const { name } = listed;
   const machine = facts.machines[name];
-  const node = facts.api.nodes?.find((each) => each.name === name);
-  const finding = (found: string, fix: string): Finding => ({ severity: "degraded", on: name, found, fix });
-  if (machine && !isReachable(machine)) return [finding(...unreachable(machine.unreachable, node))];
+  // While the API is down, the status of a Node is not updated, so a machine that is down still appears as Ready.
+  const isNodeReady = facts.api.failure === undefined && facts.api.nodes?.find((each) => each.name === name)?.ready;
+  if (machine && !isReachable(machine))
+    return [finding("degraded", name, unreachable(machine.unreachable, isNodeReady))];
   const own = [...(machine ? machineFindings(facts, listed, machine) : []), ...nodeFindings(facts, listed)];
-  return own.map(([found, fix]) => finding(found, fix));
+  return own.map((found) => finding("degraded", name, found));
 }
 
-function unreachable(reason: string, node?: NodeFacts): Found {
+function unreachable(reason: string, isNodeReady = false): Found {
   if (/permission denied|sudo|password/i.test(reason))
-    return [`its login is refused: ${reason}`, "see the key and the user that the stack has for it"];
+    return ["ssh-failed", `the SSH login was refused: ${reason}`, "check the SSH user and key for this machine"];
   if (/host key verification failed|identification has changed/i.test(reason))
     return [
-      `another machine answers there: ${reason}`,
-      "where it was installed again, put its new hostKey into the list",
+      "ssh-failed",
+      `the SSH host key is not the expected key: ${reason}`,
+      "if the machine was reinstalled, set its new hostKey in the configuration",
     ];
   if (/banner|no answer within/i.test(reason))
     return [
-      `it does not answer: ${reason}`,
-      "its kernel does: it is overloaded, or frozen; where it stays so, switch it off and on",
+      "machine-down",
+      `unreachable over SSH: ${reason}`,
+      "the machine is probably overloaded or frozen; if it does not recover, power it off and on",
     ];
-  const alive = node?.ready ? "; its Node is ready" : "";
+  if (isNodeReady)
+    return [
+      "ssh-failed",
+      `unreachable over SSH, although the Node is Ready: ${reason}`,
+      "check sshd on the machine; 'pulumi up' needs SSH access",
+    ];
   return [
-    `it does not answer: ${reason}${alive}`,
-    alive
-      ? "see to its sshd, without which 'pulumi up' cannot reach it"
-      : `start it; where it is lost for good: ${page}`,
+    "machine-down",
+    `unreachable over SSH: ${reason}`,
+    "start the machine or restore its network; if it is permanently lost, see docs/nodes.md",
   ];
 }
 
-/** Nodes that no list has, by the API. */
-function ofOthers({ api: { nodes = [] }, listed }: Facts): Finding[] {
+function unlistedNodeFindings({ api: { nodes = [] }, listed }: Facts): Finding[] {
   return nodes
     .filter(({ name }) => !listed.some((machine) => machine.name === name))
-    .map(({ name }) => ({
-      severity: "degraded",
-      on: name,
-      found: "its Node is in no list",
-      fix: `add its machine to the list, or 'kubectl drain ${name}' and 'kubectl delete node ${name}'`,
-    }));
+    .map(({ name }) =>
+      finding("degraded", name, [
+        "node-unlisted",
+        "the Node is not in the cluster's machine list",
+        `add its machine to the configuration, or run 'kubectl drain ${name}' and 'kubectl delete node ${name}'`,
+      ]),
+    );
 }

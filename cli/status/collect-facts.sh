@@ -1,34 +1,34 @@
 #!/usr/bin/env bash
-# Looks at this machine of a cluster, whatever it does there, and changes nothing.
+# Collects facts about this machine for `kubeadm-ha status`, whatever the machine's role. Changes nothing.
 #
 #   collect-facts.sh
 #
-# Travels by itself, on the standard input of a shell, so it writes no file and loads nothing: a full disk is one of the
-# things that it is to tell. Prints a line for each thing that it finds, a word for what it is and then its values; the
-# last one is "end". Guarantees: all is looked at at the same time, and what hangs is given up after 2 s.
+# The script is sent on the standard input of a shell. It writes no file and loads no library, because it must work on a
+# full disk. It prints one line per fact: a keyword, then the values. The last line is "end".
+# Guarantees: all checks run in parallel, and a command that hangs is stopped after 2 s.
 set -euo pipefail
 
-# Of an SSH session that are for people: what sudo takes for the search path, and a language.
+# Do not depend on the search path and the locale of the SSH session or of sudo.
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 PKI=/etc/kubernetes/pki
 MANIFESTS=/etc/kubernetes/manifests
 STATE=/var/lib/kubeadm-ha
-# What says how etcd runs here, if it does.
+# The file with etcd's flags: the static pod manifest, or the systemd unit of an external etcd.
 ETCD=$MANIFESTS/etcd.yaml
 [ -f "$ETCD" ] || ETCD=/etc/systemd/system/etcd.service
 
-# flag_of FILE FLAG: its value in a manifest or a unit.
+# flag_of FILE FLAG: prints the value of a flag in a manifest or a systemd unit.
 flag_of() {
   sed -n "s|^[- ]*--$2=\([^ ]*\).*|\1|p" "$1" 2>/dev/null || true
 }
 
-# in_time COMMAND…: what it prints in 2 s. A failure is nothing found.
+# in_time COMMAND…: runs COMMAND for at most 2 s, and ignores its errors.
 in_time() {
   timeout -k 1 2 "$@" 2>/dev/null || true
 }
 
-# unit NAME LOADED ACTIVE ENABLED OURS: those that a machine of a cluster may have, and all that are called after us.
-# OURS is yes where a file of ours says how it runs, as for a load balancer's.
+# Prints "unit NAME LOADED ACTIVE ENABLED OURS" for the services that a cluster machine may run, and for all kubeadm-ha*
+# units. OURS is "yes" if the unit has a kubeadm-ha drop-in, as the services of a load balancer do.
 collect_units() {
   local unit units=(containerd.service kubelet.service etcd.service haproxy.service nginx.service keepalived.service)
   for unit in /etc/systemd/system/kubeadm-ha*; do
@@ -36,7 +36,7 @@ collect_units() {
   done
   in_time systemctl show --property=Id,LoadState,ActiveState,SubState,Result,UnitFileState,DropInPaths "${units[@]}" |
     awk -F= '
-    # One that came to its end, as a watch of the API does, and is about to begin anew.
+    # A service that exited successfully and is about to restart counts as active. An API watch does this regularly.
     function tell() {
       if (state ~ /^auto-restart/ && result == "success") active = "active"
       if (id != "") print "unit", id, load, active, enabled == "" ? "-" : enabled, ours
@@ -53,8 +53,8 @@ collect_units() {
     END { tell() }'
 }
 
-# image COMPONENT IMAGE, of the static pods that are to run here.
-# apiserver STATUS SECONDS, as it says itself whether it is ready; failed CHECK for each that is not.
+# Prints "image COMPONENT IMAGE" for each static pod manifest, "apiserver STATUS SECONDS" for the local /readyz request,
+# and "failed CHECK" for each readiness check that failed.
 collect_api_server() {
   local address
   [ -f "$MANIFESTS/kube-apiserver.yaml" ] || return 0
@@ -65,19 +65,19 @@ collect_api_server() {
     "https://$address:6443/readyz?verbose" | sed -n 's/^\[-\]\([^ ]*\).*/failed \1/p; /^apiserver /p'
 }
 
-# loop COMPONENT STATUS: whether one that waits for its turn works, too.
+# collect_loop COMPONENT PORT: prints "loop COMPONENT STATUS". /healthz also covers a replica that is not the leader.
 collect_loop() {
   [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] ||
     in_time curl -sSk --noproxy '*' -o /dev/null --max-time 2 -w "loop $1 %{http_code}\n" "https://127.0.0.1:$2/healthz"
 }
 
-# etcd-status JSON, etcd-members JSON, etcd-health JSON: what the member of this machine says, of itself and of the
-# others. The first two take no quorum.
+# Prints "etcd-status JSON", "etcd-members JSON" and "etcd-health JSON" from the local etcd member. The first two
+# requests work without a quorum.
 collect_etcd() {
   local url
   url=$(flag_of "$ETCD" listen-client-urls)
   [ -n "$url" ] || return 0
-  # One that is known by a name listens on all addresses, of which its certificate has this one.
+  # A member with a DNS name as its address listens on 0.0.0.0. Use 127.0.0.1, which is in its certificate.
   url=${url%%,*} url=${url/0.0.0.0/127.0.0.1}
   cat <(query_etcd status "$url/v3/maintenance/status" -d '{}') \
     <(query_etcd members "$url/v3/cluster/member/list" -d '{}') <(query_etcd health "$url/health")
@@ -89,7 +89,7 @@ query_etcd() {
     --key "$PKI/etcd/healthcheck-client.key" -w '\n' "${@:2}" | sed -n "s/^{/etcd-$1 {/p"
 }
 
-# certificate FILE BASE64: the first one of each file, and nothing else of it.
+# Prints "certificate FILE BASE64" for the first certificate in each file. Never prints a private key.
 collect_certificates() {
   local file files=()
   for file in "$PKI"/*.crt "$PKI"/etcd/*.crt /etc/kubernetes/*.conf \
@@ -105,7 +105,7 @@ collect_certificates() {
     /^-----BEGIN CERTIFICATE-----/ { on = 1 }' "${files[@]}"
 }
 
-# backend NAME STATUS CHECK, as HAProxy finds each API server; virtual-address ADDRESS here|elsewhere.
+# Prints "backend NAME STATUS CHECK" for each HAProxy backend, and "virtual-address ADDRESS here|elsewhere".
 collect_load_balancer() {
   local address place=elsewhere
   if [ -S /run/haproxy/admin.sock ]; then
@@ -119,9 +119,12 @@ collect_load_balancer() {
   echo "virtual-address $address $place"
 }
 
-# disk PATH KIB-FREE, each file system once; swap DEVICE, where the kubelet is not told to live with it; interrupted,
-# where a roll-out has not come to its end; stopped, where a restore has not; backup KEY=VALUE, what came of the last
-# one.
+# Prints:
+#   disk PATH KIB-FREE   once per file system
+#   swap DEVICE          unless the kubelet is configured to allow swap
+#   interrupted          if a rollout has not finished
+#   stopped              if a restore has not finished
+#   backup KEY=VALUE     the result of the last backup
 collect_host() {
   local path paths=(/)
   for path in "$(flag_of "$ETCD" data-dir)" /var/lib/containerd /var/lib/kubelet; do

@@ -5,36 +5,37 @@ import type { SshRoute } from "../../components/remote/ssh-files";
 import { isProxied, type OwnLogin, onMachine, withEach } from "../ssh";
 import type { BackupFacts, EtcdFacts, MachineFacts, Unreachable } from "./facts";
 
-/** Seconds for one machine; what hangs there gives up before. */
+/** The timeout for one machine, in seconds. The script's own checks time out earlier. */
 const limit = 10;
 
-/** Looks at all machines at once; none keeps the others waiting. */
+/** Inspects the machines in parallel, so that a slow machine does not delay the others. */
 export async function collectFacts(
   machines: { name: string; ssh: SshRoute | OwnLogin }[],
 ): Promise<Record<string, MachineFacts | Unreachable>> {
   const text = readFileSync(join(__dirname, "collect-facts.sh"), "utf8");
   const found = await withEach(machines, async ({ name, ssh }): Promise<[string, MachineFacts | Unreachable]> => {
     const { stdout, stderr } = await onMachine(ssh, { text, limit });
-    // What it has said counts, however it ended; a login shell may say something, too.
-    const told = /^(disk|unit|end)\b/m.test(stdout);
-    return [name, told ? factsOf(stdout) : { unreachable: reasonOf(stderr, isProxied(ssh)) }];
+    // Use partial output, whatever the exit status. Look for known lines, because a login shell may also print text.
+    const hasFacts = /^(disk|unit|end)\b/m.test(stdout);
+    return [name, hasFacts ? factsOf(stdout) : { unreachable: reasonOf(stderr, isProxied(ssh)) }];
   });
   return Object.fromEntries(found);
 }
 
 /**
- * ssh(1) says last what it ended for, but for a bastion's reason, which comes before that; a machine's name there is
- * one of a file that is gone by now. What a bastion waits for says nothing of the machine's kernel. Pure.
+ * Extracts the reason for a failed connection from the stderr of ssh. The reason is the last line, except that an error
+ * from a bastion host comes earlier. A timeout behind a bastion host gets its own text, because it does not show that
+ * the machine accepted the connection. `unreachable` in checks.ts matches on the result.
  */
 export function reasonOf(stderr: string, proxied: boolean): string {
   const [last = ""] = stderr.trim().split("\n").slice(-1);
-  const [, there] = / open failed: (?:connect failed: )?(.*)/.exec(stderr) ?? [];
-  if (there !== undefined) return `${there.trim()}, says its bastion`;
-  if (proxied && /banner|no answer within/i.test(last)) return "nothing came by way of its bastion";
-  return last.replace(/^ssh: /, "").trim() || "it ended the connection without a word";
+  const [, bastionError] = / open failed: (?:connect failed: )?(.*)/.exec(stderr) ?? [];
+  if (bastionError !== undefined) return `${bastionError.trim()} (reported by the bastion host)`;
+  if (proxied && /banner|no answer within/i.test(last)) return "no response through the bastion host";
+  return last.replace(/^ssh: /, "").trim() || "the connection closed without an error message";
 }
 
-/** What a machine has printed, as facts. Pure. */
+/** Parses the output of collect-facts.sh. */
 export function factsOf(text: string): MachineFacts {
   const lines = text.split("\n").map((line) => line.split(" "));
   const of = (word: string) => lines.filter(([first]) => first === word).map(([, ...values]) => values);
@@ -69,7 +70,7 @@ export function factsOf(text: string): MachineFacts {
   };
 }
 
-/** Of lines KEY=VALUE. */
+/** Parses the KEY=VALUE lines of the last-backup file. */
 function backupOf(lines: string[]): BackupFacts | undefined {
   if (lines.length === 0) return undefined;
   const value = (key: string) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1) ?? "";
@@ -77,10 +78,10 @@ function backupOf(lines: string[]): BackupFacts | undefined {
   return { error: value("error"), saved: value("saved") === "" ? undefined : saved };
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: as etcd has it
+// biome-ignore lint/suspicious/noExplicitAny: untyped etcd responses
 type Json = any;
 
-/** Half a line may be all that came. */
+/** Returns undefined for invalid JSON, because a timeout can truncate a line. */
 function parsed(text = ""): Json {
   try {
     return JSON.parse(text);
@@ -89,7 +90,7 @@ function parsed(text = ""): Json {
   }
 }
 
-/** As etcd's gateway says it: numbers of 64 bits are texts, and what is zero, false or empty is left out. */
+/** etcd's JSON gateway encodes 64-bit numbers as strings, and omits fields that are zero, false or empty. */
 function etcdOf(status: Json, list: Json, health: Json): EtcdFacts | undefined {
   if (status?.header === undefined) return undefined;
   return {
@@ -100,7 +101,7 @@ function etcdOf(status: Json, list: Json, health: Json): EtcdFacts | undefined {
     inUse: Number(status.dbSizeInUse ?? 0),
     quota: status.dbSizeQuota === undefined ? undefined : Number(status.dbSizeQuota),
     errors: status.errors ?? [],
-    // To have no room is one matter, and to be in a quorum another.
+    // A member with a NOSPACE alarm reports itself as unhealthy, but it is still part of the quorum.
     healthy: health?.health === "true" || /^ALARM NOSPACE/.test(health?.reason),
     members: (list?.members ?? []).map(({ ID, name = "", peerURLs = [], isLearner = false }: Json) => ({
       id: ID,

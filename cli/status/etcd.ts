@@ -1,30 +1,34 @@
 import { quorumOf } from "../../components/util/quorum";
 import type { EtcdFacts, Facts } from "./facts";
 
-/** etcd as a whole. */
+/** The state of the etcd cluster. */
 export interface EtcdReport {
-  /** Members with a vote. */
+  /** The number of voting members. */
   voters: number;
-  /** Those of them that take part in a quorum. */
+  /** The number of voting members that respond and are part of a quorum. */
   healthy: number;
-  /** How many it takes. */
+  /** The number of members that a quorum requires. */
   quorum: number;
-  /** How many more may fail while it goes on. */
+  /** How many more members can fail before etcd loses quorum. */
   mayFail: number;
-  /** The name of the member that leads; left out where there is none. */
+  /** The name of the leader. Omitted if there is no leader. */
   leader?: string;
-  /** The largest database of a member, and the size at which etcd takes no more writes. */
+  /** The size of the largest member database. */
   bytes: number;
+  /** The database size at which etcd starts to reject writes. */
   quotaBytes?: number;
-  /** Members that are in no list. */
+  /** Members whose peer address is not in the machine list. */
   unlisted: { name: string; id: string; peer: string }[];
-  /** Members that have no vote yet. */
+  /** The names of the members that cannot vote yet. */
   learners: string[];
-  /** What members complain of: alarms, and a leader that is not there. */
+  /** The errors that members report, such as alarms or a missing leader. */
   errors: string[];
 }
 
-/** The member by which the others are known: one that was removed, or cut off, has a list of its own. Pure. */
+/**
+ * Picks the member whose member list is trusted. A healthy member is preferred, because a removed or disconnected
+ * member has an outdated list.
+ */
 export function reportingMember(facts: Pick<Facts, "machines">): EtcdFacts | undefined {
   const found = answering(facts);
   return found.find(({ healthy }) => healthy) ?? found[0];
@@ -36,12 +40,12 @@ function answering({ machines }: Pick<Facts, "machines">): EtcdFacts[] {
   );
 }
 
-/** What is known of etcd by those members that answer; undefined where none does. Pure. */
+/** Summarizes etcd from the members that respond. Returns undefined if no member responds. */
 export function etcdReport({ machines, listed }: Facts): EtcdReport | undefined {
   const found = answering({ machines });
-  const teller = reportingMember({ machines });
-  if (teller === undefined) return undefined;
-  const { members, leader } = teller;
+  const reference = reportingMember({ machines });
+  if (reference === undefined) return undefined;
+  const { members, leader } = reference;
   const voters = members.filter(({ learner }) => !learner);
   const healthy = found.filter((each) => each.healthy && voters.some(({ id }) => id === each.id)).length;
   const quorum = quorumOf(voters.length);
@@ -64,7 +68,7 @@ export function etcdReport({ machines, listed }: Facts): EtcdReport | undefined 
   };
 }
 
-/** A member's id as etcdctl and etcd's log have it; its gateway for JSON tells it in decimal. */
+/** etcd's JSON gateway returns member IDs in decimal, but etcdctl and the etcd log use hexadecimal. */
 function hex(id: string): string {
   return BigInt(id).toString(16);
 }

@@ -1,29 +1,27 @@
 import type { ListedMachine } from "../../components/remote/inventory";
 
-/** A machine by its list, without how to get there. */
+/** An entry of the machine list, without its SSH credentials. */
 export type Listed = Pick<ListedMachine, "name" | "role" | "address">;
 
-/** All that was found out of a cluster, and what it should be; what could not be found out is not there. */
+/** The observed and the expected state of a cluster. Values that could not be determined are omitted. */
 export interface Facts {
-  /** The cluster's name. */
   name: string;
-  /** The version of Kubernetes that it is to have; that of the cluster's own record where no stack says so. */
+  /** The expected Kubernetes version: from the stack, or from the kubeadm-config ConfigMap if there is no stack. */
   kubernetesVersion?: string;
-  /** The machines that it is to have. */
+  /** The machines that the cluster should have. */
   listed: Listed[];
-  /** Whether it is known by what it says itself: others may have made it, in ways of their own. */
+  /** True with `--kubeconfig`. Another tool may have created the cluster, so some checks are relaxed. */
   stackless?: boolean;
-  /** The client URLs of an etcd that is somebody else's, who sees to it. */
+  /** The client URLs of an existing etcd cluster that the stack does not manage. */
   etcdEndpoints?: string[];
-  /** What the API says. */
   api: ApiFacts;
-  /** What each machine says, by name, or why it says nothing; none where nobody is to log in. */
+  /** The result of inspecting each machine, by name. Empty if SSH is not used. */
   machines: Record<string, MachineFacts | Unreachable>;
-  /** When, in milliseconds since 1970. */
+  /** The time of the inspection, in milliseconds since 1970. */
   now: number;
 }
 
-/** Whether a machine is to have a member of etcd. */
+/** Whether a machine should run an etcd member. */
 export function hasMember(
   { listed, etcdEndpoints }: { listed: Pick<Listed, "role">[]; etcdEndpoints?: string[] },
   { role }: Pick<Listed, "role">,
@@ -32,43 +30,41 @@ export function hasMember(
   return role === "etcd" || (role === "control-plane" && !external);
 }
 
-/** A machine that could not be looked at. */
+/** A machine that could not be inspected over SSH. */
 export interface Unreachable {
-  /** Why. */
+  /** The reason for the failure. */
   unreachable: string;
 }
 
-/** Whether a machine said anything. */
 export function isReachable(machine?: MachineFacts | Unreachable): machine is MachineFacts {
   return machine !== undefined && !("unreachable" in machine);
 }
 
-/** What the API says of the cluster. */
+/** The facts read from the Kubernetes API. */
 export interface ApiFacts {
-  /** Where it was asked, as a URL. */
+  /** The URL that was queried. */
   endpoint: string;
-  /** Milliseconds until it said there that it is ready. */
+  /** The response time of a successful `/readyz` request. */
   milliseconds?: number;
-  /** Why it did not. */
+  /** The reason why the `/readyz` request failed. */
   failure?: string;
-  /** Whether it was reached, and said so itself. */
+  /** True if the endpoint was reachable but returned an HTTP error. */
   refused?: boolean;
-  /** The control plane that answered there. */
+  /** The control-plane node that served the request. */
   answered?: string;
-  /** The machine by way of which it was asked, for it is not to be reached from here. */
+  /** The machine from which the endpoint was queried, if this computer cannot reach the endpoint. */
   by?: string;
-  /** Who has the lease of a control loop, by its name. */
+  /** The node that holds the leader lease, by component name. */
   leaders: Record<string, string>;
-  /** The Nodes; undefined where nobody would tell. */
+  /** Undefined if the Nodes could not be listed. */
   nodes?: NodeFacts[];
-  /** How many replicas of CoreDNS are ready; undefined where there is none to be. */
+  /** The number of ready CoreDNS replicas. Undefined if the Deployment was not found or is scaled to zero. */
   dns?: number;
-  /** From when until when the administrator's certificate is valid, in milliseconds since 1970. */
+  /** The validity period of the admin client certificate, in milliseconds since 1970. */
   begins?: number;
   expires?: number;
 }
 
-/** A Node as the API has it. */
 export interface NodeFacts {
   name: string;
   controlPlane: boolean;
@@ -76,19 +72,18 @@ export interface NodeFacts {
   /** The kubelet's version, without "v". */
   version: string;
   ready: boolean;
-  /** What else is wrong with it, e.g. DiskPressure; why it is not ready. */
+  /** If the Node is not Ready, the reason. Then the other conditions that are true, such as DiskPressure. */
   conditions: string[];
-  /** Whether pods may be scheduled there. */
   schedulable: boolean;
 }
 
-/** What `cli/status/collect-facts.sh` finds on a machine. */
+/** The facts that `cli/status/collect-facts.sh` collects on a machine. */
 export interface MachineFacts {
   units: { name: string; loaded: string; active: string; enabled: string; ours: boolean }[];
   /** Images of static pods by component. */
   images: Record<string, string>;
   apiServer?: { status: number; seconds: number; failed: string[] };
-  /** The HTTP status with which each control loop says how it is, at work or not; 0 for no answer. */
+  /** The HTTP status of `/healthz` for the controller manager and the scheduler, leader or not. 0 means no response. */
   loops: Record<string, number>;
   etcd?: EtcdFacts;
   certificates: { file: string; expires: number; begins: number }[];
@@ -96,37 +91,37 @@ export interface MachineFacts {
   virtualAddress?: { address: string; here: boolean };
   disks: { path: string; free: number }[];
   swap: string[];
-  /** What came of its backups; undefined where it has none to make. */
+  /** Undefined if no backup has run on the machine. */
   backup?: BackupFacts;
-  /** Whether a roll-out there has not come to its end. */
+  /** Whether a rollout on the machine is in progress or was interrupted. */
   interrupted: boolean;
-  /** Whether a restore has stopped its control plane, and has not come to its end. */
+  /** Whether an unfinished restore has stopped the control-plane pods. */
   stopped: boolean;
-  /** Whether all of it was looked at. */
+  /** Whether the inspection ran to completion. */
   whole: boolean;
 }
 
-/** What a machine notes of its backups. */
+/** The content of a machine's last-backup file. */
 export interface BackupFacts {
-  /** What went wrong with the last one; empty where nothing did. */
+  /** The error of the last attempt. Empty if the attempt succeeded. */
   error: string;
-  /** The last that was saved: when, in milliseconds since 1970, its file, and its size in bytes. */
+  /** The last successful backup: its time in milliseconds since 1970, its path, and its size in bytes. */
   saved?: { at: number; file: string; size: number };
 }
 
-/** A member of etcd as it sees itself and the others. */
+/** One etcd member's view of itself and of the other members. */
 export interface EtcdFacts {
-  /** Its id, and the leader's; "0" for none. */
   id: string;
+  /** The leader's member ID, or "0" if there is no leader. */
   leader: string;
   version: string;
-  /** Bytes. */
+  /** `size`, `inUse` and `quota` are in bytes. */
   size: number;
   inUse: number;
   quota?: number;
-  /** Alarms, and what else it complains of. */
+  /** The alarms and other errors that the member reports. */
   errors: string[];
-  /** Whether it takes part in a quorum that answers. */
+  /** Whether the member is part of a working quorum. */
   healthy: boolean;
   members: { id: string; name: string; peer: string; learner: boolean }[];
 }

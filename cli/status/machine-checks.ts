@@ -1,50 +1,60 @@
 import { versionIn } from "../../components/util/versions";
 import { reportingMember } from "./etcd";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts } from "./facts";
+import type { Finding, FindingKind } from "./finding";
 
-/** What was found, and what to do. */
-export type Found = [found: string, fix: string];
+/** A finding without its severity and location. */
+export type Found = [kind: FindingKind, found: string, fix: string, certificate?: Finding["certificate"]];
 
-/** The page that has more of most of it. */
-export const page = "docs/operations.md";
+/** The static pods whose image tag is the Kubernetes version. Other static pods have their own versions. */
+const versionedPods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
-/** The static pods that have the version of Kubernetes; others there are somebody else's. */
-const parts = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+/** A file system with less free space than this is reported as nearly full. */
+const minFreeBytes = 1024 ** 3;
 
-/** Bytes below which a file system counts as full. */
-const least = 1024 ** 3;
+/** A plain `pulumi up` does not repeat a join that the state records as done. */
+const rejoin = "if it had joined before, run 'pulumi up --replace' with the URN of its …-join resource";
 
-/** For one that the stack takes for a member. */
-const again = "where it was in it, 'pulumi up --replace' of its …-join does";
+const reconfigure = "run 'pulumi up --replace' with the URN of this machine's …-configure resource";
 
-/** What a machine itself shows that is not as the stack has it. Pure. */
+export const renewWithKubeadm =
+  "on each affected control-plane node, run 'kubeadm certs renew all' and restart the static pods; " +
+  "see docs/security.md";
+
+/** Compares the facts collected on a machine with what the stack expects. */
 export function machineFindings(facts: Facts, listed: Listed, machine: MachineFacts): Found[] {
   const isNode = listed.role === "control-plane" || listed.role === "worker";
-  // Before that nothing else is as it will be.
+  // Most other checks would also fail on a machine that has not joined.
   if (isNode && machine.whole && !hasJoined(machine))
-    return [["it has not joined the cluster", `'pulumi up' has it join; ${again}`]];
-  // What was not looked at is not missing.
-  const missing = machine.whole
+    return [["not-joined", "the machine has not joined the cluster", `run 'pulumi up' to join it; ${rejoin}`]];
+  // After an incomplete inspection, an absent fact does not mean that a component is missing.
+  const components: Found[] = machine.whole
     ? [
         ...(listed.role === "control-plane" ? controlPlane(facts, listed, machine) : []),
         ...(hasMember(facts, listed) ? member(facts, machine) : []),
       ]
-    : [["not all of it could be looked at in time", "look again; is it overloaded?"] as Found];
+    : [
+        [
+          "inspection-incomplete",
+          "the inspection of the machine did not finish in time",
+          "run 'kubeadm-ha status' again, and check whether the machine is overloaded",
+        ],
+      ];
   return [
     ...units(facts, listed, machine),
-    ...missing,
+    ...components,
     ...(listed.role === "load-balancer" ? backends(facts, machine) : []),
     ...host(machine),
     ...certificates(facts, machine),
   ];
 }
 
-/** Whether a kubelet was ever let in there: its certificate stays from then on. */
+/** The kubelet's client certificate is issued during the join, and stays on the machine afterwards. */
 function hasJoined({ certificates }: MachineFacts): boolean {
   return certificates.some(({ file }) => file.endsWith("/kubelet-client-current.pem"));
 }
 
-/** Whether a machine shows itself why its Node is not ready, or not there. */
+/** Whether a finding on the machine already explains why its Node is missing or not ready. */
 export function explainsNode(machine: MachineFacts): boolean {
   if (!machine.whole) return false;
   const fails = (service: string) =>
@@ -52,7 +62,7 @@ export function explainsNode(machine: MachineFacts): boolean {
   return !hasJoined(machine) || fails("kubelet") || fails("containerd");
 }
 
-/** Services that have to run by what a machine is; of a load balancer those that are ours, whichever they are. */
+/** Checks the systemd units that the machine's role requires, and the units that kubeadm-ha configured. */
 function units({ stackless = false }: Facts, { role }: Listed, machine: MachineFacts): Found[] {
   const needed = { "control-plane": ["containerd", "kubelet"], worker: ["containerd", "kubelet"], etcd: ["etcd"] };
   const wanted = role === "load-balancer" ? [] : needed[role];
@@ -60,30 +70,35 @@ function units({ stackless = false }: Facts, { role }: Listed, machine: MachineF
     wanted.includes(name) || ours || (name.startsWith("kubeadm-ha") && enabled !== "static");
   const found = machine.units.flatMap((unit): Found[] => {
     const { name, loaded, active, enabled } = unit;
-    const fix = `'systemctl enable --now ${name}' there`;
-    // That of backups notes itself what went wrong.
+    const enable = `'systemctl enable --now ${name}'`;
+    const journal = `'journalctl -u ${name}'`;
+    // The cluster runs without the kubeadm-ha-* units, so they are never the cause of another finding.
+    const isHelper = name.startsWith("kubeadm-ha");
+    const stopped = isHelper ? "helper-service-down" : "service-stopped";
+    const failed = isHelper ? "helper-service-down" : "service-failed";
+    // A failed backup is reported separately, with the error that the backup recorded.
     if (name === "kubeadm-ha-backup" && machine.backup?.error) return [];
-    if (name.startsWith("kubeadm-ha") && active === "failed") return [[`${name} has failed`, journal(name)]];
+    if (isHelper && active === "failed")
+      return [[failed, `${name} has failed`, `run ${journal} on the machine to find the reason`]];
     if (!isOurs(unit) || (stackless && name === "etcd" && machine.etcd)) return [];
-    // Others have another container runtime.
+    // A cluster that kubeadm-ha did not create may use a different container runtime.
     if (stackless && name === "containerd" && loaded === "not-found") return [];
-    if (loaded === "masked") return [[`${name} is masked`, `'systemctl unmask ${name}' there, then ${fix}`]];
+    if (loaded === "masked")
+      return [[stopped, `${name} is masked`, `run 'systemctl unmask ${name}' and ${enable} on the machine`]];
     if (loaded === "not-found")
-      return [[`${name} is not installed`, "install it there again, in the version that it had"]];
-    if (active !== "active")
-      return [[`${name} is ${active === "inactive" ? "stopped" : active}`, `${fix}; ${journal(name)}`]];
-    return enabled === "disabled" ? [[`${name} is disabled: it would not start with the machine`, fix]] : [];
+      return [[stopped, `${name} is not installed`, `reinstall the same version of ${name} on the machine`]];
+    const start = `run ${enable} on the machine; ${journal} shows why it stopped`;
+    if (active === "inactive") return [[stopped, `${name} is stopped`, start]];
+    if (active !== "active") return [[failed, `${name} is not running (systemd state: ${active})`, start]];
+    return enabled === "disabled"
+      ? [["service-disabled", `${name} is disabled and will not start after a reboot`, `run ${enable} on the machine`]]
+      : [];
   });
   const balancer = machine.units.some(({ name, ours }) => ours && (name === "haproxy" || name === "nginx"));
   return role === "load-balancer" && !balancer && !stackless && machine.whole
-    ? [
-        ["it has no load balancer of the stack", "'pulumi up --replace' of its …-configure makes it one again"],
-        ...found,
-      ]
+    ? [["load-balancer-misconfigured", "neither HAProxy nor NGINX is set up for this cluster", reconfigure], ...found]
     : found;
 }
-
-const journal = (unit: string) => `'journalctl -u ${unit}' there says why`;
 
 function controlPlane(facts: Facts, listed: Listed, machine: MachineFacts): Found[] {
   const { apiServer, images, etcd, stopped, loops } = machine;
@@ -92,55 +107,93 @@ function controlPlane(facts: Facts, listed: Listed, machine: MachineFacts): Foun
   if (stopped)
     return [
       [
-        "a restore has stopped its control plane, and was interrupted",
-        // A restore stops all of them, and starts them last.
+        "restore-interrupted",
+        "an interrupted restore left the control-plane pods stopped",
+        // A restore starts the controller managers last, so a leader means that it finished on the other nodes.
         facts.api.leaders["controller-manager"] !== undefined
-          ? `the others went on, so have it made anew (${page}); to restore again would lose what was written since`
-          : "run the same 'kubeadm-ha restore' again, or 'kubeadm-ha restore --undo'",
+          ? "replace this machine (see docs/nodes.md); the other nodes are running again, so a second restore " +
+            "would lose their recent writes"
+          : "run the same 'kubeadm-ha restore' command again, or run 'kubeadm-ha restore --undo'",
       ],
     ];
   if (images["kube-apiserver"] === undefined)
-    return [["it is no control plane", `'pulumi up' has it join as one; ${again}`]];
+    return [
+      [
+        "not-joined",
+        "the machine is not a control-plane node: it has no kube-apiserver manifest",
+        `run 'pulumi up' to join it as a control-plane node; ${rejoin}`,
+      ],
+    ];
   if (apiServer === undefined || apiServer.status === 0)
-    found.push(["its API server does not answer", "'crictl ps -a' and 'crictl logs' there say more"]);
-  // An API server works with the member beside it, whose own finding says it.
+    found.push([
+      "api-server-down",
+      "kube-apiserver does not respond",
+      "run 'crictl ps -a' and 'crictl logs' on the machine to find the reason",
+    ]);
+  // An API server is not ready while its local etcd member is unhealthy, and that has its own finding.
   else if (apiServer.status !== 200 && !(hasMember(facts, listed) && etcd?.healthy !== true))
     found.push([
-      `its API server is not ready: ${apiServer.failed.join(", ") || `HTTP status ${apiServer.status}`}`,
-      `'kubectl -n kube-system logs kube-apiserver-${listed.name}' says why`,
+      "api-server-down",
+      `kube-apiserver is not ready: ${apiServer.failed.join(", ") || `HTTP status ${apiServer.status}`}`,
+      `run 'kubectl -n kube-system logs kube-apiserver-${listed.name}' to find the reason`,
     ]);
-  // Without an API to work by they end.
+  // The controller manager and the scheduler exit without an API server, so the cases above do not check them.
   else
     for (const [loop, status] of Object.entries(loops))
       if (status !== 200)
         found.push([
-          `its ${loop} does not work`,
-          `'kubectl -n kube-system logs ${loop}-${listed.name}' says why; the others' do meanwhile`,
+          "component-down",
+          `${loop} is not healthy`,
+          `run 'kubectl -n kube-system logs ${loop}-${listed.name}' to find the reason; ` +
+            "a healthy replica on another node takes over meanwhile",
         ]);
-  const others = Object.entries(images).flatMap(([name, image]) => {
+  const mismatches = Object.entries(images).flatMap(([name, image]) => {
     const version = versionIn(image.split(":v")[1] ?? "");
-    const differs = parts.includes(name) && version !== undefined && version !== kubernetesVersion;
+    const differs = versionedPods.includes(name) && version !== undefined && version !== kubernetesVersion;
     return differs && kubernetesVersion !== undefined ? [`${name} ${version}`] : [];
   });
-  if (others.length > 0)
-    found.push([`it runs ${others.join(", ")}, the stack has ${kubernetesVersion}`, "see who has upgraded it by hand"]);
+  if (mismatches.length > 0)
+    found.push([
+      "version-mismatch",
+      `the node runs ${mismatches.join(", ")}, but the configured version is ${kubernetesVersion}`,
+      "check whether the node was upgraded manually",
+    ]);
   return found;
 }
 
 function member(facts: Facts, { etcd }: MachineFacts): Found[] {
-  const teller = reportingMember(facts);
+  const reference = reportingMember(facts);
   if (etcd === undefined)
-    return [["its member of etcd does not answer", "see its log there; it needs a fast disk with room"]];
-  if (!teller?.members.some(({ id }) => id === etcd.id))
-    return [["its etcd is another one than that of the others", `have the machine made anew: ${page}`]];
-  // What all of them lack is a quorum, and said once.
-  if (!etcd.healthy && etcd.leader === "0" && teller.healthy)
-    return [["its member of etcd is cut off from the others", "see whether they reach each other at port 2380"]];
-  if (!etcd.healthy && etcd.leader !== "0") return [["its member of etcd is not healthy", "see its log there"]];
+    return [
+      [
+        "etcd-member-down",
+        "the etcd member does not respond",
+        "check the etcd log on the machine; etcd needs a fast disk with free space",
+      ],
+    ];
+  if (!reference?.members.some(({ id }) => id === etcd.id))
+    return [
+      [
+        "etcd-member-foreign",
+        "the etcd member does not belong to the same etcd cluster as the other members",
+        "replace the machine; see docs/nodes.md",
+      ],
+    ];
+  // If no member is healthy, the lost quorum is reported once for etcd, not for each member.
+  if (!etcd.healthy && etcd.leader === "0" && reference.healthy)
+    return [
+      [
+        "etcd-member-unhealthy",
+        "the etcd member is disconnected from the other members",
+        "check that the etcd members can reach each other on port 2380",
+      ],
+    ];
+  if (!etcd.healthy && etcd.leader !== "0")
+    return [["etcd-member-unhealthy", "the etcd member is not healthy", "check the etcd log on the machine"]];
   return [];
 }
 
-/** What a load balancer thinks of API servers that seem well, and whether it knows them all. */
+/** Checks that a load balancer has exactly the control-plane nodes as backends, and marks the ready nodes as up. */
 function backends({ listed, machines }: Facts, { backends }: MachineFacts): Found[] {
   const controlPlanes = listed.filter(({ role }) => role === "control-plane").map(({ name }) => name);
   const isReady = (name: string) => {
@@ -150,98 +203,126 @@ function backends({ listed, machines }: Facts, { backends }: MachineFacts): Foun
   const down = backends.filter(({ name, status }) => status !== "UP" && isReady(name));
   const known = backends.map(({ name }) => name);
   const missing = known.length === 0 ? [] : controlPlanes.filter((name) => !known.includes(name));
-  const more = known.filter((name) => !controlPlanes.includes(name));
-  return [
-    ...down.map(
-      ({ name, status, check }): Found => [
-        `it finds ${name} ${status.toLowerCase()} (${check}), which is ready itself`,
-        `see whether it reaches ${name} at port 6443`,
-      ],
-    ),
-    ...(missing.length + more.length > 0
-      ? [
-          [
-            `the API servers that it knows are ${known.join(", ")}`,
-            "'pulumi up --replace' of its …-configure tells it those of the list",
-          ] as Found,
-        ]
-      : []),
-  ];
+  const extra = known.filter((name) => !controlPlanes.includes(name));
+  const found = down.map(
+    ({ name, status, check }): Found => [
+      "backend-down",
+      `the load balancer marks ${name} as ${status.toLowerCase()} (${check}), although that API server is ready`,
+      `check that the load balancer can reach ${name} on port 6443`,
+    ],
+  );
+  if (missing.length + extra.length > 0)
+    found.push([
+      "load-balancer-misconfigured",
+      `the backends are ${known.join(", ")}, but the control-plane nodes are ${controlPlanes.join(", ")}`,
+      reconfigure,
+    ]);
+  return found;
 }
 
 function host({ disks, swap, interrupted, backup }: MachineFacts): Found[] {
-  return [
-    ...(backup?.error
-      ? [[`its last backup failed: ${backup.error}`, "'kubeadm-ha backup' tries again: docs/backup.md"] as Found]
-      : []),
-    ...disks
-      .filter(({ free }) => free < least)
-      .map(
-        ({ path, free }): Found => [
-          `its file system ${path} is nearly full: ${Math.round(free / 1024 ** 2)} MiB are left`,
-          "make room there; etcd and kubelet end where there is none",
-        ],
-      ),
-    ...(swap.length > 0
-      ? [
-          [
-            `swap is on again: ${swap.join(", ")}`,
-            "'swapoff -a' there, and out of /etc/fstab with it: the kubelet does not start beside it",
-          ] as Found,
-        ]
-      : []),
-    ...(interrupted
-      ? [["a roll-out is under way there, or was interrupted", "'pulumi up' goes on with it"] as Found]
-      : []),
-  ];
+  const found: Found[] = [];
+  if (backup?.error)
+    found.push([
+      "backup-failed",
+      `the last backup failed: ${backup.error}`,
+      "run 'kubeadm-ha backup' to try again; see docs/backup.md",
+    ]);
+  for (const { path, free } of disks.filter(({ free }) => free < minFreeBytes))
+    found.push([
+      "disk-full",
+      `the file system ${path} is nearly full: ${Math.round(free / 1024 ** 2)} MiB free`,
+      "free disk space on the machine; etcd and the kubelet stop when the disk is full",
+    ]);
+  if (swap.length > 0)
+    found.push([
+      "swap-on",
+      `swap is enabled: ${swap.join(", ")}`,
+      "run 'swapoff -a' on the machine and remove swap from /etc/fstab; the kubelet does not start with swap enabled",
+    ]);
+  if (interrupted)
+    found.push([
+      "rollout-unfinished",
+      "a rollout is in progress or was interrupted",
+      "if no update is running, run 'pulumi up' to resume the rollout",
+    ]);
+  return found;
 }
 
 function certificates(facts: Facts, { certificates }: MachineFacts): Found[] {
   const { now } = facts;
   return certificates.flatMap(({ file, ...validity }): Found[] => {
-    const state = ending(now, validity);
-    return state === undefined ? [] : [[`its certificate ${file} ${state}`, renewal(facts, file)]];
+    const expiry = ending(now, validity);
+    if (expiry === undefined) return [];
+    const days = daysUntil(now, validity.expires);
+    const [kind, fix] = renewal(facts, file);
+    return [[days < 0 ? kind : "certificate-expiring", `the certificate ${file} ${expiry}`, fix, { file, days }]];
   });
 }
 
-/** In the last twelfth of its life a certificate should have been renewed, by whomever. */
+/** Describes the expiry of a certificate that is due for renewal, which it is in the last twelfth of its lifetime. */
 export function ending(now: number, { begins, expires }: { begins: number; expires: number }): string | undefined {
-  if (expires - now >= (expires - begins) / 12) return undefined;
-  const days = Math.floor((expires - now) / 86_400_000);
-  return days < 0 ? `ended ${-days} days ago` : `ends in ${days} days`;
+  return expires - now >= (expires - begins) / 12 ? undefined : describeExpiry(daysUntil(now, expires));
 }
 
-function renewal({ listed, etcdEndpoints }: Facts, file: string): string {
-  if (file.startsWith("/var/lib/kubelet/")) return "the kubelet renews it; 'journalctl -u kubelet' there says why not";
-  if (/(^|-|\/)ca\.crt$/.test(file)) return "a CA is not renewed by itself: docs/security.md";
+export function daysUntil(now: number, time: number): number {
+  return Math.floor((time - now) / 86_400_000);
+}
+
+export function describeExpiry(days: number): string {
+  const span = `${Math.abs(days)} ${Math.abs(days) === 1 ? "day" : "days"}`;
+  return days < 0 ? `expired ${span} ago` : `expires in ${span}`;
+}
+
+/** Returns the kind of finding to report once this certificate has expired, and how to renew the certificate. */
+function renewal({ listed, etcdEndpoints }: Facts, file: string): [FindingKind, string] {
+  if (file.startsWith("/var/lib/kubelet/"))
+    return [
+      "kubelet-certificate-expired",
+      "run 'journalctl -u kubelet' on the machine to find out why the kubelet did not renew its certificate",
+    ];
+  if (/(^|-|\/)ca\.crt$/.test(file)) return ["ca-expired", "a CA is not renewed automatically; see docs/security.md"];
   if (/\/pki\/(etcd\/|apiserver-etcd-client)/.test(file)) {
-    if (etcdEndpoints) return "whoever sees to that etcd renews it: docs/etcd.md";
-    if (listed.some(({ role }) => role === "etcd")) return "'pulumi up' puts a new one in its place: docs/etcd.md";
+    if (etcdEndpoints)
+      return ["certificate-expired", "ask the operator of your etcd cluster for a new certificate; see docs/etcd.md"];
+    if (listed.some(({ role }) => role === "etcd"))
+      return ["certificate-expired", "run 'pulumi up' to renew the etcd certificates; see docs/etcd.md"];
   }
-  return "'kubeadm certs renew all' there, then restart the static pods: docs/security.md";
+  return ["certificate-expired", renewWithKubeadm];
 }
 
-/** What the Node of a machine shows that is not as the stack has it. Pure. */
+/** Compares the Node object of a machine with what the stack expects. */
 export function nodeFindings({ api: { nodes }, machines, kubernetesVersion }: Facts, { name, role }: Listed): Found[] {
   if (nodes === undefined || (role !== "control-plane" && role !== "worker")) return [];
   const node = nodes.find((each) => each.name === name);
   const machine = machines[name];
   const explained = isReachable(machine) && explainsNode(machine);
-  if (node === undefined)
-    return explained ? [] : [["it has no Node", "reboot it: that registers it again, and its pod network"]];
+  if (node === undefined) {
+    const fix = "reboot the machine to register the Node again and restore its pod network";
+    return explained ? [] : [["node-missing", "the machine has no Node object", fix]];
+  }
 
-  const more = `'kubectl describe node ${name}' says more`;
+  const describe = `run 'kubectl describe node ${name}' for details`;
   const found: Found[] = [];
-  if (!node.ready && !explained) found.push([`its Node is not ready: ${node.conditions.join("; ")}`, more]);
-  // The machine itself has said what came of its backup, where it was asked.
-  const conditions = node.conditions.filter((type) => machine === undefined || type !== "EtcdBackupFailed");
-  if (node.ready && conditions.length > 0) found.push([`its Node has ${conditions.join(", ")}`, more]);
+  if (!node.ready && !explained)
+    found.push(["node-not-ready", `the Node is not Ready: ${node.conditions.join("; ")}`, describe]);
+  // If the machine was inspected over SSH, a failed backup already has its own finding.
+  const conditions = node.conditions.filter((type) => machine === undefined || type !== "EtcdBackupFailed").join(", ");
+  if (node.ready && conditions !== "") {
+    const kind = conditions === "DiskPressure" ? "node-disk-pressure" : "node-condition";
+    found.push([kind, `the Node reports ${conditions}`, describe]);
+  }
   if (!node.schedulable)
-    found.push(["its Node is cordoned", `'kubectl uncordon ${name}', unless somebody is at work on it`]);
+    found.push([
+      "node-cordoned",
+      "the Node is cordoned",
+      `run 'kubectl uncordon ${name}', unless the node is under maintenance`,
+    ]);
   if (kubernetesVersion !== undefined && node.version !== kubernetesVersion)
     found.push([
-      `its kubelet is of version ${node.version}, the stack has ${kubernetesVersion}`,
-      `install ${kubernetesVersion} there again, and see what changed it: an upgrade of packages, say`,
+      "version-mismatch",
+      `the kubelet has version ${node.version}, but the configured version is ${kubernetesVersion}`,
+      `reinstall kubelet ${kubernetesVersion} on the machine, and find out what changed it, such as a package upgrade`,
     ]);
   return found;
 }

@@ -3,8 +3,8 @@ import type { ApiRecords } from "./api";
 import type { ApiFacts, Listed } from "./facts";
 
 /**
- * The machines of a cluster by what it says itself: its Nodes that are to be there, the members of its external etcd,
- * and HOSTS, which are load balancers. Pure.
+ * Builds the machine list without a stack. It contains the Nodes (only the admitted Nodes, if the cluster records
+ * them), the members of an external etcd, and `hosts`, which are the load balancers.
  */
 export function machinesOf({ nodes = [], admitted, configuration }: ApiFacts & ApiRecords, hosts: string[]): Listed[] {
   const known = nodes.filter(({ name }) => admitted?.includes(name) ?? true);
@@ -23,7 +23,7 @@ export function machinesOf({ nodes = [], admitted, configuration }: ApiFacts & A
   ];
 }
 
-/** The version of Kubernetes that the cluster is recorded to have. */
+/** The Kubernetes version in the kubeadm-config ConfigMap. */
 export function versionOf({ configuration }: ApiRecords): string | undefined {
   return parse(configuration ?? "")?.kubernetesVersion?.replace(/^v/, "");
 }

@@ -1,68 +1,69 @@
-import { type Finding, findProblems } from "./checks";
+import { findProblems } from "./checks";
 import { type EtcdReport, etcdReport } from "./etcd";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts } from "./facts";
+import type { Finding } from "./finding";
+import { daysUntil } from "./machine-checks";
 import { virtualAddress } from "./virtual-address";
 
 /**
- * What `kubeadm-ha status --output json` prints. Fields may come, and what is there keeps its name and its meaning;
- * another `version` would say otherwise. What could not be found out is left out.
+ * The output of `kubeadm-ha status --output json`. New fields may be added. Existing fields keep their name and meaning
+ * as long as `version` is 1. Values that could not be determined are omitted.
  */
 export interface Report {
   version: 1;
-  /** The cluster's name. */
   cluster: string;
-  /** When it was looked at, as ISO 8601 has it. */
+  /** The time of the inspection, in ISO 8601 format. */
   time: string;
   /**
-   * `whole`: nothing was found. `degraded`: it serves, and something is to be done. `broken`: the API does not answer,
-   * or takes no writes. `unknown`: too little answers to say which.
+   * `whole`: healthy, with no findings. `degraded`: the API is available, but there are findings. `broken`: the API is
+   * unavailable, or etcd rejects writes. `unknown`: too few checks succeeded to determine the state.
    */
   state: State;
-  /** What is to be done, the worst first. */
+  /** All findings, ungrouped, the most severe first. */
   findings: Finding[];
   endpoint: {
     url: string;
     ready: boolean;
-    /** Until it said so. */
+    /** The response time of `/readyz`. */
     milliseconds?: number;
-    /** The control plane that answered. */
+    /** The control-plane node that served the request. */
     answered?: string;
-    /** The machine by way of which it was asked, where it is not to be reached from here. */
+    /** The machine from which the endpoint was checked, if this computer cannot reach the endpoint. */
     by?: string;
-    /** Why it is not ready. */
+    /** The reason why the endpoint is not ready. */
     failure?: string;
   };
-  /** The machines whose replica of `controller-manager` and `scheduler` is the one at work. */
+  /** The nodes that hold the leader leases of `controller-manager` and `scheduler`. */
   leaders: Record<string, string>;
   etcd?: EtcdReport;
-  /** The address that two load balancers share, and who has it. */
+  /** The virtual IP of the load balancers, and the machines that currently hold it. */
   virtualAddress?: { address: string; holders: string[] };
-  /** The certificate that ends first, of all that machines and the administrator have. */
+  /** The certificate that expires first, among those on the machines and in the admin kubeconfig. */
   nextCertificate?: { machine?: string; file: string; expires: string; days: number };
-  /** The newest backup of etcd that a machine has saved. */
+  /** The newest etcd backup on any reachable machine. */
   lastBackup?: { machine: string; file: string; saved: string; bytes: number };
   machines: MachineReport[];
 }
 
 export type State = "whole" | "degraded" | "broken" | "unknown";
 
-/** One machine; what its role does not have is left out. */
+/** The state of one machine. Fields that do not apply to its role are omitted. */
 export interface MachineReport {
   name: string;
-  /** `control-plane`, `worker`, `load-balancer` or `etcd`; `unlisted` for a Node that is in no list. */
+  /** `control-plane`, `worker`, `load-balancer` or `etcd`; `unlisted` for a Node that is not in the machine list. */
   role: string;
-  /** Whether SSH got there; left out where nobody was to log in. */
+  /** Whether the SSH login succeeded. Omitted if no login was attempted. */
   reachable?: boolean;
   node?: "ready" | "not ready" | "cordoned" | "missing";
-  /** Of its kubelet. */
+  /** The version of the kubelet. */
   kubernetesVersion?: string;
   apiServer?: "ready" | "not ready" | "no answer";
   etcd?: "leader" | "follower" | "learner" | "not healthy" | "no answer";
-  /** API servers that a load balancer finds up, and how many it knows. */
+  /** For a load balancer: the number of API servers that it marks as up, and the number of its backends. */
   backends?: { up: number; all: number };
 }
 
-/** All of it, from what was found. Pure. */
+/** Builds the report from the collected facts, without further requests. */
 export function report(facts: Facts): Report {
   const { name, now, api } = facts;
   const findings = findProblems(facts);
@@ -102,7 +103,7 @@ function nextCertificate({ machines, api, now }: Facts): Report["nextCertificate
     next && {
       ...next,
       expires: new Date(next.expires).toISOString(),
-      days: Math.floor((next.expires - now) / 86_400_000),
+      days: daysUntil(now, next.expires),
     }
   );
 }
@@ -130,13 +131,13 @@ function machineOf(facts: Facts, { name, role }: Listed): Partial<MachineReport>
   const machine = facts.machines[name];
   const found = isReachable(machine) ? machine : undefined;
   const { backends = [], apiServer, etcd } = found ?? {};
-  // Half a look tells what there is, and not what is missing.
-  const looked = machine !== undefined && found?.whole !== false;
+  // After an incomplete inspection, an absent fact does not mean that a component is down.
+  const inspected = machine !== undefined && found?.whole !== false;
   const isNode = role === "control-plane" || role === "worker";
   return {
     ...(isNode ? nodeOf(facts, name) : {}),
-    ...(looked && role === "control-plane" ? { apiServer: stateOf(apiServer) } : {}),
-    ...(looked && hasMember(facts, { role }) ? { etcd: memberStateOf(etcd) } : {}),
+    ...(inspected && role === "control-plane" ? { apiServer: stateOf(apiServer) } : {}),
+    ...(inspected && hasMember(facts, { role }) ? { etcd: memberStateOf(etcd) } : {}),
     ...(backends.length > 0
       ? { backends: { up: backends.filter(({ status }) => status === "UP").length, all: backends.length } }
       : {}),

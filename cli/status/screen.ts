@@ -1,12 +1,14 @@
 import { columns } from "../printable";
-import type { Finding } from "./checks";
+import type { Finding } from "./finding";
+import { groupBy, groupFindings, type Problem } from "./grouping";
+import { describeExpiry } from "./machine-checks";
 import type { MachineReport, Report, State } from "./report";
 
-/** How a word is shown on a terminal that has colours; as it is on one that has none. */
+/** Styles a string for the terminal, or returns it unchanged if colours are off. */
 export type Paint = (style: Style, text: string) => string;
 export type Style = "bold" | "dim" | "green" | "yellow" | "red";
 
-/** Terminals' own, so that they suit whatever background somebody has. */
+/** Standard ANSI colours, so that the terminal's theme keeps them readable on any background. */
 const codes: Record<Style, string> = { bold: "1", dim: "2", green: "1;32", yellow: "1;33", red: "1;31" };
 
 export const colours: Paint = (style, text) => (text === "" ? "" : `\u001b[${codes[style]}m${text}\u001b[0m`);
@@ -14,15 +16,25 @@ export const plain: Paint = (_, text) => text;
 
 const styleOf: Record<State, Style> = { whole: "green", degraded: "yellow", broken: "red", unknown: "red" };
 
-/** More workers than these are told as one; those with something to do are shown all the same. */
+/** With more workers than this, the table lists only the workers that have findings, and counts the rest. */
 const fewWorkers = 10;
 
-/** A report on one screen: the verdict, what is to be done, then how everything is. Pure. */
+/** The longest list of machines, files or lines within one problem. The JSON output has all findings. */
+const maxListed = 5;
+
+/** Renders a report: the overall state, the problems with their fixes, a summary, and a table of machines. */
 export function screen(report: Report, paint: Paint): string {
-  const { cluster, state, findings } = report;
+  const { cluster, state } = report;
+  const problems = groupFindings(report);
+  const headline = {
+    whole: "is healthy",
+    degraded: "is degraded",
+    broken: "is broken",
+    unknown: "has an unknown state",
+  };
   return [
-    paint(styleOf[state], `${cluster} is ${state}`) + paint("bold", `: ${verdict(report)}`),
-    ...(findings.length > 0 ? ["", ...todo(findings, paint)] : []),
+    paint(styleOf[state], `${cluster} ${headline[state]}.`) + paint("bold", verdict(report, problems.length)),
+    ...problems.flatMap((problem) => ["", ...problemLines(problem, paint)]),
     "",
     ...columns(summary(report), (cell, i) => (i === 0 ? paint("dim", cell) : cell)),
     "",
@@ -31,32 +43,67 @@ export function screen(report: Report, paint: Paint): string {
   ].join("\n");
 }
 
-function verdict({ state, etcd, findings, machines }: Report): string {
-  const seat = machines.some(({ role }) => role === "etcd") ? "member of etcd" : "control plane";
-  const rest = etcd === undefined ? "" : `; ${tolerance(etcd.mayFail, seat)}`;
-  const count = `${findings.length} thing${findings.length === 1 ? "" : "s"} to do`;
+/** The sentences that follow the headline, each with a leading space. */
+function verdict({ state, etcd, machines }: Report, problems: number): string {
+  const unit = machines.some(({ role }) => role === "etcd") ? "etcd member" : "control-plane node";
+  const margin = etcd === undefined ? "" : ` ${tolerance(etcd.mayFail, unit)}`;
+  const found = `Found ${count(problems, "problem")}.`;
   return {
-    whole: `nothing to do${rest}`,
-    degraded: `it serves, and there ${findings.length === 1 ? "is" : "are"} ${count}${rest}`,
-    broken: `it does not serve as it should; ${count}`,
-    unknown: "too little answers to say how it is",
+    whole: margin,
+    degraded: ` ${found} The API is available.${margin}`,
+    broken: ` ${found} The API is unavailable or cannot write to etcd.`,
+    unknown: ` ${found} Too few checks succeeded to determine the state.`,
   }[state];
 }
 
-/** How many of the machines that etcd is on may fail now. */
-function tolerance(mayFail: number, seat: string): string {
-  if (mayFail === 0) return `no ${seat} may fail now`;
-  return mayFail === 1
-    ? `one ${seat} may fail`
-    : `${mayFail} ${seat === "control plane" ? "control planes" : "members of etcd"} may fail`;
+function tolerance(mayFail: number, unit: string): string {
+  return mayFail === 0
+    ? `The cluster cannot tolerate the loss of any ${unit} now.`
+    : `The cluster tolerates the loss of ${count(mayFail, unit)}.`;
 }
 
-function todo(findings: Finding[], paint: Paint): string[] {
-  const width = Math.max(...findings.map(({ on }) => on.length));
-  return findings.flatMap(({ on, severity, found, fix }) => [
-    `  ${paint(severity === "degraded" ? "yellow" : "red", on.padEnd(width))}  ${found}`,
-    `  ${" ".repeat(width)}  ${paint("dim", "to do:")} ${fix}`,
-  ]);
+function problemLines({ findings, consequences }: Problem, paint: Paint): string[] {
+  const [{ fix }] = findings;
+  const isSevere = [...findings, ...consequences].some(({ severity }) => severity !== "degraded");
+  // The fixes of one problem differ only if they contain the name of the machine.
+  const repeat = findings.some((each) => each.fix !== fix) ? "; do the same for the other machines" : "";
+  const files = findings.flatMap(
+    ({ certificate }) => certificate?.file.replace(/^\/etc\/kubernetes\/(pki\/)?/, "") ?? [],
+  );
+  const effects = groupBy(consequences, ({ kind }) => kind).flatMap((same) => findingLines(same, (on) => on));
+  return [
+    ...findingLines(findings, (on) => paint(isSevere ? "red" : "yellow", on)).map((line) => `  ${line}`),
+    ...(files.length > 1 ? [`    ${paint("dim", "files:")} ${shortList(files)}`] : []),
+    `    ${paint("dim", "to do:")} ${fix}${repeat}`,
+    ...(effects.length > 0 ? [`    ${paint("dim", "likely consequences:")}`] : []),
+    ...effects.map((line) => `      ${line}`),
+  ];
+}
+
+/** Describes findings of one kind. Machines with the same description share a line, and so do all certificates. */
+function findingLines(findings: Finding[], highlight: (on: string) => string): string[] {
+  const lines = groupBy(findings, ({ certificate, found }) => (certificate ? "" : found)).map((same) => {
+    const text = same.every(({ found }) => found === same[0].found) ? same[0].found : certificatesLine(same);
+    return `${highlight(shortList(same.map(({ on }) => on)))}: ${text}`;
+  });
+  return lines.length > maxListed ? [...lines.slice(0, maxListed), `and ${lines.length - maxListed} more`] : lines;
+}
+
+function certificatesLine(findings: Finding[]): string {
+  const all = findings.flatMap(({ certificate }) => certificate ?? []);
+  const first = Math.min(...all.map(({ days }) => days));
+  const state = first < 0 ? "have expired" : "expire soon";
+  return `${all.length} certificates ${state} (the first ${describeExpiry(first)})`;
+}
+
+function shortList(names: string[]): string {
+  const unique = [...new Set(names)];
+  const rest = unique.length > maxListed ? ` and ${unique.length - maxListed} more` : "";
+  return unique.slice(0, maxListed).join(", ") + rest;
+}
+
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
 function summary({
@@ -68,23 +115,27 @@ function summary({
   lastBackup: backup,
   ...report
 }: Report) {
-  const { url, ready, milliseconds, answered, by: way } = endpoint;
-  const there = way === undefined ? "" : `, as ${way} finds: it is not to be reached from here`;
-  const by = answered === undefined ? there : `, by ${answered}`;
+  const { url, ready, milliseconds, answered, by: relay } = endpoint;
+  const relayed = relay === undefined ? "" : `, checked from ${relay} because this computer cannot reach it`;
+  const source = answered === undefined ? relayed : `, served by ${answered}`;
   const loops = Object.entries(leaders).map(([loop, machine]) => `${loop} on ${machine}`);
   const balancers = report.machines.flatMap(({ name, backends }) =>
-    backends === undefined ? [] : [`${name} finds ${backends.up} of ${backends.all} API servers up`],
+    backends === undefined ? [] : [`${name} reports ${backends.up} of ${backends.all} API servers up`],
   );
   const rows: [string, string | undefined][] = [
-    ["endpoint", ready ? `${url} is ready in ${milliseconds} ms${by}` : `${url} is not ready`],
+    ["endpoint", ready ? `${url} is ready (${milliseconds} ms${source})` : `${url} is not ready`],
     ["load balancers", balancers.join(", ")],
     [
-      "virtual address",
-      virtualAddress && `${virtualAddress.address} is on ${virtualAddress.holders.join(", ") || "none"}`,
+      "virtual IP",
+      virtualAddress &&
+        `${virtualAddress.address} is on ${virtualAddress.holders.join(", ") || "no reachable machine"}`,
     ],
-    ["control loops", loops.join(", ")],
+    ["leaders", loops.join(", ")],
     ["etcd", etcd && etcdLine(etcd)],
-    ["next certificate", next && `${next.file}${next.machine ? ` of ${next.machine}` : ""} ends in ${next.days} days`],
+    [
+      "certificate expiry",
+      next && `${next.file}${next.machine ? ` on ${next.machine}` : ""} ${describeExpiry(next.days)}`,
+    ],
     [
       "last backup",
       backup ? `${age(backup.saved, report.time)} ago on ${backup.machine}, ${mebibytes(backup.bytes)}` : "none",
@@ -94,12 +145,12 @@ function summary({
 }
 
 function etcdLine({ voters, healthy, quorum, mayFail, leader, bytes, quotaBytes }: NonNullable<Report["etcd"]>) {
-  const may = mayFail === 0 ? "none may fail" : `${mayFail === 1 ? "one" : mayFail} may fail`;
+  const members = `${healthy} of ${voters} members healthy, quorum ${quorum}, tolerates ${count(mayFail, "failure")}`;
   const size = `${mebibytes(bytes)}${quotaBytes ? ` of ${mebibytes(quotaBytes)}` : ""}`;
-  return `${healthy} of ${voters} healthy, quorum ${quorum}, ${may}; ${leader ?? "nobody"} leads; ${size}`;
+  return `${members}; ${leader === undefined ? "no leader" : `leader ${leader}`}; ${size}`;
 }
 
-/** In the largest unit that there are two of. */
+/** Uses minutes below two hours, hours below two days, and days after that. */
 function age(from: string, to: string): string {
   const minutes = Math.round((Date.parse(to) - Date.parse(from)) / 60_000);
   if (minutes >= 2880) return `${Math.floor(minutes / 1440)} days`;
@@ -112,9 +163,9 @@ function mebibytes(bytes: number): string {
 
 function machines(report: Report, paint: Paint): string[] {
   const { findings } = report;
-  const isOdd = ({ name }: MachineReport) => findings.some(({ on }) => on === name);
+  const hasFindings = ({ name }: MachineReport) => findings.some(({ on }) => on === name);
   const workers = report.machines.filter(({ role }) => role === "worker");
-  const hidden = workers.length > fewWorkers ? workers.filter((each) => !isOdd(each)) : [];
+  const hidden = workers.length > fewWorkers ? workers.filter((each) => !hasFindings(each)) : [];
   const shown = report.machines.filter((each) => !hidden.includes(each));
   const head = ["MACHINE", "ROLE", "NODE", "KUBERNETES", "API SERVER", "ETCD", "SSH"];
   const rows = shown.map(({ name, role, node, kubernetesVersion, apiServer, etcd, reachable }) => [
@@ -126,7 +177,7 @@ function machines(report: Report, paint: Paint): string[] {
     etcd,
     reachable === undefined ? undefined : reachable ? "ok" : "no answer",
   ]);
-  // A column that nobody has anything in is none.
+  // Omit empty columns.
   const used = head.map((_, i) => rows.some((row) => row[i] !== undefined));
   const cells = [head, ...rows].map((row) => row.filter((_, i) => used[i]).map((cell) => cell ?? "-"));
   const lines = columns(cells, (cell, column, row) => {
@@ -136,5 +187,5 @@ function machines(report: Report, paint: Paint): string[] {
   return hidden.length === 0 ? lines : [...lines, paint("dim", `and ${hidden.length} more workers that are ready`)];
 }
 
-/** What a cell says where something is to be done. */
+/** Cell values that indicate a problem and are highlighted. */
 const bad = /^(not ready|not healthy|no answer|missing|cordoned|learner|unlisted)/;

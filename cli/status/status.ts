@@ -17,21 +17,21 @@ import { colours, plain, screen } from "./screen";
 const usage = `usage: kubeadm-ha status [--stack STACK] [--cluster NAME] [--output text|json]
        kubeadm-ha status --kubeconfig FILE [--ssh USER[@HOST,…] [--identity FILE]] [--output text|json]
 
-Says how a cluster is, and what is to be done: API, control loops, etcd, load balancers, Nodes, certificates, and what
-on a machine is not as the stack has it. It changes nothing.
+Checks the health of a cluster: the API, controller manager, scheduler, etcd, load balancers, Nodes, certificates and
+machines. Lists root causes first, each with its fix and its likely consequences. Changes nothing.
 
-In a project's directory it works from the state of the stack that is selected there.
-  --stack STACK      another one
-  --cluster NAME     which one, where the stack has several clusters
+In a Pulumi project directory, the command reads the machines and credentials from the stack's state.
+  --stack STACK        the stack to check (default: the selected stack)
+  --cluster NAME       the cluster to check, if the stack has several
 
-Without Pulumi it works with a kubeconfig of an administrator, and sees as far as that does.
-  --kubeconfig FILE
-  --ssh USER[@HOST,…]  log in to the Nodes as USER by ssh(1), as your ~/.ssh has it; HOSTs are load balancers
-  --identity FILE    the private key for it
+Without Pulumi, the command needs an admin kubeconfig. It checks only the API, unless you add --ssh.
+  --kubeconfig FILE    the admin kubeconfig
+  --ssh USER[@HOST,…]  also log in to the nodes as USER with your own SSH configuration; HOSTs are the load balancers
+  --identity FILE      the private key for --ssh
 
-  --output json      one object, as docs/status.md has it
+  --output json        print one JSON object that lists every finding; see docs/cli.md
 
-Exit status: 0 whole, 1 degraded (it serves, and something is to be done), 2 broken or unknown.
+Exit status: 0 healthy ("whole" in JSON), 1 degraded (the API works, but there are problems), 2 broken or unknown.
 `;
 
 const options = {
@@ -45,7 +45,7 @@ const options = {
 type Flags = ReturnType<typeof parseArgs<{ options: typeof options }>>["values"];
 
 export const status: Command = {
-  summary: "how a cluster is, and what is to be done",
+  summary: "check the health of a cluster and show how to fix its problems",
   usage,
   async run(args) {
     const { values: flags } = parseArgs({ args, options });
@@ -60,28 +60,30 @@ export const status: Command = {
 
 async function ofStack({ stack, cluster, ssh, identity }: Flags): Promise<Facts> {
   if (ssh !== undefined || identity !== undefined)
-    throw new Error("--ssh and --identity go with --kubeconfig; a stack has the logins of its machines");
+    throw new Error(
+      "--ssh and --identity require --kubeconfig; a stack already has the SSH credentials of its machines",
+    );
   return factsOfCluster(await clusterOfStack({ stack, cluster }));
 }
 
-/** What is found out of a cluster that a stack has. */
+/** Collects the facts about a stack's cluster from its API and its machines. */
 export async function factsOfCluster(cluster: ListedCluster): Promise<Facts> {
   const { name, kubernetesVersion, kubeconfig, machines, etcdEndpoints } = cluster;
   const controlPlanes = machines.filter(({ role }) => role === "control-plane");
   const addresses = controlPlanes.map(({ address }) => address);
-  const [asked, found] = await Promise.all([queryApi(clientOf(kubeconfig), addresses), collectFacts(machines)]);
-  const { endpoint, begins, expires, failure, refused } = asked;
-  const there = failure === undefined || refused ? undefined : await queryApiOverSsh(controlPlanes);
-  const api = there === undefined ? asked : { endpoint, begins, expires, ...there };
+  const [direct, found] = await Promise.all([queryApi(clientOf(kubeconfig), addresses), collectFacts(machines)]);
+  const { endpoint, begins, expires, failure, refused } = direct;
+  const overSsh = failure === undefined || refused ? undefined : await queryApiOverSsh(controlPlanes);
+  const api = overSsh === undefined ? direct : { endpoint, begins, expires, ...overSsh };
   const listed = machines.map(({ name, role, address }) => ({ name, role, address }));
   return { name, kubernetesVersion, listed, etcdEndpoints, api, machines: found, now: Date.now() };
 }
 
-/** Which machines there are the cluster says itself, so they are looked at after that. */
+/** Without a stack, the machine list comes from the API, so the API is queried before the machines. */
 async function ofKubeconfig({ kubeconfig = "", stack, cluster, ssh, identity }: Flags): Promise<Facts> {
   if (stack !== undefined || cluster !== undefined)
-    throw new Error("--kubeconfig is for a cluster without its stack; leave out either that, or --stack and --cluster");
-  if (identity !== undefined && ssh === undefined) throw new Error("--identity goes with --ssh USER");
+    throw new Error("--kubeconfig cannot be combined with --stack or --cluster; use either a kubeconfig or a stack");
+  if (identity !== undefined && ssh === undefined) throw new Error("--identity requires --ssh USER");
   const client: Client = clientOfFile(kubeconfig);
   const api = await queryApi(client, []);
   const [user = "", hosts = ""] = ssh?.split("@") ?? [];

@@ -1,6 +1,6 @@
 import { type Facts, isReachable } from "./facts";
 
-/** The address that two load balancers share, and who has it; undefined where there is none. Pure. */
+/** Returns the virtual IP and the reachable load balancers that hold it, or undefined if there is no virtual IP. */
 export function virtualAddress({ machines }: Facts): { address: string; holders: string[] } | undefined {
   const shared = Object.entries(machines).flatMap(([name, machine]) =>
     isReachable(machine) && machine.virtualAddress ? [{ name, ...machine.virtualAddress }] : [],

@@ -3,7 +3,7 @@ import { findProblems } from "../../../../cli/status/checks";
 import type { Facts } from "../../../../cli/status/facts";
 import { day, found, now } from "../../../support/healthy-cluster";
 
-/** What is to be done about this certificate of a control plane, which ends soon, beside whatever etcd. */
+/** Returns the advice for a certificate on cp-1 that expires soon. `etcd` overrides the etcd topology. */
 function renewal(file: string, etcd: Partial<Facts> = {}): string | undefined {
   const { facts } = found((cluster) => {
     cluster.machines["cp-1"].certificates.push({ file, begins: now - 360 * day, expires: now + 5 * day });
@@ -11,12 +11,12 @@ function renewal(file: string, etcd: Partial<Facts> = {}): string | undefined {
   return findProblems({ ...facts, ...etcd }).find((finding) => finding.found.includes(file))?.fix;
 }
 
-test("who renews a certificate that ends soon", () => {
+test("the advice for renewing the etcd client certificate depends on who manages etcd", () => {
   const client = "/etc/kubernetes/pki/apiserver-etcd-client.crt";
   expect(renewal(client)).toContain("kubeadm certs renew all");
   const { listed } = found(() => {}).facts;
   expect(renewal(client, { listed: [...listed, { name: "etcd-1", role: "etcd", address: "10.0.0.21" }] })).toContain(
-    "'pulumi up' puts a new one in its place",
+    "'pulumi up'",
   );
-  expect(renewal(client, { etcdEndpoints: ["https://10.0.0.21:2379"] })).toContain("whoever sees to that etcd");
+  expect(renewal(client, { etcdEndpoints: ["https://10.0.0.21:2379"] })).toContain("operator");
 });

@@ -1,36 +1,40 @@
 import { describe, expect, test } from "vitest";
 import { findProblems } from "../../../../cli/status/checks";
 import type { Facts } from "../../../../cli/status/facts";
+import type { FindingKind } from "../../../../cli/status/finding";
 import { day, found, kill, listed, now, unit, type Whole } from "../../../support/healthy-cluster";
 
-test("nothing is found of a cluster that is whole", () => {
+/** The location and kind of a finding, and a value that its description must contain. */
+type Expected = [on: string, kind: FindingKind, value?: string];
+
+test("a healthy cluster has no findings, even if another tool created it", () => {
   expect(found(() => {})).toMatchObject({ state: "whole", findings: [] });
-  const ofOthers = (c: Whole) => {
+  const createdByAnotherTool = (c: Whole) => {
     (c as Facts).stackless = true;
     c.machines["cp-1"].images["kube-vip"] = "ghcr.io/kube-vip/kube-vip:v0.8.2";
     Object.assign(c.machines["cp-1"].units[0], { loaded: "not-found", active: "inactive" });
   };
-  expect(found(ofOthers).findings).toEqual([]);
+  expect(found(createdByAnotherTool).findings).toEqual([]);
 });
 
-describe("what is found, and how bad it is", () => {
-  const cases: [string, string, (cluster: Whole) => void, string[]][] = [
+describe("findings and the resulting state", () => {
+  const cases: [string, string, (cluster: Whole) => void, Expected[]][] = [
     [
-      "a dead control plane, once, and not what follows from that",
+      "a control-plane node that is down, without the obvious consequences",
       "degraded",
       (c) => kill(c, "cp-2"),
-      ["cp-2: it does not answer: connect to host 10.0.0.12 port 22: No route to host"],
+      [["cp-2", "machine-down", "10.0.0.12 port 22: No route to host"]],
     ],
     [
-      "a machine without SSH whose Node is ready",
+      "a machine that refuses SSH connections while its Node is Ready",
       "degraded",
       (c) => {
         (c as Facts).machines["cp-2"] = { unreachable: "Connection refused" };
       },
-      ["cp-2: it does not answer: Connection refused; its Node is ready"],
+      [["cp-2", "ssh-failed", "Connection refused"]],
     ],
     [
-      "an etcd that has lost its quorum",
+      "lost etcd quorum",
       "broken",
       (c) => {
         kill(c, "cp-2");
@@ -43,101 +47,113 @@ describe("what is found, and how bad it is", () => {
         });
       },
       [
-        "etcd: it has lost its quorum: 0 of 3 members are healthy, 2 are needed",
-        "cp-2: it does not answer: connect to host 10.0.0.12 port 22: No route to host",
-        "cp-3: it does not answer: connect to host 10.0.0.12 port 22: No route to host",
+        ["etcd", "etcd-quorum-lost", "0 of 3"],
+        ["cp-2", "machine-down", "No route to host"],
+        ["cp-3", "machine-down", "No route to host"],
       ],
     ],
     [
-      "an endpoint that does not answer while API servers are ready",
+      "an unavailable endpoint while the API servers are ready",
       "broken",
       (c) => Object.assign(c.api, { failure: "connect ECONNREFUSED 10.0.0.8:6443" }),
-      ["API: https://10.0.0.8:6443 does not serve from here: connect ECONNREFUSED 10.0.0.8:6443"],
+      [["API", "endpoint-unreachable", "ECONNREFUSED 10.0.0.8:6443"]],
     ],
     [
-      "a cluster of which nothing answers",
+      "a cluster in which nothing responds",
       "unknown",
       (c) => {
         for (const { name } of listed) (c as Facts).machines[name] = { unreachable: "Network is unreachable" };
         Object.assign(c.api, { failure: "connect ENETUNREACH", nodes: undefined, leaders: {} });
       },
       [
-        "API: https://10.0.0.8:6443 does not serve from here: connect ENETUNREACH",
-        ...listed.map(({ name }) => `${name}: it does not answer: Network is unreachable`),
+        ["API", "cluster-unreachable", "ENETUNREACH"],
+        ...listed.map(({ name }): Expected => [name, "machine-down", "Network is unreachable"]),
       ],
     ],
     [
-      "an alarm of etcd",
+      "an etcd NOSPACE alarm",
       "broken",
       (c) => c.machines["cp-1"].etcd?.errors.push("memberID:1 alarm:NOSPACE "),
-      ["etcd: it takes no writes: memberID:1 alarm:NOSPACE "],
+      [["etcd", "etcd-full", "memberID:1 alarm:NOSPACE"]],
     ],
     [
-      "a member whose data are not those of the others",
+      "an etcd CORRUPT alarm",
       "broken",
       (c) => c.machines["cp-2"].etcd?.errors.push("memberID:2 alarm:CORRUPT "),
-      ["etcd: a member has other data than the others: memberID:2 alarm:CORRUPT "],
+      [["etcd", "etcd-corrupt", "memberID:2 alarm:CORRUPT"]],
     ],
     [
-      "a member that the others do not reach, and one of another etcd",
+      "a disconnected etcd member, and a member of a different etcd cluster",
       "degraded",
       (c) => {
         Object.assign(c.machines["cp-2"].etcd ?? {}, { healthy: false, leader: "0" });
         Object.assign(c.machines["cp-3"].etcd ?? {}, { id: "9", members: [] });
       },
-      ["cp-2: its member of etcd is cut off from the others", "cp-3: its etcd is another one than that of the others"],
+      [
+        ["cp-2", "etcd-member-unhealthy", "disconnected"],
+        ["cp-3", "etcd-member-foreign"],
+      ],
     ],
     [
-      "control loops that could not take over, and cluster DNS",
+      "an unhealthy standby scheduler, and cluster DNS without a ready replica",
       "degraded",
       (c) => {
         c.machines["cp-2"].loops["kube-scheduler"] = 0;
         c.api.dns = 0;
       },
-      ["API: cluster DNS is down: no replica of CoreDNS is ready", "cp-2: its kube-scheduler does not work"],
+      [
+        ["API", "dns-down", "CoreDNS"],
+        ["cp-2", "component-down", "kube-scheduler"],
+      ],
     ],
     [
-      "a shared address that both load balancers have",
+      "a virtual IP that two machines hold",
       "degraded",
       (c) => {
         const shared = { address: "10.0.0.10", here: true };
         c.machines["lb-1"].virtualAddress = shared;
         c.machines["worker-1"].virtualAddress = shared;
       },
-      ["lb-1, worker-1: each of them has 10.0.0.10"],
+      [["lb-1, worker-1", "virtual-ip-conflict", "10.0.0.10"]],
     ],
     [
-      "an administrator's certificate that ends soon",
+      "an admin certificate that expires soon",
       "degraded",
       (c) => Object.assign(c.api, { expires: now + 3 * day }),
-      ["API: the certificate of its administrator ends in 3 days"],
+      [["API", "certificate-expiring", "3 days"]],
     ],
     [
-      "an administrator's certificate that has ended, by which nobody is let in",
+      "an expired admin certificate, without the API errors that it causes",
       "unknown",
       (c) => Object.assign(c.api, { expires: now - day, failure: "HTTP status 401 at /readyz", leaders: {} }),
-      ["API: the certificate of its administrator ended 1 days ago"],
+      [["API", "admin-certificate-expired", "1 day ago"]],
     ],
     [
-      "a member that no list names, and one without a vote",
+      "an unlisted etcd member that is a learner",
       "degraded",
       (c) => c.machines["cp-1"].etcd?.members.push({ id: "255", name: "old", peer: "https://a:2380", learner: true }),
-      ["etcd: the member old (https://a:2380) is in no list", "etcd: old has no vote yet"],
+      [
+        ["etcd", "etcd-member-unlisted", "old (https://a:2380)"],
+        ["etcd", "etcd-learner", "old"],
+      ],
     ],
     [
-      "a member that never started, by the id that etcdctl takes",
+      "an etcd member that never started, named by its hexadecimal ID",
       "degraded",
       (c) => c.machines["cp-1"].etcd?.members.push({ id: "255", name: "", peer: "https://a:2380", learner: true }),
-      ["etcd: the member ff (https://a:2380) is in no list", "etcd: ff has no vote yet"],
+      [
+        ["etcd", "etcd-member-unlisted", "ff (https://a:2380)"],
+        ["etcd", "etcd-learner", " ff "],
+      ],
     ],
     [
-      "a Node that no list names",
+      "a Node that is not in the machine list",
       "degraded",
       (c) => c.api.nodes.push({ ...c.api.nodes[0], name: "guest" }),
-      ["guest: its Node is in no list"],
+      [["guest", "node-unlisted"]],
     ],
     [
-      "a Node that is missing, one that is cordoned, and one of another version",
+      "a missing Node, a cordoned Node, and a Node with a different version",
       "degraded",
       (c) => {
         c.api.nodes.splice(3, 1);
@@ -145,13 +161,13 @@ describe("what is found, and how bad it is", () => {
         c.api.nodes[1].version = "1.36.4";
       },
       [
-        "cp-1: its Node is cordoned",
-        "cp-2: its kubelet is of version 1.36.4, the stack has 1.36.3",
-        "worker-1: it has no Node",
+        ["cp-1", "node-cordoned"],
+        ["cp-2", "version-mismatch", "1.36.4"],
+        ["worker-1", "node-missing"],
       ],
     ],
     [
-      "services that are stopped, disabled or masked; not what the stack does not run",
+      "stopped, disabled and masked services, except services that the stack does not use",
       "degraded",
       (c) => {
         c.machines["cp-1"].units = [unit("containerd"), unit("kubelet", { active: "inactive" })];
@@ -161,15 +177,15 @@ describe("what is found, and how bad it is", () => {
         c.machines["lb-1"].units[0].active = "activating";
       },
       [
-        "cp-1: kubelet is stopped",
-        "cp-2: kubelet is disabled: it would not start with the machine",
-        "cp-3: kubeadm-ha-approve has failed",
-        "lb-1: haproxy is activating",
-        "worker-1: containerd is masked",
+        ["cp-1", "service-stopped", "kubelet"],
+        ["cp-2", "service-disabled", "kubelet"],
+        ["cp-3", "helper-service-down", "kubeadm-ha-approve"],
+        ["lb-1", "service-failed", "haproxy"],
+        ["worker-1", "service-stopped", "containerd is masked"],
       ],
     ],
     [
-      "swap, a full disk and a roll-out that was interrupted",
+      "a failed backup, a full disk, swap, and an interrupted rollout",
       "degraded",
       (c) =>
         Object.assign(c.machines["cp-1"], {
@@ -179,56 +195,59 @@ describe("what is found, and how bad it is", () => {
           backup: { error: "no space left" },
         }),
       [
-        "cp-1: its last backup failed: no space left",
-        "cp-1: its file system /var/lib/etcd is nearly full: 12 MiB are left",
-        "cp-1: swap is on again: /dev/sda2",
-        "cp-1: a roll-out is under way there, or was interrupted",
+        ["cp-1", "backup-failed", "no space left"],
+        ["cp-1", "disk-full", "/var/lib/etcd is nearly full: 12 MiB"],
+        ["cp-1", "swap-on", "/dev/sda2"],
+        ["cp-1", "rollout-unfinished"],
       ],
     ],
     [
-      "a restore that was interrupted, and not what it has stopped",
+      "an interrupted restore, without the pods that it stopped",
       "degraded",
       (c) => Object.assign(c.machines["cp-2"], { stopped: true, images: {}, apiServer: undefined }),
-      ["cp-2: a restore has stopped its control plane, and was interrupted"],
+      [["cp-2", "restore-interrupted"]],
     ],
     [
-      "certificates in the last twelfth of their life",
+      "certificates that have expired or are in the last twelfth of their lifetime",
       "degraded",
       (c) => {
         c.machines["cp-1"].certificates[1].expires = now + 5 * day;
         c.machines["cp-2"].certificates[1].expires = now - 2 * day;
       },
       [
-        "cp-1: its certificate /etc/kubernetes/pki/apiserver.crt ends in 5 days",
-        "cp-2: its certificate /etc/kubernetes/pki/apiserver.crt ended 2 days ago",
+        ["cp-1", "certificate-expiring", "apiserver.crt expires in 5 days"],
+        ["cp-2", "certificate-expired", "apiserver.crt expired 2 days ago"],
       ],
     ],
     [
-      "an API server that is not ready, and control loops that nobody runs",
+      "an API server that is not ready, and a controller manager without a leader",
       "degraded",
       (c) => {
         c.machines["cp-2"].apiServer = { status: 500, seconds: 2, failed: ["informer-sync"] };
         Object.assign(c.api, { leaders: { scheduler: "cp-1" } });
       },
-      ["API: no controller-manager is at work", "cp-2: its API server is not ready: informer-sync"],
+      [
+        ["API", "no-leader", "kube-controller-manager"],
+        ["cp-2", "api-server-down", "informer-sync"],
+      ],
     ],
     [
-      "a machine that has not joined yet, and nothing that it lacks for that",
+      "a machine that has not joined, without its missing components",
       "degraded",
       (c) => {
         Object.assign(c.machines["worker-1"], { certificates: [], units: [] });
         c.api.nodes.pop();
       },
-      ["worker-1: it has not joined the cluster"],
+      [["worker-1", "not-joined"]],
     ],
     [
-      "a machine that was looked at in part, and not what was not looked at",
+      "an incomplete inspection, without the components that were not checked",
       "degraded",
       (c) => Object.assign(c.machines["cp-1"], { whole: false, images: {}, apiServer: undefined, etcd: undefined }),
-      ["cp-1: not all of it could be looked at in time"],
+      [["cp-1", "inspection-incomplete"]],
     ],
     [
-      "a load balancer that does not reach an API server, and one that knows others",
+      "a load balancer that cannot reach a ready API server and lacks a backend",
       "degraded",
       (c) => {
         c.machines["lb-1"].backends = [
@@ -237,17 +256,22 @@ describe("what is found, and how bad it is", () => {
         ];
       },
       [
-        "lb-1: it finds cp-1 down (L4TOUT), which is ready itself",
-        "lb-1: the API servers that it knows are cp-1, cp-2",
+        ["lb-1", "backend-down", "cp-1 as down (L4TOUT)"],
+        ["lb-1", "load-balancer-misconfigured", "backends are cp-1, cp-2,"],
       ],
     ],
   ];
-  test.each(cases)("%s", (_, state, change, findings) => {
-    expect(found(change)).toMatchObject({ state, findings });
+  test.each(cases)("%s", (_, state, change, expected) => {
+    const result = found(change);
+    expect(result.state).toBe(state);
+    expect(findProblems(result.facts)).toMatchObject(
+      expected.map(([on, kind, value = ""]) => ({ on, kind, found: expect.stringContaining(value) })),
+    );
   });
 
-  test("each says what to do", () => {
-    for (const [title, , change] of cases)
-      for (const { fix } of findProblems(found(change).facts)) expect(fix, title).toMatch(/\w{3}/);
+  test("the wording of every finding and its fix", () => {
+    const findings = cases.flatMap(([, , change]) => findProblems(found(change).facts));
+    const texts = findings.map((each) => `${each.on}: ${each.found.trim()}\n  to do: ${each.fix}`);
+    expect([...new Set(texts)].join("\n")).toMatchSnapshot();
   });
 });

@@ -8,8 +8,8 @@ import { Sandbox } from "../../../support/shell/sandbox";
 
 const script = readFileSync(join(root, "cli/status/collect-facts.sh"), "utf8");
 
-/** What look.sh finds on a machine of these files, whose programs are stand-ins. */
-function look(files: Record<string, string>, programs: Record<string, string>) {
+/** Runs collect-facts.sh in a sandbox with the given files and stub binaries, and parses its output. */
+function collect(files: Record<string, string>, programs: Record<string, string>) {
   const sandbox = new Sandbox({ df: "echo head; echo / 1 1 99999999 1 /", ...programs });
   const { there } = sandbox;
   for (const [path, text] of Object.entries(files)) sandbox.write(path.slice(1), text);
@@ -28,7 +28,7 @@ const show = (id: string, active: string, enabled: string, dropIn = "") =>
   `echo "Id=${id}"; echo LoadState=loaded; echo ActiveState=${active}; echo UnitFileState=${enabled}; ` +
   `echo "DropInPaths=${dropIn}"; echo`;
 
-/** What an etcd answers, as its gateway writes it. */
+/** Responses in the format of etcd's JSON gateway. */
 const etcd = {
   status: {
     header: { cluster_id: "7", member_id: "18446744073709551615", revision: "9" },
@@ -60,9 +60,9 @@ const answers = `case "$*" in
   *https://127.0.0.1:2379/health*) echo '{"health":"false","reason":"ALARM NOSPACE"}' ;;
 esac`;
 
-test("a control plane tells its API server, its member of etcd, its services and its images", () => {
+test("reports the API server, etcd member, services and images of a control-plane node", () => {
   const systemctl = `${show("kubelet.service", "inactive", "disabled")}; ${show("containerd.service", "active", "enabled")}`;
-  expect(look(controlPlane, { curl: answers, systemctl })).toMatchObject({
+  expect(collect(controlPlane, { curl: answers, systemctl })).toMatchObject({
     apiServer: { status: 500, seconds: 0.012, failed: ["etcd"] },
     images: { "kube-apiserver": "registry.k8s.io/kube-apiserver:v1.36.3", etcd: "registry.k8s.io/etcd:3.6.8-0" },
     etcd: {
@@ -81,36 +81,36 @@ test("a control plane tells its API server, its member of etcd, its services and
   });
 });
 
-test("swap that is on again is told, unless the kubelet is to live with it; so is a roll-out that did not end", () => {
+test("reports swap unless the kubelet allows it, and reports an unfinished rollout", () => {
   const swaps = "Filename\tType\tSize\n/dev/sda2                              partition\t1\t0\t-2\n";
   const files = { "/proc/swaps": swaps, "/var/lib/kubelet/config.yaml": "failSwapOn: true\n" };
-  expect(look(files, {})).toMatchObject({ swap: ["/dev/sda2"], interrupted: false });
-  expect(look({ ...files, "/var/lib/kubelet/config.yaml": "failSwapOn: false\n" }, {}).swap).toEqual([]);
-  expect(look({ "/var/lib/kubeadm-ha/backup/etc/x": "" }, {}).interrupted).toBe(true);
+  expect(collect(files, {})).toMatchObject({ swap: ["/dev/sda2"], interrupted: false });
+  expect(collect({ ...files, "/var/lib/kubelet/config.yaml": "failSwapOn: false\n" }, {}).swap).toEqual([]);
+  expect(collect({ "/var/lib/kubeadm-ha/backup/etc/x": "" }, {}).interrupted).toBe(true);
 });
 
-test("what came of the last backup is told, as the backup has noted it", () => {
+test("reports the recorded result of the last backup", () => {
   const report =
-    "tried=2026-12-17T02:00:00Z\nerror=no way to s3://b\nsaved=2026-12-16T20:00:00Z\nfile=/b/x.tar.gz\nsize=12\n";
-  expect(look({ "/var/lib/kubeadm-ha/last-backup": report }, {}).backup).toEqual({
-    error: "no way to s3://b",
+    "tried=2026-12-17T02:00:00Z\nerror=cannot reach s3://b\nsaved=2026-12-16T20:00:00Z\nfile=/b/x.tar.gz\nsize=12\n";
+  expect(collect({ "/var/lib/kubeadm-ha/last-backup": report }, {}).backup).toEqual({
+    error: "cannot reach s3://b",
     saved: { at: Date.parse("2026-12-16T20:00:00Z"), file: "/b/x.tar.gz", size: 12 },
   });
 });
 
-test("of certificates their first one is told, whatever else is in a file, and never a key", async () => {
+test("reports the first certificate of each file, and never a private key", async () => {
   const authority: Authority = await newAuthority({ days: 20 });
   const base64 = Buffer.from(authority.certificate).toString("base64");
   const files = {
     "/var/lib/kubelet/pki/kubelet-client-current.pem": `${authority.certificate}${authority.privateKey}`,
     "/etc/kubernetes/admin.conf": `users:\n- user:\n    client-certificate-data: ${base64}\n    client-key-data: S0VZ\n`,
   };
-  const { certificates } = look(files, {});
+  const { certificates } = collect(files, {});
   expect(certificates.map(({ file }) => file)).toEqual(Object.keys(files).sort());
   for (const { expires } of certificates) expect((expires - Date.now()) / 86_400_000).toBeCloseTo(20, 2);
 });
 
-test("a load balancer tells what it thinks of API servers, and whether it has the address that it shares", () => {
+test("reports the service of a load balancer, and whether the machine holds the virtual IP", () => {
   const ip = "echo '2: eth0    inet 10.0.0.10/32 scope global eth0'";
   const files = {
     "/etc/keepalived/keepalived.conf": "  virtual_ipaddress {\n    10.0.0.10/32 dev $INTERFACE\n  }\n",
@@ -121,28 +121,28 @@ test("a load balancer tells what it thinks of API servers, and whether it has th
     "enabled",
     "/etc/systemd/system/haproxy.service.d/kubeadm-ha.conf",
   );
-  expect(look(files, { ip, systemctl })).toMatchObject({
+  expect(collect(files, { ip, systemctl })).toMatchObject({
     virtualAddress: { address: "10.0.0.10", here: true },
     units: [{ name: "haproxy", ours: true }],
   });
-  expect(look(files, { ip: "echo '2: eth0    inet 10.0.0.1/32'" }).virtualAddress?.here).toBe(false);
+  expect(collect(files, { ip: "echo '2: eth0    inet 10.0.0.1/32'" }).virtualAddress?.here).toBe(false);
 });
 
-test("a service that came to its end and begins anew is at work, one that failed is not", () => {
+test("a restarting service counts as active only if it exited successfully", () => {
   const again = (id: string, result: string) =>
     `echo SubState=auto-restart; echo Result=${result}; ${show(id, "activating", "enabled")}`;
   const systemctl = `${again("a", "success")}; ${again("b", "exit-code")}; ${show("c", "activating", "enabled")}`;
-  expect(look({}, { systemctl }).units.map(({ active }) => active)).toEqual(["active", "activating", "activating"]);
+  expect(collect({}, { systemctl }).units.map(({ active }) => active)).toEqual(["active", "activating", "activating"]);
 });
 
-test("a roll-out is under way where something of it is kept", () => {
-  expect(look({ "/var/lib/kubeadm-ha/backup/etc/unit": "kept" }, {}).interrupted).toBe(true);
-  expect(look({ "/var/lib/kubeadm-ha/last-backup": "error=\n" }, {}).interrupted).toBe(false);
+test("a rollout counts as unfinished while its rollback files exist", () => {
+  expect(collect({ "/var/lib/kubeadm-ha/backup/etc/unit": "kept" }, {}).interrupted).toBe(true);
+  expect(collect({ "/var/lib/kubeadm-ha/last-backup": "error=\n" }, {}).interrupted).toBe(false);
 });
 
-test("what hangs keeps nothing else from being told", () => {
+test("a command that hangs does not block the other facts", () => {
   const begun = Date.now();
-  const found = look(controlPlane, {
+  const found = collect(controlPlane, {
     curl: "exec sleep 60",
     df: "exec sleep 60",
     systemctl: show("a", "active", "enabled"),
@@ -160,11 +160,11 @@ test.each([
   [
     "channel 0: open failed: connect failed: No route to host\nkex_exchange_identification: Connection closed",
     true,
-    "No route to host, says its bastion",
+    "No route to host (reported by the bastion host)",
   ],
-  ["Connection timed out during banner exchange", true, "nothing came by way of its bastion"],
+  ["Connection timed out during banner exchange", true, "no response through the bastion host"],
   ["Connection timed out during banner exchange", false, "Connection timed out during banner exchange"],
-  ["", false, "it ended the connection without a word"],
-])("why a machine cannot be reached: %s", (stderr, proxied, reason) => {
+  ["", false, "the connection closed without an error message"],
+])("extracts the reason from the SSH error: %s", (stderr, proxied, reason) => {
   expect(reasonOf(stderr, proxied)).toBe(reason);
 });

@@ -5,21 +5,21 @@ import { report } from "../../../../cli/status/report";
 import { colours, plain, screen } from "../../../../cli/status/screen";
 import { found, kill, whole } from "../../../support/healthy-cluster";
 
-test("the screen of a cluster that is whole", () => {
+test("the screen of a healthy cluster", () => {
   expect(screen(report(whole()), plain)).toMatchSnapshot();
 });
 
-test("the screen of one without a control plane; colours are all that a terminal adds", () => {
+test("the screen with one control-plane node down is the same with and without colours", () => {
   const { facts } = found((cluster) => kill(cluster, "cp-2"));
   const text = screen(report(facts), plain);
   expect(text).toMatchSnapshot();
   const coloured = screen(report(facts), colours);
   expect(coloured).toContain("\u001b[1;33m");
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: of terminals
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: matches ANSI escape sequences
   expect(coloured.replaceAll(/\u001b\[[\d;]*m/g, "")).toBe(text);
 });
 
-test("of many workers those are shown that have something to do", () => {
+test("with many workers, the table lists only the workers that have findings", () => {
   const { facts } = found((cluster) => {
     for (let i = 2; i < 40; i++) {
       const name = `worker-${i}`;
@@ -39,16 +39,16 @@ test("of many workers those are shown that have something to do", () => {
   expect(text.split("\n").length).toBeLessThan(25);
 });
 
-test("a member that is in no quorum follows nobody", () => {
+test("an etcd member outside the quorum is reported as not healthy, not as a follower", () => {
   const { facts } = found((cluster) => Object.assign(cluster.machines["cp-1"].etcd ?? {}, { healthy: false }));
   expect(report(facts).machines[0].etcd).toBe("not healthy");
 });
 
-test("the form of the JSON is what scripts rely on", () => {
+test("the JSON output keeps the format that scripts rely on", () => {
   expect(JSON.stringify(report(whole()), null, 2)).toMatchSnapshot();
 });
 
-test("without a stack the machines are those that the cluster names itself", () => {
+test("without a stack, the machine list comes from the cluster's own records", () => {
   const { api } = whole();
   const configuration = "kubernetesVersion: v1.36.3\netcd:\n  external:\n    endpoints: ['https://10.0.0.21:2379']\n";
   const records = { ...api, configuration, admitted: ["cp-1", "worker-1"] };
@@ -61,7 +61,7 @@ test("without a stack the machines are those that the cluster names itself", () 
   expect(versionOf(records)).toBe("1.36.3");
 });
 
-test("what a machine says of itself is shown by a terminal, and not done", () => {
+test("control characters in text from a machine do not reach the terminal", () => {
   const { facts } = found((cluster) => {
     cluster.api.nodes[1].ready = false;
     cluster.api.nodes[1].conditions = ["\u001b[8mKubeletNotReady\r\u009b2J"];

@@ -1,0 +1,73 @@
+/** One problem that `status` found. It is part of the JSON output. */
+export interface Finding {
+  /**
+   * `degraded`: the cluster still serves requests. `broken`: the API is unavailable, or etcd rejects writes.
+   * `unknown`: the state could not be determined.
+   */
+  severity: "degraded" | "broken" | "unknown";
+  /** The name of the affected machine, or `API` or `etcd`. A finding about the virtual IP names the load balancers. */
+  on: string;
+  /** The type of problem. Scripts should match this field, because the sentences can change. */
+  kind: FindingKind;
+  /** A description of the problem. */
+  found: string;
+  /** What to do about it. */
+  fix: string;
+  /** For a certificate on a machine: its path, and the days until it expires (negative if it has expired). */
+  certificate?: { file: string; days: number };
+}
+
+/** Later versions may add values. */
+export type FindingKind =
+  // The API
+  | "cluster-unreachable"
+  | "endpoint-unreachable"
+  | "api-down"
+  | "api-forbidden"
+  | "no-leader"
+  | "dns-down"
+  // Certificates
+  | "ca-expired"
+  | "certificate-expired"
+  | "kubelet-certificate-expired"
+  | "admin-certificate-expired"
+  | "certificate-expiring"
+  // etcd
+  | "etcd-quorum-lost"
+  | "etcd-corrupt"
+  | "etcd-full"
+  | "etcd-nearly-full"
+  | "etcd-member-down"
+  | "etcd-member-unhealthy"
+  | "etcd-member-foreign"
+  | "etcd-member-unlisted"
+  | "etcd-learner"
+  // Machines
+  | "machine-down"
+  | "ssh-failed"
+  | "inspection-incomplete"
+  | "not-joined"
+  | "disk-full"
+  | "swap-on"
+  | "service-stopped"
+  | "service-failed"
+  | "service-disabled"
+  | "helper-service-down"
+  | "api-server-down"
+  | "component-down"
+  | "version-mismatch"
+  | "backup-failed"
+  | "rollout-unfinished"
+  | "restore-interrupted"
+  // Load balancers
+  | "load-balancer-misconfigured"
+  | "backend-down"
+  | "virtual-ip-unassigned"
+  | "virtual-ip-conflict"
+  // Nodes
+  | "node-missing"
+  | "node-not-ready"
+  | "node-disk-pressure"
+  | "node-condition"
+  | "node-cordoned"
+  | "node-unlisted";

@@ -10,24 +10,25 @@ import { stackFile } from "./stack-file";
 
 const usage = `usage: kubeadm-ha adopt --stack STACK [--user USER] [--identity FILE] HOST
 
-Takes over a cluster that somebody made with kubeadm. It asks HOST, one of its control planes, who is in the cluster,
-looks at every machine by your own ssh, writes stacks/Pulumi.STACK.yaml, and notes on each machine whose it is from now
-on. Nothing that runs is touched; neither does the first 'pulumi up', which says what it would have made otherwise. What
-cannot be taken over is said before anything is written.
+Adopts an existing cluster that was created with kubeadm. HOST is one of its control-plane nodes. The command reads the
+list of nodes from HOST, inspects every machine with your own SSH configuration, marks each machine as adopted, and
+writes stacks/Pulumi.STACK.yaml. If the cluster cannot be adopted, it lists the reasons and writes nothing.
 
-  --stack STACK     the stack that is to have it
-  --user USER       who logs in, as root or with sudo; by default root
-  --identity FILE   the private key; by default what ssh finds
+Nothing that is running is changed, either by this command or by the first 'pulumi up'. That first update only reports
+how the machines differ from the configuration that kubeadm-ha would generate.
 
-Exit status: 0 where the cluster is taken over, 1 where it cannot be.
+  --stack STACK     the new stack that will manage the cluster
+  --user USER       the SSH user, who must be root or have passwordless sudo (default: root)
+  --identity FILE   the SSH private key (default: the keys that ssh finds)
+
+Exit status: 0 if the cluster was adopted, 1 if it cannot be adopted.
 `;
 
-/** Seconds for a look at one machine. */
+/** The timeout for inspecting one machine, in seconds. */
 const limit = 60;
 
-/** Takes a cluster over that others made. */
 export const adopt: Command = {
-  summary: "take over a cluster that was made by hand",
+  summary: "adopt an existing cluster that was created with kubeadm",
   usage,
   async run(args) {
     const text = { type: "string" } as const;
@@ -39,38 +40,45 @@ export const adopt: Command = {
     const [host, ...others] = positionals;
     const { stack, user = "root", identity } = values;
     if (host === undefined || others.length > 0 || !stack)
-      throw new Error("expected: --stack STACK, and one control plane; see 'kubeadm-ha adopt --help'");
+      throw new Error(
+        "expected --stack STACK and the address of one control-plane node; see 'kubeadm-ha adopt --help'",
+      );
     const file = join("stacks", `Pulumi.${stack}.yaml`);
-    if (existsSync(file)) throw new Error(`${file} is there already; name another stack, or move it away`);
-    if (!existsSync("stacks")) throw new Error("there is no directory stacks here; expected: a clone of the project");
+    if (existsSync(file)) throw new Error(`${file} already exists; choose a different stack name, or move the file`);
+    if (!existsSync("stacks"))
+      throw new Error(
+        "the current directory has no stacks/ folder; run this command in a clone of the kubeadm-ha repository",
+      );
     const login = (address: string) => ({ host: address, user, identity });
 
     const first = await collectFacts(login(host), "cluster");
     const cluster = clusterFacts(first.stdout);
     if (cluster === undefined)
       throw new Error(
-        `${host} tells of no cluster: ${first.stderr || "it is no control plane"}; expected: a control plane whose ` +
-          "API answers, and a login by ssh as root or with sudo",
+        `cannot read the cluster from ${host}: ${first.stderr || "it is not a control-plane node"}; expected: a ` +
+          "control-plane node with a working API, and SSH access as root or with sudo",
       );
     const machines = machinesOf(cluster);
-    const looked: InspectedMachine = Object.fromEntries(
+    const inspected: InspectedMachine = Object.fromEntries(
       await Promise.all(
-        machines.map(async ({ name, address }) => [name, reportFindings(await collectFacts(login(address)))]),
+        machines.map(async ({ name, address }) => [name, factsOrError(await collectFacts(login(address)))]),
       ),
     );
-    const problems = problemsOf(cluster, machines, looked);
+    const problems = problemsOf(cluster, machines, inspected);
     if (problems.length > 0) {
-      process.stderr.write(`the cluster cannot be taken over; nothing was written:\n- ${problems.join("\n- ")}\n`);
+      process.stderr.write(`the cluster cannot be adopted; nothing was written:\n- ${problems.join("\n- ")}\n`);
       return 1;
     }
-    const written = stackFile(stack, cluster, machines, looked as Record<string, NodeFacts>, { user });
-    const wrong = await mark(machines, login);
-    if (wrong.length > 0) {
-      process.stderr.write(`not every machine could be taken over; do it again:\n- ${wrong.join("\n- ")}\n`);
+    const written = stackFile(stack, cluster, machines, inspected as Record<string, NodeFacts>, { user });
+    const errors = await mark(machines, login);
+    if (errors.length > 0) {
+      process.stderr.write(
+        `some machines could not be adopted; fix the errors and run the command again:\n- ${errors.join("\n- ")}\n`,
+      );
       return 1;
     }
     writeFileSync(file, written, { flag: "wx" });
-    process.stdout.write(`${file} has the ${machines.length} machines of the cluster. Read it, then:
+    process.stdout.write(`Wrote ${file} with the ${machines.length} machines of the cluster. Review it, then run:
   pulumi stack init ${stack}
   pulumi config set --secret sshPrivateKey <${identity ?? "~/.ssh/id_ed25519"}
   pulumi up
@@ -84,17 +92,17 @@ function collectFacts(login: OwnLogin, ...words: string[]): Promise<CommandResul
   return onMachine(login, { text: `set -- ${words.join(" ")}\n${script}`, limit });
 }
 
-function reportFindings({ stdout, stderr }: CommandResult): NodeFacts | string {
-  return nodeFacts(stdout) ?? (stderr.split("\n").pop() || "it ended the connection without a word");
+function factsOrError({ stdout, stderr }: CommandResult): NodeFacts | string {
+  return nodeFacts(stdout) ?? (stderr.split("\n").pop() || "the connection closed without an error message");
 }
 
-/** Notes on all machines that they are taken over; gives what went wrong. */
+/** Marks all machines as adopted. Returns the error messages of the machines that failed. */
 async function mark(machines: Machine[], login: (address: string) => OwnLogin): Promise<string[]> {
   const listed = machines.map(({ name, address, controlPlane }) => ({ name, ssh: login(address), controlPlane }));
-  const wrong = [true, false].map(async (role) => {
+  const errors = [true, false].map(async (role) => {
     const some = listed.filter(({ controlPlane }) => controlPlane === role);
     const args = [role ? "control-plane" : "worker"];
     return failures(some, await runStep(some, { kind: "adopt", args, deadline: 120 }));
   });
-  return (await Promise.all(wrong)).flat();
+  return (await Promise.all(errors)).flat();
 }

@@ -1,18 +1,23 @@
 #!/usr/bin/env bash
-# Looks at a node of a cluster that somebody made with kubeadm, and changes nothing.
+# Collects facts about a node of an existing kubeadm cluster for `kubeadm-ha adopt`. Changes nothing.
 #
-#   collect-facts.sh [cluster]      cluster: on a control plane, what the cluster says of itself, too
+#   collect-facts.sh [cluster]      cluster: also read the Nodes and the configuration (on a control-plane node)
 #
-# Prints a line for each fact, KIND VALUE…; `end` is the last one. No key is ever printed.
+# Prints one line per fact, as KIND VALUE…. The last line is `end`. Never prints a private key.
 set -euo pipefail
 
-# Of an SSH session that are for people: what sudo takes for the search path, and a language.
+# Do not depend on the search path and the locale of the SSH session or of sudo.
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 PKI=/etc/kubernetes/pki MANIFESTS=/etc/kubernetes/manifests
 export KUBECONFIG=/etc/kubernetes/admin.conf
 
-# node NAME, as the kubelet logs in; version VERSION of kubeadm; missing PROGRAM; kubelet-flag NAME VALUE, of those that
-# kubeadm keeps; socket, where containerd is.
+# Prints:
+#   node NAME                 the node name in the kubelet's client certificate
+#   version VERSION           the version of kubeadm
+#   missing PROGRAM           for each required binary that is not installed
+#   kubelet-flag NAME VALUE   for each flag in kubeadm-flags.env
+#   socket                    if containerd's socket is at the default path
+#   ours                      if kubeadm-ha already manages the node
 collect_software() {
   local program
   openssl x509 -noout -subject -nameopt multiline -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>/dev/null |
@@ -27,7 +32,7 @@ collect_software() {
   [ ! -e /var/lib/kubeadm-ha/member ] || [ -e /var/lib/kubeadm-ha/adopted ] || echo ours
 }
 
-# host-key TYPE KEY, of the files that sshd has; Ed25519 if there is one. RSA comes last, because
+# Prints "host-key TYPE KEY" for one of sshd's host keys, preferably Ed25519. RSA comes last, because
 # Pulumi's provider can use it only with SHA-1.
 collect_host_key() {
   local file type keys=""
@@ -42,8 +47,9 @@ collect_host_key() {
   done
 }
 
-# flag NAME VALUE, of its API server; keyless FILE, of what control planes share; etcd, where it has a member. What an
-# etcd elsewhere is asked with comes out of no image here.
+# Prints "flag NAME VALUE" for each kube-apiserver flag, "keyless FILE" for each shared key or certificate that is
+# missing, and "etcd" if the node runs an etcd member. With an external etcd, etcdctl must be installed, because the
+# node has no etcd image to extract it from.
 collect_control_plane() {
   local file shared=(ca.key front-proxy-ca.key sa.key)
   [ -f "$MANIFESTS/kube-apiserver.yaml" ] || return 0
@@ -60,7 +66,7 @@ collect_control_plane() {
   done
 }
 
-# document NAME BASE64: Nodes as JSON, and the three configurations that kubeadm keeps in the cluster.
+# Prints "document NAME BASE64" for the Nodes (as JSON) and for the three ConfigMaps that kubeadm maintains.
 collect_cluster() {
   local name field
   echo "document nodes $(kubectl --request-timeout=10s get nodes -o json | base64 -w 0)"

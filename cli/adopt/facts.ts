@@ -1,45 +1,44 @@
 import { parse } from "yaml";
 
-/** What a node says of itself: `cli/adopt/collect-facts.sh`. */
+/** The facts that `cli/adopt/collect-facts.sh` collects on a node. */
 export interface NodeFacts {
-  /** The name that its kubelet has in the cluster. */
+  /** The node name in the kubelet's client certificate. */
   node: string;
-  /** The version of its kubeadm, such as `v1.37.2`. */
+  /** The version of kubeadm, such as `v1.37.2`. */
   version: string;
-  /** Its public host key, type and key. */
+  /** The public SSH host key, as `TYPE KEY`. */
   hostKey: string;
-  /** Programs that are not there. */
+  /** The required binaries that are not installed. */
   missing: string[];
-  /** Whether containerd listens where kubeadm looks for it. */
+  /** Whether containerd's socket is at the default path. */
   socket: boolean;
-  /** Whether kubeadm-ha made it. */
+  /** Whether kubeadm-ha already manages the node. */
   ours: boolean;
-  /** The flags of its API server, by name; none where it is a worker. */
+  /** The kube-apiserver flags, by name. Empty on a worker. */
   flags: Record<string, string>;
-  /** The flags that kubeadm keeps for its kubelet, by name. */
+  /** The kubelet flags in kubeadm-flags.env, by name. */
   kubeletFlags: Record<string, string>;
-  /** Keys that control planes share and that it has not, below `/etc/kubernetes/pki`. */
+  /** The files that all control-plane nodes share but this node lacks, relative to `/etc/kubernetes/pki`. */
   keyless: string[];
-  /** Whether it has a member of etcd. */
+  /** Whether the node runs an etcd member. */
   etcd: boolean;
 }
 
-/** What the cluster says of itself. */
+/** The objects read from the cluster's API. */
 export interface ClusterFacts {
-  /** Its Nodes, as the API has them. */
   nodes: Json[];
   /** kubeadm's ClusterConfiguration. */
   configuration: Json;
-  /** The KubeletConfiguration of all. */
+  /** The cluster-wide KubeletConfiguration. */
   kubelet: Json;
   /** The KubeProxyConfiguration. */
   kubeProxy: Json;
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: as Kubernetes has it
+// biome-ignore lint/suspicious/noExplicitAny: untyped Kubernetes objects
 export type Json = any;
 
-/** The facts of a node, of what the script printed; undefined where that is not whole. Pure. */
+/** Parses the output of collect-facts.sh. Returns undefined if the output is incomplete. */
 export function nodeFacts(text: string): NodeFacts | undefined {
   const lines = text.split("\n").map((line) => line.split(" "));
   const of = (word: string) => lines.filter(([first]) => first === word).map(([, ...values]) => values);
@@ -59,7 +58,7 @@ export function nodeFacts(text: string): NodeFacts | undefined {
   };
 }
 
-/** The facts of the cluster, of what the script printed on a control plane; undefined where it has none. Pure. */
+/** Parses the output of `collect-facts.sh cluster`. Returns undefined if the Nodes or kubeadm-config are missing. */
 export function clusterFacts(text: string): ClusterFacts | undefined {
   const documents = Object.fromEntries(
     [...text.matchAll(/^document (\S+) (\S+)$/gm)].map(([, name, base64]) => [

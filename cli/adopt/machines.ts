@@ -1,27 +1,22 @@
 import { releaseOf, supportedVersions } from "../../components/kubeadm/versions/supported";
 import type { ClusterFacts, Json, NodeFacts } from "./facts";
 
-/** A machine of the cluster, as its Node tells. */
+/** A machine of the cluster, as described by its Node object. */
 export interface Machine {
-  /** Its Node's name. */
   name: string;
-  /** Where the others reach it, and who logs in. */
+  /** The Node's first InternalIP. It is also used for SSH. */
   address: string;
-  /** The same of the other family of addresses. */
+  /** The InternalIP of the other IP family, in a dual-stack cluster. */
   secondAddress?: string;
-  /** Whether it is a control plane. */
   controlPlane: boolean;
-  /** Whether its Node is Ready. */
   ready: boolean;
-  /** Whether its Node keeps ordinary pods away. */
+  /** Whether the Node has the control-plane taint. */
   tainted: boolean;
-  /** The zone that its Node names. */
   zone?: string;
-  /** The region that its Node names. */
   region?: string;
 }
 
-/** Flags of a kubelet that kubeadm writes, now or in earlier versions, or that a stack has an option for. */
+/** The kubelet flags that adoption accepts: those that any kubeadm version writes, and those with a stack option. */
 const kubeletFlags = [
   ...["cgroup-driver", "cloud-provider", "container-runtime", "container-runtime-endpoint", "hostname-override"],
   ...["network-plugin", "node-ip", "node-labels", "pod-infra-container-image", "provider-id", "register-with-taints"],
@@ -30,7 +25,7 @@ const kubeletFlags = [
 
 const role = "node-role.kubernetes.io/control-plane";
 
-/** The machines of a cluster, in the order of their names. Pure. */
+/** Returns the machines of a cluster, sorted by name. */
 export function machinesOf({ nodes }: Pick<ClusterFacts, "nodes">): Machine[] {
   return nodes
     .map(({ metadata, spec, status }: Json) => {
@@ -52,30 +47,38 @@ export function machinesOf({ nodes }: Pick<ClusterFacts, "nodes">): Machine[] {
     .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
 }
 
-/** What came of a look at a machine: facts, or why there are none. */
+/** The facts of each machine by name, or an error message if the machine could not be inspected. */
 export type InspectedMachine = Record<string, NodeFacts | string>;
 
-/** Whatever keeps a cluster from being taken over, all of it, each with what to do. Pure. */
-export function problemsOf({ configuration }: ClusterFacts, machines: Machine[], looked: InspectedMachine): string[] {
+/** Returns every problem that prevents the adoption of a cluster. */
+export function problemsOf(
+  { configuration }: ClusterFacts,
+  machines: Machine[],
+  inspected: InspectedMachine,
+): string[] {
   const controlPlanes = machines.filter(({ controlPlane }) => controlPlane);
   const endpoint: string = configuration.controlPlaneEndpoint ?? "";
   const host = endpoint.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
   const behind = machines.find(({ address, name }) => host === address || host === name);
   const problems: string[] = [];
   if (![3, 5, 7].includes(controlPlanes.length))
-    problems.push(`it has ${controlPlanes.length} control planes; expected 3, 5 or 7: join or remove one first`);
+    problems.push(
+      `the number of control-plane nodes is ${controlPlanes.length}; expected: 3, 5 or 7; join or remove nodes first`,
+    );
   const version: string = configuration.kubernetesVersion.replace(/^v/, "");
   if (releaseOf(version) === undefined)
-    problems.push(`it has Kubernetes ${version}; expected: ${supportedVersions()}: upgrade it by kubeadm first`);
+    problems.push(
+      `the cluster runs Kubernetes ${version}; expected: ${supportedVersions()}; upgrade it with kubeadm first`,
+    );
   if (!configuration.networking?.podSubnet)
     problems.push(
-      "it was made without a range for pods; expected: that of its network as networking.podSubnet in kubeadm's " +
-        "configuration: 'kubectl -n kube-system edit configmap kubeadm-config'",
+      "the cluster was created without a pod CIDR; set networking.podSubnet to the CIDR of its pod network with " +
+        "'kubectl -n kube-system edit configmap kubeadm-config'",
     );
   if (endpoint === "")
     problems.push(
-      "it has no controlPlaneEndpoint, so that every machine knows the first control plane alone; expected: the " +
-        "address of a load balancer, which kubeadm takes only when a cluster is made",
+      "the cluster has no controlPlaneEndpoint, so every node connects only to the first control-plane node; " +
+        "expected: the address of a load balancer, which kubeadm accepts only when it creates a cluster",
     );
   for (const [part, { extraArgs }] of Object.entries({
     "the API server": configuration.apiServer ?? {},
@@ -86,41 +89,52 @@ export function problemsOf({ configuration }: ClusterFacts, machines: Machine[],
     const names: string[] = Array.isArray(extraArgs) ? extraArgs.map(({ name }: Json) => name) : [];
     const twice = names.filter((name, i) => names.indexOf(name) !== i);
     if (twice.length > 0)
-      problems.push(`${part} has --${twice[0]} more than once; expected: once, for a stack's file has it once`);
+      problems.push(
+        `${part} has --${twice[0]} more than once; the stack configuration supports only one value per flag`,
+      );
   }
-  if (behind) problems.push(`its endpoint ${endpoint} is ${behind.name} itself; expected: a load balancer`);
-  return [...problems, ...machines.flatMap((machine) => ofMachine(machine, looked[machine.name], configuration))];
+  if (behind)
+    problems.push(`the endpoint ${endpoint} points directly to the node ${behind.name}; expected: a load balancer`);
+  return [...problems, ...machines.flatMap((machine) => ofMachine(machine, inspected[machine.name], configuration))];
 }
 
 function ofMachine({ name, controlPlane, ready }: Machine, facts: NodeFacts | string, { etcd }: Json): string[] {
-  const problems = ready ? [] : ["its Node is not Ready; it has to be, to be compared with its configuration"];
-  const say = () => problems.map((problem) => `${name}: ${problem}`);
+  const problems = ready
+    ? []
+    : ["the Node is not Ready; it must be Ready so that it can be compared with its configuration"];
+  const withName = () => problems.map((problem) => `${name}: ${problem}`);
   if (typeof facts === "string") {
-    problems.push(`${facts}; expected: a login by ssh with your own keys and known hosts, as root or with sudo`);
-    return say();
+    problems.push(`${facts}; expected: SSH access with your own keys and known_hosts, as root or with sudo`);
+    return withName();
   }
-  if (facts.ours) problems.push("kubeadm-ha made it; it is in the list of another stack");
-  if (facts.node !== name) problems.push(`it is ${facts.node || "no node"} in its cluster; expected: ${name}`);
-  if (facts.hostKey === "") problems.push("its sshd names no host key");
+  if (facts.ours) problems.push("the machine is already managed by another kubeadm-ha stack");
+  if (facts.node !== name)
+    problems.push(`the node name in the kubelet's certificate is ${facts.node || "missing"}; expected: ${name}`);
+  if (facts.hostKey === "") problems.push("no SSH host key was found in the sshd configuration");
   if (facts.missing.length > 0) problems.push(`not installed: ${facts.missing.join(", ")}`);
-  if (!facts.socket) problems.push("containerd does not listen at /run/containerd/containerd.sock; no other is known");
+  if (!facts.socket)
+    problems.push(
+      "containerd is not listening on /run/containerd/containerd.sock; no other runtime or socket is supported",
+    );
   const others = Object.keys(facts.kubeletFlags).filter((flag) => !kubeletFlags.includes(flag));
   if (others.length > 0)
     problems.push(
-      `its kubelet is started with --${others.join(", --")}, which the first change would end; expected: in the ` +
-        "kubelet's configuration, out of /var/lib/kubelet/kubeadm-flags.env",
+      `the kubelet runs with --${others.join(", --")}, which the first configuration change would remove; move ` +
+        "these settings from /var/lib/kubelet/kubeadm-flags.env to the kubelet configuration",
     );
-  if (!controlPlane) return say();
+  if (!controlPlane) return withName();
   const { "secure-port": port = "6443", "encryption-provider-config": keys } = facts.flags;
-  if (port !== "6443") problems.push(`its API server listens at port ${port}; expected: 6443`);
+  if (port !== "6443") problems.push(`the API server listens on port ${port}; expected: 6443`);
   if (keys !== undefined)
     problems.push(
-      `its API server encrypts by ${keys}, whose keys nobody else has; expected: no encryption, to begin with`,
+      `the API server uses the encryption configuration ${keys}, whose keys cannot be imported; ` +
+        "expected: no encryption at rest during adoption",
     );
   if (facts.keyless.length > 0)
     problems.push(
-      `not below /etc/kubernetes/pki: ${facts.keyless.join(", ")}; machines that join later need the keys of all CAs`,
+      `missing from /etc/kubernetes/pki: ${facts.keyless.join(", ")}; nodes that join later need the keys of all CAs`,
     );
-  if (!facts.etcd && !etcd?.external) problems.push("it has no member of etcd");
-  return say();
+  if (!facts.etcd && !etcd?.external)
+    problems.push("the node runs no etcd member, and the cluster has no external etcd");
+  return withName();
 }

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Notes on a node that others made that it belongs to this cluster from now on, so that no step takes it for half done.
+# Marks an existing node as a member of this cluster, so that later steps do not treat it as a half-finished join.
 #
 #   mark.sh control-plane|worker
 #
-# Guarantees: nothing that runs is touched, and no file of the cluster is changed. The first roll-out changes nothing
-# either (rollout/adopted.sh). Doing it twice is as doing it once.
+# Guarantees: no running process and no cluster file is changed. The first rollout changes nothing either
+# (rollout/adopted.sh). The script is idempotent.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -13,7 +13,7 @@ load shell/kube/node shell/software/images shell/software/containerd
 
 main() {
   if [ -f "$NODE_MARKER" ]; then
-    say "$(hostname) is known already"
+    say "$(hostname) is already marked as a cluster member"
     return
   fi
   mkdir -p "$STATE"
@@ -22,13 +22,13 @@ main() {
       use_work
       images_extract_etcdctl "$(images_of_member)"
     fi
-    # Its CAs are kubeadm's own, and stay on control planes.
+    # kubeadm created the CAs, and their keys stay on the control-plane nodes.
     : >"$NODE_AUTHORITY"
   fi
   : >"$CONTAINERD_OWN"
   : >"$NODE_ADOPTED"
   node_mark_member
-  say "$(hostname) is taken over"
+  say "$(hostname) is adopted"
 }
 
 main "$@" </dev/null

@@ -4,32 +4,32 @@ import type { ClusterFacts, Json, NodeFacts } from "./facts";
 import type { Machine } from "./machines";
 
 const heading = (name: string) => ` yaml-language-server: $schema=schema.json
- The cluster ${name} as it was found. What it was made with never changes; docs/adopt.md says what may, and how.`;
+ The cluster ${name} as 'kubeadm-ha adopt' found it. Some settings are immutable; see docs/adopt.md before you edit.`;
 
-/** The file of a stack that has a cluster as it is. Pure. */
+/** Renders the stack configuration file that describes the existing cluster. */
 export function stackFile(
   name: string,
   cluster: ClusterFacts,
   machines: Machine[],
-  looked: Record<string, NodeFacts>,
+  inspected: Record<string, NodeFacts>,
   ssh: { user: string; port?: number },
 ): string {
   const listed = ({ name, address, secondAddress, zone, region }: Machine) =>
-    given({ name, address, secondAddress, hostKey: looked[name].hostKey, zone, region });
+    withoutEmpty({ name, address, secondAddress, hostKey: inspected[name].hostKey, zone, region });
   const [controlPlanes, workers] = [true, false].map((is) =>
     machines.filter(({ controlPlane }) => controlPlane === is),
   );
   const document = new Document({
     config: {
-      "kubeadm-ha:machines": given({
+      "kubeadm-ha:machines": withoutEmpty({
         source: "static",
-        ssh: given(ssh),
+        ssh: withoutEmpty(ssh),
         controlPlanes: controlPlanes.map(listed),
         workerPools: workers.length > 0 ? [{ name: "general", machines: workers.map(listed) }] : undefined,
       }),
-      "kubeadm-ha:cluster": given({
+      "kubeadm-ha:cluster": withoutEmpty({
         ...clusterOf(cluster, controlPlanes),
-        cloudProvider: machines.some((each) => looked[each.name].kubeletFlags["cloud-provider"] === "external")
+        cloudProvider: machines.some((each) => inspected[each.name].kubeletFlags["cloud-provider"] === "external")
           ? "external"
           : undefined,
       }),
@@ -39,24 +39,24 @@ export function stackFile(
   return document.toString({ lineWidth: 0 });
 }
 
-/** That of a cluster for which nobody has named another. */
+/** kubeadm's default Service CIDR. */
 const serviceCidr = "10.96.0.0/12";
 
-/** What is configured of a cluster: all that would be otherwise, if it were not said. */
+/** Builds `kubeadm-ha:cluster` from the settings in which the cluster differs from the kubeadm-ha defaults. */
 function clusterOf({ configuration, kubelet, kubeProxy }: ClusterFacts, controlPlanes: Machine[]): object {
   const { networking = {}, apiServer = {}, etcd = {}, imageRepository, encryptionAlgorithm } = configuration;
-  const other = (value: string | undefined, usual: string) => (value === usual ? undefined : value);
+  const unlessDefault = (value: string | undefined, usual: string) => (value === usual ? undefined : value);
   const named = [configuration.controlPlaneEndpoint.replace(/:\d+$/, ""), ...controlPlanes.map(({ name }) => name)];
-  return given({
+  return withoutEmpty({
     kubernetesVersion: configuration.kubernetesVersion.replace(/^v/, ""),
     controlPlaneEndpoint: configuration.controlPlaneEndpoint,
     etcdEndpoints: etcd.external?.endpoints,
-    podCidr: other(networking.podSubnet, "10.244.0.0/16"),
-    serviceCidr: other(networking.serviceSubnet, serviceCidr),
-    dnsDomain: other(networking.dnsDomain, "cluster.local"),
-    imageRepository: other(imageRepository, "registry.k8s.io"),
+    podCidr: unlessDefault(networking.podSubnet, "10.244.0.0/16"),
+    serviceCidr: unlessDefault(networking.serviceSubnet, serviceCidr),
+    dnsDomain: unlessDefault(networking.dnsDomain, "cluster.local"),
+    imageRepository: unlessDefault(imageRepository, "registry.k8s.io"),
     extraSans: (apiServer.certSANs ?? []).filter((each: string) => !named.includes(each)),
-    // Its CAs stay on its control planes, and its pod network is whose it was.
+    // The CA keys stay on the control-plane nodes, and the user continues to manage the CNI plugin.
     certificates: { mode: "kubeadm", keyAlgorithm: encryptionAlgorithm ?? "RSA-2048" },
     cni: "none",
     install: { mode: "preinstalled" },
@@ -68,26 +68,29 @@ function clusterOf({ configuration, kubelet, kubeProxy }: ClusterFacts, controlP
     apiServer: component(apiServer),
     controllerManager: component(configuration.controllerManager),
     scheduler: component(configuration.scheduler),
-    etcd: given({ dataDir: other(etcd.local?.dataDir, "/var/lib/etcd"), ...component(etcd.local) }),
-    kubelet: chosen(
+    etcd: withoutEmpty({ dataDir: unlessDefault(etcd.local?.dataDir, "/var/lib/etcd"), ...component(etcd.local) }),
+    kubelet: customSettings(
       isSameHost(`${kubelet.clusterDNS}`, `${dnsAddress(networking.serviceSubnet ?? serviceCidr)}`)
         ? { ...kubelet, clusterDNS: undefined }
         : kubelet,
-      kubeadmsOwn.kubelet,
+      omitted.kubelet,
     ),
-    kubeProxy: { ...chosen(kubeProxy, kubeadmsOwn.kubeProxy), mode: kubeProxy.mode || "iptables" },
+    kubeProxy: { ...customSettings(kubeProxy, omitted.kubeProxy), mode: kubeProxy.mode || "iptables" },
   });
 }
 
-/** Flags are a map in kubeadm's configuration up to v1beta3, and a list after that. */
+/** In kubeadm's configuration, `extraArgs` is a map up to v1beta3 and a list in later versions. */
 function component({ extraArgs = [], extraVolumes, extraEnvs = [] }: Json = {}): Json {
   const byName = (list: Json) =>
     Array.isArray(list) ? Object.fromEntries(list.map(({ name, value }) => [name, value])) : list;
-  return given({ extraArgs: byName(extraArgs), extraVolumes, extraEnvs: byName(extraEnvs) });
+  return withoutEmpty({ extraArgs: byName(extraArgs), extraVolumes, extraEnvs: byName(extraEnvs) });
 }
 
-/** What kubeadm writes into a configuration, or another key is for; and what stands there if nobody has said it. */
-const kubeadmsOwn = {
+/**
+ * What to leave out of the stack configuration. `fields` are set by kubeadm or have their own stack option. `unsaid`
+ * are the values that appear in a field that was never set.
+ */
+const omitted = {
   kubelet: {
     fields: [
       ...["apiVersion", "kind", "authentication", "authorization", "clusterDomain", "logging"],
@@ -102,18 +105,20 @@ const kubeadmsOwn = {
   },
 };
 
-function chosen(configuration: Json, { fields, unsaid }: { fields: string[]; unsaid: Json[] }): Json {
-  const said = (value: Json): Json => {
+function customSettings(configuration: Json, { fields, unsaid }: { fields: string[]; unsaid: Json[] }): Json {
+  const withoutUnset = (value: Json): Json => {
     if (unsaid.includes(value)) return undefined;
     if (typeof value !== "object" || Array.isArray(value)) return value;
-    return given(Object.fromEntries(Object.entries(value).map(([key, each]) => [key, said(each)])));
+    return withoutEmpty(Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withoutUnset(each)])));
   };
-  const set = said(Object.fromEntries(Object.entries(configuration).filter(([field]) => !fields.includes(field))));
-  return set.cgroupDriver === "systemd" ? given({ ...set, cgroupDriver: undefined }) : set;
+  const set = withoutUnset(
+    Object.fromEntries(Object.entries(configuration).filter(([field]) => !fields.includes(field))),
+  );
+  return set.cgroupDriver === "systemd" ? withoutEmpty({ ...set, cgroupDriver: undefined }) : set;
 }
 
-/** Without what is not there, or empty. */
-function given(values: Json): Json {
+/** Drops the properties that are undefined, empty objects or empty arrays. */
+function withoutEmpty(values: Json): Json {
   return Object.fromEntries(
     Object.entries(values).filter(
       ([, value]) => value !== undefined && !(typeof value === "object" && Object.keys(value as object).length === 0),

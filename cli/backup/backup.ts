@@ -9,32 +9,31 @@ import { clusterOfStack, clusterOptions } from "../stack";
 const program = "/usr/local/lib/kubeadm-ha/snapshots/backup.sh";
 const usage = `usage: kubeadm-ha backup [--list] [--stack STACK] [--cluster NAME]
 
-Saves etcd now, on every machine that has a member, checked and copied as cluster.backup says, and prints the newest
-backup of each.
+Backs up etcd now on every machine that runs an etcd member, and prints the newest backup of each machine. Each backup
+is verified and copied as configured in cluster.backup.
 
-  --list            save nothing, and print all that there are
-  --stack STACK     the stack; by default the one that is selected
-  --cluster NAME    the cluster, where the stack has several
+  --list            list all existing backups instead of creating a backup
+  --stack STACK     the stack (default: the selected stack)
+  --cluster NAME    the cluster, if the stack has several
 
-Exit status: 0 where every machine has saved its member, 1 where one has not.
+Exit status: 0 if the command succeeded on every machine, 1 if it failed on any machine.
 `;
 
-/** Saves etcd, or says what is saved. */
 export const backup: Command = {
-  summary: "save etcd now, or list what is saved",
+  summary: "back up etcd now, or list the existing backups",
   usage,
   async run(args) {
     const { values } = parseArgs({ args, options: { list: { type: "boolean" }, ...clusterOptions } });
     const machines = ownMembersOf(await clusterOfStack(values));
-    // Where the timer's last run failed, systemd would say so until the next one.
-    const mended = "systemctl reset-failed kubeadm-ha-backup 2>/dev/null || true";
-    // As the timer has it: the proxies of a session are not those of a backup.
+    // If the last scheduled backup failed, systemd would otherwise report the unit as failed until the next run.
+    const resetFailed = "systemctl reset-failed kubeadm-ha-backup 2>/dev/null || true";
+    // Use a clean environment, as the timer does, so that the session's proxy variables do not affect the backup.
     const run = `env -i HOME=/root PATH=${searchPath} LC_ALL=C ${program}`;
-    const now = values.list ? "" : `${run} || exit\n${mended}\n`;
-    // As steps have it: sudo looks for programs elsewhere on some systems.
+    const now = values.list ? "" : `${run} || exit\n${resetFailed}\n`;
+    // Use the same PATH as Pulumi steps, because sudo sets a different PATH on some systems.
     const script = `export PATH=${searchPath}
 if ! [ -x ${program} ]; then
-  echo "error: no backups are configured; set cluster.backup, then 'pulumi up'" >&2
+  echo "error: no backups are configured; set cluster.backup, then run 'pulumi up'" >&2
   exit 1
 fi
 ${now}${program} list`;
@@ -42,13 +41,13 @@ ${now}${program} list`;
       machines.map((machine) => onMachine(machine.ssh, { text: `${script}\n`, limit: 3600 })),
     );
     process.stdout.write(table(machines, answers, values.list ? Number.POSITIVE_INFINITY : 1));
-    const wrong = failures(machines, answers);
-    for (const each of wrong) process.stderr.write(`${each}\n`);
-    return wrong.length === 0 ? 0 : 1;
+    const errors = failures(machines, answers);
+    for (const each of errors) process.stderr.write(`${each}\n`);
+    return errors.length === 0 ? 0 : 1;
   },
 };
 
-/** The newest backups of each machine, so many of them, below one heading. Pure. */
+/** Merges the machines' backup lists into one table, with at most `most` of the newest backups per machine. */
 export function table(machines: Pick<ListedMachine, "name">[], answers: CommandResult[], most: number): string {
   const wide = Math.max(...machines.map(({ name }) => name.length), 7) + 1;
   const rows = answers.flatMap(({ status, stdout }, i) => {

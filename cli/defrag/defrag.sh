@@ -1,18 +1,22 @@
 #!/usr/bin/env bash
-# Gives back what is free in etcd's databases, one member after the other, the leader last; and has an etcd write again
-# that ran out of space (alarm NOSPACE). `kubeadm-ha defrag` runs it on one machine with a member.
+# Defragments the etcd members one at a time, the leader last, and recovers from a NOSPACE alarm. `kubeadm-ha defrag`
+# runs it on one machine that has an etcd member.
 #
-#   defrag.sh      prints a line for each member; ends with 75 where the one here does not answer, and another can tell
+#   defrag.sh
 #
-# Guarantees: a member that is at it answers nobody, so the others are a quorum meanwhile, and no other is changed; etcd
-# takes writes again only where there is room for them.
+# Prints one line per member. Exits with 75 if the local member does not respond, so that the caller tries another
+# machine.
+#
+# Guarantees: a member does not serve requests while it is defragmented, so the script holds the etcd lock and waits
+# until the other members have quorum without it. During a NOSPACE alarm it skips both. It clears the alarm only if
+# the database has free space.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/etcd/client shell/etcd/lock shell/kube/pods
 
-# status_of URL KEY: a number of what a member says of itself.
+# status_of URL KEY: prints a numeric field of the member's endpoint status.
 status_of() {
   etcd_at "$1" endpoint status --write-out=json | grep -oE "\"$2\":[0-9]+" | head -n 1 | cut -d: -f2
 }
@@ -25,29 +29,30 @@ mib() {
 defragment() {
   local before
   etcd_is_healthy "$3" >/dev/null || {
-    echo "$2 does not answer, and stays as it is: run this again once it does"
+    echo "$2 is not healthy and was skipped; run this command again when it has recovered"
     return
   }
-  # One that is alone is missed for a moment, whoever asks; without room for a write nobody misses any.
+  # Skip the quorum check if the database is full, because writes already fail, or if there is only one member.
   [ -n "$4" ] || [ "$(etcd_members | wc -l)" = 1 ] ||
-    poll 120 "an etcd that can spare $2 for a moment" etcd_quorum_during_restart "$1"
+    poll 120 "etcd to have quorum without $2" etcd_quorum_during_restart "$1"
   etcd_refuse_lost_lock
   before=$(status_of "$3" dbSize)
   begin "defragmenting the database of $2"
   etcd_at "$3" --command-timeout=10m defrag >/dev/null 2>"$INPUT/defrag" ||
-    fail "$2 could not be defragmented: $(tail -n 1 "$INPUT/defrag" | cut -c1-300)" "" "see the log of its etcd"
+    fail "$2 could not be defragmented: $(tail -n 1 "$INPUT/defrag" | cut -c1-300)" "" "check the etcd log on $2"
   poll 60 "$2 to be healthy again" etcd_is_healthy "$3"
-  echo "$2: $(mib "$before"), now $(mib "$(status_of "$3" dbSize)")"
+  echo "$2: $(mib "$before") before, now $(mib "$(status_of "$3" dbSize)")"
 }
 
-# History is what fills it, as a rule. Who watches begins anew.
+# Old revisions usually take most of the space. After the compaction, clients must restart their watches.
 cut_history() {
   local revision
-  say "etcd takes no writes: its database is full ($(mib "$(status_of "$(etcd_own_url)" dbSize)"))"
-  begin "cutting its history"
+  say "etcd rejects writes because its database is full ($(mib "$(status_of "$(etcd_own_url)" dbSize)"))"
+  begin "compacting the etcd history"
   revision=$(status_of "$(etcd_own_url)" revision)
   etcd_ctl --command-timeout=10m compact --physical "$revision" >/dev/null 2>"$INPUT/compact" ||
-    grep -q 'has been compacted' "$INPUT/compact" || fail "etcd cuts no history: $(tail -n 1 "$INPUT/compact")"
+    grep -q 'has been compacted' "$INPUT/compact" ||
+    fail "cannot compact the etcd history: $(tail -n 1 "$INPUT/compact")"
 }
 
 take_writes() {
@@ -56,29 +61,30 @@ take_writes() {
   quota=$(pods_etcd_flag quota-backend-bytes)
   quota=${quota:-$((2 << 30))}
   [ "$used" -lt $((quota * 98 / 100)) ] ||
-    fail "what is in use are $(mib "$used") of $(mib "$quota")" "some room" \
-      "delete what nobody needs, which etcd lets one do, then run this again"
-  # Of all kinds; there is no other one, or this would not have begun.
+    fail "etcd still uses $(mib "$used") of its $(mib "$quota") quota" "less than 98% of the quota" \
+      "delete data that you do not need (etcd still accepts deletes), then run this command again"
+  # This clears all alarms. NOSPACE is the only alarm here, because main stops on a CORRUPT alarm.
   etcd_ctl alarm disarm >/dev/null
-  echo "etcd takes writes again"
-  # A roll-out needs a lock in etcd, and so writes: it cannot come first.
+  echo "etcd accepts writes again"
+  # The quota cannot be raised earlier, because a rollout takes a lock in etcd, which is a write.
   [ "$used" -lt $((quota * 9 / 10)) ] ||
-    echo "$(mib "$used") of $(mib "$quota") are in use: set etcd.quotaBackendBytes higher, and run 'pulumi up' now"
+    echo "$(mib "$used") of $(mib "$quota") are in use; increase etcd.quotaBackendBytes and run 'pulumi up' now"
 }
 
 main() {
   local list leader alarms full id name client order=""
-  attempt poll 20 "the member list of etcd" etcd_members
+  attempt poll 20 "the etcd member list" etcd_members
   [ "$attempted" = 0 ] || exit "$TRY_NEXT_MACHINE"
   list=$(etcd_members)
-  # The lock is held by way of all of them.
+  # Use all members as endpoints, so that the lock survives while one member is being defragmented.
   etcd_use_members <<<"$list"
   leader=$(printf %x "$(status_of "$(etcd_own_url)" leader)")
   alarms=$(etcd_ctl alarm list)
-  [[ $alarms != *CORRUPT* ]] || fail "a member of etcd has other data than the others: $(grep CORRUPT <<<"$alarms")" \
-    "members that agree" "have the machine of that member made anew, then run this again"
+  [[ $alarms != *CORRUPT* ]] ||
+    fail "the data of an etcd member differs from the other members: $(grep CORRUPT <<<"$alarms")" \
+      "no CORRUPT alarm" "replace the machine of that member, then run this command again"
   full=$(grep NOSPACE <<<"$alarms") || true
-  # Without room for a write there is no lock either.
+  # Taking the lock is a write, so it is impossible while the database is full.
   if [ -n "$full" ]; then cut_history; else etcd_hold 600; fi
   order=$(sort --stable --key=1,1 <(sed "/^$leader|/!s/^/0 /; t; s/^/1 /" <<<"$list") | cut -d' ' -f2-)
   while IFS='|' read -r id _ name _ client _; do

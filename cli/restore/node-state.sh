@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# What the cluster knows of its machines and of how they are set up, kept over a restore: that is as it is now, not as
-# it was. Sourced, never run; whoever does has RESTORE, where it is kept.
+# Preserves the Nodes, the cluster configuration and the add-on images across a restore. They must describe the current
+# machines, not the machines at the time of the backup.
+# Sourced, never run. The caller sets RESTORE to the directory for the saved state.
 load shell/kube/api
 
-# Namespace and name.
+# The ConfigMaps to preserve, as "NAMESPACE NAME".
 NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "kube-system kube-proxy"
   "kube-system kubeadm-ha-nodes" "kube-system kubeadm-ha-settled" "kube-public cluster-info")
-# What runs in the version that the cluster has now; machines may have no image of an earlier one.
+# The add-ons that keep their current image, because the machines may no longer have the image in the backup.
 NODE_STATE_ADDONS=(daemonset/kube-proxy deployment/coredns)
 
 node_state_save() {
   local settings addon
-  poll 60 "the API to tell of its machines" node_state_save_nodes
+  poll 60 "the API to list the Nodes" node_state_save_nodes
   mv "$RESTORE/nodes.yaml.new" "$RESTORE/nodes.yaml"
   for settings in "${NODE_STATE_SETTINGS[@]}"; do
     # shellcheck disable=SC2086  # two words
@@ -28,7 +29,7 @@ node_state_save_nodes() {
     node_state_strip <"$RESTORE/nodes.yaml.all" >"$RESTORE/nodes.yaml.new"
 }
 
-# Without what only the one object of then has.
+# Removes the server-generated metadata, which would conflict with the objects in the restored data.
 node_state_strip() {
   sed -E '/^ +(resourceVersion|uid|creationTimestamp): /d'
 }
@@ -36,11 +37,11 @@ node_state_strip() {
 node_state_restore() {
   local node file addon image
   mkdir -p "$RESTORE/nodes"
-  # One object a file: what is refused of one says nothing of the others.
+  # Write one file per Node, so that each Node is applied and retried separately.
   awk -v dir="$RESTORE/nodes" '/^items:/ { on = 1; next } /^kind: List/ { on = 0 } !on { next }
     /^- / { close(file); file = dir "/" ++n ".yaml" } { print substr($0, 3) >file }' "$RESTORE/nodes.yaml"
   for file in "$RESTORE"/nodes/*.yaml "$RESTORE"/kube-*.yaml; do
-    [ ! -s "$file" ] || poll 60 "the API to take $(basename "$file")" node_state_restore_one "$file"
+    [ ! -s "$file" ] || poll 60 "the API to accept $(basename "$file")" node_state_restore_one "$file"
   done
   # Kubelets may have started kube-proxy with the backup's ConfigMap, and it never rereads its API endpoint. Its rules
   # stay in the kernel until the new pods run.
@@ -54,7 +55,7 @@ node_state_restore() {
   done
 }
 
-# A Node whose machine is another one since cannot be changed into that one's.
+# Recreates the object if an update fails. For example, the Node of a replaced machine differs in immutable fields.
 node_state_restore_one() {
   kube replace -f "$1" >/dev/null 2>&1 || kube replace --force --grace-period=0 -f "$1" 2>&1
 }

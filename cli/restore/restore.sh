@@ -1,27 +1,32 @@
 #!/usr/bin/env bash
-# One machine's part in rolling a cluster back to a backup; `kubeadm-ha restore` has every machine go through the phases
-# together, in this order:
+# Runs one phase of a restore on this machine. `kubeadm-ha restore` runs each phase on the machines that it applies to
+# before it starts the next phase. The phases, in order:
 #
-#   restore.sh room BYTES         whether there is room for the backup
-#   restore.sh check              whether the backup is whole and of this cluster; prints NAME=PEER_URL of its member
-#   restore.sh remember           on control planes: what the cluster knows of its machines now
-#   restore.sh answered           prints whether it has answered with a backup: what was before that then goes first
-#   restore.sh begin              what is there now is what there is a way back to
-#   restore.sh stop               the control plane's pods and etcd
+#   restore.sh room BYTES         check that there is disk space for the backup
+#   restore.sh check              validate the backup for this cluster; print NAME=PEER_URL of the local etcd member
+#   restore.sh remember           on control-plane nodes: save the current Nodes and cluster configuration
+#   restore.sh answered           print "answered" if the API server has served the data of an earlier restore;
+#                                 the caller then runs "seen" and "begin"
+#   restore.sh begin              make the current data the state that "undo" returns to
+#   restore.sh stop               stop the control-plane pods and etcd
 #   restore.sh put CLUSTER TOKEN REVISION
-#                                 the backup takes the place of the member's data; CLUSTER as etcd's --initial-cluster,
-#                                 REVISION what it goes on from
-#   restore.sh serve              etcd
-#   restore.sh answer             the API server; with nothing that acts by what it reads there
-#   restore.sh seen               once an API server has answered: what was there before goes
-#   restore.sh recall             on one that remembers: the cluster knows of its machines what it knew before
-#   restore.sh act                controller-manager, scheduler and kubelet, all of them anew
-#   restore.sh undoable           whether what was there before still is; prints "stopped" where a restore was begun
-#   restore.sh undo               instead, as long as no API server has answered: all as it was
-#   restore.sh forget             after check alone: the backup goes, which may have keys in it
+#                                 replace the member's data with the backup; CLUSTER and TOKEN are etcd's
+#                                 --initial-cluster and --initial-cluster-token, REVISION is the new etcd revision
+#   restore.sh serve              start etcd
+#   restore.sh answer             start the API server, but not yet the controller manager or the scheduler
+#   restore.sh seen               delete the previous etcd data, once an API server has served the restored data
+#   restore.sh recall             on one node that ran "remember": reapply the saved Nodes and configuration
+#   restore.sh act                start the controller manager and the scheduler, and restart the kubelet
 #
-# The backup is /var/lib/kubeadm-ha/restore/backup.tar.gz. Guarantees: check changes nothing; the former data stay on
-# the machine until seen; each phase can be run again, and so can all of them after a run that was interrupted.
+# Other phases:
+#
+#   restore.sh undoable           fail if the restore can no longer be undone; print "stopped" if a restore was started
+#   restore.sh undo               return to the state before the restore, if no API server has served the restored data
+#   restore.sh forget             delete the uploaded backup if no restore follows "check", because it may contain keys
+#
+# The backup is /var/lib/kubeadm-ha/restore/backup.tar.gz. Guarantees: "check" does not change the cluster. The previous
+# etcd data stays on the machine until "seen". Each phase is idempotent, and the whole sequence can be repeated after an
+# interruption.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -29,20 +34,21 @@ set -euo pipefail
 load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member cli/restore/node-state
 
 RESTORE=$STATE/restore
-# Is there from the moment on when the API server here has answered with a backup, until the next one is put in place.
+# This file exists from the time the local API server is ready with restored data until the next restore begins.
 ANSWERED=$STATE/restored
 
 # refuse_other WHAT FOUND WANTED
 refuse_other() {
   [ "$2" = "$3" ] ||
-    fail "the backup is of another $1: $2" "$3, as on $(hostname)" "name another backup; nothing was changed"
+    fail "the backup has a different $1: $2" "$3 (checked on $(hostname))" \
+      "choose a different backup; nothing was changed"
 }
 
 about() {
   backup_value "$1" <"$RESTORE/backup/about"
 }
 
-# about_number KEY: to be counted with, whoever has written the file.
+# about_number KEY: prints only the digits and dots of the value, because untrusted text is unsafe in shell arithmetic.
 about_number() {
   about "$1" | tr -cd 0-9.
 }
@@ -57,20 +63,23 @@ phase_room() {
 
 phase_check() {
   local unknown version
-  begin "looking at the backup"
+  begin "validating the backup"
   unpack
   check_format
-  refuse_other "cluster, whose etcd CA has SHA-256" "$(about ca)" "$(sha256sum <"$ETCD_PKI/ca.crt" | cut -d' ' -f1)"
+  refuse_other "etcd CA, so it belongs to another cluster; SHA-256 of its CA" "$(about ca)" \
+    "$(sha256sum <"$ETCD_PKI/ca.crt" | cut -d' ' -f1)"
   if [ -n "$(pods_data)" ]; then
     check_snapshot
     echo "$(pods_etcd_flag name)=$(pods_etcd_flag initial-advertise-peer-urls)"
   fi
   [ -f "$KUBE_CONFIG" ] || return 0
   version=$(kubelet --version | sed 's/^Kubernetes v//')
-  [ -z "$(about kubernetes)" ] || refuse_other "Kubernetes" "$(minor "$(about kubernetes)")" "$(minor "$version")"
+  [ -z "$(about kubernetes)" ] ||
+    refuse_other "Kubernetes version" "$(minor "$(about kubernetes)")" "$(minor "$version")"
   unknown=$(encryption_without "$(about encryptionKeys | tr , '\n')" "$(encryption_keys "$ENCRYPTION_FILE")" | xargs)
-  [ -z "$unknown" ] || fail "Secrets of the backup are under keys that $(hostname) has not: $unknown" \
-    "all of $(about encryptionKeys)" "name a backup of later: a key that was taken off security.encryption.keys is gone"
+  [ -z "$unknown" ] || fail "the backup's Secrets are encrypted with keys that $(hostname) does not have: $unknown" \
+    "all of $(about encryptionKeys)" \
+    "choose a newer backup; a key that was removed from security.encryption.keys cannot be recovered"
 }
 
 unpack() {
@@ -83,8 +92,8 @@ unpack() {
 }
 
 refuse_damaged() {
-  fail "the backup is damaged, or none of ours: $(head -n 1 "$INPUT/tar")" "a file that kubeadm-ha-backup made" \
-    "name another one; nothing was changed"
+  fail "the file is damaged or is not a kubeadm-ha backup: $(head -n 1 "$INPUT/tar")" \
+    "an archive created by kubeadm-ha-backup" "choose a different backup; nothing was changed"
 }
 
 # Runs before the other checks, because a newer format may give the other keys a different meaning.
@@ -102,62 +111,63 @@ check_snapshot() {
   local status written own
   require_programs etcdutl
   status=$(backup_check "$RESTORE/backup/snapshot.db")
-  [ -z "$(about hash)" ] || refuse_other "snapshot, by its hash" "$(backup_value hash <<<"$status")" "$(about hash)"
-  # An upgrade that went back leaves a later etcd, which reads what the one before it has written.
+  [ -z "$(about hash)" ] || refuse_other "snapshot hash" "$(backup_value hash <<<"$status")" "$(about hash)"
+  # Also accept the previous minor version: a rolled-back upgrade leaves the newer etcd, which can read older data.
   written=$(about_number version) own=$(etcdctl version | sed -n 's/^etcdctl version: //p')
   written=$(minor "${written:-$(about_number etcd)}")
   case $(($(minor "$own" | cut -d. -f2) - ${written#*.})) in
     0 | 1) ;;
-    *) refuse_other "etcd" "$written" "$(minor "$own"), or the version before it" ;;
+    *) refuse_other "etcd version" "$written" "$(minor "$own") or the previous minor version" ;;
   esac
   refuse_full "$(pods_data)" "$(stat -c %s "$RESTORE/backup/snapshot.db")"
 }
 
-# refuse_full DIRECTORY BYTES: as much stays free there as comes, for a living etcd may be on the same disk.
+# refuse_full DIRECTORY BYTES: requires twice BYTES of free space, because a running etcd may use the same disk.
 refuse_full() {
   local free
   free=$(df --block-size=1 --output=avail "$1" | tail -n 1)
   [ "$free" -gt $((2 * $2)) ] || fail "$1 on $(hostname) has $((free >> 20)) MiB free" \
-    "$((2 * $2 >> 20)), twice what comes there" "make room; nothing was changed"
+    "more than $((2 * $2 >> 20)) MiB, twice the size of the data" "free disk space; nothing was changed"
 }
 
 phase_remember() {
   if [ -f "$PODS_STOPPED/kube-controller-manager.yaml" ]; then
-    # An earlier try has stopped this control plane, and what the API tells by now, if anything, is the backup's.
+    # An earlier attempt stopped this node's pods. The API may already serve the backup's data, so keep the saved state.
     [ -s "$RESTORE/nodes.yaml" ]
     return
   fi
-  begin "noting what the cluster knows of its machines"
+  begin "saving the current Nodes and cluster configuration"
   node_state_save
 }
 
 phase_answered() { [ ! -e "$ANSWERED" ] || echo answered; }
 
-# An earlier try that has answered has not told the cluster of its machines yet, if it stopped here.
+# If an earlier attempt started the API server but not the controller manager, it may not have reapplied the saved
+# Nodes. The file "owed" makes "undo" reapply them.
 phase_begin() {
   [ ! -e "$ANSWERED" ] || [ ! -f "$PODS_STOPPED/kube-controller-manager.yaml" ] || : >"$RESTORE/owed"
   rm -f "$ANSWERED"
 }
 
 phase_stop() {
-  begin "stopping the control plane on $(hostname)"
+  begin "stopping the control-plane pods and etcd on $(hostname)"
   pods_stop kube-controller-manager kube-scheduler kube-apiserver
   pods_stop_etcd
 }
 
-# What etcd writes from now on has higher revisions than any that clients may have seen, of an earlier restore as well,
-# so that none takes what is old for new: https://etcd.io/docs/v3.6/op-guide/recovery/
+# Raises the revision above every revision that clients may have seen, even after an earlier restore, so that clients
+# do not treat their cached data as current: https://etcd.io/docs/v3.6/op-guide/recovery/
 phase_put() {
   local data name url bump
   data=$(pods_data)
   [ -n "$data" ] || return 0
   name=$(pods_etcd_flag name) url=$(pods_etcd_flag initial-advertise-peer-urls) bump=$(($3 - $(about_number revision)))
-  begin "putting the backup in the place of etcd's data on $name"
+  begin "replacing the etcd data with the backup on $name"
   rm -rf "$data/restored"
   logged restore etcdutl snapshot restore "$RESTORE/backup/snapshot.db" --data-dir "$data/restored" --name "$name" \
     --initial-cluster "$1" --initial-cluster-token "$2" --initial-advertise-peer-urls "$url" \
     --bump-revision "$bump" --mark-compacted || fail "etcdutl could not restore the snapshot on $name"
-  # The first of several tries has what was there before.
+  # Only the first attempt sees the original data, so later attempts must not overwrite "former".
   if [ -e "$data/member" ] && [ ! -e "$data/former" ]; then mv "$data/member" "$data/former"; fi
   rm -rf "$data/member"
   mv "$data/restored/member" "$data/member"
@@ -165,33 +175,33 @@ phase_put() {
 }
 
 phase_serve() {
-  begin "starting etcd on $(hostname) with the backup"
+  begin "starting etcd on $(hostname) with the restored data"
   pods_start_etcd
-  # API servers of then; one of another address would stay for ever among the endpoints of the Service `kubernetes`.
+  # Delete the backup's API server leases. An old address would otherwise stay an endpoint of the `kubernetes` Service.
   [ -z "$(pods_data)" ] || etcd_ctl del --prefix /registry/masterleases/ >/dev/null
 }
 
 phase_answer() {
-  begin "starting the API server of $(hostname)"
+  begin "starting the API server on $(hostname)"
   pods_start kube-apiserver
-  poll 300 "the API server of $(hostname) to be ready" pods_api_ready
+  poll 300 "the API server on $(hostname) to be ready" pods_api_ready
   : >"$ANSWERED"
 }
 
-# Nothing goes back from here on: clients have seen revisions that the former data are far below, and would wait for
-# news that never come (https://github.com/kubernetes/kubernetes/issues/107457). What a later try goes back to is what
-# they have seen by then.
+# The restore cannot be undone after this point. Clients have seen revisions far above those of the previous data, so
+# their watches would never receive events (https://github.com/kubernetes/kubernetes/issues/107457). A later attempt
+# can only roll back to the restored data.
 phase_seen() {
   [ -z "$(pods_data)" ] || rm -rf "$(pods_data)/former"
 }
 
 phase_recall() {
-  begin "telling the cluster of its machines"
+  begin "reapplying the saved Nodes and cluster configuration"
   node_state_restore
 }
 
 phase_act() {
-  begin "starting what acts by the API on $(hostname)"
+  begin "starting kube-controller-manager, kube-scheduler and kubelet on $(hostname), if it has them"
   pods_start kube-controller-manager kube-scheduler
   ! systemctl is-enabled --quiet kubelet 2>/dev/null || systemctl restart kubelet
   rm -rf "$RESTORE"
@@ -199,14 +209,14 @@ phase_act() {
 
 phase_undoable() {
   [ ! -e "$ANSWERED" ] ||
-    fail "the API server of $(hostname) has answered with the backup, and there is no way back" "" \
-      "run the same 'kubeadm-ha restore' again; what is stopped on a machine that was away is made anew"
+    fail "the restore cannot be undone, because the API server on $(hostname) has served the restored data" "" \
+      "run the same 'kubeadm-ha restore' command again; replace any machine that was unreachable and is still stopped"
   ! ls "$PODS_STOPPED"/*.yaml >/dev/null 2>&1 || echo stopped
 }
 
 phase_undo() {
   local data
-  begin "going back to what was there on $(hostname)"
+  begin "rolling $(hostname) back to its state before the restore"
   pods_stop kube-controller-manager kube-scheduler kube-apiserver
   pods_stop_etcd
   data=$(pods_data)
@@ -217,18 +227,18 @@ phase_undo() {
   pods_start_etcd
   pods_start kube-apiserver
   if [ -e "$RESTORE/owed" ]; then
-    poll 300 "the API server of $(hostname) to be ready" pods_api_ready
+    poll 300 "the API server on $(hostname) to be ready" pods_api_ready
     phase_recall
   fi
   pods_start kube-controller-manager kube-scheduler
-  # It may have read of the backup.
+  # The kubelet may have cached objects from the restored data.
   ! systemctl is-enabled --quiet kubelet 2>/dev/null || systemctl restart kubelet
   rm -rf "$RESTORE"
   [ -f "$(pods_manifest kube-apiserver)" ] || return 0
-  attempt poll 60 "the API server of $(hostname) to be ready" pods_api_ready 2>/dev/null
-  # shellcheck disable=SC2154  # of load.sh
+  attempt poll 60 "the API server on $(hostname) to be ready" pods_api_ready 2>/dev/null
+  # shellcheck disable=SC2154  # set in load.sh
   [ "$attempted" = 0 ] ||
-    say "note: the API server of $(hostname) is not ready yet, and will not be without a majority of etcd's members"
+    say "note: the API server on $(hostname) is not ready yet; it needs a majority of the etcd members to be running"
 }
 
 phase_forget() {

@@ -16,23 +16,23 @@ const usage = `usage: kubeadm-ha restore FILE [--identity KEY] [--yes] [--stack 
        kubeadm-ha restore --survivor MACHINE [--stack STACK] [--cluster NAME]
        kubeadm-ha restore --undo [--stack STACK] [--cluster NAME]
 
-Has every member of etcd go back to a backup: what was written since is gone. Without --yes the backup is checked by all
-machines, and nothing is changed. The API is away meanwhile; pods run on. The same command goes on with a run that was
-interrupted.
+Restores every etcd member from the backup FILE. All changes made after the backup are lost. Without --yes, the command
+only validates the backup on the machines and changes nothing. The API is unavailable during the restore, but pods keep
+running. To resume an interrupted restore, run the same command again.
 
-  --identity KEY       the file with the private key of age that opens FILE
-  --yes                roll the cluster back
-  --survivor MACHINE   no backup: go on with what this machine's member has, after the majority was lost for good
-  --undo               no backup: all machines go back to what they had before a restore that was interrupted
-  --stack STACK        the stack; by default the one that is selected
-  --cluster NAME       the cluster, where the stack has several
+  --identity KEY       the file with the age private key that decrypts FILE
+  --yes                perform the restore
+  --survivor MACHINE   recover without a backup after most etcd members are permanently lost: restart etcd with only
+                       the member on MACHINE; writes that this member had not received are lost
+  --undo               return all machines to their state before an interrupted restore
+  --stack STACK        the stack (default: the selected stack)
+  --cluster NAME       the cluster, if the stack has several
 
-Exit status: 0 where it is done, 1 where all went back to what was there, 2 where it was refused or is not through.
+Exit status: 0 on success, 1 if the restore failed and was rolled back, 2 if it was refused or is incomplete.
 `;
 
-/** Rolls a cluster back to a backup, or goes on with one member of etcd. */
 export const restore: Command = {
-  summary: "roll the cluster back to a backup, or go on with one member of etcd",
+  summary: "restore the cluster from a backup, or recover etcd from one surviving member",
   usage,
   async run(args) {
     const text = { type: "string" } as const;
@@ -48,75 +48,80 @@ export const restore: Command = {
       allowPositionals: true,
     });
     const [file] = positionals;
-    const asked = [...positionals, values.survivor, values.undo].filter((each) => each !== undefined);
-    if (asked.length !== 1)
-      throw new Error("expected the file of one backup, --survivor or --undo; see 'kubeadm-ha restore --help'");
+    const modes = [...positionals, values.survivor, values.undo].filter((each) => each !== undefined);
+    if (modes.length !== 1)
+      throw new Error("expected exactly one of: a backup file, --survivor or --undo; see 'kubeadm-ha restore --help'");
     const cluster = await clusterOfStack(values);
     const members = ownMembersOf(cluster);
     if (values.survivor !== undefined) return survive(members, values.survivor);
     if (values.undo) return undo(cluster.machines, members);
-    return rollBack(cluster.machines, members, opened(file, values.identity), values.yes ?? false);
+    return restoreBackup(cluster.machines, members, decryptedPath(file, values.identity), values.yes ?? false);
   },
 };
 
 async function survive(members: ListedMachine[], name: string): Promise<number> {
   const survivor = members.filter((machine) => machine.name === name);
-  if (survivor.length === 0) throw new Error(`"${name}" has no member of etcd; expected one of: ${namesOf(members)}`);
-  // It would go on with what it has, and the majority, which may have more, would end.
+  if (survivor.length === 0)
+    throw new Error(`"${name}" does not run an etcd member; expected one of: ${namesOf(members)}`);
+  // Refuse if the other members still have quorum. They may have newer data, which the recovery would discard.
   const others = members.filter((machine) => machine.name !== name);
   const found = await collectFacts(others);
-  const well = others.filter((machine) => {
+  const healthy = others.filter((machine) => {
     const other = found[machine.name];
     return isReachable(other) && other.etcd?.healthy;
   });
-  if (well.length > 0)
-    throw new Error(`etcd has a quorum, with ${namesOf(well)}; 'pulumi up' replaces what is lost; nothing was touched`);
-  say(`going on with the member of ${name} alone`);
+  if (healthy.length > 0)
+    throw new Error(
+      `etcd still has quorum (healthy members: ${namesOf(healthy)}); replace the lost machines with 'pulumi up' ` +
+        "instead; nothing was changed",
+    );
+  say(`restarting etcd with ${name} as its only member`);
   await all(survivor, { kind: "survive", deadline: 900 });
-  say(`done; now have 'pulumi up' replace the other machines`);
+  say("etcd is recovered; now replace the other machines with 'pulumi up' (see docs/backup.md)");
   return 0;
 }
 
-/** The phases of restore.sh. Until an API server answers with the backup, a failure has all of them go back. */
-async function rollBack(
+/** Runs the phases of restore.sh. A failure undoes the restore, unless an API server has served the restored data. */
+async function restoreBackup(
   machines: ListedMachine[],
   members: ListedMachine[],
   path: string,
   yes: boolean,
 ): Promise<number> {
   const groups = affectedMachines(machines, members);
-  const { external, controlPlanes, all: concerned } = groups;
+  const { external, controlPlanes, all: affected } = groups;
 
-  say(`bringing the backup to ${namesOf(concerned)}`);
+  say(`uploading the backup to ${namesOf(affected)}`);
   let initial: string[] | undefined;
   try {
-    await phase(concerned, "room", `${statSync(path).size}`);
-    await send(concerned, path);
-    initial = (await phase(concerned, "check")).map((answer) => answer.trim()).filter(Boolean);
+    await phase(affected, "room", `${statSync(path).size}`);
+    await send(affected, path);
+    initial = (await phase(affected, "check")).map((answer) => answer.trim()).filter(Boolean);
   } finally {
-    if (!yes || initial === undefined) await tryPhase(concerned, "forget");
+    if (!yes || initial === undefined) await tryPhase(affected, "forget");
   }
   if (!yes) {
-    say("the backup is whole, and of this cluster; nothing was changed: --yes rolls the cluster back to it");
+    say("the backup is intact and belongs to this cluster; nothing was changed; add --yes to restore it");
     return 0;
   }
-  // Each of them, for one may be lost before it is asked for that.
-  const noted = await succeed(controlPlanes, "remember");
-  if (noted.length === 0) say("note: the API does not answer: the cluster will know of its machines what it knew then");
-  // Clients have seen what an earlier try has put in place: there is no way back to what was before that.
-  if ((await phase(controlPlanes, "answered")).some((said) => said.trim() === "answered")) {
+  // Save the node state on every control-plane node, because any of them may fail before the state is reapplied.
+  const saved = await succeed(controlPlanes, "remember");
+  if (saved.length === 0)
+    say("note: the API does not respond, so the Nodes and the kubeadm configuration will also come from the backup");
+  // If clients have seen the data of an earlier restore, that data becomes the new rollback point.
+  if ((await phase(controlPlanes, "answered")).some((output) => output.trim() === "answered")) {
     await phase(members, "seen");
     await phase(controlPlanes, "begin");
   }
   try {
     say("stopping the API servers and etcd");
-    await phase(concerned, "stop");
-    say("putting the backup in place");
-    // Microseconds since 1970: no cluster writes more often.
+    await phase(affected, "stop");
+    say("restoring the etcd data from the backup");
+    // The new revision is the time in microseconds. No cluster writes that often, so it exceeds all earlier revisions.
     await phase(members, "put", initial.join(","), randomUUID(), `${Date.now() * 1000}`);
     await phase(members, "serve");
   } catch (error) {
-    say(`error: ${(error as Error).message}\ngoing back to what was there`);
+    say(`error: ${(error as Error).message}\nrolling back to the state before the restore`);
     await rollBackMachines(groups);
     return 1;
   }
@@ -124,53 +129,61 @@ async function rollBack(
   for (const each of failures(controlPlanes, answers)) say(`note: ${each}`);
   const up = controlPlanes.filter((_, i) => answers[i].status === 0);
   if (up.length === 0) {
-    say("error: no API server comes up with the backup");
-    // One that cannot be reached now may have answered others.
-    if (answers.some(({ status }) => status === 255)) throw new Error("run the same command again, or with --undo");
+    say("error: no API server became ready with the restored data");
+    // Do not undo automatically: an API server on an unreachable machine may have served the restored data.
+    if (answers.some(({ status }) => status === 255))
+      throw new Error(
+        "a control-plane node is unreachable; run the same command again, or run 'kubeadm-ha restore --undo'",
+      );
     return (await undo(machines, members)) === 0 ? 1 : 2;
   }
   await succeed(members, "seen", say);
-  const teller = up.find((machine) => noted.includes(machine));
-  if (teller)
-    await phase([teller], "recall").catch(({ message }) => {
-      throw new Error(`${message}\nthe backup is in place, and nothing acts by it yet: run the same command again`);
+  const source = up.find((machine) => saved.includes(machine));
+  if (source)
+    await phase([source], "recall").catch(({ message }) => {
+      throw new Error(
+        `${message}\nthe data is restored, but the controllers are still stopped; run the same command again`,
+      );
     });
-  say("starting controllers and kubelets anew");
-  const act = await succeed([...up, ...external], "act", say);
-  for (const { name } of controlPlanes.filter((machine) => !act.includes(machine)))
-    say(`note: what was stopped on ${name} stays so: have another machine take its place, or the same one anew`);
-  // One that is away reads the API anew when it comes back.
+  say("restarting kube-controller-manager, kube-scheduler and the kubelets");
+  const started = await succeed([...up, ...external], "act", say);
+  for (const { name } of controlPlanes.filter((machine) => !started.includes(machine)))
+    say(
+      `note: the control-plane pods on ${name} remain stopped; replace or reinstall that machine (see docs/nodes.md)`,
+    );
+  // A failure on a worker is not fatal: an unreachable worker reads the API again when it comes back.
   await succeed(
     machines.filter(({ role }) => role === "worker"),
     "act",
     say,
   );
-  say("the cluster is as it was when the backup was made");
+  say("the cluster is restored from the backup");
   return 0;
 }
 
 async function send(machines: ListedMachine[], path: string): Promise<void> {
   const folder = "/var/lib/kubeadm-ha/restore";
-  // What follows on standard input is the backup.
+  // The backup follows this script on standard input.
   const text = `umask 077 && mkdir -p ${folder} && exec cat >${folder}/backup.tar.gz || exit\n`;
   const answers = await withEach(machines, (machine) =>
     onMachine(machine.ssh, { text, limit: 24 * 3600, content: createReadStream(path) }),
   );
-  const wrong = failures(machines, answers);
-  if (wrong.length > 0) throw new Error(`every machine is needed, and nothing was changed:\n${wrong.join("\n")}`);
+  const errors = failures(machines, answers);
+  if (errors.length > 0)
+    throw new Error(`could not upload the backup to every machine; nothing was changed:\n${errors.join("\n")}`);
 }
 
-/** The backup in plain: FILE itself, or a file that goes with this process. */
-function opened(file: string, identity?: string): string {
-  if (!existsSync(file)) throw new Error(`there is no ${file}`);
-  if (!statSync(file).isFile()) throw new Error(`${file} is no file; expected: one backup`);
+/** Returns the path of the unencrypted backup: `file` itself, or a decrypted copy that is deleted on exit. */
+function decryptedPath(file: string, identity?: string): string {
+  if (!existsSync(file)) throw new Error(`${file} does not exist`);
+  if (!statSync(file).isFile()) throw new Error(`${file} is not a regular file; expected: a backup archive`);
   accessSync(file, constants.R_OK);
   if (!file.endsWith(".age")) return file;
-  if (identity === undefined) throw new Error(`${file} is encrypted; name the file with its private key by --identity`);
+  if (identity === undefined) throw new Error(`${file} is encrypted; pass the age private key file with --identity`);
   const path = join(privateDirectory(), "backup.tar.gz");
   const { status, stderr, error } = spawnSync("age", ["--decrypt", "--identity", identity, "--output", path, file]);
-  if (error) throw new Error("age is not in the PATH, and the backup is encrypted by it");
-  if (status !== 0) throw new Error(`${file} cannot be opened: ${`${stderr}`.trim()}`);
+  if (error) throw new Error("age was not found in PATH; it is needed to decrypt the backup");
+  if (status !== 0) throw new Error(`cannot decrypt ${file}: ${`${stderr}`.trim()}`);
   return path;
 }
 

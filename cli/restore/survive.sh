@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Goes on with this machine's member of etcd alone, after the majority was lost for good.
+# Restarts etcd with this machine's member as the only member, after the majority of members is permanently lost.
 # `kubeadm-ha restore --survivor` runs it.
 #
 #   survive.sh
 #
-# Guarantees: refused while this member is in a quorum; of those that it does not reach the caller has asked. What it
-# has taken stays, and its revision does not go back, so that clients see no time travel; the others are members no
-# more, and one of them that comes back ends by itself. A copy of the data is on the machine until the API server is
+# Guarantees: the script fails if this member is part of a quorum. The caller has already checked the other members.
+# The member keeps the writes that it has received, and its revision does not decrease. The other members are removed,
+# and a removed member that comes back exits by itself. A copy of the data stays on the machine until the API server is
 # ready.
 set -euo pipefail
 
@@ -20,22 +20,24 @@ refuse_quorum() {
   local members
   members=$(etcd_members 2>/dev/null) || return 0
   [ "$(wc -l <<<"$members")" != 1 ] || return 0
-  fail "etcd has a quorum: $(cut -d'|' -f3 <<<"$members" | paste -sd,)" "members of which no majority is left" \
-    "'pulumi up' replaces what is lost; nothing was touched"
+  fail "etcd still has quorum; its members are $(cut -d'|' -f3 <<<"$members" | paste -sd,)" \
+    "an etcd cluster that has lost the majority of its members" \
+    "replace the lost machines with 'pulumi up' instead; nothing was changed"
 }
 
-# A copy, should anything go wrong from here on; what an earlier try has kept stays.
+# Copies the etcd data in case the recovery fails. A copy from an earlier attempt is not overwritten.
 keep_data() {
   local data=$1
   [ ! -e "$data/former" ] || return 0
   rm -rf "$data/former.new"
   cp -a --reflink=auto "$data/member" "$data/former.new" ||
-    fail "the data in $data could not be copied on $(hostname)" "room for them twice" "make room, then run this again"
+    fail "the data in $data could not be copied on $(hostname)" "enough disk space for a second copy" \
+      "free disk space, then run this command again"
   mv "$data/former.new" "$data/former"
 }
 
-# start_alone: with the flag that makes it the only member, which etcd must not have at any later start: however this
-# ends, and with the machine, it goes.
+# Runs etcd once with --force-new-cluster, which makes it the only member. Later starts must not use this flag, so for a
+# systemd unit it is set in a drop-in under /run, which is removed when this script exits or the machine reboots.
 start_alone() {
   if [ -f "$MEMBER_UNIT" ]; then
     trap allow_others EXIT
@@ -44,18 +46,18 @@ start_alone() {
     systemctl daemon-reload
     systemctl start --no-block etcd
   else
-    # An earlier try may have ended while it ran with the flag.
+    # An interrupted attempt may have left the flag in the manifest.
     sed -i '/^ *- --force-new-cluster$/d' "$PODS_STOPPED/etcd.yaml"
     sed 's/^\( *\)- etcd$/&\n\1- --force-new-cluster/' "$PODS_STOPPED/etcd.yaml" >"$INPUT/etcd.yaml"
     write_atomic "$INPUT/etcd.yaml" "$MANIFESTS/etcd.yaml" 0600
   fi
-  poll 120 "etcd to go on with one member" is_alone
+  poll 120 "etcd to run with a single member" is_alone
   if [ -f "$MEMBER_UNIT" ]; then
     systemctl stop etcd
     allow_others
   else
     rm -f "$MANIFESTS/etcd.yaml"
-    poll 120 "etcd to end" pods_ended etcd
+    poll 120 "etcd to stop" pods_ended etcd
   fi
 }
 
@@ -73,23 +75,23 @@ is_alone() {
 main() {
   local data
   data=$(pods_data)
-  [ -n "$data" ] || fail "$(hostname) has no member of etcd" "a machine with the data of one"
+  [ -n "$data" ] || fail "$(hostname) does not run an etcd member" "a machine that has the data of an etcd member"
   refuse_quorum
-  begin "stopping the control plane on $(hostname)"
+  begin "stopping the control-plane pods and etcd on $(hostname)"
   pods_stop kube-controller-manager kube-scheduler kube-apiserver
   pods_stop_etcd
   keep_data "$data"
-  begin "starting etcd with this member alone"
+  begin "starting etcd as a single-member cluster"
   start_alone
   pods_start_etcd
   etcd_ctl del --prefix /registry/masterleases/ >/dev/null
   if [ -f "$KUBE_CONFIG" ]; then
     pods_start kube-apiserver kube-controller-manager kube-scheduler
-    poll 300 "the API server of $(hostname) to be ready" pods_api_ready
+    poll 300 "the API server on $(hostname) to be ready" pods_api_ready
     systemctl restart kubelet
   fi
   rm -rf "$data/former"
-  say "etcd goes on with the member of $(hostname) alone, which may not fail: replace the others"
+  say "$(hostname) is now the only etcd member, so etcd cannot tolerate a failure; replace the other machines"
 }
 
 main "$@" </dev/null

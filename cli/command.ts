@@ -1,12 +1,12 @@
-/** One verb of `kubeadm-ha`. */
+/** A subcommand of `kubeadm-ha`. */
 export interface Command {
-  /** What it does, in a line of the list of verbs. */
+  /** A one-line description for the list of commands. */
   summary: string;
-  /** What `--help` prints: how it is called, its flags with their defaults, what its exit status means. */
+  /** The `--help` text: the syntax, the flags with their defaults, and the exit statuses. */
   usage: string;
   /**
-   * Does it, and gives the exit status. What is thrown is printed as `error: …` without a stack, and ends with 2: a
-   * message says what was found, what was expected and what to do.
+   * Runs the command and returns its exit status. A thrown error is printed as `error: …` without a stack trace, and
+   * the exit status is then 2. Its message should state what was found, what was expected and what to do.
    */
   run(args: string[]): Promise<number>;
 }

@@ -4,28 +4,28 @@ import { dirname, resolve } from "node:path";
 import type { ConnectionOptions } from "node:tls";
 import { parse } from "yaml";
 
-/** How to ask an API server. */
+/** The connection settings for an API server. */
 export interface Client {
-  /** Its URL. */
+  /** The server's URL, without a trailing slash. */
   server: string;
-  /** Whom to trust, and the user's certificate. */
+  /** The trusted CA, and the client certificate and key. */
   tls: ConnectionOptions;
-  /** The user's token, where there is one. */
+  /** The Authorization header, if the user has a token. */
   headers: Record<string, string>;
-  /** From when until when the user's certificate is valid, in milliseconds since 1970. */
+  /** The validity period of the client certificate, in milliseconds since 1970. */
   begins?: number;
   expires?: number;
 }
 
-/** An entry that `kubectl` finds by its name. */
+/** An entry of the `clusters`, `contexts` or `users` list of a kubeconfig. */
 interface Named<Key extends string> {
   name: string;
   [key: string]: unknown | Record<Key, string>;
 }
 
 /**
- * The client of a kubeconfig's current context. DIRECTORY: that which the files that it names are relative to. A user
- * who logs in by a program is refused.
+ * Returns the client for the current context of a kubeconfig. Relative paths in the kubeconfig are resolved against
+ * `directory`. Throws if the user authenticates with an exec or auth-provider plugin.
  */
 export function clientOf(text: string, directory = "."): Client {
   const config = parse(text) ?? {};
@@ -34,9 +34,14 @@ export function clientOf(text: string, directory = "."): Client {
   const cluster = named(config.clusters, current?.cluster ?? "")?.cluster as Record<string, string> | undefined;
   const user = (named(config.users, current?.user ?? "")?.user ?? {}) as Record<string, string>;
   if (cluster?.server === undefined)
-    throw new Error("the kubeconfig has no cluster for its current context; 'kubectl config use-context' chooses one");
+    throw new Error(
+      "the kubeconfig has no cluster for its current context; select a context with 'kubectl config use-context'",
+    );
   if ("exec" in user || "auth-provider" in user)
-    throw new Error("the kubeconfig's user logs in by a program; expected: one with a certificate or a token");
+    throw new Error(
+      "the kubeconfig's user authenticates with an exec or auth-provider plugin; " +
+        "expected: a client certificate or a token",
+    );
 
   const data = (entry: Record<string, string>, key: string) => {
     if (entry[`${key}-data`] !== undefined) return Buffer.from(entry[`${key}-data`], "base64");
@@ -60,7 +65,6 @@ export function clientOf(text: string, directory = "."): Client {
   };
 }
 
-/** The client of a kubeconfig that is in a file. */
 export function clientOfFile(file: string): Client {
   return clientOf(readFileSync(file, "utf8"), dirname(file));
 }

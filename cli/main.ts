@@ -12,16 +12,16 @@ import { plan } from "./plan/plan";
 import { restore } from "./restore/restore";
 import { status } from "./status/status";
 
-/** The verbs by name, in the order in which they are listed. */
+/** The subcommands, in the order in which `--help` lists them. */
 const commands: Record<string, Command> = { plan, picture, status, backup, restore, defrag, drill, adopt };
 
 const help = () =>
   [
-    "usage: kubeadm-ha VERB [ARGUMENT…]",
+    "usage: kubeadm-ha COMMAND [ARGUMENT…]",
     "",
     ...Object.entries(commands).map(([name, { summary }]) => `  ${name.padEnd(10)} ${summary}`),
     "",
-    "kubeadm-ha VERB --help says more of one; kubeadm-ha --version, which version this is.",
+    "Run 'kubeadm-ha COMMAND --help' for details of a command, or 'kubeadm-ha --version' to print the version.",
     "",
   ].join("\n");
 
@@ -30,12 +30,12 @@ async function main([verb, ...args]: string[]): Promise<number> {
   if (verb === undefined || verb === "--help" || verb === "help") return print(help());
   if (verb === "--version") return print(`${ownVersion()}\n`);
   if (!Object.hasOwn(commands, verb))
-    throw new Error(`there is no verb "${verb}"; expected one of: ${Object.keys(commands).join(", ")}`);
+    throw new Error(`unknown command "${verb}"; expected one of: ${Object.keys(commands).join(", ")}`);
   if (args.includes("--help")) return print(commands[verb].usage);
   return commands[verb].run(args);
 }
 
-/** Of the package that this is compiled into. */
+/** The path to package.json is relative to the compiled file in dist/cli/. */
 function ownVersion(): string {
   return JSON.parse(readFileSync(join(__dirname, "../../package.json"), "utf8")).version;
 }

@@ -1,13 +1,13 @@
 /**
- * A value with texts that a terminal shows as they are. Whoever has a machine chooses what that says of itself; with a
- * control character in it, the rest might be hidden or look otherwise. Pure.
+ * Removes control characters, except newlines and tabs, from every string in a value. A compromised machine controls
+ * the text that it reports, and could use escape sequences to hide or fake terminal output.
  */
 export function printable<Value>(value: Value): Value {
   const shown = (text: string) => text.replace(/[^\P{Cc}\n\t]/gu, "");
   return JSON.parse(JSON.stringify(value), (_, each) => (typeof each === "string" ? shown(each) : each));
 }
 
-/** Rows with their cells below each other; PAINT gets a cell with the spaces behind it. Pure. */
+/** Formats rows as aligned columns. `paint` receives each cell with its trailing padding. */
 export function columns(
   rows: string[][],
   paint: (cell: string, column: number, row: number) => string = (cell) => cell,

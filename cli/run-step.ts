@@ -7,24 +7,24 @@ import { quote } from "../components/util/shell-words";
 import { type CommandResult, type OwnLogin, onMachine, withEach } from "./ssh";
 import { hasMember } from "./status/facts";
 
-/** A script that a command runs on machines, by root. */
+/** A script that a CLI command runs on machines as root. */
 export interface MachineStep {
   kind: ScriptKind;
-  /** Its arguments. Never a secret. */
+  /** The script's arguments. They must not contain secrets. */
   args?: string[];
-  /** Seconds that it may take there. */
+  /** The time limit on the machine, in seconds. */
   deadline: number;
 }
 
-/** A machine, and how one logs in. */
+/** A machine and its SSH login. */
 export interface Reached {
-  /** Its name in messages. */
+  /** The name used in messages. */
   name: string;
-  /** As steps do, or by the user's own ssh(1). */
+  /** Either the credentials from the stack, or the user's own SSH configuration. */
   ssh: SshRoute | OwnLogin;
 }
 
-/** Runs a script on machines, as a step of the program would be; gives what came of it, in their order. */
+/** Runs a script on machines in the same way as a Pulumi step. Returns the results in the order of `machines`. */
 export function runStep(machines: Reached[], { kind, args = [], deadline }: MachineStep): Promise<CommandResult[]> {
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);
@@ -34,24 +34,27 @@ export function runStep(machines: Reached[], { kind, args = [], deadline }: Mach
   });
 }
 
-/** The machines with a member of etcd; none where it is somebody else's. */
+/** Returns the machines that run an etcd member. The list is empty if the stack does not manage etcd. */
 export function membersOf({ machines, etcdEndpoints }: Pick<ListedCluster, "machines" | "etcdEndpoints">) {
   return machines.filter((machine) => hasMember({ listed: machines, etcdEndpoints }, machine));
 }
 
-/** The same, for whatever is done to them. Throws where there are none. */
+/** Like `membersOf`, but throws if the stack does not manage etcd. For commands that operate on the members. */
 export function ownMembersOf(cluster: ListedCluster): ListedMachine[] {
   const { name, etcdEndpoints } = cluster;
   if (etcdEndpoints !== undefined)
-    throw new Error(`the etcd of ${name} is not the stack's: ${etcdEndpoints.join(", ")}; see to it there`);
+    throw new Error(
+      `${name} uses an etcd cluster that this stack does not manage (${etcdEndpoints.join(", ")}); ` +
+        "use the tools of that etcd cluster instead",
+    );
   return membersOf(cluster);
 }
 
-/** What went wrong, each with its machine's name; empty where nothing did. */
+/** Returns one error message for each machine that failed, prefixed with the machine's name. */
 export function failures(machines: Reached[], answers: CommandResult[]): string[] {
   return answers.flatMap(({ status, stderr }, i) => {
     if (status === 0) return [];
-    const said = /^error: [\s\S]*/m.exec(stderr)?.[0].replace("error: ", "") ?? stderr;
-    return `${machines[i].name}: ${said.trim() || `ended with status ${status}`}`;
+    const message = /^error: [\s\S]*/m.exec(stderr)?.[0].replace("error: ", "") ?? stderr;
+    return `${machines[i].name}: ${message.trim() || `exited with status ${status}`}`;
   });
 }

@@ -6,48 +6,38 @@ import type { Readable } from "node:stream";
 import { type SshRoute, sshFiles } from "../components/remote/ssh-files";
 import { printable } from "./printable";
 
-/** A login by the user's own ssh(1), for which their `~/.ssh` holds: known hosts, keys, an agent, jumps. */
+/** A login that uses the user's own SSH configuration: known hosts, keys, agent and jump hosts. */
 export interface OwnLogin {
-  /** The host. */
   host: string;
-  /** The login name. */
   user: string;
-  /**
-   * A file with the private key.
-   * @default those that ssh(1) finds
-   */
+  /** The path of the private key. If omitted, ssh uses its default keys. */
   identity?: string;
 }
 
-/** What came of a command on a machine. */
 export interface CommandResult {
-  /** Its exit status; 255 where the machine could not be reached. */
+  /** The exit status, or 255 if the machine was unreachable or the command timed out. */
   status: number;
-  /** What it printed. */
   stdout: string;
-  /** What it said on standard error, or why the machine could not be reached. */
+  /** The standard error of the command, or the reason why the machine was unreachable. */
   stderr: string;
 }
 
-/** A bash script to be run on a machine, by root. */
+/** A bash script to run on a machine as root. */
 export interface MachineScript {
-  /** Its text. Nothing of it is written to a file there. */
+  /** The script's source. It is sent on standard input and is not written to a file on the machine. */
   text: string;
-  /** Seconds that it may take, the way there included. */
+  /** The timeout in seconds, including the time to connect. */
   limit: number;
-  /**
-   * What it finds on its standard input.
-   * @default nothing
-   */
+  /** Data that follows the script on standard input. */
   content?: Readable;
 }
 
-/** Machines that are talked to at a time: each costs a process here. */
-const width = 50;
-/** The same by way of a bastion, whose sshd drops some of more than ten logins that begin at once (`MaxStartups`). */
-const proxiedWidth = 10;
+/** The maximum number of parallel connections. Each connection needs a local process. */
+const concurrency = 50;
+/** The maximum through a bastion host. By default, sshd starts to drop logins above ten at once (`MaxStartups`). */
+const bastionConcurrency = 10;
 
-/** Does something with each machine, many at once; gives what came of it, in their order. */
+/** Calls `act` for each machine, with limited concurrency. Returns the results in the order of `machines`. */
 export async function withEach<Machine extends { ssh: SshRoute | OwnLogin }, Result>(
   machines: Machine[],
   act: (machine: Machine) => Promise<Result>,
@@ -57,24 +47,25 @@ export async function withEach<Machine extends { ssh: SshRoute | OwnLogin }, Res
   const next = async () => {
     for (const [i, machine] of waiting) results[i] = await act(machine);
   };
-  await Promise.all(Array.from({ length: machines.some(({ ssh }) => isProxied(ssh)) ? proxiedWidth : width }, next));
+  const length = machines.some(({ ssh }) => isProxied(ssh)) ? bastionConcurrency : concurrency;
+  await Promise.all(Array.from({ length }, next));
   return results;
 }
 
-/** Whether the way to it leads through a bastion that the stack knows of. */
+/** Whether the connection goes through a bastion host that is configured in the stack. */
 export function isProxied(ssh: SshRoute | OwnLogin): boolean {
   return "proxy" in ssh && ssh.proxy !== undefined;
 }
 
-/** Seconds until a machine has to have taken a connection. */
+/** The SSH connection timeout, in seconds. */
 const connectLimit = 5;
 
-/** What comes before all that a script prints: a login shell may say something to people before it (`~/.bashrc`). */
-const beginning = "== kubeadm-ha";
+/** Marks the start of the script's output, because a login shell may print other text first (`~/.bashrc`). */
+const outputMarker = "== kubeadm-ha";
 
 /**
- * Runs a script on a machine by ssh(1), with its host key checked. Never fails and never hangs: what could not be done
- * is in the answer.
+ * Runs a script on a machine over SSH, with host key verification. Connection failures and timeouts do not reject the
+ * promise. They are reported in the result.
  */
 export function onMachine(login: SshRoute | OwnLogin, { text, limit, content }: MachineScript): Promise<CommandResult> {
   const { user } = "login" in login ? login.login : login;
@@ -83,8 +74,8 @@ export function onMachine(login: SshRoute | OwnLogin, { text, limit, content }: 
   return new Promise((resolve) => {
     const child =
       "login" in login
-        ? spawn("bash", ["-c", bySteps, library, `${limit}`, ...connect, "machine", command], { cwd: filesOf(login) })
-        : spawn("ssh", [...connect, ...ownWords(login), command]);
+        ? spawn("bash", ["-c", stepLogin, library, `${limit}`, ...connect, "machine", command], { cwd: filesOf(login) })
+        : spawn("ssh", [...connect, ...ownLoginArgs(login), command]);
     const answer = { stdout: "", stderr: "" };
     for (const stream of ["stdout", "stderr"] as const)
       child[stream].setEncoding("utf8").on("data", (part) => {
@@ -96,23 +87,23 @@ export function onMachine(login: SshRoute | OwnLogin, { text, limit, content }: 
       child.kill();
       child.stdout.destroy();
       child.stderr.destroy();
-      const [, ...printed] = answer.stdout.split(`${beginning}\n`);
+      const [, ...printed] = answer.stdout.split(`${outputMarker}\n`);
       resolve({ stdout: printed.join(""), status, stderr: why ?? printable(answer.stderr.trim()) });
     };
     child.once("error", (error) => end(255, error.message));
     child.once("close", (status) => end(status ?? 255));
-    // Who cannot be reached reads nothing.
-    child.stdin.on("error", () => {}).write(`echo '${beginning}'\n${text}`);
+    // Ignore write errors: ssh exits without reading its input if the machine is unreachable.
+    child.stdin.on("error", () => {}).write(`echo '${outputMarker}'\n${text}`);
     if (content) content.pipe(child.stdin);
     else child.stdin.end();
   });
 }
 
-/** As steps log in: that takes passphrases off keys, and notes in a file why it could not. */
-const bySteps = '. "$0"; ssh_limited "$@" || { status=$?; [ ! -f ssh.log ] || cat ssh.log >&2; exit "$status"; }';
+/** Logs in with the same library as Pulumi steps. It decrypts protected keys and writes its errors to ssh.log. */
+const stepLogin = '. "$0"; ssh_limited "$@" || { status=$?; [ ! -f ssh.log ] || cat ssh.log >&2; exit "$status"; }';
 const library = join(__dirname, "../components/remote/ssh.sh");
 
-/** The directory with what ssh(1) needs for a machine. */
+/** Writes the SSH configuration and keys for one machine to a temporary directory, and returns its path. */
 function filesOf({ login, proxy }: SshRoute): string {
   keys ??= privateDirectory();
   const directory = mkdtempSync(join(keys, "machine-"));
@@ -121,14 +112,14 @@ function filesOf({ login, proxy }: SshRoute): string {
   return directory;
 }
 
-function ownWords({ host, user, identity }: OwnLogin): string[] {
+function ownLoginArgs({ host, user, identity }: OwnLogin): string[] {
   const key = identity === undefined ? [] : ["-i", identity];
   return ["-o", "BatchMode=yes", "-o", "LogLevel=ERROR", ...key, "-l", user, "--", host];
 }
 
 let keys: string | undefined;
 
-/** For this user alone; it goes with this process, however that ends. */
+/** Creates a temporary directory that only this user can read. It is deleted on exit, including exit on a signal. */
 export function privateDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "kubeadm-ha-"));
   process.once("exit", () => rmSync(directory, { recursive: true, force: true }));

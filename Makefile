@@ -1,4 +1,4 @@
-# Everything there is to do here; `make` lists it. The lab is a real cluster in system containers on this machine.
+# Run `make` to list the targets. The lab is a real cluster in system containers on this machine (docs/lab.md).
 STACK ?= lab
 export STACK
 MAKEFLAGS += --no-print-directory
@@ -6,56 +6,56 @@ MODULES := node_modules/.package-lock.json
 
 .PHONY: ready help up preview status backup drill replace down kubeconfig doctor lab check test e2e test-all bench
 
-help: ## this list
+help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-up: ready ## a cluster as stacks/Pulumi.$STACK.yaml describes it (STACK=lab); asks before it recreates all machines
+up: ready ## Create or update the cluster in stacks/Pulumi.$STACK.yaml (STACK=lab); asks before recreating all machines
 	@lab/pulumi up --yes --skip-preview
 	@echo "kubectl: eval \"\$$(make kubeconfig$(patsubst %, STACK=%,$(filter-out lab,$(STACK))))\""
 
-preview: lab $(MODULES) ## what `make up` would change
+preview: lab $(MODULES) ## Show what `make up` would change
 	@lab/preview
 
-status: $(MODULES) ## how the cluster is, and what is to be done
+status: $(MODULES) ## Check the cluster's health and suggest fixes
 	@lab/kubeadm-ha status
 
-replace: lab $(MODULES) ## put a new machine in the place of one that lives or is lost (MACHINE=cp-1)
+replace: lab $(MODULES) ## Replace a running or lost machine (MACHINE=cp-1)
 	@lab/replace
 
-backup: lab $(MODULES) ## save etcd now, and list the newest backup of each machine
+backup: lab $(MODULES) ## Back up etcd now, and list the newest backup of each machine
 	@lab/kubeadm-ha backup
 
-drill: $(MODULES) ## have machines fail under load, one after the other, and say what clients saw (ONLY=leader-killed)
+drill: $(MODULES) ## Inject machine failures under load, and report the effect on clients (ONLY=leader-killed)
 	@lab/kubeadm-ha drill --break-this-cluster $(if $(ONLY),--only $(ONLY)) $(if $(PICTURE),--picture $(PICTURE))
 
-down: ## take the cluster away, whatever state it is in
+down: ## Remove the cluster, even if it is broken or only partly created
 	@lab/down
 
-kubeconfig: ## write kubeconfig.yaml and print the export line
+kubeconfig: ## Write kubeconfig.yaml and print the export command for it
 	@lab/kubeconfig
 
-doctor: ## what this machine has, lacks, and what would be done about it
+doctor: ## Check this machine's prerequisites, and show what `make up` would install
 	@lab/doctor
 
-lab: ## engine, Pulumi, images and binaries of the lab, in the cache
+lab: ## Install the container engine, and download or build Pulumi, the images and the binaries
 	@lab/setup
 
-check: $(MODULES) ## types, style and shell
+check: $(MODULES) ## Run the type checker and the linters
 	@npm run --silent check
 
-test: $(MODULES) ## linters, unit and integration tests, and one smoke cluster
+test: $(MODULES) ## Run the linters, the unit and integration tests, and the smoke test
 	@test/run check unit integration smoke
 
-e2e: $(MODULES) ## one suite of test/suites.txt (SUITE=upgrade)
+e2e: $(MODULES) ## Run one suite from test/suites.txt (SUITE=upgrade)
 	@test/run $(SUITE)
 
-test-all: $(MODULES) ## every test, including all suites (several hours)
+test-all: $(MODULES) ## Run every test, including all suites (several hours)
 	@test/run --all
 
-bench: lab $(MODULES) ## the time to a cluster, against the same done by hand; and what previews cost
+bench: lab $(MODULES) ## Compare the time to create a cluster with a manual kubeadm setup, and time previews
 	@test/bench/run
 
-# npm installs while the lab is built.
+# Runs `npm ci` in parallel with the lab's setup.
 ready:
 	@$(MAKE) --jobs=2 lab $(MODULES)
 

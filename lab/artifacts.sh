@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The bundle that machines are prepared from: binaries, CNI plugins, image archives, and a checksum of each. Sourced.
+# Builds the bundle that machines install from: binaries, CNI plugins, image archives, and their checksums. Sourced.
 
 CNI=cni-$CNI_PLUGINS
 
@@ -15,7 +15,7 @@ bundle_start_binaries() {
   images_can_be_pulled || images_start_binaries
 }
 
-# bundle_ensure: guarantees $(bundle_path). Needs the binaries and the machine image.
+# bundle_ensure: creates the bundle if it is not cached. Needs the binaries and the machine image.
 bundle_ensure() {
   local content
   bundle_path >/dev/null && return
@@ -27,7 +27,7 @@ bundle_ensure() {
   ln -sfn "$content" "$CACHE/bundle/$(bundle_key)"
 }
 
-# bundle_make DIR: fills it. SUBSTITUTES lists what did not come from upstream's releases.
+# bundle_make DIR: assembles the bundle in DIR. The file SUBSTITUTES lists the parts that are not upstream releases.
 bundle_make() {
   local dir=$1 set
   say "assembling the bundle for Kubernetes $KUBERNETES (20 s)"
@@ -49,7 +49,7 @@ kubernetes_get() {
   kubernetes_build "$1" "${binaries[@]}"
 }
 
-# kubernetes_download DIR BINARY...: fails where one cannot be had.
+# kubernetes_download DIR BINARY...: fails if any binary cannot be downloaded.
 kubernetes_download() {
   local dir=$1 binary url=https://dl.k8s.io/release/v$KUBERNETES/bin/linux/$ARCH
   for binary in "${@:2}"; do
@@ -58,12 +58,12 @@ kubernetes_download() {
   done
 }
 
-# kubernetes_build DIR BINARY...: upstream's go.mod finds its libraries in ./staging; here each is replaced by what was
-# published of it.
+# kubernetes_build DIR BINARY...: builds from the Go module. Its go.mod refers to libraries in ./staging, which the
+# module does not contain, so this build uses their published versions.
 kubernetes_build() {
   local version=k8s.io/component-base/version staging targets
   staging=$(cd / && plain_go list -m -f '{{.GoMod}}' "k8s.io/kubernetes@v$KUBERNETES" 2>>"$LOG") ||
-    die "the Go module k8s.io/kubernetes v$KUBERNETES cannot be had; see $LOG"
+    die "cannot download the Go module k8s.io/kubernetes v$KUBERNETES; see $LOG"
   mapfile -t targets < <(printf '%s\n' "${@:2}" | sed 's#.*#&=k8s.io/kubernetes/cmd/&#')
   GO_REPLACE=$(awk -v version="v0.${KUBERNETES#1.}" \
     '$2 == "=>" && $3 ~ /^\.\/staging\// { print "replace", $1, "=>", $1, version }' "$staging") \
@@ -101,10 +101,10 @@ cni_get() {
   fi
 }
 
-# debian_get: runc, and what backups are encrypted and copied with, of the machines' own distribution, since they are
-# linked against its libraries; a tar to standard output.
+# debian_get: writes a tar archive to standard output with runc, and with age and rclone for backups. They come from the
+# machines' Debian release, because they are linked against its libraries.
 debian_get() {
-  # shellcheck disable=SC2016 # for the shell inside
+  # shellcheck disable=SC2016 # expanded by the shell in the container
   in_machine 'cd "$(mktemp -d)" && { apt-get update && apt-get download runc age rclone; } >&2 &&
     for package in *.deb; do dpkg-deb --fsys-tarfile "$package" | tar -x --wildcards "./usr/*bin/*"; done &&
     mkdir all && mv usr/sbin/runc usr/bin/{age,age-keygen,rclone} all && cd all && tar -c *'

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# The container images of a control plane and of flannel, as archives for `ctr images import`. Sourced.
-# Pulled where the registries answer. Elsewhere each is made here, without an engine: a static binary on nothing, and
-# for the two that program the packet filter a layer of just those tools, since a machine spends more of its start on
-# importing images than on anything else.
+# Provides the control plane's and flannel's container images as archives for `ctr images import`. Sourced.
+# The images are pulled if the registries are reachable. Otherwise this script assembles each image from one static
+# binary. kube-proxy and flannel also get a layer with the packet filter tools. The images are minimal because importing
+# them is the slowest part of preparing a machine.
 
 REGISTRY=registry.k8s.io
 FLANNEL_IMAGE=ghcr.io/flannel-io/flannel:v$FLANNEL
@@ -19,7 +19,8 @@ images_start_binaries() {
   job_start make_once "$CACHE/bin/pause-$(key "$LAB/pause")" pause_get
 }
 
-# images_make BUNDLE: images/kubernetes.tar, images/flannel.tar, and cni/flannel, which upstream ships in an image.
+# images_make BUNDLE: creates images/kubernetes.tar, images/flannel.tar, and cni/flannel. The CNI plugin is included
+# here because upstream ships it in an image.
 images_make() {
   local dir=$1/images name plugin=ghcr.io/flannel-io/flannel-cni-plugin:v$FLANNEL_PLUGIN
   if images_can_be_pulled && images_pull "$dir/flannel.tar" "$FLANNEL_IMAGE" &&
@@ -54,28 +55,28 @@ images_make() {
   archive "$work/flannel" "$dir/flannel.tar"
 }
 
-# images_pull ARCHIVE IMAGE...: fails where one cannot be had.
+# images_pull ARCHIVE IMAGE...: pulls the images and saves them in ARCHIVE. Fails if any image cannot be pulled.
 images_pull() {
   local image options=()
   for image in "${@:2}"; do
     say "pulling $image"
     if ! "$ENGINE" pull -q "$image" >>"$LOG" 2>&1; then
-      say "this could not be pulled (the end of $LOG says why)"
+      say "cannot pull $image; see the end of $LOG"
       return 1
     fi
   done
   if [[ $ENGINE == podman ]]; then
     options=(--multi-image-archive --format docker-archive)
   elif docker save --help | grep -q -- --platform; then
-    # containerd's image store would put every platform into the index, and has the layers of this one only.
+    # With containerd's image store, Docker would list every platform in the index, but save the layers of only one.
     options=(--platform "linux/$ARCH")
   fi
   logged "$ENGINE" save "${options[@]}" -o "$1" "${@:2}"
 }
 
-# image LAYOUT REFERENCE ENTRYPOINT BINARY [LAYER...]: adds an image to an OCI image layout: BINARY at ENTRYPOINT,
-# on top of the LAYERs. Layers are compressed with zstd: importing costs a quarter less time than of plain ones, and a
-# quarter of the bytes.
+# image LAYOUT REFERENCE ENTRYPOINT BINARY [LAYER...]: adds an image to an OCI image layout. The image contains the
+# LAYERs, and BINARY at the path ENTRYPOINT. Layers are compressed with zstd, which reduces them to a quarter of the
+# size and makes the import 25 % faster.
 image() {
   local layout=$1 reference=$2 entrypoint=$3 work layer diff_ids=() layers=() config type=application/vnd.oci.image
   work=$(mktemp -d "$CACHE/tmp/XXXXXX")
@@ -107,7 +108,7 @@ blob() {
     "$(stat -c %s "$1/blobs/sha256/$digest")" "${3:+,\"annotations\":$3}"
 }
 
-# archive LAYOUT FILE: completes the layout and packs it.
+# archive LAYOUT FILE: writes the layout's index, and packs the layout into the tar archive FILE.
 archive() {
   local manifests
   mapfile -t manifests <"$1/manifests"
@@ -120,11 +121,10 @@ joined() { local IFS=, && echo "$*"; }
 
 deterministic_tar() { tar --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner "$@"; }
 
-# packet_filter_layer: iptables (both kinds, nft by default), nft and conntrack of the machines' distribution with the
-# libraries they load, and a shell, cp, sleep and timeout for hooks; a tar to standard output.
+# packet_filter_layer: writes an image layer with the packet filter tools to standard output (see packet-filter.sh).
 packet_filter_layer() { in_machine "$(<"$LAB/packet-filter.sh")"; }
 
-# flannel_layer: the tools that upstream's flannel image has besides; a tar to standard output.
+# flannel_layer: writes an image layer with the additional tools of upstream's flannel image to standard output.
 flannel_layer() { in_machine "wrapper=$(base64 -w 0 "$LAB/flannel/iptables-wrapper.sh"); $(<"$LAB/flannel/layer.sh")"; }
 
 kubernetes_images_get() {
@@ -139,10 +139,10 @@ coredns_get() {
 
 flannel_get() {
   say "building flannel $FLANNEL"
-  # Its UDP backend is C on amd64.
+  # On amd64, flannel's UDP backend is written in C.
   apt_install gcc libc6-dev
-  # The release of Tencent's SDK that flannel requires cannot be downloaded everywhere, so an earlier one stands in.
-  # Only flannel's TencentVPC backend uses it.
+  # Some Go proxies lack the release of Tencent's SDK that flannel requires, so the build uses an earlier release. Only
+  # flannel's TencentVPC backend uses the SDK.
   local sdk=github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/vpc
   GO_REPLACE="replace $sdk => $sdk v1.0.1136" GO_CGO=1 GO_LDFLAGS='-extldflags "-static"' \
     go_build "$1" github.com/flannel-io/flannel "v$FLANNEL" flanneld=github.com/flannel-io/flannel

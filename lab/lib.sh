@@ -1,10 +1,10 @@
 # shellcheck shell=bash disable=SC2034
-# What every script of the lab shares: where things are, how it speaks, and how a thing is made exactly once. Sourced.
+# Paths, logging and cache helpers that all scripts of the lab share. Sourced.
 #
-# Guarantee of `make_once`: a path in the cache exists only when it is complete. Work happens in $CACHE/tmp and is
-# renamed when done.
+# `make_once` guarantees that a path in the cache exists only when it is complete: it builds in $CACHE/tmp, and then
+# renames the result.
 
-shopt -s inherit_errexit # a failure inside $(…) is a failure
+shopt -s inherit_errexit # `set -e` also applies inside $(…)
 
 LAB=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 ROOT=$(dirname "$LAB")
@@ -13,7 +13,7 @@ STATE=${XDG_STATE_HOME:-$HOME/.local/state}/kubeadm-ha
 LOG=$CACHE/setup.log
 ARCH=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
 
-# stack_kubernetes: the version of Kubernetes that the stack's file names; nothing where it names none.
+# stack_kubernetes: prints the Kubernetes version in the stack configuration, or nothing if no version is set.
 stack_kubernetes() {
   local file=$ROOT/stacks/Pulumi.${STACK:-lab}.yaml
   [[ ! -f $file ]] || sed -nE '/kubernetesVersion/{s/.*kubernetesVersion"?: *"?([0-9.]+).*/\1/p;q}' "$file"
@@ -24,26 +24,27 @@ source "$LAB/versions.sh"
 
 say() { printf 'lab: %s\n' "$*" >&2; }
 
-# die FOUND EXPECTED-AND-REMEDY: one line, no trace.
+# die TEXT...: prints a one-line error and exits. The text states what was found and what to do.
 die() {
   printf 'lab: error: %s\n' "$*" >&2
   exit 1
 }
 
-# key PATH...: twelve hex digits that stand for the content and the relative names of files and directories.
+# key PATH...: prints a 12-digit hexadecimal fingerprint of the contents and relative names of all files in the paths.
 key() {
   (cd "$ROOT" && find "${@#"$ROOT"/}" -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum) | sha256sum | cut -c1-12
 }
 
-# logged COMMAND...: output goes to $LOG; a failure shows its end and stops.
+# logged COMMAND...: appends the command's output to $LOG. On failure, prints the end of the log and exits.
 logged() {
   printf '+ %s\n' "$*" >>"$LOG"
   "$@" >>"$LOG" 2>&1 && return
   tail -n 20 "$LOG" >&2
-  die "'$1' failed; the whole output is in $LOG"
+  die "'$1' failed; the full output is in $LOG"
 }
 
-# make_once PATH MAKER ARG...: unless PATH exists, runs `MAKER TMP ARG...` on an empty directory and renames it to PATH.
+# make_once PATH MAKER ARG...: if PATH does not exist, runs `MAKER TMP ARG...` with an empty directory TMP, and then
+# renames TMP to PATH.
 make_once() {
   local path=$1 maker=$2 tmp
   [[ -e $path ]] && return
@@ -54,18 +55,19 @@ make_once() {
   mv -T "$tmp" "$path"
 }
 
-# setup_lock: waits until no setup is at work, and lets none begin before this shell ends, or its descriptor 9 does.
+# setup_lock: waits for any running setup, then holds the lock until this shell exits or closes file descriptor 9.
 setup_lock() {
   mkdir -p "$CACHE"
   exec 9>"$CACHE/setup.lock"
   if ! flock -n 9; then
-    say "another setup is at work; waiting for it (up to 30 min)"
+    say "another lab/setup is running; waiting up to 30 minutes for it to finish"
     flock -w 1800 9 ||
-      die "the other setup has not finished after 30 minutes; look at $LOG and at 'fuser $CACHE/setup.lock'"
+      die "the other lab/setup has not finished after 30 minutes; check $LOG and 'fuser $CACHE/setup.lock'"
   fi
 }
 
-# make_aside PATH MAKER ARG...: make_once for who runs beside a setup, whose place to work in is not theirs.
+# make_aside PATH MAKER ARG...: like make_once, for scripts that may run during a setup. It uses a separate lock and
+# work directory, because the setup deletes its own work directory.
 make_aside() {
   [[ ! -e $1 ]] || return 0
   local CACHE=$CACHE/aside
@@ -80,8 +82,8 @@ make_aside() {
 # at_least MINIMUM VERSION
 at_least() { [[ -n $2 && $(printf '%s\n' "$1" "$2" | sort -V | head -n 1) == "$1" ]]; }
 
-# go_suits, node_suits: whether they are new enough; sets GO_FOUND and NODE_FOUND. Go from 1.21 on gets itself the
-# toolchain that a module asks for.
+# go_suits and node_suits succeed if Go or Node is new enough. They set GO_FOUND and NODE_FOUND. Go 1.21 is enough
+# because it downloads any newer toolchain that a module requires.
 GO_MINIMUM=1.21
 NODE_MINIMUM=20
 go_suits() {
@@ -93,7 +95,8 @@ node_suits() {
   at_least $NODE_MINIMUM "$NODE_FOUND" && command -v npm >/dev/null
 }
 
-# apt_install PACKAGE...: those that are missing. Nothing that is there goes for their sake: docker-ce would for runc.
+# apt_install PACKAGE...: installs the missing packages. It never removes a package: without --no-remove, installing
+# runc would remove docker-ce.
 apt_install() {
   local package missing=()
   for package; do
@@ -105,14 +108,14 @@ apt_install() {
     die "packages missing: ${missing[*]}, and there is no apt-get; install them with this system's package manager"
   say "installing ${missing[*]} (up to 1 min)"
   {
-    # `apt-get update` does not wait for another job of the setup.
+    # Parallel setup jobs need this lock, because `apt-get update` fails instead of waiting for its own lock.
     flock 8
     logged apt-get -o DPkg::Lock::Timeout=300 update
     logged env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y --no-remove "${missing[@]}"
   } 8>"$CACHE/apt.lock"
 }
 
-# shell_scripts: every bash script that git tracks, one a line: *.sh, and whatever else starts with bash's shebang.
+# shell_scripts: lists the bash scripts that git tracks, one per line: *.sh, and any file with a bash shebang.
 shell_scripts() {
   {
     git -C "$ROOT" ls-files '*.sh'
@@ -120,22 +123,23 @@ shell_scripts() {
   } | sort -u
 }
 
-# machine_key, bundle_key: names for what setup makes, which change with what it is made from. A new machine image
-# replaces every machine made from the old one, so its name depends on nothing else.
+# machine_key and bundle_key print the cache keys of the machine image and the bundle. A key changes when its input
+# files change. A new machine image recreates every machine, so its key depends only on the Debian release and
+# lab/machine/.
 machine_key() { echo "$DEBIAN-$(key "$LAB/machine")"; }
 bundle_key() {
   local scripts=("$LAB"/{versions,sources,machine,artifacts,images,packet-filter}.sh)
   echo "$KUBERNETES-$(key "$RELEASES" "$LAB"/{machine,pause,coredns,flannel} "${scripts[@]}")"
 }
 
-# bundle_path: a bundle is called after its content; the name by what it was made from is a link. So a change that makes
-# no difference to the content keeps the path, which machines install from.
+# bundle_path: prints the bundle's directory. The directory is named after its checksum, and bundle_key is a symbolic
+# link to it. If a new key produces the same content, the path that machines install from does not change.
 bundle_path() { readlink -e "$CACHE/bundle/$(bundle_key)"; }
 
-# lab_json: where setup writes what it found and made.
+# lab_json: prints the path of the file in which lab/setup records its results.
 lab_json() { echo "$CACHE/lab-$(bundle_key).json"; }
 
-# containers_conf: settings for podman, if this machine needs any (engine.sh).
+# containers_conf: prints the path of podman's settings. The file exists only if this machine needs it (engine.sh).
 containers_conf() { echo "$CACHE/containers.conf"; }
 containers_conf_use() {
   [[ -f $(containers_conf) ]] || return 0
@@ -143,33 +147,34 @@ containers_conf_use() {
   export CONTAINERS_CONF
 }
 
-# stack_checkpoint, salt_file STACK: where the backend keeps a stack, and where the salt of its secrets is.
+# stack_checkpoint STACK and salt_file STACK print the paths of the stack's state and of its encryption salt.
 stack_checkpoint() { echo "$STATE/.pulumi/stacks/kubeadm-ha/$1.json"; }
 salt_file() { echo "$STATE/project/stacks/Pulumi.$1.yaml"; }
 
-# recover STACK: takes back what runs that died left in the file backend; prints the process of one that is under way.
+# recover STACK: removes the locks and empty attribute files that crashed Pulumi runs left in the file backend. If a run
+# is still in progress, prints its process ID.
 recover() {
   local lock pid running=
-  # A lock is {"pid": …, "hostname": …, …}, one per run; a machine that went down can leave an empty one.
+  # Each run has one lock file: {"pid": …, "hostname": …, …}. A crash of this machine can leave the file empty.
   while read -r lock; do
     pid=$(grep -oE '"pid": *[0-9]+' "$lock" | grep -oE '[0-9]+$') || pid=unknown
     if [[ $pid != unknown && $(ps -o stat=,comm= -p "$pid") == [!Z]*pulumi* ]]; then
       running=$pid
     else
-      say "removing the lock of process $pid, which is no more"
+      say "removing the stale Pulumi lock of process $pid, which is no longer running"
       rm "$lock"
     fi
   done < <(find "$STATE/.pulumi/locks" -path "*/kubeadm-ha/$1/*.json" 2>/dev/null)
   if [[ -n $running ]]; then
     echo "$running"
   elif [[ -f $(stack_checkpoint "$1") ]]; then
-    # A checkpoint is replaced atomically, its attributes (a checksum) are not: empty ones are an error ("EOF"), none
-    # are not.
+    # Pulumi replaces a checkpoint atomically, but not its attributes file, which holds a checksum. An empty attributes
+    # file causes an "EOF" error, but a missing file is accepted.
     find "$(dirname "$(stack_checkpoint "$1")")" -name "$1.json*.attrs" -empty -delete
   fi
 }
 
-# own_engines: those of podman and docker that answer, with podman's settings.
+# own_engines: lists the container engines that respond (podman, docker). Applies the lab's podman settings first.
 own_engines() {
   local engine
   containers_conf_use
@@ -178,11 +183,11 @@ own_engines() {
   done
 }
 
-# owner STACK: the label of all that this state directory made for it.
+# owner STACK: prints the label of the containers, volumes and networks that this state directory created for the stack.
 owner() { echo "kubeadm-ha.owner=$1@file://$STATE"; }
 
-# stopped STACK: the containers of this state directory's machines that stand still, as "ENGINE NAME" each: a boot of
-# this machine starts none of them.
+# stopped STACK: lists the stack's stopped containers that belong to this state directory, one "ENGINE NAME" per line.
+# Containers do not start automatically after this machine reboots.
 stopped() {
   local engine
   for engine in $(own_engines); do
@@ -191,12 +196,12 @@ stopped() {
   done
 }
 
-# remains STACK [all]: what container engines hold of it, one "ENGINE KIND ID" per line, users before what they use;
-# with 'all', also what other state directories made.
+# remains STACK [all]: lists the stack's containers, volumes and networks in removal order, one "ENGINE KIND ID" per
+# line. With 'all', it also lists the objects that other state directories created under the same stack name.
 remains() {
   local engine kind all label
   label=$(owner "$1")
-  # One label, since engines do not agree on what several filters mean together.
+  # Filter by a single label, because podman and Docker combine multiple filters differently.
   [[ ${2:-} != all ]] || label=kubeadm-ha.stack=$1
   for engine in $(own_engines); do
     for kind in container volume network; do

@@ -1,8 +1,7 @@
 # shellcheck shell=bash
-# The image that every machine of the lab starts from: a Debian with systemd and sshd, as a cloud would hand it over.
-# Sourced.
+# Builds the image of the lab's machines: Debian with systemd and sshd, similar to a new cloud instance. Sourced.
 
-# machine_build: guarantees the image $(machine_image).
+# machine_build: builds the image $(machine_image) if it does not exist.
 machine_build() {
   local base=docker.io/library/debian:$DEBIAN
   "$ENGINE" image inspect "$(machine_image)" >/dev/null 2>&1 && return
@@ -17,7 +16,7 @@ machine_build() {
 
 machine_image() { echo "localhost/kubeadm-ha-machine:$(machine_key)"; }
 
-# debian_import REFERENCE: a minimal Debian from the package archive, as an image.
+# debian_import REFERENCE: creates a minimal Debian image with debootstrap, for use when Docker Hub is unreachable.
 debian_import() {
   local root
   apt_install debootstrap debian-archive-keyring
@@ -28,7 +27,7 @@ debian_import() {
     die "'$ENGINE import' failed; its output is in $LOG"
 }
 
-# in_machine SCRIPT: runs it with bash in a container of the machine image; its output is the result.
+# in_machine SCRIPT: runs a bash script in a temporary container of the machine image, and prints its standard output.
 in_machine() {
   "$ENGINE" run --rm --network host "$(machine_image)" bash -euo pipefail -c "$1" 2>>"$LOG" ||
     die "a command in a container of $(machine_image) failed; its output is in $LOG"

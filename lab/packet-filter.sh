@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Writes a tar of the packet filter's tools to standard output: iptables, nft and conntrack, with every library they are
-# linked against or load, and sh, cp, sleep and timeout for hooks. Runs inside a machine, on whose distribution these
-# are known to work with each other. Without the names of protocols nft tells kube-proxy numbers, which then takes what
-# is in its tables for another's: with each start of it no Service works on its node.
+# Writes a tar archive of the packet filter tools to standard output: iptables (nft and legacy), nft and conntrack with
+# all their libraries, and sh, cp, sleep and timeout for hooks. Runs in a container of the machine image, because the
+# versions in its distribution are known to work together.
+#
+# /etc/protocols is required. Without it, nft lists protocols as numbers and kube-proxy does not recognize its own table
+# entries, so Services stop working on the node whenever kube-proxy starts.
 set -euo pipefail
 
 main() {
@@ -19,7 +21,7 @@ main() {
   } | sort -u | tar --mtime=@0 --owner=0 --group=0 --numeric-owner -cf - -C / --no-recursion -P -T -
 }
 
-# libraries FILE: each by the name that it is linked under and, where that is a link, by its own.
+# libraries FILE: lists the shared libraries that FILE needs. For a symbolic link, it lists the link and its target.
 libraries() {
   local library
   while read -r library; do

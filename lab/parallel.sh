@@ -13,7 +13,7 @@ job_start() {
 jobs_await() {
   local i
   while ((${#JOBS[@]})); do
-    # `wait -n` misses a job that finished before the call, so the status is read by the job's id.
+    # `wait -n` misses a job that finished before the call, so the status is read by the job's process ID.
     for i in "${!JOBS[@]}"; do
       ! kill -0 "${JOBS[i]}" 2>/dev/null || continue
       wait "${JOBS[i]}" || return
@@ -33,7 +33,7 @@ jobs_stop() {
 
 stop_tree() {
   local child
-  # Suspended first, so that it cannot start another child in the meantime.
+  # Suspend the process first, so that it cannot start a new child in the meantime.
   kill -STOP "$1" 2>/dev/null || return 0
   for child in $(pgrep -P "$1"); do stop_tree "$child"; done
   kill -TERM "$1" 2>/dev/null || true

@@ -1,24 +1,23 @@
 # shellcheck shell=bash
-# The Pulumi engine, its language host for Node and the two provider plugins, in the cache. Sourced.
+# Installs the Pulumi CLI, its Node language host and the command and tls provider plugins into the cache. Sourced.
 
 PULUMI_RELEASE=https://github.com/pulumi/pulumi/releases/download/v$PULUMI
 PULUMI_ARCHIVE=$PULUMI_RELEASE/pulumi-v$PULUMI-linux-${ARCH/amd64/x64}.tar.gz
 
-# tools_are_there: all that tools_install guarantees.
+# tools_are_there: succeeds if tools_install has nothing to do.
 tools_are_there() {
   [[ -e $CACHE/pulumi/$PULUMI ]] &&
     plugin_is_current command "$PULUMI_COMMAND" && plugin_is_current tls "$PULUMI_TLS"
 }
 
-# tools_install: guarantees $CACHE/pulumi/$PULUMI/{pulumi,pulumi-language-nodejs}, and both plugins in
-# $CACHE/pulumi-home.
+# tools_install: installs $CACHE/pulumi/$PULUMI/{pulumi,pulumi-language-nodejs}, and both plugins in $CACHE/pulumi-home.
 tools_install() {
   make_once "$CACHE/pulumi/$PULUMI" pulumi_get
   plugin_install command "$PULUMI_COMMAND"
   plugin_install tls "$PULUMI_TLS"
 }
 
-# pulumi_download DIR PROGRAM...: of the vendor's release; fails where that cannot be had.
+# pulumi_download DIR PROGRAM...: extracts the binaries from Pulumi's release. Fails if it cannot be downloaded.
 pulumi_download() {
   local programs=("${@:2}")
   unpack "$1" "$PULUMI_ARCHIVE" "$PULUMI_RELEASE/pulumi-$PULUMI-checksums.txt" "${programs[@]/#/pulumi/}"
@@ -43,7 +42,7 @@ pulumi_get() {
   cp "$LAB/node-host" "$dir/pulumi-language-nodejs"
 }
 
-# plugin_install NAME VERSION: a double is replaced when its sources change; what came from the vendor stays.
+# plugin_install NAME VERSION: replaces a test double if its sources have changed. An upstream plugin is never replaced.
 plugin_install() {
   local dir=$CACHE/pulumi-home/plugins/resource-$1-v$2
   ! plugin_is_current "$@" || return 0
@@ -79,8 +78,8 @@ plugin_get() {
 }
 
 doubles_build() {
-  say "the plugins of Pulumi's vendor cannot be downloaded here: building the lab's doubles of them (1 to 2 min)"
-  # The same flags as Pulumi's own build, so that Go reuses the packages that both have.
+  say "cannot download Pulumi's provider plugins; building the lab's test doubles instead (1 to 2 min)"
+  # Use the same flags as the build of Pulumi, so that Go's build cache is reused for shared packages.
   go_compile -C "$LAB/doubles" build -trimpath -ldflags '-s -w' -o "$1/" ./cmd/...
-  say "built the doubles after $SECONDS s"
+  say "built the test doubles after $SECONDS s"
 }

@@ -1,35 +1,36 @@
 #!/usr/bin/env bash
-# One machine of the lab, or its network, as a container engine has them. Runs on the machine that is the lab.
+# Creates or removes a lab machine (a container) or the lab's network. Runs on the computer that hosts the lab.
 #
 #   container.sh network up|down ENGINE LAB SUBNET
 #   container.sh machine up|down ENGINE LAB NAME ADDRESS IMAGE BUNDLES
 #
-# SUBNET, ADDRESS: one, or one of each family with a comma between them. BUNDLES: the directory that has them.
-# Input of 'machine up': host_key (private, OpenSSH form) and authorized_keys. Prints the container's id on standard
-# output: a new id is a new machine.
-# Guarantees: what is there as asked for is left as it is, and started if it stands still; anything else of that name,
-# such as what an interrupted run left, is made again. 'down' leaves neither container nor volume nor network, and does
-# not fail where there is none. Everything has the labels kubeadm-ha.stack=LAB and kubeadm-ha.owner, which names the
-# backend, too; what another backend made is neither taken over nor removed.
+# SUBNET and ADDRESS are single values, or an IPv4 and an IPv6 value separated by a comma. BUNDLES is the directory that
+# contains the bundles.
+# Input of 'machine up': host_key (a private key in OpenSSH format) and authorized_keys. It prints the container's ID on
+# standard output. That ID is the machine's instance ID, so a new ID means a new machine.
+# Guarantees: a container that matches the arguments is kept, and started if it is stopped. Any other container with
+# that name, such as a leftover of an interrupted run, is recreated. 'down' removes the container and its volumes, or
+# the network, and succeeds if they do not exist. Every object has the labels kubeadm-ha.stack=LAB and kubeadm-ha.owner,
+# which includes the Pulumi backend's URL. Objects of a different backend are never used or removed.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 
-# Data that must not lie on the container's overlay, or that ends with the machine.
+# Directories in /var/lib that cannot be on the container's overlay file system, or that are deleted with the machine.
 volumes=(containerd etcd kubelet)
 
-# ask ARGUMENT…: of the container engine, for what is left of the step's deadline: one that hangs must not hold up a run
-# forever. It stays in the process group of the step, which Pulumi ends. Whoever asks may not want to hear of errors; of
-# this one everybody has to (4).
+# ask ARGUMENT…: runs the container engine with the rest of the step's deadline as its timeout, so that a hung engine
+# cannot block the run. The engine stays in the step's process group, which Pulumi kills on cancellation. The timeout
+# error goes to file descriptor 4, a copy of standard error, because some callers discard standard error.
 exec 4>&2
 ask() {
   local status=0 left=$((DEADLINE - SECONDS))
   timeout --foreground -k 5 "$((left > 0 ? left : 1))" "$engine" "$@" 4>&- || status=$?
   case $status in
     124 | 137)
-      fail "'$engine $1 $2' has not ended in the $DEADLINE s of this step" "" \
-        "see whether '$engine info' answers, and restart the engine if not" 2>&4
+      fail "'$engine $1 $2' did not finish within the step's deadline of $DEADLINE s" "" \
+        "run '$engine info'; if it also hangs, restart the container engine" 2>&4
       ;;
   esac
   return "$status"
@@ -44,12 +45,12 @@ network_up() {
     return
   fi
   found=$(ask network inspect --format "$(subnets)" "$1")
-  [ "$found" = "${2//,/ } " ] || fail "network $1 has the addresses ${found% }" "${2//,/ }" \
-    "set the subnet back, or take the stack away first (make down STACK=$1): its machines have addresses of the old one"
+  [ "$found" = "${2//,/ } " ] || fail "network $1 already exists with the subnet ${found% }" "${2//,/ }" \
+    "restore machines.subnet, or remove the stack first (make down STACK=$1), because its machines use the old subnet"
 }
 
-# network_flags SUBNET: sets `flags` to those of a network with just these addresses. Docker has IPv6 only where it is
-# asked for, and IPv4 unless it is not; podman goes by the subnets.
+# network_flags SUBNET: sets `flags` to the options for a network with exactly these subnets. Docker enables IPv4 and
+# disables IPv6 by default. podman derives the IP families from the subnets.
 network_flags() {
   local subnet
   flags=()
@@ -59,7 +60,7 @@ network_flags() {
   [[ $1 == *.*.*.*/* ]] || flags+=(--ipv4=false)
 }
 
-# address_flags ADDRESS: the flags by which a machine gets it.
+# address_flags ADDRESS: prints the options that assign the addresses to a container.
 address_flags() {
   local each
   for each in ${1//,/ }; do
@@ -67,7 +68,7 @@ address_flags() {
   done
 }
 
-# subnets: the format in which the engine tells those of a network.
+# subnets: prints the `network inspect` template that lists a network's subnets.
 subnets() {
   case $engine in
     *podman) echo '{{range .Subnets}}{{.Subnet}} {{end}}' ;;
@@ -80,24 +81,25 @@ network_down() {
   ! ask network inspect "$1" >/dev/null 2>&1 || ask network rm "$1" >/dev/null
 }
 
-# inspect CONTAINER FORMAT: prints nothing where there is no such container.
+# inspect CONTAINER FORMAT: prints nothing if the container does not exist.
 inspect() {
   ask container inspect --format "$2" "$1" 2>/dev/null || true
 }
 
-# refuse_others container|network NAME: fails when it is there and another backend's.
+# refuse_others container|network NAME: fails if the object exists and belongs to a different Pulumi backend.
 refuse_others() {
   local format='{{index .Labels "kubeadm-ha.owner"}}' found
   [ "$1" = network ] || format='{{index .Config.Labels "kubeadm-ha.owner"}}'
   found=$(ask "$1" inspect --format "$format" "$2" 2>/dev/null) || return 0
-  [ "$found" = "$owner" ] || fail "$1 $2 was made by another user or state directory: ${found:-unknown}" \
-    "none of that name, or that of $owner" \
-    "choose another stack name, or take that stack away where it was made"
+  [ "$found" = "$owner" ] || fail "$1 $2 belongs to a different user or state directory: ${found:-unknown}" \
+    "no $1 with that name, or a $1 that belongs to $owner" \
+    "choose a different stack name, or remove that stack with the user and state directory that created it"
 }
 
-# The flags of a container that is a machine. It loads modules of this machine's kernel, such as br_netfilter, where
-# they are. Docker has no notion of one that runs systemd; and its own resolver listens on a loopback address, which
-# CoreDNS would take for itself, since it asks whom its machine asks: so machines ask whom this machine asks.
+# machine_flags: prints the options that let a container act as a machine. /lib/modules is mounted so that it can load
+# kernel modules such as br_netfilter. Docker has no systemd mode, so it needs explicit tmpfs mounts. Docker's DNS
+# resolver listens on a loopback address, which would make CoreDNS forward queries to itself. Machines therefore use
+# this computer's name servers.
 machine_flags() {
   [ ! -d /lib/modules ] || echo "--volume=/lib/modules:/lib/modules:ro"
   case $engine in
@@ -109,19 +111,20 @@ machine_flags() {
   esac
 }
 
-# resolvers: the file that names them; not the one that names systemd's own, on a loopback address, too.
+# resolvers: prints the path of the resolv.conf with the upstream name servers. It avoids the stub resolver of
+# systemd-resolved, which also listens on a loopback address.
 resolvers() {
   local file=/run/systemd/resolve/resolv.conf
   [ -s "$file" ] || file=/etc/resolv.conf
   echo "$file"
 }
 
-# On cgroup v1 podman mounts the whole name=systemd hierarchy of this machine over the container's own. There each
-# kubelet would find the pods of all the others, and remove their cgroups as orphans.
+# On cgroup v1, podman mounts this computer's entire name=systemd hierarchy over the container's own. Each kubelet would
+# then see the pods of the other machines, and remove their cgroups as orphans.
 init='! mountpoint -q /sys/fs/cgroup/systemd || umount -R /sys/fs/cgroup/systemd; exec /sbin/init'
 
-# hardware_address: that of a machine, always the same for an IP address. Else whoever has spoken to a machine would go
-# on sending to it for half a minute after another one has taken its place.
+# hardware_address: derives the MAC address from the IP address. With a new MAC address, a replaced machine would be
+# unreachable for about 30 seconds, until its peers' ARP caches expire.
 hardware_address() {
   sha256sum <<<"$address" | sed -E 's/^(..)(..)(..)(..).*/02:42:\1:\2:\3:\4/'
 }
@@ -137,14 +140,15 @@ create_machine() {
   ask create --name "$container" --hostname "$name" --network "$lab" --privileged "${flags[@]}" \
     "${labels[@]}" --label "kubeadm-ha.spec=$spec" \
     --volume "$bundles:/opt/kubeadm-ha/bundles:ro" "$image" sh -c "$init" >/dev/null
-  # Before sshd starts: it must never show another host key than the one that connections expect.
+  # Copy the keys before sshd starts, so that it never presents a host key that connections do not expect.
   ask cp "$INPUT/host_key" "$container:/etc/ssh/ssh_host_ed25519_key"
   ask cp "$INPUT/authorized_keys" "$container:/root/.ssh/authorized_keys"
 }
 
-# ssh_banner: asks anew each time. A connection that nobody answers is tried again in ever longer intervals.
+# ssh_banner: succeeds if sshd responds. Each try opens a new connection, because TCP retries an unanswered connection
+# at increasing intervals.
 ssh_banner() {
-  # shellcheck disable=SC2016 # for the other shell
+  # shellcheck disable=SC2016 # expanded by the inner shell
   [[ $(timeout 5 bash -c 'exec 3<>"/dev/tcp/$0/22" && head -n 1 <&3' "${address%%,*}") == SSH-* ]]
 }
 
@@ -161,21 +165,22 @@ machine_up() {
       ask start "$container" >/dev/null
       ;;
   esac
-  poll 120 "sshd of $name to answer" ssh_banner
+  poll 120 "sshd on $name to respond" ssh_banner
   inspect "$container" '{{.Id}}'
 }
 
 machine_down() {
   local container=$lab-$name volume
   refuse_others container "$container"
-  # Killed, not stopped: a systemd that stops in order can take a cgroup with it that its neighbours share (cgroup v1).
+  # Kill the container instead of stopping it. On cgroup v1, a clean systemd shutdown can remove a cgroup that other
+  # containers share.
   ask container kill --signal KILL "$container" >/dev/null 2>&1 || true
   ask container rm --force --volumes "$container" >/dev/null 2>&1 || true
   for volume in "${volumes[@]}"; do
     ! ask volume inspect "$container-$volume" >/dev/null 2>&1 || ask volume rm --force "$container-$volume" >/dev/null
   done
   [ -z "$(inspect "$container" '{{.Id}}')" ] ||
-    fail "container $container could not be removed" "" "$engine rm --force $container"
+    fail "container $container could not be removed" "" "run '$engine rm --force $container'"
 }
 
 main() {
@@ -185,7 +190,7 @@ main() {
     "network up") network_up "$lab" "$5" ;;
     "network down") network_down "$lab" ;;
     "machine "*) name=$5 address=$6 image=$7 bundles=$8 && "machine_$2" ;;
-    *) fail "no such verb: $1 $2" "network up|down, machine up|down" ;;
+    *) fail "unknown command: $1 $2" "network up|down, machine up|down" ;;
   esac
 }
 

@@ -3,31 +3,30 @@ import { basename, join } from "node:path";
 import { InstallMode, type InstallOptions } from "../../components/host/options";
 import type { ControlPlaneOptions } from "../../components/kubeadm/options";
 
-/** What `make lab` found and built on this machine; it leaves the file and names it in `KUBEADM_HA_LAB`. */
+/** What `make lab` detected and built on this machine. lab/env sets `KUBEADM_HA_LAB` to the path of this JSON file. */
 export interface LabFacts {
   /** The container engine: podman or docker. */
   engine: string;
   /** The machine image; its tag changes with its content. */
   image: string;
-  /** The bundle that machines install from: a directory on this machine, and the SHA-256 of its SHA256SUMS. */
+  /** The bundle that machines install from: its directory on this machine, and the SHA-256 of its SHA256SUMS file. */
   bundle: { path: string; sha256: string };
-  /** Whether this machine still has cgroup v1. */
+  /** Whether this machine uses cgroup v1 or the hybrid layout. */
   cgroupV1: boolean;
   /** Whether containers may have CAP_SYS_RESOURCE. */
   capSysResource: boolean;
 }
 
-/** Where a lab machine sees all bundles that there are: another version of Kubernetes is another one. */
+/** Where lab machines mount the directory of all bundles. An upgrade can then use a new bundle without a new mount. */
 const bundlesMount = "/opt/kubeadm-ha/bundles";
 
-/** Reads the facts that `make lab` left. */
 export function readLabFacts(): LabFacts {
   const path = process.env.KUBEADM_HA_LAB;
-  if (!path) throw new Error("KUBEADM_HA_LAB is not set: the lab's machines are made by `make up` or `lab/pulumi up`");
+  if (!path) throw new Error("KUBEADM_HA_LAB is not set: run a lab stack with `make up` or `lab/pulumi up`");
   return JSON.parse(readFileSync(path, "utf8"));
 }
 
-/** How lab machines get their software: from a bundle that each of them sees. */
+/** Lab machines install their software from the bundle that is mounted into every container. */
 export function labInstall(facts: LabFacts): InstallOptions {
   return {
     mode: InstallMode.Bundle,
@@ -38,15 +37,15 @@ export function labInstall(facts: LabFacts): InstallOptions {
   };
 }
 
-/** What a cluster in containers needs on this machine, and only there. */
+/** The options that a cluster needs only because its nodes are containers on this machine. */
 export function labOptions(
   facts: LabFacts,
 ): Pick<ControlPlaneOptions, "kubelet" | "kubeProxy" | "ignorePreflightErrors"> {
   const oomScore = facts.capSysResource ? {} : { oomScoreAdj: 0 };
   return {
     kubelet: {
-      // All machines share this machine's disk and memory: its fill level says nothing about one of them, and an image
-      // that is collected cannot be pulled again.
+      // All nodes share this machine's disk and memory, so the usage says nothing about a single node. Image garbage
+      // collection is off because a deleted image cannot be pulled again.
       evictionHard: {
         "memory.available": "100Mi",
         "nodefs.available": "1%",
@@ -54,14 +53,15 @@ export function labOptions(
         "nodefs.inodesFree": "1%",
       },
       imageGCHighThresholdPercent: 100,
-      // Containers see this machine's swap, which is not theirs to switch off. Pods do not use it.
+      // Containers see this machine's swap and must not disable it. Pods do not use it.
       failSwapOn: false,
       ...(facts.cgroupV1 ? { failCgroupV1: false } : {}),
       ...oomScore,
     },
     // Containers may not write the host's net.netfilter settings.
     kubeProxy: { conntrack: { maxPerCore: 0, min: 0 }, ...oomScore },
-    // The last one wants cgroups of version 2, and the kernel's configuration, which most distributions have in /boot.
+    // SystemVerification requires cgroup v2 and the kernel configuration. Most distributions keep that in /boot, which
+    // containers do not have.
     ignorePreflightErrors: ["NumCPU", "Mem", "Swap", "SystemVerification"],
   };
 }

@@ -8,41 +8,41 @@ import { knownValue, storedOutputs } from "../../components/util/sdk-internals";
 import { quote } from "../../components/util/shell-words";
 import type { LabFacts } from "./facts";
 
-/** A machine of the lab, as a configuration names it. */
+/** A lab machine in the stack configuration. */
 export interface LabMachine {
-  /** The machine's name in the cluster; the container is `<lab>-<name>`. */
+  /** The machine's name in the cluster. Its container is named `<stack>-<name>`. */
   name: string;
-  /** Its fixed address in the lab's network. */
+  /** The machine's static IP address. It must be inside `subnet`. */
   address: string;
-  /** Its fixed address of the other family, where the network has both. */
+  /** The machine's static IP address in the other IP family, for a dual-stack network. It must be inside `subnet`. */
   secondAddress?: string;
-  /** Labels of its Node. */
+  /** Labels for the machine's Node. */
   labels?: { [key: string]: string };
-  /** The zone that it plays to be in. */
+  /** A simulated zone for the machine, used as the Node's `topology.kubernetes.io/zone` label. */
   zone?: string;
-  /** The region that it plays to be in. */
+  /** A simulated region for the machine, used as the Node's `topology.kubernetes.io/region` label. */
   region?: string;
-  /** What a cloud controller manager would know it by. */
+  /** The Node's provider ID, which identifies the machine to a cloud controller manager. */
   providerId?: string;
-  /** DNS names that its kubelet may have in its certificate, apart from its name. */
+  /** DNS names that are allowed in the kubelet's serving certificate, in addition to the machine's name. */
   dnsNames?: string[];
 }
 
 /** The arguments of {@link LabMachines}. */
 export interface LabMachinesArgs {
-  /** Names the network, and is the label by which everything of this lab is found. */
+  /** The name of the container network. It is also a label on all containers, volumes and networks of this lab. */
   lab: string;
-  /** The network's addresses: a range, or one of each family with a comma between them. */
+  /** The CIDR of the container network. For dual-stack, an IPv4 and an IPv6 CIDR separated by a comma. */
   subnet: string;
-  /** The machines. */
+  /** The machines to create, of all roles. */
   machines: LabMachine[];
-  /** What was found and built on this machine. */
+  /** The results of `make lab`. */
   facts: LabFacts;
 }
 
 /**
- * System containers with systemd and sshd on a network of their own. Host keys and the client key are made here and
- * put in place before sshd starts, so that every connection checks the host key from the first one on.
+ * Creates system containers with systemd and sshd on a dedicated network. The component generates the host keys and the
+ * client key, and installs them before sshd starts, so that even the first connection verifies the host key.
  */
 export class LabMachines extends pulumi.ComponentResource {
   /** The machines, in the order of the arguments. */
@@ -67,21 +67,21 @@ export class LabMachines extends pulumi.ComponentResource {
       const hostKey = new tls.PrivateKey(`${name}-${machine.name}-host-key`, { algorithm: "ED25519" }, parent);
       const addresses = [machine.address, ...(machine.secondAddress ? [machine.secondAddress] : [])];
       const words = [facts.engine, lab, machine.name, addresses.join(","), facts.image, dirname(facts.bundle.path)];
-      const made = container(
+      const command = container(
         `${name}-${machine.name}`,
         {
           verb: "machine",
           words,
           input: { host_key: hostKey.privateKeyOpenssh, authorized_keys: clientKey.publicKeyOpenssh },
-          // Another image is another machine; another bundle comes to the one that is there.
+          // A new image replaces the machine. A new bundle is installed on the existing machine.
           triggers: [facts.image],
         },
         { ...parent, dependsOn: [network] },
       );
-      const instanceId = containerId(made, words, [hostKey, clientKey]);
+      const instanceId = containerId(command, words, [hostKey, clientKey]);
       return {
         ...machine,
-        // Steps on the machine wait for its container through this.
+        // This dependency makes the machine's steps wait for its container.
         address: instanceId.apply(() => machine.address),
         instanceId,
         disposable: true,
@@ -93,22 +93,24 @@ export class LabMachines extends pulumi.ComponentResource {
 }
 
 /**
- * The container's ID. A preview does not know the output of an updated command, which would look like a new machine. If
- * only the script has changed, the container stays, and the ID in the state is still right.
+ * The container's ID. In a preview, the output of an updated command is unknown, which would look like a new machine.
+ * If the arguments and keys are unchanged, the container is kept, so this returns the ID from the state.
  */
 function containerId(
-  made: ReturnType<typeof container>,
+  command: ReturnType<typeof container>,
   words: string[],
   keys: tls.PrivateKey[],
 ): pulumi.Output<string> {
-  if (!pulumi.runtime.isDryRun()) return made.stdout;
+  if (!pulumi.runtime.isDryRun()) return command.stdout;
   const storedId = async (urn: string): Promise<string | undefined> => {
-    const [stdout, ...ids] = await Promise.all([made.stdout, made.id, ...keys.map(({ id }) => id)].map(knownValue));
+    const [stdout, ...ids] = await Promise.all(
+      [command.stdout, command.id, ...keys.map(({ id }) => id)].map(knownValue),
+    );
     if (stdout !== undefined || ids.includes(undefined)) return undefined;
     const stored = new Map(await storedOutputs()).get(urn) as { create?: string; stdout?: string } | undefined;
     return stored?.create?.includes(` up ${words.map(quote).join(" ")} #`) ? stored.stdout : undefined;
   };
-  return made.urn.apply(storedId).apply((id) => id ?? made.stdout) as pulumi.Output<string>;
+  return command.urn.apply(storedId).apply((id) => id ?? command.stdout) as pulumi.Output<string>;
 }
 
 interface ContainerArgs {
@@ -129,7 +131,7 @@ function container(name: string, { verb, words, input, triggers }: ContainerArgs
       deadline: 300,
       replaceOn: triggers,
     },
-    // The new container has the old one's name and address.
+    // The delete command makes Pulumi delete before it replaces. The new container needs the same name and address.
     opts,
   );
 }

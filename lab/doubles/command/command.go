@@ -1,4 +1,5 @@
-// Package command doubles Pulumi's command provider: command:local:Command and command:remote:Command.
+// Package command is a test double of Pulumi's command provider. It implements command:local:Command and
+// command:remote:Command. In comments, "the original" means Pulumi's provider.
 package command
 
 import (
@@ -11,7 +12,7 @@ import (
 	"kubeadm-ha/lab/doubles/internal/serve"
 )
 
-// Provider serves the two commands.
+// Provider returns the provider with the local and the remote Command.
 func Provider() p.Provider {
 	return serve.Provider(
 		[]infer.InferredResource{infer.Resource(&Local{}), infer.Resource(&Remote{})},
@@ -22,8 +23,9 @@ func Provider() p.Provider {
 	)
 }
 
-// Args are the inputs that both commands have. Any change of an input re-runs the command (update, else create);
-// only triggers, coming or going as a whole, replace. The SDK adds the replacement when one of them changes.
+// Args are the inputs that both commands share. Changing any input runs the update command, or the create command if
+// there is none. Only triggers cause a replacement: the tag covers adding or removing the list, and the SDK covers
+// changes to its elements.
 type Args struct {
 	Create *string `pulumi:"create,optional"`
 	Update *string `pulumi:"update,optional"`
@@ -36,13 +38,13 @@ type Args struct {
 	AddPreviousOutputInEnv *bool             `pulumi:"addPreviousOutputInEnv,optional"`
 }
 
-// Outputs are what the last run printed, each without its last newline. They are never secret by themselves.
+// Outputs are the streams of the last run, without their final newline. The provider never marks them as secret.
 type Outputs struct {
 	Stdout string `pulumi:"stdout"`
 	Stderr string `pulumi:"stderr"`
 }
 
-// previous is what the run before printed, as the variables that are offered to the next one.
+// previous returns the environment variables that pass the output of the previous run to the next run.
 func (a Args) previous(o Outputs) map[string]string {
 	env := map[string]string{}
 	if a.AddPreviousOutputInEnv != nil && !*a.AddPreviousOutputInEnv {
@@ -57,7 +59,7 @@ func (a Args) previous(o Outputs) map[string]string {
 	return env
 }
 
-// runner runs one command line, given what the run before it printed.
+// runner runs one command line. before is the output of the previous run.
 type runner func(ctx context.Context, line string, before Outputs) (Outputs, error)
 
 // create runs the create command, if there is one. Nothing runs in a preview.
@@ -70,7 +72,7 @@ func (a Args) create(ctx context.Context, name string, dryRun bool, run runner) 
 	return id, out, err
 }
 
-// update runs the update command or, for want of one, create again. Nothing runs in a preview.
+// update runs the update command, or the create command if there is none. Nothing runs in a preview.
 func (a Args) update(ctx context.Context, before Outputs, dryRun bool, run runner) (Outputs, error) {
 	line := a.Update
 	if line == nil {
@@ -82,7 +84,7 @@ func (a Args) update(ctx context.Context, before Outputs, dryRun bool, run runne
 	return run(ctx, *line, before)
 }
 
-// delete runs the delete command of the state; with none there is nothing to do.
+// delete runs the delete command that is stored in the state, if there is one.
 func (a Args) delete(ctx context.Context, before Outputs, run runner) error {
 	if a.Delete == nil {
 		return nil

@@ -13,13 +13,13 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// Between two attempts to dial: the first pause, and the longest; each pause is half as long again as the last.
+// The first and the longest pause between connection attempts. Each pause is 1.5 times the previous pause.
 const (
 	firstPause   = 100 * time.Millisecond
 	longestPause = 5 * time.Second
 )
 
-// Hop says how to reach one SSH server.
+// Hop holds the connection settings for one SSH server.
 type Hop struct {
 	Host               string   `pulumi:"host"`
 	Port               *float64 `pulumi:"port,optional"`
@@ -32,19 +32,19 @@ type Hop struct {
 	PerDialTimeout     *int     `pulumi:"perDialTimeout,optional"`
 }
 
-// Connection says how to reach a machine. Every field is an input like any other: a change re-runs the command.
+// Connection holds the settings for the target machine. Changing any field reruns the command, like any other input.
 type Connection struct {
 	Hop
 	Proxy *Proxy `pulumi:"proxy,optional"`
 }
 
-// Proxy is the one SSH server that a connection may go by.
+// Proxy is the optional SSH bastion of a connection.
 type Proxy struct{ Hop }
 
-// Annotate gives the defaults that appear in the inputs.
+// Annotate sets the default values of the inputs.
 func (c *Connection) Annotate(a infer.Annotator) { c.Hop.annotate(a) }
 
-// Annotate gives the defaults that appear in the inputs.
+// Annotate sets the default values of the inputs.
 func (c *Proxy) Annotate(a infer.Annotator) { c.Hop.annotate(a) }
 
 func (c *Hop) annotate(a infer.Annotator) {
@@ -58,13 +58,13 @@ func (c *Hop) address() string {
 	return net.JoinHostPort(c.Host, strconv.Itoa(int(*c.Port)))
 }
 
-// link is a connection with the connections that carry it.
+// link is an SSH client, together with the client for its proxy if there is one.
 type link struct {
 	*ssh.Client
 	carrier *ssh.Client
 }
 
-// Close ends all of it.
+// Close closes both connections.
 func (l *link) Close() error {
 	err := l.Client.Close()
 	if l.carrier != nil {
@@ -73,7 +73,7 @@ func (l *link) Close() error {
 	return err
 }
 
-// dial connects, by way of the proxy if there is one.
+// dial connects to the machine, through the proxy if there is one.
 func (c *Connection) dial(ctx context.Context) (*link, error) {
 	config, err := c.clientConfig()
 	if err != nil {
@@ -92,9 +92,9 @@ func (c *Connection) dial(ctx context.Context) (*link, error) {
 	return client, nil
 }
 
-// dialByProxy has three stages, each with its own attempts: to the proxy by the proxy's limit, from there to the
-// machine's port, and the handshake with the machine by the machine's limit. A handshake is tried again on the stream
-// that the first attempt left behind, as in the original: one that failed stays failed.
+// dialByProxy has three stages, each with its own retries: the connection to the proxy, the connection from the proxy
+// to the machine, and the SSH handshake. The first stage uses the proxy's dialErrorLimit, and the others use the
+// machine's. As in the original, a failed handshake is retried on the same closed stream, so the retries always fail.
 func (c *Connection) dialByProxy(ctx context.Context, config *ssh.ClientConfig) (*link, error) {
 	proxyConfig, err := c.Proxy.clientConfig()
 	if err != nil {
@@ -127,7 +127,7 @@ func (c *Connection) dialByProxy(ctx context.Context, config *ssh.ClientConfig) 
 	return &link{client, carrier}, nil
 }
 
-// retry tries again after a failure of any kind, limit times; -1 is without end, until ctx ends.
+// retry repeats attempt after any error, up to limit times. A limit of -1 retries until ctx is canceled.
 func retry[T any](ctx context.Context, what string, limit int, attempt func() (T, error)) (T, error) {
 	var none T
 	of := "inf"
@@ -153,8 +153,8 @@ func retry[T any](ctx context.Context, what string, limit int, attempt func() (T
 	}
 }
 
-// clientConfig holds the credentials that the connection names. Timeout bounds the TCP connect alone.
-// Like the original, it offers only the algorithm that is named like the pinned key's type. For an RSA key that is
+// clientConfig builds the SSH configuration from the hop's credentials. Timeout limits only the TCP connect. Like the
+// original, it offers only the host key algorithm that has the name of the pinned key's type. For an RSA key that is
 // ssh-rsa (SHA-1), which OpenSSH 8.8 and later disable.
 func (c *Hop) clientConfig() (*ssh.ClientConfig, error) {
 	config := &ssh.ClientConfig{
@@ -198,8 +198,8 @@ func (c *Hop) answer(_, _ string, questions []string, _ []bool) ([]string, error
 	return answers, nil
 }
 
-// probeAgent fails where the original would: it dials the agent of the environment even if it has no need of it.
-// The agent's keys are not used: a connection that works only with somebody's agent is not reproducible.
+// probeAgent imitates the original, which connects to SSH_AUTH_SOCK and fails on a stale socket even if it needs no
+// agent. The double never uses the agent's keys, because tests must not depend on a developer's agent.
 func probeAgent() error {
 	socket := os.Getenv("SSH_AUTH_SOCK")
 	if socket == "" {

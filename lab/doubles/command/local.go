@@ -9,29 +9,26 @@ import (
 	"github.com/pulumi/pulumi-go-provider/infer"
 )
 
-// Local is command:local:Command: a command on the machine that runs the engine.
+// Local is command:local:Command: a command on the machine that runs Pulumi.
 type Local struct{}
 
-// LocalArgs are the inputs of a local command.
 type LocalArgs struct {
 	Args
 	Interpreter *[]string `pulumi:"interpreter,optional"`
 	Dir         *string   `pulumi:"dir,optional"`
 }
 
-// LocalState is what the engine keeps of a local command.
 type LocalState struct {
 	LocalArgs
 	Outputs
 }
 
-// Annotate names the type.
+// Annotate sets the resource's type token.
 func (l *Local) Annotate(a infer.Annotator) { a.SetToken("local", "Command") }
 
-// Annotate gives the defaults that appear in the inputs.
+// Annotate sets the default values of the inputs.
 func (l *LocalArgs) Annotate(a infer.Annotator) { a.SetDefault(&l.AddPreviousOutputInEnv, true) }
 
-// Create runs create.
 func (*Local) Create(
 	ctx context.Context, req infer.CreateRequest[LocalArgs],
 ) (infer.CreateResponse[LocalState], error) {
@@ -39,7 +36,6 @@ func (*Local) Create(
 	return infer.CreateResponse[LocalState]{ID: id, Output: LocalState{req.Inputs, out}}, err
 }
 
-// Update runs update, else create.
 func (*Local) Update(
 	ctx context.Context, req infer.UpdateRequest[LocalArgs, LocalState],
 ) (infer.UpdateResponse[LocalState], error) {
@@ -47,13 +43,13 @@ func (*Local) Update(
 	return infer.UpdateResponse[LocalState]{Output: LocalState{req.Inputs, out}}, err
 }
 
-// Delete runs delete, all of it from the state.
+// Delete runs the delete command with the inputs that are stored in the state.
 func (*Local) Delete(ctx context.Context, req infer.DeleteRequest[LocalState]) (infer.DeleteResponse, error) {
 	return infer.DeleteResponse{}, req.State.delete(ctx, req.State.Outputs, req.State.run)
 }
 
-// run executes line by the interpreter, in the plugin's own environment and, without dir, its own directory.
-// When ctx ends the interpreter is killed, its children are not.
+// run executes line with the interpreter. It inherits the plugin's environment, and its directory unless dir is set.
+// Canceling ctx kills the interpreter, but not its child processes.
 func (l LocalArgs) run(ctx context.Context, line string, before Outputs) (Outputs, error) {
 	argv := []string{"/bin/sh", "-c"}
 	if l.Interpreter != nil && len(*l.Interpreter) > 0 {

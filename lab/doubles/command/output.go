@@ -12,7 +12,7 @@ import (
 	"github.com/pulumi/pulumi-go-provider/infer"
 )
 
-// Logging selects the streams that are shown while a command runs; none of them changes the outputs.
+// Logging selects the streams that are logged while a command runs. It does not affect the resource's outputs.
 type Logging string
 
 // Values are the settings that the schema allows.
@@ -29,17 +29,17 @@ func (l *Logging) shows(stream Logging) bool {
 	return l == nil || *l == stream || *l == "stdoutAndStderr"
 }
 
-// maxLine is the buffer of the original's log reader. A line that does not fit stops the reader, and the command
-// then blocks forever on its next write; here it is an error instead.
+// maxLine is the buffer size of the original's log reader. In the original, a longer line stops the reader, and the
+// command blocks forever on its next write. The double returns an error instead.
 const maxLine = 64 * 1024
 
-// transcript takes what a command prints: for the outputs, for the error, and line by line for the log.
-// Its writers are safe to use at the same time.
+// transcript collects a command's output for the resource's outputs and for error messages, and logs it line by line.
+// Its writers are safe for concurrent use.
 type transcript struct {
 	show                func(line string)
 	mu                  sync.Mutex
 	stdout, stderr, all bytes.Buffer
-	line                []byte // the end of the log that has no newline yet, of both streams together as in the original
+	line                []byte // the incomplete last line; both streams share it, as in the original
 	tooLong             bool
 }
 
@@ -47,7 +47,6 @@ func newTranscript(ctx context.Context) *transcript {
 	return &transcript{show: p.GetLogger(ctx).InfoStatus}
 }
 
-// writers returns the ends for the command's stdout and stderr.
 func (t *transcript) writers(logging *Logging) (stdout, stderr io.Writer) {
 	return &stream{t, &t.stdout, logging.shows("stdout")}, &stream{t, &t.stderr, logging.shows("stderr")}
 }
@@ -86,7 +85,7 @@ func (t *transcript) log(b []byte) {
 	}
 }
 
-// finish turns the end of a run into its outputs, or into the error that quotes the command and all it printed.
+// finish returns the outputs of a successful run, or an error that quotes the command and all of its output.
 func (t *transcript) finish(command string, err error) (Outputs, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -97,7 +96,7 @@ func (t *transcript) finish(command string, err error) (Outputs, error) {
 	case err != nil:
 		return Outputs{}, fmt.Errorf("%w: running %q:\n%s", err, command, t.all.String())
 	case t.tooLong:
-		return Outputs{}, fmt.Errorf("a line of %d bytes or more in the output of %q: the vendor's plugin hangs on it; "+
+		return Outputs{}, fmt.Errorf("a line of %d bytes or more in the output of %q: Pulumi's provider would hang; "+
 			"print shorter lines, or set logging to none", maxLine, command)
 	}
 	return Outputs{

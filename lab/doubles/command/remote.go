@@ -12,25 +12,22 @@ import (
 // Remote is command:remote:Command: a command on another machine, over SSH.
 type Remote struct{}
 
-// RemoteArgs are the inputs of a remote command.
 type RemoteArgs struct {
 	Args
 	Connection *Connection `pulumi:"connection" provider:"secret"`
 }
 
-// RemoteState is what the engine keeps of a remote command.
 type RemoteState struct {
 	RemoteArgs
 	Outputs
 }
 
-// Annotate names the type.
+// Annotate sets the resource's type token.
 func (r *Remote) Annotate(a infer.Annotator) { a.SetToken("remote", "Command") }
 
-// Annotate gives the defaults that appear in the inputs.
+// Annotate sets the default values of the inputs.
 func (r *RemoteArgs) Annotate(a infer.Annotator) { a.SetDefault(&r.AddPreviousOutputInEnv, true) }
 
-// Create runs create.
 func (*Remote) Create(
 	ctx context.Context, req infer.CreateRequest[RemoteArgs],
 ) (infer.CreateResponse[RemoteState], error) {
@@ -38,7 +35,6 @@ func (*Remote) Create(
 	return infer.CreateResponse[RemoteState]{ID: id, Output: RemoteState{req.Inputs, out}}, err
 }
 
-// Update runs update, else create.
 func (*Remote) Update(
 	ctx context.Context, req infer.UpdateRequest[RemoteArgs, RemoteState],
 ) (infer.UpdateResponse[RemoteState], error) {
@@ -46,13 +42,13 @@ func (*Remote) Update(
 	return infer.UpdateResponse[RemoteState]{Output: RemoteState{req.Inputs, out}}, err
 }
 
-// Delete runs delete, all of it from the state, the connection too.
+// Delete runs the delete command with the inputs that are stored in the state, including the connection.
 func (*Remote) Delete(ctx context.Context, req infer.DeleteRequest[RemoteState]) (infer.DeleteResponse, error) {
 	return infer.DeleteResponse{}, req.State.delete(ctx, req.State.Outputs, req.State.run)
 }
 
-// run dials, executes line in a session without a terminal, and waits for its end and for its streams to close.
-// ctx stops the dialling only: a command that has started runs to its end, as it does in the original.
+// run connects, executes line without a terminal, and waits until the command exits and its streams close. Canceling
+// ctx stops only the connection attempts. As in the original, a command that has started keeps running.
 func (r RemoteArgs) run(ctx context.Context, line string, before Outputs) (Outputs, error) {
 	client, err := r.Connection.dial(ctx)
 	if err != nil {
@@ -72,7 +68,7 @@ func (r RemoteArgs) run(ctx context.Context, line string, before Outputs) (Outpu
 			return Outputs{}, fmt.Errorf("could not set environment variable %q: %w", name, err)
 		}
 	}
-	// The previous output is an offer: a server that does not take it costs a warning, not the run.
+	// The previous output is optional, so a server that rejects these variables causes only a warning.
 	for name, value := range r.previous(before) {
 		if err := session.Setenv(name, value); err != nil {
 			log.Warning(refusedVariable(name))

@@ -12,20 +12,18 @@ import (
 // CertRequest is tls:index/certRequest:CertRequest.
 type CertRequest struct{}
 
-// CertRequestArgs are its inputs.
 type CertRequestArgs struct{ Identity }
 
-// CertRequestState adds the request.
 type CertRequestState struct {
 	CertRequestArgs
 	KeyAlgorithm   string `pulumi:"keyAlgorithm"`
 	CertRequestPem string `pulumi:"certRequestPem"`
 }
 
-// Annotate names the type.
+// Annotate sets the resource's type token.
 func (r *CertRequest) Annotate(a infer.Annotator) { a.SetToken("index/certRequest", "CertRequest") }
 
-// Create signs the request. Its id is the digest of it.
+// Create signs the request. The resource ID is the request's digest.
 func (*CertRequest) Create(
 	_ context.Context, req infer.CreateRequest[CertRequestArgs],
 ) (resp infer.CreateResponse[CertRequestState], err error) {

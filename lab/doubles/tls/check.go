@@ -11,7 +11,7 @@ import (
 	"github.com/pulumi/pulumi/sdk/v3/go/property"
 )
 
-// checker collects what is wrong with the inputs. It reads them raw: a value that is not known yet passes.
+// checker collects validation failures. It reads the raw inputs, so a value that is unknown in a preview passes.
 type checker struct {
 	inputs   property.Map
 	failures []p.CheckFailure
@@ -34,7 +34,7 @@ func (c *checker) fail(name, found, expected string) {
 	})
 }
 
-// oneOf holds the string, or each string of the list, to the allowed ones.
+// oneOf checks that the string, or each string in the list, is an allowed value.
 func (c *checker) oneOf(name string, allowed ...string) {
 	v := c.inputs.Get(name)
 	elements := []property.Value{v}
@@ -48,7 +48,6 @@ func (c *checker) oneOf(name string, allowed ...string) {
 	}
 }
 
-// atLeast holds the number to its lower bound.
 func (c *checker) atLeast(name string, bound float64) {
 	if v := c.inputs.Get(name); v.IsNumber() && v.AsNumber() < bound {
 		c.fail(name, fmt.Sprint(v.AsNumber()), fmt.Sprintf("at least %v", bound))

@@ -7,7 +7,7 @@ import (
 	"net/url"
 )
 
-// Identity is who a certificate is for: its private key, subject and alternative names.
+// Identity holds a certificate's private key, subject and subject alternative names.
 type Identity struct {
 	PrivateKeyPem string   `pulumi:"privateKeyPem" provider:"secret"`
 	Subject       *Subject `pulumi:"subject,optional"`
@@ -16,7 +16,7 @@ type Identity struct {
 	URIs          []string `pulumi:"uris,optional"`
 }
 
-// Subject is a distinguished name. A field takes one value, as in the original.
+// Subject is a distinguished name. As in the original, each field except streetAddresses has a single value.
 type Subject struct {
 	CommonName         *string  `pulumi:"commonName,optional"`
 	Organization       *string  `pulumi:"organization,optional"`
@@ -78,7 +78,7 @@ func list(field *string) []string {
 	return []string{*field}
 }
 
-// value is what p points to, or the zero value.
+// value returns *p, or the zero value if p is nil.
 func value[T any](p *T) (v T) {
 	if p != nil {
 		v = *p

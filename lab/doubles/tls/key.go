@@ -20,7 +20,7 @@ var (
 	}
 )
 
-// generateKey makes a key; bits counts for RSA, curve for ECDSA.
+// generateKey uses bits only for RSA, and curve only for ECDSA.
 func generateKey(algorithm string, bits int, curve string) (crypto.Signer, error) {
 	switch algorithm {
 	case "RSA":
@@ -34,7 +34,7 @@ func generateKey(algorithm string, bits int, curve string) (crypto.Signer, error
 	return nil, fmt.Errorf("algorithm is %q, expected one of %v", algorithm, algorithms)
 }
 
-// encodeKey is the key's traditional PEM: PKCS#1 for RSA, SEC 1 for ECDSA; ED25519 never had one and is in PKCS#8.
+// encodeKey returns the key's traditional PEM format: PKCS#1 for RSA and SEC 1 for ECDSA. ED25519 has only PKCS#8.
 func encodeKey(key crypto.Signer) (string, error) {
 	switch k := key.(type) {
 	case *rsa.PrivateKey:
@@ -51,8 +51,8 @@ func encodePKCS8(key crypto.Signer) (string, error) {
 	return encodePEM("PRIVATE KEY", der), err
 }
 
-// parseKey reads any PEM that encodeKey and encodePKCS8 write, and names its algorithm. name is the input it came from:
-// an error tells of the input, never of its content.
+// parseKey parses any format that encodeKey and encodePKCS8 write, and returns the key and its algorithm. name is the
+// input's name. Errors include that name, but never the key.
 func parseKey(name, text string) (crypto.Signer, string, error) {
 	block, _ := pem.Decode([]byte(text))
 	if block == nil {

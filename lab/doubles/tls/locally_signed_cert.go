@@ -9,10 +9,9 @@ import (
 	"github.com/pulumi/pulumi-go-provider/infer"
 )
 
-// LocallySignedCert is tls:index/locallySignedCert:LocallySignedCert: a request, signed by a CA.
+// LocallySignedCert is tls:index/locallySignedCert:LocallySignedCert: a certificate that a CA signs.
 type LocallySignedCert struct{}
 
-// LocallySignedCertArgs are its inputs.
 type LocallySignedCertArgs struct {
 	Terms
 	CertRequestPem  string `pulumi:"certRequestPem"`
@@ -20,36 +19,34 @@ type LocallySignedCertArgs struct {
 	CAPrivateKeyPem string `pulumi:"caPrivateKeyPem" provider:"secret"`
 }
 
-// LocallySignedCertState adds the certificate.
 type LocallySignedCertState struct {
 	LocallySignedCertArgs
 	Issued
 	CAKeyAlgorithm string `pulumi:"caKeyAlgorithm"`
 }
 
-// Annotate names the type.
+// Annotate sets the resource's type token.
 func (r *LocallySignedCert) Annotate(a infer.Annotator) {
 	a.SetToken("index/locallySignedCert", "LocallySignedCert")
 }
 
-// Annotate gives the defaults that appear in the inputs.
+// Annotate sets the default values of the inputs.
 func (r *LocallySignedCertArgs) Annotate(a infer.Annotator) { r.defaults(a) }
 
-// WireDependencies keeps the certificate known while earlyRenewalHours, the only input that updates, changes.
+// WireDependencies keeps the certificate known in a preview when earlyRenewalHours changes.
 func (*LocallySignedCert) WireDependencies(
 	f infer.FieldSelector, in *LocallySignedCertArgs, out *LocallySignedCertState,
 ) {
 	f.OutputField(out).DependsOn(f.InputField(&in.CAPrivateKeyPem).Computed())
 }
 
-// Check holds the inputs to the terms.
 func (*LocallySignedCert) Check(
 	ctx context.Context, req infer.CheckRequest,
 ) (infer.CheckResponse[LocallySignedCertArgs], error) {
 	return check[LocallySignedCertArgs](ctx, req, checkTerms)
 }
 
-// Create signs what the request asks for: its subject, names and key, under the terms of the inputs.
+// Create issues a certificate with the request's subject, names and public key, and the Terms from the inputs.
 func (*LocallySignedCert) Create(
 	_ context.Context, req infer.CreateRequest[LocallySignedCertArgs],
 ) (resp infer.CreateResponse[LocallySignedCertState], err error) {
@@ -81,7 +78,7 @@ func (*LocallySignedCert) Create(
 	return resp, err
 }
 
-// Update takes over earlyRenewalHours; everything else replaces.
+// Update stores a new earlyRenewalHours. Changing any other input replaces the resource.
 func (*LocallySignedCert) Update(
 	_ context.Context, req infer.UpdateRequest[LocallySignedCertArgs, LocallySignedCertState],
 ) (infer.UpdateResponse[LocallySignedCertState], error) {
@@ -90,7 +87,7 @@ func (*LocallySignedCert) Update(
 	return infer.UpdateResponse[LocallySignedCertState]{Output: out}, nil
 }
 
-// parseRequest holds the request to its own signature, which the original does not look at.
+// parseRequest also verifies the request's signature, which the original does not.
 func parseRequest(text string) (*x509.CertificateRequest, error) {
 	der, err := decodePEM("certRequestPem", text, "CERTIFICATE REQUEST")
 	if err != nil {
@@ -106,7 +103,8 @@ func parseRequest(text string) (*x509.CertificateRequest, error) {
 	return request, nil
 }
 
-// parseCA refuses a certificate that is not a CA, where the original warns: what it signs would not verify anywhere.
+// parseCA rejects a certificate that is not a CA, because no client would accept its signatures. The original only
+// warns.
 func parseCA(text string) (*x509.Certificate, error) {
 	der, err := decodePEM("caCertPem", text, "CERTIFICATE")
 	if err != nil {
@@ -117,7 +115,7 @@ func parseCA(text string) (*x509.Certificate, error) {
 		return nil, fmt.Errorf("caCertPem: %w", err)
 	}
 	if !ca.IsCA {
-		return nil, errors.New("caCertPem is not the certificate of a CA, expected one made with isCaCertificate")
+		return nil, errors.New("caCertPem is not the certificate of a CA, expected a certificate with isCaCertificate set")
 	}
 	return ca, nil
 }

@@ -15,14 +15,13 @@ import (
 // PrivateKey is tls:index/privateKey:PrivateKey.
 type PrivateKey struct{}
 
-// PrivateKeyArgs are its inputs.
 type PrivateKeyArgs struct {
 	Algorithm  string  `pulumi:"algorithm"`
 	RSABits    *int    `pulumi:"rsaBits,optional"`
 	ECDSACurve *string `pulumi:"ecdsaCurve,optional"`
 }
 
-// PrivateKeyState adds the key in all its encodings. The ones for SSH are empty for P224, which SSH does not know.
+// PrivateKeyState adds the key in all encodings. The SSH fields are empty for P224, which SSH does not support.
 type PrivateKeyState struct {
 	PrivateKeyArgs
 	PrivateKeyPem              string `pulumi:"privateKeyPem"`
@@ -34,10 +33,10 @@ type PrivateKeyState struct {
 	PublicKeyFingerprintSha256 string `pulumi:"publicKeyFingerprintSha256"`
 }
 
-// Annotate names the type.
+// Annotate sets the resource's type token.
 func (r *PrivateKey) Annotate(a infer.Annotator) { a.SetToken("index/privateKey", "PrivateKey") }
 
-// Annotate gives the defaults; P224 is the original's, and no good choice.
+// Annotate sets the default values of the inputs. P224 is a poor default, but it matches the original.
 func (r *PrivateKeyArgs) Annotate(a infer.Annotator) {
 	a.SetDefault(&r.RSABits, 2048)
 	a.SetDefault(&r.ECDSACurve, "P224")
@@ -50,7 +49,7 @@ func (*PrivateKey) WireDependencies(f infer.FieldSelector, _ *PrivateKeyArgs, st
 	f.OutputField(&state.PrivateKeyOpenssh).AlwaysSecret()
 }
 
-// Check knows the names of algorithms and curves.
+// Check validates the names of the algorithm and the curve.
 func (*PrivateKey) Check(ctx context.Context, req infer.CheckRequest) (infer.CheckResponse[PrivateKeyArgs], error) {
 	return check[PrivateKeyArgs](ctx, req, func(c *checker) {
 		c.oneOf("algorithm", algorithms...)
@@ -58,7 +57,7 @@ func (*PrivateKey) Check(ctx context.Context, req infer.CheckRequest) (infer.Che
 	})
 }
 
-// Create makes the key. Its id is the digest of the public key.
+// Create generates the key. The resource ID is the digest of the public key.
 func (*PrivateKey) Create(
 	_ context.Context, req infer.CreateRequest[PrivateKeyArgs],
 ) (resp infer.CreateResponse[PrivateKeyState], err error) {
@@ -102,7 +101,7 @@ func (*PrivateKey) Create(
 	return resp, nil
 }
 
-// digest is how resources without a serial number are told apart; nothing relies on SHA-1 here.
+// digest returns the ID for a resource without a serial number. SHA-1 has no security role here.
 func digest(der []byte) string {
 	sum := sha1.Sum(der)
 	return hex.EncodeToString(sum[:])

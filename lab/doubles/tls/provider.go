@@ -1,4 +1,5 @@
-// Package tls doubles Pulumi's tls provider: private keys, certificate requests and the certificates signed from them.
+// Package tls is a test double of Pulumi's tls provider. It implements private keys, certificate requests and
+// certificates. In comments, "the original" means Pulumi's provider.
 package tls
 
 import (
@@ -13,7 +14,7 @@ import (
 	"kubeadm-ha/lab/doubles/internal/serve"
 )
 
-// Provider serves the four resources.
+// Provider returns the provider with its four resource types.
 func Provider() p.Provider {
 	provider := serve.Provider(
 		[]infer.InferredResource{
@@ -39,8 +40,8 @@ func Provider() p.Provider {
 
 type checkFunc = func(context.Context, p.CheckRequest) (p.CheckResponse, error)
 
-// keepUnknown puts back the inputs that infer loses when it encodes a list that is not known yet: a preview would take
-// them for removed.
+// keepUnknown restores the inputs that infer drops when it encodes an unknown list. Otherwise a preview would show them
+// as removed.
 func keepUnknown(check checkFunc) checkFunc {
 	return func(ctx context.Context, req p.CheckRequest) (p.CheckResponse, error) {
 		resp, err := check(ctx, req)
@@ -53,8 +54,8 @@ func keepUnknown(check checkFunc) checkFunc {
 	}
 }
 
-// diff is one rule for all resources: every input replaces, but earlyRenewalHours; and a certificate is replaced once
-// it is inside its renewal window, counted with the hours that the program names now.
+// diff applies to all resource types. Changing any input except earlyRenewalHours replaces the resource. A certificate
+// is also replaced when it enters its renewal window, based on the new earlyRenewalHours.
 func diff(_ context.Context, req p.DiffRequest) (p.DiffResponse, error) {
 	changes := map[string]p.PropertyDiff{}
 	for name := range inputNames(req) {
@@ -100,7 +101,7 @@ func kind(name string, had, has bool) p.DiffKind {
 	return p.UpdateReplace
 }
 
-// renewalDue tells whether the certificate of state has come to its end, less the hours that inputs give.
+// renewalDue reports whether the certificate in state has expired, or expires within the earlyRenewalHours in inputs.
 func renewalDue(state, inputs property.Map) (bool, error) {
 	end, ok := state.GetOk("validityEndTime")
 	if !ok || !end.IsString() {
@@ -116,7 +117,7 @@ func renewalDue(state, inputs property.Map) (bool, error) {
 	return !time.Now().Before(at), nil
 }
 
-// plain is v without secrets and dependencies: that a value became secret is not a reason to make a new key.
+// plain returns v without secret flags and dependencies, so that making an input secret does not replace a key.
 func plain(v property.Value) property.Value {
 	switch {
 	case v.IsArray():

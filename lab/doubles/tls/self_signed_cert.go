@@ -8,40 +8,37 @@ import (
 	"github.com/pulumi/pulumi-go-provider/infer"
 )
 
-// SelfSignedCert is tls:index/selfSignedCert:SelfSignedCert: here, the cluster's CAs.
+// SelfSignedCert is tls:index/selfSignedCert:SelfSignedCert. kubeadm-ha uses it for the cluster's CAs.
 type SelfSignedCert struct{}
 
-// SelfSignedCertArgs are its inputs.
 type SelfSignedCertArgs struct {
 	Identity
 	Terms
 	SetAuthorityKeyID *bool `pulumi:"setAuthorityKeyId,optional"`
 }
 
-// SelfSignedCertState adds the certificate.
 type SelfSignedCertState struct {
 	SelfSignedCertArgs
 	Issued
 	KeyAlgorithm string `pulumi:"keyAlgorithm"`
 }
 
-// Annotate names the type.
+// Annotate sets the resource's type token.
 func (r *SelfSignedCert) Annotate(a infer.Annotator) {
 	a.SetToken("index/selfSignedCert", "SelfSignedCert")
 }
 
-// Annotate gives the defaults that appear in the inputs.
+// Annotate sets the default values of the inputs.
 func (r *SelfSignedCertArgs) Annotate(a infer.Annotator) {
 	r.defaults(a)
 	a.SetDefault(&r.SetAuthorityKeyID, false)
 }
 
-// WireDependencies keeps the certificate known while earlyRenewalHours, the only input that updates, changes.
+// WireDependencies keeps the certificate known in a preview when earlyRenewalHours changes.
 func (*SelfSignedCert) WireDependencies(f infer.FieldSelector, in *SelfSignedCertArgs, out *SelfSignedCertState) {
 	f.OutputField(out).DependsOn(f.InputField(&in.PrivateKeyPem).Computed())
 }
 
-// Check holds the inputs to the terms.
 func (*SelfSignedCert) Check(
 	ctx context.Context, req infer.CheckRequest,
 ) (infer.CheckResponse[SelfSignedCertArgs], error) {
@@ -81,7 +78,7 @@ func (*SelfSignedCert) Create(
 	return resp, err
 }
 
-// Update takes over earlyRenewalHours; everything else replaces.
+// Update stores a new earlyRenewalHours. Changing any other input replaces the resource.
 func (*SelfSignedCert) Update(
 	_ context.Context, req infer.UpdateRequest[SelfSignedCertArgs, SelfSignedCertState],
 ) (infer.UpdateResponse[SelfSignedCertState], error) {

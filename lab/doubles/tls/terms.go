@@ -16,7 +16,7 @@ import (
 	"github.com/pulumi/pulumi-go-provider/infer"
 )
 
-// Terms are what a certificate is for and how long it lasts.
+// Terms are the inputs that set a certificate's allowed uses and validity period.
 type Terms struct {
 	AllowedUses         []string `pulumi:"allowedUses"`
 	ValidityPeriodHours int      `pulumi:"validityPeriodHours"`
@@ -26,7 +26,7 @@ type Terms struct {
 	SetSubjectKeyID     *bool    `pulumi:"setSubjectKeyId,optional"`
 }
 
-// Issued is what every certificate tells about itself. readyForRenewal is decided by diff, never stored as true.
+// Issued holds the outputs of every certificate. readyForRenewal is always stored as false, because diff computes it.
 type Issued struct {
 	CertPem           string `pulumi:"certPem"`
 	ReadyForRenewal   bool   `pulumi:"readyForRenewal"`
@@ -63,15 +63,15 @@ var extendedKeyUsages = map[string]x509.ExtKeyUsage{
 	"microsoft_kernel_code_signing":     x509.ExtKeyUsageMicrosoftKernelCodeSigning,
 }
 
-// defaults gives the defaults that appear in the inputs.
+// defaults sets the default values of the inputs.
 func (t *Terms) defaults(a infer.Annotator) {
 	a.SetDefault(&t.EarlyRenewalHours, 0)
 	a.SetDefault(&t.IsCACertificate, false)
 	a.SetDefault(&t.SetSubjectKeyID, false)
 }
 
-// checkTerms knows the names of uses and the bounds of the numbers. The original takes a maxPathLength of 0 and issues
-// a CA without any limit; a program that asks for it gets the opposite of what it wants, so it is refused here.
+// checkTerms validates the allowed uses and the numeric limits. It rejects a maxPathLength of 0, because the original
+// then issues a CA with no path length limit, which is the opposite of the intent.
 func checkTerms(c *checker) {
 	c.oneOf("allowedUses", slices.Concat(slices.Sorted(maps.Keys(keyUsages)), slices.Sorted(maps.Keys(extendedKeyUsages)))...)
 	c.atLeast("validityPeriodHours", 0)
@@ -79,8 +79,8 @@ func checkTerms(c *checker) {
 	c.atLeast("maxPathLength", 1)
 }
 
-// issue signs template for public under these terms, starting now. A nil parent is a self-signed certificate.
-// It returns the certificate's serial number too, which is the resource's id.
+// issue signs template for the public key, valid from now. If parent is nil, the certificate is self-signed. It also
+// returns the serial number, which is the resource ID.
 func (t Terms) issue(template, parent *x509.Certificate, public crypto.PublicKey, signer crypto.Signer) (
 	Issued, string, error,
 ) {

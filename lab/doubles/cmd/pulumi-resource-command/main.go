@@ -1,4 +1,4 @@
-// pulumi-resource-command is the lab's double of Pulumi's command provider.
+// pulumi-resource-command is the lab's test double of Pulumi's command provider.
 package main
 
 import (

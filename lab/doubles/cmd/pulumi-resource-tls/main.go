@@ -1,4 +1,4 @@
-// pulumi-resource-tls is the lab's double of Pulumi's tls provider.
+// pulumi-resource-tls is the lab's test double of Pulumi's tls provider.
 package main
 
 import (

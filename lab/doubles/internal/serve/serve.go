@@ -1,4 +1,4 @@
-// Package serve runs a double as a Pulumi provider plugin, and says clearly what a double leaves out.
+// Package serve runs a test double as a Pulumi provider plugin, and rejects unsupported features with a clear error.
 package serve
 
 import (
@@ -13,21 +13,22 @@ import (
 	"github.com/pulumi/pulumi/sdk/v3/go/property"
 )
 
-// Unserved names, for each resource type, the inputs the original has and the double has not.
-// A name may reach into an object: "connection.proxy".
+// Unserved lists, for each resource type, the inputs of the original provider that the double does not support. A name
+// can be a nested path, such as "connection.proxy".
 type Unserved map[tokens.Type][]string
 
 func (u Unserved) failures(req p.CheckRequest) (failures []p.CheckFailure) {
 	for _, path := range u[req.Urn.Type()] {
 		if isSet(property.New(req.Inputs), strings.Split(path, ".")) {
-			reason := fmt.Sprintf("%v: remove the input, or run on the vendor's plugin", refusal(path))
+			reason := fmt.Sprintf("%v: remove the input, or use Pulumi's provider", refusal(path))
 			failures = append(failures, p.CheckFailure{Reason: reason})
 		}
 	}
 	return failures
 }
 
-// Provider serves resources, and refuses every other resource, function, import and unserved input by name.
+// Provider implements resources. It rejects other resource types, functions, imports and unserved inputs with an error
+// that names them.
 func Provider(resources []infer.InferredResource, unserved Unserved) p.Provider {
 	served := infer.Wrap(refusing(), infer.Options{Resources: resources})
 
@@ -37,7 +38,8 @@ func Provider(resources []infer.InferredResource, unserved Unserved) p.Provider 
 			return p.CheckResponse{Failures: failures}, nil
 		}
 		resp, err := check(ctx, req)
-		// The engine prints the whole value of the property that a failure names, private keys of a connection included.
+		// Name the property only in the reason. Otherwise Pulumi prints its entire value, which can include private
+		// keys.
 		for i, f := range resp.Failures {
 			resp.Failures[i] = p.CheckFailure{Reason: fmt.Sprintf("%s: %s", f.Property, f.Reason)}
 		}
@@ -46,7 +48,7 @@ func Provider(resources []infer.InferredResource, unserved Unserved) p.Provider 
 
 	read := served.Read
 	served.Read = func(ctx context.Context, req p.ReadRequest) (p.ReadResponse, error) {
-		// The engine reads with no state exactly when it imports; a refresh always brings the state.
+		// Pulumi calls Read without state only for an import. A refresh always passes the state.
 		if req.Properties.Len() == 0 {
 			return p.ReadResponse{}, refusal("import of " + string(req.Urn.Type()))
 		}
@@ -55,7 +57,7 @@ func Provider(resources []infer.InferredResource, unserved Unserved) p.Provider 
 	return served
 }
 
-// Main serves provider to the engine as the plugin name at version; it returns when the engine lets go of it.
+// Main runs provider as a plugin with the given name and version. It returns when Pulumi shuts the plugin down.
 func Main(name, version string, provider p.Provider) {
 	if err := p.RunProvider(context.Background(), name, version, provider); err != nil {
 		fmt.Fprintf(os.Stderr, "pulumi-resource-%s: %v\n", name, err)
@@ -63,8 +65,8 @@ func Main(name, version string, provider p.Provider) {
 	}
 }
 
-// refusing is the provider that is asked for every token that no resource claims.
-// Check comes before Create, and Read before an import: they stand for all that can follow.
+// refusing is the fallback provider for all unknown type tokens. It needs no Create or Update, because Pulumi calls
+// Check first.
 func refusing() p.Provider {
 	return p.Provider{
 		Check: func(_ context.Context, req p.CheckRequest) (p.CheckResponse, error) {
@@ -83,7 +85,7 @@ func refusing() p.Provider {
 }
 
 func refusal(what string) error {
-	return fmt.Errorf("the lab's double does not serve %s", what)
+	return fmt.Errorf("the lab's test double does not support %s", what)
 }
 
 func isSet(v property.Value, path []string) bool {

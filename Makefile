@@ -10,8 +10,8 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 up: ready ## Create or update the cluster in stacks/Pulumi.$STACK.yaml (STACK=lab); asks before recreating all machines
-	@lab/pulumi up --yes --skip-preview
-	@echo "kubectl: eval \"\$$(make kubeconfig$(patsubst %, STACK=%,$(filter-out lab,$(STACK))))\""
+	@lab/pulumi up --yes --skip-preview --suppress-outputs
+	@lab/summary
 
 preview: lab $(MODULES) ## Show what `make up` would change
 	@lab/preview

@@ -129,6 +129,8 @@ function container(name: string, { verb, words, input, triggers }: ContainerArgs
       delete: [verb, "down", ...words],
       input,
       deadline: 300,
+      // Keeps the container's ID out of the log.
+      reads: true,
       replaceOn: triggers,
     },
     // The delete command makes Pulumi delete before it replaces. The new container needs the same name and address.

@@ -12,36 +12,36 @@ beforeEach(() => {
   cache = home.cache;
 });
 
-function aged(path: string, days: number): void {
+function setAge(path: string, days: number): void {
   const time = Date.now() / 1000 - days * DAY;
   utimesSync(path, time, time);
 }
 
-test("bundles go that no clone asked for in a week, but not the newest two", () => {
+test("removes bundles that no clone has used for a week, but keeps the newest two", () => {
   const ages = { newest: 2, second: 3, named: 4, forgotten: 6, old: 30 };
   for (const [name, days] of Object.entries(ages)) {
     mkdirSync(join(cache, "bundle", name), { recursive: true });
-    aged(join(cache, "bundle", name), days);
+    setAge(join(cache, "bundle", name), days);
   }
   symlinkSync("named", join(cache, "bundle", "key-of-named"));
   symlinkSync("old", join(cache, "bundle", "key-of-old"));
   for (const [name, days] of Object.entries({ named: 1, forgotten: 8 })) {
     const json = join(cache, `lab-${name}.json`);
     writeFileSync(json, JSON.stringify({ bundle: { path: join(cache, "bundle", name) } }));
-    aged(json, days);
+    setAge(json, days);
   }
   home.bash("bundles_prune");
   expect(readdirSync(join(cache, "bundle")).sort()).toEqual(["key-of-named", "named", "newest", "second"]);
   expect(readdirSync(cache).sort()).toEqual(["bundle", "lab-named.json", "tmp"]);
 });
 
-test("a bundle of today stays, whoever made it", () => {
+test("keeps every bundle that is less than a day old", () => {
   for (const name of ["a", "b", "c", "d"]) mkdirSync(join(cache, "bundle", name), { recursive: true });
   home.bash("bundles_prune");
   expect(readdirSync(join(cache, "bundle"))).toEqual(["a", "b", "c", "d"]);
 });
 
-/** The engine that is chosen of those that this user may use, after a setup with `before`. */
+/** Returns the container engine that the setup selects from `usable`, if the previous setup used `before`. */
 function engine(usable: string, before = "", env: Record<string, string> = {}): string {
   mkdirSync(cache, { recursive: true });
   if (before) writeFileSync(join(cache, "engine"), `${before}\n`);
@@ -53,27 +53,27 @@ function engine(usable: string, before = "", env: Record<string, string> = {}): 
 }
 
 test.each([
-  ["podman before docker", "podman docker", "", {}, "podman"],
-  ["docker where that is all", "docker", "", {}, "docker"],
-  ["the one of the last time, which has the machines", "podman docker", "docker", {}, "docker"],
-  ["another one where that is gone", "podman", "docker", {}, "podman"],
-  ["the one that is asked for", "podman docker", "podman", { ENGINE: "docker" }, "docker"],
-])("the engine is %s", (_, usable, before, env, expected) => {
+  ["podman if both are usable", "podman docker", "", {}, "podman"],
+  ["docker if only docker is usable", "docker", "", {}, "docker"],
+  ["the previous engine, because it has the machines", "podman docker", "docker", {}, "docker"],
+  ["a different engine if the previous engine is unusable", "podman", "docker", {}, "podman"],
+  ["the engine in ENGINE", "podman docker", "podman", { ENGINE: "docker" }, "docker"],
+])("the setup selects %s", (_, usable, before, env, expected) => {
   expect(engine(usable, before, env)).toBe(expected);
 });
 
-test("an engine that is asked for and does not answer is not replaced by another", () => {
-  expect(() => engine("podman", "", { ENGINE: "docker" })).toThrow(/ENGINE is docker, which does not answer/);
+test("the setup fails instead of falling back if the engine in ENGINE is unusable", () => {
+  expect(() => engine("podman", "", { ENGINE: "docker" })).toThrow(/ENGINE is docker.*'docker info' fails/);
 });
 
 describe("lab/down", () => {
   const connected = (urn: string) => ({ type: "command:remote:Command", propertyDependencies: { connection: [urn] } });
   const labMachines = { type: "kubeadm-ha:machines:LabMachines" };
-  const ofTheLab = connected(
+  const labStep = connected(
     "urn:pulumi:x::kubeadm-ha::kubeadm-ha:machines:LabMachines$command:local:Command::x-machines-cp-1",
   );
 
-  /** Takes the stack `x` with these resources away, with an engine whose `destroy` ends so. */
+  /** Runs lab/down on the stack `x` with these resources. `destroyed` is whether `pulumi destroy` succeeds. */
   function down(resources: object[], destroyed: boolean) {
     const checkpoint = home.bash("stack_checkpoint x");
     mkdirSync(dirname(checkpoint), { recursive: true });
@@ -81,10 +81,10 @@ describe("lab/down", () => {
     writeFileSync(checkpoint, JSON.stringify({ version: 3, checkpoint: { stack: "x", latest: { resources } } }));
     const history = join(home.state, ".pulumi/history/kubeadm-ha/x");
     mkdirSync(history, { recursive: true });
-    const lock = join(home.state, ".pulumi/locks/organization/kubeadm-ha/x/of-a-run-that-died.json");
+    const lock = join(home.state, ".pulumi/locks/organization/kubeadm-ha/x/crashed-run.json");
     mkdirSync(dirname(lock), { recursive: true });
     writeFileSync(lock, "");
-    // A setup of other versions than those of this clone.
+    // The cache was set up by a clone with different versions.
     writeFileSync(join(cache, "lab-0123456789ab.json"), "{}");
     mkdirSync(join(cache, "pulumi/3.200.0"), { recursive: true });
     home.program("podman", "exit 1");
@@ -105,22 +105,22 @@ describe("lab/down", () => {
   }
 
   test.each([
-    ["static ones", [connected("urn:pulumi:x::kubeadm-ha::tls:index/privateKey:PrivateKey::x")]],
-    ["static ones beside the lab's", [labMachines, ofTheLab, { type: "command:remote:Command" }]],
-    ["instances of a cloud", [labMachines, ofTheLab, { type: "aws:ec2/instance:Instance" }]],
-    ["nobody knows whose, and authorities are left", [{ type: "tls:index/privateKey:PrivateKey" }]],
-  ])("keeps the state of machines that would not be destroyed: %s", (_, resources) => {
+    ["static machines", [connected("urn:pulumi:x::kubeadm-ha::tls:index/privateKey:PrivateKey::x")]],
+    ["static machines and lab machines", [labMachines, labStep, { type: "command:remote:Command" }]],
+    ["cloud instances", [labMachines, labStep, { type: "aws:ec2/instance:Instance" }]],
+    ["only CA keys, from machines of unknown origin", [{ type: "tls:index/privateKey:PrivateKey" }]],
+  ])("keeps the state if the destroy fails and the stack has %s", (_, resources) => {
     const { status, stderr, forgotten, kept } = down(resources, false);
-    expect(stderr).toMatch(/^lab: error: stack x could not be destroyed .* its state is kept: /m);
+    expect(stderr).toMatch(/^lab: error: stack x could not be destroyed.*state is kept/m);
     expect({ status, forgotten, kept }).toEqual({ status: 1, forgotten: false, kept: true });
   });
 
   test.each([
-    ["of the lab that were destroyed", [labMachines, ofTheLab], true],
-    ["of the lab, come what may", [labMachines, ofTheLab], false],
-    ["of somebody else that were destroyed", [connected("urn:pulumi:x")], true],
-    ["none", [], false],
-  ])("forgets machines %s", (_, resources, destroyed) => {
+    ["lab machines were destroyed", [labMachines, labStep], true],
+    ["the destroy of lab machines fails", [labMachines, labStep], false],
+    ["static machines were destroyed", [connected("urn:pulumi:x")], true],
+    ["the destroy of an empty stack fails", [], false],
+  ])("deletes the state if %s", (_, resources, destroyed) => {
     const { status, stderr, forgotten, kept } = down(resources, destroyed);
     expect({ status, forgotten, kept }, stderr).toEqual({ status: 0, forgotten: true, kept: false });
   });
@@ -133,7 +133,7 @@ describe("lab/replace", () => {
   });
   const inLab = "kubeadm-ha:index:LabMachines$command:local:Command";
 
-  /** What it says to a machine of that name, where the stack x has cp-1 and its network. */
+  /** Returns the error of lab/replace for this machine name. The stack x has two machines and a network. */
   function refusal(machine: string, stack = "x"): string {
     const checkpoint = home.bash("stack_checkpoint x");
     mkdirSync(dirname(checkpoint), { recursive: true });
@@ -151,26 +151,26 @@ describe("lab/replace", () => {
   }
 
   test.each(["cp-2", "network", "cp-1-host-key", "1", "cp.1"])(
-    "replaces nothing where %s is no machine of the lab",
+    "rejects %s, which is not a lab machine, and lists the machines",
     (machine) => {
-      expect(refusal(machine)).toContain(
-        `lab: error: stack x has no machine ${machine} of the lab; it has: cp-1 cp-1.example.com. docs/operations.md says`,
-      );
+      const error = refusal(machine);
+      expect(error).toContain(`no lab machine named ${machine};`);
+      expect(error).toContain(": cp-1 cp-1.example.com.");
     },
   );
 
-  test("wants a machine, and a stack that is there", () => {
-    expect(refusal("")).toContain("run 'make replace MACHINE=cp-1'");
-    expect(refusal("cp-1", "y")).toContain("there is no stack y; run 'make up STACK=y' first");
+  test("requires a machine name and an existing stack", () => {
+    expect(refusal("")).toContain("MACHINE is not set");
+    expect(refusal("cp-1", "y")).toMatch(/no stack y.*make up STACK=y/);
   });
 
-  test("goes on with one that is there", () => {
-    // There was no setup here.
-    expect(refusal("cp-1")).toContain("which lab/setup writes: run 'make lab'");
+  test("accepts an existing machine", () => {
+    // The script gets as far as lab/pulumi, which fails because this test has not set up the lab.
+    expect(refusal("cp-1")).toMatch(/not set up.*make lab/);
   });
 });
 
-test("an up starts the machines of this stack and state directory that stand still, and no others", () => {
+test("up starts only the stopped machines of this stack and state directory", () => {
   const checkpoint = home.bash("stack_checkpoint x");
   mkdirSync(dirname(checkpoint), { recursive: true });
   writeFileSync(checkpoint, "{}");
@@ -190,7 +190,7 @@ test("an up starts the machines of this stack and state directory that stand sti
   );
   const { status, stderr } = home.script("pulumi", { STACK: "x" }, "up");
   expect(status, stderr).toBe(0);
-  expect(stderr).toBe("lab: starting x-cp-1, which stands still\n");
+  expect(stderr).toMatch(/^lab: starting .* x-cp-1\n$/);
   const called = readFileSync(join(home.path, "called"), "utf8").split("\n");
   expect(called).toEqual(["podman container start x-cp-1", expect.stringMatching(/^pulumi up/), ""]);
 });

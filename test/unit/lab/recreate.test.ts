@@ -36,7 +36,7 @@ function createLab(inputs: Partial<typeof current>): void {
   );
 }
 
-/** The calls that change something. */
+/** The recorded calls of Pulumi, and the calls of podman that mark a machine for teardown. */
 function calls(): string[] {
   const file = join(home.path, "calls");
   return existsSync(file) ? readFileSync(file, "utf8").trimEnd().split("\n") : [];
@@ -59,7 +59,7 @@ test.each([
   createLab(inputs);
   const { status, stderr } = home.script("pulumi", { STACK: "x" }, "up", "--yes", "--skip-preview");
   expect(stderr).toContain(`recreates the machines of stack x, because ${reason}`);
-  expect(stderr).toContain("To confirm, run 'make up STACK=x RECREATE=yes'");
+  expect(stderr).toContain("make up STACK=x RECREATE=yes");
   expect({ status, calls: calls() }).toEqual({ status: 1, calls: [] });
 });
 
@@ -77,13 +77,13 @@ test("on a terminal, up asks and continues only after 'yes'", () => {
   expect(calls()).toEqual(["mark 0123", "pulumi up"]);
 });
 
-test("up does not ask, and marks no machine, if the machines stay", () => {
+test("up does not ask, and marks no machine, if no machine is recreated", () => {
   createLab({});
   const { status, stderr } = home.script("pulumi", { STACK: "x", RECREATE: "yes" }, "up");
   expect({ status, stderr, calls: calls() }).toEqual({ status: 0, stderr: "", calls: ["pulumi up"] });
 });
 
-test.each(["preview", "destroy"])("%s does not ask", (verb) => {
+test.each(["preview", "destroy"])("%s does not ask for confirmation", (verb) => {
   createLab({ triggers: ["machine:old"] });
   expect(home.script("pulumi", { STACK: "x" }, verb).status).toBe(0);
   expect(calls()).toEqual([`pulumi ${verb}`]);

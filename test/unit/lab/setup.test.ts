@@ -9,15 +9,15 @@ beforeEach(() => {
   home = new LabHome();
 });
 
-describe("the jobs of the setup", () => {
-  test("run at the same time, and are all waited for", () => {
+describe("the setup's background jobs", () => {
+  test("run in parallel, and the setup waits for all of them", () => {
     const script = `mkfifo "$CACHE/pipe"
       send() { echo hello >"$CACHE/pipe"; }; receive() { cat "$CACHE/pipe"; }
       job_start send; job_start receive; jobs_await; echo done`;
     expect(home.bash(script)).toBe("hello\ndone");
   });
 
-  test("fail with the first job that fails, and stop the others with their children", () => {
+  test("report the first failure, and are stopped together with their child processes", () => {
     const script = `mkfifo "$CACHE/pipe"
       slow() { sleep 600 >"$CACHE/pipe"; true; }
       job_start slow; exec 7<"$CACHE/pipe"
@@ -48,7 +48,7 @@ describe("lab/substitutes", () => {
     return home.script("substitutes");
   }
 
-  test("passes if everything is upstream's", () => {
+  test("passes if the lab uses only upstream releases", () => {
     expect(substitutes({})).toMatchObject({ status: 0, stdout: "" });
   });
 

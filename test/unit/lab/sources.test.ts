@@ -13,8 +13,8 @@ beforeEach(() => {
 });
 
 /**
- * A curl that notes what it is asked for, and answers by its lines; `$mode` is head or get, `$url` the address, `$out`
- * the file.
+ * Installs a fake curl that records each request and then runs `lines`. They can use `$mode` (head or get), `$url`, and
+ * `$out` (the output file).
  */
 function curl(lines: string): void {
   home.program(
@@ -24,39 +24,41 @@ function curl(lines: string): void {
        case $1 in -o) out=$2 && shift ;; -*I*) mode=head ;; http*) url=$1 ;; esac
        shift
      done
-     echo "$mode $url" >>${join(home.path, "asked")}
+     echo "$mode $url" >>${join(home.path, "requests")}
      ${lines}`,
   );
 }
 
-const asked = () => readFileSync(join(home.path, "asked"), "utf8").trim().split("\n");
-const download = `download ${"$CACHE"} ${url} ${url}.sha256 && echo had || echo not had`;
+const requests = () => readFileSync(join(home.path, "requests"), "utf8").trim().split("\n");
+const download = `download $CACHE ${url} ${url}.sha256 && echo downloaded || echo failed`;
 
-test("what a vendor offers is taken if its checksum is right", () => {
+test("accepts a download whose checksum matches", () => {
   curl(`case $mode$url in get*.sha256) echo ${sha256("tool\n")} >$out ;; get*) echo tool >$out ;; esac`);
-  expect(home.bash(download)).toBe("had");
+  expect(home.bash(download)).toBe("downloaded");
   expect(readFileSync(join(home.cache, "tool"), "utf8")).toBe("tool\n");
 });
 
-test("a host that answers without having it does not count, and one that does not answer is asked once", () => {
+test("tries a host again after an HTTP error, but tries an unreachable host only once", () => {
   curl("case $url in *vendor*) exit 22 ;; *) exit 6 ;; esac");
-  expect(home.bash(`${download}; ${download}`)).toBe("not had\nnot had");
+  expect(home.bash(`${download}; ${download}`)).toBe("failed\nfailed");
   expect(home.bash("for i in 1 2; do reachable https://silent.example/$i || echo no; done")).toBe("no\nno");
-  expect(asked()).toEqual([`head ${url}`, `head ${url}`, "head https://silent.example/1"]);
+  expect(requests()).toEqual([`head ${url}`, `head ${url}`, "head https://silent.example/1"]);
 });
 
 test.each([
   ["the file", "get*.sha256) ;; get*) exit 56 ;;"],
-  ["its checksum", "get*.sha256) exit 56 ;; get*) echo tool >$out ;;"],
-])("a download that breaks off is no end, for it can be built: %s", (_, cases) => {
+  ["the checksum", "get*.sha256) exit 56 ;; get*) echo tool >$out ;;"],
+])("an interrupted download of %s is not fatal, because the binary can be built", (_, cases) => {
   curl(`case $mode$url in ${cases} esac`);
-  expect(home.bash(download)).toBe("not had");
+  expect(home.bash(download)).toBe("failed");
   expect(existsSync(join(home.cache, "tool"))).toBe(false);
 });
 
-test("what its checksum does not fit ends everything", () => {
+test("a checksum mismatch stops the setup", () => {
   curl(`case $mode$url in get*.sha256) echo ${sha256("another")} >$out ;; get*) echo tool >$out ;; esac`);
-  expect(() => home.bash(download)).toThrow(/lab: error: tool: its sha256 is .* nothing of it was used/);
+  expect(() => home.bash(download)).toThrow(
+    new RegExp(`lab: error: checksum mismatch.*${sha256("tool\n")}.*${sha256("another")}`),
+  );
 });
 
 test.each([
@@ -64,7 +66,7 @@ test.each([
   ["401", true],
   ["403", false],
   ["000", false],
-])("a host that answers %s to who asks for a registry is one: %s", (status, expected) => {
+])("a host that returns HTTP status %s counts as a registry: %s", (status, expected) => {
   curl(`printf ${status}`);
   expect(home.bash("registry vendor.example && echo true || echo false")).toBe(`${expected}`);
 });

@@ -19,6 +19,8 @@ DEADLINE=${DEADLINE:-900}
 # The step starts with umask 077. Installed files must be readable by all users, so code that writes a secret sets a
 # stricter mode itself.
 umask 022
+# Otherwise every ctr call repeats containerd's deprecation warnings, such as the one for cgroup v1.
+export CONTAINERD_SUPPRESS_DEPRECATION_WARNINGS=1
 # The folder into which this step was unpacked.
 SCRIPT_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 INPUT=$SCRIPT_ROOT/input PKI=/etc/kubernetes/pki MANIFESTS=/etc/kubernetes/manifests

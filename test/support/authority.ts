@@ -3,10 +3,10 @@ import { createPrivateKey, KeyObject, webcrypto } from "node:crypto";
 import * as x509 from "@peculiar/x509";
 import type { Identity } from "../../components/pki/sign";
 
-/** A CA with its key, in PEM. */
+/** A CA certificate and its private key, in PEM. */
 export type Authority = Identity;
 
-/** The kinds of keys that a CA can have here. */
+/** The key algorithms that a test CA can use. */
 export const authorityKeys = {
   "ECDSA-P256": { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" },
   "RSA-2048": {
@@ -17,18 +17,18 @@ export const authorityKeys = {
   },
 };
 
-/** What is special about an authority. */
+/** Options of {@link newAuthority}. */
 export interface Special {
   kind?: keyof typeof authorityKeys;
-  /** Its name; that of Kubernetes' own CA by default. */
+  /** The subject. The default is that of the Kubernetes cluster CA. */
   name?: string;
-  /** Days from now, the first of them a minute ago. */
+  /** `from` and `days` are the start and end of validity, in days from now. The default start is one minute ago. */
   from?: number;
   days?: number;
-  /** Whoever issued it; itself by default. Its certificate may have others behind it. */
+  /** The issuing CA, whose certificate may include a chain. By default, the new CA is self-signed. */
   issuer?: Authority;
   pathLength?: number;
-  /** No authority at all, or one that may sign nothing. */
+  /** Set `ca` to false for a certificate that is not a CA. Set `usages` for a CA that may not sign certificates. */
   ca?: boolean;
   usages?: x509.KeyUsageFlags;
 }
@@ -36,8 +36,8 @@ export interface Special {
 const dayLength = 86_400_000;
 
 /**
- * A CA that nobody trusts, its key in the form in which `@pulumi/tls` writes it; behind the certificate are its
- * issuers'.
+ * Creates a test CA. The key has the format that `@pulumi/tls` writes. The certificates of the issuers follow the CA's
+ * own certificate.
  */
 export async function newAuthority(special: Special = {}): Promise<Authority> {
   const { kind = "ECDSA-P256", name = "CN=kubernetes", from = -1 / 1440, days = 10, issuer, ca = true } = special;

@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "./place";
 
-/** A file of the project, by its path. */
+/** Reads a file by its path relative to the repository root. */
 export const textOf = (file: string): string => readFileSync(join(root, file), "utf8");
 
-/** The files of the project that git knows, by patterns as it has them. */
+/** The tracked and untracked files that match the git pathspecs. Ignored files are left out. */
 export const filesLike = (...patterns: string[]): string[] =>
   execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", ...patterns], {
     cwd: root,
@@ -15,7 +15,7 @@ export const filesLike = (...patterns: string[]): string[] =>
     .trim()
     .split("\n");
 
-/** What leads to the sections of a page, as GitHub makes it of their headings. */
+/** The anchors that GitHub generates from the headings of a page. */
 export function anchorsOf(file: string): string[] {
   return [...textOf(file).matchAll(/^#+ (.*)$/gm)].map(([, head]) =>
     head

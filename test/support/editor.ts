@@ -5,7 +5,7 @@ import { TextDocument } from "vscode-languageserver-textdocument";
 import { getLanguageService } from "yaml-language-server";
 import { root } from "./place";
 
-/** What editors ask: the schema is found by a file's first line, as it is there. */
+/** The YAML language server that editors use. It finds the schema through the first line of a file. */
 const service = getLanguageService({
   schemaRequestService: async (uri) => readFileSync(fileURLToPath(uri), "utf8"),
   workspaceContext: { resolveRelativePath: (path, from) => new URL(path, from).href },
@@ -16,7 +16,7 @@ let edits = 0;
 const opened = (text: string) =>
   TextDocument.create(pathToFileURL(join(root, "stacks/Pulumi.edited.yaml")).href, "yaml", ++edits, text);
 
-/** What an editor marks in a file of stacks/: each as `what is marked: message`, in their order. */
+/** The diagnostics for a file in stacks/, in document order, each as `marked text: message`. */
 export async function marksIn(text: string): Promise<string[]> {
   const document = opened(text);
   const marks = await service.doValidation(document, false);
@@ -25,7 +25,7 @@ export async function marksIn(text: string): Promise<string[]> {
     .map(({ range, message }) => `${document.getText(range)}: ${message}`);
 }
 
-/** What it offers where the cursor is, which is `|` in the text. */
+/** The completions at the cursor. `|` in `text` marks the cursor. */
 export async function offeredIn(text: string): Promise<string[]> {
   const document = opened(text.replace("|", ""));
   const { items } = await service.doComplete(document, document.positionAt(text.indexOf("|")), false);

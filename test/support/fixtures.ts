@@ -21,7 +21,7 @@ export const labConfig = {
 /** The public host key of a machine. */
 export const hostKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGv0S6Zzd3YwQ4cJg1VhRrJmYx1mJ1wJ0m0y2m7p8QbN";
 
-/** That of another one. */
+/** The public host key of a different machine. */
 export const otherHostKey = hostKey.replace("8QbN", "8QbM");
 
 /** A private key that no machine accepts. */
@@ -31,7 +31,7 @@ export const sshKey = generateKeyPairSync("ec", {
   publicKeyEncoding: { type: "spki", format: "pem" },
 }).privateKey;
 
-/** A stack of machines that somebody else owns. */
+/** The configuration of a stack on existing machines. */
 export const staticConfig = {
   machines: {
     source: "static",
@@ -47,7 +47,7 @@ export const staticConfig = {
   sshPrivateKey: sshKey,
 };
 
-/** Leaves a facts file like the lab's, and names it in the environment. */
+/** Writes a facts file like the lab's, and points `KUBEADM_HA_LAB` to it. */
 export function labFacts(facts: object = {}): void {
   const path = join(mkdtempSync(join(tmpdir(), "kubeadm-ha-")), "lab.json");
   const all = {

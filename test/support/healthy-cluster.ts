@@ -16,7 +16,7 @@ const members = controlPlanes.map((name, i) => ({
   learner: false,
 }));
 
-/** A service that runs and starts with its machine. */
+/** A systemd unit that is active and enabled. */
 export const unit = (name: string, more = {}) => ({
   name,
   loaded: "loaded",
@@ -72,7 +72,7 @@ const controlPlane = (i: number): MachineFacts => ({
   ],
 });
 
-/** A cluster of which nothing is to be said; each call gives a new one, to be changed. */
+/** The facts of a healthy cluster. Each call returns a new object for the test to modify. */
 export function whole() {
   const machines: Record<string, MachineFacts> = {
     ...Object.fromEntries(controlPlanes.map((name, i) => [name, controlPlane(i)])),
@@ -109,7 +109,7 @@ export function whole() {
 
 export type Whole = ReturnType<typeof whole>;
 
-/** What is found where a cluster differs from that. */
+/** Applies `change` to a healthy cluster and returns the resulting state and findings. */
 export function found(change: (cluster: Whole) => void): { state: string; findings: string[]; facts: Facts } {
   const facts = structuredClone(whole());
   change(facts);
@@ -117,7 +117,7 @@ export function found(change: (cluster: Whole) => void): { state: string; findin
   return { state, findings: findings.map((each) => `${each.on}: ${each.found}`), facts };
 }
 
-/** Has a machine dead: nobody hears of it, and the others notice. */
+/** Simulates a failed machine: SSH fails, its Node is not ready, and the load balancer marks it as down. */
 export function kill(facts: Whole, name: string): void {
   const why = "connect to host 10.0.0.12 port 22: No route to host";
   (facts as Facts).machines[name] = { unreachable: why };

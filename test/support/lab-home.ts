@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root } from "./place";
 
-/** A home in which the lab's scripts have a cache and a state of their own, and find programs that a test has made. */
+/** A temporary home directory that gives the lab's scripts their own cache and state, and stand-ins for binaries. */
 export class LabHome {
   readonly path = mkdtempSync(join(tmpdir(), "kubeadm-ha-home-"));
   readonly cache = join(this.path, "kubeadm-ha");
@@ -15,12 +15,12 @@ export class LabHome {
       mkdirSync(directory, { recursive: true });
   }
 
-  /** Makes a program of lines of sh, which is found before any of this machine. */
+  /** Creates a stand-in sh script, which takes precedence over the real binary in PATH. */
   program(name: string, lines: string): void {
     writeFileSync(join(this.path, "bin", name), `#!/bin/sh\n${lines}\n`, { mode: 0o755 });
   }
 
-  /** Runs lines of bash with what the lab's scripts share, and gives what they print. */
+  /** Runs bash code with the lab's libraries loaded, and returns its standard output. */
   bash(lines: string, env: Record<string, string> = {}): string {
     const parts = ["lib", "parallel", "sources", "engine", "prune"].map(
       (name) => `. ${join(root, "lab", `${name}.sh`)}`,
@@ -34,7 +34,7 @@ export class LabHome {
     }).trim();
   }
 
-  /** Runs a script of the lab. */
+  /** Runs a script in lab/. */
   script(name: string, env: Record<string, string> = {}, ...args: string[]): SpawnSyncReturns<string> {
     return spawnSync(join(root, "lab", name), args, { encoding: "utf8", timeout: 20_000, env: this.environment(env) });
   }

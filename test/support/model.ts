@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { root } from "./place";
 
-/** What the stack's file says. */
+/** A stack configuration. */
 export interface StackConfig {
   machines: Any;
   cluster: Record<string, unknown>;
@@ -12,13 +12,13 @@ export interface StackConfig {
   sshPrivateKeyPassphrase?: string;
 }
 
-/** JSON of Kubernetes and etcd. */
-// biome-ignore lint/suspicious/noExplicitAny: its shape is what the tests ask
+/** Untyped JSON from Kubernetes or etcd. */
+// biome-ignore lint/suspicious/noExplicitAny: the tests themselves check the shape
 export type Any = any;
 
 /**
- * The configuration of a stack's file, with its addresses in another /24, and those of IPv6 in the /64 that is called
- * after it.
+ * Reads a stack configuration from stacks/. Moves its IPv4 addresses to the /24 `network`, and its IPv6 addresses to a
+ * /64 derived from `network`.
  */
 export function configOf(stack: string, network: string): StackConfig {
   const text = readFileSync(join(root, "stacks", `Pulumi.${stack}.yaml`), "utf8");

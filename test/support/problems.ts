@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { checkConfig } from "../../stacks/program/config";
 
-/** The message about a configuration, line by line; none where there is nothing wrong with it. */
+/** The lines of the validation error for a configuration. Empty if the configuration is valid. */
 export function problems(raw: unknown): string[] {
   try {
     checkConfig(raw);
@@ -11,10 +11,10 @@ export function problems(raw: unknown): string[] {
   return [];
 }
 
-/** The one problem of a configuration. */
+/** Asserts that a configuration has exactly one problem, and returns that problem. */
 export function only(raw: unknown): string {
   const [first, ...rest] = problems(raw);
-  expect(first, rest.join("\n")).toBe("the configuration has 1 problem; nothing was touched:");
+  expect(first, rest.join("\n")).toMatch(/^the configuration has 1 problem\b/);
   expect(rest).toHaveLength(1);
   return rest[0].trim();
 }

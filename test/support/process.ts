@@ -1,31 +1,30 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 
-/** What became of a command. */
+/** The result of a command. */
 export interface Ended {
-  /** Its exit status; null where a signal ended it. */
+  /** The exit status, or null if a signal killed the command. */
   status: number | null;
-  /** What it printed on standard output. */
   stdout: string;
-  /** What it printed in all, as it came. */
+  /** Standard output and standard error, interleaved in order of arrival. */
   output: string;
 }
 
-/** @default no input, this environment, 60 s */
+/** By default, a command has no input, the current environment and a deadline of 60 s. */
 export interface RunOptions {
   input?: string;
   env?: NodeJS.ProcessEnv;
   cwd?: string;
-  /** Seconds after which the command and all it started is killed, which fails the test. */
+  /** Seconds after which the command and its descendants are killed, which fails the test. */
   deadline?: number;
 }
 
-/** A command under way. */
+/** A running command. */
 export class Running {
-  /** What it has printed so far. */
+  /** Standard output and standard error so far. */
   output = "";
-  /** Whether it has ended. */
+  /** Whether the command has exited. */
   over = false;
-  /** Its end; fails when that is not in time. */
+  /** Resolves when the command exits. Rejects if the deadline passes first. */
   readonly ended: Promise<Ended>;
   private readonly child: ChildProcess;
 
@@ -40,12 +39,12 @@ export class Running {
     child.stderr.setEncoding("utf8").on("data", (text) => {
       this.output += text;
     });
-    // Whoever ends without reading its input is heard of by its status.
+    // Ignore EPIPE from a command that exits without reading its input. Its exit status reports any failure.
     child.stdin.on("error", () => {}).end(input);
     this.ended = new Promise((resolve, reject) => {
       const late = setTimeout(() => {
         this.crash();
-        reject(new Error(`${command.join(" ")} has not ended after ${deadline} s; it printed:\n${this.output}`));
+        reject(new Error(`${command.join(" ")} did not exit within ${deadline} s; output:\n${this.output}`));
       }, deadline * 1000);
       child.once("error", reject);
       child.once("close", (status) => {
@@ -57,14 +56,12 @@ export class Running {
     this.ended.catch(() => {});
   }
 
-  /** Sends a signal to the command and whatever shares its process group, as a terminal does for Ctrl-C. */
+  /** Sends a signal to the command's process group, as a terminal does for Ctrl-C. */
   signal(name: NodeJS.Signals): void {
     if (this.child.pid && this.child.exitCode === null) process.kill(-this.child.pid, name);
   }
 
-  /**
-   * Kills the command and its descendants in whatever process group, as the end of the machine that it runs on would.
-   */
+  /** Kills the command and its descendants in all process groups, to simulate a crash of the machine. */
   crash(): void {
     const { pid } = this.child;
     if (!pid || this.child.exitCode !== null) return;
@@ -72,40 +69,38 @@ export class Running {
       try {
         process.kill(victim, "SIGKILL");
       } catch {
-        // It has ended by itself.
+        // The process has already exited.
       }
     }
   }
 }
 
-/** Runs a command to its end. Fails only where that is not in time: a status is for the caller to judge. */
+/** Runs a command until it exits. Fails on a timeout but not on an exit status, which the caller must check. */
 export function run(command: string[], options?: RunOptions): Promise<Ended> {
   return new Running(command, options).ended;
 }
 
-/** What a command that has to succeed printed on standard output. */
+/** Runs a command and returns its standard output. Fails if the exit status is not 0. */
 export async function output(command: string[], options?: RunOptions): Promise<string> {
   const { status, stdout, output } = await run(command, options);
-  if (status !== 0) throw new Error(`${command.join(" ")} ended with ${status}; it printed:\n${output}`);
+  if (status !== 0) throw new Error(`${command.join(" ")} exited with status ${status}; output:\n${output}`);
   return stdout;
 }
 
-/**
- * Tries until `attempt` succeeds, and gives what it returns. After the deadline (seconds) fails with its last error.
- */
+/** Retries `attempt` until it succeeds, and returns its result. Fails with the last error after `deadline` seconds. */
 export async function poll<T>(what: string, deadline: number, attempt: () => T | Promise<T>): Promise<T> {
   const end = Date.now() + deadline * 1000;
   for (;;) {
     try {
       return await attempt();
     } catch (error) {
-      if (Date.now() > end) throw new Error(`waited ${deadline} s for ${what}; last: ${error}`);
+      if (Date.now() > end) throw new Error(`waited ${deadline} s for ${what}; last error: ${error}`);
     }
     await pause(200);
   }
 }
 
-/** The pause of a loop that asks again and again. */
+/** The delay between two attempts of a polling loop. */
 export function pause(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }

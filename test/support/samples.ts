@@ -23,8 +23,8 @@ const volume: NonNullable<NonNullable<Sample["apiServer"]>["extraVolumes"]>[numb
 const inPods = { extraVolumes: [volume], extraEnvs: { GOMEMLIMIT: "4GiB", "my.name-1": "" } };
 
 /**
- * Every option of a cluster at another value than its default, by itself or with what belongs to it; all together they
- * are a configuration, too.
+ * Sets every cluster option to a non-default value, alone or with related options. All samples merged together are also
+ * a valid configuration.
  */
 export const samples = (ca: string): Sample[] => [
   { kubernetesVersion: "1.36.1" },
@@ -88,24 +88,24 @@ export const samples = (ca: string): Sample[] => [
   { certificates: { keyAlgorithm: "RSA-3072", validityDays: 30, authorityValidityDays: 700 } },
 ];
 
-/** Options that no program of Kubernetes or etcd reads, and what reads them instead. */
+/** Options without a sample, each with its consumer or the reason why it needs no sample. */
 export const elsewhere: Record<string, string> = {
   loadBalancer: "HAProxy, NGINX and keepalived",
-  controlPlaneEndpoint: "every configuration names one",
-  endpointName: "every configuration names one",
+  controlPlaneEndpoint: "every configuration sets an endpoint",
+  endpointName: "every configuration sets an endpoint",
   kubeconfigEndpoint: "clients of the exported kubeconfig",
-  etcdEndpoints: "a cluster has either these or settings of etcd",
-  install: "the scripts that install",
-  backup: "the scripts that save etcd",
+  etcdEndpoints: "cannot be combined with the etcd settings",
+  install: "the installation scripts",
+  backup: "the backup scripts",
   cni: "the pod network",
-  "certificates.mode": "who makes the CAs",
+  "certificates.mode": "selects whether Pulumi or kubeadm creates the CAs",
   protect: "Pulumi",
   generation: "Pulumi",
 };
 
 type Tree = { [key: string]: unknown };
 
-/** A copy of a tree with another one laid over it. */
+/** Deep-merges `over` into a copy of `under`. */
 export function merged<T>(under: T, over: unknown): T {
   const isTree = (value: unknown): value is Tree =>
     typeof value === "object" && value !== null && !Array.isArray(value);
@@ -116,7 +116,7 @@ export function merged<T>(under: T, over: unknown): T {
   ) as T;
 }
 
-/** Every option of a schema that has none below it, as a path. */
+/** The paths of all leaf options in a schema. */
 export function leaves(schema: z.core.$ZodType = clusterSchema, path = ""): string[] {
   const { def } = schema as z.ZodType & { def: Record<string, never> };
   if ("innerType" in def) return leaves(def.innerType, path);
@@ -125,7 +125,7 @@ export function leaves(schema: z.core.$ZodType = clusterSchema, path = ""): stri
   return Object.entries<z.ZodType>(def.shape).flatMap(([key, each]) => leaves(each, path ? `${path}.${key}` : key));
 }
 
-/** Which of these options a sample sets. */
+/** The paths in `options` that a sample sets. */
 export function covered(sample: unknown, options: string[], path = ""): string[] {
   if (options.includes(path)) return [path];
   const parts: [string, unknown][] = Array.isArray(sample)

@@ -3,12 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /**
- * One directory for all that a run of the tests, and whatever it starts, puts aside for a moment: TMPDIR is set before
- * any worker begins, and the directory is gone when the run has ended, however it did. So no test leaves anything in
- * /tmp.
+ * Creates one temporary directory for the whole test run, so that no test leaves files in /tmp. TMPDIR is set before
+ * any worker starts. The directory is removed after the run, whether it passed or failed.
  */
 export function setup(): (() => void) | undefined {
-  // Each project of vitest's asks for it; the first one makes it.
+  // Every vitest project calls this function. Only the first call creates the directory.
   if (process.env.KUBEADM_HA_SCRATCH) return undefined;
   const directory = mkdtempSync(join(tmpdir(), "kubeadm-ha-test-"));
   process.env.KUBEADM_HA_SCRATCH = directory;

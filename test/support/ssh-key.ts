@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /**
- * A new key pair in OpenSSH's form, the public one without a comment. By ssh-keygen: of those that ssh2 makes, one in
- * 270 is malformed.
+ * Creates a key pair in OpenSSH format, without a comment. Uses ssh-keygen because about 1 in 270 keys that ssh2
+ * generates is malformed.
  */
 export function newSshKey(passphrase = "", type = "ed25519"): { private: string; public: string } {
   const directory = mkdtempSync(join(tmpdir(), "kubeadm-ha-key-"));

@@ -3,8 +3,8 @@ import { isIP } from "node:net";
 import { parse, stringify } from "yaml";
 
 /**
- * How tests reach the API by a kubeconfig: a file for kubectl, and what HTTPS requests take. A name for the endpoint is
- * for the machines, and this one does not find it: the load balancer is asked, and has to be who the name is for.
+ * Converts a kubeconfig into a file for kubectl and options for HTTPS requests. An endpoint name resolves only on the
+ * lab's machines, so the client connects to the load balancer's address and verifies the certificate against the name.
  */
 export function administrator(kubeconfig: string, loadBalancer: () => string) {
   const config = parse(kubeconfig);

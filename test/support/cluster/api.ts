@@ -1,22 +1,20 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 
-/** A Kubernetes API that has some objects and tells them to whoever asks, in a thread of its own. */
+/** A fake Kubernetes API that serves fixed lists without authentication. It runs in a worker thread. */
 export class Api {
   private constructor(
     private readonly worker: Worker,
-    /** Its URL. */
     readonly url: string,
   ) {}
 
-  /** LISTS: objects by the path of their list, such as `api/v1/nodes`. */
+  /** `lists` maps the path of each list, such as `api/v1/nodes`, to its objects. */
   static async start(lists: Record<string, object[]>): Promise<Api> {
     const worker = new Worker(serve, { eval: true, workerData: lists });
     const [port] = await once(worker, "message");
     return new Api(worker, `http://127.0.0.1:${port}`);
   }
 
-  /** Ends it. */
   async stop(): Promise<void> {
     await this.worker.terminate();
   }
@@ -27,7 +25,7 @@ const { createServer } = require("node:http");
 const { parentPort, workerData: lists } = require("node:worker_threads");
 const resource = (name, kind, namespaced) => ({ name, kind, namespaced, singularName: "", verbs: ["list"] });
 const groupVersion = "certificates.k8s.io/v1";
-const told = {
+const discovery = {
   "/api": { kind: "APIVersions", versions: ["v1"] },
   "/apis": {
     kind: "APIGroupList",
@@ -48,7 +46,7 @@ const told = {
 const server = createServer(({ url }, response) => {
   const path = url.replace(/[?].*/, "");
   const items = lists[path.slice(1)];
-  const answer = items ? { kind: "List", apiVersion: "v1", metadata: {}, items } : told[path];
+  const answer = items ? { kind: "List", apiVersion: "v1", metadata: {}, items } : discovery[path];
   response.writeHead(answer ? 200 : 404, { "Content-Type": "application/json" }).end(JSON.stringify(answer ?? {}));
 });
 server.listen(0, "127.0.0.1", () => parentPort.postMessage(server.address().port));

@@ -3,7 +3,7 @@ import { root } from "../place";
 import { type Ended, run } from "../process";
 import type { Lab } from "./lab";
 
-/** `kubeadm-ha` on a stack of the lab, to its end. */
+/** Runs `kubeadm-ha` on a lab stack and waits for it to exit. */
 export function command(lab: Lab, ...args: string[]): Promise<Ended> {
   return run([join(root, "lab/kubeadm-ha"), ...args], { env: { ...process.env, STACK: lab.stack }, deadline: 120 });
 }

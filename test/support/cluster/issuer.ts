@@ -8,18 +8,18 @@ import type { Authority } from "../authority";
 const keyId = "key-1";
 
 /**
- * An OpenID Connect provider, as far as an API server has to do with one: it says where its keys are, and has signed a
- * token. https://openid.net/specs/openid-connect-discovery-1_0.html
+ * A minimal OpenID Connect provider for an API server: it serves the discovery document and its keys, and signs tokens.
+ * See https://openid.net/specs/openid-connect-discovery-1_0.html
  */
 export class Issuer {
-  /** Its address, the `iss` of its tokens. */
+  /** The issuer URL, which is the `iss` claim of its tokens. */
   url = "";
-  /** Its certificate, which is its own authority, in PEM. */
+  /** The self-signed serving certificate, in PEM. */
   certificate = "";
   private readonly keys = generateKeyPairSync("ec", { namedCurve: "P-256" });
   private server?: https.Server;
 
-  /** Begins to listen on every address of this machine; `address` is the one by which it is known. */
+  /** Listens on all interfaces. `address` goes into the URL and the certificate. */
   async start(address: string): Promise<void> {
     const tls = await servingCertificate(address);
     const server = https.createServer({ cert: tls.certificate, key: tls.key }, (request, response) => {
@@ -32,13 +32,13 @@ export class Issuer {
     this.url = `https://${address}:${(server.address() as AddressInfo).port}`;
   }
 
-  /** Ends it, and every connection. */
+  /** Stops the server and closes all connections. */
   async stop(): Promise<void> {
     this.server?.closeAllConnections();
     await new Promise((resolve) => (this.server ? this.server.close(resolve) : resolve(undefined)));
   }
 
-  /** A token of ten minutes with these claims, signed by `keys`: its own, or somebody else's. */
+  /** Creates a token that is valid for ten minutes. Pass a different key pair to get an invalid signature. */
   token(claims: object, { privateKey } = this.keys): string {
     const now = Math.floor(Date.now() / 1000);
     const text = [
@@ -60,7 +60,7 @@ export class Issuer {
   }
 }
 
-/** What an HTTPS server at an address shows, signed by an authority, or by itself. */
+/** Creates a serving certificate for an IP address. It is self-signed unless `authority` is given. */
 export async function servingCertificate(
   address: string,
   authority?: Authority,

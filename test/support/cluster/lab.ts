@@ -14,12 +14,12 @@ import { freeNetwork } from "./networks";
 
 export type { Any, StackConfig };
 
-/** Seconds that an `up` may take on a machine that others use, too. */
+/** The timeout of `pulumi up` in seconds, which allows for a busy shared machine. */
 const UP = 1200;
 
 /**
- * One stack of the lab, driven as a user drives it: that of a file in stacks/, with a name and a subnet of its own, so
- * that other clones can have theirs at the same time.
+ * A lab stack, operated with the same commands that a user runs. It copies a configuration from stacks/ but has its own
+ * name and subnet, so that several clones can run tests at the same time.
  */
 export class Lab {
   readonly stack: string;
@@ -32,10 +32,10 @@ export class Lab {
   private readonly secrets = mkdtempSync(join(tmpdir(), "kubeadm-ha-lab-"));
   private env: NodeJS.ProcessEnv = {};
   config: StackConfig;
-  /** The administrator, at the load balancer. */
+  /** Request options for connecting to the load balancer as the administrator. */
   client: https.RequestOptions = {};
 
-  /** NAME: what is tested; MODEL: the stack it is tested on. */
+  /** `name` identifies the test. `model` is the stack in stacks/ whose configuration is copied. */
   constructor(
     name: string,
     private readonly model = "lab",
@@ -56,27 +56,27 @@ export class Lab {
     return [...this.controlPlanes, ...this.loadBalancers, ...this.etcdMachines, ...this.workers];
   }
 
-  /** The machines with a member of etcd. */
+  /** The machines that run an etcd member. */
   get members(): string[] {
     return this.etcdMachines.length > 0 ? this.etcdMachines : this.controlPlanes;
   }
 
-  /** The machines, as they are configured now. */
+  /** The current `machines` section of the configuration. */
   get configured(): Any {
     return this.config.machines;
   }
 
-  /** One more machine, with the last part of its address. */
+  /** A configuration entry for an additional machine. `host` is the last octet of its address. */
   another(name: string, host: number): { name: string; address: string } {
     return { name, address: this.configured.subnet.replace(/\d+\/\d+$/, String(host)) };
   }
 
-  /** The address of this machine in the network of the stack's machines. */
+  /** The address of the test machine on the stack's network. */
   get gateway(): string {
     return this.config.machines.subnet.replace(/\.0\/24$/, ".1");
   }
 
-  /** Clears away what an earlier run left that nobody ended in order, and writes the stack's file. Makes no machine. */
+  /** Removes the leftovers of an interrupted run and writes the stack configuration. Creates no machines. */
   async begin(): Promise<void> {
     await this.down();
     this.env = await labEnvironment(this.stack);
@@ -84,7 +84,7 @@ export class Lab {
     this.configure({});
   }
 
-  /** Takes away everything, whatever state it is in; fails where something is left. */
+  /** Removes the stack in any state. Fails if anything remains. */
   async end(): Promise<void> {
     const mounts = await mountsOf((...args) => this.engine(...args), this.stack);
     await this.saveLogs().finally(() => this.down());
@@ -99,12 +99,12 @@ export class Lab {
     return saveMachineLogs((...args) => this.engine(...args), this.stack);
   }
 
-  /** `lab/down`. */
+  /** Runs `lab/down`. */
   async down(): Promise<string> {
     return output([join(root, "lab/down")], { deadline: UP, env: { ...process.env, STACK: this.stack } });
   }
 
-  /** Writes the stack's file; what is not named stays as it is. Gives what undoes that. */
+  /** Merges `change` into the stack configuration. Returns a function that reverts the change. */
   configure(change: Partial<StackConfig>): () => void {
     const before = this.config;
     this.write({
@@ -122,7 +122,7 @@ export class Lab {
     writeFileSync(this.file, stringify({ config: Object.fromEntries(entries) }));
   }
 
-  /** `lab/pulumi`, begun. */
+  /** Starts `lab/pulumi` without waiting for it. */
   start(...args: string[]): Running {
     return new Running([join(root, "lab/pulumi"), ...args], {
       deadline: UP,
@@ -130,25 +130,25 @@ export class Lab {
     });
   }
 
-  /** `lab/pulumi`, to its end. */
+  /** Runs `lab/pulumi` and waits for it to exit. */
   pulumi(...args: string[]): Promise<Ended> {
     return this.start(...args).ended;
   }
 
-  /** `lab/pulumi up`, which has to succeed; gives what it printed. Afterwards the API can be asked. */
+  /** Runs `lab/pulumi up`, which must succeed, and returns its output. Also loads the kubeconfig for API requests. */
   async up(...args: string[]): Promise<string> {
     const { status, output } = await this.pulumi("up", "--yes", "--skip-preview", ...args);
-    if (status !== 0) throw new Error(`up ended with ${status}; it printed:\n${output}`);
+    if (status !== 0) throw new Error(`pulumi up exited with status ${status}; output:\n${output}`);
     this.trust((await this.pulumi("stack", "output", "kubeconfig", "--show-secrets")).stdout);
     return output;
   }
 
-  /** `make` of the stack, which has to succeed; gives what it printed. */
+  /** Runs `make` for the stack, which must succeed, and returns its standard output. */
   async make(...args: string[]): Promise<string> {
     return output(["make", ...args], { cwd: root, deadline: UP, env: { ...process.env, STACK: this.stack } });
   }
 
-  /** Asks the API by this kubeconfig from now on. */
+  /** Uses this kubeconfig for all later API requests. */
   trust(kubeconfig: string): void {
     const { file, client } = administrator(kubeconfig, () => this.configured.loadBalancers[0].address);
     writeFileSync(this.kubeconfig, file, { mode: 0o600 });
@@ -159,12 +159,12 @@ export class Lab {
     return join(this.secrets, "kubeconfig");
   }
 
-  /** The container of a machine. */
+  /** The name of a machine's container. */
   container(machine: string): string {
     return `${this.stack}-${machine}`;
   }
 
-  /** The URN of a resource by the end of its name. */
+  /** The URN of the command resource named `<stack>-<name>`. */
   async urn(name: string): Promise<string> {
     const { stdout } = await this.pulumi("stack", "export");
     const urns: string[] = JSON.parse(stdout).deployment.resources.map((resource: { urn: string }) => resource.urn);
@@ -173,43 +173,43 @@ export class Lab {
     return found[0];
   }
 
-  /** The container engine. */
+  /** Runs a command of the container engine. */
   async engine(...args: string[]): Promise<string> {
     return output([this.facts.engine, ...args], { env: this.env });
   }
 
-  /** Cuts the power of machines. */
+  /** Kills machines to simulate a power failure. */
   async kill(...machines: string[]): Promise<void> {
     await killContainers((...args) => this.engine(...args), ...machines.map((machine) => this.container(machine)));
   }
 
-  /** Takes a machine away, disks included, as if it had never been. */
+  /** Deletes a machine and its disks, to simulate permanent loss. */
   async lose(machine: string): Promise<void> {
     await removeContainer((...args) => this.engine(...args), this.container(machine));
   }
 
-  /** Runs a bash script on a machine, past Pulumi and SSH. */
+  /** Runs a bash script on a machine through the container engine, bypassing Pulumi and SSH. */
   async on(machine: string, script: string, options?: RunOptions): Promise<string> {
     const bash = ["exec", "-i", this.container(machine), "bash", "-euo", "pipefail", "-c", script];
     return output([this.facts.engine, ...bash], { ...options, env: this.env });
   }
 
-  /** A kubectl command that has to succeed, from outside and through the load balancer. */
+  /** Runs kubectl on the test machine, through the load balancer. The command must succeed. */
   async kubectl(args: string[], options?: RunOptions): Promise<string> {
     return output(this.kubectlCommand(args), options);
   }
 
-  /** The same, begun. */
+  /** The command line for {@link kubectl}, for callers that start the process themselves. */
   kubectlCommand(args: string[]): string[] {
     return [join(this.facts.bundle.path, "bin/kubectl"), "--kubeconfig", this.kubeconfig, ...args];
   }
 
-  /** What the API says, as JSON. */
+  /** Runs `kubectl get` and returns the parsed JSON. */
   async get(...args: string[]): Promise<Any> {
     return JSON.parse(await this.kubectl(["--request-timeout=10s", "get", "-o", "json", ...args]));
   }
 
-  /** etcdctl on a control plane, against its own member unless arguments say otherwise; as JSON. */
+  /** Runs etcdctl on a machine and returns the parsed JSON. Queries the local member unless `args` select others. */
   async etcd(machine: string, ...args: string[]): Promise<Any> {
     const pki = "/etc/kubernetes/pki/etcd";
     const identity = `--cacert=${pki}/ca.crt --cert=${pki}/healthcheck-client.crt --key=${pki}/healthcheck-client.key`;
@@ -219,8 +219,8 @@ export class Lab {
   }
 
   /**
-   * One request through the load balancer on a connection of its own, by the administrator or somebody else; gives the
-   * status.
+   * Sends one request through the load balancer on a new connection, and returns the HTTP status. Uses the
+   * administrator's credentials unless `client` overrides them.
    */
   request(path: string, milliseconds: number, client?: https.RequestOptions): Promise<number | undefined> {
     return new Promise((resolve, reject) => {
@@ -235,12 +235,12 @@ export class Lab {
     });
   }
 
-  /** What is left of the stack, and those of `mounts` that are still mounted. */
+  /** The stack's remaining containers, volumes and networks, and the paths in `mounts` that are still mounted. */
   async remains(mounts: string[] = []): Promise<string[]> {
     return remainsOf((...args) => this.engine(...args), this.stack, mounts);
   }
 
-  /** What `make lab` found and made. */
+  /** The facts that `make lab` recorded. */
   get facts(): LabFacts {
     return JSON.parse(readFileSync(this.env.KUBEADM_HA_LAB ?? "", "utf8"));
   }

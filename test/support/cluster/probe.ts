@@ -2,19 +2,19 @@ import { connect } from "node:net";
 import { pause } from "../process";
 import type { Lab } from "./lab";
 
-/** What a client saw that asked ten times a second. */
+/** The results of a client that sent ten requests per second. */
 export interface Answers {
-  /** How often it asked. */
+  /** The number of requests. */
   asked: number;
-  /** What it got instead of an answer, one text a request. */
+  /** The error of each failed request. */
   failures: string[];
-  /** The longest time in which no request began that got an answer, in seconds. */
+  /** The longest interval between the starts of two successful requests, in seconds. */
   gap: number;
 }
 
 /**
- * Asks the API through the load balancer, on a connection of its own each time, from before something is done until 5 s
- * after. An answer that takes longer than `patience`, in milliseconds, is none.
+ * Polls the API through the load balancer, from 1 s before `cause` until 5 s after it. Each request uses a new
+ * connection, and fails if it takes longer than `patience` milliseconds.
  */
 export async function askMeanwhile(
   lab: Lab,
@@ -55,8 +55,8 @@ export async function askMeanwhile(
 }
 
 /**
- * While something is done, the most of these addresses that refuse connections at one time; a slow answer is no
- * refusal.
+ * The largest number of `addresses` that refuse connections at the same time while `cause` runs. A timeout does not
+ * count as a refusal.
  */
 export async function mostRefused(addresses: string[], port: number, cause: () => Promise<unknown>): Promise<number> {
   let over = false;

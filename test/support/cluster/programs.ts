@@ -6,13 +6,15 @@ import { output, run } from "../process";
 
 const inImages = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
 
-/** The lab's bundle. */
+/** The path of the lab's bundle. */
 export async function labBundle(): Promise<string> {
   const { KUBEADM_HA_LAB = "" } = await labEnvironment("lab");
   return JSON.parse(readFileSync(KUBEADM_HA_LAB, "utf8")).bundle.path;
 }
 
-/** Takes the programs of a control plane out of a bundle's images, below a directory; gives where they are. */
+/**
+ * Extracts the control-plane binaries from a bundle's images into a subdirectory of `directory`, and returns its path.
+ */
 export async function controlPlanePrograms(bundle: string, directory: string): Promise<string> {
   const programs = join(directory, "programs");
   const images = join(directory, "images");

@@ -6,7 +6,7 @@ import type { Images } from "../../e2e/packages/images";
 import { type Authority, newAuthority } from "../authority";
 import { servingCertificate } from "./issuer";
 
-/** What a registry was asked for, and by whom. */
+/** A request to the registry. */
 interface Asked {
   line: string;
   status: number;
@@ -14,17 +14,18 @@ interface Asked {
 }
 
 /**
- * A registry with a certificate of a CA that nobody trusts, for those who log in. As far as pulling goes it is as
- * strict as the real ones: https://github.com/opencontainers/distribution-spec/blob/main/spec.md
- * With `tokens` it takes no password for an image, but a token that its own service gives for one:
+ * A container registry that requires a login and has a certificate from a private CA. For pulls, it is as strict as
+ * real registries: https://github.com/opencontainers/distribution-spec/blob/main/spec.md
+ *
+ * With `tokens`, image requests need a bearer token, which the registry issues in exchange for the password:
  * https://distribution.github.io/distribution/spec/auth/token/
  */
 export class Registry {
-  /** What it was asked for. */
+  /** The requests received so far. */
   readonly asked: Asked[] = [];
   /** The CA's certificate, in PEM. */
   ca = "";
-  /** Its name: address and port. */
+  /** The registry's address and port. */
   host = "";
   private server?: https.Server;
   private address = "";
@@ -35,7 +36,7 @@ export class Registry {
     private readonly tokens = false,
   ) {}
 
-  /** Begins to listen on every address of this machine; `address` is the one by which it is known. */
+  /** Listens on all interfaces. `address` goes into `host` and the certificate. */
   async start(address: string): Promise<void> {
     const server = https.createServer((request, response) => this.answer(request, response));
     this.server = server;
@@ -45,7 +46,7 @@ export class Registry {
     this.host = `${address}:${(server.address() as AddressInfo).port}`;
   }
 
-  /** Another CA from now on. */
+  /** Switches to a certificate from a new CA. */
   async renew(): Promise<void> {
     const authority: Authority = await newAuthority({ name: "CN=registries" });
     const { certificate, key } = await servingCertificate(this.address, authority);
@@ -54,7 +55,7 @@ export class Registry {
     this.server?.closeAllConnections();
   }
 
-  /** Ends it, and every connection. */
+  /** Stops the server and closes all connections. */
   async stop(): Promise<void> {
     this.server?.closeAllConnections();
     await new Promise((resolve) => (this.server ? this.server.close(resolve) : resolve(undefined)));

@@ -15,7 +15,7 @@ export class S3 {
 
   constructor(readonly port: number) {}
 
-  /** Begins to listen on every address of this machine. */
+  /** Starts the server on all interfaces. */
   async start(): Promise<void> {
     this.program ||= (await output([join(root, "test/support/cluster/versitygw.sh")], { deadline: 600 })).trim();
     mkdirSync(join(this.directory, this.bucket), { recursive: true });
@@ -26,19 +26,19 @@ export class S3 {
     });
   }
 
-  /** Does not answer any more; what it has stays. */
+  /** Stops the server and keeps the stored objects. */
   async stop(): Promise<void> {
     this.server?.signal("SIGTERM");
     await this.server?.ended.catch(() => {});
   }
 
-  /** Takes everything away. */
+  /** Stops the server and deletes the stored objects. */
   async end(): Promise<void> {
     await this.stop();
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  /** The objects below a path of the bucket, as files of this machine, the newest last. */
+  /** The local paths of the backup archives under `path` in the bucket, oldest first. */
   objects(path: string): string[] {
     const folder = join(this.directory, this.bucket, path);
     return readdirSync(folder)

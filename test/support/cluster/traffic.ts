@@ -3,22 +3,22 @@ import { expect } from "vitest";
 import { pause } from "../process";
 import type { Any, Lab } from "./lab";
 
-/** What came of the requests of {@link trafficDuring}. */
+/** The results of {@link trafficDuring}. */
 export interface Traffic {
-  /** How many there were. */
+  /** The number of requests. */
   requests: number;
-  /** Those that failed, one text each. */
+  /** The error of each failed request. */
   failed: string[];
-  /** Those that failed once, and were sent again. */
+  /** The first error of each request that was retried. */
   repeated: string[];
-  /** Names of objects whose writing was acknowledged, and that are not there. */
+  /** The objects that are missing although their write was acknowledged. */
   lost: string[];
 }
 
 /**
- * Holds when clients noticed next to nothing: none lost what it wrote, none failed twice, and two at most had to ask
- * again. A write that comes while etcd's leadership moves is dropped by etcd (docs/reliability.md), however the move
- * begins; and HTTP/1.1, unlike what client-go speaks, has no word for a connection that is about to be closed.
+ * Asserts that clients were barely affected: no write was lost, no request failed twice, and at most two requests were
+ * retried. Retries cannot be avoided completely. etcd drops a write that arrives during any leader change. Also,
+ * HTTP/1.1 cannot announce that a connection is about to close, unlike HTTP/2, which client-go uses.
  */
 export function expectUnnoticed({ failed, repeated, lost }: Traffic): void {
   expect({ failed, lost }).toEqual({ failed: [], lost: [] });
@@ -28,9 +28,9 @@ export function expectUnnoticed({ failed, repeated, lost }: Traffic): void {
 const objects = "/api/v1/namespaces/default/configmaps";
 
 /**
- * Ten reads and ten writes a second through the load balancer while something is done, half of them on connections that
- * are kept and half on new ones. With `again` one that fails is sent once more, on a connection of its own, as any
- * client would do, at once or `after` so many seconds; otherwise none is.
+ * Sends ten reads and ten writes per second through the load balancer while `cause` runs. Half of the requests use
+ * keep-alive connections, and half use new connections. With `again`, a failed request is retried once on a new
+ * connection after `after` seconds, as a real client would do.
  */
 export async function trafficDuring(
   lab: Lab,
@@ -63,7 +63,7 @@ export async function trafficDuring(
     } catch (error) {
       note(repeated)(error);
       if (after > 0) await pause(after * 1000);
-      // What was written although its answer was lost is there.
+      // Status 409 means that the first write succeeded and only its response was lost.
       await ask(false).catch((more) => (/status 409/.test(`${more}`) ? acknowledged.push(name) : note(failed)(more)));
     }
   };
@@ -81,29 +81,29 @@ export async function trafficDuring(
     await Promise.all(pending);
     kept.destroy();
   }
-  // How it began tells more than how a second try ended.
-  if (repeated.length > 0) console.log(`of ${pending.length} requests tried again: ${repeated.join(", ")}`);
+  // Log the first errors, because they explain more than the results of the retries.
+  if (repeated.length > 0) console.log(`retried requests (${pending.length} sent): ${repeated.join(", ")}`);
   const list = await lab.get("configmaps", "-n", "default", `--selector=run=${run}`);
   const there = new Set(list.items.map(({ metadata }: Any) => metadata.name));
   return { requests: pending.length, failed, repeated, lost: acknowledged.filter((name) => !there.has(name)) };
 }
 
-/** One request, which has to succeed within 10 s. */
+/** Sends one request, which must succeed within 10 s. */
 function request(lab: Lab, agent: https.Agent | false, method: string, path: string, body?: object): Promise<void> {
   return new Promise((resolve, reject) => {
     const headers = { "content-type": "application/json" };
     const signal = AbortSignal.timeout(10_000);
     const sent = https.request({ ...lab.client, agent, method, path, headers, signal }, (response) => {
       const { statusCode = 0 } = response;
-      let said = "";
+      let responseBody = "";
       response
         .setEncoding("utf8")
         .on("data", (text) => {
-          said += text;
+          responseBody += text;
         })
         .once("error", reject)
         .once("end", () =>
-          statusCode < 300 ? resolve() : reject(new Error(`${method}: status ${statusCode} ${said}`)),
+          statusCode < 300 ? resolve() : reject(new Error(`${method}: status ${statusCode} ${responseBody}`)),
         );
     });
     sent.once("error", (error) => reject(new Error(`${method}: ${error.message}`)));

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints where the Versity S3 Gateway is, built from its Go module the first time: a real S3 server for tests.
+# Prints the path of the Versity S3 Gateway, a real S3 server for tests. The first run builds it from its Go module.
 set -euo pipefail
 # shellcheck source=../../../lab/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../../lab/lib.sh"

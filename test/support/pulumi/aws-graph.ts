@@ -6,31 +6,31 @@ import { type Entry, recordAws, stackConfig } from "./aws";
 import { documented, talk } from "./aws-traffic";
 import { runIndex } from "./graph";
 
-/** In what the example stacks differ. */
+/** The expectations that differ between the example stacks. */
 export interface Expected {
-  /** What docs/aws.md documents for it, beside what all have. */
+  /** The "Applies to" values in docs/reference/aws-security-groups.md that match the stack, besides `all`. */
   ways: string[];
-  /** The machines with a volume for etcd. */
+  /** The number of machines with an etcd volume. */
   voters: number;
-  /** What is configured of these volumes. */
+  /** The configured settings of the etcd volumes. */
   volume: { size: number; iops: number; throughput: number };
-  /** The tags that are configured. */
+  /** The configured tags. */
   tags: { [key: string]: string };
-  /** Whether the load balancer is for the VPC alone. */
+  /** Whether the load balancer is reachable only inside the VPC. */
   internal: boolean;
-  /** Whether control planes may do what the cloud integration does. */
+  /** Whether control-plane nodes have the IAM permissions of the cloud integration. */
   cloudProvider: boolean;
-  /** Options of the cluster over those of the example. */
+  /** Cluster options that override those of the example. */
   options?: object;
 }
 
-/** Holds for the whole graph of an example stack on AWS. */
+/** Defines the tests for the resource graph of an AWS example stack. */
 export function isSoundOnAws(stack: string, expected: Expected): void {
   let all: Entry[];
   let aws: Entry[];
 
   beforeAll(async () => {
-    // The program loads its part on AWS by a `require` of its own, which knows nothing of vitest.
+    // The program loads its AWS part with `require`, which bypasses vitest.
     register({ transpileOnly: true });
     const config = stackConfig(join(__dirname, `../../../stacks/Pulumi.${stack}.example.yaml`));
     const cluster = { ...(config.cluster as object), ...expected.options };
@@ -51,7 +51,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
     expect(lines.join("\n")).toMatchSnapshot();
   });
 
-  test("every machine and the load balancer wait for all rules and all routes", () => {
+  test("every instance and the load balancer depend on all security group rules and routes", () => {
     const waited = aws
       .filter(({ type }) => !outsideRules(`${type}|`))
       .map(({ type, name }) => `${type}|${name}`)
@@ -64,18 +64,18 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
       ).toEqual(waited);
   });
 
-  test("who may talk to whom is what docs/aws.md says", () => {
+  test("the security group rules match docs/reference/aws-security-groups.md", () => {
     expect(talk(aws)).toEqual({ rows: documented("all", ...expected.ways), dead: [] });
   });
 
-  test("nothing is open to the world but the way out", () => {
+  test("no ingress rule allows 0.0.0.0/0, and no security group has inline rules", () => {
     const open = of("SecurityGroupIngressRule").filter(({ inputs }) => inputs.cidrIpv4 === "0.0.0.0/0");
     expect(open).toEqual([]);
     for (const { inputs } of of("SecurityGroup"))
       expect([inputs.ingress, inputs.egress]).toEqual([undefined, undefined]);
   });
 
-  test("voters are spread evenly, and a volume is where its machine is", () => {
+  test("etcd members are spread evenly across zones, and each volume is in the zone of its instance", () => {
     const zone = (subnet: unknown) => /(eu-central-1[abc])\|id/.exec(String(subnet))?.[1];
     const zones = Object.fromEntries(of("Instance").map(({ name, inputs }) => [name, zone(inputs.subnetId)]));
     const volumes = Object.fromEntries(of("Volume").map(({ name, inputs }) => [name, inputs.availabilityZone]));
@@ -110,7 +110,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
       expect(inputs, name).toMatchObject({ type: "gp3", encrypted: true, ...expected.volume });
   });
 
-  test("what can have tags has those of the stack, and what controllers look for that of the cluster", () => {
+  test("taggable resources have the configured tags, and cluster instances and volumes have the cluster tag", () => {
     const untagged = /:(Route|.*Attachment|.*Association|RolePolicy|getAmi)$/;
     for (const { type, name, inputs } of aws.filter(({ type }) => !untagged.test(type)))
       expect(inputs.tags, `${type} ${name}`).toMatchObject(expected.tags);
@@ -121,16 +121,16 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
       expect(inputs.tags, name).toHaveProperty([`kubernetes.io/cluster/${stack}`], "owned");
   });
 
-  test("instances may do nothing, but for control planes with the cloud integration", () => {
+  test("instances have no IAM permissions, except control-plane nodes with the cloud integration", () => {
     const allowed = [...of("RolePolicy"), ...of("RolePolicyAttachment")].map(({ name }) => short(name));
     const ours = ["profiles-control-plane-cloud-controller", "profiles-control-plane-ebs-csi"];
     expect(allowed).toEqual(expected.cloudProvider ? ours : []);
-    // Not the policy without the V2, which lets pods detach the volumes of etcd.
+    // The policy without the V2 suffix would let pods detach the etcd volumes.
     for (const { inputs } of of("RolePolicyAttachment"))
       expect(inputs.policyArn).toBe("arn:aws:iam::aws:policy/AmazonEBSCSIDriverPolicyV2");
   });
 
-  test("user data is a secret, has the machine's own host key, and nothing of the cluster", () => {
+  test("user data is secret and contains no key except the machine's own host key", () => {
     for (const { name, inputs } of of("Instance")) {
       const text = JSON.stringify(inputs.userData);
       expect(text, name).toContain("1b47061264138c4ac30d75fd1eb44270");
@@ -140,14 +140,14 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
     }
   });
 
-  test("kubelets may have the names that the cloud controller manager gives their Nodes", () => {
+  test("kubelet certificates may include the private DNS names only with the cloud integration", () => {
     const admit = all.find(({ name }) => name === `${stack}-admission-admit`);
     const nodes = of("Instance").filter(({ name }) => /-(cp|general)-\d$/.test(name));
     const names = unpackedJson(admit?.inputs).match(/DNS:\{\{ref:[^}]*\|privateDns\}\}/g) ?? [];
     expect(new Set(names).size).toBe(expected.cloudProvider ? nodes.length : 0);
   });
 
-  test("every step goes by the bastion, with both host keys pinned", () => {
+  test("every step connects through the bastion, with both host keys pinned", () => {
     const steps = all.filter(({ type }) => type === "command:remote:Command");
     expect(steps.length).toBeGreaterThan(8);
     for (const { name, inputs } of steps) {
@@ -166,7 +166,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
     }
   });
 
-  test("the endpoint is the load balancer's name, on which nothing is built that could go", () => {
+  test("the endpoint is the DNS name of a protected load balancer that forwards to ready API servers", () => {
     const [balancer] = of("LoadBalancer");
     expect(balancer.options.protect).toBe(true);
     expect(balancer.inputs).toMatchObject({ internal: expected.internal, enableCrossZoneLoadBalancing: true });
@@ -178,7 +178,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
       preserveClientIp: "false",
       deregistrationDelay: 30,
       connectionTermination: true,
-      // What an API server that ends in order has begun is served.
+      // Lets an API server finish its in-flight requests during a graceful shutdown.
       targetHealthStates: [{ enableUnhealthyConnectionTermination: false, unhealthyDrainingInterval: 30 }],
       healthCheck: {
         protocol: "HTTPS",
@@ -208,7 +208,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
     );
   });
 
-  test("no output is read that nobody thought of", () => {
+  test("no resource input contains an undefined or wrongly stringified output", () => {
     expect(JSON.stringify(aws)).not.toMatch(/undefined|Calling \[toString\]|\[object Object\]/);
   });
 }

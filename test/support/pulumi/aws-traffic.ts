@@ -2,24 +2,27 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Entry } from "./aws";
 
-/** A row of the table of who may talk to whom: from, to, ports. */
+/** A row of the table of allowed traffic: source, destination, ports and rule name. */
 export type Row = string;
 
-/** One end of a rule: a group, a range of addresses, or the public address of a NAT gateway or of the bastion. */
-interface Way {
+/**
+ * A security group rule. `from` and `to` are each a group, a CIDR, or the public address of a NAT gateway or the
+ * bastion.
+ */
+interface Rule {
   from: string;
   to: string;
   protocol: string;
   first: number;
   last: number;
-  why: string;
+  name: string;
 }
 
-/** What the rules that a program registered come to. */
+/** The combined effect of the rules that a program registered. */
 export interface Talk {
-  /** Who may begin to talk to whom: what the one may send, and the other take. */
+  /** The connections that both the source's egress rules and the destination's ingress rules allow. */
   rows: Row[];
-  /** Rules for which there is no other end: nothing ever comes by them. */
+  /** Rules without a matching rule at the other end, so that no traffic can use them. */
   dead: string[];
 }
 
@@ -28,39 +31,42 @@ const yours = "your addresses";
 const nats = "NAT gateways";
 const bastionAddress = "bastion address";
 
-/** Who may begin to talk to whom, by the rules of both. */
+/** Matches ingress rules with egress rules to find the allowed connections. */
 export function talk(entries: Entry[]): Talk {
-  const ways = (direction: string) =>
-    entries.filter(({ type }) => type.endsWith(`:SecurityGroup${direction}Rule`)).map(wayOf);
-  const [ingress, egress] = [ways("Ingress"), ways("Egress")];
-  // What has public addresses is reached at those, which are of no group.
+  const rules = (direction: string) =>
+    entries.filter(({ type }) => type.endsWith(`:SecurityGroup${direction}Rule`)).map(ruleOf);
+  const [ingress, egress] = [rules("Ingress"), rules("Egress")];
+  // An internet-facing load balancer is reached at its public addresses, which belong to no security group.
   const facing = entries.some(({ type, inputs }) => type.endsWith(":LoadBalancer") && inputs.internal === false);
   const atPublic = (group: string) => facing && group === "network-load-balancer";
 
-  const pairs = ingress.map((way) => ({ way, ends: egress.filter((out) => fits(out, way, atPublic(way.to))) }));
+  const pairs = ingress.map((rule) => ({ rule, ends: egress.filter((out) => fits(out, rule, atPublic(rule.to))) }));
   const used = new Set(pairs.flatMap(({ ends }) => ends));
-  const open = ({ way, ends }: (typeof pairs)[number]) => way.from === yours || ends.length > 0;
+  const open = ({ rule, ends }: (typeof pairs)[number]) => rule.from === yours || ends.length > 0;
   return {
-    rows: [...new Set(pairs.filter(open).map(({ way }) => row(way)))].sort(),
+    rows: [...new Set(pairs.filter(open).map(({ rule }) => row(rule)))].sort(),
     dead: [
-      ...pairs.filter((pair) => !open(pair)).map(({ way }) => `in: ${row(way)}`),
+      ...pairs.filter((pair) => !open(pair)).map(({ rule }) => `in: ${row(rule)}`),
       ...egress.filter((out) => out.to !== everywhere && !used.has(out)).map((out) => `out: ${row(out)}`),
     ],
   };
 }
 
-/** Whether what may go out by one rule may come in by the other; at a public address both have to name addresses. */
-function fits(out: Way, way: Way, atPublic: boolean): boolean {
-  // Machines are behind NAT gateways, and the bastion is behind its own address.
+/**
+ * Whether the egress rule `out` matches the ingress rule `rule`. For a public destination, both rules must use
+ * addresses instead of groups.
+ */
+function fits(out: Rule, rule: Rule, atPublic: boolean): boolean {
+  // Traffic from machines has a NAT gateway's address as its source. The bastion has its own public address.
   const address = out.from === "bastion" ? bastionAddress : nats;
-  const from = way.from === (atPublic ? address : out.from);
-  const to = out.to === everywhere || (out.to === way.to && !atPublic);
+  const from = rule.from === (atPublic ? address : out.from);
+  const to = out.to === everywhere || (out.to === rule.to && !atPublic);
   const ports =
-    out.protocol === "-1" || (out.protocol === way.protocol && out.first <= way.first && out.last >= way.last);
+    out.protocol === "-1" || (out.protocol === rule.protocol && out.first <= rule.first && out.last >= rule.last);
   return from && to && ports;
 }
 
-function wayOf({ type, inputs }: Entry): Way {
+function ruleOf({ type, inputs }: Entry): Rule {
   const { securityGroupId, referencedSecurityGroupId, cidrIpv4, ipProtocol, fromPort, toPort, tags } = inputs;
   const own = group(String(securityGroupId));
   const other =
@@ -72,19 +78,19 @@ function wayOf({ type, inputs }: Entry): Way {
     protocol: String(ipProtocol),
     first: Number(fromPort),
     last: Number(toPort),
-    why: (tags as { Name: string }).Name,
+    name: (tags as { Name: string }).Name,
   };
 }
 
-function row({ from, to, protocol, first, last, why }: Way): Row {
+function row({ from, to, protocol, first, last, name }: Rule): Row {
   const ports = first === last ? first : `${first}-${last}`;
-  return `${from === bastionAddress ? "bastion" : from} | ${to} | ${protocol.toUpperCase()} ${ports} | ${why}`;
+  return `${from === bastionAddress ? "bastion" : from} | ${to} | ${protocol.toUpperCase()} ${ports} | ${name}`;
 }
 
 const group = (reference: string) => /-security-([a-z-]+)\|id\}\}$/.exec(reference)?.[1] ?? reference;
 /**
- * The example stacks ask for one range of addresses only; what else is a range is a public address made here, or
- * everywhere.
+ * Maps a CIDR to its name in the table. The example stacks configure only one CIDR. Any other CIDR is a public address
+ * that the stack creates, or 0.0.0.0/0.
  */
 const named = (cidr: string) => {
   if (cidr.startsWith("203.0.113.")) return yours;
@@ -92,9 +98,9 @@ const named = (cidr: string) => {
   return cidr.includes("-bastion-address|") ? bastionAddress : cidr;
 };
 
-/** The rows of docs/aws.md that hold for a kind of cluster; the first column says for which. */
+/** The rows of docs/reference/aws-security-groups.md whose first column is one of `kinds`. */
 export function documented(...kinds: string[]): Row[] {
-  const text = readFileSync(join(__dirname, "../../../docs/aws.md"), "utf8");
+  const text = readFileSync(join(__dirname, "../../../docs/reference/aws-security-groups.md"), "utf8");
   const [, table] = /<!-- talk -->\n\n\|.*\n\|[-| ]+\n([\s\S]*?)\n\n/.exec(text) ?? [];
   const rows = (table ?? "").split("\n").map((line) =>
     line

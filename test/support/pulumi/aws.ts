@@ -2,23 +2,23 @@ import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { commandAndTls, keyOf, nameOf, record } from "./record";
 
-/** One resource or one call of a data source, as the program asked for it. */
+/** A resource or a data source call, as the program registered it. */
 export interface Entry {
-  /** The type, or the token of the call. */
+  /** The resource type, or the token of the call. */
   type: string;
-  /** The name; that of a call is made up. */
+  /** The resource name. Calls get generated names. */
   name: string;
-  /** What it was asked with; an output of another entry stands there as `{{ref:<type>|<name>|<output>}}`. */
+  /** The inputs. An output of another entry appears as `{{ref:<type>|<name>|<output>}}`. */
   inputs: Record<string, unknown>;
-  /** What it waits for, as `<type>|<name>`. */
+  /** The dependencies, as `<type>|<name>`. */
   dependsOn: string[];
-  /** The name of the component it is in. */
+  /** The name of the parent component. */
   parent: string;
   /** The options that keep a resource from being replaced or deleted. */
   options: { protect: boolean; ignoreChanges: string[]; deleteBeforeReplace: boolean; deletedWith: string };
 }
 
-/** The outputs that the program reads. Another one is undefined, and shows as such. */
+/** The outputs that the program reads. Any other output is undefined, which the tests detect. */
 const outputs: Record<string, string[]> = {
   "aws:ec2/eip:Eip": ["publicIp"],
   "aws:ec2/instance:Instance": ["privateDns", "privateIp"],
@@ -29,13 +29,13 @@ const outputs: Record<string, string[]> = {
   "aws:lb/targetGroup:TargetGroup": ["arn"],
 };
 
-/** The configuration of a file of stacks/, without the project's name before the keys. */
+/** Reads a stack configuration file and removes the project prefix from its keys. */
 export function stackConfig(file: string): Record<string, unknown> {
   const { config } = parse(readFileSync(file, "utf8")) as { config: Record<string, unknown> };
   return Object.fromEntries(Object.entries(config).map(([key, value]) => [key.replace("kubeadm-ha:", ""), value]));
 }
 
-/** Runs a program under mocks with a configuration, and returns all that it asked for, sorted. */
+/** Runs a program with mocks, and returns its resources and calls, sorted. */
 export async function recordAws(
   program: () => unknown,
   config: Record<string, unknown>,

@@ -7,9 +7,9 @@ import { output, Running } from "../process";
 import { Consumer, provideYamlHost } from "./consumer";
 
 /**
- * How many resources examples/yaml would make with the component package in a folder. That is started as Pulumi's Node
- * host does it, which in the lab may be too old for that: npm installs the folder, and a runner of the SDK, which is in
- * PROJECT, loads it.
+ * Previews examples/yaml with the component package in `folder`, and returns the change summary. The lab's Node
+ * language host may be too old to start a package, so this function does what the host would do: it runs `npm install`
+ * in the folder, and loads the package with the plugin runner of the SDK in `project`.
  */
 export async function plannedBy(
   folder: string,
@@ -24,7 +24,7 @@ export async function plannedBy(
   });
   expect(existsSync(join(folder, "node_modules"))).toBe(true);
   const runner = join(project, "node_modules/@pulumi/pulumi/cmd/run-plugin");
-  // An engine's address, which is not asked for before it constructs something.
+  // A dummy address for Pulumi. The plugin does not connect to it before it constructs a resource.
   const host = new Running([node, runner, folder, "127.0.0.1:9"], { cwd: folder, deadline: 120 });
   try {
     const port = await vi.waitFor(

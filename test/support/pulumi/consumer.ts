@@ -6,18 +6,21 @@ import { hostKey, sshKey } from "../fixtures";
 import { root } from "../place";
 import { type Ended, output, Running } from "../process";
 
-/** The SDK that a project has of its own: the last line for Node 20, which the tests may run on. */
+/** The Pulumi SDK that a consumer installs: the last release line for Node 20, which the tests may run on. */
 export const sdk = "@pulumi/pulumi@3.248.0";
 
-/** What a program in TypeScript needs. */
+/** The packages that a TypeScript program needs. */
 export const compilers = ["typescript@5.9.3", "@types/node@20.19.25"];
 
-/** A project of somebody else's, outside of the clone, called NAME, with the package that npm would publish. */
+/** A user's Pulumi project outside the repository, which can install the package as npm would publish it. */
 export class Consumer {
   readonly directory = mkdtempSync(join(tmpdir(), "consumer-"));
   private readonly backend: string;
 
-  /** ENV: that of the lab, for engine and plugins; the state is the project's own, or where another one has its. */
+  /**
+   * `env` is the lab's environment, which provides Pulumi and its plugins. The project has its own backend, or shares
+   * the backend of `of`.
+   */
   constructor(
     readonly name: string,
     private readonly env: NodeJS.ProcessEnv,
@@ -26,7 +29,7 @@ export class Consumer {
     this.backend = of?.backend ?? mkdtempSync(join(tmpdir(), "consumer-state-"));
   }
 
-  /** One more project, which may refer to the stacks of this one, and finds programs in one more directory. */
+  /** Creates a second project that can reference this project's stacks. Adds the directory `programs` to its PATH. */
   beside(name: string, programs: string): Consumer {
     return new Consumer(name, { ...this.env, PATH: `${programs}:${this.env.PATH}` }, this);
   }
@@ -36,12 +39,12 @@ export class Consumer {
     await this.installWith(sdk, ...packages);
   }
 
-  /** The same, with exactly these other packages. */
+  /** Like {@link install}, but does not add the Pulumi SDK to `packages`. */
   async installWith(...packages: string[]): Promise<void> {
     await this.installFrom(`./${await pack(this.directory)}`, ["--ignore-scripts"], packages);
   }
 
-  /** Installs the package from anywhere, with flags of npm. */
+  /** Installs the package from any npm source, with additional npm flags. */
   async installFrom(source: string, flags: string[], packages: string[] = []): Promise<void> {
     this.write("package.json", JSON.stringify({ name: this.name, private: true }));
     const npm = ["npm", "install", "--no-audit", "--no-fund", "--prefer-offline", "--loglevel=error", ...flags];
@@ -62,12 +65,12 @@ export class Consumer {
     cpSync(from, join(this.directory, to), { recursive: true });
   }
 
-  /** A program in the project's directory, which has to succeed. */
+  /** Runs a command in the project directory. The command must succeed. */
   async run(command: string[]): Promise<string> {
     return output(command, { cwd: this.directory, deadline: 300, env: this.environment });
   }
 
-  /** `pulumi`, to its end. */
+  /** Runs `pulumi` and waits for it to exit. */
   pulumi(...args: string[]): Promise<Ended> {
     return new Running(["pulumi", ...args, "--non-interactive"], {
       cwd: this.directory,
@@ -76,22 +79,22 @@ export class Consumer {
     }).ended;
   }
 
-  /** `pulumi`, which has to succeed; gives its standard output. */
+  /** Runs `pulumi`, which must succeed, and returns its standard output. */
   async does(...args: string[]): Promise<string> {
     const { status, stdout, output } = await this.pulumi(...args);
-    if (status !== 0) throw new Error(`pulumi ${args.join(" ")} ended with ${status}; it printed:\n${output}`);
+    if (status !== 0) throw new Error(`pulumi ${args.join(" ")} exited with status ${status}; output:\n${output}`);
     return stdout;
   }
 
-  /** Makes a stack, with a configuration of the project's own. */
+  /** Creates a stack with the given configuration values. */
   async stack(name: string, values: Record<string, unknown> = {}): Promise<void> {
     await this.does("stack", "init", name);
     const config = Object.fromEntries(Object.entries(values).map(([key, value]) => [`${this.name}:${key}`, value]));
-    // The salt that `stack init` has written stays.
+    // Append, to keep the encryption salt that `stack init` wrote.
     appendFileSync(join(this.directory, `Pulumi.${name}.yaml`), stringify({ config }));
   }
 
-  /** Has the lines of README.md as its program, and a stack for them. */
+  /** Uses the TypeScript example in docs/integrations.md as the program, and creates a stack for it. */
   async readme({ sshPrivateKey, ...values }: { sshPrivateKey: string; [key: string]: unknown }): Promise<void> {
     this.write("Pulumi.yaml", `name: ${this.name}\nruntime: nodejs\n`);
     this.write("index.ts", readmeLines);
@@ -99,13 +102,13 @@ export class Consumer {
     await this.secret("sshPrivateKey", sshPrivateKey);
   }
 
-  /** Brings the stack up; then there is nothing more to do. */
+  /** Runs `pulumi up`, then checks that a preview shows no changes. */
   async up(): Promise<void> {
     await this.does("up", "--yes", "--skip-preview");
     await this.does("preview", "--expect-no-changes");
   }
 
-  /** A secret of the stack's configuration. */
+  /** Sets a secret in the stack configuration. */
   async secret(key: string, value: string): Promise<void> {
     const command = ["pulumi", "config", "set", "--secret", key];
     await output(command, { cwd: this.directory, env: this.environment, input: value });
@@ -127,7 +130,7 @@ export async function provideYamlHost(): Promise<void> {
   await output([join(root, "lab/yaml-host")], { deadline: 800 });
 }
 
-/** The tarball of the package, in a directory. */
+/** Runs `npm pack` into `directory` and returns the file name of the tarball. */
 async function pack(directory: string): Promise<string> {
   const packed = await output(["npm", "pack", "--json", "--silent", `--pack-destination=${directory}`], {
     cwd: root,
@@ -136,13 +139,13 @@ async function pack(directory: string): Promise<string> {
   return JSON.parse(packed.slice(packed.indexOf("["))).map((each: { filename: string }) => each.filename)[0];
 }
 
-/** What README.md begins with. */
-export const readmeLines = readmeBlock("In a program of your own", "ts");
+/** The TypeScript example in docs/integrations.md. */
+export const readmeLines = codeBlock("docs/integrations.md", "TypeScript", "ts");
 
-/** How many resources the cluster has that README.md, examples/yaml and python describe, its program included. */
+/** The number of resources, including the stack, in the TypeScript, YAML and Python examples. */
 export const described = 63;
 
-/** How many resources the lines of README.md would make, on machines that are not there. */
+/** Previews the TypeScript example with machines that do not exist, and returns the change summary. */
 export async function planned(project: Consumer): Promise<unknown> {
   const machine = (name: string, host: number) => ({ name, address: `192.0.2.${host}`, hostKey });
   await project.readme({
@@ -154,11 +157,11 @@ export async function planned(project: Consumer): Promise<unknown> {
   return JSON.parse(await project.does("preview", "--json")).changeSummary;
 }
 
-/** The first block of code in a language below a heading of README.md. */
-function readmeBlock(heading: string, language: string): string {
-  const readme = readFileSync(join(root, "README.md"), "utf8");
-  const section = readme.split(`\n## ${heading}\n`)[1]?.split("\n## ")[0];
+/** The first code block in `language` under a second-level heading of a Markdown page. */
+function codeBlock(page: string, heading: string, language: string): string {
+  const text = readFileSync(join(root, page), "utf8");
+  const section = text.split(`\n## ${heading}\n`)[1]?.split("\n## ")[0];
   const block = section?.split(`\n\`\`\`${language}\n`)[1]?.split("\n```")[0];
-  if (!block) throw new Error(`README.md has no block of ${language} below "${heading}"`);
+  if (!block) throw new Error(`${page} has no ${language} code block under "## ${heading}"`);
   return `${block}\n`;
 }

@@ -3,43 +3,43 @@ import { vi } from "vitest";
 import { unpacked } from "../shell/unpacked";
 import { commandAndTls, nameOf, record, type Surroundings } from "./record";
 
-/** One registration, as the engine would have received it. */
+/** A resource registration, as Pulumi would receive it. */
 export interface Registration {
   type: string;
   name: string;
   /** The parent's name, or "" for the stack itself. */
   parent: string;
-  /** Names of what it waits for, in order, whether by `dependsOn` or through its inputs. */
+  /** The sorted names of its dependencies, from both `dependsOn` and inputs. */
   dependencies: string[];
-  /** The inputs; a secret one shows as `[secret]`. */
+  /** The inputs, with each secret shown as `[secret]`. */
   inputs: Record<string, unknown>;
-  /** The inputs with what is secret in clear, and what is packed of a step's input as it is. */
+  /** The inputs, with secrets in plain text and a step's input files decompressed. */
   clear: Record<string, unknown>;
   protect: boolean;
   deleteBeforeReplace: boolean;
   ignoreChanges: string[];
   secretOutputs: string[];
-  /** The name of that whose deletion spares it its own; "" for none. */
+  /** The name of the resource in the `deletedWith` option, or "" if the option is not set. */
   deletedWith: string;
 }
 
 const secretEnvelope = "4dabf18193072939515e22adb298388d";
 
-/** The program of the repository, from its beginning. */
+/** Runs the repository's stack program with freshly loaded modules. */
 export async function runIndex(): Promise<unknown> {
   vi.resetModules();
   const { default: program }: { default: () => Promise<unknown> } = await import("../../../index.js" as string);
   return program();
 }
 
-/** The program of the repository, as {@link recordProgram} has it. */
+/** Runs {@link recordProgram} on the repository's stack program. */
 export function recordGraph(surroundings: Surroundings): Promise<Registration[]> {
   return recordProgram(runIndex, surroundings);
 }
 
 /**
- * Runs a program against recorded mocks and returns every registration. Stricter than mocks alone: what a provider or
- * the engine would mark as secret is secret here, too. It does not prove what providers do with these inputs.
+ * Runs a program with mocks and returns every registration. Unlike plain mocks, it marks as secret the values that a
+ * provider or Pulumi would mark. It does not test what providers do with the inputs.
  */
 export async function recordProgram(program: () => unknown, surroundings: Surroundings): Promise<Registration[]> {
   const answer = await commandAndTls();
@@ -65,7 +65,7 @@ export async function recordProgram(program: () => unknown, surroundings: Surrou
   });
 }
 
-/** What an output comes to, and whether it is a secret. */
+/** The value of an output, and whether it is secret. */
 export async function resolved<T>(output: pulumi.Output<T>): Promise<{ value: T; secret: boolean }> {
   const value = await new Promise<T>((resolve) => output.apply((each) => resolve(each as T)));
   return { value, secret: await pulumi.isSecret(output) };

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Prints the directory of Pulumi's provider for Kubernetes, built from its Go module the first time, as its makers do.
-# In the PATH, the engine takes it whatever version a program asks for.
+# Prints the directory of Pulumi's Kubernetes provider. The first run builds it from its Go module, as upstream does. If
+# the directory is in PATH, Pulumi uses this provider whatever version a program requests.
 set -euo pipefail
 # shellcheck source=../../../lab/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../../lab/lib.sh"
@@ -8,9 +8,9 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../../lab/lib.sh"
 source "$LAB/sources.sh"
 
 MODULE=github.com/pulumi/pulumi-kubernetes
-COMMIT=v4.0.0-20260115033456-f47bc2d6f199 # the day before 4.25.0; no release can be had as a module
+COMMIT=v4.0.0-20260115033456-f47bc2d6f199 # the day before 4.25.0; no release is available as a Go module
 RELEASE=4.25.0
-SDK=v4.22.2 # newer ones need a newer engine's modules than the provider compiles with
+SDK=v4.22.2 # later versions need newer Pulumi modules than the provider compiles with
 
 build() {
   local source=$CACHE/tmp/pulumi-kubernetes folder=cmd/pulumi-resource-kubernetes
@@ -18,7 +18,7 @@ build() {
   logged plain_go mod download "$MODULE/provider/v4@$COMMIT"
   cp -r "$(plain_go env GOMODCACHE)/$MODULE/provider/v4@$COMMIT" "$source"
   chmod -R u+w "$source"
-  # In their repository it is beside.
+  # Upstream, the SDK is in a sibling directory, which the downloaded module lacks.
   logged plain_go -C "$source" mod edit -replace "$MODULE/sdk/v4=$MODULE/sdk/v4@$SDK"
   logged plain_go -C "$source" mod tidy
   VERSION=$RELEASE logged plain_go -C "$source/$folder" generate

@@ -20,7 +20,7 @@ export interface Edit {
   alias?: string;
 }
 
-/** A machine as the library takes it, from one that a stack configuration lists. */
+/** Converts a machine from a stack configuration to the library's machine type. */
 export function libraryMachine({ hostKey, port, ...machine }, privateKey: string) {
   return { ...machine, instanceId: `i-${machine.address}`, ssh: { hostKey, port, privateKey: { secret: privateKey } } };
 }
@@ -30,7 +30,7 @@ export function withSecrets(machine) {
   return { ...machine, address: { secret: machine.address }, instanceId: { secret: machine.instanceId } };
 }
 
-/** A project that uses the compiled library, with a backend of its own and the stack "test". */
+/** A project that uses the compiled library, with its own backend and the stack "test". */
 export class Library {
   private constructor(readonly project: Consumer) {}
 

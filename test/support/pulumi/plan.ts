@@ -1,10 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 
-/** What `pulumi preview --json` prints. */
+/** The output of `pulumi preview --json`. */
 export interface Plan {
-  /** What changes. */
   steps: PlannedStep[];
-  /** How many there are of each kind. */
+  /** The number of steps for each operation. */
   changeSummary: Record<string, number>;
 }
 
@@ -18,15 +17,15 @@ interface PlannedStep {
 
 type Inputs = Record<string, unknown>;
 
-/** What comes of a replacement in the engine, apart from the replacement. */
-const parts = ["create-replacement", "delete-replaced"];
+/** The extra operations that Pulumi lists for each `replace`. */
+const replacementOps = ["create-replacement", "delete-replaced"];
 
 /**
- * A plan for people to read, and to compare: a resource that changes on one line, below it the inputs that differ, with
- * what they were and will be where that is plain and short. What is in no other order is in that of the names.
+ * Formats a preview for reading and for snapshots. Each changed resource has one line, followed by its changed inputs.
+ * Old and new values are shown if they are short and not secret. Resources and inputs are sorted by name.
  */
 export function planText({ steps, changeSummary }: Plan): string {
-  const changed = steps.filter(({ op }) => op !== "same" && !parts.includes(op));
+  const changed = steps.filter(({ op }) => op !== "same" && !replacementOps.includes(op));
   const blocks = changed.map((step) => ({ key: keyOf(step.urn), text: blockOf(step) }));
   blocks.sort((a, b) => compare(a.key, b.key));
   return [...blocks.map(({ text }) => text), `unchanged: ${changeSummary.same ?? 0}`, ""].join("\n");
@@ -34,13 +33,13 @@ export function planText({ steps, changeSummary }: Plan): string {
 
 const compare = (a: string, b: string) => (a < b ? -1 : Number(a > b));
 
-/** Name and type: what concerns the same machine then stands together. */
+/** Sorts by name and then by type, which groups the resources of each machine. */
 function keyOf(urn: string): string {
   const [, , types, name] = urn.replace("urn:pulumi:", "").split("::");
   return `${name} ${shortType(types)}`;
 }
 
-/** `LoadBalancer`, `remote.Command`, `tls.PrivateKey`. */
+/** Shortens a type, for example to `LoadBalancer`, `remote.Command` or `tls.PrivateKey`. */
 function shortType(types: string): string {
   const [name, module, type] = (types.split("$").pop() ?? "").split(":");
   if (name === "kubeadm-ha") return type;
@@ -57,7 +56,7 @@ function blockOf({ op, urn, oldState, newState, detailedDiff }: PlannedStep): st
   const differing = [...new Set([...before.keys(), ...after.keys()])].filter(
     (path) => !isDeepStrictEqual(before.get(path), after.get(path)),
   );
-  // What is secret looks the same before and after; which of it differs only the engine knows.
+  // A secret is masked both before and after, so only Pulumi's detailed diff shows whether it changed.
   const hidden = Object.keys(detailedDiff ?? {}).filter(
     (path) => !differing.some((other) => within(other, path) || within(path, other)),
   );
@@ -69,7 +68,7 @@ function blockOf({ op, urn, oldState, newState, detailedDiff }: PlannedStep): st
   return [head, ...lines.map(({ line }) => `    ${line}`), ...runs(op, type, newState?.inputs)].join("\n");
 }
 
-/** What an update of a command runs. */
+/** The command line that an update of a Command resource runs. */
 function runs(op: string, type: string, inputs: Inputs = {}): string[] {
   if (op !== "update" || !type.endsWith(".Command")) return [];
   return [`    runs: ${valueText(inputs.update ?? inputs.create)}`];
@@ -78,7 +77,7 @@ function runs(op: string, type: string, inputs: Inputs = {}): string[] {
 const within = (path: string, other: string) =>
   path === other || path.startsWith(`${other}.`) || path.startsWith(`${other}[`);
 
-/** Inputs by path, down to plain values and lists of those. */
+/** Flattens inputs into a map from path to scalar or list of scalars. */
 function leaves(value: unknown, path = ""): Map<string, unknown> {
   if (Array.isArray(value) && value.some(isObject))
     return new Map(value.flatMap((item, i) => [...leaves(item, `${path}[${i}]`)]));
@@ -94,21 +93,21 @@ function step(path: string, key: string): string {
   return path === "" ? key : `${path}.${key}`;
 }
 
-/** ` old => new`, where a person can use it. */
+/** Returns `: old => new`, or "" if the values are not worth showing. */
 function values(before: unknown, after: unknown): string {
   const [old, now] = [before, after].map(valueText);
   return old === undefined || now === undefined || old === now ? "" : `: ${old} => ${now}`;
 }
 
-/** A value as it is; undefined where it says nothing to people, or differs from run to run. */
+/** Formats a value. Returns undefined if the value is long, secret or a hash, or differs between runs. */
 function valueText(value: unknown): string | undefined {
   if (value === undefined) return "(none)";
   const text = Array.isArray(value) ? `[${value.join(", ")}]` : `${value}`;
-  const lasting = text
+  const stable = text
     .replaceAll(/\b(ssh|ecdsa)-\S+ AAAA[\w+/=]+/g, "<host key>")
     .replaceAll("\n", "; ")
     // The fingerprint of a command's scripts.
     .replace(/ # \S+ [0-9a-f]{12}$/, "");
-  const says = lasting.length <= 160 && value !== "[secret]" && !/\b[0-9a-f]{12}\b/.test(lasting);
-  return says ? lasting : undefined;
+  const readable = stable.length <= 160 && value !== "[secret]" && !/\b[0-9a-f]{12}\b/.test(stable);
+  return readable ? stable : undefined;
 }

@@ -14,7 +14,7 @@ export interface StateOf {
   outputs: Record<string, unknown>;
 }
 
-/** What the engine plans for a stack of the repository's program, as compiled, in a folder and a backend of its own. */
+/** Runs Pulumi previews of the compiled stack program, in a temporary directory with its own backend. */
 export class Plans {
   private constructor(
     private readonly project: Consumer,
@@ -22,7 +22,7 @@ export class Plans {
   ) {}
 
   static async begin(): Promise<Plans> {
-    // Of the state, only what it comes to counts: to write it after each step is most of the time that an `up` takes.
+    // Only the final state matters. Writing the state after each step would take most of the time of an update.
     const quick = { PULUMI_EXPERIMENTAL: "true", PULUMI_SKIP_CHECKPOINTS: "true" };
     const project = new Consumer("kubeadm-ha", { ...(await labEnvironment("golden")), ...quick });
     cpSync(join(root, "dist"), join(project.directory, "dist"), { recursive: true });
@@ -33,31 +33,31 @@ export class Plans {
     return new Plans(project, readFileSync(join(project.directory, "Pulumi.test.yaml"), "utf8"));
   }
 
-  /** Brings the stack up. */
+  /** Runs `pulumi up` with this configuration. */
   async up(config: object): Promise<void> {
     this.configure(config);
     await this.project.does("up", "--yes", "--skip-preview", "--stack=test");
   }
 
-  /** What the engine would do for another configuration. */
+  /** Previews a configuration and formats the result with {@link planText}. */
   async of(config: object): Promise<string> {
     return planText(JSON.parse(await this.preview(config)));
   }
 
-  /** The same as the engine prints it, with what does not change. */
+  /** The raw JSON preview of a configuration, including unchanged resources. */
   async preview(config: object): Promise<string> {
     this.configure(config);
     return this.project.does("preview", "--json", "--show-sames", "--stack=test");
   }
 
-  /** What it warns of, for another configuration. */
+  /** The diagnostic messages from the preview of a configuration. */
   async warnings(config: object): Promise<string[]> {
     this.configure(config);
     const { diagnostics = [] } = JSON.parse(await this.project.does("preview", "--json", "--stack=test"));
     return diagnostics.map(({ message }: { message: string }) => message);
   }
 
-  /** A preview that the pack of policies judges, with a team's word on them. */
+  /** Runs a preview with the policy pack. `levels` is the configuration of the pack. */
   async judged(config: object, levels: object = {}): Promise<Ended> {
     this.configure(config);
     this.project.write("levels.json", JSON.stringify(levels));
@@ -67,8 +67,8 @@ export class Plans {
   }
 
   /**
-   * Has each script of a step say something more, as another version of it would. What is placed on machines to stay
-   * there is configuration, whatever language it is in.
+   * Appends a line to each step script, to simulate a new release. Skips the scripts that are installed permanently on
+   * machines, because those count as configuration.
    */
   editScripts(): void {
     const scripts = join(this.project.directory, "dist/components");
@@ -77,12 +77,12 @@ export class Plans {
         appendFileSync(join(scripts, file), ": another version\n");
   }
 
-  /** The state, with nothing secret in plain. */
+  /** Exports the state, with secrets encrypted. */
   state(): Promise<string> {
     return this.project.does("stack", "export", "--stack=test");
   }
 
-  /** Changes the state of a resource, by the end of its URN. */
+  /** Edits the state of the resource with this name. */
   async edit(name: string, change: (resource: StateOf) => void): Promise<void> {
     const state = JSON.parse(await this.state());
     change(state.deployment.resources.find(({ urn }: StateOf) => urn.endsWith(`::${name}`)));
@@ -96,7 +96,7 @@ export class Plans {
 
   private configure(config: object): void {
     const values = Object.fromEntries(Object.entries(config).map(([key, value]) => [`kubeadm-ha:${key}`, value]));
-    // The salt that `stack init` has written stays.
+    // Keep the encryption salt that `stack init` wrote.
     writeFileSync(
       join(this.project.directory, "Pulumi.test.yaml"),
       `${this.stackFile.replace(/^config:.*/ms, "")}${stringify({ config: values })}`,

@@ -6,37 +6,36 @@ import { parse } from "yaml";
 import { labEnvironment, root } from "../place";
 import { Consumer } from "./consumer";
 
-/** The values of an example's stack file, without the project's name before them. */
+/** The stack configuration of an example, without the project prefix in its keys. */
 export function exampleConfig(example: string): Record<string, unknown> {
   const { config } = parse(readFileSync(join(root, "examples", example, "Pulumi.example.yaml"), "utf8"));
   return Object.fromEntries(Object.entries(config).map(([key, value]) => [key.replace(`${example}:`, ""), value]));
 }
 
-/** An example as Node runs it, to be recorded: its import of the package is what is compiled. */
+/** Runs an example so that its resources can be recorded. The example imports the compiled package. */
 export function runExample(example: string): unknown {
   register({ transpileOnly: true });
   return createRequire(__filename)(join(root, "examples", example, "index.ts"));
 }
 
-/** A resource as a preview plans it. */
+/** A resource in a preview. */
 export interface Planned {
-  /** What is to be done with it. */
+  /** The planned operation. */
   op: string;
-  /** Its type; that of a component is its class alone. */
+  /** The resource type. For a kubeadm-ha component, only the class name. */
   type: string;
-  /** Its name. */
   name: string;
 }
 
 /**
- * What the engine plans for an example as it is in the clone, with the values of its stack file and more: with a
- * backend of its own, and no word to any machine.
+ * Previews an example in place, with its stack configuration plus `more`. Uses a temporary backend and connects to no
+ * machine.
  */
 export async function previewed(example: string, more: Record<string, unknown>): Promise<Planned[]> {
   const folder = join(root, "examples", example);
   const project = new Consumer(example, await labEnvironment("examples"));
   try {
-    // A stack that is made writes its salt next to the project's file: not into the clone.
+    // `stack init` writes its salt next to Pulumi.yaml, so use a copy to keep the repository clean.
     project.copy(join(folder, "Pulumi.yaml"), "Pulumi.yaml");
     await project.stack("test", { ...exampleConfig(example), ...more });
     const file = join(project.directory, "Pulumi.test.yaml");

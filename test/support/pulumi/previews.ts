@@ -1,6 +1,9 @@
 import type { PlannedCreation } from "./urns";
 
-/** What `pulumi preview --json --show-sames` says where a program makes the same as before, but for some resources. */
+/**
+ * Builds the output of `pulumi preview --json --show-sames`. `changes` maps resource names to operations. All other
+ * resources are unchanged.
+ */
 export function previewOf(creation: PlannedCreation[], changes: { [name: string]: string }): string {
   const steps = creation.map(({ urn, newState }) => {
     const op = changes[urn.split("::")[3]] ?? "same";
@@ -18,19 +21,19 @@ export function previewOf(creation: PlannedCreation[], changes: { [name: string]
   return digestOf(steps);
 }
 
-/** The triggers of a step. VALUE is the file of a step that has files, and the only trigger of any other step. */
+/** The triggers of a step. `value` is the file fingerprint of a step that has files, or else the only trigger. */
 function triggersOf(urn: string, value: string): unknown[] {
   return /-(configure|rollout-.+)$/.test(urn) ? ["haproxy", "machine", { file: value }] : [value];
 }
 
-/** A preview with all that it prints apart from its steps. */
+/** Wraps steps in a JSON preview, with a change summary. */
 export function digestOf(steps: { op: string }[]): string {
   const changeSummary: Record<string, number> = {};
   for (const { op } of steps) changeSummary[op] = (changeSummary[op] ?? 0) + 1;
   return JSON.stringify({ steps, changeSummary });
 }
 
-/** The same as it prints it where PULUMI_ENABLE_STREAMING_JSON_PREVIEW is set; this has no dependencies. */
+/** Builds the event log that Pulumi prints if PULUMI_ENABLE_STREAMING_JSON_PREVIEW is set. It has no dependencies. */
 export function streamOf(steps: { op: string; urn: string; oldState?: object; newState?: object }[]): string {
   const state = (each?: object) => each && { ...each, dependencies: undefined };
   const events = steps.map(({ op, urn, oldState, newState }) => ({

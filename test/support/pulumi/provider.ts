@@ -11,10 +11,10 @@ import * as rpc from "@pulumi/pulumi/proto/provider_pb.js";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb.js";
 import { Struct } from "google-protobuf/google/protobuf/struct_pb.js";
 
-/** Property values as they travel: plain JSON, with secrets and unknowns as the engine marks them. */
+/** Property values in wire format: plain JSON, with Pulumi's markers for secrets and unknowns. */
 export type Values = Record<string, unknown>;
 
-/** A resource as the engine keeps it: what its inputs were, and all that the provider said of it. */
+/** A resource as Pulumi stores it: the inputs, and the state that the provider returned. */
 export interface Resource {
   type: string;
   id: string;
@@ -22,13 +22,13 @@ export interface Resource {
   state: Values;
 }
 
-/** What a change of inputs means: nothing, an update, or a replacement if `replaces` names a property. */
+/** The result of a diff: no change, an update, or a replacement if `replaces` is not empty. */
 export interface Difference {
   changes: boolean;
   replaces: string[];
 }
 
-/** @default preview false, timeout none (seconds) */
+/** By default, an operation is not a preview and has no timeout. `timeout` is in seconds. */
 export interface Operation {
   preview?: boolean;
   timeout?: number;
@@ -44,7 +44,7 @@ export const UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 /** Marks a value as secret. */
 export const secret = (value: unknown): Values => ({ [SIGNATURE]: SECRET, value });
 
-/** Tells whether a value is marked as secret. */
+/** Whether a value is marked as secret. */
 export const isSecret = (value: unknown): boolean =>
   typeof value === "object" && value !== null && (value as Values)[SIGNATURE] === SECRET;
 
@@ -57,9 +57,9 @@ export function text(value: unknown): string {
 
 const VERSIONS = { command: "1.2.1", tls: "5.6.1" };
 
-/** A provider plugin, run and asked as the engine does it: every change is checked first. */
+/** Runs a provider plugin and calls it as Pulumi does: `Check` precedes every change. */
 export class Provider {
-  /** The log that the plugin sent to the engine; `status` lines are shown only while they are the last. */
+  /** The log messages from the plugin. Pulumi shows a `status` message only until the next message arrives. */
   readonly logs: { message: string; severity: number; status: boolean }[] = [];
 
   private constructor(
@@ -72,7 +72,7 @@ export class Provider {
 
   /**
    * Starts the installed plugin and configures it.
-   * @param environment variables for the plugin; of the test's own it gets PATH and HOME only.
+   * @param environment variables for the plugin. It inherits only PATH and HOME from the test.
    */
   static async start(name: keyof typeof VERSIONS, environment: NodeJS.ProcessEnv = {}): Promise<Provider> {
     const binary = plugin(name);
@@ -102,7 +102,7 @@ export class Provider {
     }
   }
 
-  /** Ends the plugin; nothing it started outlives it. */
+  /** Stops the plugin. No process that it started keeps running. */
   async stop(): Promise<void> {
     this.client?.close();
     this.engine.forceShutdown();
@@ -112,7 +112,7 @@ export class Provider {
     await exited;
   }
 
-  /** The inputs as the provider completes them. Fails as the engine does with what is wrong with them. */
+  /** Returns the inputs with the provider's defaults. Reports invalid inputs as Pulumi does. */
   async check(type: string, args: Values, before: Values = {}): Promise<Values> {
     const request = new rpc.CheckRequest();
     request.setUrn(urn(type)).setOlds(struct(before)).setNews(struct(args)).setRandomseed(new Uint8Array(32));
@@ -176,7 +176,7 @@ export class Provider {
     return values((await this.call<rpc.InvokeResponse>("invoke", request)).getReturn());
   }
 
-  /** One call, with a deadline: no provider can hang a test. Fails with the provider's own words. */
+  /** Makes one gRPC call, with a deadline so that a provider cannot hang a test. Fails with the provider's message. */
   private call<T>(method: string, request: unknown): Promise<T> {
     return new Promise((resolve, reject) => {
       type Unary = (
@@ -202,25 +202,27 @@ export class Provider {
   };
 }
 
-/** Where the engine looks for the plugin too: vendor's or double, the tests hold for both. */
+/** The path at which Pulumi also finds the plugin. The tests must pass for both the real provider and the stand-in. */
 function plugin(name: keyof typeof VERSIONS): string {
   const { PULUMI_HOME, XDG_CACHE_HOME } = process.env;
   const home = PULUMI_HOME ?? join(XDG_CACHE_HOME ?? join(homedir(), ".cache"), "kubeadm-ha", "pulumi-home");
   const path = join(home, "plugins", `resource-${name}-v${VERSIONS[name]}`, `pulumi-resource-${name}`);
-  if (!existsSync(path)) throw new Error(`found no ${path}, expected the plugin there: run \`make lab\``);
+  if (!existsSync(path)) throw new Error(`the plugin ${path} does not exist: run \`make lab\``);
   return path;
 }
 
 /** A plugin's first line is the port it listens on. */
 function firstLine(child: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
-    let complaint = "";
+    let stderr = "";
     child.stderr?.on("data", (chunk) => {
-      complaint += chunk;
+      stderr += chunk;
     });
-    const late = setTimeout(() => reject(new Error(`plugin said no port within 10 s: ${complaint}`)), 10_000);
+    const late = setTimeout(() => reject(new Error(`plugin did not print its port within 10 s: ${stderr}`)), 10_000);
     child.once("error", reject);
-    child.once("exit", (code) => reject(new Error(`plugin ended with ${code} before it said its port: ${complaint}`)));
+    child.once("exit", (code) =>
+      reject(new Error(`plugin exited with status ${code} before printing its port: ${stderr}`)),
+    );
     if (child.stdout) {
       createInterface(child.stdout).once("line", (line) => {
         clearTimeout(late);

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Prints the directory of Pulumi's host for Python: of the installed one, else of the vendor's release, else of
-# conda-forge's build, which is older. Where none of them can be had it prints nothing.
+# Prints the directory of Pulumi's Python language host. Tries the installed host, then Pulumi's release, then the older
+# conda-forge build. Prints nothing if no host is available.
 set -euo pipefail
 # shellcheck source=../../../lab/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../../lab/lib.sh"

@@ -3,7 +3,7 @@ import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import type { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import { type Authority, newAuthority } from "../authority";
 
-/** What a program runs with: configuration by key, without the project's name before it. */
+/** The settings of a program run. The keys of `config` have no project prefix. */
 export interface Surroundings {
   config: Record<string, unknown>;
   /** @default "test" */
@@ -12,12 +12,12 @@ export interface Surroundings {
   preview?: boolean;
 }
 
-/** The outputs that a provider would answer with. */
+/** Returns the outputs that a provider would return. */
 export type Answer = (type: string, name: string, inputs: Record<string, unknown>) => Record<string, unknown>;
 
 /**
- * Runs a program to its end as the engine would, and returns every registration that it asked for. The SDK's runtime is
- * global: each run begins with a new one, and there must never be two at once.
+ * Runs a program to completion with mocks, and returns its resource registrations. The SDK's runtime is global and each
+ * run resets it, so two runs must never overlap.
  */
 export async function record(
   program: () => unknown,
@@ -38,7 +38,7 @@ export async function record(
     return { id: String(id ?? `${name}-id`), state };
   };
   await pulumi.runtime.setMocks({ newResource, call }, "kubeadm-ha", stack, preview);
-  // Mocks are not told what a resource waits for, nor its options.
+  // Mocks receive neither dependencies nor resource options, so intercept the registrations.
   const monitor = pulumi.runtime.getMonitor() as unknown as MockMonitor;
   const register = monitor.registerResource.bind(monitor);
   monitor.registerResource = (request, callback) => {
@@ -50,20 +50,22 @@ export async function record(
   return requests.filter((request) => request.getType() !== "pulumi:pulumi:Stack");
 }
 
-/** What tells two resources of a program apart, of a URN: `<type>|<name>`; "" for the stack and for none. */
+/**
+ * The `<type>|<name>` of a URN, which identifies a resource in a program. Returns "" for the stack or a missing URN.
+ */
 export function keyOf(urn = ""): string {
   const [, , types, name] = urn.replace("urn:pulumi:", "").split("::");
   return !types || types === "pulumi:pulumi:Stack" ? "" : `${types.split("$").pop()}|${name}`;
 }
 
-/** The name in a URN; "" for the stack and for none. */
+/** The name in a URN. Returns "" for the stack or a missing URN. */
 export function nameOf(urn?: string): string {
   return keyOf(urn).split("|")[1] ?? "";
 }
 
 /**
- * What the providers `command` and `tls` would answer. A text tells what it is of; a CA is one besides, for the program
- * signs with it.
+ * Mock outputs of the `command` and `tls` providers. Each value contains the name of its resource. CA keys and
+ * certificates also contain real PEM data, because the program signs with them.
  */
 export async function commandAndTls(): Promise<Answer> {
   const authority = await newAuthority();

@@ -6,32 +6,32 @@ import { stackConfig } from "./aws";
 import { runIndex } from "./graph";
 import { commandAndTls, record } from "./record";
 
-/** A resource as the engine knows it: `<types of those that it is in>$<type>::<name>`, a URN without its stack. */
+/** The identity of a resource in Pulumi. */
 export interface Known {
-  /** What it is known by. */
+  /** The URN without stack and project: `<parent types>$<type>::<name>`. */
   urn: string;
-  /** What it was known by, by its own word and by that of those that it is in. */
+  /** Its former URNs, from its own aliases and those of its ancestors. */
   aliases: string[];
-  /** Whether its `delete` does something, as far as that shows in what was asked for. */
+  /** Whether the resource has a `delete` command. */
   deletes: boolean;
-  /** Whether it has triggers, by which the provider replaces what had none. */
+  /** Whether the resource has triggers. Adding triggers to an existing resource replaces it. */
   triggers: boolean;
 }
 
-/** What the program asks for on a stack of stacks/, each with all that it is known by. */
+/** The URNs and aliases that the program registers for a configuration file in stacks/. */
 export async function recordUrns(file: string, change: (config: object) => object): Promise<Known[]> {
   const { requests, stack } = await recordStack(file, change);
   return knownOf(requests, stack);
 }
 
-/** The URNs that a program asks for. */
+/** The URNs that a program registers. */
 export async function urns(program: () => void): Promise<string[]> {
   const answer = await commandAndTls();
   const requests = await record(program, { config: {} }, { resource: answer, call: ({ inputs }) => inputs });
   return knownOf(requests, "test").map(({ urn }) => urn);
 }
 
-/** What a program is refused with; "" where it is not. */
+/** The message of the error that a program throws, or "" if it succeeds. */
 export async function refusal(program: () => void): Promise<string> {
   let message = "";
   await urns(() => {
@@ -44,7 +44,7 @@ export async function refusal(program: () => void): Promise<string> {
   return message;
 }
 
-/** What the program asks for on a stack of stacks/, as the engine gets it. */
+/** The raw registrations of the program for a configuration file in stacks/. */
 export async function recordStack(file: string, change: (config: object) => object) {
   labFacts();
   const stack = file.replace(/^Pulumi\.|(\.example)?\.yaml$/g, "");
@@ -73,7 +73,7 @@ export async function recordStack(file: string, change: (config: object) => obje
   return { requests, stack };
 }
 
-/** What an engine would be asked to make for a stack of stacks/ that has nothing yet: a part of its preview. */
+/** The preview steps that create a new stack from a configuration file in stacks/. */
 export async function recordCreation(file: string, change = (config: object) => config): Promise<PlannedCreation[]> {
   const { requests, stack } = await recordStack(file, change);
   return requests.map((request) => ({
@@ -87,14 +87,14 @@ export async function recordCreation(file: string, change = (config: object) => 
   }));
 }
 
-/** A step of a preview that creates something; its inputs are left out, but for those of components. */
+/** A `create` step of a preview. Only components keep their inputs. */
 export interface PlannedCreation {
   op: "create";
   urn: string;
   newState: { parent: string; dependencies: string[]; inputs: object };
 }
 
-/** What was asked for, each with all that it is known by. */
+/** Computes the URN and aliases of each registration. */
 export function knownOf(requests: RegisterResourceRequest[], stack: string): Known[] {
   const known = new Map<string, Known>();
   return requests.map((request) => {
@@ -104,7 +104,7 @@ export function knownOf(requests: RegisterResourceRequest[], stack: string): Kno
   });
 }
 
-/** The URN that mocks give: of the types it is in, they have the last one only. */
+/** The URN that mocks assign. It contains only the type of the direct parent, not those of all ancestors. */
 function mockUrn(request: RegisterResourceRequest, stack: string): string {
   const parent = request.getParent().split("::")[2]?.split("$").pop();
   const type = parent ? `${parent}$${request.getType()}` : request.getType();
@@ -112,7 +112,7 @@ function mockUrn(request: RegisterResourceRequest, stack: string): string {
 }
 
 /**
- * As the engine has it in generateAliases:
+ * Follows Pulumi's generateAliases:
  * https://github.com/pulumi/pulumi/blob/master/pkg/resource/deploy/step_generator.go
  */
 function knownAs(request: RegisterResourceRequest, known: Map<string, Known>): Known {
@@ -135,7 +135,7 @@ function knownAs(request: RegisterResourceRequest, known: Map<string, Known>): K
   };
 }
 
-/** An alias: a URN without its stack, or another type or name below the same parent. */
+/** An alias is either a URN without its stack, or a former type or name under the same parent. */
 function spec(alias: Alias, type: string, name: string): { urn: string } | { type: string; name: string } {
   if (alias.hasUrn())
     return { urn: alias.getUrn().split("::").slice(2).join("::").replace("pulumi:pulumi:Stack$", "") };

@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:net";
 import ssh2, { type Connection } from "ssh2";
 import { newSshKey } from "../ssh-key";
 
-/** A machine as a configuration names it. */
+/** A machine's entry in a stack configuration. */
 export interface YesMachine {
   name: string;
   address: string;
@@ -12,23 +12,23 @@ export interface YesMachine {
 }
 
 /**
- * SSH servers on loopback, an address each, which take any key, read what they are to run, run nothing, and say that it
- * went well. Doubles of machines for tests of what is planned: they prove nothing of what a step does.
+ * Fake machines for tests of previews. Each is an SSH server on its own loopback address that accepts any key and
+ * reports success for every command without running it. They do not test what a step does.
  */
 export class YesMachines {
-  /** The scripts of the steps that they were told to run, in order. */
+  /** The names of the step scripts that clients requested, in order. */
   readonly scripts: string[] = [];
-  /** The public keys that clients had, as in authorized_keys. */
+  /** The public keys that clients logged in with, in authorized_keys format. */
   readonly logins = new Set<string>();
   private readonly servers: Server[] = [];
   private readonly protocol: ssh2.Server;
 
   /** `key` is the host key of all machines. */
   constructor(private readonly key = newSshKey()) {
-    this.protocol = new ssh2.Server({ hostKeys: [key.private] }, (client) => this.welcome(client));
+    this.protocol = new ssh2.Server({ hostKeys: [key.private] }, (client) => this.serve(client));
   }
 
-  /** One more machine. Its other address is what the cluster knows it by, and leads nowhere. */
+  /** Starts a machine. The cluster uses its private address, at which nothing listens. */
   async start(name: string, number: number, port = 0): Promise<YesMachine> {
     const address = `127.0.1.${number}`;
     // Nagle's algorithm and delayed acknowledgements would hold up every handshake several times for 40 ms.
@@ -36,11 +36,11 @@ export class YesMachines {
     this.servers.push(server);
     await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, address, resolve));
     const at = server.address();
-    if (at === null || typeof at === "string") throw new Error(`${name} does not listen at a port`);
+    if (at === null || typeof at === "string") throw new Error(`${name} is not listening on a TCP port`);
     return { name, address, privateAddress: `10.0.0.${number}`, port: at.port, hostKey: this.key.public };
   }
 
-  /** What was before does not count. */
+  /** Clears the recorded scripts and logins. */
   forget(): void {
     this.scripts.length = 0;
     this.logins.clear();
@@ -50,7 +50,7 @@ export class YesMachines {
     for (const server of this.servers) server.close();
   }
 
-  private welcome(client: Connection): void {
+  private serve(client: Connection): void {
     client.on("error", () => client.end());
     client.on("authentication", (ctx) => {
       if (ctx.method !== "publickey") return ctx.reject(["publickey"]);
@@ -61,7 +61,7 @@ export class YesMachines {
       accept().on("exec", (accept, _reject, { command }) => {
         this.scripts.push(command.split(" # ")[1]?.split(" ")[0] ?? command);
         const channel = accept();
-        // A client whose input is not read to its end takes that for a failure.
+        // The client reports a failure unless its input is read completely.
         channel.on("end", () => {
           channel.exit(0);
           channel.end();

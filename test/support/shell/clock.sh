@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# A clock for scripts under test, which bash reads by BASH_ENV: no time passes but by `sleep`. So what a script counts
-# and says is the same on a busy machine, and wherever the second hand is. A sleep takes its time all the same, for
-# what goes on beside it; a test that wants none has a `sleep` of its own.
-#   CLOCK   seconds that have passed already, default 0
+# A fake clock for scripts under test, loaded through BASH_ENV. Only `sleep` advances SECONDS, so the durations that a
+# script counts and prints do not depend on machine load or on the start time. `sleep` still takes real time, so that
+# background processes can run. To avoid the delay, a test provides its own `sleep`.
+#   CLOCK   seconds that have already passed, default 0
 
-# Once unset, it is a variable like others.
+# After `unset`, SECONDS is an ordinary variable.
 unset SECONDS
 SECONDS=${CLOCK:-0} clock_tenths=0
 

@@ -3,29 +3,32 @@ import { join } from "node:path";
 import { shellSources } from "../../../components/remote/sources";
 import { Sandbox } from "./sandbox";
 
-/** The root of paths that scripts name; not of those below another one. */
+/** Matches the leading slash of absolute system paths in scripts, but not a slash inside a longer path. */
 const paths = /(?<![\w$}.*\])])\/(?=(?:etc|opt|proc|run|sys|usr\/local|var)\/)/g;
 
 const filters = ["iptables", "ip6tables"].flatMap((name) => [name, `${name}-nft`, `${name}-legacy`]);
-/** Programs that would see or change the machine that the test runs on. What they are told is in `calls`. */
-const strangers = [
+/** Binaries that would inspect or change the test machine. Their stand-ins log each call to the file `calls`. */
+const systemBinaries = [
   ...["systemctl", "ctr", "ip", "nft", "umount", "ipset", "ipvsadm", "apt-get", "apt-mark", "dpkg", "sysctl"],
   ...filters.flatMap((name) => [`${name}-save`, `${name}-restore`]),
 ];
 const standIn = (name: string) => `echo "${name} $*" >>$there/calls`;
 
 /**
- * A machine of its own for scripts that take away what they find: every path that they name lies in the directory of a
- * sandbox, below `root`.
+ * A fake machine for scripts that delete files. The system paths in the scripts are rewritten to point below `root`, in
+ * a sandbox.
  */
 export class Elsewhere {
-  /** Where the run has what the scripts call `/`. */
+  /** The directory that the scripts see as `/`. */
   readonly root: string;
   private readonly sandbox: Sandbox;
 
-  /** PROGRAMS: stand-ins, lines of bash by name; `$there` is the sandbox, `$there/root` the machine. */
+  /**
+   * `programs` maps binary names to bash stand-ins. In them, `$there` is the sandbox and `$there/root` is the fake
+   * machine.
+   */
   constructor(programs: Record<string, string> = {}) {
-    const all = Object.fromEntries(strangers.map((name) => [name, standIn(name)]));
+    const all = Object.fromEntries(systemBinaries.map((name) => [name, standIn(name)]));
     all.ip += '\n[ "$1 $2" != "netns delete" ] || rm -f "$there/root/run/netns/$3"';
     for (const [name, lines] of Object.entries(programs)) all[name] = `${standIn(name)}\n${lines}`;
     this.sandbox = new Sandbox(all);
@@ -33,32 +36,32 @@ export class Elsewhere {
     this.write("/proc/self/mountinfo", "");
   }
 
-  /** Writes a file of the machine. */
+  /** Writes a file on the fake machine. */
   write(path: string, text: string, mode?: number): void {
     this.sandbox.write(join("root", path), text, mode);
   }
 
-  /** Removes what is at a path of the machine. */
+  /** Removes a file or directory from the fake machine. */
   remove(path: string): void {
     rmSync(join(this.root, path), { recursive: true, force: true });
   }
 
-  /** Writes a file of a step's input. */
+  /** Writes an input file of the step. */
   input(path: string, text: string): void {
     this.sandbox.write(join("step/input", path), text);
   }
 
-  /** Writes a file of the sandbox, for its stand-ins. */
+  /** Writes a file in the sandbox for the stand-ins to read. */
   note(path: string, text: string): void {
     this.sandbox.write(path, text);
   }
 
-  /** A file of the sandbox. */
+  /** Reads a file in the sandbox. */
   read(path: string): string {
     return this.sandbox.read(path);
   }
 
-  /** All files and links of the machine: path, mode and how the text begins, or the target. */
+  /** Lists each file of the fake machine with its mode and first 80 characters, and each symlink with its target. */
   files(): string[] {
     return this.below("").flatMap((path) => {
       const file = join(this.root, path);
@@ -69,13 +72,13 @@ export class Elsewhere {
     });
   }
 
-  /** All that is below a directory of the machine, with the directories. */
+  /** Lists a directory of the fake machine recursively, including subdirectories. */
   below(path: string): string[] {
     const directory = join(this.root, path);
     return existsSync(directory) ? (readdirSync(directory, { recursive: true }) as string[]).sort() : [];
   }
 
-  /** Runs lines of bash with libraries. */
+  /** Runs bash code with the given shell libraries loaded. */
   run(libraries: string[], lines: string) {
     for (const library of ["shell/load", ...libraries])
       for (const [path, text] of Object.entries(shellSources(`${library}.sh`)))
@@ -85,7 +88,7 @@ export class Elsewhere {
     return this.sandbox.run(["-c", `${script}${this.moved(lines)}\n`], { timeout: 60_000 });
   }
 
-  /** Runs a script. */
+  /** Runs a step's script. */
   step(script: string, args: string[], env: Record<string, string> = {}) {
     for (const [path, text] of Object.entries({ ...shellSources("shell/load.sh"), ...shellSources(script) }))
       this.sandbox.write(join("step", path), this.moved(text));

@@ -1,7 +1,7 @@
 import { Elsewhere } from "./elsewhere";
 import { ca, marker } from "./left";
 
-/** A member of etcd as `etcdctl member list` has it. */
+/** An etcd member, as `etcdctl member list` reports it. */
 export interface Member {
   id: string;
   name?: string;
@@ -9,39 +9,39 @@ export interface Member {
   learner?: boolean;
 }
 
-/** What is around the machine that leaves: a cluster as its programs see it. */
+/** The cluster state that the stand-ins report to the machine being removed. */
 export interface Around {
-  /** Nodes of control planes, by address. */
+  /** The address of each control-plane node, by Node name. */
   nodes?: Record<string, string>;
   members?: Member[];
   /** Addresses at which no API server is ready. */
   unready?: string[];
-  /** Addresses at which no member answers. */
+  /** Addresses whose etcd member is unreachable. */
   dead?: string[];
-  /** The id of etcd's leader. */
+  /** The member ID of the etcd leader. */
   leader?: string;
-  /** What the kubelet of the machine is in its cluster; "" for nothing. */
+  /** The Node name in the machine's kubelet certificate, or "" if there is no certificate. */
   own?: string;
   /** The event after which the script, with all of its shells, is killed. */
   crash?: string;
-  /** Stand-ins instead of those here, or before them. */
+  /** Additional stand-ins. If a built-in stand-in has the same name, this code runs before it. */
   programs?: Record<string, string>;
 }
 
-/** The three control planes of the tests. */
+/** The default control-plane nodes. */
 export const nodes = { "cp-1": "10.0.0.11", "cp-2": "10.0.0.12", "cp-3": "10.0.0.13" };
-/** Their members. */
+/** The etcd members of {@link nodes}. */
 export const members: Member[] = [
   { id: "a1", name: "cp-1", host: "10.0.0.11" },
   { id: "b2", name: "cp-2", host: "10.0.0.12" },
   { id: "c3", name: "cp-3", host: "10.0.0.13" },
 ];
 
-/** A line of `etcdctl member list`; one without a name was never started. */
+/** A line of `etcdctl member list`. A member without a name has never started. */
 export const memberLine = ({ id, name = "", host, learner = false }: Member) =>
   `${id}, ${name ? "started" : "unstarted"}, ${name}, https://${host}:2380, ${name ? `https://${host}:2379` : ""}, ${learner}\n`;
 
-/** Notes an event, and before it what has become of the manifests; then ends the script where that is asked. */
+/** Logs any change of the static pod manifests, then an event. Kills the script if this is the `crash` event. */
 const note = `note() {
   local now pid
   now=$(cd $there/root/etc/kubernetes/manifests 2>/dev/null && echo *.yaml)
@@ -87,7 +87,7 @@ note "how many listen"
 [ -e $there/root/etc/kubernetes/manifests/kube-apiserver.yaml ] || [ -e $there/serving ] || exit 0
 rm -f $there/serving; echo "LISTEN 0 4096 *:6443 *:*"`;
 
-/** The commands of the script on a machine with these stand-ins, and what it tells them. */
+/** Runs a node removal script on a fake machine, and records what the script does to the cluster. */
 export class Leaver {
   readonly machine: Elsewhere;
 
@@ -114,7 +114,7 @@ export class Leaver {
     this.machine.input("pki/ca.crt", ca);
   }
 
-  /** Makes the machine a control plane of the cluster. */
+  /** Gives the machine the files of a control-plane node. */
   controlPlane(): this {
     for (const pod of ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"])
       this.machine.write(`/etc/kubernetes/manifests/${pod}.yaml`, "kind: Pod\n");
@@ -127,10 +127,10 @@ export class Leaver {
     return this;
   }
 
-  /** Runs the script; gives how it ended, what it did so far, and what is left. */
+  /** Runs the script. Returns its exit status, its standard error, the events so far, and the etcd health checks. */
   run(script: string, args: string[], deadline = 30) {
     const { status, stderr } = this.machine.step(script, args, { DEADLINE: `${deadline}` });
-    // Who holds the lock ends with the script, not before it.
+    // The process that holds the lock exits shortly after the script, so wait for it.
     for (let i = 0; i < 50 && this.machine.read("holder"); i++) Atomics.wait(waiting, 0, 0, 100);
     const events = this.machine.read("events").split("\n").filter(Boolean);
     return { status, stderr, events: events.filter((event) => event !== "how many listen"), asked: this.asked() };

@@ -4,19 +4,19 @@ import { Elsewhere } from "./elsewhere";
 
 /** The CA of the cluster. */
 export const ca = "the CA\n";
-/** Its fingerprint, as a node of it has it. */
+/** The fingerprint of the CA, as a cluster node stores it. */
 export const marker = `${createHash("sha256").update(ca).digest("hex")}\n`;
-/** The libraries. */
+/** The shell libraries that reset a machine. */
 export const reset = ["shell/reset/machine"];
-/** Nothing of the machine that the test runs on is ever ended. */
+/** Replaces `kill`, so that no process on the test machine is ever killed. */
 const guarded = (
   lines: string,
 ) => `kill() { echo "kill $*" >>$there/calls; : >/sys/fs/cgroup/kubepods.slice/cgroup.procs; }
 there=\${SCRIPT_ROOT%/step}; ${lines}`;
-/** Runs lines as one who has loaded the libraries. */
+/** Runs bash code with the reset libraries loaded. */
 export const run = (machine: Elsewhere, lines = "reset_node") => machine.run(reset, guarded(lines));
 
-/** What packages, a person and another program have on the machine. */
+/** Files that belong to OS packages, an administrator or other software. */
 export const theirs: [string, string, number?][] = [
   ["/etc/containerd/config.toml", "theirs\n", 0o640],
   ["/etc/fstab", "/dev/sda1 / ext4 defaults 0 1\n/dev/sda2 none swap sw 0 0\n"],
@@ -29,7 +29,7 @@ export const theirs: [string, string, number?][] = [
   ["/var/log/syslog", "theirs\n"],
 ];
 
-/** What a step puts into place, by our own functions. */
+/** Installs the files that a join installs, with the product's own functions. */
 export const joining = `
   mkdir -p "$STATE"; for f in config sysctl program unit fstab; do echo "ours $f" >"$INPUT/$f"; done
   sed -E 's/^([^ ]+ none swap)/# kubeadm-ha: \\1/' /etc/fstab >"$INPUT/fstab"
@@ -45,7 +45,7 @@ export const joining = `
   mkdir -p "$ORIGINAL_WANTED"; for s in containerd kubelet; do ln -s "/x/$s" "$ORIGINAL_WANTED/$s.service"; done
   echo x >"$CONTAINERD_STARTED"`;
 
-/** What Kubernetes makes of a control plane. */
+/** The files of a running control-plane node. */
 export const running: [string, string, number?][] = [
   ["/etc/kubernetes/pki/ca.crt", ca],
   ["/etc/kubernetes/pki/ca.key", "KEY\n", 0o600],
@@ -74,7 +74,7 @@ export const running: [string, string, number?][] = [
   ["/sys/fs/cgroup/kubepods.slice/cgroup.procs", "4194305\n4194306\n"],
 ];
 
-/** A machine with these files, and the CA in the input. */
+/** A fake machine with the given files, and with the CA in the step's input. */
 export function machineWith(files: [string, string, number?][], programs: Record<string, string> = {}) {
   const machine = new Elsewhere(programs);
   for (const [path, text, mode] of files) machine.write(path, text.replace("=/var", `=${machine.root}/var`), mode);
@@ -82,7 +82,7 @@ export function machineWith(files: [string, string, number?][], programs: Record
   return machine;
 }
 
-/** A control plane on a machine that others have used before. */
+/** A control-plane node on a machine that already had the files in {@link theirs}. */
 export function controlPlane(programs: Record<string, string> = {}) {
   const machine = machineWith(theirs, programs);
   const before = machine.files();
@@ -92,7 +92,7 @@ export function controlPlane(programs: Record<string, string> = {}) {
   return { machine, before };
 }
 
-/** What may stay, apart from what was there before. */
+/** False for the files that a reset check ignores: /proc, /sys and the step logs. */
 export const stays = (file: string) => !/^\/(proc|sys)\/|^\/var\/log\/kubeadm-ha\//.test(file);
-/** What is there, apart from that. */
+/** The files on the machine, without those that {@link stays} ignores. */
 export const left = (machine: Elsewhere) => machine.files().filter(stays);

@@ -1,44 +1,44 @@
 import { runStep } from "./run-step";
 
-/** A Node as the cluster has it before. */
+/** A Node before the script runs. */
 export interface Found {
-  /** Those that came from here; undefined where nothing did yet. */
+  /** The taints that kubeadm-ha manages. Undefined if the Node has never been reconciled. */
   taints?: string;
   labels?: string;
-  /** Whether it had begun to leave. */
+  /** Whether the Node's removal has started. */
   leaving?: boolean;
   there?: string[];
   id?: string;
 }
 
-/** One run of the script. */
+/** The inputs and the cluster state for one run of reconcile.sh. */
 export interface Run {
-  /** The Nodes that there are, by name. */
+  /** The existing Nodes, by name. */
   found?: Record<string, Found>;
-  /** What they are to be: the file of each by path. */
+  /** The desired state: the content of each Node's input files, by path. */
   files?: Record<string, string>;
   ids?: string;
-  /** The names of all workers that are to be. */
+  /** The names of all configured workers. */
   workers?: string;
-  /** The Nodes that are in a pool; those that are not found as well have nothing else. */
+  /** The Nodes that belong to a worker pool. A Node that is missing from `found` has no other properties. */
   inPools?: string;
-  /** The pods of cluster DNS, one a line: its name, and whether it is ready as the API has it. */
+  /** The cluster DNS pods, one per line: the name and the status of the Ready condition. */
   dns?: string;
-  /** Lines of shell before the answers of kubectl, to which `$words` is what it is asked and `$there` a directory. */
+  /** Bash code that runs first in the kubectl stand-in. `$words` holds the arguments, and `$there` is the sandbox. */
   kubectl?: string;
-  /** Lines of shell by which API servers answer, each at its own address. */
+  /** Bash code for the curl stand-in, which responds for each API server's own address. */
   curl?: string;
   /**
-   * Whether the cluster answers at its endpoint.
+   * Whether the API responds at the cluster endpoint.
    * @default true
    */
   answers?: boolean;
-  /** Lines of shell by which etcd answers; without them control planes have no members. */
+  /** Bash code for the etcdctl stand-in. Without it, the control-plane nodes run no etcd members. */
   etcdctl?: string;
   deadline?: number;
 }
 
-/** Runs the script with a kubectl that answers so; gives what it was told to change. */
+/** Runs reconcile.sh with stand-ins, and returns the kubectl commands that would change the cluster. */
 export function settle(run: Run) {
   const {
     found = {},

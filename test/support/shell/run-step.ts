@@ -3,40 +3,39 @@ import { renderStep } from "../../../components/remote/render";
 import { shellSources } from "../../../components/remote/sources";
 import { Sandbox } from "./sandbox";
 
-/** What a step is run with. */
+/** Options of {@link runStep}. */
 export interface StepRun {
-  /** Its arguments. */
   args?: string[];
-  /** Input files: text by name. */
+  /** The content of each input file, by name. */
   input?: Record<string, string>;
-  /** Stand-ins for programs: lines of bash by name, to which `$there` is the directory of the run. */
+  /** Bash stand-ins, by binary name. In them, `$there` is the sandbox directory. */
   programs?: Record<string, string>;
-  /** Files that are there before, by path below the directory of the run. */
+  /** Files that exist before the step runs, by path relative to the sandbox. */
   files?: Record<string, string>;
-  /** Lines of bash that run after the loader, before the step. */
+  /** Bash code that runs after the loader and before the step. */
   prelude?: string;
   /** Seconds. */
   deadline?: number;
   /**
-   * Whether the machine is in the cluster that the step is for.
+   * Whether the machine belongs to the step's cluster.
    * @default true
    */
   belongs?: boolean;
 }
 
-/** Directories of a machine that the loader names, and where the run has them. */
+/** The directories that the loader defines. Each is redirected into the sandbox. */
 const directories = { PKI: "/etc/kubernetes/pki", STATE: "/var/lib/kubeadm-ha", LOGS: "/var/log/kubeadm-ha" };
 
-/** By which a cluster is known. */
+/** The CA certificate identifies the cluster. */
 const ca = { "pki/ca.crt": "the cluster's CA\n" };
 
-/** Where its API is, which is ready unless a run has its own answers. */
+/** The API endpoint. It is ready unless the test provides its own curl stand-in. */
 const admin = { "admin.conf": "    server: https://10.0.0.10:6443\n" };
 const ready = { curl: "exit 0" };
 
 /**
- * Runs a whole step on this machine, of which it sees nothing but the programs: certificates, logs and what is known of
- * the machine are `pki`, `logs` and `state` in a directory of this run.
+ * Runs a complete step locally, using only the binaries of the test machine. Certificates, logs and machine state are
+ * in the sandbox directories `pki`, `logs` and `state`.
  */
 export function runStep(script: string, run: StepRun) {
   const { args = [], input = {}, programs = {}, files = {}, deadline = 60, belongs = true } = run;

@@ -3,40 +3,40 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
-/** For the environment of a bash in which no time passes but by `sleep`. */
+/** Environment in which only `sleep` advances the clock of bash. */
 const sleepClock = { BASH_ENV: join(__dirname, "clock.sh") };
-/** For that of one whose script times what timeout(1) ends, which goes by the clock on the wall. */
+/** Environment for a script that measures a command under timeout(1), which uses real time. */
 export const wallClock = { BASH_ENV: "" };
 
-/** A directory of one run of bash, which sees of this machine its programs, and stand-ins before them. */
+/** A temporary directory for running bash, with stand-ins that take precedence over the real binaries. */
 export class Sandbox {
-  /** The directory. */
+  /** The path of the sandbox directory. */
   readonly there = mkdtempSync(join(tmpdir(), "sandbox-"));
 
-  /** PROGRAMS: stand-ins, lines of bash by name, to which `$there` is the directory. */
+  /** `programs` maps binary names to bash stand-ins. In them, `$there` is the sandbox directory. */
   constructor(programs: Record<string, string>) {
     for (const [name, lines] of Object.entries(programs))
       this.write(`bin/${name}`, `#!/bin/bash\nthere=${this.there}\n${lines}\n`, 0o755);
   }
 
-  /** Writes a file, by its path below the directory. */
+  /** Writes a file. `path` is relative to the sandbox. */
   write(path: string, text: string, mode = 0o644): void {
     mkdirSync(dirname(join(this.there, path)), { recursive: true });
     writeFileSync(join(this.there, path), text, { mode });
   }
 
-  /** What is in a file; nothing where there is none. */
+  /** Reads a file. Returns "" if the file does not exist. */
   read(path: string): string {
     try {
       return readFileSync(join(this.there, path), "utf8");
     } catch (error) {
-      // It may go while it is looked for.
+      // A separate existence check would race with a process that deletes the file.
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
       throw error;
     }
   }
 
-  /** Runs bash, for `timeout` milliseconds at most; by {@link sleepClock} unless `env` has another one. */
+  /** Runs bash for at most `timeout` milliseconds. Uses {@link sleepClock} unless `env` overrides it. */
   run(
     words: string[],
     { input, env = {}, timeout }: { input?: string; env?: Record<string, string>; timeout: number },

@@ -4,23 +4,23 @@ import { Sandbox } from "./sandbox";
 
 const loader = join(__dirname, "../../../components/shell/load.sh");
 
-/** What a piece of shell is run with. */
+/** Options of {@link shell}. */
 export interface ShellRun {
-  /** Libraries, as a script names them to the loader. */
+  /** Library names, as a script passes them to `load`. */
   libraries?: string[];
-  /** Input files: text by name. */
+  /** The content of each input file, by name. */
   input?: Record<string, string>;
-  /** Lines that stand before the libraries are loaded. */
+  /** Bash code that runs before the libraries are loaded. */
   before?: string;
-  /** Stand-ins for programs: text by name; `$there` is the directory of the run. */
+  /** Bash stand-ins, by binary name. In them, `$there` is the sandbox directory. */
   programs?: Record<string, string>;
-  /** Further environment. */
+  /** Additional environment variables. */
   env?: Record<string, string>;
 }
 
 /**
- * Runs lines of bash with libraries of the steps. Their input, their logs and what is known of the machine are in a
- * directory of this run, `$there`, so that nothing of this machine is touched.
+ * Runs bash code with the shell libraries loaded. Input, logs and machine state are in the sandbox directory `$there`,
+ * so the test machine is not changed.
  */
 export function shell(lines: string, { libraries = [], input = {}, before = "", programs = {}, env = {} }: ShellRun) {
   const sandbox = new Sandbox(programs);

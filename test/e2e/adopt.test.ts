@@ -12,7 +12,7 @@ import { readyNodes } from "./cluster/kubernetes";
 import { hasVoters } from "./cluster/members";
 import { Belongings } from "./interruptions/settled";
 
-/** The processes of a machine that a cluster consists of, and what of the cluster is configured there. */
+/** Returns the IDs of the cluster's processes on a machine, and the checksums of their configuration files. */
 const runningOn = (lab: Lab) => (machine: string) =>
   lab.on(
     machine,
@@ -24,9 +24,9 @@ const runningOn = (lab: Lab) => (machine: string) =>
   );
 
 describe.each([
-  ["on every control plane", "adopt"],
-  ["on machines of its own", "adopt-etcd"],
-])("a cluster made by hand, with etcd %s", (_, name) => {
+  ["stacked etcd", "adopt"],
+  ["external etcd", "adopt-etcd"],
+])("a manually created cluster with %s", (_, name) => {
   const lab = new Lab(name);
   const externalEtcd = name === "adopt-etcd";
   const belongings = new Belongings();
@@ -39,7 +39,7 @@ describe.each([
   });
   afterAll(() => byHand.end());
 
-  test("who makes a cluster of its machines without that is refused, and nothing of it is touched", async () => {
+  test("is not changed by up without adoption: up fails, and destroy leaves the cluster running", async () => {
     const before = await Promise.all(lab.controlPlanes.map(running));
     const undo = lab.configure({
       machines: { loadBalancers: [] },
@@ -47,14 +47,14 @@ describe.each([
     });
     const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
     expect(status).not.toBe(0);
-    expect(output).toContain("cp-1 is in a cluster that kubeadm-ha did not make");
+    expect(output).toContain("cp-1 belongs to a cluster that kubeadm-ha did not create");
     const destroyed = await lab.pulumi("destroy", "--yes", "--skip-preview");
     expect(destroyed.status, destroyed.output).toBe(0);
     undo();
     expect(await Promise.all(lab.controlPlanes.map(running))).toEqual(before);
   });
 
-  test("it is taken over by one command and one up, and nothing of it notices", async () => {
+  test("is adopted by 'adopt' and one up, without a restart or a failed request", async () => {
     const keys = lab.config;
     const endpoint = `${byHand.endpoint}:6443`;
     const stackFile = join(root, "stacks", `Pulumi.${lab.stack}.yaml`);
@@ -71,9 +71,9 @@ describe.each([
       expect(cluster.etcdEndpoints ?? []).toHaveLength(externalEtcd ? 3 : 0);
       lab.config = { ...keys, machines, cluster };
       lab.configure({ cluster: { protect: false } });
-      const said = await lab.up();
-      expect(said).toMatch(/note: cp-1 has other settings than are configured: .*kube-apiserver \(.*audit-log-path/);
-      expect(said).toContain("note: cp-3 stays as it is");
+      const printed = await lab.up();
+      expect(printed).toMatch(/note: cp-1 differs from the configuration: .*kube-apiserver \(.*audit-log-path/);
+      expect(printed).toContain("note: cp-3 is not changed now");
     });
     expect(traffic.failed).toEqual([]);
     expect(traffic.lost).toEqual([]);
@@ -82,10 +82,10 @@ describe.each([
     await belongings.add(lab);
   });
 
-  test("from then on a change reaches it as any other cluster", async () => {
+  test("gets the configured settings with the first change after adoption", async () => {
     const { ignorePreflightErrors } = labOptions(lab.facts);
     lab.configure({ cluster: { install: labInstall(lab.facts), ignorePreflightErrors } });
-    // API servers with kubeadm's own flags end without notice, and their HAProxy sends clients to them 2 s longer.
+    // With kubeadm's default flags, an API server stops without a delay, and HAProxy routes to it for 2 s more.
     const traffic = await trafficDuring(lab, () => lab.up(), { again: true, after: 3 });
     expect(traffic.failed).toEqual([]);
     expect(traffic.lost).toEqual([]);
@@ -94,7 +94,7 @@ describe.each([
     await belongings.areThere(lab);
   });
 
-  test("so is its first control plane replaced, which kubeadm made the cluster on", async () => {
+  test("can replace the lost control-plane node on which kubeadm init ran", async () => {
     await lab.lose("cp-1");
     const machine = await byHand.provided(lab.configured.controlPlanes[0]);
     const [, ...others] = lab.configured.controlPlanes;

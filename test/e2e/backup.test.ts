@@ -13,16 +13,16 @@ const s3 = new S3(9701);
 const there = mkdtempSync(join(tmpdir(), "kubeadm-ha-backup-"));
 const identity = join(there, "key");
 
-/** The package's command on this stack, begun. */
+/** Starts the kubeadm-ha CLI on this stack. */
 function begin(...args: string[]): Running {
   const env = { ...process.env, STACK: lab.stack, PATH: `${join(lab.facts.bundle.path, "bin")}:${process.env.PATH}` };
   return new Running([join(root, "lab/kubeadm-ha"), ...args], { cwd: root, deadline: 1800, env });
 }
 
-/** The same, to its end. */
+/** Runs the kubeadm-ha CLI on this stack, and waits for it to exit. */
 const command = (...args: string[]): Promise<Ended> => begin(...args).ended;
 
-/** The newest backup off the machines, as a file of its own: later ones go on taking its place there. */
+/** Copies the newest backup from S3 to a local file, because retention will delete it from S3. */
 function newest(as: string): string {
   const [last] = s3.objects(lab.stack).slice(-1);
   const file = join(there, `${as}.tar.gz.age`);
@@ -36,7 +36,7 @@ const names = async (kind: string) => {
   return items.map(({ metadata }: Any) => metadata.name);
 };
 
-/** Holds when the cluster works: it reads Secrets that it wrote before, and its controllers and kubelets act. */
+/** Checks that the cluster can read a Secret from before the backup, and that its controllers and kubelets work. */
 async function works(deployment: string): Promise<void> {
   await hasVoters(lab, lab.controlPlanes);
   expect((await lab.get("secret", "early")).data.word).toBe(Buffer.from("first").toString("base64"));
@@ -46,7 +46,7 @@ async function works(deployment: string): Promise<void> {
   await lab.kubectl(["wait", "--for=condition=Available", "--timeout=180s", `deployment/${deployment}`], {
     deadline: 200,
   });
-  // API servers tell of themselves every 10 s.
+  // Each API server updates its endpoint every 10 s.
   await poll("the API servers to be the endpoints of the Service", 60, async () => {
     const { items } = await lab.get("endpointslices", "-l=kubernetes.io/service-name=kubernetes");
     const addresses = items.flatMap(({ endpoints }: Any) => endpoints.flatMap((each: Any) => each.addresses));
@@ -83,7 +83,7 @@ describe("backup and restore", () => {
   };
   const reported = (name: string) => lab.on(name, "cat /var/lib/kubeadm-ha/last-backup");
 
-  test("every member is saved now, encrypted, off the machine too, and the newest is listed", async () => {
+  test("backup saves every member, copies the encrypted archives to S3, and lists the newest backups", async () => {
     await write("before");
     const { status, stdout, output } = await command("backup");
     expect(status, output).toBe(0);
@@ -103,13 +103,13 @@ describe("backup and restore", () => {
     newest("good");
   });
 
-  test("one that cannot be copied is seen, and is on the machine; the next one is copied, and old ones go", async () => {
+  test("a failed copy to S3 is reported; later backups are copied, and old backups are deleted", async () => {
     await s3.stop();
     const failed = await command("backup");
     expect(failed.status).toBe(1);
-    expect(failed.output).toMatch(/cp-1: the backup is on cp-1 alone: it could not be copied to copy:backups/);
+    expect(failed.output).toMatch(/cp-1: the backup exists only on cp-1\b.* copy to copy:backups\S* failed/);
     expect(await condition("cp-1")).toMatchObject({ status: "True", reason: "Failed" });
-    expect(await reported("cp-1")).toMatch(/\nerror=the backup is on cp-1 alone/);
+    expect(await reported("cp-1")).toMatch(/\nerror=the backup exists only on cp-1/);
     expect(await lab.on("cp-1", "cat /var/lib/kubeadm-ha/metrics/kubeadm-ha-backup.prom")).toContain(
       "kubeadm_ha_backup_failed 1\n",
     );
@@ -120,28 +120,30 @@ describe("backup and restore", () => {
     expect((await lab.on("cp-1", "ls /var/backups/kubeadm-ha")).trim().split("\n")).toHaveLength(2);
   });
 
-  test("what is no backup of this cluster is refused before anything is stopped", async () => {
+  test("restore refuses a truncated archive before it stops anything", async () => {
     const file = join(there, "damaged.tar.gz");
-    const whole = await output(
+    const intact = await output(
       ["bash", "-c", `age -d -i "${identity}" "${join(there, "good.tar.gz.age")}" | base64 -w0`],
       {
         env: { ...process.env, PATH: `${join(lab.facts.bundle.path, "bin")}:${process.env.PATH}` },
       },
     );
-    const bytes = Buffer.from(whole, "base64");
+    const bytes = Buffer.from(intact, "base64");
     writeFileSync(file, bytes.subarray(0, bytes.length / 2));
     const pid = await lab.on("cp-1", "pgrep -x kube-apiserver");
-    const { status, output: said } = await command("restore", file, "--yes");
+    const { status, output: printed } = await command("restore", file, "--yes");
     expect(status).not.toBe(0);
-    expect(said).toContain("nothing was changed");
+    expect(printed).toContain("nothing was changed");
     expect(await lab.on("cp-1", "pgrep -x kube-apiserver")).toBe(pid);
   });
 
-  test("a restore that was interrupted is undone, also where a machine was lost meanwhile: nothing is lost", async () => {
+  test("restore --undo reverts an interrupted restore without data loss, even if a machine is down", async () => {
     await write("meanwhile");
     const file = join(there, "good.tar.gz.age");
     const restore = begin("restore", file, "--identity", identity, "--yes");
-    await poll("the backup to be put in place", 300, () => expect(restore.output).toContain("putting the backup"));
+    await poll("the restore to replace the data", 300, () =>
+      expect(restore.output).toContain("restoring the etcd data"),
+    );
     restore.crash();
     await restore.ended;
     await lab.kill("cp-3");
@@ -150,14 +152,14 @@ describe("backup and restore", () => {
     expect(output).toContain("cp-3: ");
     expect(await names("configmaps")).toContain("meanwhile");
     await lab.engine("container", "start", lab.container("cp-3"));
-    await poll("cp-3 to answer", 60, () => lab.on("cp-3", "systemctl is-active ssh"));
+    await poll("sshd on cp-3 to start", 60, () => lab.on("cp-3", "systemctl is-active ssh"));
     const again = await command("restore", "--undo");
     expect(again.status, again.output).toBe(0);
     await works("undone");
     expect((await command("restore", "--undo")).output).toContain("nothing was changed");
   });
 
-  test("rolled back in place: what was there is there again, what came later is gone", async () => {
+  test("restore --yes brings back deleted objects and removes objects that are newer than the backup", async () => {
     await write("after");
     await lab.kubectl(["delete", "configmap", "before"]);
     const file = join(there, "good.tar.gz.age");
@@ -172,10 +174,10 @@ describe("backup and restore", () => {
     await lab.up("--expect-no-changes");
   });
 
-  test("a database that is full takes writes again, one member after the other", async () => {
+  test("defrag shrinks every member of a full etcd database, and etcd accepts writes again", async () => {
     const pki = "/etc/kubernetes/pki/etcd";
     const ctl = `etcdctl --cacert=${pki}/ca.crt --cert=${pki}/healthcheck-client.crt --key=${pki}/healthcheck-client.key`;
-    // One key, written over and over: all but the last of it is history.
+    // Overwrite a single key, so that compaction can free everything except the last revision.
     await lab.on(
       "cp-2",
       `head -c 750000 /dev/urandom | base64 -w0 >/tmp/value
@@ -187,22 +189,22 @@ describe("backup and restore", () => {
     await expect(write("refused")).rejects.toThrow("space exceeded");
     const { status, stdout, output } = await command("defrag");
     expect(status, output).toBe(0);
-    expect(stdout.match(/^cp-\d: \d+ MiB, now \d+ MiB$/gm)).toHaveLength(3);
-    expect(stdout).toContain("etcd takes writes again");
+    expect(stdout.match(/^cp-\d: \d+ MiB before, now \d+ MiB$/gm)).toHaveLength(3);
+    expect(stdout).toContain("etcd accepts writes again");
     await write("taken");
     expect((await command("defrag")).status).toBe(0);
   });
 
-  test("two of three are lost for good: the third goes on alone, and loses nothing; one up makes three of it", async () => {
+  test("restore --survivor recovers from the loss of two of three members, and one up replaces both", async () => {
     await write("latest");
     const written = await names("configmaps");
     await lab.kill("cp-1", "cp-3");
     const { status, output } = await command("restore", "--survivor", "cp-2");
     expect(status, output).toBe(0);
     await poll("the API", 60, async () => expect(await names("configmaps")).toContain("latest"));
-    // One that was given up comes back: it is no member any more.
+    // A lost machine that comes back must not rejoin, because its member was removed.
     await lab.engine("container", "start", lab.container("cp-3"));
-    await poll("the former member to end", 90, async () => {
+    await poll("the removed member to exit", 90, async () => {
       expect(await lab.on("cp-3", "cat /var/log/pods/kube-system_etcd-*/etcd/*.log | tail -n 200")).toMatch(
         /removed from the cluster|member has been removed/,
       );
@@ -215,7 +217,7 @@ describe("backup and restore", () => {
     await works("survived");
   });
 
-  test("all machines are lost: new ones, and the backup, are the cluster again", async () => {
+  test("restore recovers the cluster on new machines after all control-plane nodes are lost", async () => {
     const urns = await Promise.all(lab.controlPlanes.map((name) => lab.urn(`machines-${name}`)));
     for (const name of lab.controlPlanes) await lab.lose(name);
     lab.configure({ cluster: { ...lab.config.cluster, generation: "2" } });

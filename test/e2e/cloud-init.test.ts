@@ -7,12 +7,12 @@ import { stepText } from "../support/shell/step";
 import { Disk, whyNoDisk } from "./cloud-init/disk";
 import { CloudMachine, type Key } from "./cloud-init/machine";
 
-// The user data that instances on EC2 get, on a real cloud-init, udev and systemd. What AWS does is played: a loop
-// device is the EBS volume.
-const room = join(__dirname, "../../components/machines/aws");
+// Runs the user data of EC2 instances on a real cloud-init, udev and systemd. AWS is simulated: a loop device stands in
+// for the EBS volume.
+const awsFolder = join(__dirname, "../../components/machines/aws");
 const volumeFiles = {
-  script: readFileSync(join(room, "etcd-volume.sh"), "utf8"),
-  unit: readFileSync(join(room, "etcd-volume@.service"), "utf8"),
+  script: readFileSync(join(awsFolder, "etcd-volume.sh"), "utf8"),
+  unit: readFileSync(join(awsFolder, "etcd-volume@.service"), "utf8"),
 };
 const machine = new CloudMachine();
 const disk = new Disk();
@@ -36,7 +36,7 @@ beforeAll(async () => {
   if (noDisk === undefined) {
     await disk.begin();
     machine.names(disk.device, volume);
-    // Somebody else's.
+    // The disk starts with unrelated data, which must not be overwritten.
     await output(["mkswap", disk.device]);
   }
   await machine.launch("i-0aaaaaaaaaaaaaaa1", boot);
@@ -46,7 +46,7 @@ afterAll(async () => {
   await disk.end();
 });
 
-/** Runs ssh on the machine itself, against itself, with the one host key that was made for it. */
+/** Connects from the machine to itself over SSH, and trusts only the host key that was generated for it. */
 async function ssh(key: Key, ...args: string[]): Promise<string> {
   const files = `umask 077; mkdir -p /run/ssh; cat >/run/ssh/key; echo '127.0.0.1 ${host.public}' >/run/ssh/known`;
   await machine.run(files, { input: key.private });
@@ -61,7 +61,7 @@ async function ssh(key: Key, ...args: string[]): Promise<string> {
 }
 
 describe("the first boot", () => {
-  test("the host key is the one that was made for the machine, and it has no other", async () => {
+  test("installs the generated SSH host key and no other host key", async () => {
     expect(await ssh(client, "debian@127.0.0.1", "'hostname; sudo -n id -un'")).toBe("cp-1\nroot\n");
     expect(await machine.run("ls /etc/ssh/ssh_host_*_key; stat -c %a /etc/ssh/ssh_host_ecdsa_key")).toBe(
       "/etc/ssh/ssh_host_ecdsa_key\n600\n",
@@ -69,12 +69,12 @@ describe("the first boot", () => {
     expect(await ssh(client, "root@127.0.0.1", "true")).toContain('Please login as the user "debian"');
   });
 
-  test("sshd answers when everybody may log in, not before", async () => {
+  test("starts sshd only after user logins are allowed", async () => {
     const started = (unit: string) => machine.run(`systemctl show -P ActiveEnterTimestampMonotonic ${unit}`);
     expect(Number(await started("ssh"))).toBeGreaterThan(Number(await started("systemd-user-sessions")));
   });
 
-  test("the key for a bastion forwards to SSH and the API, and does nothing else", async () => {
+  test("restricts the bastion key to forwarding to the SSH and API ports", async () => {
     expect(await ssh(jump, "-W 127.0.0.1:22", "debian@127.0.0.1")).toContain("SSH-2.0-");
     expect(await ssh(jump, "-W 127.0.0.1:6443", "debian@127.0.0.1")).toContain("Connection refused");
     expect(await ssh(jump, "-W 127.0.0.1:80", "debian@127.0.0.1")).toContain("administratively prohibited");
@@ -82,16 +82,16 @@ describe("the first boot", () => {
   });
 });
 
-describe.skipIf(noDisk !== undefined)(`the volume for etcd${noDisk ? `: skipped, ${noDisk}` : ""}`, () => {
+describe.skipIf(noDisk !== undefined)(`the etcd volume${noDisk ? `: skipped, ${noDisk}` : ""}`, () => {
   const place = () => machine.run("findmnt --noheadings --output SOURCE,FSTYPE /var/lib/etcd || true");
   const etcd = () => machine.run("systemctl is-active etcd || true");
   const mount = (instance: string) => `${disk.device}[/${instance}] ext4\n`;
 
-  test("a disk with something on it is left as it is, and the machine is not prepared", async () => {
+  test("is not formatted if it has other data, and host preparation fails", async () => {
     const before = disk.content();
     const input = stepText("host/prepare.sh", {});
-    const said = await machine.run("bash -s -- etcd preinstalled 2>&1 || true", { input });
-    expect(said).toMatch(/error: cloud-init on cp-1 ended with an error: .*scripts.user/);
+    const printed = await machine.run("bash -s -- etcd preinstalled 2>&1 || true", { input });
+    expect(printed).toMatch(/error: cloud-init on cp-1 failed: .*scripts.user/);
     expect(await machine.run("cat /var/log/cloud-init-output.log")).toContain(
       `etcd-volume: error: /dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol0123456789abcdef0 holds swap; expected: nothing, or ext4`,
     );
@@ -101,7 +101,7 @@ describe.skipIf(noDisk !== undefined)(`the volume for etcd${noDisk ? `: skipped,
     expect(await etcd()).not.toBe("active\n");
   });
 
-  test("once the disk is empty, the script run by hand puts etcd on it", async () => {
+  test("is mounted when the script is run manually after the disk is wiped", async () => {
     await machine.run(`wipefs --all --quiet ${disk.device}`);
     await machine.run(`bash /usr/local/lib/kubeadm-ha/etcd-volume.sh ${volume}`);
     expect(await place()).toBe(mount("i-0aaaaaaaaaaaaaaa1"));
@@ -109,7 +109,7 @@ describe.skipIf(noDisk !== undefined)(`the volume for etcd${noDisk ? `: skipped,
     await machine.run("echo one >/var/lib/etcd/member; sync /var/lib/etcd/member");
   });
 
-  test("after a boot it is there again, and so is who needs it", async () => {
+  test("is mounted again after a reboot, and etcd starts", async () => {
     const fstab = await machine.run("cat /etc/fstab");
     await machine.crash();
     expect(await place()).toBe(mount("i-0aaaaaaaaaaaaaaa1"));
@@ -120,7 +120,7 @@ describe.skipIf(noDisk !== undefined)(`the volume for etcd${noDisk ? `: skipped,
     expect(await machine.run("cat /etc/fstab")).toBe(fstab);
   });
 
-  test("without the disk the machine boots and can be looked at, and etcd does not start", async () => {
+  test("can be missing at boot: SSH works, but etcd does not start", async () => {
     machine.names(disk.device);
     await machine.crash();
     expect(await ssh(client, "debian@127.0.0.1", "hostname")).toBe("cp-1\n");
@@ -129,7 +129,7 @@ describe.skipIf(noDisk !== undefined)(`the volume for etcd${noDisk ? `: skipped,
     machine.names(disk.device, volume);
   });
 
-  test("an instance in its place gets the disk, formats nothing, and begins with a directory of its own", async () => {
+  test("is not formatted by a replacement instance, which gets its own empty directory", async () => {
     await machine.launch("i-0aaaaaaaaaaaaaaa2", boot);
     expect(await machine.run("cloud-init status")).toBe("status: done\n");
     expect(await place()).toBe(mount("i-0aaaaaaaaaaaaaaa2"));

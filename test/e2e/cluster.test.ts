@@ -6,13 +6,13 @@ import { aCluster } from "./cluster/suite";
 
 describe("a cluster", () => {
   aCluster(new Lab("cluster"), {
-    // Prepare, software, join and roll-out on each; on the first besides: init, the network, who is admitted, the keys
-    // of Secrets, the settled roster and the network check; HAProxy on the load balancer.
+    // Every node runs four steps: prepare, software, join and rollout. The first node also runs init, the network, the
+    // allowlist, the encryption keys, the membership reconciliation and the network check. lb-1 configures HAProxy.
     dials: { "cp-1": 10, "cp-2": 4, "cp-3": 4, "lb-1": 1 },
     keys: 9,
-    // kubeadm-certs.test.ts has each of them killed, and here the first is lost besides.
+    // kubeadm-certs.test.ts kills every control-plane node in turn. This suite also tests the loss of the first node.
     victims: ["cp-2"],
-    // So does that one; resume.test.ts has a control plane come for another.
+    // kubeadm-certs.test.ts covers scaling, and resume.test.ts covers replacing a control-plane node.
     grows: false,
     besides: (lab) => {
       changesSettings(lab);

@@ -9,14 +9,14 @@ import { hasVoters } from "./cluster/members";
 
 const lab = new Lab("drill");
 
-/** The package's command on this stack. */
+/** Runs the kubeadm-ha CLI on this stack. */
 function command(...args: string[]): Promise<Ended> {
   return run([join(root, "lab/kubeadm-ha"), ...args], { deadline: 1400, env: { ...process.env, STACK: lab.stack } });
 }
 
 /**
- * Gives etcd on a machine a disk of its own, as owners do; the lab's machines share one. Its API server goes with it: a
- * kubelet that begins waits a minute for the answers of one that has lost its etcd before it starts anything.
+ * Gives etcd a dedicated disk, as in production; the lab's machines share one disk. This also stops the API server.
+ * Otherwise the restarted kubelet would wait a minute for an API server without etcd before it starts any pod.
  */
 async function mountDisk(machine: string): Promise<void> {
   await lab.on(
@@ -27,32 +27,32 @@ async function mountDisk(machine: string): Promise<void> {
     cp -a /var/lib/etcd/. /mnt/etcd && mount --bind /mnt/etcd /var/lib/etcd && umount /mnt/etcd && rmdir /mnt/etcd
     systemctl start kubelet`,
   );
-  await poll(`etcd of ${machine} to be on its disk`, 90, () => hasVoters(lab, lab.controlPlanes));
+  await poll(`etcd on ${machine} to run from its new disk`, 90, () => hasVoters(lab, lab.controlPlanes));
 }
 
-describe("a drill", () => {
+describe("kubeadm-ha drill", () => {
   beforeAll(async () => {
     await lab.begin();
     const { controlPlanes, loadBalancers } = lab.configured;
-    // Two share the address that one has otherwise.
+    // Two load balancers share the address of the stack's single load balancer as a virtual IP.
     const virtualAddress = loadBalancers[0].address;
     const pair = [lab.another("lb-1", 8), lab.another("lb-2", 9)];
     lab.configure({ machines: { controlPlanes, loadBalancers: pair }, cluster: { loadBalancer: { virtualAddress } } });
     await lab.up();
     for (const machine of lab.controlPlanes) await mountDisk(machine);
-    await poll("the cluster to be whole again", 90, async () => {
+    await poll("the cluster to be healthy again", 90, async () => {
       const { status, output } = await command("status");
       expect(status, output).toBe(0);
     });
   });
   afterAll(() => lab.end());
 
-  test("does nothing to a cluster of which nobody says that it may", async () => {
+  test("refuses to run without --break-this-cluster", async () => {
     const { status, output } = await command("drill");
     expect({ status, output }).toEqual({ status: 2, output: expect.stringContaining("--break-this-cluster") });
   });
 
-  test("whatever fails, clients go on within 5 s, no acknowledged write is lost, and the cluster is whole by itself", async () => {
+  test("after each fault, clients resume within 5 s, no write is lost, and the cluster recovers", async () => {
     const published = process.env.KUBEADM_HA_PUBLISH ? ["--picture", join(root, "docs/pictures/drill.svg")] : [];
     const { stdout, output } = await command("drill", "--break-this-cluster", "--output", "json", ...published);
     console.log(stdout);
@@ -63,7 +63,7 @@ describe("a drill", () => {
     ).toEqual(faults.map(({ name }) => name));
     for (const { name, reads, writes, lost, findings, leftOut } of report.faults) {
       expect({ leftOut, lost, findings }, name).toEqual({ leftOut: undefined, lost: 0, findings: undefined });
-      // What is promised is for machines that nobody else uses.
+      // The drill's own limits assume dedicated machines, so this test uses a limit of 5 s.
       expect(Math.max(reads?.gap ?? 99, writes?.gap ?? 99), name).toBeLessThan(5);
     }
   });

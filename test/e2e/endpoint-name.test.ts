@@ -19,7 +19,7 @@ beforeAll(async () => {
 });
 afterAll(() => lab.end());
 
-test("the load balancer becomes another machine at another address, and nodes go on by the name", async () => {
+test("nodes reach the API through endpointName after the load balancer moves to a new address", async () => {
   const next = await provide(second);
   lab.loadBalancers.splice(0, 1, "lb-2");
   lab.configure({ machines: { loadBalancers: [next] } });
@@ -36,13 +36,13 @@ test("the load balancer becomes another machine at another address, and nodes go
   await lab.up("--expect-no-changes");
 });
 
-test("a cluster that has a name for its endpoint keeps it", async () => {
+test("refuses to change the endpointName of an existing cluster", async () => {
   const undo = lab.configure({ cluster: { endpointName: "other.example.com" } });
   const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
   undo();
   expect(status).not.toBe(0);
   expect(output).toContain("api.cluster.test");
-  // The state has noted what was asked for.
+  // The state recorded the refused input, so the next run updates the state, but it runs no command.
   expect(await lab.up()).not.toContain("command:");
   await lab.up("--expect-no-changes");
 });

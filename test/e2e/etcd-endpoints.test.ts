@@ -6,7 +6,7 @@ import { readyNodes } from "./cluster/kubernetes";
 import { hasVoters } from "./cluster/members";
 import { provideMachines } from "./static-up/machines";
 
-// A new cluster with an etcd that somebody else has made and sees to.
+// A new cluster that uses an existing etcd cluster, which the stack does not manage.
 const lab = new Lab("etcd-endpoints");
 let provided: (machine: Any) => Promise<Any>;
 
@@ -17,22 +17,22 @@ beforeAll(async () => {
   await Promise.all(etcd.map(provided));
   lab.etcdMachines.push(...etcd.map(({ name }) => name));
   const etcdEndpoints = await makeEtcd(lab, etcd, await labEnvironment(lab.stack));
-  // Who sees to an etcd saves it.
+  // The owner of that etcd cluster is responsible for its backups.
   lab.configure({ cluster: { etcdEndpoints, backup: undefined, certificates: { mode: "kubeadm" } } });
   await lab.up();
 });
 afterAll(() => lab.end());
 
-test("every control plane uses it, and has no member", async () => {
+test("the cluster stores its data in the existing etcd, and no control-plane node runs an etcd member", async () => {
   expect((await readyNodes(lab)).sort()).toEqual(lab.controlPlanes);
   const { items } = await lab.get("pods", "-n", "kube-system", "-l", "tier=control-plane");
   expect(items.map(({ metadata }: Any) => metadata.labels.component)).not.toContain("etcd");
   expect(await lab.etcd("etcd-1", "get", "/registry/namespaces/kube-system")).toMatchObject({ count: 1 });
 });
 
-test("its state is whole, and a control plane that is lost is replaced", async () => {
+test("status reports a healthy cluster, and a lost control-plane node can be replaced", async () => {
   await lab.up("--expect-no-changes");
-  // Ends with 0 where nothing is to be done.
+  // This throws unless the cluster is healthy.
   await lab.make("status");
   const [first, second, third] = lab.configured.controlPlanes;
   await lab.lose(second.name);

@@ -9,7 +9,7 @@ const lab = new Lab("etcd-alone");
 const example = `${root}/examples/external-etcd`;
 let project: Consumer;
 
-/** `examples/external-etcd`, with the lab's etcd in place of an archive. */
+/** Sets up `examples/external-etcd`, with the lab's etcd binaries instead of a release archive. */
 beforeAll(async () => {
   await lab.begin();
   project = new Consumer("external-etcd", await labEnvironment(lab.stack));
@@ -29,7 +29,7 @@ afterAll(async () => {
   await lab.end();
 });
 
-/** etcdctl on a machine, with what the example gives back; as an API server of somebody else's would use it. */
+/** Runs etcdctl with the endpoints and credentials that the example exports, as a user's API server would connect. */
 async function etcdctl(...words: string[]): Promise<string> {
   const outputs = JSON.parse(await project.does("stack", "output", "--json", "--show-secrets"));
   const file = (name: string, text: string) => `cat >/run/${name} <<'PEM'\n${text.trimEnd()}\nPEM\n`;
@@ -43,18 +43,18 @@ async function etcdctl(...words: string[]): Promise<string> {
   );
 }
 
-test("three members come up on machines of their own, and whoever has what they give back is let in", async () => {
+test("creates three etcd members that accept the exported client certificate", async () => {
   await project.up();
   expect((await etcdctl("endpoint", "health")).match(/is healthy/g) ?? []).toHaveLength(3);
   await etcdctl("put", "key", "value");
   expect(await etcdctl("get", "key", "--print-value-only")).toBe("value\n");
 });
 
-test("nothing of Kubernetes is on them", async () => {
+test("does not install Kubernetes on the etcd machines", async () => {
   expect(await lab.on("cp-1", "ls /etc/kubernetes; command -v kubelet kubeadm || true")).toBe("pki\n");
 });
 
-test("another option is rolled out, one member after the other, with no cluster around it", async () => {
+test("rolls out a changed etcd option to every member without a Kubernetes cluster", async () => {
   const program = await project.run(["cat", "index.ts"]);
   project.write(
     "index.ts",
@@ -68,13 +68,13 @@ test("another option is rolled out, one member after the other, with no cluster 
   expect(await etcdctl("get", "key", "--print-value-only")).toBe("value\n");
 });
 
-test("a living member gets another machine: it leaves before that joins, and its own is as it was before", async () => {
+test("moves a running member to a new machine, and resets the old machine", async () => {
   const [, former, , spare] = lab.configured.controlPlanes;
   for (const key of ["address", "hostKey"])
     await project.does("config", "set", "--path", `machines[1].${key}`, spare[key]);
   const begun = Date.now();
   const { status, output } = await project.pulumi("up", "--yes", "--skip-preview");
-  console.log(`a living member of an external etcd was replaced in ${Math.round((Date.now() - begun) / 1000)} s`);
+  console.log(`a running member of an external etcd was replaced in ${Math.round((Date.now() - begun) / 1000)} s`);
   expect(status, output).toBe(0);
   expect(output).toContain("cp-2 has left etcd");
   const list = await etcdctl("member", "list");

@@ -7,8 +7,8 @@ import { shareAnAddress } from "./external-etcd/balancers";
 import { changesEtcd } from "./external-etcd/etcd";
 import { sparesWorkers } from "./external-etcd/workers";
 
-// What external-etcd.test.ts has no time for.
-describe("a cluster with an external etcd, at length", () => {
+// The slow tests that do not fit into external-etcd.test.ts.
+describe("a cluster with an external etcd (extended tests)", () => {
   const lab = new Lab("etcd-members", "lab-external-etcd");
 
   beforeAll(async () => {
@@ -17,15 +17,15 @@ describe("a cluster with an external etcd, at length", () => {
   });
   afterAll(() => lab.end());
 
-  describe("spares its workers", () => sparesWorkers(lab));
+  describe("does not apply a failed change to its workers", () => sparesWorkers(lab));
   describe("with pods", () => {
     let pods: EchoPod[];
     beforeAll(async () => {
       pods = await deployEcho(lab);
     });
-    describe("has a network", () => carriesPods(lab, () => pods));
-    describe("has two load balancers that share an address", () => shareAnAddress(lab, () => pods));
+    describe("has a working pod network", () => carriesPods(lab, () => pods));
+    describe("has two load balancers that share a virtual IP", () => shareAnAddress(lab, () => pods));
   });
-  describe("survives without a control plane", () => survives(lab, ["cp-2"]));
-  describe("has other members", () => changesEtcd(lab));
+  describe("survives the failure of a control-plane node", () => survives(lab, ["cp-2"]));
+  describe("adds and removes etcd members", () => changesEtcd(lab));
 });

@@ -6,8 +6,9 @@ import { hasEtcd, survivesWithout, tuned } from "./external-etcd/etcd";
 import { replacesMachines } from "./external-etcd/losses";
 import { hasWorkers } from "./external-etcd/workers";
 
-// One cluster for all of it, from gentle to rough: each part leaves it whole for the next.
-// external-etcd-members.test.ts has its load balancers' address at length; here it moves when one is lost.
+// All tests share one cluster. They run from least to most disruptive, and each group leaves the cluster healthy.
+// This suite only checks that the virtual IP moves when a load balancer is lost. external-etcd-members.test.ts tests it
+// in detail.
 describe("a cluster with an external etcd", () => {
   const lab = new Lab("external-etcd", "lab-external-etcd");
   let brought: Brought;
@@ -20,10 +21,10 @@ describe("a cluster with an external etcd", () => {
   });
   afterAll(() => lab.end());
 
-  describe("is whole after its first up", () => isWhole(lab));
-  describe("has an etcd of its own", () => hasEtcd(lab));
-  describe("has authorities of its own", () => hasOwnAuthorities(lab, () => brought, 90));
+  describe("is healthy after its first up", () => isWhole(lab));
+  describe("runs etcd on dedicated machines", () => hasEtcd(lab));
+  describe("uses the user's intermediate CAs", () => hasOwnAuthorities(lab, () => brought, 90));
   describe("has workers", () => hasWorkers(lab));
-  describe("survives without some of its etcd", () => survivesWithout(lab));
-  describe("replaces what is lost", () => replacesMachines(lab));
+  describe("survives the failure of etcd members", () => survivesWithout(lab));
+  describe("replaces lost machines", () => replacesMachines(lab));
 });

@@ -11,8 +11,8 @@ import { firewallCommands, refusedUp } from "./first-run/refusal";
 import { Mirror } from "./packages/mirror";
 import { provideMachines } from "./static-up/machines";
 
-// One cluster on machines as a new user has them: nothing installed, firewalls on, and public addresses that a cloud
-// translates. Its first bundle holds an older flannel.
+// One cluster on the machines of a typical new user: nothing is installed, firewalls are on, and the public addresses
+// use NAT. The first bundle contains an older flannel.
 
 const lab = new Lab("first-run");
 const publicAddresses: Record<string, string> = {};
@@ -20,7 +20,7 @@ let bundle: Awaited<ReturnType<typeof oldBundle>>;
 let worker: Any;
 let gateway: string;
 
-/** Gives a machine a second address that leads to it, but that none of its interfaces has. */
+/** Gives a machine a public address through NAT. The address is not on any of the machine's interfaces. */
 async function translate({ name, address }: Any): Promise<void> {
   publicAddresses[name] = address.replace(/\d+$/, (host: string) => `2${host}`);
   await lab.on(name, `iptables -t nat -A PREROUTING -d ${publicAddresses[name]} -j DNAT --to-destination ${address}`);
@@ -85,7 +85,7 @@ async function followInstructions(privateAddress: string): Promise<{ errors: str
   throw new Error(`up still fails after each problem was fixed:\n${errors}`);
 }
 
-describe("creation", () => {
+describe("cluster creation", () => {
   let errors: string;
   let created: string;
   let privateAddress: string;
@@ -100,7 +100,7 @@ describe("creation", () => {
     await lab.up("--expect-no-changes");
   });
 
-  test("is refused for a translated address, with the name of the setting", () => {
+  test("fails for a NAT address, and names the privateAddress setting", () => {
     expect(errors).toContain(`cp-1 has the address ${publicAddresses["cp-1"]}; its addresses are: ${privateAddress}`);
     expect(errors).toContain("set 'privateAddress' of cp-1");
   });
@@ -117,11 +117,11 @@ describe("creation", () => {
     ],
     ["cp-3", ports.map((port) => `ufw allow ${port}`)],
     ["lb-1", ["ufw allow 6443/tcp"]],
-  ])("is refused for the firewall of %s, with the commands to run", (machine, commands) => {
+  ])("fails for the firewall on %s, and lists the commands to run", (machine, commands) => {
     expect(firewallCommands(errors, machine), errors).toEqual(commands);
   });
 
-  test("is refused for missing software, with the mode that installs it", () => {
+  test("fails for missing software, and names the install mode that installs it", () => {
     expect(errors).toMatch(/error: not installed on cp-.*\n.*\n.*to do: set install\.mode: packages/);
   });
 
@@ -129,7 +129,7 @@ describe("creation", () => {
     expect(created).toContain("pod traffic and cluster DNS work on 3 nodes");
   });
 
-  test("the run names kubeconfigEndpoint, which makes the kubeconfig work", async () => {
+  test("warns that the kubeconfig does not work, and setting kubeconfigEndpoint fixes it", async () => {
     expect(created).toMatch(/warning: the exported kubeconfig does not work .*ECONNREFUSED.*kubeconfigEndpoint/);
     await expect(readyNodes(lab)).rejects.toThrow("refused");
     lab.configure({ cluster: { kubeconfigEndpoint: publicAddresses["lb-1"] } });
@@ -137,8 +137,8 @@ describe("creation", () => {
     expect(await readyNodes(lab)).toEqual(lab.controlPlanes);
   });
 
-  test("flannel runs in the bundle's version, with a warning", async () => {
-    expect(created.slice(created.indexOf("Diagnostics:"))).toContain("warning: flannel runs in version v0.26.7");
+  test("uses the older flannel version from the bundle, with a warning", async () => {
+    expect(created.slice(created.indexOf("Diagnostics:"))).toContain("warning: using flannel v0.26.7");
     expect(await flannelImages()).toEqual(Array(3).fill(oldFlannel));
   });
 });
@@ -155,7 +155,7 @@ describe("a worker that drops VXLAN traffic joins in the same run as a new bundl
     expect(failed).toContain("allow UDP port 8472 between cp-3 and worker-1");
   });
 
-  test("the next run succeeds, with the default flannel on every node and no test pod left", async () => {
+  test("the next run succeeds once the port is open, runs the default flannel, and leaves no test pod", async () => {
     await lab.on("worker-1", `iptables -D ${drop}`);
     expect(await lab.up()).toContain("pod traffic and cluster DNS work on 4 nodes");
     expect(await flannelImages()).toEqual(Array(4).fill(flannelImage));
@@ -172,7 +172,7 @@ describe("firewalld on a node of the cluster", () => {
     expect(failed).toContain("a host firewall on cp-1 or cp-2");
   });
 
-  test("passes the preflight check with a service in place of ports, and a wider trusted CIDR", async () => {
+  test("passes the preflight check with a service instead of ports, and a wider trusted CIDR", async () => {
     const libraries = readFileSync(join(root, "components/shell/host/firewall.sh"), "utf8");
     const passes = (permanent: string) =>
       lab.on(

@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { controlPlanePrograms, labBundle } from "../support/cluster/programs";
 import { output, poll, Running, run } from "../support/process";
 
-// What the programs of the lab's version take, as they say it themselves. The table that configurations are judged by
-// is this test's snapshot: for another minor version `-u` writes it.
+// Queries the binaries of the lab's Kubernetes version for the flags, feature gates and fields that they accept. This
+// test's snapshot is the catalog that configuration validation uses. For a new minor version, `-u` writes the catalog.
 const there = mkdtempSync(join(tmpdir(), "kubeadm-ha-known-"));
 let bundle: string;
 let programs: string;
@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(there, { recursive: true, force: true }));
 
-test("the table of flags, feature gates and fields is that of the programs", async () => {
+test("the catalog of flags, feature gates and fields matches the binaries", async () => {
   const version = await output([join(bundle, "bin/kubeadm"), "version", "-o", "short"]);
   const [, minor] = /^v(\d+\.\d+)/.exec(version) ?? [];
   const apiServer = await output([join(programs, "kube-apiserver"), "--help"]);
@@ -37,13 +37,13 @@ test("the table of flags, feature gates and fields is that of the programs", asy
   );
 });
 
-/** Flags that are taken, and that --help does not list. */
+/** Flags that the binaries accept, although --help does not list them. */
 const unlisted = {
   apiServer: { "default-watch-cache-size": "int" },
   etcd: { "config-file": "" },
 };
 
-/** Flags and the types of their values, where the help has TYPED them. */
+/** Parses the flags in a help text. If `typed` is true, also parses the type of each flag's value. */
 function flagsIn(help: string, more: Record<string, string> = {}, typed = true): Record<string, string> {
   const found = [...help.matchAll(/^ +(?:-\w, )?--([a-z][\w-]*)(?: (\S+))?(?= {2,}|$| ')/gm)];
   const flags = found.map(([, name, type = "bool"]): [string, string] => [name, typed ? type : ""]);
@@ -51,8 +51,8 @@ function flagsIn(help: string, more: Record<string, string> = {}, typed = true):
 }
 
 /**
- * The top fields of a configuration. The names of all fields that kubeadm knows of are in its binary; as what decodes
- * strictly it says which of them are none of this one.
+ * Returns the top-level fields of a configuration kind. The kubeadm binary contains the JSON names of all fields of all
+ * kinds. kubeadm decodes strictly, so it reports which of those names do not belong to this kind.
  */
 async function fieldsOf(apiVersion: string, kind: string): Promise<string[]> {
   const kubeadm = join(bundle, "bin/kubeadm");
@@ -62,23 +62,23 @@ async function fieldsOf(apiVersion: string, kind: string): Promise<string[]> {
     const cluster = "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: v1.36.0\n---\n";
     const fields = names.map((name) => `"${name}": null\n`).join("");
     writeFileSync(file, `${cluster}apiVersion: ${apiVersion}\nkind: ${kind}\n${fields}`);
-    const { output: said } = await run([kubeadm, "config", "validate", "--config", file]);
-    const unknown = [...said.matchAll(/unknown field "(\w+)"/g)].map(([, name]) => name);
+    const { output: printed } = await run([kubeadm, "config", "validate", "--config", file]);
+    const unknown = [...printed.matchAll(/unknown field "(\w+)"/g)].map(([, name]) => name);
     if (unknown.length > 0) return names.filter((name) => !unknown.includes(name));
-    // A duration cannot be null, and nothing else is said then.
+    // A null duration is a parse error that hides all other errors, so bisect the list.
     const half = Math.ceil(names.length / 2);
     return names.length < 2 ? names : [...(await among(names.slice(0, half))), ...(await among(names.slice(half)))];
   };
   const names = [...new Set(all)].filter((name) => name !== "apiVersion" && name !== "kind");
   const known: string[] = [];
-  // It names 100 of them at most.
+  // kubeadm reports at most 100 unknown fields.
   for (let i = 0; i < names.length; i += 90) known.push(...(await among(names.slice(i, i + 90))));
   return known.sort();
 }
 
 /**
- * Every feature gate, and what it cannot be changed from. --help leaves out those that are as good as gone, which still
- * are taken; a running API server counts all of them.
+ * Returns every feature gate with its locked value, or null if the gate is not locked. --help omits some gates that are
+ * about to be removed but are still accepted. The metrics of a running API server list all gates.
  */
 async function featureGates(): Promise<Record<string, boolean | null>> {
   const pki = join(there, "pki");

@@ -7,8 +7,8 @@ import { guardsLearners } from "./guard/learners";
 import { guardsQuorum } from "./guard/quorum";
 import { Belongings } from "./interruptions/settled";
 
-// Whoever works against a change of etcd's members, by mistake or by failing: one cluster for all of it, and each part
-// leaves it whole for the next.
+// Failures and operator mistakes during etcd membership changes. All tests share one cluster, and each group of tests
+// leaves it healthy for the next.
 const lab = new Lab("guard");
 const belongings = new Belongings();
 
@@ -19,10 +19,10 @@ beforeAll(async () => {
 });
 afterAll(() => lab.end());
 
-describe("while a learner is in flight", () => guardsLearners(lab, belongings));
-describe("while members cannot be counted on", () => guardsQuorum(lab, belongings));
+describe("while an etcd learner is joining", () => guardsLearners(lab, belongings));
+describe("while an etcd member is unhealthy", () => guardsQuorum(lab, belongings));
 
-test("a new version of the lab's container script does not look like new machines in a preview", async () => {
+test("a preview replaces no machines after the lab's container script changes", async () => {
   const { stdout } = await lab.pulumi("stack", "export");
   const file = join(mkdtempSync(join(tmpdir(), "state-")), "state.json");
   writeFileSync(file, stdout.replaceAll(/(?<=container\.sh )\w{12}/g, "000000000000"));

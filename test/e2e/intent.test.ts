@@ -5,7 +5,7 @@ import { type Edit, Library, libraryMachine, withSecrets } from "../support/pulu
 import { hasVoters } from "./cluster/members";
 import { provideMachines } from "./static-up/machines";
 
-// Edits that replace or delete Pulumi resources while the machines stay, in a user's program on static machines.
+// Edits to a user's program on static machines that replace or delete Pulumi resources, but do not remove any machine.
 
 const lab = new Lab("intent");
 let library: Library;
@@ -22,7 +22,7 @@ function cluster(each = (machine) => machine): Edit {
   return { args: { ...lab.config.cluster, ...machines, protect: false } };
 }
 
-/** What changes if a node is drained, marked, reset or restarted, or a member or the load balancer is stopped. */
+/** Returns values that change if a node is drained, marked, reset or restarted, or if etcd or HAProxy is stopped. */
 async function identities() {
   const { items } = await lab.get("nodes");
   const processes =
@@ -58,23 +58,25 @@ afterAll(async () => {
 
 test.each([
   ["addresses and instance IDs become secrets", () => cluster(withSecrets)],
-  ["they become plain again", () => cluster()],
-  ["--replace selects the removals", () => cluster(), "--replace=**-leave", "--replace=**-dissolve"],
+  ["addresses and instance IDs become plain values again", () => cluster()],
+  ["--replace selects the removal resources", () => cluster(), "--replace=**-leave", "--replace=**-dissolve"],
   ["every command is replaced, as for an incompatible provider", () => cluster(), "--replace=**:Command::**"],
-])("nothing is touched when %s", async (_, edit, ...flags) => {
-  await leavesEverythingUntouched(async () => expect(await library.up(edit(), ...flags)).toContain("still listed"));
+])("the cluster is not changed when %s", async (_, edit, ...flags) => {
+  // A skipped removal prints the first message, and a skipped teardown prints the second.
+  const skipped = /is still in the configuration|are still listed/;
+  await leavesEverythingUntouched(async () => expect(await library.up(edit(), ...flags)).toMatch(skipped));
 });
 
-test("nothing is touched when the component is renamed without an alias, and the edit is undone", async () => {
+test("the cluster is not changed when the component is renamed without an alias, then renamed back", async () => {
   await leavesEverythingUntouched(async () => {
     // The new component has a new CA, which the machines refuse.
-    await expect(library.up({ ...cluster(), name: "renamed" })).rejects.toThrow(/another (cluster|CA)/);
+    await expect(library.up({ ...cluster(), name: "renamed" })).rejects.toThrow(/different (cluster|CA)/);
     // The refusal may come before the new component has registered any removal.
     expect(await library.up(cluster())).toContain("renamed-pki-ca deleted");
   });
 });
 
-test("a destroy still resets every machine", async () => {
+test("destroy still resets every machine after these edits", async () => {
   await library.destroy();
   const left = `pgrep -lx 'etcd|kube-apiserver|kubelet|haproxy' || true
     ls -d /etc/kubernetes/* /var/lib/kubeadm-ha 2>/dev/null || true`;

@@ -4,7 +4,7 @@ import { creations } from "./interruptions/changes";
 import { resumesEach } from "./interruptions/run";
 import { Belongings } from "./interruptions/settled";
 
-// Faults at the beginning, in the middle and at the end of creation, a replacement, a rollout and a join.
+// Injects faults at the beginning, middle and end of cluster creation, a replacement, a rollout and a join.
 
 const lab = new Lab("interruptions-create");
 

@@ -5,7 +5,7 @@ import { interrupted, shows } from "./interruptions/interrupt";
 import { resumesEach } from "./interruptions/run";
 import { Belongings } from "./interruptions/settled";
 
-// Faults while a worker joins, while nodes are removed, and during a destroy.
+// Injects faults while a worker joins, while nodes are removed, and before a destroy.
 
 const lab = new Lab("interruptions-remove");
 const belongings = new Belongings();
@@ -21,7 +21,7 @@ afterAll(() => lab.end());
 
 resumesEach(lab, removals, belongings);
 
-test("a cluster goes with all of its machines, also with a dead one, and one that such a run left off the list", async () => {
+test("destroy succeeds with a dead machine and a node that an interrupted run did not remove", async () => {
   const [, ...stay] = lab.configured.controlPlanes;
   await lab.kill(stay[0].name);
   lab.configure({ machines: { controlPlanes: [...stay, lab.another("cp-6", 16)] } });

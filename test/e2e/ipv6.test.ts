@@ -7,30 +7,30 @@ import { isWhole, readyNodes } from "./cluster/kubernetes";
 import { hasVoters } from "./cluster/members";
 import { carriesPods } from "./cluster/network";
 
-describe("a cluster of IPv6 alone", () => {
+describe("an IPv6-only cluster", () => {
   const lab = new Lab("ipv6", "lab-ipv6");
   usesFamilies(lab, ["IPv6"]);
 
-  test("the virtual address moves to the other load balancer", async () => {
+  test("the virtual IP fails over to the other load balancer", async () => {
     const { virtualAddress } = lab.config.cluster.loadBalancer as { virtualAddress: string };
     const has = (name: string) => lab.on(name, `ip -6 address show to ${virtualAddress}`);
     const [active, other] = (await has("lb-1")) === "" ? ["lb-2", "lb-1"] : ["lb-1", "lb-2"];
     await lab.on(active, "systemctl stop keepalived");
-    await poll("the other to serve the address", 30, async () => {
+    await poll("the other load balancer to serve the virtual IP", 30, async () => {
       expect(await has(other)).not.toBe("");
       expect(await lab.request("/readyz", 3_000)).toBe(200);
     });
     await lab.on(active, "systemctl start keepalived");
   });
 
-  test("a control plane that is lost is replaced, and so is its member of etcd", async () => {
+  test("replaces a lost control-plane node and its etcd member", async () => {
     await lab.lose("cp-2");
     await lab.up("--replace", await lab.urn("machines-cp-2"));
     await hasVoters(lab, lab.controlPlanes);
     expect((await readyNodes(lab)).sort()).toEqual([...lab.controlPlanes, ...lab.workers].sort());
   });
 
-  test("a changed setting of etcd reaches every member, one after the other", async () => {
+  test("rolls out a changed etcd setting to every member", async () => {
     lab.configure({ cluster: { etcd: { snapshotCount: 20_000 } } });
     await lab.up();
     for (const name of lab.controlPlanes)
@@ -38,17 +38,17 @@ describe("a cluster of IPv6 alone", () => {
   });
 });
 
-describe("a cluster of both families", () => {
+describe("a dual-stack cluster", () => {
   const lab = new Lab("dual-stack", "lab-dual-stack");
   usesFamilies(lab, ["IPv4", "IPv6"]);
 
-  test("clients of the other family reach the API, too", async () => {
+  test("clients can also reach the API over the second address family", async () => {
     const [{ secondAddress: host }] = lab.configured.loadBalancers;
     expect(await lab.request("/readyz", 5_000, { host })).toBe(200);
   });
 });
 
-/** What holds for a cluster whose machines have addresses of these families, the first one of its own Services. */
+/** Defines the tests for a cluster with these address families. The first family is the cluster's primary family. */
 function usesFamilies(lab: Lab, families: string[]): void {
   let pods: EchoPod[];
 
@@ -59,10 +59,10 @@ function usesFamilies(lab: Lab, families: string[]): void {
   });
   afterAll(() => lab.end());
 
-  describe("is whole after its first up", () => isWhole(lab));
-  describe("has a network", () => carriesPods(lab, () => pods));
+  describe("is healthy after its first up", () => isWhole(lab));
+  describe("has a working pod network", () => carriesPods(lab, () => pods));
 
-  test("every Node has its addresses of each family, and a range of pods of each", async () => {
+  test("every Node has an address and a pod CIDR in each family", async () => {
     const { items } = await lab.get("nodes");
     for (const { metadata, spec, status } of items) {
       const internal = status.addresses.filter(({ type }: Any) => type === "InternalIP");
@@ -71,7 +71,7 @@ function usesFamilies(lab: Lab, families: string[]): void {
     }
   });
 
-  test("a Service of each family answers, and DNS knows its address", async () => {
+  test("a Service responds in each family, and DNS resolves each of its addresses", async () => {
     const { spec } = await lab.get("service", "echo", "-n", echoNamespace);
     expect(spec.clusterIPs.map(familyOf)).toEqual(families);
     const inPod = (script: string) =>
@@ -84,7 +84,7 @@ function usesFamilies(lab: Lab, families: string[]): void {
     }
   });
 
-  test("members of etcd have URLs of the first family", async () => {
+  test("etcd members have URLs in the primary family", async () => {
     const { members } = await lab.etcd("cp-1", "member", "list");
     for (const { name, clientURLs, peerURLs } of members) {
       const [address] = addressesOf(lab, name);
@@ -93,22 +93,22 @@ function usesFamilies(lab: Lab, families: string[]): void {
     }
   });
 
-  test("every kubelet has a certificate of the cluster, with its addresses", async () => {
+  test("every kubelet has a serving certificate with all the addresses of its node", async () => {
     const names = "openssl x509 -noout -ext subjectAltName -in /var/lib/kubelet/pki/kubelet-server-current.pem";
     for (const machine of [...lab.controlPlanes, ...lab.workers]) {
-      const told = [...(await lab.on(machine, names)).matchAll(/IP Address:([^,\s]+)/g)].map(([, address]) => address);
-      expect(told.map(plain).sort()).toEqual(addressesOf(lab, machine).map(plain).sort());
+      const sans = [...(await lab.on(machine, names)).matchAll(/IP Address:([^,\s]+)/g)].map(([, address]) => address);
+      expect(sans.map(plain).sort()).toEqual(addressesOf(lab, machine).map(plain).sort());
     }
   });
 
-  test("another up, and another preview, changes nothing", async () => {
+  test("a second up and a preview report no changes", async () => {
     await lab.up("--expect-no-changes");
     const { status, output } = await lab.pulumi("preview", "--expect-no-changes");
     expect(status, output).toBe(0);
   });
 }
 
-/** The addresses of a machine, in their order. */
+/** Returns a machine's configured addresses, with the primary address first. */
 function addressesOf(lab: Lab, name: string): string[] {
   const { controlPlanes, workerPools } = lab.configured;
   const all = [...controlPlanes, ...workerPools.flatMap((pool: Any) => pool.machines)];
@@ -120,7 +120,7 @@ function familyOf(range: string): string {
   return range.includes(":") ? "IPv6" : "IPv4";
 }
 
-/** One way of writing it. */
+/** Normalizes an address, because an IPv6 address can be written in several ways. */
 function plain(address: string): string {
   return isIPv6(address) ? new URL(`http://[${address}]`).hostname : address;
 }

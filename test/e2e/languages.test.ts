@@ -44,25 +44,25 @@ afterAll(async () => {
   await lab.end();
 });
 
-test("a program in YAML brings up a cluster, and then has nothing to do", async () => {
+test("a YAML program creates a cluster, and the next preview shows no changes", async () => {
   await project.up();
   lab.trust(await project.does("stack", "output", "kubeconfig", "--show-secrets"));
   expect(await readyNodes(lab)).toEqual(["cp-1", "cp-2", "cp-3", "worker-1"]);
 });
 
-test("its state holds key and kubeconfig as secrets", async () => {
+test("the state of the YAML program stores private keys and the kubeconfig as secrets", async () => {
   const state = await project.does("stack", "export");
   expect(state).not.toContain("PRIVATE KEY");
   expect(state).not.toContain("client-key-data");
 });
 
-test("another project takes its kubeconfig, and installs an application with Pulumi's provider for Kubernetes", async () => {
+test("a second project uses the kubeconfig to deploy an application with the Kubernetes provider", async () => {
   const plugin = (await output([join(root, "test/support/pulumi/kubernetes-plugin.sh")], { deadline: 3_000 })).trim();
   const application = project.beside("application", plugin);
   try {
     for (const file of ["index.ts", "Pulumi.yaml"]) application.copy(join(root, "examples/application", file), file);
     await application.installFrom("@pulumi/kubernetes@4.25.0", ["--ignore-scripts"], [sdk, "typescript@5.9.3"]);
-    // What every node has; it stays, and answers nobody.
+    // Every node already has the pause image. Its container keeps running, but serves no requests.
     const image = `registry.k8s.io/pause:${(releases as Any)[minor].pause}`;
     const clusterStack = "organization/kubeadm-ha-yaml/prod";
     await application.stack("prod", { ...exampleConfig("application"), clusterStack, image });

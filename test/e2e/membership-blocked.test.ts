@@ -12,15 +12,15 @@ beforeAll(async () => {
 });
 afterAll(() => lab.end());
 
-describe("while a member of etcd hangs", () => {
-  test("nobody else leaves, and it is said who does not answer; nothing was changed", async () => {
-    // The kubelet starts it again after 80 s, which is to be of no use.
+describe("when an etcd member hangs", () => {
+  test("replacing a different node fails, names the unreachable member, and does not touch the old node", async () => {
+    // Pause etcd in a loop, because the kubelet restarts it after 80 s.
     const hang = "while :; do pkill -STOP -x etcd; sleep 0.2; done";
     await lab.on("cp-4", `systemd-run --quiet --unit=hang bash -c '${hang}'`);
     list([1, 4, 6], [2, 3]);
     try {
       const output = await refused();
-      expect(output).toMatch(/etcd takes none while one does not answer: cp-4|cp-4 does not answer/);
+      expect(output).toMatch(/members are unreachable: cp-4|cp-4 does not respond/);
       const { items } = await lab.get("nodes");
       const old = items.find(({ metadata }: Any) => metadata.name === "cp-5");
       expect(old?.spec.unschedulable).toBeUndefined();
@@ -30,13 +30,13 @@ describe("while a member of etcd hangs", () => {
     }
   });
 
-  test("once it goes on, so does the next run", async () => {
+  test("the next run completes the replacement after the member recovers", async () => {
     await lab.up();
     await consistsOf([1, 4, 6], [2, 3]);
   });
 });
 
-test("a disruption budget holds a leave up, and the next one stays; the next run goes on", async () => {
+test("a PodDisruptionBudget blocks a node removal, which resumes after the budget is deleted", async () => {
   const budget = {
     apiVersion: "policy/v1",
     kind: "PodDisruptionBudget",
@@ -46,7 +46,7 @@ test("a disruption budget holds a leave up, and the next one stays; the next run
   await lab.kubectl(["apply", "-f", "-"], { input: JSON.stringify({ ...budget, spec }) });
   const { items } = await lab.get("pods", "-n", "kube-system", "--selector=k8s-app=kube-dns");
   const held = items.map(({ spec }: Any) => spec.nodeName).find((name: string) => name.startsWith("cp-"));
-  expect(held, "no replica of CoreDNS on a control plane").toBeTruthy();
+  expect(held, "no CoreDNS replica runs on a control-plane node").toBeTruthy();
   const number = Number(held.slice(3));
   const stay = [1, 4, 6].filter((each) => each !== number);
   list([...stay, 7], [2, 3]);

@@ -8,8 +8,8 @@ import { isWhole } from "./cluster/kubernetes";
 import { streamsLiveThrough } from "./cluster/streams";
 import { chosen, heedsSettings } from "./nginx/security";
 
-// What is told of HAProxy in cluster.test.ts, as far as NGINX does it, too; and settings that the cluster there has
-// not.
+// Repeats the HAProxy tests of cluster.test.ts for the features that NGINX supports. Also tests non-default settings
+// that cluster.test.ts does not use.
 describe("a cluster behind NGINX", () => {
   const lab = new Lab("nginx", "lab-nginx");
   const issuer = new Issuer();
@@ -25,13 +25,13 @@ describe("a cluster behind NGINX", () => {
     await issuer.stop();
   });
 
-  describe("is whole after its first up", () => isWhole(lab));
+  describe("is healthy after its first up", () => isWhole(lab));
 
-  test("another up changes nothing", async () => {
+  test("a second up changes nothing", async () => {
     await lab.up("--expect-no-changes");
   });
 
-  test("every key is as it was asked for", async () => {
+  test("every certificate uses the configured key algorithm", async () => {
     const each = 'openssl x509 -noout -text -in "$file" | grep -o "Public-Key: .*"';
     const keys = await lab.on(
       "cp-2",
@@ -40,11 +40,11 @@ describe("a cluster behind NGINX", () => {
     expect(new Set(keys.trim().split("\n"))).toEqual(new Set(["Public-Key: (2048 bit)"]));
   });
 
-  describe("heeds settings of security", () => heedsSettings(lab, issuer));
+  describe("applies the security settings", () => heedsSettings(lab, issuer));
 
   isObserved(lab, "nginx", /:6443 200 sent \d+/, "Active connections");
 
-  test("a watch and a log that is followed live through a reload", async () => {
+  test("a watch and a log stream survive an NGINX reload", async () => {
     const [pod] = await deployEcho(lab);
     await streamsLiveThrough(lab, pod, async () => {
       const workers = await lab.on("lb-1", "pgrep -x nginx");
@@ -53,11 +53,13 @@ describe("a cluster behind NGINX", () => {
       await lab.on("lb-1", "echo '# somebody was here' >>/etc/nginx/nginx.conf");
       await lab.up("--replace", await lab.urn("lb-1-configure"));
       expect(await main()).toBe(before);
-      await poll("new workers", 10, async () => expect(await lab.on("lb-1", "pgrep -x nginx")).not.toBe(workers));
+      await poll("new NGINX worker processes", 10, async () =>
+        expect(await lab.on("lb-1", "pgrep -x nginx")).not.toBe(workers),
+      );
     });
   });
 
-  test("a dead control plane costs a client a second or two, and no answer", async () => {
+  test("every request succeeds within 5 s while a control-plane node is down", async () => {
     await lab.kill("cp-2");
     for (let i = 0; i < 30; i++) expect(await lab.request("/api/v1/namespaces/kube-system", 5_000)).toBe(200);
   });

@@ -9,8 +9,8 @@ import { fixturePath, hasFixture, readFixture, releases } from "../support/relea
 import { hasVoters } from "./cluster/members";
 import { provideVersions } from "./upgrade/versions";
 
-// Follows "All machines are lost" in docs/backup.md: the CAs and keys from an earlier release's state, new machines,
-// and the archive that the earlier release wrote.
+// Follows "Recover from the loss of all machines" in docs/backup.md. It uses the CAs and keys from an earlier release's
+// state, new machines, and the archive that the earlier release wrote.
 
 /** The part of the backed-up cluster's state that a restore needs. */
 interface BackupKeys {

@@ -21,7 +21,7 @@ describe.each(["22", "24"])("on Node %s", (version) => {
   });
   afterAll(() => project.end());
 
-  test("the package is found by CommonJS and by ES modules, and its scripts are read", async () => {
+  test("the package loads from CommonJS and from ES modules", async () => {
     expect(await node("-p", "process.versions.node")).toMatch(new RegExp(`^${version}\\.`));
     expect(await node("-p", 'typeof require("kubeadm-ha").KubeadmCluster')).toBe("function\n");
     const imports = 'import { Cni } from "kubeadm-ha"; console.log(Cni.Flannel)';
@@ -29,7 +29,7 @@ describe.each(["22", "24"])("on Node %s", (version) => {
   });
 });
 
-test("with the newest SDK, a cluster is created and guarded, and the component package works", async () => {
+test("cluster creation, the membership checks and the component package work with the newest Pulumi SDK", async () => {
   const env = await labEnvironment("package");
   // The newest SDK no longer supports Node 20.
   const node = await output(["npm", "exec", "--yes", "--package=node@24", "--", "which", "node"], {
@@ -56,17 +56,17 @@ test("with the newest SDK, a cluster is created and guarded, and the component p
   expect(await project.does("up", "--yes", "--skip-preview")).not.toMatch(/cannot read the stack's state/);
   await project.does("preview", "--expect-no-changes");
   expect(await project.does("up", "--yes", "--skip-preview", "--replace=**-cp-2-leave")).toContain(
-    "cp-2 is still listed",
+    "cp-2 is still in the configuration",
   );
   for (const i of [1, 2]) await project.does("config", "set", "--path", `controlPlanes[${i}].instanceId`, "new");
-  expect((await project.pulumi("preview")).output).toContain("controlPlanes: 1 of the 3");
+  expect((await project.pulumi("preview")).output).toMatch(/controlPlanes: .*keeps 1 of the 3/);
 
   expect(await plannedBy(join(project.package, "dist/plugin"), project.directory, env, node.trim())).toEqual({
     create: described,
   });
 });
 
-test("installed from git, npm compiles it, and its lines preview a cluster", async () => {
+test("the documented example previews a cluster when npm installs and compiles the package from git", async () => {
   const project = new Consumer("from-git", await labEnvironment("package"));
   try {
     await project.installFrom(`git+file://${root}`, [], compilers);
@@ -76,7 +76,7 @@ test("installed from git, npm compiles it, and its lines preview a cluster", asy
   }
 });
 
-test("a clone is a component package by itself, as one that Pulumi gets by its git address", async () => {
+test("a fresh clone works as a component package, as when Pulumi fetches it from a git URL", async () => {
   const clone = mkdtempSync(join(tmpdir(), "clone-"));
   try {
     await output(["git", "clone", "--quiet", root, clone]);
@@ -85,9 +85,9 @@ test("a clone is a component package by itself, as one that Pulumi gets by its g
     });
     const schema = (folder: string) => readFileSync(join(folder, "dist/plugin/schema.json"), "utf8");
     const before = schema(clone);
-    // Programs in other languages get what was edited, too.
+    // A rebuild must update the schema, so that programs in other languages also see an edit.
     const args = join(clone, "components/cluster/kubeadm-hosts.ts");
-    const edited = (text: string) => text.replace("Machines that are to be workers.", "Those that are to work.");
+    const edited = (text: string) => text.replace("The machines to prepare as worker nodes.", "An edited description.");
     writeFileSync(args, edited(readFileSync(args, "utf8")));
     await output([process.execPath, "tools/build/compile.js"], { cwd: clone, deadline: 120 });
     expect(schema(clone)).not.toBe(before);
@@ -97,7 +97,7 @@ test("a clone is a component package by itself, as one that Pulumi gets by its g
   }
 });
 
-test("installed as a link, its lines preview a cluster", async () => {
+test("the documented example previews a cluster when the package is installed as a symbolic link", async () => {
   const project = new Consumer("linked", await labEnvironment("package"));
   try {
     await output(["npm", "run", "build"], { cwd: root, deadline: 300 });
@@ -109,11 +109,11 @@ test("installed as a link, its lines preview a cluster", async () => {
   }
 });
 
-test("Pulumi writes an SDK for Python of the installed package, and a program previews a cluster by it", async (context) => {
+test("a Python program previews a cluster with an SDK generated from the installed package", async (context) => {
   const host = (await output([join(root, "test/support/pulumi/python-host.sh")], { deadline: 1_200 })).trim();
   context.skip(
     host === "",
-    "Pulumi's host for Python is not installed, and neither its release nor micromamba is at hand",
+    "Pulumi's Python language host is not installed, and neither its release nor micromamba is available",
   );
   const installed = new Consumer("installed", await labEnvironment("package"));
   const programs = join(installed.directory, "node_modules/.bin");
@@ -121,7 +121,7 @@ test("Pulumi writes an SDK for Python of the installed package, and a program pr
   try {
     await installed.install();
     project.copy(join(root, "examples/python"), ".");
-    // What `pulumi package add` does; an older host cannot put the SDK among a program's requirements.
+    // These are the steps of `pulumi package add`. An older host cannot add the SDK to the program's requirements.
     await project.does("package", "gen-sdk", join(programs, "pulumi-resource-kubeadm-ha"), "--language=python");
     await project.run(["python3", "-m", "venv", "venv"]);
     await project.run(["venv/bin/pip", "install", "--quiet", "--requirement=requirements.txt", "./sdk/python"]);

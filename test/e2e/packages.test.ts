@@ -12,7 +12,7 @@ import { readImages } from "./packages/images";
 import { Mirror } from "./packages/mirror";
 import { installBy, makeRepositories } from "./packages/repository";
 
-// Machines that have nothing but a proxy on the way to packages and a mirror of registries, as in a company's network.
+// As in a corporate network, the machines get packages only through a proxy, and images only from a registry mirror.
 const lab = new Lab("packages");
 const root = mkdtempSync(join(tmpdir(), "kubeadm-ha-packages-"));
 let mirror: Mirror;
@@ -37,14 +37,13 @@ afterAll(async () => {
 const installed = (machine: string) =>
   lab.on(machine, "dpkg -l | awk '$1 ~ /i$/ && $2 ~ /^(kube|cri-tools|containerd)/ { print $2, $3 }'");
 
-test("a key with another fingerprint is refused before anything is installed", async () => {
+test("refuses a signing key with an unexpected fingerprint before anything is installed", async () => {
   const other = "DE15 B144 86CD 377B 9E87 6E1A 2346 54DA 9A29 6436";
   lab.configure({ cluster: { install: { ...install, keyFingerprint: other } } });
   const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
   expect(status, output).not.toBe(0);
-  expect(output).toContain(
-    `error: the key of the Kubernetes packages at http://packages.test/k8s/v${minor}/deb/Release.key has the fingerprint ${install.keyFingerprint}; nothing was installed`,
-  );
+  const keyUrl = `http://packages.test/k8s/v${minor}/deb/Release.key`;
+  expect(output).toMatch(new RegExp(`error: .* ${keyUrl} .*unexpected fingerprint: ${install.keyFingerprint}`));
   expect(output).toContain(`expected: ${other.replaceAll(" ", "")}`);
   for (const machine of lab.controlPlanes) {
     expect(await installed(machine)).toBe("");
@@ -52,7 +51,7 @@ test("a key with another fingerprint is refused before anything is installed", a
   }
 });
 
-test("an expired key is refused with its date and the setting for its URL", async () => {
+test("refuses an expired signing key, and reports its expiry date and the install.keyUrl setting", async () => {
   lab.configure({ cluster: { install: { ...install, keyUrl: "http://packages.test/expired.key" } } });
   const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
   expect(status, output).not.toBe(0);
@@ -61,7 +60,7 @@ test("an expired key is refused with its date and the setting for its URL", asyn
   );
 });
 
-test("whoever holds the lock of the package manager is waited for", async () => {
+test("waits while another process holds the package manager's lock", async () => {
   const machines = lab.config.machines.controlPlanes.map((machine: Any, i: number) => ({
     ...machine,
     zone: `zone-${i + 1}`,
@@ -70,22 +69,22 @@ test("whoever holds the lock of the package manager is waited for", async () => 
     providerId: `lab:///zone-${i + 1}/${machine.name}`,
   }));
   lab.configure({ machines: { controlPlanes: machines }, cluster: { install, cloudProvider: "external" } });
-  // Somebody has installed Kubernetes on this one before, by the vendor's instructions. Their key has expired.
-  const theirs = readFileSync(join(root, "expired.key"), "utf8");
+  // cp-3 already has the repository from an earlier manual installation, with a key that has since expired.
+  const expiredKey = readFileSync(join(root, "expired.key"), "utf8");
   await lab.on(
     "cp-3",
-    `cat >/usr/share/keyrings/theirs.asc <<'KEY'\n${theirs}\nKEY
+    `cat >/usr/share/keyrings/theirs.asc <<'KEY'\n${expiredKey}\nKEY
      echo 'deb [signed-by=/usr/share/keyrings/theirs.asc] http://packages.test/k8s/v${minor}/deb/ /' \
        >/etc/apt/sources.list.d/kubernetes.list`,
   );
-  // As dpkg locks: by fcntl(2), the whole file.
+  // Lock the whole file with fcntl(2), as dpkg does.
   const lock = `use Fcntl; open(F, ">>", "/var/lib/dpkg/lock-frontend"); my $l = pack("s s x!8 q q i", F_WRLCK, 0, 0, 0, 0); fcntl(F, F_SETLK, $l) or die; sleep 600`;
   await lab.on("cp-2", `perl -e '${lock}' </dev/null >/dev/null 2>&1 & echo $! >/run/holder`);
   await lab.on("cp-2", "kill -0 $(cat /run/holder)");
   const up = lab.start("up", "--yes", "--skip-preview");
   await poll("cp-2 to wait", 300, () => {
     expect(up.output).toMatch(
-      /cp-2-(?:prepare|stage).*waiting for the lock of the package manager: .*held by process \d+ \(perl\)/,
+      /cp-2-(?:prepare|stage).*waiting for the package manager's lock: .*held by process \d+ \(perl\)/,
     );
   });
   expect(await installed("cp-2")).toBe("");
@@ -99,7 +98,7 @@ test("whoever holds the lock of the package manager is waited for", async () => 
 });
 
 describe("machines", () => {
-  test.each(lab.controlPlanes)("%s has the packages of the version, held, and nothing of a bundle", async (machine) => {
+  test.each(lab.controlPlanes)("%s has the right package versions on hold, and no bundle files", async (machine) => {
     expect((await installed(machine)).trim().split("\n").sort()).toEqual([
       "containerd.io 2.2.2-1~debian.12~bookworm",
       "cri-tools 1.36.0-1.1",
@@ -114,7 +113,7 @@ describe("machines", () => {
     expect(await lab.on(machine, "readlink /proc/$(pidof kubelet)/exe")).toBe("/usr/bin/kubelet\n");
   });
 
-  test("all that was fetched came by the proxy", () => {
+  test("the Kubernetes and Debian packages were downloaded through the proxy", () => {
     expect(mirror.requests.filter((line) => line.includes(`packages.test/k8s/v${minor}/deb/`)).length).toBeGreaterThan(
       0,
     );
@@ -122,24 +121,24 @@ describe("machines", () => {
   });
 });
 
-test("a load balancer's programs come by the proxy, too", async () => {
+test("the load balancer also downloads HAProxy through the proxy", async () => {
   await lab.on("lb-1", "systemctl stop haproxy && dpkg --purge haproxy");
   const before = mirror.requests.length;
   await lab.up("--replace", await lab.urn("lb-1-configure"));
   expect(mirror.requests.slice(before).filter((line) => /debian\.org.*\/haproxy_/.test(line))).toHaveLength(1);
 });
 
-describe("Nodes in a cloud", () => {
-  test("say where they are, and wait for the cloud's controller manager", async () => {
+describe("Nodes with an external cloud provider", () => {
+  test("have topology labels and provider IDs, and wait for the cloud controller manager", async () => {
     const { items } = await lab.get("nodes");
-    const told = items.map(({ metadata: { labels }, spec }: Any) => ({
+    const found = items.map(({ metadata: { labels }, spec }: Any) => ({
       zone: labels["topology.kubernetes.io/zone"],
       region: labels["topology.kubernetes.io/region"],
       rack: labels["example.com/rack"],
       providerId: spec.providerID,
       waits: spec.taints.some(({ key }: Any) => key === "node.cloudprovider.kubernetes.io/uninitialized"),
     }));
-    expect(told).toEqual(
+    expect(found).toEqual(
       [1, 2, 3].map((i) => ({
         zone: `zone-${i}`,
         region: "lab",
@@ -148,9 +147,9 @@ describe("Nodes in a cloud", () => {
         waits: true,
       })),
     );
-    // What the controller manager does when it has seen to a Node.
+    // The cloud controller manager would remove this taint after it initializes a Node.
     await lab.kubectl(["taint", "nodes", "--all", "node.cloudprovider.kubernetes.io/uninitialized-"]);
-    // One Node was free of it before the others, and both of CoreDNS were scheduled there.
+    // One Node lost the taint first, so both CoreDNS replicas were scheduled there.
     await lab.kubectl(["-n", "kube-system", "rollout", "restart", "deployment/coredns"]);
     await lab.kubectl(["-n", "kube-system", "rollout", "status", "deployment/coredns", "--timeout=120s"], {
       deadline: 150,
@@ -160,11 +159,12 @@ describe("Nodes in a cloud", () => {
   isWhole(lab);
 });
 
-// The machine of the load balancer, which has done its part.
-describe("etcd from its archive", () => installsEtcd(lab, "lb-1", root, () => ({ mirror, proxy: address })));
-describe("with dnf", () => installsByDnf(lab, "lb-1", () => address));
+// These tests reuse the load balancer's machine as a spare machine.
+describe("installing etcd from its release archive", () =>
+  installsEtcd(lab, "lb-1", root, () => ({ mirror, proxy: address })));
+describe("installing with dnf", () => installsByDnf(lab, "lb-1", () => address));
 
-// Another network past the proxy, and one mirror less.
+// Adds a CIDR to noProxy, and removes one registry mirror.
 const changed = () => ({
   ...install,
   proxy: { http: address, noProxy: [lab.config.machines.subnet, "192.0.2.0/24"] },
@@ -173,7 +173,7 @@ const changed = () => ({
 const proxied = (machine: string) => lab.on(machine, "systemctl show --property=Environment containerd");
 const ghcr = "/etc/containerd/certs.d/ghcr.io/hosts.toml";
 
-test("a container runtime that does not start with a change goes back, and the change stops at the first control plane", async () => {
+test("rolls back and stops at the first control-plane node if containerd does not start with a change", async () => {
   const before = await Promise.all(lab.controlPlanes.map(startedAt));
   const dropIn = "/etc/systemd/system/containerd.service.d/99-refuses.conf";
   const refuses =
@@ -183,29 +183,29 @@ test("a container runtime that does not start with a change goes back, and the c
   const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
   await lab.on("cp-1", `rm ${dropIn} && systemctl daemon-reload`);
   expect(status, output).not.toBe(0);
-  expect(output).toContain("error: the container runtime of cp-1 does not come up with the changed settings");
+  expect(output).toContain("error: the container runtime on cp-1 did not become healthy");
   expect(await proxied("cp-1")).not.toContain("192.0.2");
   expect(await lab.on("cp-1", `cat ${ghcr}`)).toContain(address);
   expect(await Promise.all(lab.controlPlanes.slice(1).map(startedAt))).toEqual(before.slice(1));
   await lab.kubectl(["wait", "--for=condition=Ready", "--timeout=60s", "nodes", "--all"], { deadline: 70 });
 });
 
-test("the next up brings the change to one after the other, and a machine that has its packages asks nobody for them", async () => {
+test("the next up rolls out the change one node at a time, without downloading the installed packages", async () => {
   await mirror.stop();
   const output = await lab.up();
-  expect(output).toContain(`the packages of Kubernetes ${kubernetes} and containerd.io are in place`);
+  expect(output).toContain(`Kubernetes ${kubernetes} and containerd.io packages are already installed`);
   const times: number[] = [];
   for (const machine of lab.controlPlanes) {
     expect(await proxied(machine)).toContain("192.0.2.0/24");
     expect(await lab.on(machine, `test ! -e ${ghcr} && echo gone`)).toBe("gone\n");
-    // kubeadm writes down the proxies that it finds in its environment.
+    // kubeadm would copy any proxy variables from its environment into the manifests.
     expect(await lab.on(machine, "grep -il http_proxy /etc/kubernetes/manifests/* || true")).toBe("");
     times.push(await startedAt(machine));
   }
-  expect(times, "one after the other").toEqual([...times].sort((a, b) => a - b));
+  expect(times, "containerd must restart in node order").toEqual([...times].sort((a, b) => a - b));
 });
 
-/** When containerd was started, in microseconds since the boot of the machine that all of them run on. */
+/** Returns containerd's start time, in microseconds since the boot of the host that all lab machines share. */
 async function startedAt(machine: string): Promise<number> {
   return Number(await lab.on(machine, "systemctl show --value --property=ExecMainStartTimestampMonotonic containerd"));
 }

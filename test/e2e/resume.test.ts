@@ -13,41 +13,41 @@ const lab = new Lab("resume");
 beforeAll(() => lab.begin());
 afterAll(() => lab.end());
 
-/** Begins an `up`, and interrupts it once it is where it is to be interrupted. */
+/** Starts `up`, interrupts it when it reaches `at`, and checks that it fails. */
 async function interrupt(at: Moment, how: (up: Running) => unknown): Promise<void> {
   const { status, output } = await interrupted(lab, [], at, how);
   expect(status, output).not.toBe(0);
 }
 
-/** The machine that Pulumi runs on goes down. */
+/** Simulates a crash of the computer that runs Pulumi. */
 const crash = (up: Running) => up.crash();
-/** A user does not want to wait for what the engine lets come to its end. */
-const insist = async (up: Running) => {
+/** The second Ctrl-C makes Pulumi exit without waiting for the running steps. */
+const pressCtrlCTwice = async (up: Running) => {
   up.signal("SIGINT");
-  await poll("the engine to heed the first Ctrl-C", 20, () => expect(up.output).toContain("cancelling"));
+  await poll("Pulumi to react to the first Ctrl-C", 20, () => expect(up.output).toContain("cancelling"));
   up.signal("SIGINT");
 };
-/** Both that machine and one of the cluster go down, and come up again. */
+/** Kills Pulumi and a cluster machine at the same time, then restarts the machine. */
 const crashWith = (machine: string) => async (up: Running) => {
   up.crash();
   await lab.kill(machine);
   await lab.engine("container", "start", lab.container(machine));
 };
 
-test("lab/down has nothing to do where there never was a stack", async () => {
+test("lab/down succeeds if the stack never existed", async () => {
   await lab.down();
   expect(await lab.remains()).toEqual([]);
 });
 
-test("what another state directory made under the same name is neither used nor removed", async () => {
+test("a network with the same name from a different state directory is neither used nor removed", async () => {
   const labels = [`--label=kubeadm-ha.stack=${lab.stack}`, `--label=kubeadm-ha.owner=${lab.stack}@file:///elsewhere`];
   await lab.engine("network", "create", ...labels, lab.stack);
   try {
-    await expect(lab.down()).rejects.toThrow("knows of none");
+    await expect(lab.down()).rejects.toThrow("has no such stack");
     const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
     expect(status).not.toBe(0);
     expect(output).toContain(
-      `network ${lab.stack} was made by another user or state directory: ${lab.stack}@file:///elsewhere`,
+      `network ${lab.stack} belongs to a different user or state directory: ${lab.stack}@file:///elsewhere`,
     );
     await lab.down();
     expect(await lab.remains()).toEqual([lab.stack]);
@@ -56,22 +56,22 @@ test("what another state directory made under the same name is neither used nor 
   }
 });
 
-test("lab/down leaves nothing of a run that died while it made the machines", async () => {
+test("lab/down removes everything after a run crashed while it created the machines", async () => {
   await interrupt(shows(/machines-cp-1 creating/), crash);
   await lab.down();
   expect(await lab.remains()).toEqual([]);
 });
 
-describe("a run that is interrupted again and again", () => {
+describe("cluster creation with repeated interruptions", () => {
   test.each([
-    ["while machines are made", shows(/machines-cp-1 creating/), insist],
-    ["in the middle of kubeadm init, whose machine reboots", halfDone("cp-1"), crashWith("cp-1")],
-    ["in the middle of a join, whose machine reboots", halfDone("cp-3"), crashWith("cp-3")],
+    ["is cancelled with Ctrl-C while the machines are created", shows(/machines-cp-1 creating/), pressCtrlCTwice],
+    ["crashes during kubeadm init, and the machine reboots", halfDone("cp-1"), crashWith("cp-1")],
+    ["crashes during a join, and the machine reboots", halfDone("cp-3"), crashWith("cp-3")],
   ])("%s", async (_, at, how) => {
     await interrupt(at, how);
   });
 
-  test("comes to its end at last, and to a state with no doubt in it", async () => {
+  test("completes in the next run, and leaves no pending operations in the state", async () => {
     for (const { status, output } of [
       await lab.pulumi("cancel", "--yes"),
       await lab.pulumi("refresh", "--clear-pending-creates", "--yes", "--skip-preview"),
@@ -86,7 +86,7 @@ describe("a run that is interrupted again and again", () => {
 });
 
 // The interruptions suites cover the other faults.
-test("a control plane that takes the place of another one comes and goes to the end, whatever interrupts it", async () => {
+test("completes the replacement of a control-plane node after a full disk, a lost connection and a crash", async () => {
   const { machines } = lab.config;
   const belongings = new Belongings();
   await belongings.add(lab);
@@ -94,8 +94,8 @@ test("a control plane that takes the place of another one comes and goes to the 
   lab.configure({ machines });
 });
 
-// Every suite ends with `lab/down`; static-up.test.ts makes a cluster again of what a destroy has left.
-test("a destroyed cluster leaves nothing", async () => {
+// Every suite tests `lab/down` when it ends. static-up.test.ts creates a new cluster on machines that a destroy reset.
+test("destroy leaves no containers, volumes, networks or mounts", async () => {
   const mounts = await mountsOf((...args) => lab.engine(...args), lab.stack);
   if (lab.facts.engine.endsWith("podman")) expect(mounts).toHaveLength(4);
   const { status, output } = await lab.pulumi("destroy", "--yes", "--skip-preview");

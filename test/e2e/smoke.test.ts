@@ -9,7 +9,7 @@ import { restart, survivesItsFirst } from "./cluster/failure";
 import { isWhole } from "./cluster/kubernetes";
 import { carriesPods } from "./cluster/network";
 
-// The one cluster of `make test`: three control-plane nodes, a load balancer and a worker, from creation to destroy.
+// The only cluster in `make test`: three control-plane nodes, a load balancer and a worker, from creation to destroy.
 vi.setConfig({ testTimeout: 420_000, hookTimeout: 420_000 });
 
 const lab = new Lab("smoke");
@@ -27,7 +27,7 @@ describe("after creation", () => {
   isWhole(lab);
   isDone(lab);
 
-  test("the run verified the network of every node, and has nothing to warn about", () => {
+  test("the run verified the network on every node, and printed no warnings", () => {
     expect(created).toContain("pod traffic and cluster DNS work on 4 nodes");
     expect(created).not.toContain("warning: ");
   });
@@ -73,7 +73,7 @@ survivesItsFirst(lab);
 
 describe("backup", () => savesEtcd(lab));
 
-test("destroy leaves nothing", async () => {
+test("destroy leaves no containers, volumes, networks or mounts", async () => {
   const mounts = await mountsOf((...args) => lab.engine(...args), lab.stack);
   await lab.saveLogs();
   const { status, output } = await lab.pulumi("destroy", "--yes", "--skip-preview");

@@ -10,21 +10,21 @@ import { admin, admit, provideMachines, rename, resolve } from "./static-up/mach
 
 const lab = new Lab("static-up");
 const network = `${lab.stack}-private`;
-/** A machine that is called by its full domain name. */
+/** A machine whose name is a fully qualified domain name. */
 const full = "cp-3.example.com";
 const endpointName = "api.cluster.test";
 const privateAddresses: Record<string, string> = {};
 
 /**
- * What machines of others bring along: sessions with a proxy, and with sudo's search path as RHEL has it; a file system
- * for etcd.
+ * Settings that are common on existing machines: a dedicated file system for etcd, proxy variables in login sessions,
+ * and RHEL's sudo search path.
  */
-const habits = `
+const existingSettings = `
   mkdir -p /var/lib/etcd/lost+found
   for name in http_proxy https_proxy HTTPS_PROXY; do echo "$name=http://192.0.2.1:3128"; done >>/etc/environment
   echo 'Defaults secure_path = /sbin:/bin:/usr/sbin:/usr/bin' >/etc/sudoers.d/path`;
 
-/** Prints what of Kubernetes, and of ours, is on a machine. */
+/** Prints anything that Kubernetes or kubeadm-ha has left on a machine. */
 const remains = `
   for unit in kubelet kubeadm-ha-approve; do systemctl is-active --quiet "$unit" && echo "$unit runs"; done
   for path in /etc/kubernetes /var/lib/kubelet /var/lib/kubeadm-ha /var/lib/etcd/member /var/lib/cni /etc/cni/net.d/10*; do
@@ -35,12 +35,12 @@ const remains = `
   nft list ruleset 2>/dev/null | grep -oiE 'kube-[a-z-]+|flannel[a-z-]*' | sort -u || true
   ps -eo args | grep -E '^(/usr/local/bin/)?(kube-|etcd|containerd-shim)' || true`;
 
-describe("a cluster on machines that somebody else made", () => {
+describe("a cluster on existing machines", () => {
   beforeAll(async () => {
     await lab.begin();
     rename(lab, "cp-3", full);
-    await provideMachines(lab, ["cp-2"], "every word of it");
-    for (const machine of lab.machines) await lab.on(machine, habits);
+    await provideMachines(lab, ["cp-2"], "a test passphrase");
+    for (const machine of lab.machines) await lab.on(machine, existingSettings);
     await giveSecondNetwork();
     await resolve(lab, endpointName, lab.configured.loadBalancers[0].address);
     lab.configure({ cluster: { endpointName } });
@@ -48,12 +48,12 @@ describe("a cluster on machines that somebody else made", () => {
   });
   afterAll(async () => {
     await lab.saveLogs();
-    // With the machines: one that is in use stays.
+    // --force also removes the attached machines. Without it, a network that is in use cannot be removed.
     await lab.engine("network", "rm", "--force", network);
     await lab.end();
   });
 
-  /** Machines talk to each other in a network of their own. Its addresses are the engine's choice. */
+  /** Adds a private network for the traffic between machines. The container engine assigns its addresses. */
   async function giveSecondNetwork(): Promise<void> {
     await lab.engine("network", "create", network);
     const address = async (name: string) => {
@@ -68,32 +68,32 @@ describe("a cluster on machines that somebody else made", () => {
     lab.configure({ machines: { controlPlanes: both } });
   }
 
-  describe("is whole after its first up", () => isWhole(lab));
-  describe("is done once", () => {
+  describe("is healthy after its first up", () => isWhole(lab));
+  describe("is idempotent", () => {
     isDoneOnce(lab, { "cp-1": 10, "cp-2": 4, [full]: 4, "lb-1": 1 });
     isDone(lab);
   });
 
-  test("where root lets nobody in, a user with sudo did it all", async () => {
+  test("runs every step through sudo on a machine that does not allow root logins", async () => {
     const accepted =
       "journalctl --unit=ssh --output=cat | sed -n 's/^Accepted publickey for \\([^ ]*\\) .*/\\1/p' | sort -u";
     expect(await lab.on("cp-2", accepted)).toBe(`${admin}\n`);
     expect(await lab.on(full, accepted)).toBe("root\n");
-    // As on every other machine: nothing of the cluster belongs to the user, or is for others to read.
+    // As on the other machines, keys and kubeconfigs belong to root, and only root can read them.
     const keys = "find /etc/kubernetes -name '*.key' -o -name '*.conf' | xargs stat -c '%U %a' | sort -u";
     expect(await lab.on("cp-2", keys)).toBe("root 600\n");
   });
 
-  test("what keeps a step from being root is said in sudo's own words", async () => {
+  test("sudo prints the expected errors when it requires a TTY or a password", async () => {
     const rule = "/etc/sudoers.d/zz-strict";
-    const said = (line: string) =>
+    const sudoOutput = (line: string) =>
       lab.on("cp-2", `echo '${line}' >${rule}; setsid su ${admin} -c 'sudo -n true' 2>&1 || true; rm ${rule}`);
-    expect(await said("Defaults requiretty")).toBe("sudo: sorry, you must have a tty to run sudo\n");
-    expect(await said(`${admin} ALL=(ALL) PASSWD: ALL`)).toBe("sudo: a password is required\n");
-    expect(await said(`Defaults:${admin} !requiretty`)).toBe("");
+    expect(await sudoOutput("Defaults requiretty")).toBe("sudo: sorry, you must have a tty to run sudo\n");
+    expect(await sudoOutput(`${admin} ALL=(ALL) PASSWD: ALL`)).toBe("sudo: a password is required\n");
+    expect(await sudoOutput(`Defaults:${admin} !requiretty`)).toBe("");
   });
 
-  test("nodes reach the API by its name", async () => {
+  test("nodes reach the API through endpointName", async () => {
     for (const machine of lab.controlPlanes)
       expect(await lab.on(machine, "grep -h server: /etc/kubernetes/admin.conf")).toContain(
         `https://${endpointName}:6443`,
@@ -101,14 +101,14 @@ describe("a cluster on machines that somebody else made", () => {
     await lab.kubectl(["get", "namespace", "kube-system"]);
   });
 
-  test("the proxies of people's sessions are in nothing of the cluster", async () => {
+  test("proxy variables from login sessions are not copied into the cluster's configuration", async () => {
     for (const machine of ["cp-1", "cp-2"])
       expect(await lab.on(machine, "grep -rl 192.0.2.1 /etc/kubernetes || true; tail -n 1 /etc/environment")).toBe(
         "HTTPS_PROXY=http://192.0.2.1:3128\n",
       );
   });
 
-  test("what machines say to each other, pods included, they say at their private addresses", async () => {
+  test("node, pod and etcd traffic uses the private addresses", async () => {
     const { items } = await lab.get("nodes");
     for (const { metadata, status } of items) {
       const own = privateAddresses[metadata.name];
@@ -124,14 +124,14 @@ describe("a cluster on machines that somebody else made", () => {
     );
   });
 
-  test("a destroy resets the machines to what they were before", async () => {
+  test("destroy resets the machines to their original state", async () => {
     const { status, output } = await lab.pulumi("destroy", "--yes", "--skip-preview");
     expect(status, output).toBe(0);
     for (const machine of lab.controlPlanes) expect(await lab.on(machine, remains), machine).toBe("");
     expect(await lab.on("lb-1", "ss -Hltn 'sport = :6443'; ls /var/lib/kubeadm-ha 2>/dev/null || true")).toBe("");
   });
 
-  describe("so that somebody else can make a cluster of them, with the package", () => {
+  describe("a separate project that installs the package", () => {
     let project: Consumer;
     beforeAll(async () => {
       project = new Consumer("elsewhere", await labEnvironment(lab.stack));
@@ -142,7 +142,7 @@ describe("a cluster on machines that somebody else made", () => {
     });
     afterAll(() => project.end());
 
-    test("whose lines are those of README.md", async () => {
+    test("creates a new cluster on the reset machines with the example from docs/integrations.md", async () => {
       await project.up();
       lab.trust(await project.does("stack", "output", "kubeconfig", "--show-secrets"));
       expect(await readyNodes(lab)).toEqual(["cp-1", "cp-2", full]);
@@ -150,11 +150,11 @@ describe("a cluster on machines that somebody else made", () => {
       expect(existsSync(join(project.package, "dist/index.js"))).toBe(false);
     });
 
-    test("where a machine is gone, a destroy ends all the same", async () => {
+    test("completes a destroy when a machine no longer exists, and names that machine", async () => {
       await lab.lose("cp-2");
       const { status, output } = await project.pulumi("destroy", "--yes", "--skip-preview");
       expect(status, output).toBe(0);
-      expect(output).toContain("note: cp-2 could not be told that it is let go");
+      expect(output).toContain("note: could not clean up cp-2");
     });
   });
 });

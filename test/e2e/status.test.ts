@@ -11,6 +11,6 @@ describe("kubeadm-ha status", () => {
   });
   afterAll(() => lab.end());
   tellsStatus(lab);
-  // Neither cluster.test.ts nor kubeadm-certs.test.ts has this way round.
+  // No other suite tests a change of certificates.mode from pulumi to kubeadm.
   refusesMode(lab, "kubeadm");
 });

@@ -9,8 +9,8 @@ import { Belongings, isSettled } from "./interruptions/settled";
 import { applicationAway, deployApplication } from "./upgrade/application";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
-// A cluster with a worker goes from one minor version of Kubernetes to the next, twice: once while clients go on, and
-// once whatever interrupts it.
+// Upgrades a cluster with a worker through two minor versions of Kubernetes. The first upgrade runs under client
+// traffic, and the second is interrupted repeatedly.
 
 const [first, second] = ["1.35.4", "1.36.5"];
 const lab = new Lab("upgrade");
@@ -28,19 +28,19 @@ beforeAll(async () => {
 }, 9_000_000);
 afterAll(() => lab.end());
 
-test("one minor version up: clients need one try more at most, none loses what it wrote, and applications stay", async () => {
+test("during a minor upgrade, clients retry at most once, no write is lost, and the application stays up", async () => {
   lab.configure({ cluster: { kubernetesVersion: second } });
   const begun = Date.now();
-  let away = 0;
+  let downtime = 0;
   const traffic = await trafficDuring(
     lab,
     async () => {
-      away = await applicationAway(lab, "cp-2", () => lab.up());
+      downtime = await applicationAway(lab, "cp-2", () => lab.up());
     },
     { again: true },
   );
-  console.log(`${(Date.now() - begun) / 1000} s; the application away for ${away} s at most`);
-  expect(away).toBeLessThan(1);
+  console.log(`${(Date.now() - begun) / 1000} s; the longest application downtime was ${downtime} s`);
+  expect(downtime).toBeLessThan(1);
   expect(traffic.failed).toEqual([]);
   expect(traffic.lost).toEqual([]);
   await isOfVersion(lab, second);
@@ -49,7 +49,7 @@ test("one minor version up: clients need one try more at most, none loses what i
   await savedEtcdOf(first);
 });
 
-test("the next one, whatever interrupts it", async () => {
+test("a second minor upgrade completes after repeated interruptions", async () => {
   await endsWell(lab, upgraded(kubernetes), belongings);
   await isOfVersion(lab, kubernetes);
   await savedEtcdOf(second);
@@ -57,9 +57,9 @@ test("the next one, whatever interrupts it", async () => {
   expect(items.map(({ status }: Any) => status.phase)).toEqual(Array(4 + 3).fill("Running"));
 });
 
-/** Holds when etcd was saved with a cluster of that version. */
+/** Checks that an etcd backup was taken while the cluster ran this version. */
 async function savedEtcdOf(version: string): Promise<void> {
-  // The timer may have saved it since, too.
+  // Read all backups, because the timer may have taken a newer one.
   const each = 'for file in /var/backups/kubeadm-ha/cp-1-*.tar.gz; do tar -xzOf "$file" ./about; done';
   const saved = await lab.on("cp-1", each);
   expect(saved).toContain(`kubernetes=${version}\n`);

@@ -6,7 +6,7 @@ import { hasVoters } from "./cluster/members";
 import { Belongings } from "./interruptions/settled";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
-// What goes wrong with an upgrade by itself, on a cluster with an etcd of its own, whose CAs kubeadm has made.
+// Upgrades that fail without an injected fault. The cluster has an external etcd and uses certificates.mode: kubeadm.
 
 const before = "1.36.5";
 const lab = new Lab("upgrade-faults", "lab-external-etcd");
@@ -26,27 +26,27 @@ const versions = async () => {
   return items.map(({ status }: Any) => status.nodeInfo.kubeletVersion);
 };
 
-test("an API server that does not come up goes back to the version that it had, and no other machine is touched", async () => {
+test("rolls back an API server that does not become healthy, and does not upgrade the other nodes", async () => {
   lab.configure({ cluster: { kubernetesVersion: kubernetes, apiServer: { extraArgs: { "goaway-chance": "0.5" } } } });
   const traffic = await trafficDuring(
     lab,
     async () => {
       const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
       expect(status, output).not.toBe(0);
-      expect(output).toContain("error: kube-apiserver of cp-1 does not come up with the changed settings");
+      expect(output).toContain("error: kube-apiserver on cp-1 did not become healthy");
     },
     { again: true },
   );
   expect(traffic.failed).toEqual([]);
   expect(traffic.lost).toEqual([]);
   expect(await versions()).toEqual(Array(4).fill(`v${before}`));
-  // Those were through.
+  // The etcd members were upgraded before the failure.
   await hasVoters(lab, lab.members);
   const { items } = await lab.get("pods", "-n", "kube-system", "-l", "component=kube-apiserver");
   expect(items.map(({ spec }: Any) => spec.containers[0].image.split(":v")[1])).toEqual(Array(3).fill(before));
 });
 
-test("a worker whose pods may not move keeps its version, and takes pods again", async () => {
+test("a worker keeps its version and is uncordoned if a PodDisruptionBudget blocks its drain", async () => {
   lab.configure({ cluster: { kubernetesVersion: kubernetes, apiServer: undefined } });
   await lab.kubectl(["apply", "-f", "-"], { input: JSON.stringify(immovable) });
   await lab.kubectl(["rollout", "status", "--timeout=60s", "deployment/immovable"], { deadline: 70 });
@@ -55,7 +55,7 @@ test("a worker whose pods may not move keeps its version, and takes pods again",
     async () => {
       const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
       expect(status, output).not.toBe(0);
-      expect(output).toMatch(/error: .*the pods of worker-1 to go .*get poddisruptionbudgets/);
+      expect(output).toMatch(/error: .*the pods on worker-1 to be evicted .*get poddisruptionbudgets/);
       expect(output).toMatch(/default\/immovable-/);
     },
     { again: true },
@@ -66,7 +66,7 @@ test("a worker whose pods may not move keeps its version, and takes pods again",
   expect((await lab.get("node", "worker-1")).spec.unschedulable).toBeUndefined();
 });
 
-test("the next up goes on where that one ended", async () => {
+test("the next up completes the upgrade after the budget is deleted", async () => {
   await lab.kubectl(["delete", "deployment,poddisruptionbudget", "immovable"]);
   await lab.up();
   await isOfVersion(lab, kubernetes);
@@ -75,7 +75,7 @@ test("the next up goes on where that one ended", async () => {
   await belongings.areThere(lab);
 });
 
-/** A pod that runs on workers alone, and a budget that lets nobody take it away. */
+/** A pod that can run only on workers, and a PodDisruptionBudget that forbids its eviction. */
 const immovable = {
   apiVersion: "v1",
   kind: "List",

@@ -12,7 +12,7 @@ import { Mirror } from "./packages/mirror";
 import { installBy, makeRepositories } from "./packages/repository";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
-// Machines with packages of the community's repositories, of which each minor version has its own.
+// Upgrades machines that use the Kubernetes community packages. Each minor version has its own package repository.
 
 const before = "1.36.5";
 const lab = new Lab("upgrade-packages");
@@ -47,7 +47,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true, force: true });
 });
 
-/** The bundle of a version that the lab has beside its own. */
+/** Returns the path of the lab's bundle for a Kubernetes version other than the default. */
 async function bundleOf(version: string): Promise<string> {
   const undo = lab.configure({ cluster: { kubernetesVersion: version } });
   const { KUBEADM_HA_LAB = "" } = await labEnvironment(lab.stack);
@@ -57,7 +57,7 @@ async function bundleOf(version: string): Promise<string> {
 
 const started = (machine: string) => lab.on(machine, "pidof kubelet containerd etcd kube-apiserver");
 
-test("an image that cannot be had stops the run before anything is touched", async () => {
+test("the upgrade fails before any process restarts if an image cannot be pulled", async () => {
   const running = await Promise.all(lab.controlPlanes.map(started));
   const image = `kube-scheduler:v${kubernetes}`;
   const manifest = images.manifests.get(image);
@@ -65,12 +65,12 @@ test("an image that cannot be had stops the run before anything is touched", asy
   lab.configure({ cluster: { kubernetesVersion: kubernetes } });
   const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
   expect(status, output).not.toBe(0);
-  expect(output).toContain(`error: the images of Kubernetes ${kubernetes} could not be pulled on cp-`);
+  expect(output).toContain(`error: cannot pull the Kubernetes ${kubernetes} images on cp-`);
   expect(await Promise.all(lab.controlPlanes.map(started))).toEqual(running);
   if (manifest) images.manifests.set(image, manifest);
 });
 
-test("the next run brings the packages of the new minor version, held as the old ones were", async () => {
+test("the next run installs the packages of the new minor version, and keeps them on hold", async () => {
   const traffic = await trafficDuring(lab, () => lab.up(), { again: true });
   expect(traffic.failed).toEqual([]);
   expect(traffic.lost).toEqual([]);

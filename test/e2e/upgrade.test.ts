@@ -5,7 +5,8 @@ import { kubernetes } from "../support/place";
 import { Belongings, isSettled } from "./interruptions/settled";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
-// upgrade-chain.test.ts has the one before, and whatever interrupts it; others have an external etcd, and packages.
+// upgrade-chain.test.ts covers the previous minor version and interruptions. upgrade-faults.test.ts covers an external
+// etcd, and upgrade-packages.test.ts covers packages.
 const before = "1.36.5";
 const lab = new Lab("upgrade");
 const belongings = new Belongings();
@@ -20,7 +21,7 @@ beforeAll(async () => {
 }, 3_600_000);
 afterAll(() => lab.end());
 
-test("the next minor version reaches all machines, and nothing is lost", async () => {
+test("upgrades all nodes to the next minor version without losing data", async () => {
   lab.configure({ cluster: { kubernetesVersion: kubernetes } });
   const traffic = await trafficDuring(lab, () => lab.up(), { again: true });
   expect(traffic.lost).toEqual([]);

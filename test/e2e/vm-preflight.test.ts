@@ -10,7 +10,7 @@ useClusterWithVm(lab, (started) => {
   vm = started;
 });
 
-describe("before anything is installed, the machine is refused", () => {
+describe("up refuses a machine before it installs anything", () => {
   test("if firewalld has the ports open but does not forward pod traffic, with the commands that fix it", async () => {
     await vm.on("firewall-cmd --permanent --add-port=10250/tcp --add-port=8472/udp; firewall-cmd --reload");
     const commands = firewallCommands(await refusedUp(lab), "vm-1");
@@ -21,8 +21,8 @@ describe("before anything is installed, the machine is refused", () => {
     await vm.on(commands.join("\n"));
   });
 
-  test("if it has no time service", async () => {
-    expect(await refusedUp(lab)).toMatch(/error: .*clock of vm-1/);
+  test("if it has no time synchronization service", async () => {
+    expect(await refusedUp(lab)).toMatch(/error: vm-1 has no time synchronization service/);
     await vm.on("systemctl enable --now systemd-timesyncd");
   });
 

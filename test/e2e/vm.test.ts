@@ -19,7 +19,7 @@ useClusterWithVm(lab, (started) => {
   vm = started;
 });
 
-// The fixes that the errors in vm-preflight.test.ts ask for.
+// Apply the fixes that the errors in vm-preflight.test.ts suggest.
 beforeAll(async () => {
   expect(await swap()).toBe("/swapfile\n");
   await vm.on(
@@ -31,8 +31,8 @@ beforeAll(async () => {
   );
 });
 
-describe("as a worker", () => {
-  test("it joins, and its pods reach other nodes and DNS through firewalld", async () => {
+describe("a virtual machine as a worker", () => {
+  test("joins the cluster, and its pods reach other nodes and DNS through firewalld", async () => {
     expect(await lab.up()).toContain(verified);
     expect(await readyNodes(lab)).toContain("vm-1");
     expect(await vm.on("firewall-cmd --state")).toBe("running\n");
@@ -49,7 +49,7 @@ describe("as a worker", () => {
     expect(await vm.on("timedatectl show --property=NTPSynchronized --value")).toBe("yes\n");
   });
 
-  test("after a reboot, all of that holds without a run of Pulumi", async () => {
+  test("is Ready again after a reboot without a Pulumi run, with its modules loaded and swap off", async () => {
     await vm.reboot();
     const boot = (await vm.on("cat /proc/sys/kernel/random/boot_id")).trim();
     await poll("vm-1 to be Ready with a pod network", 300, async () => {
@@ -62,7 +62,7 @@ describe("as a worker", () => {
     expect(await lab.up("--replace", "**-network-check-verify")).toContain(verified);
   });
 
-  test("removal deletes its Node and resets it, and leaves its firewall alone", async () => {
+  test("removal deletes its Node and resets it, and does not change its firewall", async () => {
     lab.configure({ machines: { workerPools: [{ name: "general", machines: [] }] } });
     await lab.up();
     expect((await lab.get("nodes")).items.map(({ metadata }: Any) => metadata.name)).toEqual(lab.controlPlanes);

@@ -3,10 +3,10 @@ import { dirname, join } from "node:path";
 import { type LabFacts, labInstall } from "../../../lab/machines/facts";
 import { output } from "../../support/process";
 
-/** The flannel image that bundles of version 0.2 hold. */
+/** The flannel image in the bundles of version 0.2. */
 export const oldFlannel = "ghcr.io/flannel-io/flannel:v0.26.7";
 
-/** A copy of the lab's bundle, beside it, whose flannel image has the old tag. The caller removes `path`. */
+/** Creates a copy next to the lab's bundle, in which the flannel image has the old tag. The caller removes `path`. */
 export async function oldBundle(facts: LabFacts) {
   const path = mkdtempSync(join(dirname(facts.bundle.path), "old-flannel-"));
   const script = `chmod 755 .; cp -al "$0"/{bin,cni,images} .

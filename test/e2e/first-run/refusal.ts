@@ -1,14 +1,14 @@
 import { expect } from "vitest";
 import type { Lab } from "../../support/cluster/lab";
 
-/** Runs an `up` that has to fail, and returns its output. */
+/** Runs an `up` that must fail, and returns its output. */
 export async function refusedUp(lab: Lab, ...args: string[]): Promise<string> {
   const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview", ...args);
   expect(status, output).not.toBe(0);
   return output;
 }
 
-/** The commands that the refusal of a firewall lists for a machine. */
+/** Extracts the commands that the firewall error for a machine tells the user to run. */
 export function firewallCommands(output: string, machine: string): string[] {
   const [, rest = ""] = output.slice(output.indexOf("Diagnostics:")).split(` on ${machine} blocks `);
   return (/(?:\n +(?:firewall-cmd|ufw) .*)+/.exec(rest)?.[0] ?? "").trim().split(/\n +/);

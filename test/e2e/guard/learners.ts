@@ -7,29 +7,29 @@ import { shows } from "../interruptions/interrupt";
 import { type Belongings, isSettled } from "../interruptions/settled";
 
 const step = "'^bash /run/kubeadm-ha/control-plane-join/'";
-/** Seconds that a machine which died keeps its turn, that its learner has to answer, and that the next one takes. */
-const kept = 30 + 10 + 45;
+/** In seconds: the dead machine's etcd lock expires, its learner is removed, and the next machine joins. */
+const longestDelay = 30 + 10 + 45;
 
-/** Machines that join, and one of them dies while etcd has it as a learner. In the end the cluster is as before. */
+/** Two machines join, and one dies while it is an etcd learner. The tests restore the original set of nodes. */
 export function guardsLearners(lab: Lab, belongings: Belongings): void {
   let controlPlanes: Any[];
 
-  test("nobody leaves; where its machine dies, the others join within a minute or so", async () => {
+  test("blocks node removals, and lets the next node join within 85 s if the learner's machine dies", async () => {
     controlPlanes = lab.configured.controlPlanes;
-    const come = [lab.another("cp-4", 14), lab.another("cp-5", 15)];
-    lab.configure({ machines: { controlPlanes: [...controlPlanes, ...come] } });
+    const added = [lab.another("cp-4", 14), lab.another("cp-5", 15)];
+    lab.configure({ machines: { controlPlanes: [...controlPlanes, ...added] } });
     const up = lab.start("up", "--yes", "--skip-preview");
     onTestFinished(() => up.crash());
     await Promise.all([
-      // They join in turns, and this one is not to have the first.
-      poll("cp-5 to wait with its join", 400, () => lab.on("cp-5", `pkill -STOP -f ${step}`)),
-      poll("cp-4 to be a learner", 400, () => lab.on("cp-4", learning, { deadline: 300 })),
+      // Nodes join one at a time. Pause cp-5, so that cp-4 gets the etcd lock first.
+      poll("the join of cp-5 to be paused", 400, () => lab.on("cp-5", `pkill -STOP -f ${step}`)),
+      poll("cp-4 to be a learner", 400, () => lab.on("cp-4", pauseAsLearner, { deadline: 300 })),
     ]);
     const { members } = await lab.etcd("cp-1", "member", "list");
     expect(members.filter(({ isLearner }: Any) => isLearner)).toHaveLength(1);
 
     expect(await leaveByHand(lab, "cp-3")).toMatch(
-      /2 needed, 1 learners in flight \(.*10\.\S+ is a learner that answers|cp-4 is a learner that answers/,
+      /quorum needs 2, learners: 1 \(.*10\.\S+ is a learner that is responding|cp-4 is a learner that is responding/,
     );
     expect(await lab.on("cp-3", "ls /etc/kubernetes/manifests")).toContain("kube-apiserver.yaml");
 
@@ -38,17 +38,17 @@ export function guardsLearners(lab: Lab, belongings: Belongings): void {
     const begun = Date.now();
     await poll("cp-5 to be a voter", 300, () => hasVoters(lab, ["cp-1", "cp-2", "cp-3", "cp-5"]));
     const seconds = (Date.now() - begun) / 1000;
-    console.log(`a machine that died as a learner held another one up for ${Math.round(seconds)} s`);
-    expect(seconds).toBeLessThan(kept);
+    console.log(`a machine that died as a learner delayed the next join by ${Math.round(seconds)} s`);
+    expect(seconds).toBeLessThan(longestDelay);
     const { status, output } = await up.ended;
     expect(status, output).not.toBe(0);
   });
 
-  test("a machine that is reset by hand during a leave costs no quorum, and joins again when it is asked to", async () => {
+  test("keeps quorum if a node is reset manually during a removal, and rejoins that node with --replace", async () => {
     lab.configure({ machines: { controlPlanes } });
     const up = lab.start("up", "--yes", "--skip-preview");
     onTestFinished(() => up.crash());
-    await poll("cp-5 to leave", 300, () => up.over || shows(/draining cp-5/)(lab, up));
+    await poll("the removal of cp-5 to start", 300, () => up.over || shows(/draining cp-5/)(lab, up));
     await lab.on("cp-2", "kubeadm reset --force", { deadline: 120 });
     const { output } = await up.ended;
     await lab.kubectl(["create", "configmap", "written-without-cp-2"]);
@@ -61,19 +61,19 @@ export function guardsLearners(lab: Lab, belongings: Belongings): void {
   });
 }
 
-/** Ends when etcd has begun on a machine, and whoever gives it its vote is not to go on there: it stays a learner. */
-const learning = `until test -d /var/lib/etcd/member; do sleep 0.05; done; pkill -STOP -f ${step}`;
+/** Waits until etcd has started, then pauses the join step that would promote the member, so it stays a learner. */
+const pauseAsLearner = `until test -d /var/lib/etcd/member; do sleep 0.05; done; pkill -STOP -f ${step}`;
 
-/** A person has a control plane leave, and gives up once it says that it waits for etcd; gives what the step said. */
+/** Runs the removal script manually, and cancels it when it reports that it is waiting for etcd. Returns its output. */
 async function leaveByHand(lab: Lab, machine: string): Promise<string> {
   const ca = await lab.on(machine, "cat /etc/kubernetes/pki/ca.crt");
   const input = stepText("control-plane/leave.sh", { "pki/ca.crt": ca, "etcd-data-dir": "/var/lib/etcd\n" });
-  // It hands a signal on to all that the step has started.
+  // `timeout` forwards a signal to every process that the step has started.
   const byHand = ["timeout", "200", "bash", "-s", "--", machine, "keep"];
   const exec = [lab.facts.engine, "exec", "-i", lab.container(machine)];
   const leave = new Running([...exec, ...byHand], { input, deadline: 240 });
   await poll(`${machine} to wait for etcd`, 220, () => {
-    if (!leave.over) expect(leave.output).toContain("still waiting for an etcd that can spare");
+    if (!leave.over) expect(leave.output).toContain(`still waiting for etcd to have quorum without ${machine}`);
   });
   expect(leave.over, leave.output).toBe(false);
   await lab.on(machine, `pkill -TERM -xf '${byHand.join(" ")}'`);

@@ -5,7 +5,6 @@ import type { Interrupted, Interruption } from "./run";
 
 const state = "/var/lib/kubeadm-ha";
 
-/** One interruption: of a step, how far it is, how that is told, what goes wrong, and where. */
 const at = (step: string, when: Interruption["when"], moment: Moment, fault: Fault, machine: string): Interruption => ({
   step,
   when,
@@ -14,24 +13,24 @@ const at = (step: string, when: Interruption["when"], moment: Moment, fault: Fau
   machine,
 });
 
-const preparing = "preparing a machine";
+const preparing = "machine preparation";
 const balancer = "load balancer";
 const init = "`kubeadm init`";
-const join = "join of a control plane";
-const joinOfWorker = "join of a worker";
-const settings = "changed settings";
-const upgrade = "upgrade of a control plane";
-const roster = "labels of Nodes";
-const replace = "replacing in place";
-const leave = "leave of a control plane";
-const leaveOfWorker = "leave of a worker";
+const join = "control-plane node join";
+const joinOfWorker = "worker join";
+const settings = "settings rollout";
+const upgrade = "control-plane node upgrade";
+const nodeLabels = "Node label update";
+const replace = "in-place replacement";
+const leave = "control-plane node removal";
+const leaveOfWorker = "worker removal";
 
-/** It is drained, serves what it has begun, and its member is about to go. */
-const ending = (machine: string) => shows(new RegExp(`the API server of ${machine} end`));
+/** The node is drained, its API server is completing its last requests, and its etcd member is removed next. */
+const apiServerStopping = (machine: string) => shows(new RegExp(`shutting down the API server on ${machine}`));
 
-/** A cluster is made. The first machine does not wait for the others, so that it is the one that is interrupted. */
+/** The first machine does not wait for the other machines, so the early faults target that machine. */
 const creation: Interrupted = {
-  name: "a cluster is made",
+  name: "creating a cluster",
   interruptions: [
     at(preparing, "beginning", begun("cp-1"), diskFull(state), "cp-1"),
     at(preparing, "middle", shows(/cp-1-stage creating .* importing/), connectionCut, "cp-1"),
@@ -43,16 +42,16 @@ const creation: Interrupted = {
   ],
 };
 
-/** A replacement that was begun is not asked for again. */
-const givenUp: Interrupted = {
-  name: "cp-3 is to be replaced in place, and nobody insists",
+/** The final `up` does not repeat the `--replace` flag of the interrupted run. */
+const abandonedReplacement: Interrupted = {
+  name: "abandoning the replacement of cp-3",
   args: async (lab) => ["--replace", await lab.urn("machines-cp-3")],
-  interruptions: [at(`${replace}, not asked for again`, "beginning", ending("cp-3"), engineKilled, "cp-3")],
+  interruptions: [at(`${replace}, not requested again`, "beginning", apiServerStopping("cp-3"), engineKilled, "cp-3")],
 };
 
-/** The first control plane gets another machine of the same name. */
+/** The first control-plane node gets a new machine with the same name. */
 const replacedInPlace: Interrupted = {
-  name: "cp-1 is replaced in place",
+  name: "replacing cp-1 in place",
   args: async (lab) => ["--replace", await lab.urn("machines-cp-1")],
   interruptions: [
     at(replace, "beginning", shows(/draining cp-1/), engineKilled, "cp-1"),
@@ -60,62 +59,60 @@ const replacedInPlace: Interrupted = {
   ],
 };
 
-/** Flags of API servers and kubelets change. */
 const changedSettings: Interrupted = {
-  name: "settings change",
+  name: "changing API server and kubelet settings",
   edit: (lab) =>
     lab.configure({ cluster: { kubelet: { maxPods: 99 }, apiServer: { extraArgs: { "event-ttl": "2h" } } } }),
   interruptions: [
-    at(settings, "middle", shows(/changing the static pods of cp-1/), machineKilled, "cp-1"),
-    at(settings, "beginning", shows(/cp-1 is as configured/), diskFull(state), "cp-2"),
+    at(settings, "middle", shows(/updating the static pods on cp-1/), machineKilled, "cp-1"),
+    at(settings, "beginning", shows(/cp-1 is up to date/), diskFull(state), "cp-2"),
     at(settings, "beginning", shows(/comparing cp-3 with/), connectionCut, "cp-3"),
-    at(settings, "end", shows(/cp-3 is as configured/), engineKilled, "cp-3"),
+    at(settings, "end", shows(/cp-3 is up to date/), engineKilled, "cp-3"),
   ],
 };
 
-/** Another version of Kubernetes. */
+/** An upgrade to the next minor version of Kubernetes. */
 export const upgraded = (version: string): Interrupted => ({
-  name: `Kubernetes becomes ${version}`,
+  name: `upgrading to Kubernetes ${version}`,
   edit: (lab) => lab.configure({ cluster: { kubernetesVersion: version } }),
   interruptions: [
-    at(upgrade, "beginning", shows(/moving the pods of cp-1 away/), connectionCut, "cp-1"),
-    at(upgrade, "middle", shows(/changing the minor version of cp-1/), engineKilled, "cp-1"),
-    at(upgrade, "middle", shows(/changing the minor version of cp-2/), machineKilled, "cp-2"),
-    at(upgrade, "end", shows(/waiting for cp-3 to be up/), engineKilled, "cp-3"),
+    at(upgrade, "beginning", shows(/draining cp-1 to upgrade/), connectionCut, "cp-1"),
+    at(upgrade, "middle", shows(/updating the minor version on cp-1/), engineKilled, "cp-1"),
+    at(upgrade, "middle", shows(/updating the minor version on cp-2/), machineKilled, "cp-2"),
+    at(upgrade, "end", shows(/waiting for cp-3 to be ready/), engineKilled, "cp-3"),
   ],
 });
 
-/** A control plane comes for another one. */
 const exchanged: Interrupted = {
-  name: "cp-4 takes the place of cp-3",
+  name: "replacing cp-3 with cp-4",
   edit: (lab) => swap(lab, "cp-3", cp4),
   interruptions: [
     at(join, "beginning", shows(/cp-4-join creating/), diskFull("/etc/kubernetes"), "cp-4"),
     at(join, "middle", halfDone("cp-4"), machineKilled, "cp-4"),
     at(join, "middle", halfDone("cp-4"), engineKilled, "cp-4"),
     at(join, "end", joined("cp-4"), packetsDropped, "cp-4"),
-    at(leave, "beginning", shows(/cp-4 is as configured/), memoryFull, "cp-3"),
+    at(leave, "beginning", shows(/cp-4 is up to date/), memoryFull, "cp-3"),
   ],
 };
 
-/** A worker comes, and all others wait for it. */
+/** The other steps of the update wait for the new worker. */
 const grown: Interrupted = {
-  name: "a worker comes",
+  name: "adding a worker",
   edit: (lab) => setWorkers(lab, [lab.another("worker-1", 31)]),
   interruptions: [at(joinOfWorker, "middle", shows(/kubeadm join on worker-1/), machineKilled, "worker-1")],
 };
 
-/** A label, which takes one step on any control plane. */
+/** A label change needs only one step, which can run on any control-plane node. */
 const labelled: Interrupted = {
-  name: "a worker gets a label",
+  name: "adding a label to a worker",
   edit: (lab) => setWorkers(lab, [{ ...lab.another("worker-1", 31), labels: { "example.com/colour": "blue" } }]),
-  interruptions: [at(roster, "beginning", shows(/roster-list creating replacement/), memoryFull, "cp-1")],
+  interruptions: [at(nodeLabels, "beginning", shows(/roster-list creating replacement/), memoryFull, "cp-1")],
 };
 
-/** One control plane goes, and another comes. */
-function swap(lab: Lab, gone: string, come: [name: string, host: number]): void {
-  const stay = lab.configured.controlPlanes.filter(({ name }: Any) => name !== gone);
-  lab.configure({ machines: { controlPlanes: [...stay, lab.another(...come)] } });
+/** Replaces one control-plane node in the configuration with a node that has a different name. */
+function swap(lab: Lab, removed: string, added: [name: string, host: number]): void {
+  const stay = lab.configured.controlPlanes.filter(({ name }: Any) => name !== removed);
+  lab.configure({ machines: { controlPlanes: [...stay, lab.another(...added)] } });
 }
 
 function setWorkers(lab: Lab, machines: Any[]): void {
@@ -125,24 +122,27 @@ function setWorkers(lab: Lab, machines: Any[]): void {
 const cp4 = ["cp-4", 14] as [string, number];
 const cp5 = ["cp-5", 15] as [string, number];
 
-const exchange = (gone: string, come: typeof cp4, ...interruptions: Interruption[]): Interrupted => ({
-  name: `${come[0]} takes the place of ${gone}`,
-  edit: (lab) => swap(lab, gone, come),
+const exchange = (removed: string, added: typeof cp4, ...interruptions: Interruption[]): Interrupted => ({
+  name: `replacing ${removed} with ${added[0]}`,
+  edit: (lab) => swap(lab, removed, added),
   interruptions,
 });
 
-/** The first half of a cluster's life. A run that can succeed without the machine is the last run of its change. */
-export const creations: Interrupted[] = [creation, givenUp, replacedInPlace, changedSettings, exchanged];
+/**
+ * The changes of interruptions-create.test.ts. If a run can succeed despite its fault, that interruption must be the
+ * last of its change, because nothing would be left to interrupt.
+ */
+export const creations: Interrupted[] = [creation, abandonedReplacement, replacedInPlace, changedSettings, exchanged];
 
-/** The second half. It starts with the control-plane nodes cp-1, cp-2 and cp-4. */
+/** The changes of interruptions-remove.test.ts. They start with the control-plane nodes cp-1, cp-2 and cp-4. */
 export const removals: Interrupted[] = [
   grown,
   labelled,
   exchange("cp-4", cp5, at(leave, "beginning", shows(/draining cp-4/), connectionCut, "cp-4")),
-  exchange("cp-5", cp4, at(leave, "middle", ending("cp-5"), machineKilled, "cp-5")),
-  exchange("cp-4", cp5, at(leave, "middle", ending("cp-4"), packetsDropped, "cp-4")),
+  exchange("cp-5", cp4, at(leave, "middle", apiServerStopping("cp-5"), machineKilled, "cp-5")),
+  exchange("cp-4", cp5, at(leave, "middle", apiServerStopping("cp-4"), packetsDropped, "cp-4")),
   {
-    name: "cp-4 takes the place of cp-5, and the worker goes",
+    name: "replacing cp-5 with cp-4 and removing the worker",
     edit: (lab) => {
       swap(lab, "cp-5", cp4);
       setWorkers(lab, []);
@@ -154,7 +154,7 @@ export const removals: Interrupted[] = [
   },
   {
     ...exchange("cp-4", cp5, at(balancer, "beginning", shows(/lb-1-configure creating/), machineKilled, "lb-1")),
-    name: "the load balancer learns of another one",
+    name: "adding a new control-plane node to the load balancer",
   },
 ];
 
@@ -164,5 +164,5 @@ export const few = exchange(
   cp4,
   at(join, "beginning", shows(/cp-4-join creating/), diskFull("/etc/kubernetes"), "cp-4"),
   at(join, "middle", halfDone("cp-4"), connectionCut, "cp-4"),
-  at(leave, "middle", ending("cp-3"), engineKilled, "cp-3"),
+  at(leave, "middle", apiServerStopping("cp-3"), engineKilled, "cp-3"),
 );

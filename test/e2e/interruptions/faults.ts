@@ -1,51 +1,51 @@
 import type { Lab } from "../../support/cluster/lab";
 import { pause, type Running } from "../../support/process";
 
-/** What goes wrong while a run is under way. */
+/** A failure that a test injects during a run. */
 export interface Fault {
-  /** As the table has it. */
+  /** The name in the result table. */
   name: string;
-  /** Does it, to a machine or to the run; gives what is set right before the next run. */
-  strike: (lab: Lab, machine: string, up: Running) => Promise<Cure>;
+  /** Injects the fault into a machine or the run. Returns a function that repairs it before the next run. */
+  strike: (lab: Lab, machine: string, up: Running) => Promise<Repair>;
 }
 
-type Cure = () => Promise<unknown>;
+type Repair = () => Promise<unknown>;
 
-const nothing: Cure = async () => {};
+const nothing: Repair = async () => {};
 
-/** The machine that Pulumi runs on goes down. */
+/** Simulates a crash of the computer that runs Pulumi. */
 export const engineKilled: Fault = {
-  name: "engine killed",
+  name: "Pulumi killed",
   strike: async (_, __, up) => {
     up.crash();
     return nothing;
   },
 };
 
-/** Every session of the machine's sshd ends; new ones are let in. */
+/** Kills all SSH sessions on the machine. sshd still accepts new connections. */
 export const connectionCut: Fault = {
-  name: "SSH cut",
+  name: "SSH sessions killed",
   strike: async (lab, machine) => {
     await lab.on(machine, "pkill -KILL -f '^sshd(-session)?: root' || true");
     return nothing;
   },
 };
 
-/** Nobody hears of the end: packets of SSH are dropped until the run has ended. */
+/** Drops SSH packets until the run has exited, so neither side is notified that the connection is lost. */
 export const packetsDropped: Fault = {
   name: "SSH packets dropped",
   strike: async (lab, machine) => {
     const rules = (verb: string) =>
       `iptables -w -${verb} INPUT -p tcp --dport 22 -j DROP; iptables -w -${verb} OUTPUT -p tcp --sport 22 -j DROP`;
     await lab.on(machine, rules("I"));
-    // A reset of the machine's packet filter may have been first.
+    // A reset of the machine may have removed the rules already.
     return () => lab.on(machine, rules("D")).catch(() => {});
   },
 };
 
-/** The machine loses its power, and has it back at once. */
+/** Simulates a short power failure. */
 export const machineKilled: Fault = {
-  name: "machine killed, and started",
+  name: "machine killed and restarted",
   strike: async (lab, machine) => {
     await lab.kill(machine);
     await pause(1000);
@@ -55,9 +55,9 @@ export const machineKilled: Fault = {
 };
 
 /**
- * The file system of a directory is full until the run has ended. A machine of the lab has its files on the disk of the
- * machine that is the lab, so that a small one with what is there comes in between. Room that files have set aside does
- * not come along: with that of its log, etcd goes on for as long as its database has free pages.
+ * Makes the file system of a directory full until the run has exited. Lab machines share the host's disk, so this
+ * mounts a small tmpfs with a copy of the directory. The copy is sparse, which drops preallocated space. With its
+ * preallocated write-ahead log, etcd would keep running for as long as its database has free pages.
  */
 export function diskFull(directory: string): Fault {
   const away = "/mnt/full";
@@ -81,12 +81,12 @@ export function diskFull(directory: string): Fault {
   };
 }
 
-/** What steps are unpacked into is full: memory, in which nothing has to be put in between. */
+/** Fills /run, into which steps are unpacked. It is already a tmpfs, so shrinking it is enough. */
 export const memoryFull: Fault = {
   name: "`/run` full",
   strike: async (lab, machine) => {
     const size = "used=$(df -k --output=used /run | tail -n 1) && mount -o remount,size=$((used))k /run";
     await lab.on(machine, size);
-    return () => lab.on(machine, "mount -o remount,size=50% /run").catch(() => {}); // it may be gone with the machine
+    return () => lab.on(machine, "mount -o remount,size=50% /run").catch(() => {}); // the machine may be deleted
   },
 };

@@ -2,25 +2,25 @@ import { expect } from "vitest";
 import type { Lab } from "../../support/cluster/lab";
 import { type Ended, poll, type Running } from "../../support/process";
 
-/** Whether a run has come so far; fails as long as it has not. */
+/** A point in a run. The function throws until the run has reached that point. */
 export type Moment = (lab: Lab, up: Running) => unknown;
 
-/** What the run has printed. */
+/** The run has printed this text. */
 export const shows =
   (text: RegExp): Moment =>
   (_, up) =>
     expect(up.output).toMatch(text);
 
-/** What a test(1) on a machine says. */
+/** This shell command succeeds on the machine. */
 export const holds =
   (machine: string, condition: string): Moment =>
   (lab) =>
     lab.on(machine, condition);
 
-/** A new machine is there, and was not dialled before. */
+/** A new machine has just booted, and Pulumi has not connected to it yet. */
 export const begun = (machine: string): Moment => holds(machine, "test -d /run/sshd");
 
-/** Both of them: a step that lost its connection may go on by itself, before the next run has come to it. */
+/** Requires two conditions, because a step that lost its connection may continue before the next run reaches it. */
 export const both =
   (first: Moment, second: Moment): Moment =>
   async (lab, up) => {
@@ -28,20 +28,20 @@ export const both =
     await second(lab, up);
   };
 
-/** kubeadm has started etcd on a machine, and is not through. */
+/** kubeadm has started etcd on the machine, but has not finished. */
 export const halfDone = (machine: string): Moment =>
   holds(machine, "test -d /var/lib/etcd/member && test ! -e /var/lib/kubeadm-ha/member");
 
-/** In a step whose resource has that name, kubeadm is through; the step waits for the node to be up. */
+/** kubeadm has finished, and the step is waiting for the node to be ready. `step` is the end of the resource name. */
 export const joined = (machine: string, step = `${machine}-join`): Moment =>
   both(shows(new RegExp(`${step} creating`)), holds(machine, "test -s /var/lib/kubeadm-ha/member"));
 
-/** Seconds that a run may take to its end once something has gone wrong. */
+/** Seconds that a run may take to exit after a fault. */
 const END = 900;
 
 /**
- * Begins an `up`, has something happen to it once it is where that is to happen, and waits for its end. Fails where it
- * ends before, or not at all.
+ * Starts `up`, calls `how` when the run reaches `at`, and waits for the run to exit. Fails if the run exits before that
+ * point, or does not exit in time.
  */
 export async function interrupted(
   lab: Lab,
@@ -51,14 +51,14 @@ export async function interrupted(
 ): Promise<Ended & { seconds: number }> {
   const up = lab.start("up", "--yes", "--skip-preview", ...args);
   try {
-    await poll("the moment to interrupt", 600, () => up.over || at(lab, up));
+    await poll("the run to reach the point of interruption", 600, () => up.over || at(lab, up));
     expect(up.over, up.output).toBe(false);
     const begun = Date.now();
     await how(up);
-    await poll("the run to end", END, () => expect(up.over).toBe(true));
+    await poll("the run to exit", END, () => expect(up.over).toBe(true));
     return { ...(await up.ended), seconds: Math.round((Date.now() - begun) / 1000) };
   } finally {
-    // No other run is to meet it.
+    // This run must not overlap with the next run.
     up.crash();
   }
 }

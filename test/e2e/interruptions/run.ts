@@ -4,43 +4,42 @@ import type { Ended } from "../../support/process";
 import type { Fault } from "./faults";
 import { interrupted, type Moment } from "./interrupt";
 import { type Belongings, isSettled } from "./settled";
-import { publish, type Row, table } from "./table";
+import { type Row, table } from "./table";
 
-/** One thing that goes wrong. */
+/** One fault, injected at one point of a run. */
 export interface Interruption {
-  /** The step that is under way, as the table has it. */
+  /** The name of the running step, for the result table. */
   step: string;
-  /** How far it is. */
+  /** How far the step has progressed, for the result table. */
   when: "beginning" | "middle" | "end";
-  /** When that is. */
+  /** Detects when to inject the fault. */
   at: Moment;
-  /** What goes wrong. */
   fault: Fault;
-  /** Where. */
+  /** The machine that the fault targets. */
   machine: string;
 }
 
-/** One change of a cluster, which is interrupted again and again before a last `up`. */
+/** A change to a cluster that is interrupted one or more times before a final `up` completes it. */
 export interface Interrupted {
-  /** What is to come of it. */
+  /** The test title. */
   name: string;
   /**
-   * What is configured before.
-   * @default nothing
+   * Edits the stack configuration before the first run.
+   * @default The configuration is not changed.
    */
   edit?: (lab: Lab) => unknown;
   /**
-   * Flags of the runs that are interrupted.
-   * @default none
+   * Returns extra flags for the interrupted runs. The final `up` does not get them.
+   * @default No extra flags.
    */
   args?: (lab: Lab) => Promise<string[]>;
-  /** What goes wrong, in a run of its own each. */
+  /** Each interruption gets its own run. */
   interruptions: Interruption[];
 }
 
-/** One test per change, on one cluster. `KUBEADM_HA_PUBLISH=1` writes the results to docs/reliability.md. */
+/** Defines one test per change, all on the same cluster, and prints a table of the results. */
 export function resumesEach(lab: Lab, changes: Interrupted[], belongings: Belongings): void {
-  describe("one more up completes a change after any interruption", () => {
+  describe("the next up completes an interrupted change", () => {
     const rows: Row[] = [];
     afterAll(() => console.log(table(rows).join("\n")));
     test.each(changes)("$name", async (change) => {
@@ -50,25 +49,25 @@ export function resumesEach(lab: Lab, changes: Interrupted[], belongings: Belong
   });
 }
 
-/** Goes through it; the cluster has what it had, and the machines of the list. */
+/** Runs the change with its interruptions. Then checks that the cluster is healthy and has kept its data. */
 export async function endsWell(lab: Lab, change: Interrupted, belongings: Belongings): Promise<Row[]> {
   const rows: Row[] = [];
   change.edit?.(lab);
   const args = (await change.args?.(lab)) ?? [];
   for (const { step, when, at, fault, machine } of change.interruptions) {
-    let cure: () => Promise<unknown> = async () => undefined;
+    let repair: () => Promise<unknown> = async () => undefined;
     const ended = await interrupted(lab, args, at, async (up) => {
-      cure = await fault.strike(lab, machine, up);
+      repair = await fault.strike(lab, machine, up);
     });
-    await cure();
+    await repair();
     const isLast = rows.length === change.interruptions.length - 1;
-    if (!isLast) expect(ended.status, `${fault.name}: nothing is left to be interrupted`).not.toBe(0);
+    if (!isLast) expect(ended.status, `${fault.name}: the run succeeded, so nothing is left to interrupt`).not.toBe(0);
     rows.push({
       step,
       when,
       fault: fault.name,
       run: summary(ended),
-      outcome: "interrupted as in the next row",
+      outcome: "interrupted again (next row)",
       seconds: "",
     });
     console.log(`${change.name}: ${step}, ${when}, ${fault.name} on ${machine}: ${summary(ended)}`);
@@ -80,15 +79,14 @@ export async function endsWell(lab: Lab, change: Interrupted, belongings: Belong
   await isSettled(lab);
   await belongings.areThere(lab);
   last.outcome = "healthy";
-  publish(rows);
   return rows;
 }
 
-/** What became of a run; one that failed has said why. */
+/** Describes how a run ended, and checks that a failed run printed its reason. */
 function summary({ status, output, seconds }: Ended & { seconds: number }): string {
-  if (status === 0) return `through after ${seconds} s`;
+  if (status === 0) return `succeeded after ${seconds} s`;
   if (status === null || /signal: killed/.test(output)) return "killed";
-  const [, said] = /error: (?!update failed)(.*)/.exec(output) ?? [];
-  expect(said, output).toBeDefined();
+  const [, reason] = /error: (?!update failed)(.*)/.exec(output) ?? [];
+  expect(reason, output).toBeDefined();
   return `failed after ${seconds} s`;
 }

@@ -4,12 +4,12 @@ import { poll } from "../../support/process";
 import { everyBackEndIsUp } from "../cluster/balancer";
 import { hasVoters } from "../cluster/members";
 
-/** What a cluster is known by, and what somebody has in it. */
+/** Tracks a cluster's identity and some user data, to detect a recreated cluster or lost data. */
 export class Belongings {
   private readonly names: string[] = [];
   private identity?: object;
 
-  /** One object more, which is to be there ever after. */
+  /** Creates a ConfigMap that must survive all later changes. */
   async add(lab: Lab): Promise<void> {
     const name = `kept-${this.names.length}`;
     await lab.kubectl(["create", "configmap", name, `--from-literal=number=${this.names.length}`]);
@@ -17,7 +17,7 @@ export class Belongings {
     this.identity ??= await identityOf(lab);
   }
 
-  /** Holds when it is the same cluster, with all of them. */
+  /** Checks that the cluster has the same identity and still has all the ConfigMaps. */
   async areThere(lab: Lab): Promise<void> {
     if (this.identity) expect(await identityOf(lab)).toEqual(this.identity);
     const { items } = await lab.get("configmaps", "-n", "default");
@@ -25,7 +25,7 @@ export class Belongings {
   }
 }
 
-/** What only another cluster would have otherwise. */
+/** Returns the IDs that change only if the cluster is recreated. */
 async function identityOf(lab: Lab): Promise<object> {
   const { metadata } = await lab.get("namespace", "kube-system");
   const [member] = [...lab.etcdMachines, ...names(lab.configured.controlPlanes)];
@@ -35,13 +35,13 @@ async function identityOf(lab: Lab): Promise<object> {
 
 const names = (machines: Any[]): string[] => machines.map(({ name }) => name);
 
-/** Holds when the cluster has the machines of the list and no others, all healthy, and nothing is left to be done. */
+/** Checks that the cluster has exactly the configured machines, all healthy, and that `up` changes nothing. */
 export async function isSettled(lab: Lab): Promise<void> {
   const { controlPlanes, workerPools = [] } = lab.configured;
   const masters = names(controlPlanes);
   const nodes = [...masters, ...workerPools.flatMap((pool: Any) => names(pool.machines))];
-  await poll("etcd to have the members of the list", 60, () => hasVoters(lab, masters));
-  await poll("Kubernetes to have the nodes of the list", 120, async () => {
+  await poll("etcd to have the configured members", 60, () => hasVoters(lab, masters));
+  await poll("the configured nodes to be Ready", 120, async () => {
     const { items } = await lab.get("nodes");
     expect(items.map(summary).sort()).toEqual(nodes.map((name) => `${name} Ready`).sort());
   });

@@ -1,53 +1,24 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { root } from "../../support/place";
-
-/** What came of one interruption. */
+/** The result of one interruption. */
 export interface Row {
-  /** The step that was under way. */
+  /** The step that was running. */
   step: string;
-  /** How far it was. */
+  /** How far the step had progressed. */
   when: string;
-  /** What went wrong. */
   fault: string;
-  /** What became of the run. */
+  /** How the interrupted run ended. */
   run: string;
-  /** What came of one more. */
+  /** The result of the next run. */
   outcome: string;
-  /** Seconds of that. */
+  /** The duration of the next run. */
   seconds: string;
 }
 
 const columns = ["step", "when", "fault", "run", "outcome", "seconds"] as const;
-const heads = ["step", "when", "fault", "that run", "one `up` more", "seconds"];
+const headings = ["step", "when", "fault", "interrupted run", "next `up`", "seconds"];
 
-/** The table, as lines of Markdown. */
+/** Formats the rows as the lines of a Markdown table. */
 export function table(rows: Row[]): string[] {
   const line = (cells: string[]) => `| ${cells.join(" | ")} |`;
-  return [line(heads), `|${"---|".repeat(heads.length)}`, ...rows.map((row) => line(columns.map((name) => row[name])))];
-}
-
-/** The rows of a table. */
-export function rowsOf(lines: string[]): Row[] {
-  return lines.slice(2).map((line) => {
-    const cells = line.slice(2, -2).split(" | ");
-    return Object.fromEntries(columns.map((name, i) => [name, cells[i]])) as unknown as Row;
-  });
-}
-
-/** Rows that are there, with those of a run in the place of what an earlier one had of the same. */
-export function merged(former: Row[], rows: Row[]): Row[] {
-  const key = ({ step, when, fault }: Row) => [step, when, fault].join("|");
-  const byKey = new Map([...former, ...rows].map((row) => [key(row), row]));
-  return [...byKey.values()];
-}
-
-/** Puts them into the page, if this is a run to be published: `KUBEADM_HA_PUBLISH` is set. */
-export function publish(rows: Row[], page = join(root, "docs/reliability.md")): void {
-  if (!process.env.KUBEADM_HA_PUBLISH || !existsSync(page)) return;
-  const lines = readFileSync(page, "utf8").split("\n");
-  const begin = lines.findIndex((line) => line.startsWith("| step | when |"));
-  const end = lines.findIndex((line, i) => i > begin && !line.startsWith("|"));
-  lines.splice(begin, end - begin, ...table(merged(rowsOf(lines.slice(begin, end)), rows)));
-  writeFileSync(page, lines.join("\n"));
+  const body = rows.map((row) => line(columns.map((name) => row[name])));
+  return [line(headings), `|${"---|".repeat(headings.length)}`, ...body];
 }

@@ -3,12 +3,12 @@ import type { Any, Lab } from "../../support/cluster/lab";
 import { everyBackEndIsUp } from "../cluster/balancer";
 import { hasVoters } from "../cluster/members";
 
-/** Edits and checks a lab's lists of machines, by their numbers. */
+/** Returns helpers that edit and check a lab's machine lists. Machines are given by number: 4 is cp-4 or worker-4. */
 export function listsOf(lab: Lab) {
   const machine = (number: number) => lab.another(`cp-${number}`, 10 + number);
   const worker = (number: number) => lab.another(`worker-${number}`, 30 + number);
 
-  /** Configures these machines. */
+  /** Writes these machines to the stack configuration. */
   function list(controlPlanes: number[], workers: number[]): void {
     lab.configure({
       machines: {
@@ -18,7 +18,7 @@ export function listsOf(lab: Lab) {
     });
   }
 
-  /** Holds when the cluster consists of exactly these, and nothing is left to do. */
+  /** Checks that the cluster has exactly these nodes, that they are healthy, and that `up` changes nothing. */
   async function consistsOf(controlPlanes: number[], workers: number[]): Promise<void> {
     const leaders = controlPlanes.map((number) => `cp-${number}`);
     const names = [...leaders, ...workers.map((number) => `worker-${number}`)].sort();
@@ -31,7 +31,7 @@ export function listsOf(lab: Lab) {
     await lab.up("--expect-no-changes");
   }
 
-  /** An `up` that has to fail; gives what it printed. */
+  /** Runs an `up` that must fail, and returns its output. */
   async function refused(): Promise<string> {
     const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
     expect(status, output).not.toBe(0);

@@ -7,10 +7,10 @@ import { labEnvironment } from "../../support/place";
 import { output } from "../../support/process";
 import { newSshKey } from "../../support/ssh-key";
 
-/** The login name that is not root. */
+/** The SSH user on machines that do not allow root logins. */
 export const admin = "admin";
 
-/** Calls a control plane otherwise than the stack's file does, before it is made. */
+/** Renames a control-plane node in the stack configuration. Call this before the machine is created. */
 export function rename(lab: Lab, machine: string, name: string): void {
   lab.controlPlanes[lab.controlPlanes.indexOf(machine)] = name;
   const renamed = (each: Any) => (each.name === machine ? { ...each, name } : each);
@@ -18,16 +18,16 @@ export function rename(lab: Lab, machine: string, name: string): void {
 }
 
 /**
- * Makes the machines of a stack without Pulumi, as somebody else would, and configures the stack for them as machines
- * that are there already. Of those in ADMINISTERED root lets nobody in; ADMIN does, who has sudo. They bear the stack's
- * labels, so that `lab.end()` takes them away. Gives what makes one more.
+ * Creates the stack's machines without Pulumi, and configures them as static machines. The machines in `administered`
+ * refuse root logins, and accept the user `admin`, who has sudo. All machines have the stack's labels, so `lab.end()`
+ * removes them. Returns a function that creates one more machine.
  */
 export async function provideMachines(
   lab: Lab,
   administered: string[],
   passphrase?: string,
 ): Promise<(machine: Any) => Promise<Any>> {
-  // The stack comes first: machines of one that the state does not know are somebody else's.
+  // Create the stack first, because lab/pulumi refuses to create a stack whose containers already exist.
   await lab.pulumi("config");
   const { subnet, controlPlanes, loadBalancers } = lab.configured;
   const env = await labEnvironment(lab.stack);
@@ -67,7 +67,7 @@ export async function provideMachines(
   return provided;
 }
 
-/** Has every machine let in, as whom it lets in already, who has one more key; gives that key. */
+/** Authorizes a new SSH key for the existing login user on every machine. Returns the private key. */
 export async function admit(lab: Lab): Promise<string> {
   const key = newSshKey();
   const add = `home=/home/${admin}; [ -e "$home" ] || home=/root; cat >>"$home/.ssh/authorized_keys"`;
@@ -75,13 +75,13 @@ export async function admit(lab: Lab): Promise<string> {
   return key.private;
 }
 
-/** Has every machine find an address for a name, which a cluster's DNS would do. */
+/** Maps a name to an address in /etc/hosts on every machine, as a substitute for a DNS record. */
 export async function resolve(lab: Lab, name: string, address: string): Promise<void> {
   const line = `sed '/ ${name}$/d' /etc/hosts >/tmp/hosts; echo "${address} ${name}" >>/tmp/hosts; cat /tmp/hosts >/etc/hosts`;
   await Promise.all(lab.machines.map((machine) => lab.on(machine, line)));
 }
 
-/** Lets the administrator in, in place of root. */
+/** Moves root's authorized keys to a new user with sudo. */
 const handOver = `
   useradd --create-home --shell /bin/bash ${admin}
   install -d -m 700 -o ${admin} /home/${admin}/.ssh

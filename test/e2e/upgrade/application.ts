@@ -5,7 +5,7 @@ const name = "application";
 const selector = { matchLabels: { app: name } };
 const [container] = echoPod().containers;
 
-/** What a user runs: three replicas on as many machines, of which one may be away, behind a Service. */
+/** A typical user workload: a Service with three replicas on three nodes. One replica may be unavailable at a time. */
 const manifest = {
   apiVersion: "v1",
   kind: "List",
@@ -24,9 +24,9 @@ const manifest = {
             containers: [
               {
                 ...container,
-                // Who asks for no processor gets what is left, which beside an API server that starts is nothing.
+                // Without a CPU request, the pod gets no CPU time while an API server starts on the same node.
                 resources: { requests: { cpu: "250m" } },
-                // Who is told to end serves until nobody sends it anything more.
+                // A terminating pod keeps serving until it has been removed from the Service's endpoints.
                 lifecycle: { preStop: { sleep: { seconds: 5 } } },
               },
             ],
@@ -58,18 +58,18 @@ const manifest = {
   ],
 };
 
-/** Guarantees the application, in the namespace of the echo servers. */
+/** Deploys the application in the namespace of the echo servers, and waits for its rollout. */
 export async function deployApplication(lab: Lab): Promise<void> {
   await lab.kubectl(["apply", "-f", "-"], { input: JSON.stringify(manifest) });
   const rollout = ["-n", echoNamespace, "rollout", "status", `deployment/${name}`, "--timeout=90s"];
   await lab.kubectl(rollout, { deadline: 100 });
 }
 
-/** The longest time, in seconds, for which the Service answered nobody on a machine while something is done. */
+/** Probes the Service from a machine while `cause` runs. Returns the longest time without a response, in seconds. */
 export async function applicationAway(lab: Lab, machine: string, cause: () => Promise<unknown>): Promise<number> {
   const { spec } = await lab.get("service", name, "-n", echoNamespace);
   const marker = `/run/asking-${Date.now()}`;
-  // Each on its own, so that one that waits holds up none.
+  // Each probe runs in the background, so that a hanging probe does not delay the next.
   const asking = lab.on(
     machine,
     `touch ${marker}

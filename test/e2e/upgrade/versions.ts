@@ -6,13 +6,13 @@ import type { Any, Lab } from "../../support/cluster/lab";
 import { root } from "../../support/place";
 import { output } from "../../support/process";
 
-/** Builds what a lab of these versions needs. Where nothing is there yet, each takes 20 minutes. */
+/** Sets up the lab for these Kubernetes versions. A version that must be built from source takes 20 minutes. */
 export async function provideVersions(...versions: string[]): Promise<void> {
   for (const KUBERNETES of versions)
     await output([join(root, "lab/setup")], { env: { ...process.env, KUBERNETES }, deadline: 3_600 });
 }
 
-/** Holds when everything is of it, on every machine: kubelets, static pods, kube-proxy, CoreDNS and etcd. */
+/** Checks that the kubelets, static pods, kube-proxy, CoreDNS and etcd all run the versions of this release. */
 export async function isOfVersion(lab: Lab, version: string): Promise<void> {
   const { etcd, coredns } = (releases as Any)[minorOf(version)];
   const { items: nodes } = await lab.get("nodes");
@@ -20,7 +20,7 @@ export async function isOfVersion(lab: Lab, version: string): Promise<void> {
   const count = lab.controlPlanes.length + workers.length;
   expect(nodes.map(({ status }: Any) => status.nodeInfo.kubeletVersion)).toEqual(Array(count).fill(`v${version}`));
   const { items } = await lab.get("pods", "-n", "kube-system");
-  // One that ends serves for some seconds yet.
+  // Ignore terminating pods, which keep serving for a few seconds.
   const pods = items.filter(({ metadata }: Any) => metadata.deletionTimestamp === undefined);
   const images: string[] = pods.flatMap(({ spec }: Any) => spec.containers.map(({ image }: Any) => image));
   const own = images.filter((image) => /\/kube-/.test(image));

@@ -5,7 +5,7 @@ import { provideMachines } from "../static-up/machines";
 import { VirtualMachine } from "./machine";
 import { serveTime } from "./ntp";
 
-/** For the tests of a file: creates a cluster, and boots a VM that is listed as its worker but has not joined. */
+/** Registers hooks that create a cluster and boot a VM. The VM is configured as a worker, but has not joined yet. */
 export function useClusterWithVm(lab: Lab, started: (vm: VirtualMachine) => void): void {
   let vm: VirtualMachine;
   let ntp: Socket;

@@ -9,14 +9,14 @@ import { fingerprint } from "../../support/place";
 import { output, poll, Running, run } from "../../support/process";
 import { newSshKey } from "../../support/ssh-key";
 
-/** A Debian 13 under QEMU on the lab's bridge, with swap and firewalld on and its time service off. */
+/** A Debian 13 VM under QEMU on the lab's bridge, with swap and firewalld on and time synchronization off. */
 export class VirtualMachine {
   private readonly directory = mkdtempSync(join(tmpdir(), "vm-"));
   private readonly hostKey = newSshKey();
   private readonly tap: string;
   private qemu?: Running;
 
-  /** GATEWAY: this machine's address on the lab's bridge. */
+  /** `gateway` is the host's address on the lab's bridge. */
   constructor(
     private readonly lab: Lab,
     readonly name: string,
@@ -26,12 +26,12 @@ export class VirtualMachine {
     this.tap = `kha-vm-${fingerprint(lab.stack)}`;
   }
 
-  /** The machine as a stack of static machines lists it. */
+  /** The VM's entry in a list of static machines. */
   get listed() {
     return { name: this.name, address: this.address, hostKey: this.hostKey.public };
   }
 
-  /** Boots it, and waits for SSH. It accepts the stack's SSH key. */
+  /** Boots the VM, and waits for SSH. The VM accepts the stack's SSH key. */
   async start(): Promise<void> {
     const image = (await output([join(__dirname, "image.sh")], { deadline: 1200 })).trim();
     const disk = await this.createDisk(image);
@@ -57,7 +57,7 @@ export class VirtualMachine {
     await this.awaitBoot();
   }
 
-  /** Runs a bash script as root, past Pulumi. It has to succeed. */
+  /** Runs a bash script as root, without Pulumi. Throws if the script fails. */
   on(script: string, deadline = 120): Promise<string> {
     return output(this.ssh("bash -euo pipefail -s"), { input: script, cwd: this.directory, deadline });
   }
@@ -69,7 +69,7 @@ export class VirtualMachine {
     await this.awaitBoot(before);
   }
 
-  /** Saves its logs for test/run, and removes it. */
+  /** Saves the VM's logs for test/run, and removes the VM. */
   async end(): Promise<void> {
     const folder = logFolder(`${this.lab.stack}-${this.name}`);
     if (folder && this.qemu) {
@@ -90,7 +90,7 @@ export class VirtualMachine {
     await poll(`${this.name} to boot`, 420, async () => {
       if (this.qemu?.over) return;
       if ((await this.on("cat /proc/sys/kernel/random/boot_id")) === formerBoot)
-        throw new Error("still the former boot");
+        throw new Error("the VM has not rebooted yet");
     });
     if (this.qemu?.over) throw new Error(`QEMU exited:\n${this.qemu.output}`);
     await this.on("systemctl is-system-running --wait || systemctl --failed", 300);
@@ -126,7 +126,7 @@ export class VirtualMachine {
   }
 }
 
-/** Some virtual hosts have /dev/kvm, but no CPU support with which it could run a guest. */
+/** Some virtual hosts have /dev/kvm, but their CPU lacks the virtualization extensions that KVM needs. */
 function hasKvm(): boolean {
   return existsSync("/dev/kvm") && /\b(vmx|svm)\b/.test(readFileSync("/proc/cpuinfo", "utf8"));
 }

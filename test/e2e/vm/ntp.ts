@@ -4,7 +4,7 @@ import { once } from "node:events";
 /** Seconds from 1900, where NTP's time starts, to 1970. */
 const epoch = 2_208_988_800;
 
-/** Serves this machine's time by SNTP (RFC 4330), because the VM must not query a public server. */
+/** Serves the host's time by SNTP (RFC 4330), because the VM must not query a public server. */
 export async function serveTime(address: string): Promise<Socket> {
   const socket = createSocket("udp4", (request, client) => {
     if (request.length < 48) return;

@@ -36,9 +36,13 @@ test.each([
   expect(status, stderr).toBe(0);
 });
 
-test.each(["2", "10", "0", "1.1", "next", "99999999999999999999"])("an archive with format %s is refused", (format) => {
-  const { status, stderr } = check(`format=${format}\n`);
-  expect(status).toBe(1);
-  expect(stderr).toContain(`the backup has archive format ${format}, which this version of kubeadm-ha cannot read`);
-  expect(stderr).toContain("nothing was changed");
-});
+test.each(["2", "10", "0", "1.1", "next", "99999999999999999999"])(
+  "an archive with format %s is rejected",
+  (format) => {
+    const { status, stderr } = check(`format=${format}\n`);
+    expect(status).toBe(1);
+    expect(stderr).toContain(`archive format ${format},`);
+    expect(stderr).toContain("cannot read");
+    expect(stderr).toContain("nothing was changed");
+  },
+);

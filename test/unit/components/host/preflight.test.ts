@@ -13,30 +13,32 @@ describe("the addresses of a new machine", () => {
       programs: { ip },
     });
 
-  test("pass if an interface has them", () => {
+  test("are accepted if they are on a network interface", () => {
     expect(check("10.0.0.5\n").status).toBe(0);
   });
 
-  test.each(["203.0.113.5\n", "10.0.0.5\n2001:db8::5\n"])("are refused if one is translated: %j", (addresses) => {
-    const { status, stderr } = check(addresses);
-    expect(status).toBe(1);
-    expect(stderr).toContain(
-      `no network interface of cp-1 has the address ${addresses.trim().split("\n").at(-1)}; its addresses are: 10.0.0.5`,
-    );
-    expect(stderr).toContain("privateAddress");
-  });
+  test.each(["203.0.113.5\n", "10.0.0.5\n2001:db8::5\n"])(
+    "are rejected if an address is not on a network interface, as with NAT: %j",
+    (addresses) => {
+      const { status, stderr } = check(addresses);
+      expect(status).toBe(1);
+      const missing = addresses.trim().split("\n").at(-1);
+      expect(stderr).toMatch(new RegExp(`no network interface of cp-1 .* ${missing};.* 10\\.0\\.0\\.5\n`));
+      expect(stderr).toContain("privateAddress");
+    },
+  );
 });
 
 describe("a kernel without br_netfilter", () => {
   const settings = (input: Record<string, string>) =>
     shell(
-      // The library is loaded with a folder that does not exist in place of this machine's /proc/sys/net/bridge.
+      // Replace this machine's /proc/sys/net/bridge with a folder that does not exist.
       `eval "$(sed "s|/proc/sys/net/bridge|$there/none|g" "$SCRIPT_ROOT/host/kernel.sh")"
        write_if_changed() { :; }; kernel_settings bundle`,
       { input, programs: { modprobe: "exit 1", sysctl: "" } },
     );
 
-  test("is refused with flannel", () => {
+  test("is rejected with flannel", () => {
     const { status, stderr } = settings({ "flannel-cidrs": "10.244.0.0/16" });
     expect(status).toBe(1);
     expect(stderr).toMatch(/^error: .* cannot load br_netfilter\n.*\n.*update the kernel and reboot/);
@@ -47,13 +49,13 @@ describe("a kernel without br_netfilter", () => {
   });
 });
 
-describe("ufw", () => {
+describe("the ufw check", () => {
   const policy = "-P INPUT DROP\n-A ufw-before-input -i lo -j ACCEPT\n";
   const allow = (match: string) => `-A ufw-user-input ${match} -j ACCEPT\n`;
   const both = allow("-p tcp -m tcp --dport 10250") + allow("-p udp -m udp --dport 8472");
   const reject = "-A ufw-reject-forward -j REJECT\n";
   function commands(rules: string, status = "active") {
-    const ended = shell('firewall_require "10250/tcp 8472/udp" 10.244.0.0/16', {
+    const result = shell('firewall_require "10250/tcp 8472/udp" 10.244.0.0/16', {
       libraries: ["shell/host/firewall"],
       input: { rules },
       programs: {
@@ -63,8 +65,8 @@ describe("ufw", () => {
         ip6tables: "",
       },
     });
-    const found = ended.stderr.match(/(?<=^ {4})ufw .*/gm) ?? [];
-    expect(ended.status, ended.stderr).toBe(found.length === 0 ? 0 : 1);
+    const found = result.stderr.match(/(?<=^ {4})ufw .*/gm) ?? [];
+    expect(result.status, result.stderr).toBe(found.length === 0 ? 0 : 1);
     return found;
   }
 
@@ -73,12 +75,15 @@ describe("ufw", () => {
     ["everything from a subnet", policy + allow("-s 10.0.0.0/24")],
     ["ranges and lists", policy + allow("-p tcp -m multiport --dports 22,10248:10259") + allow("-p udp")],
     ["everything by default", "-P INPUT ACCEPT\n"],
-    ["routes, although it rejects others", `${policy}${both}${reject}-A ufw-user-forward -s 10.244.0.0/16 -j ACCEPT\n`],
-  ])("passes if it allows %s", (_, rules) => {
+    [
+      "routed pod traffic, but rejects other routed traffic",
+      `${policy}${both}${reject}-A ufw-user-forward -s 10.244.0.0/16 -j ACCEPT\n`,
+    ],
+  ])("passes if ufw allows %s", (_, rules) => {
     expect(commands(rules)).toEqual([]);
   });
 
-  test("passes if it is inactive", () => {
+  test("passes if ufw is inactive", () => {
     expect(commands(policy, "inactive")).toEqual([]);
   });
 
@@ -90,7 +95,7 @@ describe("ufw", () => {
       policy + both + reject,
       ["ufw route allow from 10.244.0.0/16", "ufw route allow to 10.244.0.0/16"],
     ],
-  ])("is refused with the missing commands if it %s", (_, rules, missing) => {
+  ])("fails with the commands to run if ufw %s", (_, rules, missing) => {
     expect(commands(rules)).toEqual(missing);
   });
 });
@@ -121,7 +126,7 @@ describe("containerd", () => {
     ["v2.1.5", "1.35.4"],
     ["v2.2.0", "1.36.5"],
     ["v2.10.1", "1.37.2"],
-  ])("%s gets none with Kubernetes %s", (version, kubernetes) => {
+  ])("%s gets no warning with Kubernetes %s", (version, kubernetes) => {
     expect(warning(version, kubernetes)).toMatchObject({ status: 0, stdout: "" });
   });
 });
@@ -130,7 +135,7 @@ test.each([
   ["shell/kube/api", "kube_ready_at 10.0.0.5"],
   ["shell/kube/api", "kube_curl /readyz"],
   ["shell/etcd/client", "etcd_curl https://10.0.0.5:2379/version"],
-])("a readiness check of %s shows curl's error when its wait ends: %s", (library, check) => {
+])("a readiness check of %s shows curl's error when it times out: %s", (library, check) => {
   const { status, stderr } = shell(`kube_use "$INPUT/conf"; poll 0 "readiness" ${check}`, {
     libraries: ["shell/kube/api", library],
     input: { conf: "server: https://10.0.0.5:6443\n" },
@@ -145,7 +150,7 @@ test.each([
   [["ssh-rsa", "ssh-ed25519"], "ssh-ed25519"],
   [["ssh-rsa", "ecdsa-sha2-nistp256"], "ecdsa-sha2-nistp256"],
   [["ssh-rsa"], "ssh-rsa"],
-])("of the host keys %j, adopt pins %s", (types, pinned) => {
+])("if sshd has the host keys %j, adopt pins %s", (types, pinned) => {
   const { stdout } = shell(`${own("cli/adopt/collect-facts.sh", "collect_host_key")}\ncollect_host_key`, {
     programs: { sshd: `printf 'hostkey %s\\n' ${types.join(" ")}`, "ssh-keygen": 'echo "$3 AAAA"' },
   });

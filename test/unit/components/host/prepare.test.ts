@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { shell } from "../../../support/shell/shell";
 
 /**
- * Runs lines of bash with what prepares a machine. What is placed lands in `$there` under its last name, systemctl is a
- * list of what was asked of it, and PROGRAMS (text by name) stand in for others.
+ * Runs bash lines with the libraries that prepare a machine. Files are written to `$there` under their base name, and
+ * systemctl only records its calls. `programs` has more fake binaries, as bash code by name.
  */
 function bash(lines: string, programs: Record<string, string> = {}, env: Record<string, string> = {}) {
   return shell(lines, {
@@ -16,7 +16,7 @@ function bash(lines: string, programs: Record<string, string> = {}, env: Record<
       "host/swap",
       "host/kernel",
     ],
-    programs: { systemctl: 'echo "systemctl $*" >>"$there/asked"', ...programs },
+    programs: { systemctl: 'echo "systemctl $*" >>"$there/calls"', ...programs },
     env,
     before: `load shell/host/boot; boot_in_container() { return 1; }; write_if_changed() { cp "$1" "$there/\${2##*/}"; }`,
   });
@@ -29,106 +29,107 @@ UUID=2 none swap sw 0 0
 /swapfile\tswap\tswap\tdefaults 0 0
 UUID=3 /swap ext4 defaults 0 2
 `;
-  // What swap_off reads of this machine.
+  // Fakes the fstab, swap devices and units, and keeps swap_off from deleting this machine's unit files.
   const machine = `cat >"$there/before" <<'FSTAB'\n${fstab}FSTAB
 sed() { command sed "\${@/#\\/etc\\/fstab/$there/before}"; }
+rm() { :; }
 swap_devices() { [ -e "$there/off" ] || echo /dev/sdb2 /dev/zram0; }
-systemctl() { case $1 in list-units) echo "dev-zram0.swap loaded active active zram" ;; is-enabled) [ "$3" = zramswap ] ;; *) echo "$*" >>"$there/asked" ;; esac; }
+systemctl() { case $1 in
+  list-units) echo "dev-zram0.swap loaded active active zram" ;;
+  is-enabled) [ "$3" = zramswap ] ;;
+  *) echo "$*" >>"$there/calls" ;;
+esac; }
 `;
 
-  test("is switched off, now and for the next boot", () => {
+  test("is disabled now and for the next boot", () => {
     const { status, stderr, read } = bash(`${machine}swap_off`, { swapoff: 'touch "$there/off"' });
     expect(status, stderr).toBe(0);
-    expect(stderr).toContain("switching swap off: /dev/sdb2 /dev/zram0\n");
+    expect(stderr).toMatch(/disabling swap.* \/dev\/sdb2 \/dev\/zram0\n/);
     expect(read("fstab")).toBe(
       fstab.replace("UUID=2", "# kubeadm-ha: UUID=2").replace("/swapfile", "# kubeadm-ha: /swapfile"),
     );
-    expect(read("asked")).toBe("disable --quiet --now zramswap\nmask --quiet dev-zram0.swap\n");
+    expect(read("calls")).toBe("disable --quiet --now zramswap\nmask --quiet dev-zram0.swap\n");
   });
 
-  test("that cannot be switched off ends the step", () => {
+  test("fails the step and leaves fstab unchanged if swapoff fails", () => {
     const { status, stderr, read } = bash(`${machine}swap_off`, { swapoff: "exit 255" });
     expect(status).toBe(1);
-    expect(stderr).toMatch(/error: swap could not be switched off on /);
+    expect(stderr).toMatch(/error: cannot disable swap /);
     expect(read("fstab")).toBe("");
   });
 
-  test("of a container is its host's, and refused", () => {
+  test("fails the step in a container, where it belongs to the host", () => {
     const { status, stderr } = bash(`${machine}boot_in_container() { return 0; }; swap_off`, {
       swapoff: 'touch "$there/off"',
     });
     expect(status).toBe(1);
-    expect(stderr).toContain("error: swap is on: /dev/sdb2 /dev/zram0\n");
+    expect(stderr).toMatch(/error: swap is enabled.* \/dev\/sdb2 \/dev\/zram0\n/);
   });
 });
 
-describe("the clock", () => {
-  const unsynchronised = { timedatectl: "case $* in *--value) echo no ;; *) echo NTPSynchronized=no ;; esac" };
-  const nobody = "clock_service() { return 1; }\n";
-  const somebody = "clock_service() { return 0; }\n";
+describe("the time synchronization check", () => {
+  const unsynchronized = { timedatectl: "case $* in *--value) echo no ;; *) echo NTPSynchronized=no ;; esac" };
+  const noService = "clock_service() { return 1; }\n";
+  const withService = "clock_service() { return 0; }\n";
 
-  test("is waited for until it is right", () => {
-    const timedatectl = 'echo x >>"$there/asked"; [ "$(wc -l <"$there/asked")" -gt 4 ] && echo yes || echo no';
-    const { status, stderr, read } = bash(`${somebody}clock_await ""`, { timedatectl, chronyc: "exit 1" });
+  test("waits until the clock is synchronized", () => {
+    const timedatectl = 'echo x >>"$there/calls"; [ "$(wc -l <"$there/calls")" -gt 4 ] && echo yes || echo no';
+    const { status, stderr, read } = bash(`${withService}clock_await ""`, { timedatectl, chronyc: "exit 1" });
     expect(status, stderr).toBe(0);
-    expect(read("asked").length).toBeGreaterThan(8);
+    expect(read("calls").length).toBeGreaterThan(8);
   });
 
-  test("is right where chrony alone says so", () => {
+  test("passes if only chrony reports that the clock is synchronized", () => {
     const chronyc = 'echo "Leap status     : Normal"';
-    expect(bash(`${somebody}clock_await ""`, { ...unsynchronised, chronyc }).status).toBe(0);
+    expect(bash(`${withService}clock_await ""`, { ...unsynchronized, chronyc }).status).toBe(0);
   });
 
-  test("that nothing synchronises in time ends the step", () => {
-    const programs = { ...unsynchronised, chronyc: 'echo "Leap status     : Not synchronised"' };
-    const { status, stderr } = bash(`${somebody}clock_await ""`, programs, { DEADLINE: "1" });
+  test("fails if the clock is not synchronized before the deadline", () => {
+    const programs = { ...unsynchronized, chronyc: 'echo "Leap status     : Not synchronised"' };
+    const { status, stderr } = bash(`${withService}clock_await ""`, programs, { DEADLINE: "1" });
     expect(status).toBe(1);
-    expect(stderr).toMatch(
-      /error: waited \d+ s for the clock of \S+ to be synchronised \(timedatectl, chronyc tracking\); last seen: /,
-    );
+    expect(stderr).toMatch(/error: waited \d+ s for the clock .*synchronized.*timedatectl.*chronyc.*last seen: /);
   });
 
-  test("that nothing keeps is refused, or gets a service where that can be installed", () => {
-    const programs = { ...unsynchronised, chronyc: '[ -e "$there/asked" ] && echo "Leap status     : Normal"' };
-    const refused = bash(`${nobody}clock_await ""`, programs);
+  test("fails without a time service, unless a service can be installed", () => {
+    const programs = { ...unsynchronized, chronyc: '[ -e "$there/calls" ] && echo "Leap status     : Normal"' };
+    const refused = bash(`${noService}clock_await ""`, programs);
     expect(refused.status).toBe(1);
-    expect(refused.stderr).toMatch(
-      /error: nothing keeps the clock of \S+\n {2}expected: systemd-timesyncd, chrony or ntpd to run\n/,
-    );
-    const { status, stderr } = bash(`${nobody}install() { touch "$there/asked"; }; clock_await install`, programs);
+    expect(refused.stderr).toMatch(/error: \S+ has no time synchronization service\n.*systemd-timesyncd.*chrony.*ntpd/);
+    const { status, stderr } = bash(`${noService}install() { touch "$there/calls"; }; clock_await install`, programs);
     expect(status, stderr).toBe(0);
   });
 
-  test("of a container, or one that is somebody else's business, is not asked for", () => {
-    const timedatectl = 'touch "$there/asked"';
+  test("is skipped in a container, or if install.timeSync is false", () => {
+    const timedatectl = 'touch "$there/calls"';
     for (const lines of ['touch "$INPUT/no-time-sync"', "boot_in_container() { return 0; }"]) {
-      const { status, read } = bash(`${nobody}${lines}; clock_await ""`, { timedatectl });
-      expect([status, read("asked")], lines).toEqual([0, ""]);
+      const { status, read } = bash(`${noService}${lines}; clock_await ""`, { timedatectl });
+      expect([status, read("calls")], lines).toEqual([0, ""]);
     }
   });
 
   test.each([
     ["apt", "apt-get", "systemd-timesyncd", "systemd-timesyncd"],
     ["dnf", "dnf", "chrony", "chronyd"],
-  ])("gets its service by %s", (manager, program, name, service) => {
+  ])("installs and starts a time service with %s", (manager, program, name, service) => {
     const { status, stderr, read } = bash(`PACKAGES=${manager}; packages_install_clock`, {
-      [program]: `echo "${program} $*" >>"$there/asked"`,
+      [program]: `echo "${program} $*" >>"$there/calls"`,
       dpkg: "",
     });
     expect(status, stderr).toBe(0);
-    const asked = read("asked").trim().split("\n");
-    expect(asked.at(-2)).toMatch(new RegExp(`^${program} .*install.* ${name}$`));
-    expect(asked.at(-1)).toBe(`systemctl enable --quiet --now ${service}`);
+    const calls = read("calls").trim().split("\n");
+    expect(calls.at(-2)).toMatch(new RegExp(`^${program} .*install.* ${name}$`));
+    expect(calls.at(-1)).toBe(`systemctl enable --quiet --now ${service}`);
   });
 });
 
 describe("kernel settings", () => {
-  const programs = { modprobe: 'echo "modprobe $*" >>"$there/asked"' };
+  const programs = { modprobe: 'echo "modprobe $*" >>"$there/calls"' };
 
-  test("are there now and after a boot", () => {
+  test("are applied now and persist after a reboot", () => {
     const { status, stderr, read } = bash("kernel_settings bundle", {
       ...programs,
-      sysctl: 'echo "sysctl $*" >>"$there/asked"',
+      sysctl: 'echo "sysctl $*" >>"$there/calls"',
     });
     expect(status, stderr).toBe(0);
     const bridges = existsSync("/proc/sys/net/bridge/bridge-nf-call-iptables")
@@ -136,10 +137,10 @@ describe("kernel settings", () => {
       : "";
     expect(read("90-kubeadm-ha.conf")).toBe(`net.ipv4.ip_forward = 1\n${bridges}`);
     expect(read("kubeadm-ha.conf")).toBe("overlay\nbr_netfilter\n");
-    expect(read("asked")).toBe("modprobe -a overlay br_netfilter\nsysctl -q -p /etc/sysctl.d/90-kubeadm-ha.conf\n");
+    expect(read("calls")).toBe("modprobe -a overlay br_netfilter\nsysctl -q -p /etc/sysctl.d/90-kubeadm-ha.conf\n");
   });
 
-  test("are those of IPv6, too, where the machine has an address of it, and it goes on listening to its router", () => {
+  test("enable IPv6 forwarding on an IPv6 machine, which keeps accepting router advertisements", () => {
     const programs = {
       modprobe: "",
       sysctl: "",
@@ -155,10 +156,10 @@ describe("kernel settings", () => {
     ]);
   });
 
-  test("that cannot be set end the step", () => {
+  test("fail the step if sysctl cannot apply them", () => {
     const { status, stderr } = bash("kernel_settings bundle", { ...programs, sysctl: "exit 1" });
     expect(status).toBe(1);
-    expect(stderr).toContain("error: the kernel settings of /etc/sysctl.d/90-kubeadm-ha.conf could not be set");
+    expect(stderr).toMatch(/error: cannot apply .*\/etc\/sysctl\.d\/90-kubeadm-ha\.conf/);
   });
 });
 
@@ -166,60 +167,57 @@ describe.each([
   ["apt", "apt-get", "echo 'E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 7'; exit 100"],
   ["dnf", "dnf", "echo 'Failed to obtain the metadata lock: held by process 7'; exit 200"],
   ["dnf", "dnf", "echo 'Transaction failed: Failed to obtain rpm transaction lock.'; exit 1"],
-])("somebody else's lock, with %s", (manager, program, locked) => {
-  // Two minutes each time.
+])("an installation with %s", (manager, program, locked) => {
+  // Each pause counts as two minutes and takes no time.
   const install = `PACKAGES=${manager}; sleep() { SECONDS=$((SECONDS + 120)); }; ${manager}_run install x`;
 
-  test("is waited for", () => {
-    const text = `echo x >>"$there/asked"; [ "$(wc -l <"$there/asked")" -gt 2 ] || { ${locked}; }`;
+  test("waits while another process holds the package manager's lock", () => {
+    const text = `echo x >>"$there/calls"; [ "$(wc -l <"$there/calls")" -gt 2 ] || { ${locked}; }`;
     const { status, stderr, read } = bash(install, { [program]: text });
     expect(status, stderr).toBe(0);
-    expect(stderr.match(/waiting for the lock of the package manager: /g)).toHaveLength(1);
-    expect(read("asked")).toBe("x\nx\nx\n");
+    expect(stderr.match(/waiting for .*lock: /g)).toHaveLength(1);
+    expect(read("calls")).toBe("x\nx\nx\n");
   });
 
-  test("is not waited for without end", () => {
+  test("fails if the lock is still held after 600 s", () => {
     const { status, stderr } = bash(install, { [program]: locked });
     expect(status).toBe(1);
-    expect(stderr).toMatch(/error: waited 600 s for the lock of the package manager: .*lock/);
+    expect(stderr).toMatch(/error: waited 600 s for .*lock: .*lock/);
   });
 
-  test("is told from any other failure", () => {
+  test("does not retry after a failure that is unrelated to the lock", () => {
     const { status, stderr } = bash(install, { [program]: "echo 'no space left'; exit 1" });
     expect(status).toBe(1);
     expect(stderr).toBe("  | no space left\n");
   });
 });
 
-test("Docker has no packages for Amazon Linux", () => {
+test("rejects Docker's repository on Amazon Linux, for which Docker has no packages", () => {
   const { status, stderr } = bash(`software_keys_fetch() { echo fetched >&2; }
 .() { ID=amzn; }
 software_dnf_add_docker https://download.docker.com/linux F`);
   expect(status).toBe(1);
-  expect(stderr).toMatch(/^error: Docker has no packages for Amazon Linux\n/);
+  expect(stderr).toMatch(/^error: Docker .*no packages .*Amazon Linux/);
 });
 
-describe("the name of the endpoint", () => {
-  const looked = (getent: string) =>
+describe("the DNS check of the API endpoint", () => {
+  const resolve = (getent: string) =>
     shell(`sleep() { SECONDS=$((SECONDS + 16)); }; hostname() { echo cp-1; }; resolver_await api.example.com`, {
       libraries: ["host/resolver"],
       programs: { getent },
     });
-  test("is looked up, and waited for", () => {
-    const { status, stderr } = looked(
-      '[ "$*" = "ahosts api.example.com" ] && [ -e "$there/asked" ] || { touch "$there/asked"; exit 2; }',
+  test("retries until the name resolves", () => {
+    const { status, stderr } = resolve(
+      '[ "$*" = "ahosts api.example.com" ] && [ -e "$there/calls" ] || { touch "$there/calls"; exit 2; }',
     );
-    expect({ status, stderr }).toEqual({ status: 0, stderr: "looking up api.example.com\n" });
+    expect(status).toBe(0);
+    expect(stderr).toMatch(/^resolving api\.example\.com\n$/);
   });
-  test("is refused where it has no address", () => {
-    const { status, stderr } = looked("exit 2");
-    expect({ status, stderr }).toEqual({
-      status: 1,
-      stderr: `looking up api.example.com
-error: cp-1 finds no address for api.example.com, which the API is reached by (cluster.endpointName)
-  expected: that of the load balancer: 'getent ahosts api.example.com' prints it
-  to do: make its DNS record, or a line in /etc/hosts of every node; then 'pulumi up' goes on
-`,
-    });
+  test("fails with advice if the name does not resolve", () => {
+    const { status, stderr } = resolve("exit 2");
+    expect(status).toBe(1);
+    expect(stderr).toMatch(/^error: cp-1 cannot resolve api\.example\.com.*cluster\.endpointName/m);
+    expect(stderr).toContain("'getent ahosts api.example.com'");
+    expect(stderr).toMatch(/to do: .*DNS record.*\/etc\/hosts.*'pulumi up'/);
   });
 });

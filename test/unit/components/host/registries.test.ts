@@ -14,8 +14,8 @@ beforeAll(async () => {
   ca = (await newAuthority()).certificate;
 });
 
-describe("what containerd is told", () => {
-  test("a registry that is reached by its own name", () => {
+describe("containerd's registry files", () => {
+  test("contain the CA and credentials of a registry without a mirror", () => {
     const files = registryFiles({
       registries: [{ host: "registry.example.com:5000", ca: `${ca.trim()}`, username: "robot", password }],
     });
@@ -30,7 +30,7 @@ ca = '/etc/containerd/certs.d/registry.example.com:5000/ca.crt'
     });
   });
 
-  test("one that is the mirror of others, on whatever way its port is written", () => {
+  test("apply a registry's credentials to a mirror on the same host, with or without port 443", () => {
     const files = registryFiles({
       registryMirrors: {
         "registry.k8s.io": "https://mirror.example.com:443",
@@ -59,7 +59,7 @@ skip_verify = true
     ]);
   });
 
-  test("a mirror whose path is one in the API is taken at its word; any other has the API below it", () => {
+  test("set override_path only if the mirror's path is below /v2/", () => {
     const text = (mirror: string) =>
       registryFiles({ registryMirrors: { "docker.io": mirror } })["docker.io/hosts.toml"];
     expect(text("https://harbor.example.com/v2/proxy")).toContain("  override_path = true\n");
@@ -68,7 +68,7 @@ skip_verify = true
   });
 });
 
-describe("what cannot be is refused", () => {
+describe("registry validation", () => {
   const problems = (install: object) => {
     try {
       checkConfig({ ...labConfig, cluster: { ...labConfig.cluster, install } });
@@ -81,54 +81,61 @@ describe("what cannot be is refused", () => {
     return [];
   };
   const found = (...registries: object[]) => problems({ mode: "packages", registries });
+  const matching = (...patterns: RegExp[]) => patterns.map((pattern) => expect.stringMatching(pattern));
 
-  test("a name that is none, or there twice", () => {
-    expect(found({ host: "https://ghcr.io" }, { host: "ghcr.io" }, { host: "ghcr.io" })).toEqual([
-      'registries[0].host: "https://ghcr.io" is not the name of a registry; examples: registry.k8s.io, registry.example.com:5000',
-      'registries[2].host: "ghcr.io" is there twice, also in registries[1]; put both into one',
-    ]);
+  test("rejects an invalid or duplicate host", () => {
+    expect(found({ host: "https://ghcr.io" }, { host: "ghcr.io" }, { host: "ghcr.io" })).toEqual(
+      matching(
+        /^registries\[0\]\.host: "https:\/\/ghcr\.io" .*not a registry/,
+        /^registries\[2\]\.host: "ghcr\.io" .*also .*registries\[1\]/,
+      ),
+    );
   });
 
-  test("half of a login, or one that nobody can have", () => {
-    expect(found({ host: "a.test", username: "robot" }, { host: "b.test", password })).toEqual([
-      'registries[0].password: missing; expected: that of username "robot"',
-      "registries[1].username: missing; expected: who has the password next to it",
-    ]);
-    expect(found({ host: "a.test", username: "ro:bot", password: `${password}\n` })).toEqual([
-      "registries[0].password: is empty, or has a line break or another control character in it; expected: the password alone, on one line",
-      'registries[0].username: "ro:bot" is not a user\'s name; allowed: any characters but colons and control characters',
-    ]);
-    expect(found({ host: "a.test", username: "robot", password: 12345 })).toEqual([
-      "registries[0].password: is a number for YAML; expected: string, written in quotes",
-    ]);
+  test("rejects incomplete or invalid credentials", () => {
+    expect(found({ host: "a.test", username: "robot" }, { host: "b.test", password })).toEqual(
+      matching(/^registries\[0\]\.password: missing.*"robot"/, /^registries\[1\]\.username: missing/),
+    );
+    expect(found({ host: "a.test", username: "ro:bot", password: `${password}\n` })).toEqual(
+      matching(/^registries\[0\]\.password: .*line break/, /^registries\[0\]\.username: "ro:bot" .*colons/),
+    );
+    expect(found({ host: "a.test", username: "robot", password: 12345 })).toEqual(
+      matching(/^registries\[0\]\.password: \D*number\D*quotes/),
+    );
   });
 
-  test("a password that everybody on the way reads", () => {
+  test("rejects a password that would be sent over HTTP, or that is in a mirror's URL", () => {
     const registries = [{ host: "a.test:5000", username: "robot", password }];
-    expect(problems({ mode: "packages", registryMirrors: { "ghcr.io": "http://a.test:5000" }, registries })).toEqual([
-      'registries[0].password: would be sent to "http://a.test:5000" for everybody on the way to read; expected: an https address in registryMirrors',
-    ]);
-    expect(problems({ mode: "packages", registryMirrors: { "ghcr.io": `https://robot:${password}@a.test` } })).toEqual([
-      'registryMirrors.ghcr.io: "https://…@a.test" is not an http(s) address',
-      'registryMirrors.ghcr.io: "https://…@a.test" has a password; put it into install.registries, for its host',
-    ]);
+    expect(problems({ mode: "packages", registryMirrors: { "ghcr.io": "http://a.test:5000" }, registries })).toEqual(
+      matching(/^registries\[0\]\.password: .*unencrypted .*"http:\/\/a\.test:5000".* https .*registryMirrors/),
+    );
+    expect(problems({ mode: "packages", registryMirrors: { "ghcr.io": `https://robot:${password}@a.test` } })).toEqual(
+      matching(
+        /^registryMirrors\.ghcr\.io: "https:\/\/…@a\.test" .*not an http/,
+        /^registryMirrors\.ghcr\.io: "https:\/\/…@a\.test" .*credentials.*install\.registries/,
+      ),
+    );
   });
 
-  test("a CA that is none, or would not count", () => {
-    expect(found({ host: "a.test", ca: "/etc/ssl/own.pem" }, { host: "b.test", ca, skipVerify: true })).toEqual([
-      'registries[0].ca: "/etc/ssl/own.pem" is the path of a file; expected: the certificate that is in it, -----BEGIN CERTIFICATE----- and so on',
-      "registries[1].skipVerify: true, and so the ca next to it would not count; allowed: one of the two, for a registry with a CA the ca",
-    ]);
+  test("rejects a CA that is a file path, or that is combined with skipVerify", () => {
+    expect(found({ host: "a.test", ca: "/etc/ssl/own.pem" }, { host: "b.test", ca, skipVerify: true })).toEqual(
+      matching(
+        /^registries\[0\]\.ca: "\/etc\/ssl\/own\.pem" .*file path.*BEGIN CERTIFICATE/,
+        /^registries\[1\]\.skipVerify: .*true.* ca .*ignored/,
+      ),
+    );
   });
 
-  test("what a containerd that is there already would never see", () => {
-    expect(problems({ mode: "preinstalled", registries: [], registryMirrors: {} })).toEqual([
-      "registries: has no meaning in mode preinstalled, whose containerd you configure; take it out, or set mode: packages or bundle",
-      "registryMirrors: has no meaning in mode preinstalled, whose containerd you configure; take it out, or set mode: packages or bundle",
-    ]);
+  test("rejects registry options in mode preinstalled, where they would have no effect", () => {
+    expect(problems({ mode: "preinstalled", registries: [], registryMirrors: {} })).toEqual(
+      matching(
+        /^registries: .*not apply .*preinstalled.*packages or bundle/,
+        /^registryMirrors: .*not apply .*preinstalled.*packages or bundle/,
+      ),
+    );
   });
 
-  test("a password that was set without --path is not repeated", () => {
+  test("does not print a password that was set without --path", () => {
     const key = "cluster.install.registries[0].password";
     expect(() => checkConfig({ ...labConfig, [key]: password })).toThrow(
       `pulumi config set --secret --path '${key}' < FILE`,
@@ -137,7 +144,7 @@ describe("what cannot be is refused", () => {
   });
 });
 
-describe("passwords", () => {
+describe("registry passwords", () => {
   let graph: Registration[];
   beforeAll(async () => {
     const etcd = [1, 2, 3].map((i) => ({ name: `etcd-${i}`, address: `10.0.1.${i}`, hostKey }));
@@ -148,23 +155,23 @@ describe("passwords", () => {
     graph = await recordGraph({ config: { ...staticConfig, machines, cluster }, stack: "prod" });
   });
 
-  test("are in secrets, and in nothing that a preview shows or the state has in clear", () => {
+  test("never appear in plain text in a preview or in the Pulumi state", () => {
     const shown = JSON.stringify(graph.map((r) => ({ ...r, clear: undefined })));
     for (const secret of [password, login, login.slice(6)]) expect(shown).not.toContain(secret);
   });
 
-  test("reach every node, before it joins and when it lives, and no other machine", () => {
-    const told = graph.filter((r) => String(r.clear.stdin).includes(login)).map((r) => r.name);
+  test("are sent to the install, join and rollout steps of every node, and to no other machine", () => {
+    const recipients = graph.filter((r) => String(r.clear.stdin).includes(login)).map((r) => r.name);
     const steps = ["cp-1", "cp-2", "cp-3", "node-1"].flatMap((name) => [
       `prod-${name}-join`,
       `prod-${name}-stage`,
       `prod-rollout-${name}`,
     ]);
-    expect(told.sort()).toEqual(["prod-init", ...steps].sort());
+    expect(recipients.sort()).toEqual(["prod-init", ...steps].sort());
   });
 });
 
-test("a password and a CA may be those of other resources", async () => {
+test("a registry's password and CA can be Outputs of other resources", async () => {
   const install: KubeadmHostsArgs["install"] = {
     mode: InstallMode.Packages,
     registries: [

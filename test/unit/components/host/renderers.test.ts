@@ -11,18 +11,18 @@ import { sshFiles } from "../../../../components/remote/ssh-files";
 import { proxyEnvironment, proxyUnit } from "../../../../components/util/proxy";
 import { labInstall, labOptions } from "../../../../lab/machines/facts";
 
-test("containerd, of either schema", () => {
+test("renders the configuration for containerd 2 and containerd 1", () => {
   const values = { sandboxImage: "registry.k8s.io/pause:3.10.2", restrictOomScoreAdj: true };
   expect(containerdConfig(values)).toMatchSnapshot();
   expect(containerd1Config(values)).toMatchSnapshot();
 });
 
-test("a registry with a mirror; Docker's goes by another name", () => {
+test("renders a registry mirror, and uses registry-1.docker.io as the server for docker.io", () => {
   expect(registryHosts("registry.k8s.io", "http://10.0.0.1:5000")).toMatchSnapshot();
   expect(registryHosts("docker.io", "https://mirror.example.com")).toContain("server = 'https://registry-1.docker.io'");
 });
 
-test("where packages come from", () => {
+test("renders the default and custom package repositories", () => {
   expect(packageSources({ mode: InstallMode.Packages })).toMatchSnapshot();
   const mirrored = packageSources({
     mode: InstallMode.Packages,
@@ -35,13 +35,13 @@ test("where packages come from", () => {
   expect(mirrored).toContain("DOCKER_REPOSITORY='https://mirror.example.com/it'\\''s docker'\n");
 });
 
-test("proxies", () => {
+test("renders the proxy environment and its systemd drop-in", () => {
   const proxy = { http: "http://proxy:3128", noProxy: ["10.0.0.0/8", ".example.com"] };
   expect(proxyEnvironment(proxy)).toMatchSnapshot();
   expect(proxyUnit(proxy)).toMatchSnapshot();
 });
 
-test("flannel", () => {
+test("renders the flannel manifest", () => {
   expect(
     flannelManifest({ podCidr: "10.244.0.0/16", image: "flannel:v1", endpoint: "10.0.0.10:6443" }),
   ).toMatchSnapshot();
@@ -59,7 +59,7 @@ test.each([
     { Network: "10.244.0.0/16", EnableIPv6: true, IPv6Network: "fd00:10:244::/56" },
     "--iface=10.0.0.1 --public-ipv6=fd00::1",
   ],
-])("flannel for pods in %s", (podCidr, networks, flags) => {
+])("configures flannel's IP families for the pod CIDR %s", (podCidr, networks, flags) => {
   const objects = parseAllDocuments(flannelManifest({ podCidr, image: "flannel:v1", endpoint: "[fd00::10]:6443" })).map(
     (document) => document.toJS(),
   );
@@ -71,8 +71,8 @@ test.each([
   expect(env[0]).toEqual({ name: "NODE_IPS", valueFrom: { fieldRef: { fieldPath: "status.hostIPs" } } });
   const addresses = podCidr.startsWith("fd") ? "fd00::1,10.0.0.1" : "10.0.0.1,fd00::1";
   const line = command[2].split("} &\n")[1].replace("exec /opt/bin/flanneld", "echo");
-  const told = execFileSync(command[0], [command[1], line], { env: { NODE_IPS: addresses }, encoding: "utf8" });
-  expect(told).toBe(`--ip-masq --kube-subnet-mgr ${flags}\n`);
+  const args = execFileSync(command[0], [command[1], line], { env: { NODE_IPS: addresses }, encoding: "utf8" });
+  expect(args).toBe(`--ip-masq --kube-subnet-mgr ${flags}\n`);
 });
 
 test("flannel has upstream's security context, because its image rewrites links at start", () => {
@@ -83,7 +83,7 @@ test("flannel has upstream's security context, because its image rewrites links 
   expect(spec.containers[0].securityContext).toEqual(upstream);
 });
 
-test("flannel brings its CNI plugin to machines that have none", () => {
+test("flannel installs its CNI plugin with an init container if a plugin image is set", () => {
   const values = {
     podCidr: "10.244.0.0/16",
     image: "flannel:v1",
@@ -98,7 +98,7 @@ test("flannel brings its CNI plugin to machines that have none", () => {
   expect(spec.volumes).toContainEqual({ name, hostPath: { path: "/opt/cni/bin", type: "DirectoryOrCreate" } });
 });
 
-test("another pod CIDR starts the flannel pods again", () => {
+test("a different pod CIDR changes flannel's pod template, which restarts its pods", () => {
   const template = (podCidr: string) =>
     parseAllDocuments(flannelManifest({ podCidr, image: "flannel:v1", endpoint: "10.0.0.10:6443" }))
       .map((d) => d.toJS())
@@ -106,7 +106,7 @@ test("another pod CIDR starts the flannel pods again", () => {
   expect(template("10.0.0.0/16")).not.toEqual(template("10.1.0.0/16"));
 });
 
-test("kubeconfig", () => {
+test("renders a kubeconfig with embedded credentials", () => {
   const text = kubeconfig({
     clusterName: "lab",
     endpoint: "10.0.0.10:6443",
@@ -119,7 +119,7 @@ test("kubeconfig", () => {
   expect(Buffer.from(parse(text).users[0].user["client-key-data"], "base64").toString()).toBe("KEY");
 });
 
-test("a lab gets special settings only for what its machine lacks", () => {
+test("the lab adds workarounds only for features that its host lacks", () => {
   const facts = {
     engine: "docker",
     image: "i",
@@ -137,7 +137,7 @@ test("a lab gets special settings only for what its machine lacks", () => {
   expect(special.kubeProxy).toMatchObject({ oomScoreAdj: 0 });
 });
 
-test("what ssh(1) reads to reach a machine, directly and by a bastion", () => {
+test("renders the SSH client files for a direct connection and for a bastion", () => {
   const machine = { host: "10.0.0.8", port: 22, user: "root", hostKey: "ssh-ed25519 AAAA", privateKey: "KEY" };
   const proxy = { host: "bastion.example.com", port: 2222, user: "jump", hostKey: "ssh-rsa BBBB", privateKey: "KEY 2" };
   expect(sshFiles(machine)).toMatchSnapshot();

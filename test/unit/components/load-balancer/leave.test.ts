@@ -4,7 +4,7 @@ import { Elsewhere } from "../../../support/shell/elsewhere";
 const instance = "192.0.2.8 ssh-ed25519 AAAA\n";
 const dropIn = (service: string) => `/etc/systemd/system/${service}.service.d/kubeadm-ha.conf`;
 
-/** A machine whose HAProxy is the distribution's and has its own configuration, before LINES are run there. */
+/** Creates a machine with the distribution's HAProxy files, records them as `before`, and then runs `lines` on it. */
 function machine(lines: string) {
   const there = new Elsewhere();
   there.write("/etc/haproxy/haproxy.cfg", "of the package\n", 0o640);
@@ -27,45 +27,45 @@ const haproxy = `write_if_changed "$INPUT/owner" "$SERVICE_OWNER"; original_save
   mkdir -p /var/lib/haproxy; echo x >/var/lib/haproxy/server-state
   mkdir -p /etc/keepalived; write_if_changed "$INPUT/keepalived.conf" /etc/keepalived/keepalived.conf 0600`;
 
-/** What is there apart from the log of the run. */
+/** The machine's files, without logs. */
 const left = (there: Elsewhere) => there.files().filter((file) => !file.startsWith("/var/log/"));
-const same = (files: string[]) => files.filter((file) => !file.startsWith("/var/log/"));
+const withoutLogs = (files: string[]) => files.filter((file) => !file.startsWith("/var/log/"));
 
-test("a load balancer that is let go leaves the package's own configuration, and nothing of ours", () => {
+test("removing a load balancer restores the package's configuration and deletes kubeadm-ha's files", () => {
   const { there, before } = machine(haproxy);
   there.write("/var/lib/kubeadm-ha/haproxy.not-loaded", "");
   for (const _ of ["once", "again"]) {
     const { status, stderr } = there.step("load-balancer/leave.sh", ["lb-1"]);
     expect(status, stderr).toBe(0);
-    expect(left(there)).toEqual(same(before));
+    expect(left(there)).toEqual(withoutLogs(before));
     expect(there.below("/var/lib")).toEqual(["haproxy"]);
     expect(there.below("/etc/systemd")).toEqual([]);
   }
   expect(there.read("calls")).toContain("systemctl disable --now haproxy\n");
 });
 
-test("one that has become another machine of the list goes on", () => {
+test("keeps the load balancer running if the machine now has a different name", () => {
   const { there } = machine(haproxy);
   const before = left(there);
   there.write("/var/lib/kubeadm-ha/load-balancer", `lb-2\n${instance}`);
-  expect(there.step("load-balancer/leave.sh", ["lb-1"]).stderr).toContain("goes on");
+  expect(there.step("load-balancer/leave.sh", ["lb-1"]).stderr).toContain("keeps running");
   expect(left(there)).toEqual(before.map((file) => file.replace("lb-1|", "lb-2|")));
 });
 
 test.each([
-  ["alone, and shares an address by now", "10.0.0.9\n", []],
-  ["one of two, and is alone by now", "", ["10.0.0.9"]],
-])("one that was %s goes on", (_, shared, args) => {
+  ["added", "10.0.0.9\n", []],
+  ["removed", "", ["10.0.0.9"]],
+])("keeps the load balancer running if a virtual IP was %s", (_, shared, args) => {
   const { there } = machine(haproxy);
   there.write("/var/lib/kubeadm-ha/load-balancer", `lb-1\n${instance}${shared}`);
   const before = left(there);
-  expect(there.step("load-balancer/leave.sh", ["lb-1", ...args]).stderr).toContain("goes on");
+  expect(there.step("load-balancer/leave.sh", ["lb-1", ...args]).stderr).toContain("keeps running");
   expect(left(there)).toEqual(before);
   expect(there.step("load-balancer/leave.sh", ["lb-1", ...shared.split("\n", 1).filter(Boolean)]).status).toBe(0);
   expect(there.below("/etc/systemd")).toEqual([]);
 });
 
-test("one that an earlier version made leaves no configuration of ours, and what that replaced nobody has", () => {
+test("deletes the configuration files of an earlier version, which saved no originals to restore", () => {
   const { there } = machine(":");
   there.write("/var/lib/kubeadm-ha/load-balancer", `lb-1\n${instance}`);
   for (const path of [dropIn("haproxy"), dropIn("keepalived"), "/etc/keepalived/keepalived.conf"])
@@ -79,7 +79,7 @@ test("one that an earlier version made leaves no configuration of ours, and what
   ]);
 });
 
-test("a component whose CA is refused does not become the owner, so the real owner can still stop HAProxy", () => {
+test("a component whose CA is rejected does not become the owner, so the real owner can still stop HAProxy", () => {
   const there = new Elsewhere({
     haproxy: ":",
     ss: ":",
@@ -97,7 +97,7 @@ test("a component whose CA is refused does not become the owner, so the real own
     "no-time-sync": "",
   };
   for (const [file, text] of Object.entries(input)) there.input(file, text);
-  expect(there.step("load-balancer/load-balancer.sh", ["haproxy", "cp-1"]).stderr).toContain("another CA");
+  expect(there.step("load-balancer/load-balancer.sh", ["haproxy", "cp-1"]).stderr).toContain("different CA");
 
   there.input("component", "urn:prod-lb-1\n");
   expect(there.step("load-balancer/leave.sh", ["lb-1"]).status).toBe(0);

@@ -11,29 +11,29 @@ const backends = [
   { name: "cp-2", address: "2001:db8::12" },
 ];
 
-test("HAProxy", () => {
+test("renders the HAProxy configuration", () => {
   expect(haproxyConfig(backends)).toMatchSnapshot();
 });
 
-test("HAProxy is patient with an API server that waits for etcd, and done with a dead one in 6 s", () => {
+test("HAProxy tolerates an API server that waits for etcd, and detects an unreachable API server within 6 s", () => {
   const config = haproxyConfig(backends);
   const seconds = (word: string) => {
     const [, number, unit] = new RegExp(`\\b${word} (\\d+)(ms|s)\\b`).exec(config) ?? [];
     return Number(number) / (unit === "ms" ? 1000 : 1);
   };
   const fall = Number(/\bfall (\d+)/.exec(config)?.[1]);
-  // A check has the shorter of the two for its connection with TLS, and then `timeout check` for the answer.
+  // A check gets the shorter of these two times to connect with TLS, and then `timeout check` for the response.
   const connection = Math.min(seconds("timeout connect"), seconds("inter"));
   const between = (fall - 1) * seconds("inter");
   expect(seconds("inter") + fall * connection + between).toBeLessThanOrEqual(6);
-  // kube-apiserver's --etcd-healthcheck-timeout and --etcd-readycheck-timeout, one after the other.
+  // The sum of kube-apiserver's --etcd-healthcheck-timeout and --etcd-readycheck-timeout.
   expect(seconds("timeout check")).toBeGreaterThan(2 + 2);
-  // What it last heard of etcd it repeats for half of either.
+  // kube-apiserver reuses the result of its last etcd check for half of that timeout.
   expect(between).toBeGreaterThan(1);
   expect(seconds("inter") + fall * seconds("timeout check") + between).toBeLessThanOrEqual(18);
 });
 
-test("HAProxy's state of back ends that were never checked has as many fields as it names", () => {
+test("HAProxy's initial state file marks every backend as down, and has a value for each field in its header", () => {
   const [version, header, ...servers] = downState(backends).trimEnd().split("\n");
   expect(version).toBe("1");
   const fields = header.replace("# ", "").split(" ");
@@ -49,11 +49,11 @@ test("HAProxy's state of back ends that were never checked has as many fields as
   }
 });
 
-test("NGINX", () => {
+test("renders the NGINX configuration", () => {
   expect(nginxConfig(backends)).toMatchSnapshot();
 });
 
-test("keepalived", () => {
+test("renders the keepalived configuration", () => {
   expect(
     keepalivedConfig({
       address: "10.0.0.8",
@@ -64,7 +64,7 @@ test("keepalived", () => {
   ).toMatchSnapshot();
 });
 
-test("keepalived, of IPv6", () => {
+test("keepalived uses VRRP version 3 and a /128 prefix for an IPv6 virtual IP", () => {
   const config = keepalivedConfig({
     address: "2001:db8::8",
     peers: ["2001:db8::9"],
@@ -74,7 +74,7 @@ test("keepalived, of IPv6", () => {
   expect(config).toContain("  version 3\n  virtual_ipaddress {\n    2001:db8::10/128 dev $INTERFACE\n");
 });
 
-test("a machine that is yet to be let go goes on hearing of the one that stays, and a dead one is forgotten", () => {
+test("keepalived keeps a removed peer while that peer is still running, and drops an unreachable peer", () => {
   const router = { address: "10.0.0.8", virtualAddress: "10.0.0.10", virtualRouterId: 51 };
   const { stdout, stderr } = shell(
     `keepalived_keep_former "$INPUT/present" "$INPUT/next"; keepalived_peers "$INPUT/next"`,
@@ -84,14 +84,14 @@ test("a machine that is yet to be let go goes on hearing of the one that stays, 
         present: keepalivedConfig({ ...router, peers: ["10.0.0.6", "10.0.0.7", "10.0.0.9"] }),
         next: keepalivedConfig({ ...router, peers: ["10.0.0.9"] }),
       },
-      // Who listens on port 6443.
+      // Only 10.0.0.7 accepts connections on port 6443.
       programs: { timeout: 'case "$*" in *10.0.0.7*) ;; *) exit 1 ;; esac' },
     },
   );
   expect(stdout, stderr).toBe("10.0.0.7\n10.0.0.9\n");
 });
 
-/** What a machine says on which that program listens at these ports, and is none of ours. */
+/** Returns the error, if any, for a machine on which an unmanaged HAProxy or NGINX listens on these ports. */
 function refusedFor(kind: string, ...ports: number[]): string {
   const script = readFileSync(join(__dirname, "../../../../components/load-balancer/load-balancer.sh"), "utf8");
   const line = (program: string, port: number) => `echo 'LISTEN 0 128 *:${port} *:* users:(("${program}",pid=9,fd=7))'`;
@@ -103,12 +103,10 @@ function refusedFor(kind: string, ...ports: number[]): string {
   return stderr;
 }
 
-test("a program that serves others keeps its configuration; one for the API alone is taken over", () => {
-  expect(refusedFor("haproxy", 443, 6443, 8404)).toMatch(
-    /haproxy on \S+ listens at port 443, 8404, too, and would not any more\n/,
-  );
-  expect(refusedFor("haproxy", 6443)).not.toContain("listens");
-  expect(refusedFor("haproxy", 80)).toContain("at port 80,");
-  expect(refusedFor("nginx", 80, 6443)).not.toContain("listens");
-  expect(refusedFor("nginx", 80, 443)).toContain("at port 443,");
+test("rejects an existing load balancer that serves other ports, and accepts it if it serves only the API", () => {
+  expect(refusedFor("haproxy", 443, 6443, 8404)).toMatch(/^error: haproxy .*listens on port 443, 8404,/);
+  expect(refusedFor("haproxy", 6443)).toBe("");
+  expect(refusedFor("haproxy", 80)).toContain("listens on port 80,");
+  expect(refusedFor("nginx", 80, 6443)).toBe("");
+  expect(refusedFor("nginx", 80, 443)).toContain("listens on port 443,");
 });

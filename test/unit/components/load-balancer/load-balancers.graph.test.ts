@@ -14,8 +14,8 @@ beforeAll(async () => {
   ca = (await newAuthority()).certificate;
 });
 
-/** What a program with these load balancers registers, and the endpoint that it gets. */
-async function made(args: Partial<LoadBalancersArgs>) {
+/** Returns the resources and the endpoint of a LoadBalancers component with these arguments. */
+async function create(args: Partial<LoadBalancersArgs>) {
   let endpoint: unknown;
   const graph = await recordProgram(
     async () => {
@@ -29,8 +29,8 @@ async function made(args: Partial<LoadBalancersArgs>) {
 const named = (graph: Registration[], name: string) =>
   graph.filter((r) => r.name === name && r.type === "command:remote:Command")[0];
 
-test("one stands in front of control planes of which only names and addresses are known", async () => {
-  const { graph, endpoint } = await made({});
+test("a single load balancer needs only the names and addresses of the control-plane nodes", async () => {
+  const { graph, endpoint } = await create({});
   expect(graph.map((r) => `${r.parent} > ${r.type} ${r.name}`)).toEqual([
     " > kubeadm-ha:index:LoadBalancers api",
     "api > kubeadm-ha:index:StateRecord api-balancers-record",
@@ -46,8 +46,8 @@ test("one stands in front of control planes of which only names and addresses ar
   expect(clear.stdin).toContain(ca);
 });
 
-test("two share an address, which is the endpoint", async () => {
-  const { graph, endpoint } = await made({ machines: [lb(8), lb(9)], virtualAddress: "10.0.0.10", kind: "nginx" });
+test("two load balancers use their virtual IP as the endpoint", async () => {
+  const { graph, endpoint } = await create({ machines: [lb(8), lb(9)], virtualAddress: "10.0.0.10", kind: "nginx" });
   expect(endpoint).toBe("10.0.0.10:6443");
   expect(graph.filter((r) => r.parent === "api").map((r) => `${r.type} ${r.name}`)).toEqual([
     "kubeadm-ha:index:StateRecord api-balancers-record",
@@ -68,16 +68,25 @@ test("a resource that depends on the component also depends on its removal, whic
   expect(graph.find(({ name }) => name === "client")?.dependencies).toContain("api-lb-8-leave");
 });
 
-test("a machine of a source of machines is a control plane, too: it is reached at its private address", async () => {
-  const { graph } = await made({ controlPlanes: [{ name: "cp-1", address: "192.0.2.1", privateAddress: "10.0.0.1" }] });
+test("uses the private address of a control-plane node as the backend address", async () => {
+  const { graph } = await create({
+    controlPlanes: [{ name: "cp-1", address: "192.0.2.1", privateAddress: "10.0.0.1" }],
+  });
   expect(named(graph, "api-lb-8-configure").clear.stdin).toContain("  server cp-1 10.0.0.1:6443\n");
 });
 
-test("what it cannot be made with is refused, all at once, by the names of its own arguments", () => {
-  const refused = (args: Partial<LoadBalancersArgs>) => () =>
-    new LoadBalancers("api", { machines: [lb(8)], controlPlanes: others, caCertificate: ca, ...args });
+test("reports all invalid arguments at once, with the component's own argument paths", () => {
+  const errorLines = (args: Partial<LoadBalancersArgs>) => {
+    try {
+      new LoadBalancers("api", { machines: [lb(8)], controlPlanes: others, caCertificate: ca, ...args });
+      return [];
+    } catch (error) {
+      return (error as Error).message.split("\n").map((line) => line.trim());
+    }
+  };
+  const matching = (...patterns: RegExp[]) => patterns.map((pattern) => expect.stringMatching(pattern));
   expect(
-    refused({
+    errorLines({
       machines: [lb(11), lb(12)],
       controlPlanes: [...others, { name: "Master", address: "10.0.0.300" }],
       caCertificate: "/etc/kubernetes/pki/ca.crt",
@@ -85,28 +94,25 @@ test("what it cannot be made with is refused, all at once, by the names of its o
       kind: "envoy" as "nginx",
       proxy: { http: "proxy:3128" },
     }),
-  ).toThrow(
-    [
-      'LoadBalancers "api" has 10 problems; nothing of it was made:',
-      '  caCertificate: "/etc/kubernetes/pki/ca.crt" is the path of a file; expected: the certificate that is in it, -----BEGIN CERTIFICATE----- and so on',
-      '  controlPlanes[0].address: address "10.0.0.11" is taken by machines[0]; every machine needs its own',
-      '  controlPlanes[1].address: address "10.0.0.12" is taken by machines[1]; every machine needs its own',
-      '  controlPlanes[3].address: "10.0.0.300" is neither an IP address nor a DNS name',
-      '  controlPlanes[3].name: "Master" is not the name of a machine; allowed: DNS names in lowercase, 63 characters at most, for example cp-1 or cp-1.example.com',
-      '  kind: "envoy" is not allowed; allowed: haproxy, nginx',
-      '  proxy.http: "proxy:3128" is not an http(s) address; example: http://proxy.example.com:3128',
-      "  virtualAddress: missing, with 2 load balancers; set the address that they share; nodes and clients reach the API at it",
-      "  virtualRouterId: 300 is not a VRRP router id; allowed: 1 to 255",
-      "  virtualRouterId: belongs to a virtualAddress, and there is none",
-    ].join("\n"),
+  ).toEqual(
+    matching(
+      /^LoadBalancers "api" has 10 problems/,
+      /^caCertificate: "\/etc\/kubernetes\/pki\/ca\.crt" .*file path.*BEGIN CERTIFICATE/,
+      /^controlPlanes\[0\]\.address: .*"10\.0\.0\.11" .*already used by machines\[0\]/,
+      /^controlPlanes\[1\]\.address: .*"10\.0\.0\.12" .*already used by machines\[1\]/,
+      /^controlPlanes\[3\]\.address: "10\.0\.0\.300" .*IP address .*DNS name/,
+      /^controlPlanes\[3\]\.name: "Master" .*not a valid .*name.*lowercase/,
+      /^kind: "envoy" .*haproxy, nginx/,
+      /^proxy\.http: "proxy:3128" .*not an HTTP/,
+      /^virtualAddress: missing.* 2 load balancers/,
+      /^virtualRouterId: 300 .*1 to 255/,
+      /^virtualRouterId: requires virtualAddress/,
+    ),
   );
-  expect(refused({ machines: [lb(7), lb(8), lb(9)], controlPlanes: [] })).toThrow(
-    [
-      "  controlPlanes: 0 control planes; needed: 1 at least",
-      "  machines: 3 load balancers; allowed: 1, or 2 with virtualAddress",
-    ].join("\n"),
+  expect(errorLines({ machines: [lb(7), lb(8), lb(9)], controlPlanes: [] })).toEqual(
+    matching(/ has 2 problems/, /^controlPlanes: 0 .*at least 1/, /^machines: 3 .*1, or 2 with virtualAddress/),
   );
-  expect(refused({ virtualAddress: "10.0.0.13" })).toThrow(
-    '  virtualAddress: "10.0.0.13" is the address of controlPlanes[2]; it has to be a free one',
+  expect(errorLines({ virtualAddress: "10.0.0.13" })).toEqual(
+    matching(/ has 1 problem/, /^virtualAddress: "10\.0\.0\.13" .*already .*controlPlanes\[2\]/),
   );
 });

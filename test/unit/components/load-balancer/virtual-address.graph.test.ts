@@ -25,7 +25,7 @@ const step = (name: string) => {
   return found[0];
 };
 
-test("two load balancers add a step and a farewell each, and what stands for the address that they share", () => {
+test("two load balancers add a VirtualAddress component, and a configure step and a removal for each machine", () => {
   const names = graph.filter((r) => /lb-|virtual/.test(r.name)).map((r) => `${r.parent} > ${r.type} ${r.name}`);
   expect(names.sort()).toEqual([
     "lab > kubeadm-ha:index:LoadBalancer lab-lb-1",
@@ -43,7 +43,7 @@ test("two load balancers add a step and a farewell each, and what stands for the
   ]);
 });
 
-test("each knows its own address, the other's and the shared one", () => {
+test("each load balancer is configured with its own address, its peer's address and the virtual IP", () => {
   for (const [name, own, other] of [
     ["lb-1", "10.89.40.8", "10.89.40.9"],
     ["lb-2", "10.89.40.9", "10.89.40.8"],
@@ -56,19 +56,19 @@ test("each knows its own address, the other's and the shared one", () => {
   }
 });
 
-test("nodes and clients reach the API at the shared address, and the cluster is made when both machines serve it", () => {
+test("the API endpoint is the virtual IP, and kubeadm init waits for both load balancers", () => {
   const { clear, dependencies } = step("lab-init");
   expect(clear.stdin).toContain("controlPlaneEndpoint: 10.89.40.10:6443");
   expect(dependencies).toEqual(expect.arrayContaining(["lab-lb-1-configure", "lab-lb-2-configure"]));
   expect(dependencies.filter((name) => name.includes("farewell"))).toEqual([]);
 });
 
-test("a machine is noted as what it is before one that it was in name alone is removed", () => {
+test("a removal depends on the configure step, so that a renamed machine records its new name first", () => {
   const removal = graph.find((r) => r.name === "lab-virtual-address-lb-2-farewell");
   expect(removal?.dependencies).toContain("lab-lb-2-configure");
 });
 
-test("one that is let go gives the address up, once another machine has its place, too, and not when the whole pair goes", () => {
+test("a removed or replaced machine releases the virtual IP, unless the virtual IP is deleted too", () => {
   const found = graph.filter((r) => r.name === "lab-virtual-address-lb-2-farewell");
   expect(found).toHaveLength(1);
   const [{ inputs, clear, deletedWith, deleteBeforeReplace }] = found;

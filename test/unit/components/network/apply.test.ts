@@ -9,9 +9,9 @@ const record = `0123\n${kubeadm.split("---\n")[1]}`;
 const image = "ghcr.io/flannel-io/flannel:v0.28.11";
 const manifest = `image: ${image}\n`;
 
-/** Applies a manifest to a cluster that was made with 10.244.0.0/16 at that endpoint; gives what was applied. */
+/** Runs the step against a cluster that was created with 10.244.0.0/16 and `endpoint`. */
 function apply(podCidr: string, at: string, { curl = "exit 0", way = "packages", images = "" } = {}) {
-  const { read, ...ended } = runStep("network/apply.sh", {
+  const { read, ...result } = runStep("network/apply.sh", {
     args: ["flannel", podCidr],
     input: { endpoint: `${at}\n`, image, "manifest.yaml": manifest, "software/way": way },
     files: { record },
@@ -25,41 +25,35 @@ function apply(podCidr: string, at: string, { curl = "exit 0", way = "packages",
 esac`,
     },
   });
-  return { ...ended, applied: read("applied") };
+  return { ...result, applied: read("applied") };
 }
 
 describe("the manifest of the pod network", () => {
-  test("is applied as it is", () => {
+  test("is applied unchanged", () => {
     expect(apply("10.244.0.0/16", endpoint)).toEqual({
       status: 0,
       stdout: "",
-      stderr: "applying flannel\n",
+      stderr: expect.stringMatching(/^applying .*flannel.*\n$/),
       applied: manifest,
     });
   });
 
   test.each([
-    ["addresses", "10.9.0.0/16", endpoint, "podSubnet: 10.244.0.0/16; configured is podSubnet: 10.9.0.0/16"],
+    ["pod CIDR", "10.9.0.0/16", endpoint, /created with podSubnet: 10\.244\.0\.0\/16.* podSubnet: 10\.9\.0\.0\/16\n/],
     [
       "endpoint",
       "10.244.0.0/16",
       "10.0.0.9:6443",
-      "controlPlaneEndpoint: 10.0.0.10:6443; configured is controlPlaneEndpoint: 10.0.0.9:6443",
+      /created with controlPlaneEndpoint: 10\.0\.0\.10:6443.* controlPlaneEndpoint: 10\.0\.0\.9:6443\n/,
     ],
-  ])("with other %s than the cluster was made with is refused", (_, podCidr, at, found) => {
-    expect(apply(podCidr, at)).toEqual({
-      status: 1,
-      stdout: "",
-      stderr: `applying flannel
-error: the cluster was made with ${found}
-  expected: what it was made with: this never changes in a cluster's life
-  to do: put the configuration back; nothing was touched
-`,
-      applied: "",
-    });
+  ])("is rejected if the %s has changed since the cluster was created", (_, podCidr, at, found) => {
+    const { stderr, ...result } = apply(podCidr, at);
+    expect(result).toEqual({ status: 1, stdout: "", applied: "" });
+    expect(stderr).toMatch(found);
+    expect(stderr).toMatch(/immutable\n {2}to do: revert /);
   });
 
-  test("is left to another control plane where the API server does not answer, with curl's error", () => {
+  test("is left to the next control-plane node if the API server is unreachable, and curl's error is shown", () => {
     const { status, stderr, applied } = apply("10.244.0.0/16", endpoint, {
       curl: "echo 'curl: (7) refused' >&2; exit 7",
     });
@@ -67,13 +61,13 @@ error: the cluster was made with ${found}
     expect(stderr).toContain("curl: (7) refused");
   });
 
-  // test/e2e/first-run.test.ts has the same for a bundle.
+  // test/e2e/first-run.test.ts covers mode bundle.
   test.each([
     ["preinstalled", ["v0.26.7", "v0.9.1"], "v0.26.7"],
     ["preinstalled", ["v0.26.7", "v0.28.11", "v0.29.0"], "v0.28.11"],
     ["preinstalled", [], "v0.28.11"],
     ["packages", ["v0.26.7"], "v0.28.11"],
-  ])("in mode %s, on nodes with flannel %j, names %s", (way, tags, expected) => {
+  ])("in mode %s, on nodes with the flannel images %j, uses %s", (way, tags, expected) => {
     const images = [...tags.map((tag) => `flannel:${tag}`), "flannel-cni-plugin:v1.6.2"];
     const names = images.map((name) => `ghcr.io/flannel-io/${name}`).join(" ");
     const { applied, stdout } = apply("10.244.0.0/16", endpoint, { way, images: names });

@@ -7,7 +7,7 @@ const running = Object.entries(addresses)
   .map(([node, address]) => `${node} Running - ${address}\n`)
   .join("");
 
-/** A cluster of three nodes. The file `faults` is shell that runs first, with the call's arguments. */
+/** A fake kubectl for a three-node cluster. It first sources the file `faults`, which can intercept a call. */
 const kubectl = `echo "$*" >>$there/calls
 . $there/faults
 case "$*" in
@@ -37,12 +37,13 @@ function verify({ cni = "flannel", nodes = ready, probes = running, faults = "" 
   return { status, reports: stdout.replaceAll(/^\[\S+\] /gm, ""), stderr, calls, applied: read("applied") };
 }
 
-/** Answers the calls that match a shell pattern. */
+/** A fault that runs `answer` for the kubectl calls that match a shell pattern. */
 const when = (pattern: string, answer: string) => `case "$*" in ${pattern}) ${answer}; exit ;; esac`;
 
 test("each node's pod connects to the next node's pod and queries DNS, with the image that flannel runs", () => {
   const { status, reports, calls, applied } = verify({});
-  expect({ status, reports }).toEqual({ status: 0, reports: "pod traffic and cluster DNS work on 3 nodes\n" });
+  expect(status).toBe(0);
+  expect(reports).toMatch(/^pod traffic .*DNS work on 3 nodes\n$/);
   const connections = calls.flatMap(
     (call) => /exec network-check-(\S+) .* nc (\S+)/.exec(call)?.slice(1).join(" ") ?? [],
   );
@@ -89,7 +90,7 @@ describe("a failure names the nodes and the likely cause, and removes the pods",
   });
 });
 
-test("a route that appears a moment later is no failure", () => {
+test("retries a failed connection, because a route can appear late", () => {
   const faults = `[ -e $there/once ] || ${when('*" nc 10.244.2.2 "*', "touch $there/once; echo exit 143")}`;
   expect(verify({ faults }).status).toBe(0);
 });

@@ -1,126 +1,121 @@
 import { describe, expect, test } from "vitest";
 import { initConfiguration } from "../../../../components/kubeadm/configuration";
+import { memberLine, members } from "../../../support/shell/leaver";
 import { own } from "../../../support/shell/own";
-import { shell } from "../../../support/shell/shell";
+import { type ShellRun, shell } from "../../../support/shell/shell";
 
-// What docs/troubleshooting.md has and no other test provokes.
+// The snapshot of this file is the only place that pins the exact wording of script errors. Other tests assert only the
+// values and the kind of problem. This file also covers errors in docs/troubleshooting.md that no other test causes.
 
-describe("the software of a machine", () => {
+/** Runs bash lines with a fixed host name. `error` is standard error from "error:" on, without the temporary path. */
+function run(lines: string, options: ShellRun) {
+  const result = shell(lines, { ...options, programs: { hostname: "echo machine-1", ...options.programs } });
+  const [error = ""] = /^error: [\s\S]*/m.exec(result.stderr) ?? [];
+  return { ...result, error: error.replaceAll(result.there, "<sandbox>") };
+}
+
+function expectFailure({ status, stderr, error }: ReturnType<typeof run>): void {
+  expect(status, stderr).toBe(1);
+  expect(error, stderr).not.toBe("");
+  expect(error).toMatchSnapshot();
+}
+
+describe("software installation", () => {
   const bundle = (source: string, before: string) =>
-    shell("bundle_use", {
+    run("bundle_use", {
       libraries: ["shell/software/bundle"],
       input: { "software/bundle.env": `SOURCE=${source}\nSHA256=${"0".repeat(64)}\n` },
       before,
     });
 
-  test("a bundle that is not there", () => {
-    expect(bundle("/nowhere", "").stderr).toMatch(
-      /^error: no bundle at \/nowhere on \S+\n {2}expected: a directory with SHA256SUMS, bin, cni and images\n$/,
-    );
+  test("reports a missing bundle", () => {
+    expectFailure(bundle("/nowhere", ""));
   });
 
-  test("a bundle that is another one", () => {
-    const { status, stderr } = bundle('"$there"', 'echo "0 bin/kubeadm" >"$there/SHA256SUMS"');
-    expect(status).toBe(1);
-    expect(stderr).toMatch(
-      /^error: the bundle at \S+ is another one: its SHA256SUMS has SHA-256 [0-9a-f]{64}\n {2}expected: 0{64}\n$/,
-    );
+  test("rejects a bundle that does not match the configured checksum", () => {
+    expectFailure(bundle('"$there"', 'echo "0 bin/kubeadm" >"$there/SHA256SUMS"'));
   });
 
   const check = (programs: Record<string, string>, lines = "") =>
-    shell(`${lines}software_check 1.36.3`, {
+    run(`${lines}software_check 1.36.3`, {
       libraries: ["shell/software/install"],
       input: { "software/way": "preinstalled\n" },
       programs,
     });
 
-  test("programs that are missing on a machine that is only checked", () => {
-    const { status, stderr } = check({}, "command() { return 1; }; ");
-    expect(status).toBe(1);
-    expect(stderr).toMatch(/^error: not installed on \S+: kubeadm kubelet .*\n {2}expected: all of: kubeadm kubelet /);
-    expect(stderr).toContain("to do: set install.mode: packages");
+  test("lists the missing binaries in mode preinstalled", () => {
+    expectFailure(check({}, "command() { return 1; }; "));
   });
 
-  test("programs of another version than is configured", () => {
+  test("rejects a kubeadm that does not have the configured version", () => {
     const all = "kubelet kubectl containerd containerd-shim-runc-v2 ctr runc etcdctl".split(" ");
-    const { stderr } = check({ ...Object.fromEntries(all.map((name) => [name, ""])), kubeadm: "echo v1.35.1" });
-    expect(stderr).toMatch(
-      /^error: kubeadm on \S+ is 1\.35\.1\n {2}expected: 1\.36\.3\n {2}to do: install that version\n$/,
-    );
+    expectFailure(check({ ...Object.fromEntries(all.map((name) => [name, ""])), kubeadm: "echo v1.35.1" }));
   });
 
-  test("a containerd that somebody else has configured, and that serves no kubelet", () => {
+  test("rejects a preinstalled containerd that does not respond or has no working CRI plugin", () => {
     const all = "kubelet kubectl containerd containerd-shim-runc-v2 runc etcdctl systemctl".split(" ");
     const found = (ctr: string) =>
       check({ ...Object.fromEntries(all.map((name) => [name, ""])), kubeadm: "echo v1.36.3", ctr });
     const plugins = (line: string) => found(`[ "$3" = version ] || echo '${line}'`);
-    expect(found("exit 1").stderr).toMatch(/^error: containerd does not answer on /);
+    expectFailure(found("exit 1"));
     for (const line of ["io.containerd.grpc.v1  content  -  ok", "io.containerd.grpc.v1  cri  linux/amd64  error"])
-      expect(plugins(line).stderr).toMatch(
-        /^error: containerd on \S+ serves no kubelet: its plugin cri is off, or has/,
-      );
+      expectFailure(plugins(line));
     expect(plugins("io.containerd.grpc.v1     cri      linux/amd64    ok    ").status).toBe(0);
   });
 
-  test("images that cannot be pulled, with what kubeadm said of them", () => {
-    const said = "failed to pull image: x509: certificate signed by unknown authority";
-    const { status, stderr } = shell("images_pull 1.36.3", {
+  test("shows kubeadm's error if the images cannot be pulled", () => {
+    const cause = "failed to pull image: x509: certificate signed by unknown authority";
+    const result = run("images_pull 1.36.3", {
       libraries: ["shell/software/images"],
       input: { "software/images.env": "IMAGE_REPOSITORY=registry.example.com/k8s\nETCD_TAG=3.6.16-0\n" },
       programs: {
-        kubeadm: `[ "$3" = list ] && echo registry.example.com/k8s/pause:3.10.2 || { echo '${said}' >&2; exit 1; }`,
+        kubeadm: `[ "$3" = list ] && echo registry.example.com/k8s/pause:3.10.2 || { echo '${cause}' >&2; exit 1; }`,
         ctr: "",
       },
     });
-    expect(status).toBe(1);
-    expect(stderr).toContain(`  | ${said}\nerror: the images of Kubernetes 1.36.3 could not be pulled on `);
-    expect(stderr).toContain("install.registries a CA and a password");
+    expectFailure(result);
+    expect(result.stderr).toContain(`  | ${cause}\nerror: `);
   });
 });
 
-describe("the first control plane", () => {
+describe("the first control-plane node", () => {
   const node = { libraries: ["shell/kube/node", "shell/kube/foreign"], before: "PKI=$there/pki; mkdir -p $there/pki" };
 
-  test("a first machine whose CA is gone", () => {
-    const { stderr } = shell("NODE_KEPT=$there/kept; node_place_shared", {
+  test("reports a missing CA key", () => {
+    const result = run("NODE_KEPT=$there/kept; node_place_shared", {
       ...node,
       input: { "pki/ca.crt": "CA\n", "etcd-endpoints": "https://a:2379\n" },
     });
-    expect(stderr).toMatch(/^error: the key of the cluster's CA is not on \S+\n/);
+    expectFailure(result);
   });
 
-  test("addresses that the machine has a network for", () => {
+  test("rejects a pod or Service CIDR that overlaps a route of the machine", () => {
     const options = { podCidr: "172.17.0.0/16,fd00:10:244::/56", serviceCidr: "10.96.0.0/12,fd00:10:96::/112" };
     const text = initConfiguration({ name: "cp-1", address: "10.0.0.11" }, "10.0.0.10:6443", {
       kubernetesVersion: "1.36.3",
       ...options,
     });
     const refuse = (range: string) =>
-      shell('ranges_refuse_taken "$INPUT/kubeadm.yaml"', {
+      run('ranges_refuse_taken "$INPUT/kubeadm.yaml"', {
         libraries: ["shell/kube/ranges"],
         input: { "kubeadm.yaml": text },
         programs: { ip: `[ "$*" != "${range}" ] || echo "172.17.0.0/16 dev docker0 proto kernel scope link "` },
       });
     expect(refuse("none").status).toBe(0);
-    expect(refuse("-4 route show root 172.17.0.0/16").stderr).toMatch(
-      /^error: podCidr 172\.17\.0\.0\/16,\S+ has addresses that \S+ finds elsewhere: 172\.17\.0\.0\/16 dev docker0 /,
-    );
-    expect(refuse("-6 route show root fd00:10:96::/112").stderr).toMatch(/^error: serviceCidr \S+ has addresses that /);
+    expectFailure(refuse("-4 route show root 172.17.0.0/16"));
+    expectFailure(refuse("-6 route show root fd00:10:96::/112"));
   });
 
-  test("a machine of another cluster", () => {
-    const { status, stderr } = shell('echo other >"$PKI/ca.crt"; foreign_refuse_cluster', {
+  test("rejects a machine of a different cluster", () => {
+    const result = run('echo other >"$PKI/ca.crt"; foreign_refuse_cluster', {
       ...node,
       input: { "pki/ca.crt": "CA\n" },
     });
-    expect(status).toBe(1);
-    expect(stderr).toMatch(
-      /^error: \S+ belongs to another cluster: its CA \(\S+\/ca\.crt\) has SHA-256 [0-9a-f]{16}…\n {2}expected: no cluster, /,
-    );
+    expectFailure(result);
   });
 
   const init = (name: string, lines: string, programs = {}) =>
-    shell(
+    run(
       `foreign_refuse_cluster() { :; }; node_refuse_reset() { :; }; node_is_member() { return 1; }; living_peer() { return 1; }
        node_has_traces() { return 1; }; node_clear_network() { :; }; ranges_refuse_taken() { :; }; node_place_shared() { :; }; write_if_changed() { :; }
        disk_require() { :; }
@@ -133,123 +128,148 @@ describe("the first control plane", () => {
       },
     );
 
-  test("a cluster that the state knows nothing of", () => {
-    const { status, stderr } = init(
+  test("rejects an existing cluster that is not in the Pulumi state", () => {
+    const result = init(
       "refuse_grown_etcd",
       `mkdir -p "$PKI/etcd"; touch "$PKI/etcd/healthcheck-client.crt"; NODE_ETCD_DATA=/nowhere
        etcd_members() { printf '%s\\n' a b; }; refuse_grown_etcd`,
     );
-    expect(status).toBe(1);
-    expect(stderr).toMatch(
-      /^error: etcd on \S+ has 2 members, although the cluster was never recorded as made\n {2}expected: a fresh machine/,
-    );
+    expectFailure(result);
   });
 
-  test("an init that fails, with the end of its log", () => {
+  test("shows the end of the log if kubeadm init fails", () => {
     const kubeadm = "echo '[ERROR NumCPU]: too few' >&2; exit 1";
-    const { status, stderr } = init("main", "main cp-1 ''", { kubeadm, etcdctl: "" });
-    expect(status).toBe(1);
-    expect(stderr).toContain("  | [ERROR NumCPU]: too few\nerror: kubeadm init failed on cp-1\n");
+    const result = init("main", "main cp-1 ''", { kubeadm, etcdctl: "" });
+    expectFailure(result);
+    expect(result.stderr).toContain("  | [ERROR NumCPU]: too few\nerror: ");
   });
 });
 
-describe("joins", () => {
+describe("a worker join", () => {
   const join = (name: string, lines: string, programs = {}) =>
-    shell(`${own("workers/join.sh", name)}\n${lines}`, {
+    run(`${own("workers/join.sh", name)}\n${lines}`, {
       libraries: ["shell/kube/applied-config", "shell/software/install", "shell/kube/ranges"],
       ...way,
       programs,
     });
   const way = { input: { "software/way": "preinstalled\n", "discovery.conf": "" } };
 
-  test("a join of a worker that fails, with the end of its log", () => {
+  test("shows the end of the log if kubeadm join fails", () => {
     const quiet =
       "node_clear_network node_place_patches place kube_use applied_read applied_version software_match_cluster";
     const stubs = [...quiet.split(" "), "stale_node_down"].map((name) => `${name}() { :; };`).join(" ");
     const kubeadm = "echo 'error execution phase preflight' >&2; exit 1";
     const lines = `${stubs} node_has_traces() { return 1; }; DISCOVERY=$there/discovery; join_cluster node-1 ""`;
-    const { status, stderr } = join("join_cluster", lines, { kubeadm });
-    expect(status).toBe(1);
-    expect(stderr).toContain("  | error execution phase preflight\nerror: kubeadm join failed on node-1\n");
+    const result = join("join_cluster", lines, { kubeadm, kubectl: "exit 1" });
+    expectFailure(result);
+    expect(result.stderr).toContain("  | error execution phase preflight\nerror: ");
   });
 
-  test("a control plane that is to be a worker", () => {
+  test("rejects a machine that is a control-plane node", () => {
     const lines = 'MANIFESTS=$there; touch "$there/kube-apiserver.yaml"; refuse_control_plane';
-    const { status, stderr } = join("refuse_control_plane", lines);
-    expect(status).toBe(1);
-    expect(stderr).toMatch(/^error: \S+ is a control plane\n {2}expected: a machine for a worker\n/);
+    const result = join("refuse_control_plane", lines);
+    expectFailure(result);
   });
 });
 
-test("settings that kubeadm refuses", () => {
-  const { status, stderr } = shell("rollout_kubeadm control-plane all --config x", {
+test("shows kubeadm's error if it rejects the new settings in a rollout", () => {
+  const result = run("rollout_kubeadm control-plane all --config x", {
     libraries: ["rollout/rollout"],
     before: "PKI=$there/pki",
     programs: { kubeadm: "echo 'error applying patches' >&2; exit 1" },
   });
-  expect(status).toBe(1);
-  expect(stderr).toMatch(
-    /error applying patches\nerror: kubeadm refuses the changed settings on \S+\n {2}to do: see \S+ there; nothing was touched\n$/,
-  );
+  expectFailure(result);
+  expect(result.stderr).toContain("  | error applying patches\nerror: ");
 });
 
-test("a load balancer in front of a living cluster with another CA", () => {
+test("rejects a different CA on the load balancer of a running cluster", () => {
   const refuses = own("load-balancer/load-balancer.sh", "haproxy_refuse_other_ca", "load-balancer/haproxy.sh");
-  const { status, stderr } = shell(
+  const result = run(
     `${refuses.replace("/etc/haproxy/kubernetes-ca.crt", "$there/ca.crt")}
      echo former >"$there/ca.crt"; haproxy_refuse_other_ca`,
     {
       input: { "ca.crt": "CA\n" },
-      programs: { socat: "cat >/dev/null; echo '1 control-planes 1 cp-1 192.0.2.11 2 0'" },
+      programs: { socat: "cat >/dev/null; echo '1 control-planes 1 cp-1 192.0.2.11 2 0'", curl: "exit 60" },
     },
   );
-  expect(status).toBe(1);
-  expect(stderr).toMatch(/^error: a living cluster with another CA is behind \S+: cp-1 serves it\n/);
+  expectFailure(result);
 });
 
-describe("a load balancer of two", () => {
+describe("a load balancer with a virtual IP", () => {
   const interfaceOf = (addresses: string) =>
-    shell('keepalived_interface 192.0.2.200 ""', {
+    run('keepalived_interface 192.0.2.200 ""', {
       libraries: ["load-balancer/keepalived"],
       input: { address: "192.0.2.7\n" },
       programs: { ip: `[[ $* == *route* ]] || echo '${addresses}'` },
     });
 
-  test("a load balancer whose address is no address of its own", () => {
-    const { stderr } = interfaceOf("2: eth0    inet 10.0.0.7/24 brd 10.0.0.255 scope global eth0");
-    expect(stderr).toMatch(/^error: no interface of \S+ has the address 192\.0\.2\.7\n/);
+  test("fails if its own address is not on a network interface", () => {
+    expectFailure(interfaceOf("2: eth0    inet 10.0.0.7/24 brd 10.0.0.255 scope global eth0"));
   });
 
   const taken = (hardware: Record<string, string>, curl = "exit 35") =>
-    shell("keepalived_refuse_taken 192.0.2.200 eth0 eth0", {
+    run("keepalived_refuse_taken 192.0.2.200 eth0 eth0", {
       libraries: ["load-balancer/keepalived"],
       input: { "keepalived.conf": "  unicast_peer {\n    192.0.2.8\n  }\n", "ca.crt": "CA\n" },
       programs: {
         timeout: "exit 1",
         curl,
         ip: `case $4 in ${Object.entries(hardware)
-          .map(([address, of]) => `${address}) echo "${address} lladdr ${of} REACHABLE" ;;`)
+          .map(([address, mac]) => `${address}) echo "${address} lladdr ${mac} REACHABLE" ;;`)
           .join(" ")} esac`,
       },
     });
 
-  test("a virtual address that a machine of others has", () => {
-    const { status, stderr } = taken({ "192.0.2.200": "aa:bb", "192.0.2.8": "cc:dd" });
-    expect(status).toBe(1);
-    expect(stderr).toMatch(/^error: the virtual address 192\.0\.2\.200 is in use: .* aa:bb has it\n/);
+  test("rejects a virtual IP that an unrelated machine uses", () => {
+    expectFailure(taken({ "192.0.2.200": "aa:bb", "192.0.2.8": "cc:dd" }));
   });
 
-  test("not one that nobody has, or the other of the two, or a load balancer of this cluster", () => {
-    const none = { status: 0, stderr: "" };
-    expect(taken({ "192.0.2.8": "cc:dd" })).toMatchObject(none);
-    expect(taken({ "192.0.2.200": "cc:dd", "192.0.2.8": "cc:dd" })).toMatchObject(none);
-    expect(taken({ "192.0.2.200": "aa:bb", "192.0.2.8": "cc:dd" }, "exit 0")).toMatchObject(none);
+  test("accepts a virtual IP that is unused, or held by its peer or by a load balancer of this cluster", () => {
+    const accepted = { status: 0, stderr: "" };
+    expect(taken({ "192.0.2.8": "cc:dd" })).toMatchObject(accepted);
+    expect(taken({ "192.0.2.200": "cc:dd", "192.0.2.8": "cc:dd" })).toMatchObject(accepted);
+    expect(taken({ "192.0.2.200": "aa:bb", "192.0.2.8": "cc:dd" }, "exit 0")).toMatchObject(accepted);
   });
 
-  test("a virtual address outside of the network", () => {
-    const { stderr } = interfaceOf("2: eth0    inet 192.0.2.7/25 brd 192.0.2.127 scope global eth0");
-    expect(stderr).toMatch(
-      /^error: the virtual address 192\.0\.2\.200 is outside of the network of 192\.0\.2\.7 on eth0\n/,
+  test("rejects a virtual IP outside of its subnet", () => {
+    expectFailure(interfaceOf("2: eth0    inet 192.0.2.7/25 brd 192.0.2.127 scope global eth0"));
+  });
+});
+
+describe("etcd", () => {
+  test("reports the state of each member if a removal would lose quorum", () => {
+    const etcdctl = `case $* in
+      *" member list "*) cat $there/input/members ;;
+      *10.0.0.13*" endpoint health") exit 1 ;;
+    esac`;
+    expectFailure(
+      run('DEADLINE=0; etcd_remove b2 "the member cp-2"', {
+        libraries: ["shell/etcd/lock"],
+        input: { members: members.map(memberLine).join("") },
+        programs: { etcdctl },
+      }),
     );
   });
+
+  test("reports etcd's error if the lock cannot be acquired", () => {
+    const etcdctl = 'echo "Error: context deadline exceeded" >&2; exit 1';
+    expectFailure(run("etcd_hold 20", { libraries: ["shell/etcd/lock"], programs: { etcdctl } }));
+  });
+});
+
+test("rejects a change to an immutable setting", () => {
+  expectFailure(
+    run('applied_compare "podSubnet: 10.244.0.0/16" "podSubnet: 10.9.0.0/16"', {
+      libraries: ["shell/kube/applied-config"],
+    }),
+  );
+});
+
+test("reports an API endpoint name that does not resolve", () => {
+  expectFailure(
+    run("sleep() { SECONDS=$((SECONDS + 30)); }; resolver_await api.example.com", {
+      libraries: ["host/resolver"],
+      programs: { getent: "exit 2" },
+    }),
+  );
 });

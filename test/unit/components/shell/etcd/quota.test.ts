@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { shell } from "../../../../support/shell/shell";
 
-/** What becomes of a changed quota, in MiB, of an etcd whose database has 3 GiB; 0 is no flag. */
+/** Validates a quota change, in MiB, for a 3 GiB database. A quota of 0 means that the flag is not set. */
 function change(present: number, next: number) {
   const unit = (quota: number) => `etcd\n${quota === 0 ? "" : `    - --quota-backend-bytes=${quota * 2 ** 20}\n`}`;
   return shell(`quota_refuse_small "$INPUT/present" "$INPUT/next"`, {
@@ -12,11 +12,11 @@ function change(present: number, next: number) {
   });
 }
 
-test("a quota that the database does not fit in is refused, and any other is not", () => {
+test("rejects a quota change only if it lowers the quota to the database size or less", () => {
   for (const next of [0, 2048, 3072]) {
     const { status, stderr } = change(8192, next);
     expect(status, stderr).toBe(1);
-    expect(stderr).toContain(`error: etcd's database has 3072 MiB, and is to have ${next || 2048} at most`);
+    expect(stderr).toMatch(new RegExp(`^error: .*database .*3072 MiB.* quota .*${next || 2048} MiB`));
   }
   for (const [present, next] of [
     [8192, 4096],

@@ -9,8 +9,8 @@ const run = (lines: string, programs: Record<string, string> = {}) =>
     programs,
   });
 
-describe("what a roll-out replaces", () => {
-  test("is put back with its mode, and what was not there before goes", () => {
+describe("a file that a rollout replaces", () => {
+  test("is restored with its mode, or deleted if it did not exist before", () => {
     const { status, stdout, stderr } = run(`
       rollback_replace "$INPUT/new" "$there/etc/a" 0600
       rollback_replace "$INPUT/new" "$there/etc/b"
@@ -23,7 +23,7 @@ describe("what a roll-out replaces", () => {
     expect({ status, stdout }).toEqual({ status: 0, stdout: "new\nnew\n/etc/a\n/etc/b\nold\n640\na\n" });
   });
 
-  test("is the one of before, however often it is replaced until it is verified", () => {
+  test("keeps its first saved copy until the rollout is verified, even if it is replaced again", () => {
     const { stdout } = run(`
       rollback_replace "$INPUT/new" "$there/etc/a"; rollback_replace "$INPUT/other" "$there/etc/a"
       rollback_restore "$there/etc/a"; cat "$there/etc/a"
@@ -31,7 +31,7 @@ describe("what a roll-out replaces", () => {
     expect(stdout).toBe("old\nunverified\nverified\n");
   });
 
-  test("is on disk before anything is replaced: an empty copy would be put back for it after a crash", () => {
+  test("has its copy synced to disk first, so that a crash cannot leave an empty copy", () => {
     const { status, stdout } = run(`rollback_replace "$INPUT/new" "$there/etc/a"; sed "s|$there||g" "$there/order"`, {
       sync: 'echo "sync $* with $(cat "$there/etc/a")" >>"$there/order"',
     });
@@ -41,15 +41,15 @@ describe("what a roll-out replaces", () => {
     );
   });
 
-  test("stays where no copy can be kept", () => {
+  test("is not changed if its copy cannot be saved", () => {
     const { status, stderr, read } = run('rollback_replace "$INPUT/new" "$there/etc/a"', { sync: "exit 1" });
     expect(status).toBe(1);
-    expect(stderr).toMatch(/error: could not keep a copy of .*\/etc\/a on /);
+    expect(stderr).toMatch(/error: cannot save .*copy of .*\/etc\/a on /);
     expect(read("etc/a")).toBe("old\n");
   });
 });
 
-test("a roll-out that version 0.1 began is gone on with", () => {
+test("migrates the saved files of an unfinished version 0.1 rollout", () => {
   const { status, stdout } = shell(`ROLLBACK=$STATE/backup; rollback_adopt; rollback_targets; ls "$STATE"`, {
     libraries: ["shell/host/rollback"],
     before: `mkdir "$STATE/former"; for f in config.yaml etcd.yaml; do echo "$f" >"$STATE/former/$f"; done; ROLLBACK=$STATE/backup`,

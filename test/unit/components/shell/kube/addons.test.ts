@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { shell } from "../../../../support/shell/shell";
 
-/** The lines of those that are there. */
+/** One "NAME IMAGE" line per installed add-on. An empty image means that the add-on is not installed. */
 const images = (proxy: string, dns: string) => `${proxy && `kube-proxy ${proxy}\n`}${dns && `coredns ${dns}\n`}`;
 
-/** What is done to kube-proxy and CoreDNS of a cluster that has these, with Kubernetes 1.37.2 and CoreDNS 1.14.6. */
+/** Returns the actions that update add-ons with these images to Kubernetes 1.37.2 and CoreDNS 1.14.6. */
 function published(proxy: string, dns: string, { settings = "2026-12-17T03:00:00Z", ignored = "" } = {}) {
   const { status, stdout, stderr } = shell(
     `kube_query() {
@@ -26,17 +26,17 @@ function published(proxy: string, dns: string, { settings = "2026-12-17T03:00:00
 
 test.each([
   ["no budget", "", "created"],
-  ["one for other pods", 'web {"app":"web"}', "created"],
-  ["its own", 'kubeadm-ha-coredns {"k8s-app":"kube-dns"}', ""],
+  ["a budget for other pods", 'web {"app":"web"}', "created"],
+  ["kubeadm-ha's budget", 'kubeadm-ha-coredns {"k8s-app":"kube-dns"}', ""],
   [
-    "somebody else's",
+    "a user's budget for CoreDNS",
     'mine {"k8s-app":"kube-dns"}',
     "delete poddisruptionbudget kubeadm-ha-coredns --ignore-not-found",
   ],
-  ["one for all pods", "all ", "delete poddisruptionbudget kubeadm-ha-coredns --ignore-not-found"],
-])("cluster DNS that has %s has one afterwards", (_, there, done) => {
+  ["a budget for all pods", "all ", "delete poddisruptionbudget kubeadm-ha-coredns --ignore-not-found"],
+])("CoreDNS gets exactly one PodDisruptionBudget if the cluster has %s", (_, budgets, done) => {
   const { status, stdout, stderr } = shell(
-    `kube_query() { echo '${there}'; }
+    `kube_query() { echo '${budgets}'; }
      kube() { case "$*" in *" get "*) return 1 ;; create*) echo created ;; *) echo "\${*:3}" ;; esac >>"$there/did"; }
      : >"$there/did"; addons_guard_dns; cat "$there/did"`,
     { libraries: ["shell/kube/addons"] },
@@ -48,7 +48,7 @@ const proxy = (version: string) => `registry.k8s.io/kube-proxy:v${version}`;
 const dns = (version: string) => `registry.k8s.io/coredns/coredns:v${version}`;
 
 describe("with kube-proxy", () => {
-  test("both come with another version", () => {
+  test("upgrades kube-proxy and CoreDNS for a new Kubernetes version", () => {
     expect(published(proxy("1.36.5"), dns("1.14.2"))).toEqual([
       "addon kube-proxy",
       "rollout status daemonset/kube-proxy",
@@ -57,7 +57,7 @@ describe("with kube-proxy", () => {
     ]);
   });
 
-  test("it starts again where its settings have changed since it did, and CoreDNS is left alone", () => {
+  test("restarts kube-proxy only if its ConfigMap changed after it started, and does not touch CoreDNS", () => {
     const changed = published(proxy("1.37.2"), dns("1.14.6"), { settings: "2026-12-17T03:00:02Z" });
     expect(changed).toEqual([
       "addon kube-proxy",
@@ -67,26 +67,26 @@ describe("with kube-proxy", () => {
     expect(published(proxy("1.37.2"), dns("1.14.6"))).toEqual(["addon kube-proxy"]);
   });
 
-  test("a CoreDNS that a run left behind comes with the next one", () => {
+  test("upgrades CoreDNS if an earlier run upgraded only kube-proxy", () => {
     expect(published(proxy("1.37.2"), dns("1.14.2"))).toContain("addon coredns");
   });
 
-  test("one that kubeadm cannot go on from stays, where its check of that is ignored", () => {
+  test("does not upgrade CoreDNS if the CoreDNSMigration preflight check is ignored", () => {
     const done = published(proxy("1.36.5"), dns("1.14.5"), { ignored: "CoreDNSMigration" });
     expect(done).toEqual(["addon kube-proxy", "rollout status daemonset/kube-proxy"]);
   });
 
-  test("one that somebody has taken away stays away", () => {
+  test("does not reinstall CoreDNS if the user deleted it", () => {
     expect(published(proxy("1.36.5"), "")).not.toContain("addon coredns");
   });
 });
 
-describe("where somebody has taken kube-proxy away", () => {
-  test("it stays away, and CoreDNS comes with its version", () => {
+describe("if the user deleted kube-proxy", () => {
+  test("upgrades CoreDNS, and does not reinstall kube-proxy", () => {
     expect(published("", dns("1.14.2"))).toEqual(["addon coredns", "rollout status deployment/coredns"]);
   });
 
-  test("a CoreDNS that is none, or as new as kubeadm's, is left alone", () => {
-    for (const there of ["", dns("1.14.6"), dns("1.15.0")]) expect(published("", there)).toEqual([]);
+  test("does nothing if CoreDNS is absent, or at least as new as kubeadm's version", () => {
+    for (const image of ["", dns("1.14.6"), dns("1.15.0")]) expect(published("", image)).toEqual([]);
   });
 });

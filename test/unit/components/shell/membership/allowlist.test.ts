@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { shell } from "../../../../support/shell/shell";
 
-/** The control planes that others wait for, where the cluster has these Nodes, and this list. */
+/** Prints the control-plane nodes that steps wait for, given the cluster's Nodes and its allowlist. */
 const awaited = (nodes: string[], list: string[], after = "") =>
   shell(
     `kube() { case "$*" in *configmap*) printf '%s\\n' ${list.map((line) => `'${line}'`).join(" ")} --${after} ;; esac; }
@@ -11,19 +11,19 @@ const awaited = (nodes: string[], list: string[], after = "") =>
   );
 const nodes = ["cp-1 10.0.0.11", "cp-2 10.0.0.12", "cp-3 10.0.0.13"];
 
-test("nobody waits for a control plane that is to leave, and may be dead", () => {
+test("omits a control-plane node that is being removed, because it may be down", () => {
   expect(awaited(nodes, ["cp-1 10.0.0.11", "cp-3 10.0.0.13", "w-1 10.0.0.21"]).stdout).toBe(
     "cp-1 10.0.0.11\ncp-3 10.0.0.13\n",
   );
 });
 
-test("all are waited for where nobody has told a list yet", () => {
+test("returns all control-plane nodes if no allowlist exists yet", () => {
   expect(awaited(nodes, []).stdout).toBe(`${nodes.join("\n")}\n`);
 });
 
-test("where the API does not answer nobody is taken for none", () => {
-  const run = shell("kube() { return 1; }; allowlist_control_planes && echo none || echo silent", {
+test("fails instead of returning an empty list if the API is unreachable", () => {
+  const run = shell("kube() { return 1; }; allowlist_control_planes && echo succeeded || echo failed", {
     libraries: ["shell/membership/allowlist"],
   });
-  expect(run.stdout).toBe("silent\n");
+  expect(run.stdout).toBe("failed\n");
 });

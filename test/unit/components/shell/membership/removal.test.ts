@@ -5,56 +5,55 @@ import { shell } from "../../../../support/shell/shell";
 const [a, b, c] = members;
 const learner = { id: "d4", name: "cp-4", host: "10.0.0.14", learner: true };
 
-/** What etcd says: its members, of which those at these addresses do not answer. */
+/** A fake etcdctl. The input file `list` has the members, and `dead` has the client URLs that do not respond. */
 const etcdctl = `case $* in
   *" member list "*) [ ! -e $there/input/silent ] || exit 1; cat $there/input/list ;;
   *" endpoint health"*) ! grep -qxF -- "\${1#--endpoints=}" $there/input/dead ;;
   *) echo "$*" >>$there/calls ;;
 esac`;
 
-function spared(id: string, list: Member[], dead: string[] = []) {
+function checkRemoval(id: string, list: Member[], dead: string[] = []) {
   const { status, stdout } = shell(`removal_keeps_quorum ${id} || exit 1`, {
     libraries: ["shell/membership/removal"],
-    programs: { etcdctl },
+    programs: { etcdctl, curl: "exit 7", kubectl: "exit 1" },
     input: { list: list.map(memberLine).join(""), dead: dead.map((host) => `https://${host}:2379\n`).join("") },
   });
-  return { status, said: stdout };
+  return { status, stdout };
 }
 
-const counted = (voters: number, healthy: number, learners: number, answers: string) =>
-  `without it ${voters} voters, ${healthy} of them healthy, 2 needed, ${learners} learners in flight (${answers})\n`;
+/** Matches the summary for two remaining voting members. `states` is a pattern for the states of the members. */
+const summary = (healthy: number, learners: number, states: string) =>
+  expect.stringMatching(new RegExp(`^${healthy} of the 2 .* needs 2, learners: ${learners} \\(${states}\\)\n$`));
 
-describe("who may leave", () => {
-  test("is whom a quorum of the others can spare, each of which is asked itself", () => {
-    expect(spared("b2", members)).toEqual({ status: 0, said: counted(2, 2, 0, "cp-1 healthy, cp-3 healthy") });
-    expect(spared("b2", members, [c.host])).toEqual({
-      status: 1,
-      said: counted(2, 1, 0, "cp-1 healthy, cp-3 does not answer"),
+describe("the quorum check before a member is removed", () => {
+  test("queries each remaining member, and passes only if they have quorum", () => {
+    expect(checkRemoval("b2", members)).toEqual({
+      status: 0,
+      stdout: summary(2, 0, "cp-1 is healthy, cp-3 is healthy"),
     });
-    expect(spared("b2", members, [b.host]).status, "a dead one").toBe(0);
-  });
-
-  test("is nobody where a single voter would stay, whatever the quorum says", () => {
-    expect(spared("b2", [a, b]).said).toContain("2 voters are to stay: one machine after the other\n");
-    expect(spared("b2", [a, b]).status).toBe(1);
-    expect(spared("b2", [a, b, learner]).status).toBe(1);
-  });
-
-  test("is nobody while a learner is in flight, and a learner itself as long as two voters stay", () => {
-    expect(spared("b2", [a, b, c, learner])).toEqual({
+    expect(checkRemoval("b2", members, [c.host])).toEqual({
       status: 1,
-      said: counted(
-        2,
-        2,
-        1,
-        "cp-1 healthy, cp-3 healthy, cp-4 is a learner that has not answered for 0 s (removed after 60)",
-      ),
+      stdout: summary(1, 0, "cp-1 is healthy, cp-3 does not respond"),
     });
-    expect(spared("d4", [a, b, learner])).toEqual({ status: 0, said: "" });
-    expect(spared("d4", [a, learner]).status).toBe(1);
+    expect(checkRemoval("b2", members, [b.host]).status, "removal of a failed member").toBe(0);
   });
 
-  test("is nobody where etcd does not tell its members", () => {
+  test("fails if only one voting member would remain, even though that member would have quorum", () => {
+    expect(checkRemoval("b2", [a, b]).stdout).toMatch(/2 voting members must remain.* one machine at a time/);
+    expect(checkRemoval("b2", [a, b]).status).toBe(1);
+    expect(checkRemoval("b2", [a, b, learner]).status).toBe(1);
+  });
+
+  test("fails while a learner is joining, but passes for the learner itself if two voting members remain", () => {
+    expect(checkRemoval("b2", [a, b, c, learner])).toEqual({
+      status: 1,
+      stdout: summary(2, 1, "cp-1 is healthy, cp-3 is healthy, cp-4 .*learner .*not responded for 0 s.* 60 s.*"),
+    });
+    expect(checkRemoval("d4", [a, b, learner])).toEqual({ status: 0, stdout: "" });
+    expect(checkRemoval("d4", [a, learner]).status).toBe(1);
+  });
+
+  test("fails if the etcd members cannot be listed", () => {
     const { status } = shell("removal_keeps_quorum b2 || exit 1", {
       libraries: ["shell/membership/removal"],
       programs: { etcdctl },
@@ -64,18 +63,18 @@ describe("who may leave", () => {
   });
 });
 
-/** An etcdctl that holds the lock as etcd's does, and notes when it has it and when it gives it back. */
+/** A fake `etcdctl lock`, which records when it acquires and releases the lock. */
 const holder = `echo "$1 $2 $# \${*: -3}" >>$there/words
 until mkdir $there/lock 2>/dev/null; do sleep 0.1; done
 trap 'echo free >>$there/events; rmdir $there/lock; exit' TERM
 echo "kubeadm-ha/etcd/1"; echo held >>$there/events; while :; do sleep 0.1; done`;
 const hold = (lines: string, programs: Record<string, string> = { etcdctl: holder }) =>
   shell(`etcd_use https://a:2379,https://c:2379\n${lines}\n`, { libraries: ["shell/etcd/lock"], programs });
-/** Until what went on beside the lines has ended, too. */
+/** Waits up to 5 s for the background etcdctl to release the lock. */
 const wait = "for i in {1..50}; do [ -e $there/lock ] || break; sleep 0.1; done";
 
-describe("the lock of the cluster", () => {
-  test("is taken by way of the members that are asked, and is free when it is given back", () => {
+describe("the etcd lock", () => {
+  test("is acquired through the selected members, and is free after etcd_release", () => {
     const { status, stdout, stderr, read } = hold(
       "etcd_hold 20; ls -d $there/lock; etcd_release; ls -d $there/lock 2>/dev/null || echo free; etcd_release",
     );
@@ -88,18 +87,18 @@ describe("the lock of the cluster", () => {
   });
 
   test.each([
-    ["ends", "exit 0"],
+    ["exits", "exit 0"],
     ["fails", "fail nothing"],
     ["is killed", "kill -KILL $$"],
-    ["is killed by its limit", "kill -TERM $$; sleep 1"],
-  ])("is free when the shell that holds it %s", (_, end) => {
+    ["is terminated by its timeout", "kill -TERM $$; sleep 1"],
+  ])("is released when the shell that holds it %s", (_, end) => {
     const { read, stderr } = hold(`bash -euc '
       . $0; INPUT=$1 there=$2; load shell/etcd/lock; etcd_hold 20; ${end}' "$SCRIPT_ROOT/shell/load.sh" $INPUT $there || true
       ${wait}`);
     expect(read("events"), stderr).toBe("held\nfree\n");
   });
 
-  test("is waited for while it is another machine's turn", () => {
+  test("is acquired only after another machine releases it", () => {
     const { status, stderr, read } = hold(
       `mkdir $there/lock; (sleep 1; echo over >>$there/events; rmdir $there/lock) & etcd_hold 20; etcd_release`,
     );
@@ -107,30 +106,26 @@ describe("the lock of the cluster", () => {
     expect(read("events")).toBe("over\nheld\nfree\n");
   });
 
-  test("is not waited for longer than that, and who waits leaves the queue", () => {
+  test("is never acquired if the wait times out", () => {
     const { status, stderr, read } = hold("mkdir $there/lock; etcd_hold 1");
     expect(status).toBe(1);
-    expect(stderr).toMatch(
-      /^error: waited \d s for another machine's turn to be over, of those that change etcd's members\n$/,
-    );
+    expect(stderr).toMatch(/^error: waited \d s for another machine .*etcd lock\n$/);
     expect(read("events")).toBe("");
   });
 
-  test("is asked for three times where etcd gives it to nobody, with etcd's own words", () => {
+  test("is requested three times before the step fails with etcd's error", () => {
     const { status, stderr, read } = hold("etcd_hold 20; echo held", {
       etcdctl: 'echo asked >>$there/events; echo "Error: context deadline exceeded" >&2; exit 1',
     });
     expect(status).toBe(1);
     expect(read("events")).toBe("asked\nasked\nasked\n");
-    expect(stderr).toBe(`error: etcd gives nobody its lock: Error: context deadline exceeded, 3 times
-  expected: a majority of its members up
-  to do: see what is wrong with them; 'pulumi up' tries again
-`);
+    expect(stderr).toMatch(/^error: cannot acquire .*lock .*3 attempts: Error: context deadline exceeded\n/);
+    expect(stderr).toMatch(/expected: .*majority.*\n {2}to do: .*'pulumi up'/);
   });
 
-  test("is had at the third attempt, too", () => {
-    const once = `echo asked >>$there/asked; [ "$(wc -l <$there/asked)" -ge 3 ] || exit 1\n${holder}`;
-    const { status, stderr, read } = hold("etcd_hold 20; etcd_release", { etcdctl: once });
+  test("is acquired if only the third attempt succeeds", () => {
+    const failsTwice = `echo asked >>$there/asked; [ "$(wc -l <$there/asked)" -ge 3 ] || exit 1\n${holder}`;
+    const { status, stderr, read } = hold("etcd_hold 20; etcd_release", { etcdctl: failsTwice });
     expect(status, stderr).toBe(0);
     expect(read("events")).toBe("held\nfree\n");
   });

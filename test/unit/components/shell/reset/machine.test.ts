@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { controlPlane, joining, left, machineWith, reset, run, stays, theirs } from "../../../../support/shell/left";
 
-describe("a control plane that has left", () => {
-  test("is as it was, with its modes, and a second run changes nothing", () => {
+describe("the reset of a control-plane node", () => {
+  test("restores the original files and modes, and is idempotent", () => {
     const { machine, before } = controlPlane();
     const { status, stderr } = run(machine);
     expect(status, stderr).toBe(0);
-    expect(stderr).toMatch(/ is reset after \d+ s\n$/);
+    expect(stderr).toMatch(/ was reset in \d+ s\n$/);
     expect(left(machine)).toEqual(before.filter(stays));
     const directories = machine.below("/etc").concat(machine.below("/var/lib"));
     expect(directories.filter((name) => /kubeadm|kubelet|certs\.d|manifests/.test(name))).toEqual([]);
@@ -32,14 +32,14 @@ describe("a control plane that has left", () => {
     "reset_software_containerd_data",
     "reset_software_by_name",
     "reset_state",
-  ])("is so after a run that ended before %s, too", (part) => {
+  ])("completes on a second run if it was interrupted before %s", (part) => {
     const { machine, before } = controlPlane();
     expect(run(machine, `${part}() { exit 9; }; reset_node`).status).toBe(9);
     expect(run(machine).status).toBe(0);
     expect(left(machine)).toEqual(before.filter(stays));
   });
 
-  test("is so after a run that ended while files were put back", () => {
+  test("completes on a second run if it was interrupted while it restored files", () => {
     const { machine, before } = controlPlane();
     const { status } = run(
       machine,
@@ -50,7 +50,7 @@ describe("a control plane that has left", () => {
     expect(left(machine)).toEqual(before.filter(stays));
   });
 
-  test("is reset without kubeadm, and with a containerd that does not answer", () => {
+  test("works without kubeadm and with an unresponsive containerd", () => {
     const { machine, before } = controlPlane({
       ctr: "exec sleep 60",
       timeout: '[ "$2" != ctr ] || exit 124\nexec /usr/bin/timeout "$@"',
@@ -59,7 +59,7 @@ describe("a control plane that has left", () => {
     expect(left(machine)).toEqual(before.filter(stays));
   });
 
-  test("keeps what is mounted: pods' volumes are unmounted, or nothing is removed", () => {
+  test("unmounts pod volumes, and fails without deleting their data if it cannot unmount them", () => {
     const volume = "/var/lib/kubelet/pods/1/volumes/data";
     const mounted = (umount: string) => {
       const { machine } = controlPlane({ umount });
@@ -71,7 +71,7 @@ describe("a control plane that has left", () => {
     const stuck = mounted("exit 1");
     const { status, stderr } = run(stuck);
     expect(status).toBe(1);
-    expect(stderr).toContain(`still mounted on `);
+    expect(stderr).toContain("still mounted");
     expect(stderr).toContain(volume);
     expect(stuck.files()).toContain(`${volume}/file 644 users|`);
     const free = mounted(
@@ -82,7 +82,7 @@ describe("a control plane that has left", () => {
     expect(free.read("calls")).not.toContain(`umount ${free.root}/var/lib/kubelet\n`);
   });
 
-  test("ends what watches over its pods, and nothing of a container that is a node itself", () => {
+  test("kills pod processes and their shims, but not those of a nested node or of other software", () => {
     const { machine } = controlPlane();
     const shim = ["/usr/bin/containerd-shim-runc-v2", "-namespace", "k8s.io", "-id", "x", "-address"];
     const commands: Record<string, string[]> = {
@@ -104,16 +104,16 @@ describe("a control plane that has left", () => {
     expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: "4194301 4194305 4194306\n" });
   });
 
-  test("is not touched where the kubelet does not stop", () => {
+  test("changes nothing if the kubelet does not stop", () => {
     const { machine } = controlPlane({ systemctl: '[ "$1" != show ] || echo deactivating' });
     const before = left(machine);
     const { status, stderr } = run(machine);
     expect(status).toBe(1);
-    expect(stderr).toMatch(/error: kubelet on .* does not stop: it is deactivating\n/);
+    expect(stderr).toMatch(/error: cannot stop kubelet .*deactivating/);
     expect(left(machine)).toEqual(before);
   });
 
-  test("leaves a volume that is mounted among what we know of the machine", () => {
+  test("keeps a volume that is mounted in the state directory", () => {
     const { machine } = controlPlane();
     machine.write("/var/lib/kubeadm-ha/etcd-volume/i-1/member", "data\n");
     machine.write("/etc/fstab", `/dev/nvme1n1 ${machine.root}/var/lib/kubeadm-ha/etcd-volume ext4 nofail 0 0\n`);
@@ -122,39 +122,39 @@ describe("a control plane that has left", () => {
   });
 });
 
-describe("whose machine it is", () => {
+describe("the ownership check of a reset", () => {
   const { machine } = controlPlane();
   const before = left(machine);
 
-  test("another cluster's is refused unchanged", () => {
+  test("rejects a node of a different cluster, and changes nothing", () => {
     machine.input("pki/ca.crt", "another CA\n");
     const { status, stderr } = run(machine);
     expect(status).toBe(1);
-    expect(stderr).toMatch(/^error: .* belongs to another cluster: its CA has SHA-256 /);
+    expect(stderr).toMatch(/^error: .* different cluster.* SHA-256 /);
     expect(left(machine)).toEqual(before);
   });
 
-  test("so is one of a cluster where nobody says which is to be left", () => {
+  test("rejects a node if the input has no CA, and changes nothing", () => {
     const { status, stderr } = run(machine, 'rm "$INPUT/pki/ca.crt"; reset_node');
     expect(status).toBe(1);
-    expect(stderr).toContain("and no CA says that it is to leave");
+    expect(stderr).toMatch(/^error: .*input has no CA/);
     expect(left(machine)).toEqual(before);
   });
 
-  test("one of no cluster is reset without a CA: an installation that went half-way", () => {
+  test("needs no CA for a partly installed machine that is in no cluster", () => {
     const half = machineWith(theirs);
-    const there = half.files();
+    const original = half.files();
     half.run(reset, joining);
     const { status, stderr } = run(half, 'rm "$INPUT/pki/ca.crt"; reset_node');
     expect(status, stderr).toBe(0);
-    expect(left(half)).toEqual(there.filter(stays));
+    expect(left(half)).toEqual(original.filter(stays));
     expect(half.read("calls")).not.toMatch(/ctr|kill|nft|link delete/);
   });
 
-  test("a machine that was never ours is left alone", () => {
+  test("changes nothing on a machine that kubeadm-ha never managed", () => {
     const other = machineWith([...theirs, ["/etc/kubernetes/admin.conf", "of another cluster\n"]]);
-    const there = other.files();
+    const original = other.files();
     expect(run(other).status).toBe(0);
-    expect(other.files()).toEqual(there);
+    expect(other.files()).toEqual(original);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Elsewhere } from "../../../../support/shell/elsewhere";
 
-/** What iptables-save prints of a machine that runs Docker, too. */
+/** The output of iptables-save on a node that also runs Docker. */
 const saved = (hostPorts: string) => `*filter
 :INPUT ACCEPT [0:0]
 :KUBE-FIREWALL - [0:0]
@@ -55,7 +55,7 @@ COMMIT
 `;
 const ours = ["FLANNEL-POSTRTG", "KUBE-SERVICES", "KUBE-SVC-ABC"];
 
-test("rules of Kubernetes go, with every rule that leads to them, and nobody else's", () => {
+test("deletes the Kubernetes chains and the rules that jump to them, and keeps all other rules", () => {
   const chains = ["CNI-DN-1", "CNI-HOSTPORT-DNAT", "CNI-HOSTPORT-SETMARK", ...ours];
   expect(removal(saved(""))).toBe(`${rules}-D PREROUTING -m addrtype --dst-type LOCAL -j CNI-HOSTPORT-DNAT
 -D POSTROUTING -m comment --comment "flanneld masq" -j FLANNEL-POSTRTG
@@ -63,7 +63,7 @@ ${chains.map((chain) => `-F ${chain}\n`).join("")}${chains.map((chain) => `-X ${
 `);
 });
 
-test("the chains of host ports stay where others have some", () => {
+test("keeps the shared host port chains if Podman also uses them", () => {
   const chains = ["CNI-DN-1", ...ours];
   expect(removal(saved(podman))).toBe(`${rules}-D POSTROUTING -m comment --comment "flanneld masq" -j FLANNEL-POSTRTG
 -D CNI-HOSTPORT-DNAT -p tcp -m comment --comment "dnat name: \\"cbr0\\" id: \\"abc\\"" -m multiport --dports 80 -j CNI-DN-1
@@ -71,12 +71,12 @@ ${chains.map((chain) => `-F ${chain}\n`).join("")}${chains.map((chain) => `-X ${
 `);
 });
 
-test("where there is nothing of Kubernetes nothing is done", () => {
+test("deletes nothing if there are no Kubernetes rules", () => {
   expect(removal("*filter\n:INPUT ACCEPT [0:0]\n-A INPUT -j ACCEPT\nCOMMIT\n")).toBe("");
   expect(removal("")).toBe("");
 });
 
-test("IPVS loses what is at the interface of kube-proxy, and at ports of nodes", () => {
+test("deletes only the IPVS services for addresses on kube-ipvs0 and for node ports", () => {
   const machine = new Elsewhere({
     ip: 'echo "5: kube-ipvs0 inet 10.96.0.1/32 scope global kube-ipvs0"',
     ipvsadm:
@@ -91,7 +91,7 @@ test("IPVS loses what is at the interface of kube-proxy, and at ports of nodes",
   expect(removed).toEqual(["ipvsadm -D -t 10.96.0.1:443", "ipvsadm -D -t 192.0.2.1:30080"]);
 });
 
-test("host ports in nftables go by the pods that CNI has written down", () => {
+test("deletes only the nftables host port rules of the cluster's pods in the CNI cache", () => {
   const rules = ["ours", "theirs"].map(
     (id, i) => `\\t\\ttcp dport 8${i} dnat to 10.0.0.1:80 comment "${id}" # handle ${i}`,
   );

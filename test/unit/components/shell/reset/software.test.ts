@@ -11,8 +11,8 @@ import {
   theirs,
 } from "../../../../support/shell/left";
 
-describe("software", () => {
-  test("that was preinstalled stays, and its services start as they did", () => {
+describe("the reset of a node's software", () => {
+  test("keeps preinstalled software, and does not disable its services", () => {
     const machine = machineWith([...theirs, ...running, ["/usr/local/bin/kubelet", "theirs\n"]]);
     machine.run(
       reset,
@@ -36,7 +36,7 @@ describe("software", () => {
     "apt-get": "",
   };
 
-  test("by packages is released, but for what was held before, and loses its sources", () => {
+  test("removes kubeadm-ha's package holds and repositories, and keeps the user's", () => {
     const { machine } = controlPlane(packages);
     machine.write("/etc/apt/sources.list.d/kubeadm-ha-kubernetes.sources", "x\n");
     machine.write("/etc/apt/sources.list.d/theirs.sources", "x\n");
@@ -47,7 +47,7 @@ describe("software", () => {
     expect(machine.below("/etc/apt/sources.list.d")).toEqual(["theirs.sources"]);
   });
 
-  test("of an earlier version goes by the names that are known, and what that replaced is not made up", () => {
+  test("deletes the known files of an earlier version, which saved no originals to restore", () => {
     const machine = machineWith([
       ...running,
       ["/var/lib/kubeadm-ha/started", "x\n"],
@@ -76,7 +76,7 @@ describe("software", () => {
   });
 });
 
-describe("a machine of an external etcd", () => {
+describe("the reset of an external etcd machine", () => {
   const owner = (data: string) => `${marker.trim()}  -\n${data}\n`;
   const member = (text = ca) => {
     const machine = machineWith([["/srv/etcd/notes", "theirs\n"]]);
@@ -90,7 +90,7 @@ describe("a machine of an external etcd", () => {
     return machine;
   };
 
-  test("has no etcd, no data and no keys any more; the directory stays", () => {
+  test("deletes etcd, its data and its keys, but keeps other files in the data directory", () => {
     const machine = member();
     const { status, stderr } = run(machine, "reset_etcd");
     expect(status, stderr).toBe(0);
@@ -100,12 +100,12 @@ describe("a machine of an external etcd", () => {
     expect(run(machine, "reset_etcd").status).toBe(0);
   });
 
-  test("is refused unchanged where it is another cluster's, or no machine of an etcd", () => {
+  test("rejects a machine of a different cluster or with a different role, and changes nothing", () => {
     const machine = member("another CA\n");
     const before = left(machine);
-    expect(run(machine, "reset_etcd").stderr).toContain("belongs to another cluster");
-    expect(run(machine, "reset_node").stderr).toContain("has a member of an external etcd");
+    expect(run(machine, "reset_etcd").stderr).toContain("different cluster");
+    expect(run(machine, "reset_node").stderr).toContain("is an external etcd member");
     expect(left(machine)).toEqual(before);
-    expect(run(controlPlane().machine, "reset_etcd").stderr).toContain("is a node of a cluster");
+    expect(run(controlPlane().machine, "reset_etcd").stderr).toContain("is a Kubernetes node");
   });
 });

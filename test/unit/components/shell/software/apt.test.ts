@@ -3,10 +3,10 @@ import { shell } from "../../../../support/shell/shell";
 
 const url = "https://pkgs.k8s.io/core:/stable:/v1.36/deb/";
 const key = "AAAA";
-/** A gpg to which a keyring is the fingerprint that it says. */
+/** A fake gpg that reports the content of a keyring file as its fingerprint. */
 const gpg = 'for file; do :; done\nprintf "pub:\\nfpr:::::::::%s:\\n" "$(cat "$file")"\n';
 
-/** The keyring by which the repository is named on a machine that has these sources. */
+/** Selects the keyring for the repository on a machine that has these apt sources. */
 function keyring(sources: Record<string, string>) {
   const { status, stdout, stderr } = shell(
     `APT_SOURCES=$INPUT/sources.list.d APT_LIST=$INPUT/sources.list
@@ -15,49 +15,58 @@ function keyring(sources: Record<string, string>) {
      software_apt_keyring ${url} ${key} OURS | sed "s|$there|THERE|"; exit \${PIPESTATUS[0]}`,
     { libraries: ["shell/software/packages"], input: sources, programs: { gpg } },
   );
-  return { status, keyring: stdout.trim(), said: stderr };
+  return { status, keyring: stdout.trim(), stderr };
 }
 
 const oneLine = (options: string) => `# deb ${url} /\ndeb ${options}https://pkgs.k8s.io/core:/stable:/v1.36/deb /\n`;
 const stanza = (more: string) => `Types: deb\nURIs: ${url}\nSuites: /\n${more}`;
 
-describe("a repository that a machine may have already", () => {
+describe("the keyring of the Kubernetes apt repository", () => {
   test.each([
-    ["none", {}],
-    ["another repository", { "sources.list": "deb [signed-by=/k.gpg] http://deb.debian.org/debian bookworm main\n" }],
-    ["another minor's", { "sources.list.d/a.list": `deb [signed-by=/k.gpg] ${url.replace("1.36", "1.35")} /\n` }],
-    ["one that is commented out", { "sources.list.d/a.list": `# deb [signed-by=/k.gpg] ${url} /\n` }],
-    ["one that is switched off", { "sources.list.d/a.sources": stanza("Signed-By: THERE/other.gpg\nEnabled: no\n") }],
-    ["our own", { "sources.list.d/kubeadm-ha-kubernetes.sources": stanza("Signed-By: /etc/apt/keyrings/x\n") }],
-  ])("is named by our keyring: %s", (_, sources) => {
-    expect(keyring(sources)).toEqual({ status: 0, keyring: "OURS", said: "" });
+    ["no apt sources", {}],
+    [
+      "a source for a different repository",
+      { "sources.list": "deb [signed-by=/k.gpg] http://deb.debian.org/debian bookworm main\n" },
+    ],
+    [
+      "a source for a different minor version",
+      { "sources.list.d/a.list": `deb [signed-by=/k.gpg] ${url.replace("1.36", "1.35")} /\n` },
+    ],
+    ["a commented-out source", { "sources.list.d/a.list": `# deb [signed-by=/k.gpg] ${url} /\n` }],
+    ["a disabled source", { "sources.list.d/a.sources": stanza("Signed-By: THERE/other.gpg\nEnabled: no\n") }],
+    [
+      "kubeadm-ha's own source",
+      { "sources.list.d/kubeadm-ha-kubernetes.sources": stanza("Signed-By: /etc/apt/keyrings/x\n") },
+    ],
+  ])("is kubeadm-ha's keyring if the machine has %s", (_, sources) => {
+    expect(keyring(sources)).toEqual({ status: 0, keyring: "OURS", stderr: "" });
   });
 
   test.each([
-    ["a line", { "sources.list.d/kubernetes.list": oneLine("[arch=amd64 signed-by=THERE/theirs.gpg] ") }],
-    ["a line of sources.list", { "sources.list": oneLine("[signed-by=THERE/theirs.gpg] ") }],
+    ["a .list file", { "sources.list.d/kubernetes.list": oneLine("[arch=amd64 signed-by=THERE/theirs.gpg] ") }],
+    ["sources.list", { "sources.list": oneLine("[signed-by=THERE/theirs.gpg] ") }],
     [
-      "a stanza",
+      "a .sources file",
       { "sources.list.d/k8s.sources": `${stanza("Signed-By: THERE/theirs.gpg\n")}\n${stanza("Enabled: no\n")}` },
     ],
-  ])("is named by theirs, if that holds the same key: %s", (_, sources) => {
-    expect(keyring(sources)).toEqual({ status: 0, keyring: "THERE/theirs.gpg", said: "" });
+  ])("is the existing keyring if %s already defines the repository with the same key", (_, sources) => {
+    expect(keyring(sources)).toEqual({ status: 0, keyring: "THERE/theirs.gpg", stderr: "" });
   });
 
   test.each([
-    ["another key", oneLine("[signed-by=THERE/other.gpg] "), "other.gpg"],
-    ["a keyring that is not there", oneLine("[signed-by=/nowhere.gpg] "), "/nowhere.gpg"],
-    ["none", oneLine(""), "no keyring of its own"],
-  ])("is refused with %s, before apt refuses every repository of the machine", (_, line, found) => {
-    const { status, said } = keyring({ "sources.list.d/kubernetes.list": line });
+    ["a different key", oneLine("[signed-by=THERE/other.gpg] "), "other.gpg"],
+    ["a missing keyring file", oneLine("[signed-by=/nowhere.gpg] "), "/nowhere.gpg"],
+    ["no keyring", oneLine(""), "keyring: none"],
+  ])("fails if an existing source has %s, because the conflict would break apt", (_, line, found) => {
+    const { status, stderr } = keyring({ "sources.list.d/kubernetes.list": line });
     expect(status).toBe(1);
-    expect(said).toContain("sources.list.d/kubernetes.list of ");
-    expect(said).toContain(found);
-    expect(said).toContain(`expected: none, or one by a keyring with the key ${key} alone`);
+    expect(stderr).toMatch(/sources\.list\.d\/kubernetes\.list .*already defines/);
+    expect(stderr).toContain(found);
+    expect(stderr).toMatch(new RegExp(`expected: .*key ${key}`));
   });
 });
 
-test("packages of the minor version before come from its repository", () => {
+test("a rollback installs the previous minor version from the repository of that version", () => {
   const versions = "containerd 1.7.1\nkubeadm 1.36.5-1.1\nkubelet 1.36.5-1.1\n";
   const { stdout } = shell(
     `software_packages_versions() { echo later; }; software_packages() { echo "$*"; }
@@ -70,12 +79,12 @@ test("packages of the minor version before come from its repository", () => {
   );
 });
 
-test("a package that no repository has is said to be one", () => {
+test("reports whether the package or only the requested version is unavailable", () => {
   const newest = (madison: string) =>
     shell("software_apt_newest kubeadm 1.36.3", {
       libraries: ["shell/software/packages"],
       programs: { "apt-cache": madison, dpkg: "exit 1" },
     }).stderr;
-  expect(newest("exit 0")).toContain("expected: a repository that has kubeadm\n");
-  expect(newest('echo " kubeadm | 1.36.2-1.1 | https://x  Packages"')).toContain("expected: one of: 1.36.2-1.1\n");
+  expect(newest("exit 0")).toMatch(/expected: .*repository .*kubeadm\n/);
+  expect(newest('echo " kubeadm | 1.36.2-1.1 | https://x  Packages"')).toMatch(/expected: .* 1\.36\.2-1\.1\n/);
 });

@@ -4,9 +4,9 @@ import { own } from "../../../../support/shell/own";
 import { shell } from "../../../../support/shell/shell";
 
 test.each([
-  ["that it has", "former", "bin/etcdutl", "of the bundle\n"],
-  ["that it has not", "former", "bin/etcdctl", "former\n"],
-])("a bundle renews an etcdutl %s, where there is one", (_, before, file, after) => {
+  ["is replaced if the bundle contains etcdutl", "former", "bin/etcdutl", "of the bundle\n"],
+  ["is kept if the bundle has no etcdutl", "former", "bin/etcdctl", "former\n"],
+])("an installed etcdutl %s", (_, before, file, after) => {
   const sums = `${createHash("sha256").update("of the bundle\n").digest("hex")}  ${file}\n`;
   const { status, stdout, stderr } = shell(
     `mkdir -p $there/bundle/bin $there/bin $INPUT/software && cp $INPUT/program $there/bundle/${file}
@@ -19,7 +19,7 @@ test.each([
   expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: after });
 });
 
-test("programs come from a bundle together, but for those that are there; one that is another is named, and none comes", () => {
+test("installs only the binaries that differ, and installs nothing if a checksum is wrong", () => {
   const programs = { one: "1\n", two: "2\n", three: "3\n" };
   const sums = Object.entries(programs).map(
     ([name, text]) => `${createHash("sha256").update(text).digest("hex")}  bin/${name}\n`,
@@ -36,5 +36,5 @@ test("programs come from a bundle together, but for those that are there; one th
   expect(install("3\\n")).toMatchObject({ status: 0, stdout: "three 755\ntwo 755\n" });
   const refused = install("4\\n");
   expect(refused).toMatchObject({ status: 1, stdout: "" });
-  expect(refused.stderr).toContain("error: bin/three of the bundle does not match its checksum\n");
+  expect(refused.stderr).toMatch(/error: bin\/three .*not match .*checksum/);
 });

@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
 import { shell } from "../../../../support/shell/shell";
 
-/** Places containerd's files, after LINES; says whether there was anything to do, and what is in place. */
+/**
+ * Runs `lines`, then installs containerd's registry files. Prints whether the files differ from the configuration
+ * before and after that, followed by the installed files.
+ */
 const place = (files: Record<string, string>, lines = "") =>
   shell(
     `CONTAINERD_CERTS=$there/hosts CONTAINERD_DROP_IN=$there/proxy.conf
@@ -22,11 +25,11 @@ const place = (files: Record<string, string>, lines = "") =>
 
 const file = (path: string, text = "old") =>
   `mkdir -p "$(dirname "$there/hosts/${path}")"; echo ${text} >"$there/hosts/${path}"`;
-/** A mirror as version 0.1 noted it. */
+/** Creates a mirror in the format of version 0.1, which recorded only the registry name. */
 const former = (name: string) => `${file(`${name}/hosts.toml`)}; echo ${name} >>"$STATE/mirrors"`;
-const noted = (path: string) => `${file(path)}; echo ${path} >>"$STATE/mirrors"`;
+const recorded = (path: string) => `${file(path)}; echo ${path} >>"$STATE/mirrors"`;
 
-test("a mirror that is new or another is brought; then there is nothing to do", () => {
+test("writes new and changed mirrors, and then reports no difference", () => {
   const { stdout, stderr } = place(
     { "docker.io/hosts.toml": "new\n", "ghcr.io/hosts.toml": "old\n" },
     former("docker.io"),
@@ -34,23 +37,23 @@ test("a mirror that is new or another is brought; then there is nothing to do", 
   expect(stdout, stderr).toBe("differs\nsame\ndocker.io/hosts.toml 644 new\nghcr.io/hosts.toml 644 old\n");
 });
 
-test("one that is not configured any more goes, and one of somebody else's stays", () => {
+test("deletes a mirror that is no longer configured, and keeps a mirror that the user added", () => {
   const { stdout, stderr } = place({}, `${former("ghcr.io")}; ${file("quay.io/hosts.toml", "own")}`);
   expect(stdout, stderr).toBe("differs\nsame\nquay.io/hosts.toml 644 own\n");
 });
 
-test("where nothing changed nothing is to do", () => {
+test("reports no difference if the mirrors are unchanged", () => {
   expect(place({ "ghcr.io/hosts.toml": "old\n" }, former("ghcr.io")).stdout).toMatch(/^same\nsame\n/);
 });
 
-test("a CA goes with its registry, or alone; one that somebody put beside it stays", () => {
-  const both = `${noted("a.test:5000/ca.crt")}; ${noted("a.test:5000/hosts.toml")}; ${noted("b.test/hosts.toml")}
-    ${noted("b.test/ca.crt")}; ${file("b.test/theirs.crt", "own")}`;
+test("deletes a CA file if the CA or its registry is removed, and keeps a CA file that the user added", () => {
+  const both = `${recorded("a.test:5000/ca.crt")}; ${recorded("a.test:5000/hosts.toml")}
+    ${recorded("b.test/hosts.toml")}; ${recorded("b.test/ca.crt")}; ${file("b.test/theirs.crt", "own")}`;
   const { stdout, stderr } = place({ "b.test/hosts.toml": "old\n" }, both);
   expect(stdout, stderr).toBe("differs\nsame\nb.test/hosts.toml 644 old\nb.test/theirs.crt 644 own\n");
 });
 
-test("what logs in is for root to read, and one that is not yet is put right", () => {
+test("makes a file with credentials readable only by root, even if it already exists", () => {
   const login = "[header]\n  Authorization = 'Basic eDp5'\n";
   const readable = `mkdir -p "$there/hosts/a.test"; cp "$INPUT/software/certs.d/a.test/hosts.toml" "$there/hosts/a.test"
     chmod 644 "$there/hosts/a.test/hosts.toml"`;
@@ -58,12 +61,12 @@ test("what logs in is for root to read, and one that is not yet is put right", (
   expect(stdout, stderr).toBe("differs\nsame\na.test/ca.crt 644 CA\na.test/hosts.toml 600 [header]\n");
 });
 
-test("a CA is there before a file names it, and goes when none does any more", () => {
+test("writes a CA file before the hosts.toml that refers to it, and deletes it after that hosts.toml", () => {
   const order = `write_atomic() { echo "put \${2#"$there/hosts/"}"; command install -D -m "$3" "$1" "$2"; }
     rm() { echo "rm \${2#"$there/hosts/"}"; command rm "$@"; }`;
   const { stdout } = place(
     { "a.test/hosts.toml": "new\n", "z.test/ca.crt": "CA\n", "z.test/hosts.toml": "new\n" },
-    `${noted("b.test/ca.crt")}; ${noted("b.test/hosts.toml")}; ${order}`,
+    `${recorded("b.test/ca.crt")}; ${recorded("b.test/hosts.toml")}; ${order}`,
   );
   const steps = stdout.split("\n").filter((line) => /^(put|rm) .*\.(crt|toml)$/.test(line));
   expect(steps).toEqual([

@@ -9,18 +9,18 @@ import { newSshKey } from "../../support/ssh-key";
 import { provideMachines } from "../static-up/machines";
 
 /**
- * A cluster that somebody made with the commands of kubeadm's own documentation, with HAProxy in front of it, and whose
- * machines are known to that person's ssh.
+ * A cluster that was created manually with the commands from the kubeadm documentation, behind HAProxy. The host keys
+ * of its machines are in the user's own SSH configuration.
  */
 export class MadeByHand {
   private readonly files = mkdtempSync(join(tmpdir(), "kubeadm-ha-adopt-"));
   private env: NodeJS.ProcessEnv = {};
-  /** Makes one more machine. */
-  provided: (machine: Any) => Promise<Any> = () => Promise.reject(new Error("not made yet"));
+  /** Creates an additional machine. Available after `make`. */
+  provided: (machine: Any) => Promise<Any> = () => Promise.reject(new Error("call make() before provided()"));
 
   constructor(private readonly lab: Lab) {}
 
-  /** Makes it, where that is wanted with an etcd on machines of its own. */
+  /** Creates the cluster, optionally with an external etcd. */
   async make({ externalEtcd }: { externalEtcd: boolean }): Promise<void> {
     const { lab, files } = this;
     await lab.begin();
@@ -39,13 +39,13 @@ export class MadeByHand {
     const { engine, bundle } = lab.facts;
     const hand = join(files, "hand");
     if (externalEtcd) useEtcd(join(hand, "kubeadm.yaml"), await makeEtcd(lab, etcd, this.env));
-    const made = ["test/bench/by-hand.sh", engine, lab.stack, hand, basename(bundle.path)];
-    await output(made, { ...options, deadline: 900 });
-    // The lab's image of etcd is without it; packages.test.ts takes it out of one that has it.
+    const create = ["test/bench/by-hand.sh", engine, lab.stack, hand, basename(bundle.path)];
+    await output(create, { ...options, deadline: 900 });
+    // The lab's etcd image has no etcdctl. packages.test.ts covers extracting etcdctl from an image that contains it.
     const etcdctl = `cp /opt/kubeadm-ha/bundles/${basename(bundle.path)}/bin/etcdctl /usr/local/bin/`;
     await Promise.all(lab.controlPlanes.map((name) => lab.on(name, etcdctl)));
     lab.trust(await lab.on("cp-1", "cat /etc/kubernetes/admin.conf"));
-    // Whose hosts are known is in a file of the user's own.
+    // A wrapper around ssh supplies the known hosts, so the test does not touch ~/.ssh.
     const known = [...controlPlanes, ...loadBalancers].map(({ address, hostKey }) => `${address} ${hostKey}\n`);
     writeFileSync(join(files, "known_hosts"), known.join(""));
     mkdirSync(join(files, "bin"));
@@ -61,7 +61,7 @@ export class MadeByHand {
     return this.lab.configured.loadBalancers[0].address;
   }
 
-  /** `kubeadm-ha adopt` of one of its control planes. */
+  /** Runs `kubeadm-ha adopt` against the control-plane node at `host`. */
   adopt(host: string): Promise<Ended> {
     const words = ["adopt", "--stack", this.lab.stack, "--identity", join(this.files, "client"), host];
     return run(["node", "dist/cli/main.js", ...words], {
@@ -77,16 +77,16 @@ export class MadeByHand {
   }
 }
 
-/** Makes an etcd of machines that are there; gives where clients reach it. */
+/** Creates an etcd cluster on existing machines, and returns its client URLs. */
 export async function makeEtcd(lab: Lab, machines: { address: string }[], env: NodeJS.ProcessEnv): Promise<string[]> {
   const { engine, bundle } = lab.facts;
   const addresses = machines.map(({ address }) => address);
-  const made = ["test/e2e/adopt/etcd-by-hand.sh", engine, lab.stack, basename(bundle.path), ...addresses];
-  await output(made, { cwd: root, env, deadline: 300 });
+  const create = ["test/e2e/adopt/etcd-by-hand.sh", engine, lab.stack, basename(bundle.path), ...addresses];
+  await output(create, { cwd: root, env, deadline: 300 });
   return addresses.map((address) => `https://${address}:2379`);
 }
 
-/** Has API servers use an etcd on machines of its own. */
+/** Edits a kubeadm configuration file so that the API servers use an external etcd. */
 function useEtcd(file: string, endpoints: string[]): void {
   const pki = "/etc/kubernetes/pki";
   const external = {

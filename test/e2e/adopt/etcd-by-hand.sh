@@ -1,20 +1,22 @@
 #!/usr/bin/env bash
-# An etcd on three machines as kubeadm's documentation has it made: certificates by kubeadm's phases on the first one,
+# Creates an etcd cluster on three machines. As in the kubeadm documentation, kubeadm phases on the first machine issue
+# the certificates:
 # https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/
 #
 #   etcd-by-hand.sh ENGINE STACK BUNDLE ADDRESS…
 #
-# Containers STACK-etcd-1… are up at these addresses, with nothing but BUNDLE below /opt/kubeadm-ha/bundles. Ends when
-# all members are healthy; what API servers need is on STACK-cp-1 then, below /etc/kubernetes/pki.
+# The containers STACK-etcd-1… must be running at these addresses, and need only BUNDLE in /opt/kubeadm-ha/bundles.
+# The script exits when all members are healthy. It puts the etcd CA certificate and the API servers' client certificate
+# in /etc/kubernetes/pki on STACK-cp-1.
 set -euo pipefail
 
 PKI=/etc/kubernetes/pki
 
 on() { "$engine" exec -i "$stack-$1" "${@:2}"; }
 
-# sign NAME ADDRESS: the certificates of a member, as an archive on standard output.
+# sign NAME ADDRESS: issues the certificates of a member, and writes them to standard output as a tar archive.
 sign() {
-  # shellcheck disable=SC2016  # for the shell inside
+  # shellcheck disable=SC2016  # the shell in the container expands these variables
   on etcd-1 bash -euc '
     cat >"/root/$1.yaml" <<CONFIG
 apiVersion: kubeadm.k8s.io/v1beta4
@@ -36,7 +38,7 @@ CONFIG
 
 # run_member NAME ADDRESS CLUSTER
 run_member() {
-  # shellcheck disable=SC2016  # for the shell inside
+  # shellcheck disable=SC2016  # the shell in the container expands these variables
   on "$1" bash -euc '
     install -m 755 "$0"/etcd "$0"/etcdctl /usr/local/bin/
     systemd-run --quiet --unit=etcd --service-type=notify --property=Restart=always etcd --name "$1" \
@@ -58,7 +60,8 @@ main() {
     cluster+=",etcd-$i=https://$address:2380"
     sign "etcd-$i" "$address" >"$work/etcd-$i.tar"
   done
-  # One after the other, for the first keeps the CA and signs for all; its own files are those of the last.
+  # etcd-1 holds the CA and signs for every member, which overwrites its own certificates. So the archives are unpacked
+  # only after all of them are signed.
   on cp-1 tar -C / -x --exclude='server.*' --exclude='peer.*' --exclude='healthcheck-client.*' <"$work/etcd-1.tar"
   i=0
   for address; do

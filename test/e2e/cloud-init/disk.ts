@@ -5,21 +5,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { output } from "../../support/process";
 
-/** Why there can be no loop device on this machine; undefined where there can. */
+/** Returns the reason why this computer cannot create a loop device, or undefined if it can. */
 export function whyNoDisk(): string | undefined {
   try {
     execFileSync("losetup", ["--find"], { encoding: "utf8", stdio: "pipe" });
-    return process.getuid?.() === 0 ? undefined : "a loop device takes root";
+    return process.getuid?.() === 0 ? undefined : "creating a loop device requires root";
   } catch (error) {
     return `no loop device: ${String(error).split("\n")[1] ?? error}`;
   }
 }
 
-/** A disk of 256 MB, by a loop device. */
+/** A 256 MiB disk, backed by a loop device. */
 export class Disk {
   private readonly directory = mkdtempSync(join(tmpdir(), "kubeadm-ha-disk-"));
   private readonly file = join(this.directory, "disk");
-  /** The device. */
+  /** The path of the loop device. */
   device = "";
 
   async begin(): Promise<void> {
@@ -33,7 +33,7 @@ export class Disk {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  /** The SHA-256 of all that is on it. */
+  /** Returns the SHA-256 of the disk's entire content. */
   content(): string {
     return createHash("sha256").update(readFileSync(this.device)).digest("hex");
   }

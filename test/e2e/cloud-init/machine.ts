@@ -6,13 +6,13 @@ import { readLabFacts } from "../../../lab/machines/facts";
 import { killContainers, removeContainer } from "../../support/cluster/container";
 import { output, poll, type RunOptions } from "../../support/process";
 
-/** A key pair in OpenSSH's form. */
+/** A key pair in OpenSSH format. */
 export interface Key {
   private: string;
   public: string;
 }
 
-/** A container that boots with user data, as an instance does on EC2. What needs no cluster needs no more than this. */
+/** A container that boots with user data, like an EC2 instance. It is enough for tests that need no cluster. */
 export class CloudMachine {
   private readonly facts = readLabFacts();
   private readonly image = "localhost/kubeadm-ha-cloud-init";
@@ -25,7 +25,7 @@ export class CloudMachine {
     for (const directory of [this.seed, this.rules]) mkdirSync(directory);
   }
 
-  /** Makes the image, or finds it made. */
+  /** Builds the image, or reuses the cached build. */
   async begin(): Promise<void> {
     const recipe = ["--build-arg", `BASE=${this.facts.image}`, "-f", join(__dirname, "Containerfile"), __dirname];
     await this.engine(["build", "--network", "host", "-t", this.image, ...recipe], { deadline: 600 });
@@ -43,8 +43,8 @@ export class CloudMachine {
   }
 
   /**
-   * The name that udev gives a device: that of an EBS volume, which it makes of an NVMe disk's serial number. None
-   * takes it away.
+   * Adds a udev rule that gives `device` the link of an EBS volume. On EC2, udev derives that link from the serial
+   * number of the NVMe disk. Without `volumeId`, removes the rule.
    */
   names(device: string, volumeId?: string): void {
     const link = `disk/by-id/nvme-Amazon_Elastic_Block_Store_${volumeId?.replace("-", "")}`;
@@ -52,7 +52,7 @@ export class CloudMachine {
     writeFileSync(join(this.rules, "99-ebs.rules"), volumeId === undefined ? "" : rule);
   }
 
-  /** Boots an instance in place of any other: what is left of that one is what its disks hold. */
+  /** Boots a new instance and removes the previous instance. Only the data on attached disks is kept. */
   async launch(instanceId: string, userData: string): Promise<void> {
     writeFileSync(join(this.seed, "meta-data"), `instance-id: ${instanceId}\n`);
     writeFileSync(join(this.seed, "user-data"), userData, { mode: 0o600 });
@@ -62,14 +62,14 @@ export class CloudMachine {
       `--volume=${this.seed}:/var/lib/cloud/seed/nocloud:ro`,
       `--volume=${this.rules}:/etc/udev/rules.d:ro`,
     ];
-    // On cgroup v1 a container sees this machine's whole name=systemd hierarchy.
+    // With cgroup v1, a container sees the host's entire name=systemd hierarchy, so unmount it first.
     const init = "! mountpoint -q /sys/fs/cgroup/systemd || umount -R /sys/fs/cgroup/systemd; exec /sbin/init";
     const flags = ["--privileged", "--cgroupns=private", ...systemd, ...mounts];
     await this.engine(["create", "--name", this.container, ...flags, this.image, "sh", "-c", init]);
     await this.start();
   }
 
-  /** Cuts the power, and boots again. */
+  /** Simulates a power failure, then boots the machine again. */
   async crash(): Promise<void> {
     await killContainers((...args) => this.engine(args), this.container);
     await this.start();
@@ -77,8 +77,8 @@ export class CloudMachine {
 
   private async start(): Promise<void> {
     await this.engine(["start", this.container]);
-    await poll("the machine to have booted", 120, () => this.run("test -f /run/cloud-init/result.json"));
-    await poll("systemd to be through", 60, () => this.run("! systemctl list-jobs | grep -q '^ *[0-9]'"));
+    await poll("cloud-init to finish", 120, () => this.run("test -f /run/cloud-init/result.json"));
+    await poll("systemd to finish its jobs", 60, () => this.run("! systemctl list-jobs | grep -q '^ *[0-9]'"));
   }
 
   /** Runs a bash script on the machine. */

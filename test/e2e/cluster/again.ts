@@ -1,13 +1,14 @@
 import { expect, test } from "vitest";
 import type { Lab } from "../../support/cluster/lab";
 
-/** What the first run needed; nobody is dialled more often than that. */
+/** Tests that the first update repeated no work. `dials` is the expected number of SSH logins for each machine. */
 export function isDoneOnce(lab: Lab, dials: Record<string, number>): void {
-  test("the first up dialled each machine once for each of its steps", async () => {
+  test("the first update logs in to each machine once per step", async () => {
     expect(await logins(lab)).toEqual(dials);
   });
 
-  test("each member of etcd was let in when it asked: one that was refused is dialled after every restart", async () => {
+  // etcd keeps connecting to a rejected learner after every restart.
+  test("etcd adds every member without rejecting a learner first", async () => {
     const logs = "cat /var/log/pods/kube-system_etcd-*/etcd/*.log";
     for (const name of lab.controlPlanes) {
       expect(await lab.on(name, logs), name).toMatch(/"msg":"(added|recovered\/added) member/);
@@ -16,15 +17,15 @@ export function isDoneOnce(lab: Lab, dials: Record<string, number>): void {
   });
 }
 
-/** What a second run does: nothing. */
+/** Tests that the stack is idempotent. */
 export function isDone(lab: Lab): void {
-  test("another up changes nothing and dials nobody", async () => {
+  test("a second update changes nothing and logs in to no machine", async () => {
     const before = await logins(lab);
     await lab.up("--expect-no-changes");
     expect(await logins(lab)).toEqual(before);
   });
 
-  test("a preview shows no change and dials nobody", async () => {
+  test("a preview shows no changes and logs in to no machine", async () => {
     const before = await logins(lab);
     const { status, output } = await lab.pulumi("preview", "--expect-no-changes");
     expect(status, output).toBe(0);
@@ -32,7 +33,7 @@ export function isDone(lab: Lab): void {
   });
 }
 
-/** How often each machine's sshd let somebody in, as its own journal has it. */
+/** Counts the successful SSH logins in each machine's journal. */
 export async function logins(lab: Lab): Promise<Record<string, number>> {
   const count = "journalctl --unit=ssh --output=cat | grep -c '^Accepted publickey' || true";
   const counts = await Promise.all(lab.machines.map(async (name) => [name, Number(await lab.on(name, count))]));

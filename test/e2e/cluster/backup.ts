@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { Any, Lab } from "../../support/cluster/lab";
 
-/** What a machine with a member of etcd does where backups are configured; the timer runs the same service. */
+/** Tests scheduled backups by starting the service that the timer starts. */
 export function savesEtcd(lab: Lab): void {
-  test("every member saves what it has, whole, and says so", async () => {
+  test("every etcd member saves a valid snapshot and reports it in a file and a Node condition", async () => {
     for (const name of lab.members) {
       const last = await lab.on(
         name,

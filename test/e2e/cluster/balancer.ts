@@ -5,20 +5,20 @@ import type { EchoPod } from "./echo";
 import { isObserved, journal } from "./journal";
 import { streamsLiveThrough } from "./streams";
 
-/** What the load balancer does, as HAProxy and its clients see it; `pods` are echo servers. */
+/** Tests HAProxy through its own state and through its clients. `pods` returns the echo servers. */
 export function balances(lab: Lab, pods: () => EchoPod[]): void {
-  test("a back end that was never checked counts as down until it is found ready", async () => {
+  test("treats a backend as down until its first health check passes", async () => {
     const since = await journal(lab, "lb-1", "haproxy");
     await lab.on("lb-1", "systemctl restart haproxy");
     await everyBackEndIsUp(lab, lab.controlPlanes);
-    // HAProxy tells of a server that goes up, and would have nothing to tell of one that was up from the start.
-    const told = await since();
-    for (const name of lab.controlPlanes) expect(told).toContain(`Server control-planes/${name} is UP`);
+    // HAProxy logs only state changes, so "is UP" shows that the backend started as down.
+    const logged = await since();
+    for (const name of lab.controlPlanes) expect(logged).toContain(`Server control-planes/${name} is UP`);
   });
 
   isObserved(lab, "haproxy", /kubernetes-api control-planes\/cp-\d \d+\/\d+\/\d+ \d+ --/, "control-planes");
 
-  test("an API server that lost its etcd is taken out, and put back once it is ready", async () => {
+  test("marks an API server as down while its etcd member is frozen, and as up afterwards", async () => {
     await lab.on("cp-3", "pkill -STOP -x etcd");
     try {
       await poll("cp-3 to be down", 20, async () =>
@@ -31,30 +31,30 @@ export function balances(lab: Lab, pods: () => EchoPod[]): void {
     await poll("cp-3 to be up", 60, async () => expect(await states(lab)).toEqual(all(lab.controlPlanes, UP)));
   });
 
-  test("a watch and a log that is followed live through a reload and more than 30 s of silence", async () => {
+  test("keeps a watch and a log stream open through a reload and more than 30 s of idle time", async () => {
     await streamsLiveThrough(lab, pods()[0], async () => {
-      const silentSince = Date.now();
+      const idleSince = Date.now();
       await everyBackEndIsUp(lab, lab.controlPlanes);
       const since = await journal(lab, "lb-1", "haproxy");
       await lab.on("lb-1", "echo '# somebody was here' >>/etc/haproxy/haproxy.cfg");
       await lab.up("--replace", await lab.urn("lb-1-configure"));
       const now = await states(lab);
-      const told = await since();
-      expect(told).toContain("Reloaded haproxy");
-      // What is slow for a moment is no matter of the reload.
-      expect(told).not.toMatch(/is DOWN, reason: (?!Layer\d timeout)/);
-      if (!told.includes("is DOWN")) {
-        expect(told).not.toContain("is UP");
+      const logged = await since();
+      expect(logged).toContain("Reloaded haproxy");
+      // A health check can time out on a busy computer, which is unrelated to the reload.
+      expect(logged).not.toMatch(/is DOWN, reason: (?!Layer\d timeout)/);
+      if (!logged.includes("is DOWN")) {
+        expect(logged).not.toContain("is UP");
         expect(now).toEqual(all(lab.controlPlanes, UP));
       }
       await everyBackEndIsUp(lab, lab.controlPlanes);
-      // HAProxy's own limit for silence is 30 s before a connection is a tunnel; the silence is what is tested.
-      await pause(silentSince + 36_000 - Date.now());
+      // Stay idle for longer than the 30 s timeout that HAProxy applies until a connection becomes a tunnel.
+      await pause(idleSince + 36_000 - Date.now());
     });
   });
 }
 
-/** Holds when one API server was taken out, and no other. */
+/** Asserts that HAProxy marks exactly one API server as down. */
 export async function oneBackEndIsDown(lab: Lab): Promise<void> {
   expect(Object.values(await states(lab)).filter((state) => state === DOWN)).toHaveLength(1);
 }
@@ -63,7 +63,7 @@ export async function oneBackEndIsDown(lab: Lab): Promise<void> {
 const UP = 2;
 const DOWN = 0;
 
-/** The state of every back end, as HAProxy tells it. */
+/** Returns the state of every backend, as reported by HAProxy. */
 export async function states(lab: Lab): Promise<Record<string, number>> {
   const text = await lab.on(
     lab.loadBalancers[0],
@@ -78,7 +78,7 @@ export async function states(lab: Lab): Promise<Record<string, number>> {
 
 const all = (names: string[], state: number) => Object.fromEntries(names.map((name) => [name, state]));
 
-/** Returns when HAProxy finds all of these ready, and knows no other. */
+/** Waits until HAProxy has exactly these backends, and all of them are up. */
 export async function everyBackEndIsUp(lab: Lab, names: string[]): Promise<void> {
-  await poll("every back end to be up", 30, async () => expect(await states(lab)).toEqual(all(names, UP)));
+  await poll("every backend to be up", 30, async () => expect(await states(lab)).toEqual(all(names, UP)));
 }

@@ -1,18 +1,18 @@
 import type { Any, Lab } from "../../support/cluster/lab";
 import { flannelImage } from "../../support/place";
 
-/** A pod that says the name of its node to whoever connects to port 8080, and then logs a line. */
+/** A pod that answers each connection to port 8080 with the name of its node, and then logs a line. */
 export interface EchoPod {
   node: string;
   name: string;
   address: string;
-  /** That, and the one of the other family where there is one. */
+  /** `address`, and in a dual-stack cluster also the address in the other IP family. */
   addresses: string[];
 }
 
 export const echoNamespace = "echo";
 
-/** Guarantees an echo server on every node, and the Service `echo` in front of them, of these families. */
+/** Deploys an echo server on every node, and the Service `echo` for them, with the given IP families. */
 export async function deployEcho(lab: Lab, families = ["IPv4"]): Promise<EchoPod[]> {
   await lab.kubectl(["apply", "-f", "-"], { input: JSON.stringify(manifest(families)) });
   const rollout = ["-n", echoNamespace, "rollout", "status", "daemonset/echo", "--timeout=90s"];
@@ -26,12 +26,12 @@ export async function deployEcho(lab: Lab, families = ["IPv4"]): Promise<EchoPod
   }));
 }
 
-/** Where machines have their programs and libraries. */
+/** The host directories that contain binaries and libraries. */
 const system = ["usr", "bin", "lib", "lib64"];
 
 /**
- * What runs in a pod that echoes. The bundle has no image with network tools; machines have them, and lend them to
- * whatever distribution flannel's image is of.
+ * Returns the pod spec of an echo server. The bundle has no image with network tools, so the pod uses flannel's image
+ * and mounts the node's binaries and libraries. This works whichever distribution that image is based on.
  */
 export function echoPod(families = ["IPv4"]) {
   const listen = families.includes("IPv6") ? "TCP6-LISTEN:8080,ipv6only=0" : "TCP-LISTEN:8080";
@@ -42,8 +42,8 @@ export function echoPod(families = ["IPv4"]) {
     imagePullPolicy: "Never",
     command: ["bash", "-c", `echo "$NODE listens"; exec socat ${listen},fork,reuseaddr SYSTEM:'${answer}'`],
     env: [{ name: "NODE", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }],
-    // Not by connecting, which would be a line in the log, and not for good: a program each second on every node takes
-    // a quarter of two cores.
+    // A TCP probe would add lines to the log. A readiness probe would start a process every second on every node,
+    // which uses a quarter of two CPU cores.
     startupProbe: {
       exec: { command: ["grep", "-q", ":1F90 .* 0A", "/proc/net/tcp", "/proc/net/tcp6"] },
       periodSeconds: 1,
@@ -52,7 +52,7 @@ export function echoPod(families = ["IPv4"]) {
     volumeMounts: system.map((name) => ({ name, mountPath: `/${name}`, readOnly: true })),
   };
   return {
-    // As many as there are nodes, control planes among them.
+    // Run on every node, including control-plane nodes.
     tolerations: [{ operator: "Exists" }],
     containers: [container],
     volumes: system.map((name) => ({ name, hostPath: { path: `/${name}` } })),

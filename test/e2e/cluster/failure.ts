@@ -6,11 +6,11 @@ import { states } from "./balancer";
 import { isWhole } from "./kubernetes";
 import { knowsVoters } from "./members";
 
-/** What becomes of the cluster when a machine fails, each of VICTIMS in turn. */
+/** Tests failover and recovery by killing each of `victims` in turn. */
 export function survives(lab: Lab, victims: string[]): void {
   for (const victim of victims) {
-    test(`${victim} is killed: clients go on within 5 s; started again, it is whole by itself`, async () => {
-      // An answer that is slow is one: the machine of the test may be busy.
+    test(`fails over within 5 s when ${victim} is killed, and the node recovers after a restart`, async () => {
+      // A slow response counts as a success, because the computer that runs the test may be busy.
       const { gap, failures } = await askMeanwhile(lab, () => lab.kill(victim), { patience: 10_000 });
       expect(gap, failures.join("\n")).toBeLessThan(5);
       await restart(lab, victim);
@@ -22,7 +22,7 @@ export function survives(lab: Lab, victims: string[]): void {
 export async function restart(lab: Lab, victim: string): Promise<void> {
   const started = Date.now();
   await lab.engine("container", "start", lab.container(victim));
-  await poll(`${victim} to be back`, 180, async () => {
+  await poll(`${victim} to recover`, 180, async () => {
     // A Node stays Ready for 40 s after its kubelet stops, so only a renewed lease shows that it is back.
     const { spec } = await lab.get("lease", victim, "-n", "kube-node-lease");
     expect(Date.parse(spec.renewTime)).toBeGreaterThan(started);
@@ -32,10 +32,10 @@ export async function restart(lab: Lab, victim: string): Promise<void> {
   await lab.kubectl(["wait", "--for=condition=Ready", "--timeout=90s", "nodes", "--all"], { deadline: 100 });
 }
 
-/** What becomes of it when the first control plane, where it began, is lost. */
+/** Tests the replacement of the first control-plane node, on which `kubeadm init` ran. */
 export function survivesItsFirst(lab: Lab): void {
-  describe("when the first control plane is lost with its disks and replaced", () => {
-    test("it joins the cluster that is there", async () => {
+  describe("when the first control-plane node is permanently lost and replaced", () => {
+    test("the replacement joins the existing cluster", async () => {
       const before = await identity(lab);
       const [gone] = lab.controlPlanes;
       await lab.lose(gone);
@@ -47,7 +47,7 @@ export function survivesItsFirst(lab: Lab): void {
   });
 }
 
-/** What only another `kubeadm init` would change. */
+/** Returns values that only a second `kubeadm init` would change. */
 async function identity(lab: Lab): Promise<object> {
   const { metadata } = await lab.get("namespace", "kube-system");
   const { header } = await lab.etcd(lab.members[2], "member", "list");

@@ -6,9 +6,9 @@ import { deployEcho } from "./echo";
 import { hasVoters } from "./members";
 import { streamsLiveThrough } from "./streams";
 
-/** What becomes of the cluster when it gets two control planes more, and when two go. */
+/** Tests adding two control-plane nodes, and then removing two. */
 export function grows(lab: Lab): void {
-  test("from three to five control planes: HAProxy takes them in by a reload, and watches and logs live through it", async () => {
+  test("grows from three to five control-plane nodes without restarting HAProxy or breaking streams", async () => {
     const five = [...lab.controlPlanes, "cp-4", "cp-5"];
     const more = [lab.another("cp-4", 14), lab.another("cp-5", 15)];
     const haproxy = () => lab.on("lb-1", "systemctl show --property=MainPID haproxy");
@@ -27,7 +27,7 @@ export function grows(lab: Lab): void {
     await lab.up("--expect-no-changes");
   });
 
-  test("back to three without two in the middle: no request fails, no write is lost, and nothing is left of them", async () => {
+  test("removes two nodes from the middle of the list without failed requests, lost writes or leftovers", async () => {
     const [first, second, ...rest] = lab.configured.controlPlanes;
     const stay = [first, ...rest.filter(({ name }: Any) => name !== "cp-4")];
     const names = stay.map(({ name }: Any) => name);

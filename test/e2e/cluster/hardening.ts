@@ -1,12 +1,12 @@
 import type { Any, Lab } from "../../support/cluster/lab";
 import { type Ended, run } from "../../support/process";
 
-/** A client without a name. */
+/** Request options for an anonymous client. */
 export const nobody = { cert: undefined, key: undefined };
 
 const auditLog = "/var/log/kubernetes/audit/audit.log";
 
-/** The events in the audit logs of all API servers whose line has these words. */
+/** Returns the audit events of all API servers that contain all of `words`. */
 export async function auditLines(lab: Lab, ...words: string[]): Promise<Any[]> {
   const search = [`cat ${auditLog}`, ...words.map((word) => `{ grep -F '${word}' || true; }`)].join(" | ");
   const found = await Promise.all(lab.controlPlanes.map((machine) => lab.on(machine, search)));
@@ -16,12 +16,12 @@ export async function auditLines(lab: Lab, ...words: string[]): Promise<Any[]> {
     .map((line) => JSON.parse(line));
 }
 
-/** The flags that the API server of a machine runs with, one a line. */
+/** Returns the command line of the machine's running API server, one argument per line. */
 export function flagsOf(lab: Lab, machine: string): Promise<string> {
   return lab.on(machine, "tr '\\0' '\\n' <\"/proc/$(pidof kube-apiserver)/cmdline\"");
 }
 
-/** What becomes of a privileged pod in a namespace; it is not kept. */
+/** Tries to create a privileged pod in the namespace, as a server-side dry run. */
 export function privilegedPod(lab: Lab, namespace: string): Promise<Ended> {
   const pod = {
     apiVersion: "v1",

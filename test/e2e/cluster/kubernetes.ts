@@ -10,17 +10,17 @@ export async function readyNodes(lab: Lab): Promise<string[]> {
   return items.filter(isReady).map(({ metadata }: Any) => metadata.name);
 }
 
-/** What a cluster that is whole says of itself. */
+/** Tests that Kubernetes and etcd report a healthy cluster. */
 export function isWhole(lab: Lab): void {
-  test("every node is Ready, control planes are known as such, with the version that was asked for", async () => {
+  test("every node is Ready and has the expected role and Kubernetes version", async () => {
     const { items } = await lab.get("nodes");
     const wanted = (names: string[], role: boolean) =>
       names.map((name) => ({ name, ready: "True", role, version: `v${kubernetes}` }));
     expect(items.map(summary)).toEqual([...wanted(lab.controlPlanes, true), ...wanted(lab.workers, false)]);
   });
 
-  test("every pod of the system runs and is ready, two of them CoreDNS, on two nodes", async () => {
-    // CoreDNS is scheduled when the network is there; nothing of ours waits for it on a particular node.
+  test("every system pod is ready, and the two CoreDNS replicas are on different nodes", async () => {
+    // Poll, because CoreDNS is scheduled only after the pod network is up, and no step waits for a specific replica.
     const each = (apps: string[], machines: string[]) => apps.flatMap((app) => machines.map(() => app));
     await poll("all pods to be ready", 60, async () => {
       const items = (
@@ -42,7 +42,7 @@ export function isWhole(lab: Lab): void {
     });
   });
 
-  test("every member of etcd is a healthy voter, whichever is asked", async () => {
+  test("every etcd member is a healthy voting member, and all report the same member list", async () => {
     await hasVoters(lab, lab.members);
   });
 
@@ -51,8 +51,8 @@ export function isWhole(lab: Lab): void {
   });
 
   test("no bootstrap token is left", async () => {
-    // The one of `kubeadm init` is valid for a second; the token cleaner takes it away.
-    await poll("bootstrap tokens to be gone", 30, async () => {
+    // The token from `kubeadm init` expires after one second, and the token cleaner then deletes it.
+    await poll("the bootstrap tokens to be deleted", 30, async () => {
       const { items } = await lab.get("secrets", "-n", "kube-system");
       expect(items.filter((secret: Any) => secret.type === "bootstrap.kubernetes.io/token")).toEqual([]);
     });

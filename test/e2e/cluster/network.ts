@@ -3,12 +3,12 @@ import type { Any, Lab } from "../../support/cluster/lab";
 import { poll, run } from "../../support/process";
 import { type EchoPod, echoNamespace } from "./echo";
 
-/** What the pod network carries; `pods` are echo servers, one on each node. */
+/** Tests the pod network. `pods` returns the echo servers, one on each node. */
 export function carriesPods(lab: Lab, pods: () => EchoPod[]): void {
   const inPod = (pod: string, script: string) =>
     lab.kubectl(["-n", echoNamespace, "exec", pod, "--", "timeout", "10", "bash", "-c", script]);
 
-  test("a pod reaches the pods of every node by address", async () => {
+  test("every pod reaches the pod on every node by IP address", async () => {
     const pairs = pods().flatMap((from) => pods().map((to) => ({ from, to })));
     const families = pods()[0].addresses.length;
     expect(pairs).toHaveLength((lab.controlPlanes.length + lab.workers.length) ** 2);
@@ -19,19 +19,19 @@ export function carriesPods(lab: Lab, pods: () => EchoPod[]): void {
     }
   });
 
-  test("a pod reaches a Service by its name, and thereby every pod behind it", async (context) => {
+  test("a pod reaches every endpoint of a Service through the Service's DNS name", async (context) => {
     const { items } = await lab.get("pods", "-n", "kube-system", "-l", "k8s-app=kube-dns");
     const bridged = (await lab.on("cp-1", "ls /proc/sys/net")).includes("bridge");
-    if (await hasBridgeFilter()) expect(bridged, "machines have the br_netfilter of this machine's kernel").toBe(true);
-    // Without it a reply from a pod of the same node bypasses the address translation of the Service.
-    const able = pods().filter(({ node }) => bridged || !items.some((pod: Any) => pod.spec.nodeName === node));
-    context.skip(able.length === 0, "the kernel of this machine has no br_netfilter, and CoreDNS is on every node");
-    const [{ name, node }] = able;
+    if (await hasBridgeFilter()) expect(bridged, "nodes have the host kernel's br_netfilter").toBe(true);
+    // Without br_netfilter, a reply from a pod on the same node bypasses the Service's address translation.
+    const clients = pods().filter(({ node }) => bridged || !items.some((pod: Any) => pod.spec.nodeName === node));
+    context.skip(clients.length === 0, "the host kernel has no br_netfilter, and CoreDNS runs on every node");
+    const [{ name, node }] = clients;
     const expected = pods()
       .map((pod) => pod.node)
       .filter((other) => bridged || other !== node);
     const seen = new Set<string>();
-    await poll("the Service to lead to every pod", 60, async () => {
+    await poll("a response from every pod behind the Service", 60, async () => {
       seen.add(await inPod(name, `timeout 2 cat </dev/tcp/echo.${echoNamespace}.svc.cluster.local/8080`));
       expect([...seen].sort()).toEqual(expected.sort());
     });
@@ -43,7 +43,7 @@ export function carriesPods(lab: Lab, pods: () => EchoPod[]): void {
   });
 }
 
-/** Whether the kernel that all machines share has br_netfilter, or a module of it to load. */
+/** Whether the host kernel, which all lab machines share, has br_netfilter or can load it as a module. */
 async function hasBridgeFilter(): Promise<boolean> {
   const script = "PATH=$PATH:/sbin:/usr/sbin; test -e /proc/sys/net/bridge || modprobe --dry-run --quiet br_netfilter";
   return (await run(["sh", "-c", script])).status === 0;

@@ -3,31 +3,34 @@ import type { Any, Lab } from "../../support/cluster/lab";
 import { poll } from "../../support/process";
 import { logins } from "./again";
 
-/** Where secrets must not be, and what guards the way to the machines; `firstUp` is what the first up printed. */
+/**
+ * Tests that secrets do not leak and that SSH host keys are verified. `firstUp` returns the output of the first update.
+ * `keys` is the minimum number of private keys in the state.
+ */
 export function keepsSecrets(lab: Lab, firstUp: () => string, keys: number): void {
-  // A roll-out refuses it.
-  const elsewhere = { cluster: { dnsDomain: "elsewhere.test" } };
+  // The rollout rejects this change, because dnsDomain is immutable.
+  const newDnsDomain = { cluster: { dnsDomain: "elsewhere.test" } };
   let leaks: (text: string) => string[];
 
-  test("the state shows no secret unless it is asked to", async () => {
+  test("the exported state contains no secret without --show-secrets", async () => {
     const shown = (await lab.pulumi("stack", "export", "--show-secrets")).stdout;
     const found: Any[] = JSON.parse(shown).deployment.resources.filter(
       ({ type }: Any) => type === "tls:index/privateKey:PrivateKey",
     );
     expect(found.length).toBeGreaterThanOrEqual(keys);
     leaks = search(found.flatMap(({ outputs }) => [plain(outputs.privateKeyPem), plain(outputs.privateKeyOpenssh)]));
-    expect(leaks(shown).length, "the search finds what is shown").toBeGreaterThan(found.length);
-    expect(leaks(Buffer.from(shown).toString("base64")).length, "the search sees through base64").toBeGreaterThan(0);
+    expect(leaks(shown).length, "the search finds plaintext keys").toBeGreaterThan(found.length);
+    expect(leaks(Buffer.from(shown).toString("base64")).length, "the search finds encoded keys").toBeGreaterThan(0);
     expect(leaks((await lab.pulumi("stack", "export")).stdout)).toEqual([]);
   });
 
-  test("the log of an up shows none", () => {
+  test("the output of an update contains no secret", () => {
     expect(firstUp()).toContain("created");
     expect(leaks(firstUp())).toEqual([]);
   });
 
-  test("a preview shows what changes where, and no secret", async () => {
-    const undo = lab.configure(elsewhere);
+  test("a preview shows the changed value, but no secret or script source", async () => {
+    const undo = lab.configure(newDnsDomain);
     const { status, output } = await lab.pulumi("preview", "--diff");
     undo();
     expect(status, output).toBe(0);
@@ -36,23 +39,21 @@ export function keepsSecrets(lab: Lab, firstUp: () => string, keys: number): voi
     expect(output).not.toContain("set -euo pipefail");
   });
 
-  test("a step that fails says why, shows no secret and leaves the cluster alone", async () => {
+  test("a failed step reports the reason, shows no secret and does not change the cluster", async () => {
     const before = await processes(lab);
-    const undo = lab.configure(elsewhere);
+    const undo = lab.configure(newDnsDomain);
     const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
     undo();
     expect(status).not.toBe(0);
-    expect(output).toContain(
-      "error: the cluster was made with dnsDomain: cluster.local; configured is dnsDomain: elsewhere.test",
-    );
+    expect(output).toMatch(/error: .*created with dnsDomain: cluster\.local\b.* dnsDomain: elsewhere\.test/);
     expect(output).not.toContain("set -euo pipefail");
     expect(leaks(output)).toEqual([]);
     await lab.up();
-    expect(await processes(lab), "nothing was started again").toEqual(before);
+    expect(await processes(lab), "no process was restarted").toEqual(before);
   });
 
-  test("nobody but root can read a private key on a machine, and no journal has one", async () => {
-    // /run/containerd: root file systems of containers, whose data are elsewhere.
+  test("only root can read the private keys on a machine, and no log contains a key", async () => {
+    // Skip /run/containerd: it only has mounts of the containers' root file systems, whose data is stored elsewhere.
     const slow = { deadline: 300 };
     const files = "find /etc /root /home /opt /run /tmp /var -path /run/containerd -prune -o -type f -size -2M";
     for (const machine of lab.machines) {
@@ -67,7 +68,7 @@ export function keepsSecrets(lab: Lab, firstUp: () => string, keys: number): voi
     }
   });
 
-  test("a machine with another host key is not talked to, and the message says so", async () => {
+  test("does not log in to a machine whose host key has changed, and reports the mismatch", async () => {
     const key = "/etc/ssh/ssh_host_ed25519_key";
     await lab.on(
       "cp-3",
@@ -83,17 +84,17 @@ export function keepsSecrets(lab: Lab, firstUp: () => string, keys: number): voi
     expect(leaks(output)).toEqual([]);
     expect(meanwhile).toEqual(before);
 
-    // What failed is in the state as it was before, and this time was nobody's change.
+    // The failed replacement left the state unchanged, so only --replace runs the step again.
     await lab.up("--replace", join);
-    await poll("cp-3 to be dialled again", 10, async () =>
+    await poll("a new SSH login on cp-3", 10, async () =>
       expect(await logins(lab)).toEqual({ ...before, "cp-3": before["cp-3"] + 1 }),
     );
   });
 }
 
 /**
- * The processes of API servers and etcd, others where one was started again, and the fingerprint of all manifests: who
- * loses a lease on a busy machine starts again by itself.
+ * Returns the process IDs of kube-apiserver and etcd, and a checksum of all manifests, for each control-plane node. The
+ * IDs of the other components are omitted, because they restart if they lose their lease on a busy computer.
  */
 async function processes(lab: Lab): Promise<string[]> {
   const ids = "pgrep -f '^(kube-apiserver|etcd) ' | sort -n; cat /etc/kubernetes/manifests/*.yaml | sha256sum";
@@ -101,12 +102,13 @@ async function processes(lab: Lab): Promise<string[]> {
 }
 
 /**
- * Gives a search for these keys and any other, as they are and in base64; it tells which it found, not what they are.
+ * Returns a function that searches a string for these keys and for any other private key, in plain text and in base64.
+ * The function returns labels, so that a failure report does not print the keys.
  */
 function search(keys: string[]): (text: string) => string[] {
   const marks = new Map<string, string>();
   const inBase64 = (name: string, text: string) => {
-    // Three ways to be aligned; the groups at both ends depend on what is beside.
+    // Base64 has three possible alignments. Drop the first and last group, which depend on the surrounding bytes.
     for (const shift of [0, 1, 2])
       marks.set(
         Buffer.from(" ".repeat(shift) + text)
@@ -119,7 +121,7 @@ function search(keys: string[]): (text: string) => string[] {
   inBase64("a private key in base64", "PRIVATE KEY-----");
   keys.forEach((pem, i) => {
     const lines = pem.split("\n").filter((line) => line.length >= 40);
-    // The last full line is random in every form of key; the first can be that of any key of its kind.
+    // The last full line is random in every key format. The first line can be the same for all keys of one type.
     const line = lines[lines.length - 1];
     marks.set(line, `key ${i}`);
     inBase64(`key ${i} in base64`, line);
@@ -127,10 +129,10 @@ function search(keys: string[]): (text: string) => string[] {
   return (text) => [...marks].filter(([mark]) => text.includes(mark)).map(([, name]) => name);
 }
 
-/** `stack export --show-secrets` has a secret as the JSON of its value. */
+/** Unwraps a private key from `stack export --show-secrets`, which encodes the value of a secret as JSON. */
 function plain(secret: Any): string {
   const text = typeof secret === "string" ? secret : JSON.parse(secret.plaintext);
   if (typeof text !== "string" || !text.includes("PRIVATE KEY"))
-    throw new Error("found no private key where the state has one");
+    throw new Error("expected a private key in this output of a tls.PrivateKey resource");
   return text;
 }

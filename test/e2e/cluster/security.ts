@@ -5,9 +5,9 @@ import type { Any, Lab } from "../../support/cluster/lab";
 import { poll } from "../../support/process";
 import { auditLines, flagsOf, nobody, privilegedPod } from "./hardening";
 
-/** What docs/security.md promises of a cluster that nobody has configured in this. */
+/** Tests the security defaults that docs/security.md describes. */
 export function isSecure(lab: Lab): void {
-  test("a Secret is ciphertext in etcd, and other objects are not", async () => {
+  test("encrypts Secrets in etcd, but not ConfigMaps", async () => {
     const password = randomBytes(16).toString("hex");
     await lab.kubectl(["create", "configmap", "plain", `--from-literal=password=${password}`]);
     await lab.kubectl(["create", "-f", "-"], {
@@ -26,16 +26,16 @@ export function isSecure(lab: Lab): void {
     expect(Buffer.from(data.password, "base64").toString()).toBe(password);
   });
 
-  test("who did what is in the audit log, for root alone, and without what was in it", async () => {
+  test("audits access to a Secret without its content, and limits the size and age of the log", async () => {
     const lines = await auditLines(lab, "sealed");
-    const made = lines.find(({ verb }: Any) => verb === "create");
-    expect(made).toMatchObject({
+    const creation = lines.find(({ verb }: Any) => verb === "create");
+    expect(creation).toMatchObject({
       level: "Metadata",
       user: { username: "kubeadm-ha-admin" },
       objectRef: { resource: "secrets", namespace: "default", name: "sealed" },
       responseStatus: { code: 201 },
     });
-    expect(made).not.toHaveProperty("requestObject");
+    expect(creation).not.toHaveProperty("requestObject");
     expect(lines.some(({ verb }: Any) => verb === "get")).toBe(true);
     for (const machine of lab.controlPlanes)
       expect(await flagsOf(lab, machine)).toMatch(
@@ -43,7 +43,7 @@ export function isSecure(lab: Lab): void {
       );
   });
 
-  test("what is for root alone is for root alone", async () => {
+  test("only root can read the security settings, kubelet files, etcd data and audit log", async () => {
     const modes = {
       "/etc/kubernetes/security": "700",
       "/etc/kubernetes/security/encryption.yaml": "600",
@@ -61,7 +61,7 @@ export function isSecure(lab: Lab): void {
       );
   });
 
-  test("nobody without a name is told more than that the API is well", async () => {
+  test("allows anonymous requests only to the health endpoints", async () => {
     const paths = ["/livez", "/readyz", "/healthz", "/version", "/api", "/readyz/etcd", "/openid/v1/jwks"];
     const answers = await Promise.all(paths.map(async (path) => [path, await lab.request(path, 5_000, nobody)]));
     expect(Object.fromEntries(answers)).toEqual({
@@ -75,11 +75,11 @@ export function isSecure(lab: Lab): void {
     });
   });
 
-  test("no server speaks TLS 1.1, nor 1.2 without authenticated encryption", async () => {
+  test("every server rejects TLS 1.1, and TLS 1.2 ciphers without authenticated encryption", async () => {
     await speak(lab, Object.values(handshakes));
   });
 
-  test("a privileged pod is allowed, with a warning and a mark in the audit log; in kube-system without", async () => {
+  test("admits a privileged pod with a warning and an audit annotation; kube-system gets no warning", async () => {
     const elsewhere = await privilegedPod(lab, "default");
     expect(elsewhere.output).toContain('Warning: would violate PodSecurity "baseline:latest": privileged');
     expect(elsewhere.status).toBe(0);
@@ -90,103 +90,104 @@ export function isSecure(lab: Lab): void {
     expect(system.status).toBe(0);
   });
 
-  test("API servers know every kubelet by a certificate of the cluster", async () => {
+  test("API servers verify the kubelets' serving certificates against the cluster CA", async () => {
     const authority = await lab.on("cp-1", "cat /etc/kubernetes/pki/ca.crt");
     for (const { name, address } of lab.configured.controlPlanes) {
       const subject = await subjectOf(address, 10250, authority);
       expect(subject).toEqual({ O: "system:nodes", CN: `system:node:${name}` });
       expect(await flagsOf(lab, name)).toContain("--kubelet-certificate-authority=/etc/kubernetes/pki/ca.crt\n");
     }
-    // By way of the kubelet of each node.
+    // Reading a pod's log makes the API server connect to the kubelet of that node.
     const { items } = await lab.get("pods", "-n=kube-system", "-l=k8s-app=kube-proxy");
     expect(items).toHaveLength(lab.controlPlanes.length + lab.workers.length);
     for (const { metadata } of items)
       expect(await lab.kubectl(["-n=kube-system", "logs", metadata.name, "--tail=1"])).not.toBe("");
   });
 
-  test("a kubelet gets a certificate for itself, and for nobody else", async () => {
+  test("approves a kubelet's serving certificate only for its own name and address", async () => {
     const [, own, other] = lab.configured.controlPlanes;
-    const asked = {
+    const requests = {
       "of-itself": `IP:${own.address}, DNS:${own.name}`,
       "of-another-address": `IP:${other.address}, DNS:${own.name}`,
       "of-another-name": `IP:${own.address}, DNS:${other.name}`,
     };
-    for (const [name, names] of Object.entries(asked)) await askAsKubelet(lab, own.name, name, names);
-    // Kubernetes takes any name: this one has a line that would grant another request to another node.
+    for (const [name, names] of Object.entries(requests)) await requestAsKubelet(lab, own.name, name, names);
+    // Kubernetes accepts any name for a CSR. This name injects a line that attributes an earlier CSR to the other node.
     const { spec } = await lab.get("csr", "of-another-name");
     const line = `of-another-name|system:node:${other.name}|server+auth,||${spec.request}`;
-    await askAsKubelet(lab, own.name, `more\n${line}\n`, `DNS:${own.name}`);
-    await poll("the request of a node for itself to be granted", 90, async () => {
+    await requestAsKubelet(lab, own.name, `more\n${line}\n`, `DNS:${own.name}`);
+    await poll("the valid CSR to be approved", 90, async () => {
       const { status } = await lab.get("csr", "of-itself");
       expect(status.certificate).toBeDefined();
     });
     const journal = "journalctl --unit=kubeadm-ha-approve --output=cat";
     for (const machine of lab.controlPlanes)
-      await poll(`the others to be judged on ${machine}`, 90, async () => {
-        const told = await lab.on(machine, journal);
-        expect(told).toContain(`of-another-address stays pending: ${other.address} is not an address of ${own.name}`);
-        expect(told).toContain(`of-another-name stays pending: 'DNS:${other.name}' is not a name of ${own.name}`);
-        expect(told).toMatch(/^more%0Aof-another-name%7C.* stays pending: no kubelet calls a request so$/m);
+      await poll(`the approver on ${machine} to log the invalid CSRs`, 90, async () => {
+        const log = await lab.on(machine, journal);
+        expect(log).toContain(`of-another-address stays pending: ${other.address} is not an address of ${own.name}`);
+        expect(log).toContain(`of-another-name stays pending: 'DNS:${other.name}' is not a name of ${own.name}`);
+        expect(log).toMatch(/^more%0Aof-another-name%7C.* stays pending: no kubelet calls a request so$/m);
       });
     for (const name of ["of-another-address", "of-another-name"])
       expect((await lab.get("csr", name)).status, name).toEqual({});
   });
 }
 
-/** What etcd has of an object. */
+/** Returns the raw value of an object in etcd. */
 async function stored(lab: Lab, path: string): Promise<string> {
   const { kvs } = await lab.etcd("cp-1", "get", `/registry/${path}`);
   return Buffer.from(kvs[0].value, "base64").toString("latin1");
 }
 
-/** The servers of a control plane, by port. */
+/** The ports of the TLS servers on a control-plane node. */
 const servers = { kubernetes: 6443, etcd: 2379, peers: 2380, kubelet: 10250, manager: 10257, scheduler: 10259 };
 
-/** What openssl is to insist on, and what comes of it. */
+/** The flags for `openssl s_client`, each with the outcome under the default settings. */
 const handshakes = {
   "-tls1_1 -cipher DEFAULT@SECLEVEL=0": "protocol version",
-  // What servers written in Go would accept.
+  // Go servers accept these ciphers by default.
   "-tls1_2 -cipher ECDHE-ECDSA-AES128-SHA:ECDHE-RSA-AES128-SHA": "handshake failure",
   "-tls1_2": "TLSv1.2",
   "-tls1_3": "TLSv1.3",
 };
 
-/** Holds when this is what comes of the handshakes, with every server. */
+/** Asserts that every server gives these outcomes, in the order of `handshakes`. */
 export async function speak(lab: Lab, outcomes: string[]): Promise<void> {
-  for (const [server, port] of Object.entries(servers)) expect(await greet(lab, port), server).toEqual(outcomes);
+  for (const [server, port] of Object.entries(servers))
+    expect(await tryHandshakes(lab, port), server).toEqual(outcomes);
 }
 
-/** The protocol versions that a server of cp-1 agrees on with openssl, or why it refuses. */
-async function greet(lab: Lab, port: number): Promise<string[]> {
+/** Tries each handshake with a server on cp-1. Returns the negotiated protocol version or the TLS alert of each. */
+async function tryHandshakes(lab: Lab, port: number): Promise<string[]> {
   const attempts = Object.keys(handshakes).map(
     (flags) =>
       `openssl s_client -brief -connect "$server" -cert $pki.crt -key $pki.key ${flags} </dev/null 2>&1 | grep -m 1 -E 'Protocol version|alert'`,
   );
-  const told = await lab.on(
+  const output = await lab.on(
     "cp-1",
     `pki=/etc/kubernetes/pki/etcd/healthcheck-client
     server=$(ss -Hltn "sport = :${port}" | awk '{ sub(/\\*/, "127.0.0.1", $4); print $4; exit }')
     ${attempts.join(" || true\n")} || true`,
   );
-  return told
+  return output
     .trim()
     .split("\n")
     .map((line) => /(?:Protocol version: |alert )([^:]+)/.exec(line)?.[1] ?? line);
 }
 
-/** Whom the certificate is for that a server shows; fails unless `ca` has signed it, and for that address. */
+/** Returns the subject of a server's certificate. Fails unless `ca` signed the certificate for that address. */
 function subjectOf(host: string, port: number, ca: string): Promise<object> {
   return new Promise((resolve, reject) => {
     const socket = tls.connect({ host, port, ca, timeout: 5_000 }, () => {
       resolve({ ...socket.getPeerCertificate().subject });
       socket.destroy();
     });
-    socket.once("error", reject).once("timeout", () => socket.destroy(new Error(`${host}:${port} is silent`)));
+    socket.once("error", reject).once("timeout", () => socket.destroy(new Error(`${host}:${port} timed out`)));
   });
 }
 
-/** Requests a serving certificate with a kubelet's own credentials, as who took over the machine would. */
-async function askAsKubelet(lab: Lab, machine: string, name: string, names: string): Promise<void> {
+/** Requests a serving certificate with the kubelet's credentials, as a compromised node could. */
+async function requestAsKubelet(lab: Lab, machine: string, name: string, names: string): Promise<void> {
   const request = `openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout /dev/null \
     -subj /O=system:nodes/CN=system:node:${machine} -addext 'subjectAltName = ${names}' 2>/dev/null`;
   const object = {

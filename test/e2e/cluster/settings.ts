@@ -20,9 +20,9 @@ const change = (lab: Lab, keys: string[], apiServer: Record<string, string>) =>
     },
   });
 
-/** Changed settings of the living cluster. It goes on with another key and other flags than it was made with. */
+/** Tests configuration changes on a running cluster. The new encryption key and flags stay in place afterwards. */
 export function changesSettings(lab: Lab): void {
-  test("flags, audit policy, names, a new key and a kubelet's settings reach one control plane after the other, and clients go on", async () => {
+  test("rolls out flags, audit policy, SANs, a key and kubelet settings node by node without an outage", async () => {
     await lab.kubectl(["create", "secret", "generic", "before", "--from-literal=word=first"]);
     expect(await keysInUse(lab)).toEqual(["key-1"]);
     const before = await pods(lab);
@@ -35,7 +35,7 @@ export function changesSettings(lab: Lab): void {
     for (const name of lab.controlPlanes) {
       expect(await flags(lab, name), name).toContain("--event-ttl=2h");
       expect(await namesServed(lab, name), name).toContain("DNS:api.changed.example");
-      expect(changed(before, after, name), "the manifests of API servers alone").toEqual(["kube-apiserver"]);
+      expect(changed(before, after, name), "only this manifest changed").toEqual(["kube-apiserver"]);
       expect((await lab.get("node", name)).status.capacity.pods, name).toBe("99");
       await readsSecret(lab, name, "before", "first");
       await audits(lab, name);
@@ -44,18 +44,18 @@ export function changesSettings(lab: Lab): void {
   });
 }
 
-/** Settings that API servers refuse, after those; and what is right again. */
+/** Tests an invalid API server flag, and the recovery from it. Must run after `changesSettings`. */
 export function refusesSettings(lab: Lab): void {
-  test("a flag that API servers refuse stops at the first, which goes back, and the message says why", async () => {
+  test("an invalid API server flag stops the rollout, rolls back the first node and reports the reason", async () => {
     const before = await pods(lab);
-    const good = change(lab, ["key-2", "key-1"], { "event-ttl": "2h", "goaway-chance": "0.5" });
+    const undo = change(lab, ["key-2", "key-1"], { "event-ttl": "2h", "goaway-chance": "0.5" });
     let ended = { status: 0 as number | null, output: "" };
     const answers = await upMeanwhile(lab, async () => {
       ended = await lab.pulumi("up", "--yes", "--skip-preview");
     });
-    good();
+    undo();
     expect(ended.status).not.toBe(0);
-    expect(ended.output).toContain("error: kube-apiserver of cp-1 does not come up with the changed settings");
+    expect(ended.output).toContain("error: kube-apiserver on cp-1 did not become healthy");
     expect(ended.output).toContain("--goaway-chance can not be less than 0 or greater than 0.02");
     expect(answers.gap, failed(answers)).toBeLessThan(3);
 
@@ -65,10 +65,10 @@ export function refusesSettings(lab: Lab): void {
       expect(await flags(lab, name), name).not.toContain("goaway-chance");
     }
     for (const name of lab.controlPlanes.slice(1))
-      expect(after[name]["kube-apiserver"], "nothing was tried on it").toEqual(before[name]["kube-apiserver"]);
+      expect(after[name]["kube-apiserver"], "the API server was not restarted").toEqual(before[name]["kube-apiserver"]);
   });
 
-  test("the next up goes on with what is right, and a key that no Secret needs goes", async () => {
+  test("the next update succeeds with valid flags, and removes an unused encryption key", async () => {
     const before = await pods(lab);
     change(lab, ["key-2"], { "event-ttl": "2h" });
     await lab.up();
@@ -84,28 +84,31 @@ export function refusesSettings(lab: Lab): void {
   });
 }
 
-/** An up, while a client asks, and while no two API servers are ever away. */
+/** Runs an update while a client sends requests. Asserts that only one API server is down at a time. */
 async function upMeanwhile(lab: Lab, up: () => Promise<unknown>): Promise<Answers> {
   let answers: Answers | undefined;
   const addresses = lab.controlPlanes.map((name) => addressOf(lab, name));
   const most = await mostRefused(addresses, 6443, async () => {
-    // Nothing is to be refused or cut; that a machine at work is slow to answer is no matter of the roll-out.
+    // Only refused or dropped requests count. Slow responses from a busy computer are unrelated to the rollout.
     answers = await askMeanwhile(lab, up, { patience: 10_000 });
   });
-  expect(most, "API servers away at one time").toBe(1);
+  expect(most, "API servers that were down at the same time").toBe(1);
   return answers as Answers;
 }
 
 const failed = ({ asked, failures }: Answers) => `${failures.length} of ${asked} failed: ${failures.join(", ")}`;
 
-/** The keys that Secrets are under, as their values in etcd begin. */
+/** Returns the names of the keys that encrypt the Secrets, from the prefix of each value in etcd. */
 async function keysInUse(lab: Lab): Promise<string[]> {
   const { kvs } = await lab.etcd("cp-2", "get", "/registry/secrets/", "--prefix");
   const values: string[] = kvs.map(({ value }: Any) => Buffer.from(value, "base64").toString("latin1"));
   return [...new Set(values.map((value) => /^k8s:enc:secretbox:v1:([^:]+):/.exec(value)?.[1] ?? "none"))].sort();
 }
 
-/** Of each control plane's static pods, by component, as the machine has them: the API tells of them a minute late. */
+/**
+ * Returns the manifest checksum and process ID of each static pod, by node and component. Reads them on the machines,
+ * because the mirror pods in the API can be a minute out of date.
+ */
 async function pods(lab: Lab): Promise<Record<string, Record<string, { manifest: string; process: string }>>> {
   const each =
     'for pod in $(basename -s .yaml *); do echo "$pod $(sha256sum <$pod.yaml | cut -c1-64) $(pgrep -fo "^$pod ")"; done';
@@ -120,7 +123,8 @@ async function pods(lab: Lab): Promise<Record<string, Record<string, { manifest:
 type Pods = Awaited<ReturnType<typeof pods>>;
 
 /**
- * The components that have another manifest. The others may have ended for want of an API server, and be started anew.
+ * Returns the components whose manifest changed. Process IDs are not compared, because other components may exit and
+ * restart while their API server is down.
  */
 function changed(before: Pods, after: Pods, name: string): string[] {
   return Object.keys(before[name]).filter(
@@ -136,7 +140,7 @@ function addressOf(lab: Lab, name: string): string {
   return lab.configured.controlPlanes.find((machine: Any) => machine.name === name).address;
 }
 
-/** The names in the certificate that an API server serves. */
+/** Returns the SANs of the certificate that an API server serves. */
 async function namesServed(lab: Lab, name: string): Promise<string> {
   const socket = connect({ host: addressOf(lab, name), port: 6443, rejectUnauthorized: false });
   await once(socket, "secureConnect");
@@ -145,13 +149,13 @@ async function namesServed(lab: Lab, name: string): Promise<string> {
   return subjectaltname;
 }
 
-/** Asks the API server of this machine itself. */
+/** Asserts that this node's API server can decrypt the Secret. Bypasses the load balancer. */
 async function readsSecret(lab: Lab, name: string, secret: string, word: string): Promise<void> {
   const server = `--server=https://${addressOf(lab, name)}:6443`;
   expect((await lab.get(server, "secret", secret)).data.word, name).toBe(Buffer.from(word).toString("base64"));
 }
 
-/** Holds when its audit log has what the policy names, and nothing beside since. */
+/** Asserts that this node's API server audits only the requests that `policy` selects. */
 async function audits(lab: Lab, name: string): Promise<void> {
   const log = "/var/log/kubernetes/audit/audit.log";
   const length = Number(await lab.on(name, `wc -l <${log}`));

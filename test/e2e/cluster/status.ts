@@ -4,22 +4,24 @@ import { command } from "../../support/cluster/command";
 import type { Lab } from "../../support/cluster/lab";
 import { poll } from "../../support/process";
 
-/** What `kubeadm-ha status` says of the stack, and how it ended. */
+/** Runs `kubeadm-ha status` on the stack, and returns the exit status, the JSON report and the duration. */
 export async function statusOf(lab: Lab): Promise<{ status: number | null; report: Report; seconds: number }> {
   const begun = Date.now();
   const { status, stdout, output } = await command(lab, "status", "--output", "json");
   const seconds = (Date.now() - begun) / 1000;
-  if (!stdout.startsWith("{")) throw new Error(`no report; it printed:\n${output}`);
+  if (!stdout.startsWith("{")) throw new Error(`kubeadm-ha status printed no JSON report; output:\n${output}`);
   return { status, report: JSON.parse(stdout), seconds };
 }
 
-/** What was found, each in a line. */
+/** Formats each finding as one line. */
 export const findingsOf = ({ findings }: Report) => findings.map(({ on, found }) => `${on}: ${found}`);
 
-/** What a look at the cluster tells, from whole to what no `up` can see; it leaves it as it was. */
+/** Tests `kubeadm-ha status` on a healthy cluster and with faults. Each test repairs the faults that it causes. */
 export function tellsStatus(lab: Lab): void {
-  test("make status says that it is whole", async () => {
-    await poll("it to be whole", 60, async () => expect(await lab.make("status")).toContain(`${lab.stack} is whole`));
+  test("make status and the JSON report show a healthy cluster", async () => {
+    await poll("the cluster to be healthy", 60, async () =>
+      expect(await lab.make("status")).toContain(`${lab.stack} is healthy`),
+    );
     const { status, report } = await statusOf(lab);
     expect({ status, findings: findingsOf(report) }).toEqual({ status: 0, findings: [] });
     expect(report.endpoint.ready).toBe(true);
@@ -29,13 +31,13 @@ export function tellsStatus(lab: Lab): void {
     expect(report.machines.map(({ name }) => name).sort()).toEqual([...lab.machines].sort());
   });
 
-  test("it says the same by a kubeconfig alone, as far as that sees", async () => {
+  test("reports a healthy cluster when it has only a kubeconfig", async () => {
     const { status, stdout } = await command(lab, "status", "--kubeconfig", lab.kubeconfig);
     expect(status, stdout).toBe(0);
-    expect(stdout).toContain("nothing to do");
+    expect(stdout).toMatch(/^\S+ is healthy\b/m);
   });
 
-  test("it says what no up can see: a member and a Node of no list, and services that are stopped or disabled", async () => {
+  test("reports drift: an unlisted etcd member and Node, a stopped service and a disabled service", async () => {
     const [first, second, third] = lab.controlPlanes;
     const address = lab.another("guest", 99).address;
     const { member } = await lab.etcd(
@@ -53,14 +55,14 @@ export function tellsStatus(lab: Lab): void {
       const { status, report } = await statusOf(lab);
       expect(status).toBe(1);
       const id = BigInt(report.etcd?.unlisted[0]?.id ? `0x${report.etcd.unlisted[0].id}` : 0);
-      // JSON.parse has rounded it.
+      // Compare as numbers, because JSON.parse has rounded the 64-bit member.ID.
       expect(Number(id)).toBe(member.ID);
-      expect(findingsOf(report)).toEqual([
-        expect.stringMatching(/^etcd: the member \w+ \(https:.*:2380\) is in no list$/),
-        expect.stringMatching(/^etcd: \w+ has no vote yet$/),
-        `${second}: kubeadm-ha-approve is stopped`,
-        `${third}: kubelet is disabled: it would not start with the machine`,
-        "guest: its Node is in no list",
+      expect(report.findings).toMatchObject([
+        { on: "etcd", kind: "etcd-member-unlisted", found: expect.stringContaining(`https://${address}:2380`) },
+        { on: "etcd", kind: "etcd-learner" },
+        { on: second, kind: "helper-service-down", found: expect.stringContaining("kubeadm-ha-approve is stopped") },
+        { on: third, kind: "service-disabled", found: expect.stringContaining("kubelet") },
+        { on: "guest", kind: "node-unlisted" },
       ]);
     } finally {
       const found = (await statusOf(lab)).report.etcd?.unlisted ?? [];
@@ -71,24 +73,24 @@ export function tellsStatus(lab: Lab): void {
     }
   });
 
-  test("a machine that is frozen is named, and keeps nobody waiting", async () => {
+  test("reports a frozen machine as down within 20 s", async () => {
     const victim = lab.controlPlanes[1];
-    // A machine that is busy cannot be frozen at once.
+    // Retry, because pausing a busy container can fail.
     await poll(`${victim} to be frozen`, 30, () => lab.engine("container", "pause", lab.container(victim)));
     try {
       const { status, report, seconds } = await statusOf(lab);
       expect(status).toBe(1);
-      expect(findingsOf(report)).toContainEqual(expect.stringMatching(`^${victim}: it does not answer: `));
+      expect(report.findings).toContainEqual(expect.objectContaining({ on: victim, kind: "machine-down" }));
       expect(report.etcd).toMatchObject({ healthy: 2, mayFail: 0 });
       expect(seconds).toBeLessThan(20);
     } finally {
       await lab.engine("container", "unpause", lab.container(victim));
     }
-    await poll("it to be whole", 90, async () => expect(findingsOf((await statusOf(lab)).report)).toEqual([]));
+    await poll("the cluster to recover", 90, async () => expect(findingsOf((await statusOf(lab)).report)).toEqual([]));
   });
 }
 
-/** A Node that nobody's kubelet has registered, and that no pod can be on. */
+/** A Node without a kubelet. It is cordoned and tainted to keep pods off it. */
 const guest = {
   apiVersion: "v1",
   kind: "Node",

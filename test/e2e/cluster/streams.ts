@@ -3,39 +3,39 @@ import type { Lab } from "../../support/cluster/lab";
 import { poll, Running } from "../../support/process";
 import { type EchoPod, echoNamespace } from "./echo";
 
-/** A watch of ConfigMaps by kubectl, through the load balancer, that has begun. */
+/** Starts a kubectl watch on ConfigMaps through the load balancer, and waits for its initial list. */
 export async function beginWatch(lab: Lab): Promise<Running> {
   const list = ["get", "configmaps", "--output=name"];
-  const there = await lab.kubectl(list);
-  expect(there).toContain("kube-root-ca.crt");
+  const existing = await lab.kubectl(list);
+  expect(existing).toContain("kube-root-ca.crt");
   const watch = new Running(lab.kubectlCommand([...list, "--watch"]), { deadline: STREAM });
-  await poll("the watch to begin", 20, () => expect(watch.output).toBe(there));
+  await poll("the watch to start", 20, () => expect(watch.output).toBe(existing));
   return watch;
 }
 
-/** Seconds that a stream may last: longer than any `up`. */
+/** The time limit for a stream, in seconds. It is longer than the limit for an update. */
 const STREAM = 1500;
 
 /**
- * Holds when a watch and a pod's log that is followed, both begun before something is done, go on after it: they show
- * nothing meanwhile, as they would if they began anew, and then what is new.
+ * Asserts that a watch and `kubectl logs --follow` stay connected while `action` runs. They must print nothing during
+ * the action, because repeated output would indicate a reconnect. Afterwards, they must print new events.
  */
-export async function streamsLiveThrough(lab: Lab, pod: EchoPod, something: () => Promise<void>): Promise<void> {
+export async function streamsLiveThrough(lab: Lab, pod: EchoPod, action: () => Promise<void>): Promise<void> {
   const log = ["-n", echoNamespace, "logs", pod.name];
-  // All of it, which kubectl prints line by line: what comes late would be news.
-  const told = await lab.kubectl(log);
-  expect(told).toContain("listens");
+  // kubectl prints the existing log line by line. Wait for all of it, or a late line would look like new output.
+  const existingLog = await lab.kubectl(log);
+  expect(existingLog).toContain("listens");
   const watch = await beginWatch(lab);
   const logs = new Running(lab.kubectlCommand([...log, "--follow"]), { deadline: STREAM });
   try {
-    await poll("the log to begin", 20, () => expect(logs.output).toBe(told));
+    await poll("the log stream to start", 20, () => expect(logs.output).toBe(existingLog));
     const before = { watch: watch.output, logs: logs.output };
-    await something();
+    await action();
     expect({ watch: watch.output, logs: logs.output }).toEqual(before);
     const news = `news-${Date.now()}`;
     await lab.kubectl(["create", "configmap", news]);
     await lab.on(pod.node, `cat </dev/tcp/${pod.address}/8080`);
-    await poll("the watch and the log to go on", 20, () => {
+    await poll("new output from the watch and the log stream", 20, () => {
       expect(watch.output.slice(before.watch.length)).toContain(`configmap/${news}`);
       expect(logs.output.slice(before.logs.length)).toContain(`${pod.node} was asked`);
     });

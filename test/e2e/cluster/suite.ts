@@ -10,23 +10,23 @@ import { carriesPods } from "./network";
 import { keepsSecrets } from "./secrets";
 import { isSecure } from "./security";
 
-/** What differs from stack to stack. */
+/** The expectations that differ between stacks. */
 export interface Expected {
-  /** How often the first up dials each machine. */
+  /** The number of SSH logins to each machine during the first update. */
   dials: Record<string, number>;
-  /** How many private keys the state has, at the least. */
+  /** The minimum number of private keys in the state. */
   keys: number;
-  /** Control planes that are killed and come back; all, where not said. */
+  /** The control-plane nodes to kill and restart. Defaults to all. */
   victims?: string[];
-  /** Whether it gets two control planes more, and loses two; it does, where not said. */
+  /** Whether to add two control-plane nodes and then remove two. Defaults to true. */
   grows?: boolean;
-  /** What holds on this stack besides, after its first up. */
+  /** Additional tests for this stack. They run after the first update. */
   besides?: (lab: Lab) => void;
 }
 
 /**
- * What holds for a cluster of three stacked masters behind a load balancer, on whichever stack: one cluster for all of
- * it, from gentle to rough; each part leaves it whole for the next.
+ * The tests for any stack with three control-plane nodes, stacked etcd and a load balancer. All tests share one
+ * cluster, and run from least to most disruptive. Each group leaves the cluster healthy for the next group.
  */
 export function aCluster(lab: Lab, expected: Expected): void {
   let pods: EchoPod[];
@@ -38,21 +38,21 @@ export function aCluster(lab: Lab, expected: Expected): void {
   });
   afterAll(() => lab.end());
 
-  describe("is whole after its first up", () => isWhole(lab));
-  describe("is done once", () => isDoneOnce(lab, expected.dials));
-  describe("keeps its secrets", () => keepsSecrets(lab, () => firstUp, expected.keys));
-  describe("is secure", () => isSecure(lab));
-  if (expected.besides) describe("besides", () => expected.besides?.(lab));
+  describe("health after creation", () => isWhole(lab));
+  describe("no repeated work", () => isDoneOnce(lab, expected.dials));
+  describe("secrets", () => keepsSecrets(lab, () => firstUp, expected.keys));
+  describe("security defaults", () => isSecure(lab));
+  if (expected.besides) describe("stack-specific behaviour", () => expected.besides?.(lab));
   describe("with pods", () => {
     beforeAll(async () => {
       pods = await deployEcho(lab);
     });
-    describe("has a network", () => carriesPods(lab, () => pods));
-    describe("has a load balancer", () => balances(lab, () => pods));
+    describe("pod network", () => carriesPods(lab, () => pods));
+    describe("load balancer", () => balances(lab, () => pods));
   });
-  describe("survives", () => {
+  describe("node failures", () => {
     survives(lab, expected.victims ?? lab.controlPlanes);
     survivesItsFirst(lab);
   });
-  if (expected.grows !== false) describe("grows", () => grows(lab));
+  if (expected.grows !== false) describe("scaling", () => grows(lab));
 }

@@ -8,12 +8,12 @@ import { beginWatch, streamsLiveThrough } from "../cluster/streams";
 
 const file = "/etc/keepalived/keepalived.conf";
 
-/** What two load balancers do that share an address; `pods` are echo servers. It ends with both of them up. */
+/** Tests two load balancers that share a virtual IP. `pods` returns the echo servers. Both are running at the end. */
 export function shareAnAddress(lab: Lab, pods: () => EchoPod[]): void {
   let first: string;
   let watch: Running;
 
-  test("one of them has the address, and both listen at it", async () => {
+  test("exactly one load balancer holds the virtual IP, and both listen on the API port", async () => {
     expect(await holders(lab)).toHaveLength(1);
     for (const name of lab.loadBalancers) {
       expect(await lab.on(name, "systemctl is-active keepalived")).toBe("active\n");
@@ -21,23 +21,23 @@ export function shareAnAddress(lab: Lab, pods: () => EchoPod[]): void {
     }
   });
 
-  test("a watch and a log that is followed live through a reload of both, and the address stays", async () => {
+  test("reloading both load balancers keeps streams open and does not move the virtual IP", async () => {
     const before = await holders(lab);
     await streamsLiveThrough(lab, pods()[0], async () => {
       const replace: string[] = [];
-      const told: (() => Promise<string>)[] = [];
+      const journals: (() => Promise<string>)[] = [];
       for (const name of lab.loadBalancers) {
         await lab.on(name, `echo '# somebody was here' | tee -a /etc/haproxy/haproxy.cfg >>${file}`);
         replace.push("--replace", await lab.urn(`${name}-configure`));
-        for (const service of ["haproxy", "keepalived"]) told.push(await journal(lab, name, service));
+        for (const service of ["haproxy", "keepalived"]) journals.push(await journal(lab, name, service));
       }
       await lab.up(...replace);
-      for (const since of told) expect(await since()).toMatch(/Reloaded (haproxy|keepalived)/);
+      for (const since of journals) expect(await since()).toMatch(/Reloaded (haproxy|keepalived)/);
       expect(await holders(lab)).toEqual(before);
     });
   });
 
-  test("the one that has the address is killed: the other takes it, and no client waits for more than 3 s", async () => {
+  test("the virtual IP fails over within 3 s when the active load balancer is killed", async () => {
     [first] = await holders(lab);
     watch = await beginWatch(lab);
     const { gap } = await askMeanwhile(lab, async () => {
@@ -48,37 +48,37 @@ export function shareAnAddress(lab: Lab, pods: () => EchoPod[]): void {
     expect(await holders(lab, others)).toEqual(others);
   });
 
-  test("started again it is standby, and the address stays where it is", async () => {
+  test("the restarted load balancer becomes the standby, and the virtual IP does not move back", async () => {
     const { gap } = await askMeanwhile(lab, async () => {
       await lab.engine("container", "start", lab.container(first));
-      await poll(`${first} to be standby`, 60, async () => {
-        const told = await lab.on(first, "journalctl --boot --unit=keepalived --output=cat");
-        expect(told).toContain("Entering BACKUP STATE");
-        expect(told).toContain("Changing effective priority from 100 to 150");
+      await poll(`${first} to become the standby`, 60, async () => {
+        const log = await lab.on(first, "journalctl --boot --unit=keepalived --output=cat");
+        expect(log).toContain("Entering BACKUP STATE");
+        expect(log).toContain("Changing effective priority from 100 to 150");
       });
     });
     expect(gap).toBeLessThanOrEqual(3);
     expect(await holders(lab)).toEqual(lab.loadBalancers.filter((name) => name !== first));
   });
 
-  test("a watch by way of the one that was killed is at an end within a minute, however silent it was", async () => {
-    await poll("kubectl to notice", 60, () => expect(watch.over).toBe(true));
+  test("an idle watch through the killed load balancer ends within a minute", async () => {
+    await poll("kubectl to detect the broken connection", 60, () => expect(watch.over).toBe(true));
   });
 
-  test("the load balancer on the active machine stops: connections are cut, and the address moves to the one that works", async () => {
+  test("stopping HAProxy on the active load balancer closes connections and moves the virtual IP", async () => {
     const [active] = await holders(lab);
     const cut = await beginWatch(lab);
     await lab.on(active, "systemctl stop haproxy");
     try {
-      await poll("the watch to be cut", 15, () => expect(cut.over).toBe(true));
-      await poll("the address to move", 15, async () => expect(await holders(lab)).not.toContain(active));
+      await poll("the watch to end", 15, () => expect(cut.over).toBe(true));
+      await poll("the virtual IP to move", 15, async () => expect(await holders(lab)).not.toContain(active));
       (await beginWatch(lab)).crash();
     } finally {
       await lab.on(active, "systemctl start haproxy");
     }
   });
 
-  test("one that is let go gives the address up at once and for good; configured again, it is standby", async () => {
+  test("a decommissioned load balancer releases the virtual IP, and is the standby once reconfigured", async () => {
     const [active] = await holders(lab);
     const others = lab.loadBalancers.filter((name) => name !== active);
     // Removing it from the list would delete its container too, so this runs the stored delete command directly.
@@ -102,7 +102,7 @@ export function shareAnAddress(lab: Lab, pods: () => EchoPod[]): void {
     expect(await holders(lab)).toEqual(others);
   });
 
-  test("one of two is taken off the list: the other has the address alone, until there are two again", async () => {
+  test("the virtual IP stays available when the active load balancer is removed and added again", async () => {
     const [active] = await holders(lab);
     const others = lab.loadBalancers.filter((name) => name !== active);
     const undo = lab.configure({
@@ -121,7 +121,7 @@ export function shareAnAddress(lab: Lab, pods: () => EchoPod[]): void {
   });
 }
 
-/** Those of some living load balancers that have the virtual address. */
+/** Returns the load balancers in `among` that hold the virtual IP. All of `among` must be running. */
 export async function holders(lab: Lab, among: string[] = lab.loadBalancers): Promise<string[]> {
   const { virtualAddress } = lab.config.cluster.loadBalancer as { virtualAddress: string };
   const shown = await Promise.all(among.map((name) => lab.on(name, `ip -4 -o address show to ${virtualAddress}/32`)));

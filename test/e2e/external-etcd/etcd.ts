@@ -5,7 +5,7 @@ import { hasVoters } from "../cluster/members";
 
 const pki = "/etc/kubernetes/pki";
 
-/** What can be tuned, each unlike its default. */
+/** A non-default value for each etcd setting. */
 export const tuned = {
   heartbeatInterval: 200,
   electionTimeout: 2000,
@@ -17,25 +17,25 @@ export const tuned = {
   extraArgs: { "max-snapshots": "3" },
 };
 
-/** What etcd and the API servers say of each other. */
+/** Tests the setup of an external etcd and of the API servers that use it. */
 export function hasEtcd(lab: Lab): void {
-  test("clients with the API servers' certificate are let in, from a control plane, and those without one are not", async () => {
+  test("etcd accepts the API servers' client certificate, and rejects clients without a certificate", async () => {
     const urls = await clientUrls(lab, lab.etcdMachines);
     const etcdctl = `etcdctl --endpoints=${urls.join(",")} --command-timeout=5s --cacert=${pki}/etcd/ca.crt`;
-    const ask = (certificate: string) => lab.on("cp-1", `${etcdctl} endpoint health ${certificate} 2>&1 || true`);
+    const health = (certificate: string) => lab.on("cp-1", `${etcdctl} endpoint health ${certificate} 2>&1 || true`);
     const client = `--cert=${pki}/apiserver-etcd-client.crt --key=${pki}/apiserver-etcd-client.key`;
-    expect((await ask(client)).match(/is healthy/g)).toHaveLength(lab.etcdMachines.length);
-    expect(await ask("")).not.toContain("is healthy");
+    expect((await health(client)).match(/is healthy/g)).toHaveLength(lab.etcdMachines.length);
+    expect(await health("")).not.toContain("is healthy");
     const curl = `curl -sS --max-time 5 --cacert ${pki}/etcd/ca.crt`;
-    // With TLS 1.3 the server refuses after the client is through with its handshake: how curl words that is a matter
-    // of time.
+    // With TLS 1.3, the server rejects the client after the client has finished its handshake. curl's error message
+    // therefore depends on timing.
     for (const url of urls) {
       expect(await lab.on("cp-1", `${curl} ${client.replaceAll("=", " ")} ${url}/health`)).toContain('"health":"true"');
       expect(await lab.on("cp-1", `${curl} ${url}/health 2>&1 || true`)).toMatch(/^curl: \(\d+\)/);
     }
   });
 
-  test("every API server has all endpoints, and no control plane has a member or the key of etcd's CA", async () => {
+  test("every API server uses all etcd endpoints, no etcd pod runs, and no machine has the etcd CA key", async () => {
     await servesAllEndpoints(lab, lab.etcdMachines);
     const { items } = await lab.get("pods", "-n=kube-system", "-l=component=etcd");
     expect(items).toEqual([]);
@@ -43,14 +43,14 @@ export function hasEtcd(lab: Lab): void {
       expect(await lab.on(machine, `find /etc /var/lib -path '*etcd/ca.key'`), machine).toBe("");
   });
 
-  test("machines of etcd have neither kubelet nor container runtime, and are no Nodes", async () => {
+  test("etcd machines have no kubelet or container runtime, and are not Nodes", async () => {
     for (const machine of lab.etcdMachines)
       expect(await lab.on(machine, "command -v kubelet containerd kubeadm || true"), machine).toBe("");
     const { items } = await lab.get("nodes");
     expect(items.map((node: Any) => node.metadata.name)).toEqual(expect.not.arrayContaining(lab.etcdMachines));
   });
 
-  test("every member runs with what was tuned, and has its data where they are to be", async () => {
+  test("every member runs with the configured flags and data directory", async () => {
     for (const machine of lab.etcdMachines) {
       const command = await lab.on(machine, "tr '\\0' '\\n' </proc/$(pgrep -x etcd)/cmdline");
       expect(command.split("\n"), machine).toEqual(
@@ -70,12 +70,12 @@ export function hasEtcd(lab: Lab): void {
     }
   });
 
-  test("another up changes nothing", async () => {
+  test("a second update changes nothing", async () => {
     await lab.up("--expect-no-changes");
   });
 }
 
-/** Writes something by way of the API, again and again if need be: it may be there although the answer was lost. */
+/** Writes a ConfigMap. Uses `apply` so that it can be retried, because a write can succeed and lose its response. */
 const write = (lab: Lab, value: string) =>
   lab.kubectl(["--request-timeout=5s", "apply", "--server-side", "-f", "-"], {
     input: JSON.stringify({
@@ -85,17 +85,17 @@ const write = (lab: Lab, value: string) =>
     }),
   });
 
-/** What becomes of the cluster while members are dead. */
+/** Tests the cluster while etcd members are down. */
 export function survivesWithout(lab: Lab): void {
   const [first, second] = lab.etcdMachines;
   const start = (name: string) => lab.engine("container", "start", lab.container(name));
 
-  test("with one dead of three it works; with two it says so, and comes back by itself when one returns", async () => {
+  test("tolerates one failed member of three, is not ready with two, and recovers when one returns", async () => {
     await lab.kill(first);
-    await poll("a write without one member", 20, () => write(lab, "without-one"));
+    await poll("a write to succeed with one member down", 20, () => write(lab, "without-one"));
 
     await lab.kill(second);
-    await poll("the API to say that etcd is lost", 30, async () => {
+    await poll("/readyz to report the etcd failure", 30, async () => {
       const server = await lab.on(
         "cp-1",
         `curl -sk --max-time 10 "https://$(hostname -i):6443/readyz?verbose" || true`,
@@ -103,16 +103,16 @@ export function survivesWithout(lab: Lab): void {
       expect(server).toMatch(/\[-\]etcd/);
     });
     const { status } = await run(lab.kubectlCommand(["--request-timeout=5s", "create", "configmap", "lost"]));
-    expect(status, "no write without a majority").not.toBe(0);
+    expect(status, "a write fails without quorum").not.toBe(0);
 
     await start(second);
-    await poll("the cluster to be back by itself", 90, () => write(lab, "with-two-again"));
+    await poll("the cluster to recover", 90, () => write(lab, "with-two-again"));
     await start(first);
-    await poll("all members to be healthy voters", 90, () => hasVoters(lab, lab.etcdMachines));
+    await poll("all members to be healthy voting members", 90, () => hasVoters(lab, lab.etcdMachines));
   });
 }
 
-/** The list of members, edited: from three to five, one of the three being lost for good, and back to three. */
+/** Tests membership changes: from three members, one of them permanently lost, to five, and back to three. */
 export function changesEtcd(lab: Lab): void {
   const [first, lost, third] = lab.etcdMachines;
   const three = [first, third, "etcd-4"];
@@ -121,7 +121,7 @@ export function changesEtcd(lab: Lab): void {
   const signal = (name: string) =>
     Promise.all([first, third].map((machine) => lab.on(machine, `pkill -${name} -x etcd`)));
 
-  test("from three to five, without one that is lost: all are healthy voters, of the same cluster, and the new ones have its data", async () => {
+  test("grows from three to five members while removing a lost member, and the new members get the data", async () => {
     const before = await identity(lab);
     await lab.lose(lost);
     const more = ["etcd-4", "etcd-5", "etcd-6"].map((name, i) => lab.another(name, 24 + i));
@@ -131,7 +131,7 @@ export function changesEtcd(lab: Lab): void {
     await servesAllEndpoints(lab, five);
     const after = await identity(lab);
     expect(after).toMatchObject({ cluster: before.cluster, uid: before.uid });
-    // The seats of those that stayed are the ones they had.
+    // The remaining members keep their IDs.
     expect(pick(after.members, [first, third])).toEqual(pick(before.members, [first, third]));
     for (const { name } of more)
       expect(await lab.etcd(name, "get", "--consistency=s", "/registry/namespaces/kube-system"), name).toMatchObject({
@@ -139,16 +139,16 @@ export function changesEtcd(lab: Lab): void {
       });
   });
 
-  test("back to three: while two of the five are away the API takes writes, and no member is removed; when they are back, the same run goes on", async () => {
+  test("shrinking to three waits while two of five members are frozen, and continues when they return", async () => {
     const before = await identity(lab);
     await signal("STOP");
     lab.configure({ machines: { etcd: listed(three) } });
     const up = lab.start("up", "--yes", "--skip-preview");
     try {
-      await poll("a write without two of five", 60, () => write(lab, "without-two"));
-      await poll("the quorum guard to say what it counted", 180, () => {
+      await poll("a write to succeed with two of five members frozen", 60, () => write(lab, "without-two"));
+      await poll("the quorum check to report its counts", 180, () => {
         expect(up.output).toMatch(
-          /waiting for an etcd that can spare .*without it 4 voters, 2 of them healthy, 3 needed, 0 learners/,
+          /waiting for etcd to have quorum without .*\b2 of the 4 remaining .* healthy, quorum needs 3, learners: 0/,
         );
       });
       const { members } = await lab.etcd("etcd-4", "member", "list");
@@ -167,7 +167,7 @@ export function changesEtcd(lab: Lab): void {
 const pick = (all: Record<string, string>, names: string[]) =>
   Object.fromEntries(names.map((name) => [name, all[name]]));
 
-/** Holds when every API server has these members, and no other, for its etcd. */
+/** Asserts that `--etcd-servers` of every API server lists exactly these members. */
 export async function servesAllEndpoints(lab: Lab, names: string[]): Promise<void> {
   const { items } = await lab.get("pods", "-n=kube-system", "-l=component=kube-apiserver");
   const servers = items.map(({ spec }: Any) =>
@@ -177,14 +177,14 @@ export async function servesAllEndpoints(lab: Lab, names: string[]): Promise<voi
   expect(servers).toEqual(lab.controlPlanes.map(() => all));
 }
 
-/** Where these members say that clients reach them. */
+/** Returns the client URLs that these members advertise. */
 async function clientUrls(lab: Lab, names: string[]): Promise<string[]> {
   const { members } = await lab.etcd(names[0], "member", "list");
   const byName = Object.fromEntries(members.map(({ name, clientURLs }: Any) => [name, clientURLs[0]]));
   return names.map((name) => byName[name]);
 }
 
-/** What only another birth would change, and the members' ids. */
+/** Returns the member IDs, and the IDs that change only if the cluster is created again. */
 export async function identity(lab: Lab): Promise<{ cluster: string; uid: string; members: Record<string, string> }> {
   const { header, members } = await lab.etcd(lab.etcdMachines[0], "member", "list");
   const { metadata } = await lab.get("namespace", "kube-system");

@@ -7,12 +7,12 @@ const namespace = "workers";
 const guest = "worker-guest";
 const taint = { key: "kubeadm-ha.test/guest", value: "yes", effect: "NoSchedule" };
 
-/** What workers are, and what becomes of them when pools change; the stack has one. In the end it is as before. */
+/** Tests workers and changes to worker pools. The stack must have one pool, which is restored at the end. */
 export function hasWorkers(lab: Lab): void {
   const [first] = lab.workers;
   let pools: Any[];
 
-  test("a worker is a Ready Node of its pool, and no control plane", async () => {
+  test("a worker is a Ready Node with the labels of its pool, and without the control-plane role", async () => {
     const [pool] = lab.configured.workerPools;
     const { metadata, status, spec } = await lab.get("node", first);
     expect(status.conditions.find(({ type }: Any) => type === "Ready").status).toBe("True");
@@ -21,7 +21,7 @@ export function hasWorkers(lab: Lab): void {
     expect(ownTaints(spec)).toEqual([]);
   });
 
-  test("a worker has a certificate of its own, no key of the cluster, and nothing to administer it with", async () => {
+  test("a worker has its own client certificate, but no cluster keys or admin permissions", async () => {
     const certificate = "/var/lib/kubelet/pki/kubelet-client-current.pem";
     expect(await lab.on(first, `openssl x509 -noout -subject -in ${certificate}`)).toBe(
       `subject=O = system:nodes, CN = system:node:${first}\n`,
@@ -35,7 +35,7 @@ export function hasWorkers(lab: Lab): void {
     expect(await lab.on(first, `${as} delete node/${lab.controlPlanes[0]} || true`)).toMatch(/^no\b/);
   });
 
-  test("one more pool: its worker joins with its labels and taints; the pool that was there gets others, and its worker is not dialled", async () => {
+  test("applies labels and taints to a new pool, and updates them in an existing pool without SSH", async () => {
     pools = lab.configured.workerPools;
     const [pool] = pools;
     await lab.kubectl(["label", "node", first, "mine=yes"]);
@@ -60,7 +60,7 @@ export function hasWorkers(lab: Lab): void {
     expect(await logins(lab)).toMatchObject({ [first]: before[first] });
   });
 
-  test("another setting reaches the kubelets of workers, too, and their pods run on", async () => {
+  test("a changed kubelet setting also reaches the workers, without restarting their containers", async () => {
     const before = await containers(lab, first);
     lab.configure({ cluster: { kubelet: { maxPods: 99 } } });
     await lab.up();
@@ -71,7 +71,7 @@ export function hasWorkers(lab: Lab): void {
     expect(await containers(lab, first)).toEqual(before);
   });
 
-  test("a worker that is taken off is drained before it goes: its pods are served elsewhere first", async () => {
+  test("drains a worker before removing it, and respects the PodDisruptionBudget", async () => {
     await lab.kubectl(["cordon", first]);
     await deployTenant(lab);
     expect(await nodesOfPods(lab)).toEqual([guest]);
@@ -80,9 +80,11 @@ export function hasWorkers(lab: Lab): void {
     const available = watchAvailability(lab);
     lab.configure({ machines: { workerPools: pools } });
     await lab.up();
-    // Its disruption budget asks for one of two at any time.
+    // The PodDisruptionBudget requires one of the two replicas to be available at all times.
     expect(await available()).toBeGreaterThan(0);
-    await poll("the tenants to be whole", 60, async () => expect(await nodesOfPods(lab)).toEqual([first]));
+    await poll("the tenant pods to run on the remaining worker", 60, async () =>
+      expect(await nodesOfPods(lab)).toEqual([first]),
+    );
     const { items } = await lab.get("nodes");
     expect(items.map(({ metadata }: Any) => metadata.name)).toEqual([...lab.controlPlanes, first].sort());
     expect(await lab.remains()).not.toContain(lab.container(guest));
@@ -90,17 +92,17 @@ export function hasWorkers(lab: Lab): void {
   });
 }
 
-/** What a worker is spared that its control planes refuse. */
+/** Tests that a rollout that fails on the control plane does not continue to the workers. */
 export function sparesWorkers(lab: Lab): void {
   const [worker] = lab.workers;
 
-  test("a kubelet's setting that control planes refuse never comes to a worker", async () => {
+  test("a kubelet setting that fails on a control-plane node is not applied to workers", async () => {
     const undo = lab.configure({ cluster: { kubelet: { evictionHard: { memory: "5%" } } } });
     const config = await lab.on(worker, "cat /var/lib/kubelet/config.yaml");
     const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
     undo();
     expect(status).not.toBe(0);
-    expect(output).toContain("error: the kubelet of cp-1 does not come up with the changed settings");
+    expect(output).toContain("error: the kubelet on cp-1 did not become healthy");
     expect(await lab.on(worker, "cat /var/lib/kubelet/config.yaml")).toBe(config);
     await lab.up();
   });
@@ -111,20 +113,20 @@ const ownTaints = ({ taints = [] }: Any) =>
     .filter(({ key }: Any) => !key.startsWith("node.kubernetes.io/"))
     .sort((a: Any, b: Any) => (a.key < b.key ? -1 : 1));
 
-/** The containers that run on a node. */
+/** Returns the IDs of the containers on a node. */
 async function containers(lab: Lab, node: string): Promise<string[]> {
   const { items } = await lab.get("pods", "--all-namespaces", `--field-selector=spec.nodeName=${node}`);
   return items.flatMap(({ status }: Any) => status.containerStatuses.map((each: Any) => each.containerID)).sort();
 }
 
-/** Nodes that run pods of the test, each once. */
+/** Returns the distinct nodes on which the tenant pods are running. */
 async function nodesOfPods(lab: Lab): Promise<string[]> {
   const { items } = await lab.get("pods", "-n", namespace);
   const alive = items.filter(({ metadata, status }: Any) => !metadata.deletionTimestamp && status.phase === "Running");
   return [...new Set<string>(alive.map(({ spec }: Any) => spec.nodeName))].sort();
 }
 
-/** The least number of replicas that were available between the call and that of what it gives. */
+/** Starts sampling the available replicas. The returned function stops the sampling and returns the minimum. */
 function watchAvailability(lab: Lab): () => Promise<number> {
   let over = false;
   const seen = (async () => {
@@ -143,11 +145,11 @@ function watchAvailability(lab: Lab): () => Promise<number> {
   };
 }
 
-/** Two pods that control planes do not take, and a budget that lets one of them go at a time. */
+/** Deploys two pods that run only on workers, with a PodDisruptionBudget that allows one eviction at a time. */
 async function deployTenant(lab: Lab): Promise<void> {
   const labels = { app: "tenant" };
   const metadata = { name: "tenant", namespace };
-  // Every machine has the image of the pod sandbox; it waits for a signal, and that is all that is asked here.
+  // Every node already has the pause image, and the test only needs a container that keeps running.
   const container = { name: "tenant", image: "registry.k8s.io/pause:3.10.2", imagePullPolicy: "Never" };
   const spec = { tolerations: [{ key: taint.key, operator: "Exists" }], containers: [container] };
   const items = [

@@ -11,7 +11,7 @@ import { stepText } from "../../support/shell/step";
 const components = join(__dirname, "../../../components");
 const folder = `/srv/kubernetes/v${minor}/rpm`;
 
-/** The way by dnf, on a machine of no role: the real dnf and rpm, and programs that only play their part. */
+/** Tests installation with the real dnf and rpm, on a machine without a role. The packages contain stub binaries. */
 export function installsByDnf(lab: Lab, machine: string, proxy: () => string): void {
   let fingerprint: string;
 
@@ -23,8 +23,8 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
     ).trim();
   });
 
-  /** Runs the step, and gives its status and what it said. */
-  const prepare = async (keyFingerprint: string) => {
+  /** Runs the install step, and returns its output and whether it succeeded. */
+  const runInstall = async (keyFingerprint: string) => {
     const install = {
       mode: InstallMode.Packages,
       repository: "file:///srv/kubernetes",
@@ -44,24 +44,24 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
         "05-kubeadm-ha.conf": readFileSync(join(components, "host/units/05-kubeadm-ha.conf"), "utf8"),
       }),
     );
-    const said = await lab.on(machine, `{ bash -s -- ${kubernetes} && echo DONE; } 2>&1 || true`, {
+    const output = await lab.on(machine, `{ bash -s -- ${kubernetes} && echo DONE; } 2>&1 || true`, {
       input,
       deadline: 600,
     });
-    return { done: said.endsWith("DONE\n"), said };
+    return { done: output.endsWith("DONE\n"), output };
   };
   const installed = () => lab.on(machine, "rpm -qa --qf '%{NAME} %{VERSION}\\n' | grep -v gpg-pubkey | sort || true");
 
-  test("a key with another fingerprint is refused before anything is installed", async () => {
-    const { done, said } = await prepare("0".repeat(40));
-    expect(done, said).toBe(false);
-    expect(said).toContain(`has the fingerprint ${fingerprint}; nothing was installed`);
+  test("rejects a signing key with a different fingerprint before installing anything", async () => {
+    const { done, output } = await runInstall("0".repeat(40));
+    expect(done, output).toBe(false);
+    expect(output).toContain(`unexpected fingerprint: ${fingerprint}; nothing was installed`);
     expect(await installed()).toBe("");
   });
 
-  test("the versions that were asked for are installed, and no upgrade takes others", async () => {
-    const { done, said } = await prepare(fingerprint);
-    expect(done, said).toBe(true);
+  test("installs the requested versions, and dnf upgrade does not change them", async () => {
+    const { done, output } = await runInstall(fingerprint);
+    expect(done, output).toBe(true);
     const expected = [
       "containerd.io 2.2.2",
       "cri-tools 1.36.0",
@@ -76,7 +76,7 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
     expect(await lab.on(machine, "cat /etc/containerd/config.toml")).toBe("version = 3\n");
   });
 
-  test("an expired copy of the key is refreshed, in its file and in rpm's database", async () => {
+  test("refreshes an expired copy of the key, in its file and in the rpm database", async () => {
     const file = "/etc/pki/rpm-gpg/kubeadm-ha-kubernetes";
     const expiredCopies = () =>
       lab.on(
@@ -88,27 +88,27 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
       `rpm --erase --allmatches gpg-pubkey; rpm --import /srv/expired.key; cp /srv/expired.key ${file}`,
     );
     expect(await expiredCopies()).toBe("2\n");
-    const { done, said } = await prepare(fingerprint);
-    expect(done, said).toBe(true);
+    const { done, output } = await runInstall(fingerprint);
+    expect(done, output).toBe(true);
     expect(await expiredCopies()).toBe("0\n");
   });
 
-  test("another run finds all in place", async () => {
+  test("a second run needs no repository, because the packages are already installed", async () => {
     await lab.on(machine, "mv /srv /srv.gone");
-    const { done, said } = await prepare(fingerprint);
-    expect(done, said).toBe(true);
-    expect(said).toContain("are in place");
+    const { done, output } = await runInstall(fingerprint);
+    expect(done, output).toBe(true);
+    expect(output).toContain("packages are already installed");
   });
 
-  test("a package that the key did not sign is refused", async () => {
+  test("rejects an unsigned package", async () => {
     await lab.on(
       machine,
       `mv /srv.gone /srv; dnf -y remove kubectl; rpmsign --delsign ${folder}/kubectl-${kubernetes}*.rpm; createrepo_c -q ${folder}; dnf -q clean all`,
       { deadline: 120 },
     );
-    const { done, said } = await prepare(fingerprint);
-    expect(done, said).toBe(false);
-    expect(said).toMatch(/kubectl.* is not signed/);
+    const { done, output } = await runInstall(fingerprint);
+    expect(done, output).toBe(false);
+    expect(output).toMatch(/kubectl.* is not signed/);
     expect(await installed()).not.toContain("kubectl");
   });
 }

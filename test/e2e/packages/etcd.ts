@@ -10,7 +10,7 @@ import { output } from "../../support/process";
 import { stepText } from "../../support/shell/step";
 import type { Mirror } from "./mirror";
 
-/** etcd for a machine of its own, from an archive as its releases have it. ROOT is what the mirror has. */
+/** Tests installing external etcd from a release archive. `root` is the directory that the mirror serves. */
 export function installsEtcd(lab: Lab, machine: string, root: string, mirror: () => { mirror: Mirror; proxy: string }) {
   const address = "http://packages.test/etcd.tar.gz";
   let sha256: string;
@@ -26,28 +26,28 @@ export function installsEtcd(lab: Lab, machine: string, root: string, mirror: ()
       .digest("hex");
   });
 
-  const prepare = (sum: string) => {
+  const runInstall = (sum: string) => {
     const settings = proxyFiles({ http: mirror().proxy });
     const input = stepText("host/install-etcd.sh", settings);
     return lab.on(machine, `bash -s -- archive ${address} ${sum} 2>&1 || true`, { input, deadline: 120 });
   };
 
-  test("an archive with another checksum is refused before anything is installed", async () => {
-    const said = await prepare("0".repeat(64));
-    expect(said).toContain(`error: the archive at ${address} has SHA-256 ${sha256}; nothing was installed`);
+  test("rejects an archive with a different checksum before installing anything", async () => {
+    const printed = await runInstall("0".repeat(64));
+    expect(printed).toContain(`error: the archive at ${address} has SHA-256 ${sha256}; nothing was installed`);
     expect(await lab.on(machine, "command -v etcd || true")).toBe("");
   });
 
-  test("etcd and etcdctl are installed, and another run fetches nothing", async () => {
-    expect(await prepare(sha256)).toMatch(/has etcd 3\.\d+\.\d+ after \d+ s\n$/);
-    const told = await lab.on(machine, "stat -c '%n %a %U' $(command -v etcd etcdctl); etcd --version");
-    expect(told.split("\n").slice(0, 3)).toEqual([
+  test("installs etcd and etcdctl, and a second run downloads nothing", async () => {
+    expect(await runInstall(sha256)).toMatch(/etcd 3\.\d+\.\d+ is installed on .*\n$/);
+    const installed = await lab.on(machine, "stat -c '%n %a %U' $(command -v etcd etcdctl); etcd --version");
+    expect(installed.split("\n").slice(0, 3)).toEqual([
       "/usr/local/bin/etcd 755 root",
       "/usr/local/bin/etcdctl 755 root",
       `etcd Version: ${releaseOf(kubernetes)?.etcd.replace(/-.*/, "")}`,
     ]);
     const before = mirror().mirror.requests.length;
-    expect(await prepare(sha256)).toContain(`etcd of ${address} is in place`);
+    expect(await runInstall(sha256)).toContain(`etcd from ${address} is already installed`);
     expect(mirror().mirror.requests.length).toBe(before);
   });
 }

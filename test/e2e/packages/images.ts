@@ -9,23 +9,23 @@ import { output } from "../../support/process";
 /** A registry's content: manifests by `name:tag` and by digest, blobs as files. */
 export interface Images {
   manifests: Map<string, { type: string; text: string }>;
-  /** The file of a blob. */
+  /** Returns the path of a blob's file. */
   blob(digest: string): string;
 }
 
-/** An image in an archive that was unpacked. */
+/** An image in an unpacked archive. */
 interface Unpacked {
   reference: string;
   mediaType: string;
-  /** Its manifest. */
+  /** The manifest, as JSON. */
   text: string;
-  /** Its blobs: digest and file. */
+  /** The digest and path of each blob. */
   files: [string, string][];
 }
 
 /**
- * The images of an archive: an OCI layout, as what is made here and newer Dockers' are, or Docker's own format, as
- * Podman's are.
+ * Lists the images in an unpacked archive. The lab and newer Docker versions write an OCI layout. Podman writes the
+ * Docker archive format.
  */
 export function imagesIn(dir: string): Unpacked[] {
   const read = (file: string) => readFileSync(join(dir, file), "utf8");
@@ -54,8 +54,8 @@ export function imagesIn(dir: string): Unpacked[] {
 }
 
 /**
- * The images of a bundle as registries have them. Where the bundle's own were made here, two are completed: upstream's
- * etcd brings etcdctl, and flannel's CNI plugin has an image.
+ * Converts the images of a bundle to registry content. Images that the lab builds differ from upstream in two ways, so
+ * this adds etcdctl to the etcd image, and creates an image for flannel's CNI plugin.
  */
 export async function readImages(root: string, bundle: string): Promise<Images> {
   const blobs = join(root, "blobs");
@@ -72,7 +72,7 @@ export async function readImages(root: string, bundle: string): Promise<Images> 
     manifests.set(`${name}:${tag}`, { type, text });
     manifests.set(`${name}@${store(text).digest}`, { type, text });
   };
-  /** The image with one file more, as another layer. */
+  /** Returns the manifest with an additional layer that contains one file. */
   const withFile = async (manifest: Any, path: string, from: string): Promise<string> => {
     const layer = join(root, "layer.tar");
     const moved = `s,^.*,${path},`;

@@ -5,11 +5,11 @@ import { join, normalize } from "node:path";
 import type { Images } from "./images";
 
 /**
- * A proxy, as a company has one: by it alone machines reach `http://packages.test`, a name that nobody else resolves,
- * and the rest of the world. And a mirror of registries beside it.
+ * A corporate HTTP proxy and a registry mirror in one server. Machines can reach `http://packages.test` only through
+ * this proxy, because the name does not resolve. Requests for other hosts are forwarded.
  */
 export class Mirror {
-  /** What was asked for, as `METHOD URL`. */
+  /** The requests received so far, as `METHOD URL`. */
   readonly requests: string[] = [];
   private readonly server: http.Server;
 
@@ -20,13 +20,13 @@ export class Mirror {
     this.server = http.createServer((request, response) => this.answer(request, response));
   }
 
-  /** Begins to listen, on every address of this machine; gives the port. */
+  /** Listens on all addresses of this computer, and returns the port. */
   async start(): Promise<number> {
     await new Promise<void>((resolve) => this.server.listen(0, "0.0.0.0", resolve));
     return (this.server.address() as AddressInfo).port;
   }
 
-  /** Ends it, and every connection. */
+  /** Stops the server and closes all connections. */
   async stop(): Promise<void> {
     this.server.closeAllConnections();
     await new Promise((resolve) => this.server.close(resolve));
@@ -47,7 +47,7 @@ export class Mirror {
     else end(response, 404);
   }
 
-  /** https://github.com/opencontainers/distribution-spec, as far as it is about pulling. */
+  /** Implements the pull endpoints of https://github.com/opencontainers/distribution-spec. */
   private image(path: string, response: ServerResponse): void {
     const [, name, kind, reference] = /^(.*)\/(manifests|blobs)\/([^/]+)$/.exec(path) ?? [];
     const found = this.images.manifests.get(`${name}${reference?.startsWith("sha256:") ? "@" : ":"}${reference}`);
@@ -70,7 +70,7 @@ function forward(url: URL, { method, headers }: IncomingMessage, response: Serve
     response.writeHead(answer.statusCode ?? 502, answer.headers);
     answer.pipe(response);
   });
-  onward.on("timeout", () => onward.destroy(new Error("no answer")));
+  onward.on("timeout", () => onward.destroy(new Error("the forwarded request timed out")));
   onward.on("error", () => (response.headersSent ? response.destroy() : end(response, 502)));
   onward.end();
 }

@@ -14,18 +14,17 @@ import { minorOf } from "../../../components/util/versions";
 import { output } from "../../support/process";
 import { newSigningKey } from "../../support/shell/signing-key";
 
-/** A package as the repository has it. */
+/** The description of a Debian package to build. */
 interface Package {
   name: string;
   version: string;
   depends?: string;
-  /** Files by path below `/`: a file of the bundle to link, or a text. */
+  /** The files, by path relative to `/`. Each is a link to a file in the bundle, or has literal content. */
   files: Record<string, { from: string } | { text: string }>;
 }
 
-/** A repository of packages below a directory, and who signed it. */
 export interface Repository {
-  /** The fingerprint of the key. */
+  /** The fingerprint of the signing key. */
   fingerprint: string;
 }
 
@@ -42,9 +41,7 @@ ExecStart=
 ExecStart=/usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
 `;
 
-/**
- * The packages of the community's repository with the bundle's programs in them: names, versions and layout as there.
- */
+/** Packages with the same names, versions and layout as on pkgs.k8s.io, but with the binaries from the bundle. */
 function kubernetesPackages(bundle: string, version: string): Package[] {
   const program = (name: string) => ({ [`usr/bin/${name}`]: { from: join(bundle, "bin", name) } });
   const plugins = ["bridge", "host-local", "loopback", "portmap"];
@@ -65,18 +62,18 @@ function kubernetesPackages(bundle: string, version: string): Package[] {
       files: { ...program("kubeadm"), "usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf": { text: dropin } },
     },
     { name: "kubectl", version, files: program("kubectl") },
-    // Nothing that kubeadm does here asks crictl for anything.
+    // A stub is enough, because kubeadm never runs crictl in these tests.
     { name: "cri-tools", version: "1.36.0-1.1", files: { "usr/bin/crictl": { text: "#!/bin/sh\nexit 1\n" } } },
     {
       name: "kubernetes-cni",
       version: "1.8.0-1.1",
-      // Without flannel's, which is not among them.
+      // The upstream package does not include the flannel plugin.
       files: Object.fromEntries(plugins.map((name) => [`opt/cni/bin/${name}`, { from: join(bundle, "cni", name) }])),
     },
   ];
 }
 
-/** Docker's package of containerd, whose configuration switches CRI off. */
+/** Docker's containerd package, whose default configuration disables CRI. */
 function dockerPackages(bundle: string): Package[] {
   const programs = ["containerd", "containerd-shim-runc-v2", "ctr", "runc"];
   return [
@@ -95,9 +92,9 @@ function dockerPackages(bundle: string): Package[] {
 }
 
 /**
- * Makes repositories as pkgs.k8s.io and download.docker.com have them, below `root`, of what is in bundles, by the
- * version of each, signed with a key made for it. Beside the versions that are wanted they list others, which nobody
- * can fetch. `expired.key` is an expired copy of the key.
+ * Creates apt repositories in `root` with the layout of pkgs.k8s.io and download.docker.com, and signs them with a new
+ * key. `bundles` maps each Kubernetes version to its bundle. The indexes also list other versions, which cannot be
+ * downloaded, so that choosing a wrong version fails. `expired.key` is an expired copy of the key.
  */
 export async function makeRepositories(root: string, bundles: { [version: string]: string }): Promise<Repository> {
   const { fingerprint, expired, valid: key, gpg } = await newSigningKey();
@@ -122,7 +119,7 @@ export async function makeRepositories(root: string, bundles: { [version: string
   for (const [version, bundle] of Object.entries(bundles)) {
     const minor = minorOf(version);
     await publish(`k8s/v${minor}/deb`, "", "amd64", kubernetesPackages(bundle, `${version}-1.10`), [
-      // Older by its revision, and newer than what is asked for.
+      // An older package revision, a newer patch release, and a version that starts with the requested version.
       ...names.flatMap((name) => [
         fake(name, `${version}-1.9`),
         fake(name, `${minor}.99-1.1`),
@@ -139,7 +136,7 @@ export async function makeRepositories(root: string, bundles: { [version: string
   return { fingerprint };
 }
 
-/** How machines of SUBNET install from them, and pull their images, with nothing on the way but a proxy. */
+/** Returns the `install` settings with which the machines in `subnet` get all packages and images through the proxy. */
 export function installBy(proxy: string, fingerprint: string, subnet: string): Record<string, unknown> {
   return {
     mode: "packages",
@@ -151,13 +148,13 @@ export function installBy(proxy: string, fingerprint: string, subnet: string): R
     containerdKeyFingerprint: fingerprint,
     proxy: { http: proxy, noProxy: [subnet] },
     registryMirrors: { "registry.k8s.io": proxy, "ghcr.io": proxy },
-    // Harmless where a machine has the capability, and needed where it has not.
+    // Required on a machine without CAP_SYS_RESOURCE, and harmless on other machines.
     restrictOomScoreAdj: true,
     swapInContainers: true,
   };
 }
 
-/** Builds a package into a pool, and gives its paragraph of the index. */
+/** Builds a package in the pool directory, and returns its entry for the Packages index. */
 async function build(root: string, pool: string, arch: string, what: Package): Promise<string> {
   mkdirSync(root, { recursive: true });
   const tree = mkdtempSync(join(root, `${what.name}-`));
@@ -172,7 +169,7 @@ async function build(root: string, pool: string, arch: string, what: Package): P
   place(join(tree, "DEBIAN/control"), control(what, arch));
   const deb = join(pool, `${what.name}_${what.version}_${arch}.deb`);
   mkdirSync(join(root, pool), { recursive: true });
-  // Not compressed: it is built to be installed once.
+  // Skip compression to save time, because the package is used for only one test run.
   await output(["dpkg-deb", "--root-owner-group", "-Znone", "--build", tree, join(root, deb)], { deadline: 300 });
   return `${control(what, arch)}Filename: ${deb}\nSize: ${statSync(join(root, deb)).size}\nSHA256: ${sha256(join(root, deb))}\n`;
 }

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Makes a Debian machine play Rocky Linux 9: the real dnf and rpm, no apt-get, and below /srv repositories as
-# pkgs.k8s.io and download.docker.com have them, of packages whose programs are stand-ins.
+# Makes a Debian machine look like Rocky Linux 9: installs the real dnf and rpm, and hides apt-get. Creates repositories
+# in /srv with the layout of pkgs.k8s.io and download.docker.com. The packages contain stub binaries.
 #
 #   rpm-repositories.sh VERSION
 #
-# Prints the fingerprint of the key that signs them. Every package is there in versions before and after, too.
+# Prints the fingerprint of the signing key. The repositories also have an older and a newer version of kubeadm,
+# kubelet, kubectl and containerd.
 set -euo pipefail
 
 KUBERNETES=/srv/kubernetes/v${1%.*}/rpm
@@ -12,14 +13,14 @@ DOCKER=/srv/docker/centos/9/noarch/stable
 UNITS=/usr/lib/systemd/system
 WORK=/tmp/rpm
 
-# program NAME TEXT: a stand-in for a program, in shell.
+# program NAME TEXT: writes a shell script that stands in for a binary.
 program() {
   printf '#!/bin/sh\n%s\n' "$2" >"$WORK/files/$1"
 }
 
 programs() {
   local name
-  # shellcheck disable=SC2016  # for the stand-in
+  # shellcheck disable=SC2016  # the stub expands these variables
   program kubeadm 'case "$1 $2" in "version -o") echo v'"$1"' ;; "config images") echo registry.k8s.io/etcd:1 ;; esac'
   # shellcheck disable=SC2016
   program containerd 'case $1 in --version) echo "containerd containerd.io 2.2.2 abc" ;; *) exec sleep infinity ;; esac'
@@ -39,7 +40,7 @@ esac'
   done
 }
 
-# package NAME VERSION-RELEASE FOLDER PATH…: builds it into FOLDER, with files of $WORK/files at these paths.
+# package NAME VERSION-RELEASE FOLDER PATH…: builds an RPM in FOLDER that installs files from $WORK/files at PATH….
 package() {
   local name=$1 version=$2 folder=$3 path
   shift 3

@@ -46,7 +46,7 @@ export class VirtualMachine {
       m: "3072",
       kernel: join(image, "vmlinuz"),
       initrd: join(image, "initrd.img"),
-      append: "root=/dev/vda rw console=ttyS0 net.ifnames=0 mitigations=off",
+      append: "root=/dev/vda rw console=ttyS0 net.ifnames=0 mitigations=off quiet systemd.ssh_auto=no",
       drive: `file=${disk},format=raw,if=virtio,cache=unsafe`,
       nic: `tap,ifname=${this.tap},script=${attach},downscript=no,model=virtio-net-pci`,
       display: "none",
@@ -83,7 +83,8 @@ export class VirtualMachine {
   }
 
   private ssh(command: string): string[] {
-    return ["ssh", "-F", "ssh_config", "machine", command];
+    // An emulated CPU can be busy for longer than the 15 s that the product's SSH configuration allows.
+    return ["ssh", "-F", "ssh_config", "-o", "ConnectTimeout=60", "-o", "ServerAliveCountMax=12", "machine", command];
   }
 
   private async awaitBoot(formerBoot?: string): Promise<void> {
@@ -117,8 +118,10 @@ export class VirtualMachine {
     };
     for (const [path, text] of Object.entries(files)) write(join(root, path), text);
     const bundle = `.${labInstall(this.lab.facts).source}`;
+    // Under emulation, pam_systemd delays an SSH login by up to 30 s, and ssh gives up after 15 s.
     const script = `mkdir -p ${dirname(bundle)}; cp -a ${this.lab.facts.bundle.path} ${bundle}
       systemctl --root=. enable systemd-networkd; systemctl --root=. disable systemd-timesyncd
+      sed -i /pam_systemd/d etc/pam.d/common-session
       head -c 64M /dev/urandom >swapfile; chmod 600 swapfile; mkswap swapfile
       mkfs.ext4 -q -d . ../disk 12G; rm -rf "$PWD"`;
     await output(["bash", "-euc", script], { cwd: root, deadline: 300 });

@@ -12,15 +12,15 @@ import { listed, now, whole } from "../../../support/healthy-cluster";
 
 const machines = listed.map((each) => ({ ...each, ssh: { login: { port: 22 } } }) as ListedMachine);
 
-/** Whom each fault befalls in a cluster, with what its script is told. */
+/** For each fault, the target machine and the script's arguments, or the reason why the fault is skipped. */
 function aims(target: Target): Record<string, string> {
-  const said = (found: ReturnType<typeof aim>) =>
+  const format = (found: ReturnType<typeof aim>) =>
     typeof found === "string" ? found : `${found.machine.name}: ${found.args.join(" ")}`;
-  return Object.fromEntries(faults.map((fault) => [fault.name, said(aim(fault, target, 20))]));
+  return Object.fromEntries(faults.map((fault) => [fault.name, format(aim(fault, target, 20))]));
 }
 
-describe("whom a fault befalls", () => {
-  test("etcd's leader, and others beside it", () => {
+describe("the target of a fault", () => {
+  test("is the etcd leader for leader faults, and a different machine for all other faults", () => {
     expect(aims({ report: report(whole()), cluster: { machines } })).toEqual({
       kubelet: "cp-1: kubelet 20",
       "api-server": "cp-1: process 20 kube-apiserver",
@@ -35,11 +35,11 @@ describe("whom a fault befalls", () => {
       "leader-stopped": "cp-3: stopped 20 22",
       "leader-killed": "cp-3: killed 20 22",
       "leader-frozen": "cp-3: frozen 20 22",
-      address: "no two load balancers share an address",
+      address: expect.stringContaining("no virtual IP"),
     });
   });
 
-  test("of two load balancers the one with the address; of an external etcd its machines", () => {
+  test("is the virtual IP holder for load balancer faults, and an external etcd machine for etcd faults", () => {
     const etcd = ["etcd-1", "etcd-2"].map((name) => ({ ...machines[0], name, role: "etcd" }) as ListedMachine);
     const state = {
       etcd: { ...report(whole()).etcd, leader: "etcd-1" } as Target["report"]["etcd"],
@@ -57,17 +57,20 @@ describe("whom a fault befalls", () => {
   });
 });
 
-test("--only takes faults in the order of the drill, and refuses what is none", () => {
+test("--only selects faults in the drill's order and rejects unknown names", () => {
   expect(chosen("leader-killed,etcd").map(({ name }) => name)).toEqual(["etcd", "leader-killed"]);
-  expect(() => chosen("etcd,power,")).toThrow(/^--only has power, ; expected some of: kubelet, /);
+  expect(() => chosen("etcd,power,")).toThrow(/^unknown fault in --only: power, ; expected .*: kubelet, /);
 });
 
-/** Requests, ten a second; nobody has an answer from FROM to TO, in milliseconds after the fault. */
-function asked(write: boolean, [from, to]: [number, number], failed = 0): RequestRecord[] {
+/**
+ * Ten requests per second. The API does not respond between `from` and `to`, in milliseconds after the fault starts.
+ * The first `failed` requests fail.
+ */
+function requestsOf(write: boolean, [from, to]: [number, number], failed = 0): RequestRecord[] {
   return Array.from({ length: 60 }, (_, i) => {
     const sent = now - 1_000 + i * 100;
     const ended = sent >= now + from && sent < now + to ? now + to : sent + 10;
-    return { write, sent, ended, ...(i < failed ? { failure: "no answer within 2 s" } : {}) };
+    return { write, sent, ended, ...(i < failed ? { failure: "no response within 2 s" } : {}) };
   });
 }
 
@@ -78,7 +81,7 @@ const runs: Run[] = [
     machine: "cp-1",
     begun: now,
     over: now + 3_000,
-    requests: [...asked(false, [0, 0]), ...asked(true, [0, 0], 2)],
+    requests: [...requestsOf(false, [0, 0]), ...requestsOf(true, [0, 0], 2)],
     lost: [],
     after: report({ ...whole(), now: now + 5_000 }),
   },
@@ -87,20 +90,20 @@ const runs: Run[] = [
     machine: "cp-3",
     begun: now,
     over: now,
-    requests: [...asked(false, [0, 700]), ...asked(true, [0, 2_900])],
+    requests: [...requestsOf(false, [0, 700]), ...requestsOf(true, [0, 2_900])],
     lost: ["drill-7"],
     after: report({ ...whole(), now: now + 5_000 }),
   },
-  { fault: killed, leftOut: "cp-1: nftables is not installed there" },
+  { fault: killed, leftOut: "cp-1: nftables is not installed" },
 ];
 
-test("a gap ends with an answer, however long that was waited for", () => {
+test("a gap lasts until the next response arrives, even if that request was sent earlier", () => {
   const { kept, faults: found } = drillReport("prod", runs);
   expect(kept).toBe(false);
   expect(found).toEqual([
     {
       name: "kubelet",
-      what: "no kubelet",
+      what: kubelet.what,
       kept: true,
       machine: "cp-1",
       reads: { sent: 60, failed: 0, gap: 0.1 },
@@ -110,23 +113,23 @@ test("a gap ends with an answer, however long that was waited for", () => {
       wholeAfter: 2,
     },
     expect.objectContaining({ kept: false, reads: { sent: 60, failed: 0, gap: 0.79 }, lost: 1, wholeAfter: 5 }),
-    { name: "killed", what: "control plane off", kept: true, leftOut: "cp-1: nftables is not installed there" },
+    { name: "killed", what: killed.what, kept: true, leftOut: "cp-1: nftables is not installed" },
   ]);
 });
 
-test("the table and the picture of a drill", () => {
+test("renders a drill as a table and as a picture", () => {
   expect(table(drillReport("prod", runs))).toMatchSnapshot();
   expect(picture(runs)).toMatchSnapshot();
-  expect(table(drillReport("prod", runs.slice(-1)))).toContain("prod: nothing could be tried");
+  expect(table(drillReport("prod", runs.slice(-1)))).toContain("prod: every fault was skipped");
 });
 
 describe("traffic", () => {
   let server: Http2Server;
-  /** Ends once there were enough writes, however slow the machine is. */
+  /** Resolves after 12 stored writes, so that the tests do not depend on the speed of the machine. */
   let enough: Promise<void>;
   afterEach(() => server.close());
 
-  /** An API server that does with each write what it is told. */
+  /** Starts a fake API server. `onWrite` decides whether each write is stored. */
   async function api(onWrite: (name: string, stream: ServerHttp2Stream) => boolean): Promise<string> {
     const names: string[] = [];
     let done = () => {};
@@ -159,7 +162,7 @@ describe("traffic", () => {
 
   const during = async (url: string) => trafficDuring({ server: url, tls: {}, headers: {} }, () => enough);
 
-  test("tells an acknowledged write that is not there from one that was never acknowledged", async () => {
+  test("counts a missing write as lost only if it was acknowledged", async () => {
     const url = await api((name, stream) => {
       if (name === "drill-3") stream.session?.destroy();
       return name !== "drill-3" && name !== "drill-5";
@@ -168,16 +171,16 @@ describe("traffic", () => {
     expect(lost).toEqual(["drill-5"]);
     const failed = requests.filter(({ failure }) => failure !== undefined);
     expect(failed.length).toBeGreaterThan(0);
-    // A connection that ended is followed by another one.
+    // The client reconnects after a connection is closed.
     expect(requests.length - failed.length).toBeGreaterThan(10);
     expect(requests.slice(-8).every(({ failure }) => failure === undefined)).toBe(true);
   });
 
-  test("does not try again, and gives an answer up after 2 s", async () => {
-    let asked = 0;
+  test("fails a request after 2 s without a response, and does not retry it", async () => {
+    let attempts = 0;
     const url = await api((name, stream) => {
       if (name === "drill-1") {
-        asked++;
+        attempts++;
         stream.respond = () => {};
         stream.end = () => stream;
       }
@@ -185,7 +188,9 @@ describe("traffic", () => {
     });
     const { requests, lost } = await during(url);
     const failed = requests.filter(({ failure }) => failure !== undefined);
-    expect(failed.map(({ write, failure }) => [write, failure])).toEqual([[true, "no answer within 2 s"]]);
-    expect([asked, lost]).toEqual([1, []]);
+    expect(failed.map(({ write, failure }) => [write, failure])).toEqual([
+      [true, expect.stringMatching(/no response .*2 s/)],
+    ]);
+    expect([attempts, lost]).toEqual([1, []]);
   });
 });

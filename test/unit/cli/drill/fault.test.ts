@@ -6,7 +6,7 @@ import { Sandbox } from "../../../support/shell/sandbox";
 
 const script = readFileSync(join(root, "cli/drill/fault.sh"), "utf8");
 
-/** Processes of the machine by where systemd has them; the last is none of a cluster. */
+/** The cgroup of each fake process, by PID. The last process does not belong to Kubernetes. */
 const processes = {
   11: "/kubepods.slice/kubepods-burstable.slice/cri-containerd-1.scope",
   12: "/system.slice/containerd.service",
@@ -22,14 +22,14 @@ const programs = {
     *) echo "systemctl $*" >>$there/events ;;
   esac`,
   nft: `if [ "$1" = -f ]; then echo "drop" $(grep -oE '[ds](port|addr) [0-9.]+'); else echo "nft $*"; fi >>$there/events`,
-  // Who gets one of these ends.
+  // SIGKILL and SIGTERM remove the fake process.
   kill: `echo "kill $*" >>$there/events
     case $1 in -KILL | -TERM) cd $there/proc && rm -r "\${@:2}" ;; esac`,
   pkill: 'echo "pkill $*" >>$there/events',
   sleep: "echo sleep >>$there/events",
 };
 
-/** Runs a fault from its beginning to its end, of which this machine sees nothing; gives what it did, in order. */
+/** Runs a complete fault in a sandbox, without affecting the test machine. Returns its actions in order. */
 function fault(words: string[], more: Record<string, string> = {}) {
   const sandbox = new Sandbox({ ...programs, ...more });
   const { there } = sandbox;
@@ -42,11 +42,11 @@ function fault(words: string[], more: Record<string, string> = {}) {
   return { status, stderr, events: read("events").split("\n").slice(0, -1) };
 }
 
-const setRight = ["nft delete table inet kubeadm_ha_drill"];
+const restoreNetwork = ["nft delete table inet kubeadm_ha_drill"];
 
 test.each<[string, string[], string[]]>([
   [
-    "off: nobody hears of it, and what ran runs again afterwards",
+    "power loss drops traffic before it kills the processes, and restarts the services afterwards",
     ["killed", "20", "2222"],
     [
       "drop dport 2222 sport 2222",
@@ -54,17 +54,17 @@ test.each<[string, string[], string[]]>([
       "begun",
       "systemctl stop kubelet containerd",
       "sleep",
-      ...setRight,
+      ...restoreNetwork,
       "systemctl start kubelet containerd",
     ],
   ],
   [
-    "frozen: it goes on where it was",
+    "a freeze suspends the processes and resumes them afterwards",
     ["frozen", "20", "22"],
-    ["drop dport 22 sport 22", "kill -STOP 11 12", "begun", "sleep", ...setRight, "kill -CONT 11 12"],
+    ["drop dport 22 sport 22", "kill -STOP 11 12", "begun", "sleep", ...restoreNetwork, "kill -CONT 11 12"],
   ],
   [
-    "shut down: all is told to end before the network goes",
+    "a shutdown terminates the processes before it drops traffic",
     ["stopped", "20", "22"],
     [
       "begun",
@@ -72,33 +72,36 @@ test.each<[string, string[], string[]]>([
       "kill -TERM 11 12",
       "drop dport 22 sport 22",
       "sleep",
-      ...setRight,
+      ...restoreNetwork,
       "systemctl start kubelet containerd",
     ],
   ],
   [
-    "without a kubelet, and nothing else",
+    "a kubelet fault stops only the kubelet",
     ["kubelet", "20"],
-    ["systemctl stop kubelet", "begun", "sleep", ...setRight, "kill -CONT 11 12", "systemctl start kubelet"],
+    ["systemctl stop kubelet", "begun", "sleep", ...restoreNetwork, "kill -CONT 11 12", "systemctl start kubelet"],
   ],
   [
-    "without a link to one address",
+    "a link fault drops traffic to and from one address",
     ["link", "20", "10.0.0.12"],
-    ["drop saddr 10.0.0.12 daddr 10.0.0.12", "begun", "sleep", ...setRight, "kill -CONT 11 12"],
+    ["drop saddr 10.0.0.12 daddr 10.0.0.12", "begun", "sleep", ...restoreNetwork, "kill -CONT 11 12"],
   ],
-  ["with a program that is killed once", ["process", "20", "etcd"], ["pkill -KILL -x etcd"]],
-])("a machine is %s", (_, words, events) => {
+  ["a process fault kills the process once", ["process", "20", "etcd"], ["pkill -KILL -x etcd"]],
+])("%s", (_, words, events) => {
   expect(fault(words)).toEqual({ status: 0, stderr: "", events });
 });
 
-/** findmnt(8) where these are mounted, a device and a place each; at /var/lib/etcd those that end there, in order. */
+/**
+ * A findmnt(8) stand-in. Each mount is a device and a mount point. `--target` lists the mounts at /var/lib/etcd, in
+ * order.
+ */
 const findmnt = (...mounts: string[]) => `
   all='${mounts.join("\n")}'
   case "$*" in *--target*) all=$(grep '/var/lib/etcd$' <<<"$all") ;; esac
   case "$*" in *TARGET*) echo "$all" ;; *) cut -d' ' -f1 <<<"$all" ;; esac`;
 
-test("a disk is filled where it is etcd's own, and has its room back", () => {
-  // It was mounted over another one.
+test("a disk fault fills a disk that is dedicated to etcd, and cleans up afterwards", () => {
+  // The disk is mounted on top of an earlier mount.
   const full = {
     findmnt: findmnt("8:2 /var/lib/etcd", "8:1 /var/lib/etcd"),
     fallocate: 'echo "fallocate $2" >>$there/events',
@@ -107,19 +110,19 @@ test("a disk is filled where it is etcd's own, and has its room back", () => {
   const { status, events } = fault(["full", "20"], full);
   expect({ status, events }).toEqual({
     status: 0,
-    events: ["fallocate 3145728", "begun", "sleep", ...setRight, "kill -CONT 11 12"],
+    events: ["fallocate 3145728", "begun", "sleep", ...restoreNetwork, "kill -CONT 11 12"],
   });
 });
 
-test("a disk that others use is left alone, and a program that does not run is said", () => {
+test("exits with status 3 if the etcd disk is shared or the process is not running", () => {
   const shared = { findmnt: findmnt("8:1 /var/lib/etcd", "8:1 /var/lib") };
   expect(fault(["full", "20"], shared)).toEqual({
     status: 3,
-    stderr: "error: etcd has no disk of its own there\n",
+    stderr: expect.stringMatching(/^error: etcd .*not .*dedicated disk\n$/),
     events: [],
   });
   expect(fault(["process", "0", "etcd"], { pkill: "exit 1" })).toMatchObject({
     status: 3,
-    stderr: "error: no etcd runs there\n",
+    stderr: expect.stringMatching(/^error: no etcd process .*\n$/),
   });
 });

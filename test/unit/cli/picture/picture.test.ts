@@ -12,25 +12,25 @@ import { type PlannedCreation, recordCreation } from "../../../support/pulumi/ur
 const clusterOf = (preview: string) => clustersOf(readPreview(preview))[0];
 const marksOf = (machines: Drawn[]) => machines.map(({ name, mark }) => `${name} ${mark ?? "stays"}`);
 
-describe("of a stack", () => {
-  let made: PlannedCreation[];
+describe("the picture of a stack", () => {
+  let creation: PlannedCreation[];
   beforeAll(async () => {
-    // The program loads its part on AWS by a `require` of its own, which knows nothing of vitest.
+    // The program loads its AWS part with `require`, which bypasses vitest.
     register({ transpileOnly: true });
-    made = await recordCreation("Pulumi.lab-external-etcd.yaml");
+    creation = await recordCreation("Pulumi.lab-external-etcd.yaml");
   });
 
-  // `npm run reference` writes them.
+  // `npm run reference` regenerates these pictures.
   test.each(["lab", "lab-external-etcd", "aws-external-etcd.example"])(
-    "the one of %s in docs/ is current",
+    "is up to date in docs/pictures/ for %s",
     async (file) => {
-      const creation = file === "lab-external-etcd" ? made : await recordCreation(`Pulumi.${file}.yaml`);
+      const steps = file === "lab-external-etcd" ? creation : await recordCreation(`Pulumi.${file}.yaml`);
       const path = join(root, `docs/pictures/${file.replace(".example", "")}.svg`);
-      await expect(drawing(clusterOf(previewOf(creation, {})))).toMatchFileSnapshot(path);
+      await expect(drawing(clusterOf(previewOf(steps, {})))).toMatchFileSnapshot(path);
     },
   );
 
-  test("that of a change in docs/plan.md is current", async () => {
+  test("is up to date in docs/pictures/ for the removal of two control-plane nodes", async () => {
     const five = await recordCreation("Pulumi.lab.yaml", (config) => {
       const { machines, cluster } = structuredClone(config) as { machines: Record<string, object[]>; cluster: object };
       for (const i of [4, 5]) machines.controlPlanes.push({ name: `cp-${i}`, address: `10.89.40.1${i}` });
@@ -44,14 +44,14 @@ describe("of a stack", () => {
     await expect(drawing(changed)).toMatchFileSnapshot(join(root, "docs/pictures/change.svg"));
   });
 
-  test("a state says the same as a preview of no change, in whatever order it has it", () => {
-    const resources = made.map(({ urn, newState }) => ({ urn, ...newState, parent: newState.parent || undefined }));
+  test("is the same from a state, in any resource order, as from a preview without changes", () => {
+    const resources = creation.map(({ urn, newState }) => ({ urn, ...newState, parent: newState.parent || undefined }));
     const state = readState(JSON.stringify({ version: 3, deployment: { resources: resources.reverse() } }));
-    expect(clustersOf(state)).toEqual([clusterOf(previewOf(made, {}))]);
+    expect(clustersOf(state)).toEqual([clusterOf(previewOf(creation, {}))]);
     expect(clustersOf(readState('{"version":3,"deployment":{}}'))).toEqual([]);
   });
 
-  test("a preview says what becomes of each machine", () => {
+  test("marks each machine with its change in the preview", () => {
     const steps = {
       "cp-1-join": "replace",
       "rollout-cp-2": "replace",
@@ -60,17 +60,17 @@ describe("of a stack", () => {
       "worker-1-join": "create",
     };
     const changes = Object.fromEntries(Object.entries(steps).map(([name, op]) => [`lab-external-etcd-${name}`, op]));
-    const { front, controlPlanes, etcd, voters, pools } = clusterOf(previewOf(made, changes));
+    const { front, controlPlanes, etcd, voters, pools } = clusterOf(previewOf(creation, changes));
     expect(marksOf(front.members)).toEqual(["lb-1 stays", "lb-2 changed"]);
     expect(marksOf(controlPlanes)).toEqual(["cp-1 replaced", "cp-2 changed", "cp-3 stays"]);
     expect(marksOf(etcd)).toEqual(["etcd-1 stays", "etcd-2 stays", "etcd-3 gone"]);
     expect(voters).toEqual([3, 2]);
     expect(pools.map(({ name, machines }) => [name, ...marksOf(machines)])).toEqual([["general", "worker-1 new"]]);
-    expect(marksOf(clusterOf(digestOf(made)).front.members)).toEqual(["lb-1 new", "lb-2 new"]);
+    expect(marksOf(clusterOf(digestOf(creation)).front.members)).toEqual(["lb-1 new", "lb-2 new"]);
   });
 });
 
-/** A cluster with so many of everything. */
+/** A cluster with the given numbers of machines. */
 function cluster({ planes = 3, etcd = 0, balancers = 1, workers = [] as number[], suffix = "" }): DrawnCluster {
   const named = (word: string, count: number): Drawn[] =>
     Array.from({ length: count }, (_, i) => ({
@@ -98,11 +98,11 @@ describe("a drawing", () => {
     { planes: 5, etcd: 5, balancers: 2, workers: [3, 40] },
     { planes: 7, workers: [500, 1, 1, 1, 1, 1, 1], suffix: ".a-long-domain.example.com" },
     { planes: 3, etcd: 7, balancers: 2, workers: [2] },
-  ])("has room for %j", (many) => {
+  ])("fits all boxes without overlap for %j", (many) => {
     const svg = drawing(cluster(many));
     const [{ width, height }] = [numbers(/<svg .*/.exec(svg)?.[0] ?? "")];
     const boxes = boxesIn(svg);
-    // Wider ones are made so small where they are shown that nobody can read them.
+    // A wider picture is scaled down on a page until it is unreadable.
     expect(width).toBeLessThan(1150);
     for (const [i, box] of boxes.entries()) {
       expect(box.x + box.width).toBeLessThan(width);
@@ -112,7 +112,7 @@ describe("a drawing", () => {
     }
   });
 
-  test("says a domain once, and of many pools how many more there are", () => {
+  test("shows a common domain only in the title, and summarizes the pools that do not fit", () => {
     const svg = drawing(cluster({ workers: [1, 1, 1, 1, 20, 30], suffix: ".prod.example.com" }));
     expect(svg).toContain("<title>prod · Kubernetes 1.36.3 · prod.example.com</title>");
     expect(svg).toContain(">cp-1</text>");
@@ -120,18 +120,18 @@ describe("a drawing", () => {
     expect(svg).toContain(">50 workers</text>");
   });
 
-  test("says marks by signs and words, too", () => {
+  test("shows each mark as a symbol and a word, not only as a color", () => {
     const { controlPlanes, ...others } = cluster({ planes: 4 });
     const marked = controlPlanes.map((machine, i) => ({
       ...machine,
       mark: (["new", "gone", "replaced", "changed"] as const)[i],
     }));
     const svg = drawing({ ...others, controlPlanes: marked, voters: [3, 5] });
-    for (const text of ["+ new", "− leaves", "± replaced", "~ changes", "3 → 5 voters", "1 → 2 may fail"])
+    for (const text of ["+ new", "− removed", "± replaced", "~ updated", "3 → 5 voters", "1 → 2 may fail"])
       expect(svg).toContain(`>${text}</text>`);
   });
 
-  test("takes names for text", () => {
+  test("escapes XML characters in names", () => {
     const svg = drawing({ ...cluster({}), name: '<script>&"' });
     expect(svg).toContain('<title>&lt;script&gt;&amp;" · Kubernetes 1.36.3</title>');
   });

@@ -8,14 +8,14 @@ import { type PlannedCreation, recordCreation } from "../../../support/pulumi/ur
 
 // The previews have the program's real resources and dependencies. The operations and triggers are generated.
 
-/** What a run does to one member of etcd. */
+/** What an update does to one etcd member. */
 const fates = ["absent", "stays", "added", "removed", "replaced", "forced", "secret", "updated", "changed"] as const;
 type Fate = (typeof fates)[number];
 
 const isListedBefore = (fate: Fate) => fate !== "absent" && fate !== "added";
 const isListedAfter = (fate: Fate) => fate !== "absent" && fate !== "removed";
 
-/** Seven members, of which at least one is in the list after the run. A third of the slots is empty. */
+/** Seven member slots, about a third of them empty. At least one member remains after the update. */
 const edits = fc
   .array(fc.oneof({ arbitrary: fc.constantFrom(...fates), weight: 2 }, fc.constant<Fate>("absent")), {
     minLength: 7,
@@ -74,7 +74,7 @@ describe.each([
     });
   });
 
-  test("the figures of a plan are never negative and end at the listed count", () => {
+  test("the etcd figures of a plan are never negative and end at the configured number of members", () => {
     fc.assert(
       fc.property(edits, (edit) => {
         const events = planOf(readPreview(previewFor(resources, prefix, edit))).clusters.flatMap(

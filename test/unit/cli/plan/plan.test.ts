@@ -12,27 +12,28 @@ import { planText } from "../../../support/pulumi/plan";
 import { digestOf, previewOf, streamOf } from "../../../support/pulumi/previews";
 import { type PlannedCreation, recordCreation } from "../../../support/pulumi/urns";
 
-// test/fixtures/golden/ has what is said of previews of the engine. Here are those that it takes long to come by.
+// test/integration/golden.test.ts checks the plans of real Pulumi previews. This file builds previews from mocks, for
+// cases that would be slow to produce with Pulumi.
 
 const plan = (preview: string) => planOf(readPreview(preview));
 const page = (preview: string) => markdown(pageOf(plan(preview)));
-/** What happens, and where. */
+/** Each event as its action followed by its machines. */
 const events = ({ clusters }: Plan) =>
   clusters.flatMap((cluster) => cluster.events.map(({ action, machines }) => [action, ...machines].join(" ")));
 
-/** A cluster whose etcd has machines of its own, in the lab. */
-let made: PlannedCreation[];
+/** The preview steps that create a lab cluster with external etcd. */
+let creation: PlannedCreation[];
 const name = "lab-external-etcd";
 const change = (changes: { [name: string]: string }) =>
-  previewOf(made, Object.fromEntries(Object.entries(changes).map(([step, op]) => [`${name}-${step}`, op])));
+  previewOf(creation, Object.fromEntries(Object.entries(changes).map(([step, op]) => [`${name}-${step}`, op])));
 
 beforeAll(async () => {
-  // The program loads its part on AWS by a `require` of its own, which knows nothing of vitest.
+  // The program loads its AWS part with `require`, which bypasses vitest.
   register({ transpileOnly: true });
-  made = await recordCreation(`Pulumi.${name}.yaml`);
+  creation = await recordCreation(`Pulumi.${name}.yaml`);
 });
 
-describe("what a step means is known", () => {
+describe("the step catalog", () => {
   const knowsAll = (all: PlannedCreation[]) => {
     for (const op of ["create", "update", "replace", "delete"]) {
       const changes = Object.fromEntries(all.map(({ urn }) => [urn.split("::")[3], op]));
@@ -43,23 +44,23 @@ describe("what a step means is known", () => {
     }
   };
 
-  test("with an etcd of its own", () => knowsAll(made));
+  test("covers every resource of a cluster with external etcd", () => knowsAll(creation));
 
-  test("with certificates that kubeadm shares, and more than one encryption key", async () => {
+  test("covers a cluster with kubeadm-managed certificates and two encryption keys", async () => {
     const keys = (config: object) => {
       const { cluster } = config as { cluster: object };
       return { ...config, cluster: { ...cluster, security: { encryption: { keys: ["b", "a"] } } } };
     };
     const other = await recordCreation("Pulumi.lab-kubeadm-certs.yaml", keys);
     knowsAll(other);
-    // Both in one program.
-    const [first, second, ...rest] = plan(digestOf([...made, ...other])).clusters;
-    expect([first, second]).toEqual([made, other].flatMap((all) => plan(digestOf(all)).clusters));
+    // Two clusters in one program get the same plans as they do separately.
+    const [first, second, ...rest] = plan(digestOf([...creation, ...other])).clusters;
+    expect([first, second]).toEqual([creation, other].flatMap((all) => plan(digestOf(all)).clusters));
     expect(rest).toEqual([]);
   });
 
-  // There is no provider of AWS for the engine here: this is what it would be asked for.
-  test("on AWS, from nothing", async () => {
+  // The AWS provider is not available in tests, so this golden plan comes from mocks.
+  test("covers every resource of a new cluster on AWS", async () => {
     const aws = await recordCreation("Pulumi.aws.example.yaml");
     knowsAll(aws);
     const preview = digestOf(aws);
@@ -68,7 +69,7 @@ describe("what a step means is known", () => {
     await expect(page(preview)).toMatchFileSnapshot(`${golden}.md`);
   });
 
-  test("a load balancer that gets company, or loses it, goes on", async () => {
+  test("does not stop a load balancer if only its removal hook is deleted", async () => {
     const prod = await recordCreation("Pulumi.static.example.yaml");
     const [{ urn }] = prod.filter((step) => step.urn.endsWith("-lb-1-leave"));
     const [, cluster] = /::([^:]+)-lb-1-leave$/.exec(urn) ?? [];
@@ -78,11 +79,11 @@ describe("what a step means is known", () => {
     expect(ended("delete")).toEqual(["end-balancer lb-1"]);
   });
 
-  test("one of a later version is named, and so is what the engine does that nobody here has heard of", () => {
-    const [{ urn, newState }] = made.filter((step) => step.urn.endsWith("-cp-1-join"));
+  test("names a step from a later version, or with an unknown Pulumi operation, as unknown", () => {
+    const [{ urn, newState }] = creation.filter((step) => step.urn.endsWith("-cp-1-join"));
     const newer = { op: "create", urn: urn.replace(/-join$/, "-bless"), newState };
-    expect(page(digestOf([...made, newer]))).toContain(
-      `**This version of kubeadm-ha does not know what comes of \`command:remote:Command ${name}-cp-1-bless\`.**`,
+    expect(page(digestOf([...creation, newer]))).toMatch(
+      new RegExp(`^\\*\\*.*cannot predict .*\`command:remote:Command ${name}-cp-1-bless\``, "m"),
     );
     expect(plan(change({ "cp-1-join": "ponder" })).clusters[0].unknown).toEqual([
       `command:remote:Command ${name}-cp-1-join`,
@@ -90,15 +91,15 @@ describe("what a step means is known", () => {
   });
 });
 
-test("a preview that PowerShell saved, in UTF-16 and with its ends of lines, is the same one", async () => {
+test("reads a preview that PowerShell saved as UTF-16 with CRLF line endings", async () => {
   const file = join(mkdtempSync(join(tmpdir(), "previews-")), "preview.json");
-  for (const preview of [digestOf(made), streamOf(made)]) {
+  for (const preview of [digestOf(creation), streamOf(creation)]) {
     writeFileSync(file, `\ufeff${preview.replaceAll("\n", "\r\n")}\r\n`, "utf16le");
     expect(await previewIn(file)).toEqual(readPreview(preview));
   }
 });
 
-test("a machine leaves before it is destroyed, and the next one joins when it is prepared", () => {
+test("removes the etcd member before its machine is destroyed, and prepares the replacement before it joins", () => {
   const replaced = ["machines-etcd-1", "etcd-1-leave", "etcd-1-prepare", "etcd-1-join"];
   const { clusters } = plan(change(Object.fromEntries(replaced.map((step) => [step, "replace"]))));
   expect(events({ clusters } as Plan)).toEqual([
@@ -116,52 +117,52 @@ test("a machine leaves before it is destroyed, and the next one joins when it is
   expect(clusters[0].lost).toEqual([{ what: "the machine", name: "etcd-1" }]);
 });
 
-test("where machines would refuse, the plan says that the run stops", () => {
-  expect(page(change({ "etcd-1-leave": "replace", "etcd-2-leave": "replace" }))).toContain(
-    "**The run will stop: etcd is never left with fewer than 2 voters, unless those that leave are dead.**",
+test("predicts that the update fails if etcd would keep fewer than 2 voting members", () => {
+  expect(page(change({ "etcd-1-leave": "replace", "etcd-2-leave": "replace" }))).toMatch(
+    /\*\*The update will fail: .*at least 2 voting members/,
   );
 });
 
-test("a thousand machines are no page of names", () => {
-  const [{ urn, newState }] = made.filter((step) => step.urn.endsWith("-cp-1-join"));
+test("shortens a list of a thousand machines", () => {
+  const [{ urn, newState }] = creation.filter((step) => step.urn.endsWith("-cp-1-join"));
   const joins = Array.from({ length: 1000 }, (_, i) => ({
     op: "create",
     urn: urn.replace(/cp-1-join$/, `cp-${i + 1000}-join`),
     newState: { ...newState, parent: newState.parent.replace(/cp-1$/, `cp-${i + 1000}`) },
   }));
-  expect(page(digestOf([...made, ...joins]))).toMatch(/`cp-1016` and 985 more \|/);
+  expect(page(digestOf([...creation, ...joins]))).toMatch(/`cp-1016` and 985 more \|/);
 });
 
-test("another generation is another cluster, and so is one that is deleted", () => {
-  const anew = page(change({ init: "replace", "etcd-init": "replace" }));
-  expect(anew).toMatch(/^\*\*Destroyed for good: .*all that is in /);
-  expect(anew).toContain("The API goes.");
+test("reports the loss of all data and of the API if the generation changes", () => {
+  const text = page(change({ init: "replace", "etcd-init": "replace" }));
+  expect(text).toMatch(/^\*\*Permanently destroyed: .*all data in /);
+  expect(text).toContain("API are destroyed");
 });
 
-test("CAs and volumes are lost with what they stand for", () => {
+test("lists a replaced CA and a deleted service account key as permanently destroyed", () => {
   const lost = plan(change({ "pki-ca": "replace", "pki-service-account-key": "delete" })).clusters[0].lost;
   expect(lost).toEqual([
-    { what: "the key of service accounts", name: `${name}-pki-service-account-key` },
+    { what: "the service account key", name: `${name}-pki-service-account-key` },
     { what: "the CA", name: `${name}-pki-ca` },
   ]);
 });
 
-describe("a preview without what does not change", () => {
-  test("has the same steps, and no word of voters that it does not know of", () => {
+describe("a preview without --show-sames", () => {
+  test("gives the same events without etcd figures, and the plan recommends --show-sames", () => {
     const changes = { "cp-1-join": "replace", "rollout-cp-2": "replace", "lb-1-configure": "replace" };
-    const whole = change({ ...changes, dissolve: "update" });
-    const { steps, changeSummary } = JSON.parse(whole);
+    const complete = change({ ...changes, dissolve: "update" });
+    const { steps, changeSummary } = JSON.parse(complete);
     const rollout = steps.find(({ urn }: PlannedCreation) => urn.endsWith("-rollout-cp-2"));
     rollout.newState.inputs.create = "bash -s -- rollout/control-plane.sh cp-2";
     const short = { steps: steps.filter(({ op }: { op: string }) => op !== "same"), changeSummary };
     const { clusters, leftOut } = plan(JSON.stringify(short));
-    expect(leftOut).toBe(made.length - 4);
+    expect(leftOut).toBe(creation.length - 4);
     expect(events({ clusters } as Plan)).toEqual(["reload lb-1", "join cp-1", "rollout cp-2"]);
     expect(clusters[0].events.flatMap(({ etcd }) => etcd ?? [])).toEqual([]);
-    expect(page(JSON.stringify(short))).toContain("`pulumi preview --json --show-sames` has them");
+    expect(page(JSON.stringify(short))).toContain("`pulumi preview --json --show-sames`");
   });
 
-  test("tells clusters apart by names, as far as these do", () => {
+  test("assigns steps to clusters by name, or to an unnamed cluster if no name matches", () => {
     const urn = (types: string, name: string) => `urn:pulumi:s::p::${types}::${name}`;
     const [cluster, host] = [
       "kubeadm-ha:index:KubeadmCluster",
@@ -189,7 +190,7 @@ test("an event log gives the same events, and the plan reports that their order 
   expect(page(change(changes))).not.toContain("The order of the rows is unknown");
 });
 
-test("nothing that an input is set to is in any format, whatever it is called", () => {
+test("no output format contains the value of any input", () => {
   const marked = (word: string) => ({
     kubernetesVersion: `${word} 1.36.3`,
     apiServer: { extraArgs: { token: `${word}0` } },
@@ -198,14 +199,14 @@ test("nothing that an input is set to is in any format, whatever it is called", 
     stdin: `${word}5`,
     machine: `${word}6`,
   });
-  const steps = made.map(({ urn, newState }) => ({
+  const steps = creation.map(({ urn, newState }) => ({
     op: "replace",
     urn,
     oldState: { ...newState, inputs: marked("hunter") },
     newState: { ...newState, inputs: marked("secret") },
   }));
-  const said = { changeSummary: {}, diagnostics: [{ severity: "error", message: "secret7" }] };
-  const all = plan(JSON.stringify({ steps, ...said }));
+  const summary = { changeSummary: {}, diagnostics: [{ severity: "error", message: "secret7" }] };
+  const all = plan(JSON.stringify({ steps, ...summary }));
   const texts = [markdown(pageOf(all)), table(pageOf(all)), JSON.stringify(all)];
   for (const text of texts) {
     expect(text).not.toMatch(/hunter|secret\d/);
@@ -213,25 +214,28 @@ test("nothing that an input is set to is in any format, whatever it is called", 
   }
 });
 
-test("what else the program changes is a line, in which nothing is markup", () => {
+test("summarizes other resources in one line and shows their names as code, not as Markdown", () => {
   const other = (op: string, name: string) => ({ op, urn: `urn:pulumi:s::p::aws:s3/bucket:Bucket::${name}` });
   const text = page(digestOf([other("delete", "logs | `**x**`"), other("create", "new"), other("same", "old")]));
   expect(text).toBe("Other resources: delete `aws:s3/bucket:Bucket logs | **x** `; create 1.\n");
 });
 
-test("the example of the documentation is one that the engine's previews are held to", () => {
-  expect(textOf("docs/plan.md")).toContain(textOf("test/fixtures/golden/5-to-3.md"));
+test("the example in docs/cli.md matches the golden plan", () => {
+  expect(textOf("docs/cli.md")).toContain(textOf("test/fixtures/golden/5-to-3.md"));
 });
 
-test("no change is said in two words", () =>
-  expect(page(digestOf(made.map((step) => ({ ...step, op: "same" }))))).toBe("Nothing changes.\n"));
+test("prints only one short line if nothing changes", () =>
+  expect(page(digestOf(creation.map((step) => ({ ...step, op: "same" }))))).toBe("Nothing changes.\n"));
 
-test("a preview that failed is no plan", () => {
+test("starts with a warning if the preview failed", () => {
   const failed = { changeSummary: {}, diagnostics: [{ severity: "error", message: "x" }] };
   expect(page(JSON.stringify(failed))).toMatch(/^\*\*The preview failed/);
 });
 
 test.each(["", "{}", "[]", "null", "Previewing update (lab)", '{"summary":"x"}', '{"sequence":1}\nno'])(
-  "what is no preview is refused: %j",
-  (text) => expect(() => readPreview(text)).toThrow(/^this is no preview of Pulumi.*; expected: what 'pulumi preview/),
+  "rejects input that is not a preview: %j",
+  (text) => {
+    const problem = text === "" ? "empty" : "not a Pulumi preview";
+    expect(() => readPreview(text)).toThrow(new RegExp(`${problem}; expected: .*'pulumi preview --json`));
+  },
 );

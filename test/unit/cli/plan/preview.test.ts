@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { readPreview } from "../../../../cli/plan/preview";
 
-test("a refresh before it changes nothing, and hides nothing of what the preview would do", () => {
+test("a refresh step is not a change and does not hide the planned operation", () => {
   const urn = "urn:pulumi:prod::p::kubeadm-ha:index:KubeadmCluster$command:remote:Command::prod-x";
   const step = (op: string) => JSON.stringify({ sequence: 1, resourcePreEvent: { metadata: { op, urn } } });
   const ops = (...all: string[]) => readPreview(all.map(step).join("\n")).resources.map(({ op }) => op);
@@ -9,11 +9,11 @@ test("a refresh before it changes nothing, and hides nothing of what the preview
   expect(ops("refresh")).toEqual(["same"]);
   expect(ops("refresh", "update")).toEqual(["update"]);
   expect(ops("refresh", "create-replacement", "replace")).toEqual(["replace"]);
-  // What a run that failed later has left of a replacement.
+  // A pending deletion, left by a replacement in an update that failed later.
   expect(ops("same", "delete-replaced")).toEqual(["same"]);
 });
 
-test("changes that a refresh finds are not operations of the run", () => {
+test("changes that a refresh finds are not operations of the update", () => {
   const urn = "urn:pulumi:prod::p::aws:ec2/instance:Instance::prod-cp-1";
   const read = (...ops: string[]) => {
     const steps = ops.map((op) => ({ op, urn, ...(op === "create" ? { newState: {} } : { oldState: {} }) }));

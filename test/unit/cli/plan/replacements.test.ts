@@ -63,7 +63,7 @@ function expectSameMembers(preview: string): void {
   expect(Object.values(marksOf(preview)).filter((mark) => mark !== "changed")).toEqual([]);
 }
 
-describe("if every machine stays", () => {
+describe("if no machine is added, removed or replaced", () => {
   test.each(["connection", "forced", "becomes-secret", "becomes-secret-events", "becomes-plain"])(
     "no machine joins or leaves: %s",
     (name) => expectSameMembers(recorded(name)),
@@ -82,7 +82,7 @@ describe("if every machine stays", () => {
     expect(clusterOf(recorded(name)).events.flatMap(({ files }) => files)).toEqual([]);
   });
 
-  test("updated removal hooks and a StateRecord are no events", () => {
+  test("updated removal hooks and a new StateRecord produce no events", () => {
     const update = () => ({ op: "update", detailedDiff: { delete: {}, stdin: {} } });
     const steps = edited({ "test-cp-1-leave": update, "test-general-1-leave": update });
     const [{ urn: cluster }] = steps.filter(({ urn }) => urn.endsWith(":KubeadmCluster::test"));
@@ -106,7 +106,7 @@ describe("if every machine stays", () => {
 });
 
 describe.each(["from-0.1", "from-0.1-virtual-address"])("a stack of version 0.1: %s", (name) => {
-  test("is one cluster whose members stay and whose API stays up", () => expectSameMembers(recorded(name)));
+  test("is planned as one cluster that keeps its members and its API", () => expectSameMembers(recorded(name)));
 
   test("lists no changed files, because version 0.1 stored no fingerprints", () => {
     expect(clusterOf(recorded(name)).events.flatMap(({ files }) => files)).toEqual([]);
@@ -128,7 +128,7 @@ describe("if the identity of a machine is hidden", () => {
     expect(eventsOf(cluster).filter((each) => /^(init|join|leave|unknown)/.test(each))).toEqual([event]);
     expect(cluster.api?.state).toBe("unknown");
     expect(cluster.events.flatMap(({ etcd }) => etcd ?? [])).toEqual([]);
-    expect(page(recorded(name))).toContain("**Unknown whether these machines are replaced: `cp-1`");
+    expect(page(recorded(name))).toMatch(/\*\*.*whether these machines are replaced: `cp-1`/);
     expect(drawing(clustersOf(readPreview(recorded(name)))[0])).toContain(">? unknown</text>");
   });
 
@@ -191,6 +191,6 @@ test("without --show-sames, the rollout of a worker is not reported as that of a
 
 test("an operation that the plan does not know makes the state of the API unknown", () => {
   const text = page(digestOf(edited({ "test-cp-1-join": () => ({ op: "import" }) })));
-  expect(text).toContain("Whether the API stays up is unknown.");
-  expect(text).not.toContain("Nothing is done");
+  expect(text).toContain("does not show whether the API stays up");
+  expect(text).not.toContain("Nothing runs");
 });

@@ -7,18 +7,18 @@ import { markdown } from "../../../../cli/plan/render";
 import { previewOf } from "../../../support/pulumi/previews";
 import { type PlannedCreation, recordCreation } from "../../../support/pulumi/urns";
 
-let made: PlannedCreation[];
+let creation: PlannedCreation[];
 const name = "lab";
 
 beforeAll(async () => {
-  // The program loads its part on AWS by a `require` of its own, which knows nothing of vitest.
+  // The program loads its AWS part with `require`, which bypasses vitest.
   register({ transpileOnly: true });
-  made = await recordCreation(`Pulumi.${name}.yaml`);
+  creation = await recordCreation(`Pulumi.${name}.yaml`);
 });
 
-/** A page about another version of Kubernetes, which reaches a control plane that an earlier run brought to REACHED. */
+/** The plan for a Kubernetes version change. `reached` is the version that earlier updates left on cp-1. */
 const versionPage = (before: string, after: string, reached = before) => {
-  const { steps, ...digest } = JSON.parse(previewOf(made, { [`${name}-rollout-cp-1`]: "replace" }));
+  const { steps, ...digest } = JSON.parse(previewOf(creation, { [`${name}-rollout-cp-1`]: "replace" }));
   const cluster = steps.find(({ urn }: PlannedCreation) => urn.includes(`:KubeadmCluster::${name}`));
   const inputs = (kubernetesVersion: string) => ({ inputs: { kubernetesVersion, podCidr: "10.0.0.0/8" } });
   Object.assign(cluster, { op: "update", oldState: inputs(before), newState: inputs(after) });
@@ -28,26 +28,26 @@ const versionPage = (before: string, after: string, reached = before) => {
 };
 
 test.each([
-  ["1.36.3", "1.36.4", /Upgrade Kubernetes, one after the other: API server/, false],
-  ["1.36.3", "1.37.2", /Upgrade Kubernetes, one after the other: drain/, true],
-])("an upgrade from %s to %s is said in a word, and who is drained for it", (before, after, row, drains) => {
+  ["1.36.3", "1.36.4", /Upgrade control-plane nodes.* without draining/, false],
+  ["1.36.3", "1.37.2", /Upgrade control-plane nodes.*: drain the node/, true],
+])("shows an upgrade from %s to %s, and drains only for a new minor version", (before, after, row, drains) => {
   const text = versionPage(before, after);
   expect(text).toContain(`Kubernetes: ${before} → ${after}.`);
   expect(text).toMatch(row);
-  expect(text.includes("Drained: ")).toBe(drains);
-  expect(text).not.toMatch(/Configured otherwise|The run will stop/);
+  expect(text.includes("Nodes to drain: ")).toBe(drains);
+  expect(text).not.toMatch(/Changed settings|will fail/);
 });
 
 test.each([
-  ["1.36.3", "1.38.0", "one minor version of Kubernetes comes after the other"],
-  ["1.37.2", "1.36.5", "an older version of Kubernetes is refused once a control plane works with the newer one"],
-])("that machines refuse to go from %s to %s is said", (before, after, why) => {
-  expect(versionPage(before, after)).toContain(`**The run will stop: ${why}.**`);
+  ["1.36.3", "1.38.0", "one minor version at a time"],
+  ["1.37.2", "1.36.5", "cannot be downgraded"],
+])("predicts that a version change from %s to %s fails", (before, after, reason) => {
+  expect(versionPage(before, after)).toMatch(new RegExp(`will fail: .*${reason}`));
 });
 
-test("of an upgrade that has failed half-way, a plan knows by each machine what is left of it", () => {
+test("uses each machine's recorded version to plan the rest of an interrupted upgrade", () => {
   const rest = versionPage("1.37.2", "1.37.2", "1.36.5");
   expect(rest).toContain("Kubernetes: 1.36.5 → 1.37.2.");
-  expect(rest).toContain("Drained: ");
-  expect(versionPage("1.37.2", "1.36.5", "1.36.5")).not.toMatch(/The run will stop|Upgrade Kubernetes/);
+  expect(rest).toContain("Nodes to drain: ");
+  expect(versionPage("1.37.2", "1.36.5", "1.36.5")).not.toMatch(/will fail|Upgrade /);
 });

@@ -1,11 +1,11 @@
 /**
- * Writes the AWS resources and look-ups that the program asks for with a stack's configuration, under mocks, as a list
- * that a checker can create against an emulated AWS API.
+ * Runs the stack program with Pulumi mocks, and writes its AWS resources and lookups to a JSON file. An external tool
+ * can then create these resources in an AWS emulator.
  *
  *   node -r ts-node/register/transpile-only test/aws/list.ts [STACK-FILE [LIST-FILE]]
  *
- * LIST-FILE is <stack>.json in this directory unless it is named. Without a STACK-FILE, that of every example on AWS in
- * stacks/.
+ * LIST-FILE defaults to <stack>.json in the current directory. Without STACK-FILE, the script writes one file for each
+ * AWS example in stacks/.
  */
 import { readdirSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -26,10 +26,10 @@ async function list(file: string, target?: string): Promise<void> {
     }));
   const written = target ?? `${stack}.json`;
   writeFileSync(written, `${JSON.stringify({ resources }, null, 1)}\n`);
-  console.log(`${resources.length} resources and look-ups of ${stack} in ${written}`);
+  console.log(`wrote ${resources.length} resources and lookups of stack ${stack} to ${written}`);
 }
 
-/** From its beginning. */
+/** Clears the module cache first, so that no state carries over from the previous stack. */
 function runProgram(): unknown {
   for (const path of Object.keys(require.cache))
     if (path.startsWith(root) && !path.includes("node_modules")) delete require.cache[path];

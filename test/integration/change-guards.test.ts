@@ -3,8 +3,8 @@ import { Plans } from "../support/pulumi/plans";
 import { type YesMachine, YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
 
-// What a preview refuses by who is in the cluster, as the real engine knows it of its own state. The machines are
-// doubles that say that all went well, as in golden.test.ts.
+// Tests the membership checks with the real Pulumi, which reads the current members from the stack's state. The
+// machines are test doubles that report success for every command, as in golden.test.ts.
 
 const machines = new YesMachines();
 const known = new Map<string, YesMachine>();
@@ -35,33 +35,34 @@ function config(names: string[], more: object = {}) {
   };
 }
 
-test("a list that no majority stays in is refused, by a preview and by an up, and nothing is dialled", async () => {
+test("a preview and an update fail before any SSH connection if the edit does not keep a majority", async () => {
   machines.forget();
-  const refused =
-    "machines.controlPlanes: 1 of the 3 present control planes stays by name, address and host key (cp-2)";
+  const refused = /machines\.controlPlanes: .*keeps 1 of the 3 .*\(cp-2\)/;
   const list = config(["cp-4", "cp-2", "cp-1@new"]);
   await expect(plans.of(list)).rejects.toThrow(refused);
   await expect(plans.up(list)).rejects.toThrow(refused);
   expect(machines.logins.size).toBe(0);
 });
 
-test("giveUp lets it pass for the machines that it names, and the preview says so", async () => {
+test("giveUp overrides the majority check for the listed machines, and the preview warns about it", async () => {
   const lost = ["cp-1", "cp-3"].map((name) => `${name} ${known.get(name)?.address}`);
   const warnings = await plans.warnings(config(["cp-4", "cp-2", "cp-5"], { giveUp: lost }));
-  expect(warnings.join("\n")).toContain("giveUp: 1 of the 3 present control planes stays");
+  expect(warnings.join("\n")).toMatch(/giveUp overrides .*keeps 1 of the 3 /);
 });
 
-test("another generation is another cluster", async () => {
-  const anew = { cluster: { kubernetesVersion: "1.36.3", generation: "2" } };
-  expect(await plans.of(config(["cp-4", "cp-5", "new"], anew))).toContain("create remote.Command test-new-join");
+test("a new generation may replace every control-plane node, because it is a new cluster", async () => {
+  const newGeneration = { cluster: { kubernetesVersion: "1.36.3", generation: "2" } };
+  expect(await plans.of(config(["cp-4", "cp-5", "new"], newGeneration))).toContain(
+    "create remote.Command test-new-join",
+  );
 });
 
-test("another instanceId has all steps of that machine run again, and no other joins", async () => {
-  const again = config(["cp-1", "cp-2", "cp-3"]);
-  Object.assign(again.machines.controlPlanes[1], { instanceId: "2" });
-  const plan = await plans.of(again);
+test("a new instanceId reruns all steps of that machine, and no other machine leaves or joins", async () => {
+  const reinstalled = config(["cp-1", "cp-2", "cp-3"]);
+  Object.assign(reinstalled.machines.controlPlanes[1], { instanceId: "2" });
+  const plan = await plans.of(reinstalled);
   for (const step of ["cp-2-leave", "cp-2-prepare", "cp-2-stage", "cp-2-join", "rollout-cp-2"])
     expect(plan).toMatch(new RegExp(`^replace \\S+ test-${step}$`, "m"));
   expect(plan.match(/^replace .*-(join|leave)$/gm)).toHaveLength(2);
-  await plans.up(again);
+  await plans.up(reinstalled);
 });

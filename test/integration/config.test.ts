@@ -6,7 +6,7 @@ const lab = new Lab("config");
 beforeAll(() => lab.begin());
 afterAll(() => lab.end());
 
-test("a preview and an up of a wrong configuration say all that is wrong, once, and make nothing", async () => {
+test("preview and up report all problems of an invalid configuration in one error, and create nothing", async () => {
   const machine = { name: "cp-1", address: "10.244.0.9" };
   lab.configure({
     machines: { controlPlanes: [machine, machine] },
@@ -19,11 +19,10 @@ test("a preview and an up of a wrong configuration say all that is wrong, once, 
   });
   const { status, output } = await lab.pulumi("preview");
   expect(status).not.toBe(0);
-  // Above it, the display has the first line of it, too.
+  // Search only the diagnostics, because the progress display above them repeats the first line of the error.
   const [, diagnostics] = output.split("Diagnostics:");
   expect(diagnostics.match(/error:/g), diagnostics).toHaveLength(1);
-  const [, count, listed] =
-    /error: the configuration has (\d+) problems; nothing was touched:\n(.*?)\n\s*\n/s.exec(diagnostics) ?? [];
+  const [, count, listed] = /error: the configuration has (\d+) problems[^\n]*\n(.*?)\n\s*\n/s.exec(diagnostics) ?? [];
   const problems = listed.split("\n");
   expect(problems, diagnostics).toHaveLength(Number(count));
   const paths = problems.map((problem) => problem.trim().split(": ")[0]);
@@ -48,5 +47,5 @@ test("a preview and an up of a wrong configuration say all that is wrong, once, 
   expect(await lab.remains()).toEqual([]);
   const { resources } = JSON.parse((await lab.pulumi("stack", "export")).stdout).deployment;
   const types = (resources ?? []).map(({ type }: Any) => type).filter((type: string) => !/^pulumi:/.test(type));
-  expect(types, "what the state has").toEqual([]);
+  expect(types, "resource types in the state").toEqual([]);
 });

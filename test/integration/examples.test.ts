@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { newAuthority } from "../support/authority";
 import { sshKey } from "../support/fixtures";
 import { recordAws } from "../support/pulumi/aws";
@@ -6,12 +6,11 @@ import { exampleConfig, type Planned, previewed, runExample } from "../support/p
 import { record } from "../support/pulumi/record";
 import { unpackedJson } from "../support/shell/unpacked";
 
+// The examples import the package by its name, so these tests run the compiled code.
+
 const key = { sshPrivateKey: sshKey };
 
-// What the examples import by the package's name is what is compiled.
-beforeAll(async () => {});
-
-/** The components of a plan, sorted; every one is to be made. */
+/** Returns the sorted components of a plan, and asserts that the plan only creates resources. */
 function components(planned: Planned[]): string[] {
   expect(planned.filter(({ op }) => op !== "create")).toEqual([]);
   return planned
@@ -20,14 +19,14 @@ function components(planned: Planned[]): string[] {
     .sort();
 }
 
-/** The steps of a plan, sorted. */
+/** The sorted names of the command resources in a plan. */
 const steps = (planned: Planned[]) =>
   planned
     .filter(({ type }) => type.startsWith("command:"))
     .map(({ name }) => name)
     .sort();
 
-test("load-balancer: two that share an address", async () => {
+test("load-balancer plans two load balancers that share a virtual IP", async () => {
   const { certificate } = await newAuthority();
   const planned = await previewed("load-balancer", { ...key, caCertificate: certificate });
   expect(components(planned)).toEqual([
@@ -46,7 +45,7 @@ test("load-balancer: two that share an address", async () => {
   ]);
 });
 
-test("external-etcd: three members, and nothing of Kubernetes", async () => {
+test("external-etcd plans three etcd members and no Kubernetes components", async () => {
   const planned = await previewed("external-etcd", key);
   const members = ["etcd-1", "etcd-2", "etcd-3"];
   expect(components(planned)).toEqual([
@@ -59,9 +58,11 @@ test("external-etcd: three members, and nothing of Kubernetes", async () => {
     "Rollout store-rollout",
     "StateRecord store-etcd-record",
   ]);
-  const own = members.flatMap((name) => ["join", "leave", "prepare", "stage"].map((step) => `store-${name}-${step}`));
+  const perMember = members.flatMap((name) =>
+    ["join", "leave", "prepare", "stage"].map((step) => `store-${name}-${step}`),
+  );
   expect(steps(planned)).toEqual([
-    ...own,
+    ...perMember,
     "store-etcd-dissolve",
     "store-etcd-init",
     "store-members-list",
@@ -71,7 +72,7 @@ test("external-etcd: three members, and nothing of Kubernetes", async () => {
   ]);
 });
 
-test("pki: keys and certificates, and no step", async () => {
+test("pki plans keys and certificates, and runs no commands", async () => {
   const planned = await previewed("pki", {});
   expect(components(planned)).toEqual(["Pki cluster"]);
   expect(steps(planned)).toEqual([]);
@@ -81,7 +82,7 @@ test("pki: keys and certificates, and no step", async () => {
   expect(names("PrivateKey")).toContain("cluster-service-account-key");
 });
 
-test("kubeadm-hosts: two steps on each machine", async () => {
+test("kubeadm-hosts plans the prepare and stage steps on each machine", async () => {
   const planned = await previewed("kubeadm-hosts", key);
   expect(components(planned)).toEqual([
     "Host nodes-cp-1",
@@ -98,7 +99,7 @@ test("kubeadm-hosts: two steps on each machine", async () => {
   ]);
 });
 
-test("two-clusters: the same twice, each called after its cluster", async () => {
+test("two-clusters plans the same resources for both clusters, each prefixed with its cluster's name", async () => {
   const planned = await previewed("two-clusters", key);
   const of = (cluster: string) =>
     planned
@@ -110,9 +111,9 @@ test("two-clusters: the same twice, each called after its cluster", async () => 
   expect(planned.filter(({ type }) => type !== "pulumi:pulumi:Stack")).toHaveLength(2 * of("blue").length);
 });
 
-/** The plugins of AWS and Kubernetes may not be there: what the program asks for is recorded with mocks. */
-describe("recorded, not previewed", () => {
-  test("aws-cluster: machines on EC2, and a cluster on them behind the load balancer's name", async () => {
+// The AWS and Kubernetes plugins may not be installed, so these tests record the resources instead of previewing them.
+describe("with Pulumi mocks", () => {
+  test("aws-cluster creates EC2 instances and a cluster whose endpoint is the load balancer's DNS name", async () => {
     const all = await recordAws(() => runExample("aws-cluster"), exampleConfig("aws-cluster"), "prod");
     const names = (type: string) => all.filter((each) => each.type === type).map(({ name }) => name);
     expect(names("kubeadm-ha:index:AwsMachines")).toEqual(["prod-aws"]);
@@ -127,7 +128,7 @@ describe("recorded, not previewed", () => {
     );
   });
 
-  test("application: everything by a provider with the other stack's kubeconfig, which stays a secret", async () => {
+  test("application deploys every resource with the cluster stack's kubeconfig, and keeps it secret", async () => {
     const config = exampleConfig("application");
     const requests = await record(
       () => runExample("application"),

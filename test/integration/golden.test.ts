@@ -11,12 +11,12 @@ import { Plans } from "../support/pulumi/plans";
 import { type YesMachine, YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
 
-// What a preview of an edit says, word for word: read these files as you would a pull request. The .txt files have it
-// as the engine does, those in Markdown as `kubeadm-ha plan` does. Program, engine and providers are the real ones, and
-// so is the state that the previews begin with. The machines are doubles that run nothing and say that all went well:
-// what is tested is the plan, not what comes of it.
+// Compares the previews of common edits with the files in test/fixtures/golden. Review a change to those files as you
+// would review code. The .txt files list Pulumi's operations, and the .md files hold the output of `kubeadm-ha plan`.
+// The real program and the real Pulumi create the state and the previews. The machines are test doubles that run
+// nothing and report success, so these tests check the plan and not its effect on a cluster.
 //
-// `npx vitest run test/integration/golden.test.ts -u` writes the files anew.
+// `npx vitest run test/integration/golden.test.ts -u` regenerates the files.
 
 const machines = new YesMachines();
 const known = new Map<string, YesMachine>();
@@ -28,16 +28,15 @@ beforeAll(async () => {
 });
 afterAll(() => machines.stop());
 
-/** Machines of the list by name; `cp-1@new` is another one that is called cp-1. */
+/** Looks up machines by name. `cp-1@new` means the machine `new` under the name cp-1. */
 const list = (...names: string[]) =>
   names.map((each) => {
     const [name, other = name] = each.split("@");
     return { ...known.get(other), name };
   });
 
-const [key, another] = [newSshKey(), newSshKey()];
+const [key, otherKey] = [newSshKey(), newSshKey()];
 
-/** The configuration of a stack. */
 function config({
   controlPlanes = ["cp-1", "cp-2", "cp-3"],
   workers = ["general-1", "general-2"],
@@ -59,61 +58,65 @@ function config({
   };
 }
 
-/** What the engine would do for a configuration, in both ways to say it. */
-async function says(plans: Plans, name: string, config: object): Promise<void> {
+/** Previews a configuration, and compares the result with the golden files `<name>.txt` and `<name>.md`. */
+async function expectGolden(plans: Plans, name: string, config: object): Promise<void> {
   const preview = await plans.preview(config);
   const golden = join(__dirname, "../fixtures/golden", name);
   await expect(planText(JSON.parse(preview))).toMatchFileSnapshot(`${golden}.txt`);
   await expect(markdown(pageOf(planOf(readPreview(preview))))).toMatchFileSnapshot(`${golden}.md`);
 }
 
-describe("etcd on the control planes", () => {
+describe("with stacked etcd", () => {
   let plans: Plans;
   beforeAll(async () => {
     plans = await Plans.begin();
   });
   afterAll(() => plans.end());
 
-  test("creation", async () => {
-    await says(plans, "creation", config({}));
+  test("plans the creation of a cluster", async () => {
+    await expectGolden(plans, "creation", config({}));
     await plans.up(config({}));
-    // A picture of the stack as it is.
+    // `kubeadm-ha picture` must find the same cluster in the state as in a preview.
     const [preview, state] = [readPreview(await plans.preview(config({}))), readState(await plans.state())];
     expect(clustersOf(state)).toEqual(clustersOf(preview));
     expect(clustersOf(state)[0].controlPlanes).toHaveLength(3);
   });
 
   test.each([
-    ["3-to-5", { controlPlanes: ["cp-1", "cp-2", "cp-3", "cp-4", "cp-5"] }],
-    ["replace-the-first-by-name", { controlPlanes: ["cp-4", "cp-2", "cp-3"] }],
-    ["replace-the-first-in-place", { controlPlanes: ["cp-1@new", "cp-2", "cp-3"] }],
-    ["one-worker-more", { workers: ["general-1", "general-2", "general-3"] }],
-    ["worker-pool-gone", { workers: [] }],
-    ["api-server-flag", { cluster: { apiServer: { extraArgs: { "event-ttl": "2h" } } } }],
-    ["upgrade", { cluster: { kubernetesVersion: "1.37.2" } }],
-    ["label", { labels: { disk: "ssd" } }],
-    ["ssh-key", { sshPrivateKey: another.private }],
-  ])("%s", async (name, changes) => {
-    await says(plans, name, config(changes));
+    ["scaling from 3 to 5 control-plane nodes", "3-to-5", { controlPlanes: ["cp-1", "cp-2", "cp-3", "cp-4", "cp-5"] }],
+    ["replacing cp-1 under a new name", "replace-the-first-by-name", { controlPlanes: ["cp-4", "cp-2", "cp-3"] }],
+    [
+      "replacing cp-1 under the same name",
+      "replace-the-first-in-place",
+      { controlPlanes: ["cp-1@new", "cp-2", "cp-3"] },
+    ],
+    ["adding a worker", "one-worker-more", { workers: ["general-1", "general-2", "general-3"] }],
+    ["removing a worker pool", "worker-pool-gone", { workers: [] }],
+    ["a new API server flag", "api-server-flag", { cluster: { apiServer: { extraArgs: { "event-ttl": "2h" } } } }],
+    ["a Kubernetes upgrade", "upgrade", { cluster: { kubernetesVersion: "1.37.2" } }],
+    ["a new worker label", "label", { labels: { disk: "ssd" } }],
+    ["a new SSH key", "ssh-key", { sshPrivateKey: otherKey.private }],
+  ])("plans %s", async (_, name, changes) => {
+    await expectGolden(plans, name, config(changes));
   });
 
-  const five = { controlPlanes: ["cp-1", "cp-2", "cp-3", "cp-4", "cp-5"], sshPrivateKey: another.private };
+  const five = { controlPlanes: ["cp-1", "cp-2", "cp-3", "cp-4", "cp-5"], sshPrivateKey: otherKey.private };
 
-  test("another SSH key runs nothing, and is what the next steps log in with", async () => {
+  test("runs no step for a new SSH key, and uses that key for later steps", async () => {
     machines.forget();
-    await plans.up(config({ sshPrivateKey: another.private }));
+    await plans.up(config({ sshPrivateKey: otherKey.private }));
     expect(machines.scripts).toEqual([]);
     await plans.up(config(five));
     expect(machines.scripts).toContain("load-balancer/load-balancer.sh");
-    expect([...machines.logins]).toEqual([another.public]);
+    expect([...machines.logins]).toEqual([otherKey.public]);
   });
 
-  test("5-to-3", async () => {
+  test("plans scaling from 5 to 3 control-plane nodes", async () => {
     const three = config({ ...five, controlPlanes: ["cp-1", "cp-3", "cp-5"] });
-    await says(plans, "5-to-3", three);
+    await expectGolden(plans, "5-to-3", three);
   });
 
-  test("from-0.1: the step by which all workers left does not run", async () => {
+  test("migrates the 0.1 worker step without running its delete command, which removes all workers", async () => {
     await plans.edit("test-former", (resource) => {
       const [stack] = resource.urn.split("kubeadm-ha:index:");
       const types = "kubeadm-ha:cluster:KubeadmCluster$kubeadm-ha:workers:WorkerPools$command:remote:Command";
@@ -122,24 +125,24 @@ describe("etcd on the control planes", () => {
       const commands = { create: "let them stay", delete: "let them leave", stdin: "with this" };
       for (const part of [resource.inputs, resource.outputs]) Object.assign(part, commands);
     });
-    await says(plans, "from-0.1", config(five));
+    await expectGolden(plans, "from-0.1", config(five));
     machines.forget();
     await plans.up(config(five));
     expect(machines.scripts).toEqual([]);
   });
 
-  test("script-text", async () => {
+  test("plans an update in which only the text of the scripts changed", async () => {
     plans.editScripts();
-    await says(plans, "script-text", config(five));
+    await expectGolden(plans, "script-text", config(five));
   });
 });
 
-test("etcd on machines of its own: one is replaced", async () => {
+test("plans the replacement of an external etcd member", async () => {
   const plans = await Plans.begin();
   try {
     await plans.up(config({ etcd: ["etcd-1", "etcd-2", "etcd-3"] }));
     const changed = config({ etcd: ["etcd-1", "etcd-4", "etcd-3"] });
-    await says(plans, "etcd-machine", changed);
+    await expectGolden(plans, "etcd-machine", changed);
   } finally {
     plans.end();
   }

@@ -8,7 +8,8 @@ import { libraryMachine, withSecrets } from "../support/pulumi/library";
 import { YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
 
-// The guards and the check for intent in another language, where the components run in the package's plugin.
+// Tests the change guards and the protection against unintended node removal from a YAML program. For languages other
+// than TypeScript, the components run in the package's plugin.
 
 const machines = new YesMachines();
 const all = [];
@@ -53,17 +54,17 @@ test("a secret option stays out of the state", async () => {
   expect(state).not.toContain(token);
 });
 
-test("replacing two of three control-plane nodes is refused", async () => {
+test("a preview and an update refuse to replace two of three control-plane nodes", async () => {
   write([1, 4, 5]);
   machines.forget();
   for (const command of [["preview"], ["up", "--yes", "--skip-preview"]])
-    await expect(project.does(...command)).rejects.toThrow("controlPlanes: 1 of the 3 present control planes stays");
+    await expect(project.does(...command)).rejects.toThrow(/controlPlanes: .*keeps 1 of the 3 /);
   expect(machines.scripts).toEqual([]);
 });
 
-test("no machine leaves when addresses and instance IDs become secrets", async () => {
+test("no machine is removed when addresses and instance IDs become secrets", async () => {
   write([1, 2, 3], withSecrets);
   machines.forget();
-  expect(await project.does("up", "--yes", "--skip-preview")).toContain("cp-1 is still listed");
+  expect(await project.does("up", "--yes", "--skip-preview")).toContain("cp-1 is still in the configuration");
   expect(machines.scripts.filter((script) => /leave|teardown/.test(script))).toEqual([]);
 });

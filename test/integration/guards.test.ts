@@ -3,7 +3,8 @@ import { type Edit, Library, libraryMachine, withSecrets } from "../support/pulu
 import { YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
 
-// What the components refuse in a user's own program, with the real engine. The machines are doubles.
+// Tests which changes the components refuse in a user's own program, with the real Pulumi. The machines are test
+// doubles.
 
 const machines = new YesMachines();
 const key = newSshKey();
@@ -20,7 +21,7 @@ afterAll(() => machines.stop());
 /** The machines m-1 to m-3, on the hosts with these numbers. */
 const on = (...hosts: number[]) => hosts.map((host, i) => ({ ...all[`m-${host}`], name: `m-${i + 1}` }));
 
-/** The error of a preview. The same edit must also fail in an update without a preview, before any connection. */
+/** Returns the preview's error. Asserts that an update without a preview also fails, before any SSH connection. */
 async function refusal(edit: Edit): Promise<string> {
   const failure = (run: Promise<string>) => run.then(() => expect.fail("the edit was accepted")).catch(String);
   const preview = await failure(library.preview(edit));
@@ -55,7 +56,7 @@ describe("KubeadmCluster", () => {
   });
   afterAll(() => library?.end());
 
-  test("keeps secret arguments and configuration out of the state, and its record out of previews", async () => {
+  test("encrypts secret arguments and configuration in the state, and previews no changes afterwards", async () => {
     const state = await library.project.does("stack", "export");
     expect(state).toContain('"audit-log-maxage": "30"');
     expect(state).not.toContain(token);
@@ -65,9 +66,10 @@ describe("KubeadmCluster", () => {
   test("refuses to replace two of three control-plane nodes, unless giveUp names them", async () => {
     const giveUp = [2, 3].map((i) => `m-${i} ${all[`m-${i}`].address}`);
     const message = await refusal(cluster({ controlPlanes: on(1, 4, 5) }));
-    expect(message).toContain("controlPlanes: 1 of the 3 present control planes stays");
-    expect(message).toContain(`giveUp with "${giveUp[0]}", "${giveUp[1]}"`);
-    expect(await library.preview(cluster({ controlPlanes: on(1, 4, 5), giveUp }))).toContain("giveUp: 1 of the 3");
+    expect(message).toMatch(/controlPlanes: .*keeps 1 of the 3 /);
+    expect(message).toContain(`giveUp: "${giveUp[0]}", "${giveUp[1]}"`);
+    const accepted = await library.preview(cluster({ controlPlanes: on(1, 4, 5), giveUp }));
+    expect(accepted).toMatch(/giveUp overrides .*keeps 1 of the 3 /);
   });
 
   test("counts a machine as replaced if the preview does not know its instance ID", async () => {
@@ -76,24 +78,24 @@ describe("KubeadmCluster", () => {
     await expect(library.preview(cluster({ controlPlanes: [first, ...created] }))).rejects.toThrow("1 of the 3");
   });
 
-  test("leaves secret addresses out of a refusal", async () => {
+  test("masks secret addresses in the error message", async () => {
     const refused = library.preview(cluster({ controlPlanes: on(1, 4, 5).map(withSecrets) }));
-    await expect(refused).rejects.toThrow('giveUp with "m-2 [secret]", "m-3 [secret]"');
+    await expect(refused).rejects.toThrow('giveUp: "m-2 [secret]", "m-3 [secret]"');
   });
 
   test("refuses a skipped minor version", async () => {
     const refused = library.preview(cluster({ kubernetesVersion: "1.37.2" }));
-    await expect(refused).rejects.toThrow('kubernetesVersion: "1.37.2" leaves out a minor version');
+    await expect(refused).rejects.toThrow('kubernetesVersion: "1.37.2" skips a minor version');
   });
 
   test("refuses a different endpoint", async () => {
     const message = await refusal(cluster({ loadBalancers: [all["lb-2"]] }));
-    expect(message).toContain(`loadBalancers: clients reach the API at ${all["lb-1"].privateAddress}:6443`);
+    expect(message).toMatch(new RegExp(`loadBalancers: .*endpoint.* from ${all["lb-1"].privateAddress}:6443`));
   });
 
   test("refuses an invalid secret option without showing it", async () => {
     const message = await refusal(cluster({ apiServer: { extraArgs: { "authorization-mode": { secret: token } } } }));
-    expect(message).toContain('apiServer.extraArgs.authorization-mode: "[secret]" leaves kubelets');
+    expect(message).toMatch(/apiServer\.extraArgs\.authorization-mode: "\[secret\]" .*Node and RBAC/);
     expect(message).not.toContain(token);
   });
 
@@ -110,7 +112,7 @@ describe("KubeadmCluster", () => {
     await library.up(cluster());
   });
 
-  test("fails on a record that it cannot read, and writes a new one after the command that it names", async () => {
+  test("fails on an unreadable state record, and writes a new record after the suggested command is run", async () => {
     const state = JSON.parse(await library.project.does("stack", "export"));
     const record = state.deployment.resources.find(({ type }) => type === "kubeadm-ha:index:StateRecord");
     record.outputs = { record: { generation: "1", controlPlanes: "m-1", etcd: [] } };
@@ -124,7 +126,7 @@ describe("KubeadmCluster", () => {
     await expect(library.preview(cluster({ controlPlanes: on(1, 4, 5) }))).rejects.toThrow("1 of the 3");
   });
 
-  test("lets cloud machines join that an update without a preview has already replaced", async () => {
+  test("joins new cloud machines if an update without a preview has already replaced the old machines", async () => {
     const cloud = on(1, 2, 3).map((machine) => ({
       ...machine,
       disposable: true,
@@ -142,7 +144,7 @@ test("ExternalEtcd refuses to replace two of three members", async () => {
   try {
     await library.up(etcd(on(1, 2, 3)));
     machines.forget();
-    expect(await refusal(etcd(on(1, 4, 5)))).toContain("machines: 1 of the 3 present machines of etcd stays");
+    expect(await refusal(etcd(on(1, 4, 5)))).toMatch(/machines: .*keeps 1 of the 3 .*etcd members/);
   } finally {
     library.end();
   }

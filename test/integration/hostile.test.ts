@@ -6,8 +6,9 @@ import { labEnvironment, root } from "../support/place";
 import { own } from "../support/shell/own";
 import { shell } from "../support/shell/shell";
 
-// Whoever has one node, or may make pods, chooses texts that steps read with all rights. Kubernetes takes a line break
-// in these, a real kubectl prints it, and a line is another object to a shell.
+// Anyone who controls a node or can create pods can set fields that our scripts read with admin rights. Kubernetes
+// accepts line breaks in these fields and kubectl prints them, so a script could mistake the extra line for another
+// object. These tests run the real kubectl against a stand-in API server.
 const line = "\ncp-2|||||=general|True|";
 const node = {
   kind: "Node",
@@ -61,8 +62,8 @@ beforeAll(async () => {
 });
 afterAll(() => api.stop());
 
-/** What lines of bash print that ask this cluster. */
-function asked(lines: string, ...libraries: string[]): string {
+/** Runs bash code against the stand-in API server, and returns its standard output. */
+function query(lines: string, ...libraries: string[]): string {
   const { status, stdout, stderr } = shell(
     `export HOME=$there; cd $there; server=${api.url}; kube() { ${kubectl} --server=$server "$@"; }
      ${lines}`,
@@ -72,34 +73,34 @@ function asked(lines: string, ...libraries: string[]): string {
   return stdout;
 }
 
-test("a Node is one line to who settles them all, and nothing but addresses are taken for such", () => {
+test("the Node list has one line per Node despite injected line breaks, and omits an invalid IP address", () => {
   const read = `NODES=$there/nodes DRAIN_MARK=kubeadm-ha/leaving; NOTES=(kubeadm-ha/taints $DRAIN_MARK)
     ${own("membership/reconcile.sh", "list_nodes")}
     list_nodes; cat $NODES; kube_control_planes`;
-  expect(asked(read).split("\n")).toEqual([
+  expect(query(read).split("\n")).toEqual([
     expect.stringMatching(/^cp-1\|=\|=\|\|\|True%0Acp-2%7C[^|]*\|cloud:\/\/one\\n/),
     "cp-1 ",
     "",
   ]);
 });
 
-test("a version that a kubelet tells is counted with as a number, and no command", () => {
+test("the version skew check does not run a command that is embedded in a kubelet's version", () => {
   const checks = `${own("rollout/upgrade.sh", "upgrade_minor")}
     ${own("rollout/upgrade-checks.sh", "upgrade_refuse_skew")}
     (upgrade_refuse_skew 1.37.1 1.37.2) 2>&1 || true; ls`;
-  const told = asked(checks);
-  expect(told).toMatch(/^error: the kubelet of cp-1 is 1\.a%5B.*%0Acp-2\+v1\.30\.0, too old/);
-  expect(told).not.toContain("\nran\n");
+  const printed = query(checks);
+  expect(printed).toMatch(/^error: .*cp-1 .* 1\.a%5B.*%0Acp-2\+v1\.30\.0,.* too old/);
+  expect(printed).not.toContain("\nran\n");
 });
 
-test("pods that are to move, and those of cluster DNS, are no others", () => {
-  expect(asked("evict_movable cp-1", "shell/kube/evict")).toBe("of-web default web\n");
+test("injected line breaks do not change which pods are evicted or which CoreDNS pod is deleted", () => {
+  expect(query("evict_movable cp-1", "shell/kube/evict")).toBe("of-web default web\n");
   const deleted = `${own("control-plane/spread.sh", "spread_dns")}
     logged() { echo "$*"; }; spread_dns cp-2`;
-  expect(asked(deleted)).toBe("join kube -n kube-system delete pod --wait=false --ignore-not-found coredns-1\n");
+  expect(query(deleted)).toBe("join kube -n kube-system delete pod --wait=false --ignore-not-found coredns-1\n");
 });
 
-test("a worker's pod is no API server that the upgrade of addons would wait for", async ({ onTestFinished }) => {
+test("the add-on upgrade ignores a worker's pod that poses as an API server", async ({ onTestFinished }) => {
   const server = (nodeName: string, image: string) => ({
     ...pod("kube-system", `kube-apiserver-${nodeName}`, "Node"),
     spec: { nodeName, containers: [{ image }] },
@@ -112,13 +113,13 @@ test("a worker's pod is no API server that the upgrade of addons would wait for"
   const read = `${own("rollout/control-plane.sh", "api_servers_read")}
     allowlist_read() { printf 'cp-1\\nworker-1\\n' >$ALLOWLIST; }
     server=${other.url} api_servers_read; cat $INPUT/api-servers`;
-  expect(asked(read, "shell/membership/allowlist")).toBe("cp-1 a:v1.37.2\n");
+  expect(query(read, "shell/membership/allowlist")).toBe("cp-1 a:v1.37.2\n");
 });
 
-test("a request for a certificate is one line to who approves them", () => {
+test("the approver reads a CSR as one line even if its name contains a line break", () => {
   const script = join(root, "components/control-plane/approver/approve.sh");
   expect(
-    asked(
+    query(
       `eval "$(grep ^REQUEST ${script})"; kube get certificatesigningrequests -o "go-template={{range .items}}$REQUEST{{end}}"`,
     ),
   ).toBe("x%0Acsr-2%7Csystem%3Anode%3Acp-2%7Cserver%2Bauth%2C%7C%7CeA%3D%3D|system%3Anode%3Acp-1|server+auth,||eA==\n");

@@ -4,16 +4,19 @@ import { type Edit, Library, libraryMachine, withSecrets } from "../support/pulu
 import { YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
 
-// Which edits make a machine leave, with the real engine. The machines are doubles that record the scripts they get.
+// Tests which edits remove a machine, with the real Pulumi. The machines are test doubles that record which scripts
+// they are asked to run.
 
 const machines = new YesMachines();
 const key = newSshKey();
 const all = {};
 let library: Library;
 
-/** The scripts that stop, drain or reset a machine, or that switch its quorum checks off. */
+/** The scripts that stop, drain or reset a machine, or that disable its quorum checks. */
 const removals = () => machines.scripts.filter((script) => /(leave|mark-teardown)\.sh$/.test(script)).sort();
 const times = (count: number, script: string) => Array(count).fill(script);
+/** A delete command prints this after the machine's name when it skips the removal. */
+const skipped = "is still in the configuration";
 
 beforeAll(async () => {
   const names = ["lb-1", "lb-2", "cp-1", "cp-2", "cp-3", "etcd-1", "etcd-2", "etcd-3", "w-1", "w-2", "spare"];
@@ -22,7 +25,7 @@ beforeAll(async () => {
 beforeEach(() => machines.forget());
 afterAll(() => machines.stop());
 
-describe("a cluster with every role, unprotected", () => {
+describe("an unprotected cluster with machines of every role", () => {
   const cluster = (each = (machine) => machine, workers = ["w-1", "w-2"]): Edit => {
     const list = (...names: string[]) => names.map((name) => each(all[name]));
     return {
@@ -43,24 +46,24 @@ describe("a cluster with every role, unprotected", () => {
   });
   afterAll(() => library?.end());
 
-  test("no machine leaves when the provider changes", async () => {
+  test("no machine is removed when the provider changes", async () => {
     await library.up(cluster());
     expect(removals()).toEqual([]);
   });
 
   test.each([
     ["addresses and instance IDs become secrets", () => cluster(withSecrets)],
-    ["they become plain again", () => cluster()],
+    ["addresses and instance IDs stop being secrets", () => cluster()],
     ["every command is replaced, as for an incompatible provider", () => cluster(), "--replace=**:Command::**"],
-    ["--target-replace selects one removal", () => cluster(), "--target-replace=**::prod-w-1-leave"],
+    ["--target-replace selects a worker's leave step", () => cluster(), "--target-replace=**::prod-w-1-leave"],
     ["the component gets a new name and parent", () => ({ ...cluster(), name: "renamed", parent: "site" })],
-  ])("no machine leaves when %s", async (_, edit, ...flags) => {
+  ])("no machine is removed when %s", async (_, edit, ...flags) => {
     // The message shows that a delete command did run.
-    expect(await library.up(edit(), ...flags)).toContain("still listed");
+    expect(await library.up(edit(), ...flags)).toContain(skipped);
     expect(removals()).toEqual([]);
   });
 
-  test("after a rename with an alias, a worker that is no longer listed leaves", async () => {
+  test("after a rename with an alias, a worker that is no longer listed is removed", async () => {
     const renamed = { name: "prod", parent: "site" };
     await library.up({ ...cluster(), ...renamed, alias: "renamed" });
     expect(removals()).toEqual([]);
@@ -68,7 +71,7 @@ describe("a cluster with every role, unprotected", () => {
     expect(removals()).toEqual(["workers/leave.sh"]);
   });
 
-  test("a machine leaves before a different one joins in its place, whatever else the update replaces", async () => {
+  test("a replaced machine is removed before its replacement joins, and no other machine is removed", async () => {
     const replaced = (machine) => withSecrets(machine.name === "cp-3" ? { ...all.spare, name: "cp-3" } : machine);
     await library.up({ ...cluster(replaced, ["w-1"]), parent: "site" });
     expect(removals()).toEqual(["control-plane/leave.sh"]);
@@ -77,7 +80,7 @@ describe("a cluster with every role, unprotected", () => {
     );
   });
 
-  test("every machine leaves in a destroy that runs the program", async () => {
+  test("every machine is removed by destroy --run-program", async () => {
     await library.destroy("--run-program");
     expect(removals()).toEqual([
       ...times(3, "control-plane/leave.sh"),
@@ -89,7 +92,7 @@ describe("a cluster with every role, unprotected", () => {
   });
 });
 
-describe("a load balancer on its own", () => {
+describe("a standalone load balancer", () => {
   let caCertificate: string;
   const balancer = (machine = all["lb-1"]): Edit => ({
     type: "LoadBalancers",
@@ -106,7 +109,7 @@ describe("a load balancer on its own", () => {
   afterAll(() => library?.end());
 
   test("keeps running when its machine becomes disposable", async () => {
-    expect(await library.up(balancer({ ...all["lb-1"], disposable: true }))).toContain("lb-1 is still listed");
+    expect(await library.up(balancer({ ...all["lb-1"], disposable: true }))).toContain(`lb-1 ${skipped}`);
     expect(removals()).toEqual([]);
   });
 
@@ -117,8 +120,8 @@ describe("a load balancer on its own", () => {
 
   test("under the Automation API, survives a rename and stops in a later destroy by the same process", async () => {
     const [update, destroy] = (await library.project.run([process.execPath, "inline.js"])).split("= destroy");
-    expect(update).toContain("lb-1 is still listed");
-    expect(destroy).not.toContain("still listed");
+    expect(update).toContain(`lb-1 ${skipped}`);
+    expect(destroy).not.toContain(skipped);
     expect(removals()).toEqual(["load-balancer/leave.sh"]);
   });
 });

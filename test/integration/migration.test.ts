@@ -1,8 +1,8 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { FrozenStack } from "../support/releases/releases";
 
-// Stacks of versions 0.1 and 0.2 hold delete commands that remove a machine whenever they run. They must gain the
-// check for intent without any of them running.
+// Stacks of versions 0.1 and 0.2 store delete commands that remove a machine unconditionally. The current commands
+// first check whether the machine is still configured. An update must replace the old commands without running them.
 
 async function open(version: string, name: string): Promise<FrozenStack> {
   const stack = await FrozenStack.open(version, name);
@@ -15,7 +15,7 @@ const removals = (stack: FrozenStack) =>
 const refused = /this update would replace \S+, and its delete command from an earlier version/;
 
 describe("a 0.2 stack", () => {
-  test("refuses to replace a removal until one update has installed the check", async () => {
+  test("refuses to replace a leave step until an update has stored the new delete command", async () => {
     const stack = await open("0.2", "stack");
     const replace = ["--replace=**-leave", "--replace=**-farewell"];
     await stack.pulumi("preview");
@@ -23,16 +23,16 @@ describe("a 0.2 stack", () => {
     await expect(stack.up(...replace)).rejects.toThrow(refused);
     await stack.up();
     await stack.pulumi("preview", "--expect-no-changes");
-    expect(await stack.up(...replace)).toContain("still listed");
+    expect(await stack.up(...replace)).toContain("is still in the configuration");
     expect(removals(stack)).toEqual([]);
   });
 
-  test("keeps its guards, and can still replace one machine in its first update", async () => {
+  test("refuses to replace two control-plane nodes in its first update, but can replace one", async () => {
     const stack = await open("0.2", "stack");
     const [, second, third] = stack.config.machines.controlPlanes;
     second.instanceId = "reinstalled";
     third.instanceId = "reinstalled";
-    await expect(stack.pulumi("preview")).rejects.toThrow("machines.controlPlanes: 1 of the 3");
+    await expect(stack.pulumi("preview")).rejects.toThrow(/machines\.controlPlanes: .*keeps 1 of the 3 /);
     second.instanceId = undefined;
     await stack.up();
     expect(removals(stack)).toEqual(["control-plane/leave.sh"]);
@@ -50,7 +50,7 @@ describe("a 0.1 stack", () => {
   test("keeps its load balancers although their instance IDs lose the host key's comment", async () => {
     const stack = await open("0.1", "stack-key-comments");
     await stack.up();
-    expect(await stack.up()).toContain("lb-1 is still listed");
+    expect(await stack.up()).toContain("lb-1 is still in the configuration");
     expect(removals(stack)).toEqual([]);
     await stack.pulumi("preview", "--expect-no-changes");
   });

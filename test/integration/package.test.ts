@@ -11,7 +11,7 @@ let env: NodeJS.ProcessEnv;
 let project: Consumer;
 const compiler = join(root, "node_modules/.bin/tsc");
 
-describe("the package, in somebody else's project", () => {
+describe("the package, installed in a user's project", () => {
   beforeAll(async () => {
     await provideYamlHost();
     env = await labEnvironment("package");
@@ -21,7 +21,7 @@ describe("the package, in somebody else's project", () => {
   });
   afterAll(() => project.end());
 
-  test("holds what is compiled, scripts and documents, and nothing of lab, tests or the stack program", async () => {
+  test("contains the compiled code, scripts and documents, but not the lab, tests or stack program", async () => {
     const files = (await project.run(["find", project.package, "-type", "f", "-printf", "%P\n"])).trim().split("\n");
     const others = files.filter((file) => !/^dist\/(cli|components|plugin|policies)\//.test(file)).sort();
     expect(others).toEqual(["CHANGELOG.md", "LICENSE", "README.md", "package.json", "stacks/schema.json"]);
@@ -31,16 +31,16 @@ describe("the package, in somebody else's project", () => {
     expect(files.filter((file) => /\.ts$/.test(file) && !/\.d\.ts$/.test(file))).toEqual([]);
   });
 
-  test("can be published as it is", async () => {
+  test("passes npm publish --dry-run", async () => {
     const report = await output(["bash", "-c", "npm publish --dry-run --tag=next 2>&1"], { cwd: root, deadline: 300 });
     expect(report).toContain("+ kubeadm-ha@");
-    // It warns of nothing but that nobody is logged in here.
+    // The only expected warning is that npm is not logged in.
     expect(
       report.match(/npm (warn|error).*/gi)?.filter((line) => !line.includes("requires you to be logged in")),
     ).toEqual([]);
   });
 
-  test("is found by CommonJS and by ES modules; the machines of AWS by their own import; nothing else", async () => {
+  test("supports require and import, loads AWS only through kubeadm-ha/aws, and hides internal modules", async () => {
     const node = (...args: string[]) => project.run([process.execPath, ...args]);
     const loaded = 'Object.keys(require.cache).filter((file) => file.includes("@pulumi/aws")).length';
     expect(await node("-p", `typeof require("kubeadm-ha").KubeadmCluster + ${loaded}`)).toBe("function0\n");
@@ -59,11 +59,11 @@ describe("the package, in somebody else's project", () => {
     ["nodenext, ES module", "module.mts", { module: "nodenext" }],
     ["bundler", "index.ts", { module: "esnext", moduleResolution: "bundler" }],
     ["commonjs", "index.ts", { module: "commonjs", moduleResolution: "node10" }],
-  ])("has its types for who resolves by %s", async (_, file, options) => {
+  ])("provides its types with the module setting %s", async (_, file, options) => {
     const aws = 'import { AwsMachines } from "kubeadm-ha/aws";\nexport const made: string = AwsMachines.name;\n';
     project.write("module.mts", readmeLines + aws);
     project.write("aws.ts", aws);
-    // What a configuration gives may be undefined, to the strictest of compilers, too.
+    // Configuration values may be undefined, so optional properties must accept that with exactOptionalPropertyTypes.
     const maybe = 'import type { LoadBalancerOptions } from "kubeadm-ha";\nconst interface_ = process.env.INTERFACE;\n';
     project.write("maybe.ts", `${maybe}export const options: LoadBalancerOptions = { interface: interface_ };\n`);
     const strict = { strict: true, exactOptionalPropertyTypes: true };
@@ -80,13 +80,13 @@ describe("the package, in somebody else's project", () => {
     const plugin = () => join(project.package, "dist/plugin");
     const yaml = readFileSync(join(root, "examples/yaml/Pulumi.yaml"), "utf8");
 
-    test("gives its schema at once, whole", async () => {
+    test("returns a valid schema that includes KubeadmCluster", async () => {
       const schema = JSON.parse(await project.does("package", "get-schema", `${plugin()}/pulumi-resource-kubeadm-ha`));
       expect(Object.keys(schema.resources)).toContain("kubeadm-ha:index:KubeadmCluster");
       await project.does("schema", "check", `${plugin()}/schema.json`);
     });
 
-    test("previews a cluster for a program in YAML, and says all that is wrong with one", async () => {
+    test("previews a cluster from a YAML program, and reports all problems of an invalid program", async () => {
       const program = new Consumer("yaml", env);
       try {
         program.write("Pulumi.yaml", yaml.replace("node_modules/kubeadm-ha/dist/plugin", plugin()));
@@ -99,14 +99,14 @@ describe("the package, in somebody else's project", () => {
         program.write("Pulumi.yaml", wrong.replace("node_modules/kubeadm-ha/dist/plugin", plugin()));
         const { status, output } = await program.pulumi("preview");
         expect(status).not.toBe(0);
-        expect(output).toContain('controlPlanes[1].address: address "192.0.2.11" is taken by controlPlanes[0]');
-        expect(output).toContain("kubernetesVersion: is the number 1.9 for YAML, as others are");
+        expect(output).toMatch(/controlPlanes\[1\]\.address: .*"192\.0\.2\.11" is already used by controlPlanes\[0\]/);
+        expect(output).toMatch(/kubernetesVersion: .*number 1\.9 .*expected: string/);
       } finally {
         program.end();
       }
     });
 
-    test("takes keys and addresses that another resource makes, unknown as they are in a first preview", async () => {
+    test("accepts keys and addresses from another resource, which are unknown in the first preview", async () => {
       const program = new Consumer("yaml-outputs", env);
       try {
         const made = "resources:\n  made: { type: tls:PrivateKey, properties: { algorithm: ED25519 } }\n";
@@ -124,21 +124,21 @@ describe("the package, in somebody else's project", () => {
       }
     });
 
-    test("ends with the engine that has started it, however that ended", async () => {
+    test("exits when the Pulumi process that started it is killed", async () => {
       const command = `"${plugin()}/pulumi-resource-kubeadm-ha" 127.0.0.1:9 & echo "engine $$"; wait`;
       const engine = new Running(["bash", "-c", command], { deadline: 300 });
       await vi.waitFor(() => expect(engine.output).toMatch(/^\d+$/m), { timeout: 240_000, interval: 100 });
       process.kill(Number(/engine (\d+)/.exec(engine.output)?.[1]), "SIGKILL");
-      // Its standard output is open as long as the plugin has it.
+      // The plugin inherits the parent's standard output, so this resolves only after the plugin has exited too.
       await engine.ended;
     });
 
-    test("is started from its folder, once npm has installed it, by the runner of Pulumi's SDK", async () => {
+    test("can be started from its installed folder by the plugin runner of Pulumi's SDK", async () => {
       expect(await plannedBy(plugin(), project.directory, env)).toEqual({ create: described });
     });
   });
 
-  test("previews a cluster by its lines in README.md", async () => {
+  test("previews a cluster with the TypeScript example in docs/integrations.md", async () => {
     expect(await planned(project)).toEqual({ create: described });
   });
 });

@@ -10,13 +10,13 @@ import { Registry } from "../support/cluster/registry";
 import { kubernetes, labEnvironment } from "../support/place";
 import { output, poll, Running, run } from "../support/process";
 
-// What we write of registries, as a containerd reads it that runs by itself: no machine, no cluster. kubeadm asks it
-// for images as it does on a machine.
-const there = mkdtempSync(join(tmpdir(), "kubeadm-ha-registries-"));
+// Tests the rendered registry configuration with a standalone containerd, without a machine or a cluster. kubeadm pulls
+// images through this containerd, as it does on a node.
+const directory = mkdtempSync(join(tmpdir(), "kubeadm-ha-registries-"));
 const address = "127.0.0.1";
 const login = { username: "robot", password: "Correct: Horse, 'Battery'" };
-const certs = join(there, "certs.d");
-const socket = join(there, "containerd.sock");
+const certs = join(directory, "certs.d");
+const socket = join(directory, "containerd.sock");
 let bundle: string;
 let images: Images;
 let containerd: Running;
@@ -25,13 +25,13 @@ const registries: Registry[] = [];
 beforeAll(async () => {
   const { KUBEADM_HA_LAB = "" } = await labEnvironment("lab");
   bundle = JSON.parse(readFileSync(KUBEADM_HA_LAB, "utf8")).bundle.path;
-  images = await small((await output([join(bundle, "bin/kubeadm"), ...listed("")])).trim().split("\n"));
+  images = await fakeImages((await output([join(bundle, "bin/kubeadm"), ...listed("")])).trim().split("\n"));
   mkdirSync(certs);
   const ours = containerdConfig({ sandboxImage: "registry.k8s.io/pause:3.10.2", restrictOomScoreAdj: false });
-  // Nothing of it is where another containerd of this machine has its own.
-  const apart = `disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.overlayfs"]
-root = "${there}/root"
-state = "${there}/state"
+  // Use separate paths, so that this containerd cannot conflict with another containerd on the host.
+  const isolation = `disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.overlayfs"]
+root = "${directory}/root"
+state = "${directory}/state"
 [grpc]
   address = "${socket}"
 [plugins."io.containerd.nri.v1.nri"]
@@ -39,17 +39,19 @@ state = "${there}/state"
 [plugins."io.containerd.cri.v1.images"]
   snapshotter = "native"
 [plugins."io.containerd.cri.v1.runtime".cni]
-  conf_dir = "${there}/cni"
+  conf_dir = "${directory}/cni"
 [plugins."io.containerd.transfer.v1.local"]
   unpack_config = [{ platform = "linux/${process.arch === "x64" ? "amd64" : "arm64"}", snapshotter = "native" }]
 `;
   const version = "version = 3\n";
   writeFileSync(
-    join(there, "config.toml"),
-    `${version}${apart}${ours.replace(version, "").replaceAll(registryDirectory, certs)}`,
+    join(directory, "config.toml"),
+    `${version}${isolation}${ours.replace(version, "").replaceAll(registryDirectory, certs)}`,
   );
-  containerd = new Running([join(bundle, "bin/containerd"), "--config", join(there, "config.toml")], { deadline: 300 });
-  await poll("containerd to answer", 60, async () => {
+  containerd = new Running([join(bundle, "bin/containerd"), "--config", join(directory, "config.toml")], {
+    deadline: 300,
+  });
+  await poll("containerd to respond", 60, async () => {
     if (containerd.over) throw new Error(containerd.output);
     await output([join(bundle, "bin/ctr"), "--address", socket, "--connect-timeout", "2s", "version"]);
   });
@@ -58,7 +60,7 @@ afterAll(async () => {
   containerd?.signal("SIGTERM");
   await containerd?.ended.catch(() => {});
   await Promise.all(registries.map((registry) => registry.stop()));
-  rmSync(there, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const listed = (repository: string) => [
@@ -66,7 +68,7 @@ const listed = (repository: string) => [
   ...(repository ? ["--image-repository", repository] : []),
 ];
 
-/** A registry that has what kubeadm asks for. */
+/** Starts a registry that serves every image that kubeadm needs. */
 async function started(tokens = false): Promise<Registry> {
   const registry = new Registry(images, login, tokens);
   registries.push(registry);
@@ -74,9 +76,9 @@ async function started(tokens = false): Promise<Registry> {
   return registry;
 }
 
-/** One small image under the name and tag of each of these. */
-async function small(references: string[]): Promise<Images> {
-  const blobs = join(there, "blobs");
+/** Builds one small image, and lists it under the name and tag of every reference. */
+async function fakeImages(references: string[]): Promise<Images> {
+  const blobs = join(directory, "blobs");
   mkdirSync(blobs);
   const file = (digest: string) => join(blobs, digest.replace("sha256:", ""));
   const store = (mediaType: string, content: Buffer | string) => {
@@ -84,10 +86,10 @@ async function small(references: string[]): Promise<Images> {
     writeFileSync(file(digest), content);
     return { mediaType, digest, size: Buffer.byteLength(content) };
   };
-  writeFileSync(join(there, "hello"), "hello\n");
-  await output(["tar", "-C", there, "-cf", join(there, "layer.tar"), "hello"]);
+  writeFileSync(join(directory, "hello"), "hello\n");
+  await output(["tar", "-C", directory, "-cf", join(directory, "layer.tar"), "hello"]);
   const oci = (kind: string) => `application/vnd.oci.image.${kind}`;
-  const layer = store(oci("layer.v1.tar"), readFileSync(join(there, "layer.tar")));
+  const layer = store(oci("layer.v1.tar"), readFileSync(join(directory, "layer.tar")));
   const rootfs = { type: "layers", diff_ids: [layer.digest] };
   const architecture = process.arch === "x64" ? "amd64" : "arm64";
   const config = store(oci("config.v1+json"), JSON.stringify({ architecture, os: "linux", rootfs, config: {} }));
@@ -95,14 +97,14 @@ async function small(references: string[]): Promise<Images> {
   const text = JSON.stringify({ schemaVersion: 2, mediaType: type, config, layers: [layer] });
   const { digest } = store(type, text);
   const names = references.map((reference) => reference.replace(/^[^/]+\//, ""));
-  // With another repository kubeadm leaves out the folder of CoreDNS.
+  // With a custom image repository, kubeadm omits the `coredns/` prefix of the CoreDNS image.
   const all = [...names, ...names.map((name) => name.replace(/^coredns\//, ""))];
   const keys = all.flatMap((name) => [name, `${name.replace(/:.*/, "")}@${digest}`]);
   return { manifests: new Map(keys.map((key) => [key, { type, text }])), blob: file };
 }
 
-/** Tells containerd of registries, and nothing else of before. */
-function tell(known: Known[], registryMirrors?: Record<string, string>): void {
+/** Replaces containerd's entire registry configuration. */
+function configure(known: Known[], registryMirrors?: Record<string, string>): void {
   rmSync(certs, { recursive: true });
   mkdirSync(certs);
   for (const [path, text] of Object.entries(registryFiles({ registries: known, registryMirrors }))) {
@@ -111,7 +113,7 @@ function tell(known: Known[], registryMirrors?: Record<string, string>): void {
   }
 }
 
-/** kubeadm pulls all images of a control plane, as it does on a machine. */
+/** Pulls all control-plane images with kubeadm. */
 const pull = (...repository: string[]) => {
   const words = [...listed(repository[0] ?? ""), "--cri-socket", `unix://${socket}`];
   words[2] = "pull";
@@ -120,16 +122,16 @@ const pull = (...repository: string[]) => {
 
 const served = ({ asked }: Registry) => asked.filter(({ status, user }) => status === 200 && user === login.username);
 
-test("a registry with a CA of its own and a password, and what is changed counts for the next image", async () => {
+test("pulls from a registry with a private CA and a password, and applies changes without a restart", async () => {
   const registry = await started();
   const { host, ca } = registry;
-  tell([{ host, ca, username: login.username, password: "wrong" }]);
+  configure([{ host, ca, username: login.username, password: "wrong" }]);
   const refused = await pull(host);
   expect(refused.status).not.toBe(0);
   expect(refused.output).toMatch(/401 Unauthorized|no basic auth credentials/);
   expect(served(registry)).toEqual([]);
 
-  tell([{ host, ca, ...login }]);
+  configure([{ host, ca, ...login }]);
   const { status, output } = await pull(host);
   expect(status, `${output}\n${containerd.output}`).toBe(0);
   expect(served(registry).some(({ line }) => /\/v2\/etcd\/manifests\//.test(line))).toBe(true);
@@ -137,39 +139,39 @@ test("a registry with a CA of its own and a password, and what is changed counts
 
   await registry.renew();
   expect((await pull(host)).output).toContain("certificate signed by unknown authority");
-  tell([{ host, ca: registry.ca, ...login }]);
+  configure([{ host, ca: registry.ca, ...login }]);
   expect((await pull(host)).status).toBe(0);
 });
 
-test("a registry that is the mirror of another, whose images keep their names", async () => {
+test("pulls through a mirror under the original image names, and reports the mirror's errors", async () => {
   const registry = await started();
-  tell([{ host: registry.host, ca: registry.ca, ...login }], { "registry.k8s.io": `https://${registry.host}` });
+  configure([{ host: registry.host, ca: registry.ca, ...login }], { "registry.k8s.io": `https://${registry.host}` });
   const { status, output } = await pull();
   expect(status, `${output}\n${containerd.output}`).toBe(0);
   expect(served(registry).some(({ line }) => line.includes("/v2/coredns/coredns/manifests/"))).toBe(true);
-  // The registry itself is asked next; what is said is what the mirror answered.
+  // containerd falls back to the upstream registry, but the error that it reports comes from the mirror.
   const mirrors = { "registry.k8s.io": `https://${registry.host}` };
-  tell([{ host: registry.host, ca: registry.ca, ...login, password: "wrong" }], mirrors);
+  configure([{ host: registry.host, ca: registry.ca, ...login, password: "wrong" }], mirrors);
   expect((await pull()).output).toMatch(/401 Unauthorized|no basic auth credentials/);
-  tell([{ host: registry.host, ...login }], mirrors);
+  configure([{ host: registry.host, ...login }], mirrors);
   expect((await pull()).output).toContain("certificate signed by unknown authority");
 });
 
-test("a registry that takes tokens only, which its own service gives for the password", async () => {
+test("pulls from a registry that requires a bearer token from its token service", async () => {
   const registry = await started(true);
-  tell([{ host: registry.host, ca: registry.ca, ...login }]);
+  configure([{ host: registry.host, ca: registry.ca, ...login }]);
   const { status, output } = await pull(registry.host);
   expect(status, `${output}\n${containerd.output}`).toBe(0);
   expect(registry.asked.some(({ line }) => line === "GET /token")).toBe(true);
 });
 
-test("one whose certificate is believed without a look", async () => {
+test("pulls from a registry with an untrusted certificate if skipVerify is set", async () => {
   const registry = await started();
-  tell([{ host: registry.host, ...login, skipVerify: true }]);
+  configure([{ host: registry.host, ...login, skipVerify: true }]);
   expect((await pull(registry.host)).status).toBe(0);
 });
 
-test("containerd's log has no password", () => {
+test("keeps the password out of containerd's log", () => {
   const basic = Buffer.from(`${login.username}:${login.password}`).toString("base64");
   for (const secret of [login.password, basic]) expect(containerd.output).not.toContain(secret);
 });

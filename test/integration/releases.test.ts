@@ -15,7 +15,7 @@ import { FrozenStack, hasFixture, readFixture, readList, releases } from "../sup
 import { configurationBreaks, packageBreaks } from "../support/releases/schema-breaks";
 import { changedTriggers } from "../support/releases/triggers";
 
-// Checks the compatibility promises of docs/package.md against frozen fixtures. This file must not use snapshots:
+// Checks the compatibility promises of docs/integrations.md against frozen fixtures. This file must not use snapshots:
 // `vitest -u` would accept a break. If a test fails, fix the code, not the fixture.
 
 async function open(version: string, name: string): Promise<FrozenStack> {
@@ -100,13 +100,13 @@ describe.each(releases)("release %s", (version) => {
       expect(stepIds()).toEqual(expect.arrayContaining(readList(version, "step-ids")));
     });
 
-  test("its configuration schema has only grown", () => {
+  test("the current configuration schema is backward compatible", () => {
     const current = z.toJSONSchema(configSchema, { io: "input" });
     expect(configurationBreaks(readFixture(version, "configuration-schema"), current)).toEqual([]);
   });
 
   if (hasFixture(version, "package-schema"))
-    test("its package schema has only grown", () => {
+    test("the current package schema is backward compatible", () => {
       const current = packageSchema(root, packageJson, components);
       expect(packageBreaks(readFixture(version, "package-schema"), current)).toEqual([]);
     });
@@ -126,7 +126,7 @@ test("a preview of a 0.1 stack whose host keys have comments removes and replace
   await expectHarmlessPreview(await open("0.1", "stack-key-comments"));
 });
 
-test("a 0.1 program updates its stack without a removal, and its incarnation still identifies a machine", async () => {
+test("a 0.1 program's update removes no machine, and its `incarnation` still identifies a machine", async () => {
   const stack = await open("0.1", "library");
   await expectHarmlessUpdate(stack);
   expect(stack.machines.scripts).toContain("rollout/control-plane.sh");

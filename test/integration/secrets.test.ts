@@ -7,15 +7,16 @@ import { fingerprint, kubernetes, labEnvironment, root } from "../support/place"
 import { type Ended, output, run } from "../support/process";
 import { newSshKey } from "../support/ssh-key";
 
-// With the real engine and machines that nobody can reach: what is encrypted in a stack's file is nowhere in plain.
-describe("secrets of a stack's file", () => {
+// Checks that no value that is encrypted in the stack configuration appears anywhere in plain text. Uses the real
+// Pulumi and unreachable machines.
+describe("secrets in the stack configuration", () => {
   const stack = `test-secrets-${fingerprint(root)}`;
   const file = join(root, "stacks", `Pulumi.${stack}.yaml`);
   const directory = mkdtempSync(join(tmpdir(), "kubeadm-ha-secrets-"));
   const ssh = newSshKey();
   let env: NodeJS.ProcessEnv;
 
-  /** What is encrypted, by its place. */
+  /** The secret values, by configuration path. */
   const secrets: Record<string, string> = {
     "cluster.patches[1].patch": "metadata:\n  annotations:\n    x: hidden-patch\n",
     "cluster.apiServer.extraArgs.token-auth-file": "/etc/hidden-flag",
@@ -38,7 +39,7 @@ describe("secrets of a stack's file", () => {
   };
   const machine = (name: string, last: number) => ({
     name,
-    // Where nobody listens, so that an attempt ends at once.
+    // Nothing listens on this address and port, so connections fail immediately.
     address: `127.0.0.${last}`,
     privateAddress: `10.0.0.${last}`,
     hostKey: ssh.public,
@@ -68,7 +69,7 @@ describe("secrets of a stack's file", () => {
 
   const pulumi = (...args: string[]): Promise<Ended> =>
     run(["pulumi", ...args, "--stack", stack, "--non-interactive"], { cwd: root, env, deadline: 600 });
-  const does = async (...args: string[]) => {
+  const mustRun = async (...args: string[]) => {
     const { status, output: printed } = await pulumi(...args);
     expect(status, printed).toBe(0);
     return printed;
@@ -94,44 +95,44 @@ describe("secrets of a stack's file", () => {
     for (const each of [directory, file]) rmSync(each, { recursive: true, force: true });
   });
 
-  test("are in no preview, where what is none is", async () => {
-    const printed = await does("preview", "--diff");
+  test("are masked in previews, while other values stay visible", async () => {
+    const printed = await mustRun("preview", "--diff");
     expectHidden(printed);
     expect(printed).toContain("shown-patch");
     expect(printed).toContain("[secret]");
-    expectHidden(await does("preview", "--json"));
+    expectHidden(await mustRun("preview", "--json"));
   });
 
-  test("are in no state, and in no word of a run that fails", async () => {
+  test("are encrypted in the state, and do not appear in the output of a failed update", async () => {
     const { status, output: printed } = await pulumi("up", "--yes", "--skip-preview");
     expect(status).not.toBe(0);
     expectHidden(printed);
-    const state = await does("stack", "export");
+    const state = await mustRun("stack", "export");
     expect(state).toContain("shown-patch");
     expectHidden(state);
-    const clear = await does("stack", "export", "--show-secrets");
+    const clear = await mustRun("stack", "export", "--show-secrets");
     for (const text of ["hidden-patch", "hidden-proxy", "hidden-generation"]) expect(clear).toContain(text);
   });
 
-  test("are in no message about what is wrong with them, nor may names be any", async () => {
+  test("are masked in validation errors, and are rejected as machine names", async () => {
     await set("cluster.dnsDomain", "hidden-domain_");
     await set("machines.controlPlanes[2].name", "hidden-name");
     const { status, output: printed } = await pulumi("preview");
     expect(status).not.toBe(0);
     expectHidden(printed);
     expect(printed).toContain('cluster.dnsDomain: "[secret]" is not a DNS domain');
-    expect(printed).toContain("machines.controlPlanes[2].name: is a secret, and names of resources");
+    expect(printed).toContain("machines.controlPlanes[2].name: cannot be a secret");
     for (const key of ["cluster.dnsDomain", "machines.controlPlanes[2].name"])
-      await does("config", "rm", "--path", key);
-    await does("config", "set", "--path", "machines.controlPlanes[2].name", "cp-3");
+      await mustRun("config", "rm", "--path", key);
+    await mustRun("config", "set", "--path", "machines.controlPlanes[2].name", "cp-3");
   });
 
-  test("are none in a file elsewhere, either, where everything is hidden beside them", async () => {
+  test("are masked with --config-file, which also masks addresses but not names", async () => {
     const elsewhere = join(directory, "config.yaml");
     renameSync(file, elsewhere);
-    const printed = await does("preview", "--diff", `--config-file=${elsewhere}`);
+    const printed = await mustRun("preview", "--diff", `--config-file=${elsewhere}`);
     expectHidden(printed);
-    // Which of them are any cannot be known, so addresses are, too; names are not.
+    // The program cannot find this file, so it does not know which values are secret and masks addresses too.
     expect(printed).toMatch(/address: \[secret\]\n *[+~]? *name *: "cp-3"/);
   });
 });

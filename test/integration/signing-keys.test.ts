@@ -6,7 +6,7 @@ import { packageSources } from "../../components/host/software-files";
 import { shell } from "../support/shell/shell";
 import { newSigningKey, type SigningKey } from "../support/shell/signing-key";
 
-// The real gpg and curl, with files as the repository. test/e2e/packages.test.ts has the real apt and dnf.
+// Uses the real gpg and curl, and local files as the package repository. test/e2e/packages.test.ts covers apt and dnf.
 
 let key: SigningKey;
 beforeAll(async () => {
@@ -18,7 +18,7 @@ const ours = "keyrings/kubeadm-ha-kubernetes.asc";
 const source = { "sources/kubeadm-ha-kubernetes.sources": `Signed-By: HERE/${ours}\n` };
 const add = "software_packages_use; software_packages_add kubernetes 1.37.2";
 
-/** Runs lines on a machine with these files. HERE in a file or an option stands for their folder. */
+/** Runs bash code with these input files. `HERE` in a file or an option is replaced by the input folder. */
 function machine(lines: string, files: Record<string, string>, options: Partial<InstallOptions> = {}) {
   const install = { mode: InstallMode.Packages, repository: "file://HERE/repository", keyFingerprint: key.fingerprint };
   const ended = shell(
@@ -43,21 +43,21 @@ function machine(lines: string, files: Record<string, string>, options: Partial<
   return { ...ended, isValid };
 }
 
-test("an expired key is refused with its date and the setting, and is not installed", () => {
+test("an expired key is not installed, and the error gives the expiry date and the setting to change", () => {
   const { status, stderr, read } = machine(add, { [served]: key.expired });
   expect(status).toBe(1);
   expect(stderr).toMatch(/^error: .*Release\.key expired on 2024-01-02\n.*\n.*install\.keyUrl/);
   expect(read(`input/${ours}`)).toBe("");
 });
 
-test("with dnf it is a warning, because older versions of rpm accept an expired key", () => {
+test("with dnf, an expired key is only a warning, because older versions of rpm accept it", () => {
   const fetch = `PACKAGES=dnf; software_keys_fetch "Docker's packages" file://$INPUT/key ${key.fingerprint} $INPUT/${ours}`;
   const { status, stdout } = machine(fetch, { key: key.expired });
   expect(status).toBe(0);
   expect(stdout).toMatch(/warning: .* expired on 2024-01-02.*install\.containerdKeyUrl/);
 });
 
-test("keyUrl supplies the extended key", () => {
+test("keyUrl can supply a copy of the key with a later expiry date", () => {
   const { status, stderr, isValid } = machine(
     add,
     { [served]: key.expired, new: key.valid },
@@ -93,10 +93,10 @@ test.each([
   expect(read(`input/${file}`).startsWith("-----BEGIN")).toBe(armored);
 });
 
-describe("a node that has its packages", () => {
+describe("a node whose packages are already installed", () => {
   const refresh = "software_packages_refresh_keys 1.37.2";
 
-  test("refreshes its expired copy", () => {
+  test("refreshes its expired copy of the key", () => {
     const { status, stderr, isValid } = machine(refresh, { ...source, [served]: key.valid, [ours]: key.expired });
     expect(status, stderr).toBe(0);
     expect(isValid(ours)).toBe(true);

@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { labEnvironment, root } from "../support/place";
 import { output, run } from "../support/process";
 
-// What README.md says of machines of one's own, word for word, in a clone that knows nothing of the lab: on the way
-// there are the engine with its plugins, Node, and the packages of `npm ci`. A preview dials nobody, so the machines
-// need not be there.
-describe("a static stack without make", () => {
+// Follows docs/getting-started.md up to the preview, with stacks/Pulumi.static.example.yaml as the configuration. The
+// clone gets Pulumi and its plugins, Node and the packages from `npm ci`, but none of the lab's settings. A preview
+// opens no connections, so the machines do not have to exist.
+describe("a stack on existing machines, in a fresh clone", () => {
   const directory = mkdtempSync(join(tmpdir(), "kubeadm-ha-static-"));
   const clone = join(directory, "clone");
   let env: NodeJS.ProcessEnv;
@@ -34,8 +34,8 @@ describe("a static stack without make", () => {
   });
   afterAll(() => rmSync(directory, { recursive: true }));
 
-  test.each(["20", "22", "24"])("has a preview on Node %s", async (major) => {
-    // npm's package `node` is a Node, and comes first on the way.
+  test.each(["20", "22", "24"])("previews without errors or warnings on Node %s", async (major) => {
+    // The npm package `node` contains a Node binary, and `npm exec` puts that binary first on PATH.
     const [node] = (
       await output(["npm", "exec", "--yes", `--package=node@${major}`, "--", "which", "node"], {
         cwd: directory,

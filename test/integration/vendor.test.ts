@@ -21,9 +21,9 @@ import { kubernetes } from "../support/place";
 import { output, pause, Running, run } from "../support/process";
 import { merged, type Sample, samples } from "../support/samples";
 
-// What we render, and what our checks let through, as the programs see it that read it. No cluster: they say no, or get
-// as far as to miss what is not there.
-const there = mkdtempSync(join(tmpdir(), "kubeadm-ha-vendor-"));
+// Passes the rendered configuration to the real binaries that read it. There is no cluster, so each binary either
+// rejects its configuration or reaches a later, known point, such as a missing kubeconfig.
+const scratch = mkdtempSync(join(tmpdir(), "kubeadm-ha-vendor-"));
 let bundle: string;
 let all: ResolvedOptions[];
 
@@ -35,19 +35,19 @@ beforeAll(async () => {
   const list = samples((await newAuthority()).certificate);
   const together = list.reduce<Sample>((sum, sample) => merged(sum, sample), {});
   all = [{}, ...list, together].map((sample) => merged({ kubernetesVersion: kubernetes }, sample) as ResolvedOptions);
-  writeFileSync(join(there, "discovery.conf"), "");
+  writeFileSync(join(scratch, "discovery.conf"), "");
 });
-afterAll(() => rmSync(there, { recursive: true, force: true }));
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-/** A file of the machine, as one below the directory of this run. */
-const here = (text: string) =>
+/** Rewrites a node's paths in `text` to paths in the scratch directory. */
+const relocate = (text: string) =>
   text
-    .replaceAll(discoveryKubeconfig, join(there, "discovery.conf"))
-    .replaceAll(patchesDirectory, join(there, "patches"))
-    .replaceAll(/\/etc\/kubernetes(?=\/|"|$)/gm, there);
+    .replaceAll(discoveryKubeconfig, join(scratch, "discovery.conf"))
+    .replaceAll(patchesDirectory, join(scratch, "patches"))
+    .replaceAll(/\/etc\/kubernetes(?=\/|"|$)/gm, scratch);
 
 describe("kubeadm", () => {
-  test("takes every option, each alone and all together, in each configuration that it is given", async () => {
+  test("accepts every option, alone and combined, in every kind of rendered configuration", async () => {
     const etcd = ["https://192.0.2.21:2379", "https://192.0.2.22:2379"];
     const credentials = { token: "abcdef.0123456789abcdef", certificateKey: "0".repeat(64) };
     const texts = all.flatMap((options) => [
@@ -58,10 +58,10 @@ describe("kubeadm", () => {
       workerConfiguration({ node, pool: "general", taints: [{ key: "a", value: "b", effect: "NoSchedule" }] }, options),
       workerKubeadm(node, "api.example.com:6443", options),
     ]);
-    const distinct = [...new Set(texts.map(here))];
+    const distinct = [...new Set(texts.map(relocate))];
     expect(distinct.length).toBeGreaterThan(40);
-    const refused = await eachOf(distinct, 2, async (text, i) => {
-      const file = join(there, `kubeadm-${i}.yaml`);
+    const refused = await mapConcurrently(distinct, 2, async (text, i) => {
+      const file = join(scratch, `kubeadm-${i}.yaml`);
       writeFileSync(file, text);
       const ended = await run([join(bundle, "bin/kubeadm"), "config", "validate", "--config", file]);
       return ended.status === 0 ? [] : [`${ended.output}\n${text}`];
@@ -78,26 +78,26 @@ describe("kubeadm", () => {
       { podCidr: "10.10.0.0/29", controllerManager: { extraArgs: { "node-cidr-mask-size-ipv4": "32" } } },
       "is too small",
     ],
-  ])("refuses %j, which our checks refuse", async (options, reason) => {
-    const file = join(there, "refused.yaml");
-    writeFileSync(file, here(initConfiguration(node, endpoint, merged(all[0], options) as ResolvedOptions)));
+  ])("rejects %j, as our validation does", async (options, reason) => {
+    const file = join(scratch, "refused.yaml");
+    writeFileSync(file, relocate(initConfiguration(node, endpoint, merged(all[0], options) as ResolvedOptions)));
     const { status, output } = await run([join(bundle, "bin/kubeadm"), "config", "validate", "--config", file]);
     expect(status).not.toBe(0);
     expect(output).toContain(reason);
   });
 });
 
-describe("what kubeadm writes is taken by", () => {
+describe("the manifests and configuration files that kubeadm writes", () => {
   let programs: string;
   let etcd: Running;
   let clients: string;
 
   beforeAll(async () => {
-    programs = await controlPlanePrograms(bundle, there);
-    await output([join(bundle, "bin/kubeadm"), "init", "phase", "certs", "all", "--cert-dir", join(there, "pki")]);
+    programs = await controlPlanePrograms(bundle, scratch);
+    await output([join(bundle, "bin/kubeadm"), "init", "phase", "certs", "all", "--cert-dir", join(scratch, "pki")]);
     const [client, peer] = await Promise.all([freePort(), freePort()]);
     clients = `http://127.0.0.1:${client}`;
-    const own = [`--listen-client-urls=${clients}`, `--advertise-client-urls=${clients}`, `--data-dir=${there}/etcd`];
+    const own = [`--listen-client-urls=${clients}`, `--advertise-client-urls=${clients}`, `--data-dir=${scratch}/etcd`];
     own.push(`--listen-peer-urls=http://127.0.0.1:${peer}`, "--unsafe-no-fsync");
     etcd = new Running([join(bundle, "bin/etcd"), ...own], { deadline: 300 });
   });
@@ -106,18 +106,18 @@ describe("what kubeadm writes is taken by", () => {
     await etcd?.ended.catch(() => {});
   });
 
-  /** What kubeadm writes on a machine with these options: flags by pod, and where the kubelet's configuration is. */
+  /** Runs kubeadm's init phases as a dry run. Returns the output directory and a function that reads a pod's flags. */
   async function written(options: ResolvedOptions, name: string) {
-    const directory = join(there, name);
+    const directory = join(scratch, name);
     const security = join(directory, "security");
-    const patches = join(there, "patches");
+    const patches = join(scratch, "patches");
     for (const each of [directory, security, patches]) mkdirSync(each, { recursive: true });
     const keys = encryptionKeys(options.security).filter((key) => key !== identity);
     const secrets = Object.fromEntries(keys.map((key) => [key, Buffer.alloc(32, key).toString("base64")]));
     const files = {
       ...prefixed(security, securityFiles(options.security, secrets)),
       ...prefixed(patches, patchFiles(controlPlanePatches(options, true))),
-      [join(directory, "kubeadm.yaml")]: here(initConfiguration(node, endpoint, options)),
+      [join(directory, "kubeadm.yaml")]: relocate(initConfiguration(node, endpoint, options)),
     };
     for (const [file, text] of Object.entries(files)) writeFileSync(file, text);
     const phase = (...words: string[]) =>
@@ -141,29 +141,29 @@ describe("what kubeadm writes is taken by", () => {
         .slice(1)
         .map((flag: string) =>
           flag
-            .replaceAll(`${there}/security`, security)
+            .replaceAll(`${scratch}/security`, security)
             .replaceAll("/etc/kubernetes/security", security)
-            .replaceAll("/etc/kubernetes", there)
+            .replaceAll("/etc/kubernetes", scratch)
             .replaceAll("/var/log/kubernetes", directory)
             .replaceAll(/=\/var\/lib\/etcd|=\/srv\/.*/g, `=${directory}/etcd`),
         );
     return { directory, flags };
   }
 
-  /** Runs a program until it says SEEN, or ends; gives what it said. */
+  /** Runs a command until its output matches `seen` or it exits. Returns the output. */
   async function until(seen: RegExp, command: string[]): Promise<string> {
-    const running = new Running(command, { deadline: 60, cwd: there });
+    const running = new Running(command, { deadline: 60, cwd: scratch });
     while (!running.over && !seen.test(running.output)) await pause(50);
     running.crash();
     await running.ended;
     return running.output;
   }
 
-  // The defaults are on every cluster of the other suites.
+  // The defaults need no variant here, because the clusters of the other suites use them.
   const variants = (): [string, ResolvedOptions][] => [
-    ["everything", all[all.length - 1]],
+    ["all options", all[all.length - 1]],
     [
-      "the other way",
+      "hardening disabled",
       merged(all[0], {
         security: { tlsMinVersion: "TLS1.2", audit: { enabled: false }, encryption: { keys: [identity] } },
         schedulable: true,
@@ -171,7 +171,7 @@ describe("what kubeadm writes is taken by", () => {
     ],
   ];
 
-  test.each([0, 1])("API server, controller manager, scheduler, etcd and kubelet (%i)", async (i) => {
+  test.each([0, 1])("are accepted by the control plane, etcd, kubelet and kube-proxy (variant %i)", async (i) => {
     const [name, options] = variants()[i];
     const { directory, flags } = await written(options, `variant-${i}`);
     const port = await freePort();
@@ -181,7 +181,7 @@ describe("what kubeadm writes is taken by", () => {
         .replace(/^--advertise-address=.*/, "--bind-address=127.0.0.1")
         .replace(/^(--secure-port=).*/, `$1${port}`),
     );
-    // By then its files are read, and its plugins made of them.
+    // The API server logs this line after it has read its configuration files and initialized its admission plugins.
     const loaded = /Loaded \d+ mutating admission controller/;
     expect(await until(loaded, [join(programs, "kube-apiserver"), ...apiServer]), name).toMatch(loaded);
     for (const program of ["kube-controller-manager", "kube-scheduler"]) {
@@ -191,7 +191,7 @@ describe("what kubeadm writes is taken by", () => {
     const member = flags("etcd").map((flag) => flag.replace(/^(--listen-[a-z-]+=).*/, "$1https://192.0.2.11:1"));
     const bound = /cannot assign requested address/;
     expect(await until(bound, [join(bundle, "bin/etcd"), ...member]), name).toMatch(bound);
-    // Whatever cgroups this machine has.
+    // The test host may use cgroup v1.
     appendFileSync(`${directory}/config.yaml`, "failCgroupV1: false\n");
     const kubelet = [
       `--config=${directory}/config.yaml`,
@@ -199,22 +199,22 @@ describe("what kubeadm writes is taken by", () => {
       `--root-dir=${directory}/kubelet`,
       `--cert-dir=${directory}/kubelet`,
     ];
-    const alone = /none\.conf: no such file/;
-    expect(await until(alone, [join(bundle, "bin/kubelet"), ...kubelet]), name).toMatch(alone);
+    const noKubeconfig = /none\.conf: no such file/;
+    expect(await until(noKubeconfig, [join(bundle, "bin/kubelet"), ...kubelet]), name).toMatch(noKubeconfig);
     const proxy = parseAllDocuments(readFileSync(join(directory, "kubeadm.yaml"), "utf8"))
       .map((document) => document.toJS())
       .find(({ kind }) => kind === "KubeProxyConfiguration");
     const file = join(directory, "proxy.yaml");
     writeFileSync(file, JSON.stringify({ ...proxy, clientConnection: { kubeconfig: `${directory}/none.conf` } }));
-    expect(await until(alone, [join(programs, "kube-proxy"), `--config=${file}`]), name).toMatch(alone);
+    expect(await until(noKubeconfig, [join(programs, "kube-proxy"), `--config=${file}`]), name).toMatch(noKubeconfig);
   });
 
-  test("and what these would not take, they say", async () => {
+  test("are rejected by the API server if the OIDC issuer URL is invalid", async () => {
     const broken = { security: { oidc: { issuerUrl: "https://me:pw@login.example.com", clientId: "" } } };
     const { flags } = await written(merged(all[0], broken) as ResolvedOptions, "broken");
     const apiServer = flags("kube-apiserver").filter((flag) => !flag.startsWith("--advertise-address="));
-    const said = await until(/must not contain a username/, [join(programs, "kube-apiserver"), ...apiServer]);
-    expect(said).toMatch(/URL must not contain a username or password/);
+    const printed = await until(/must not contain a username/, [join(programs, "kube-apiserver"), ...apiServer]);
+    expect(printed).toMatch(/URL must not contain a username or password/);
   });
 });
 
@@ -231,14 +231,18 @@ function freePort(): Promise<number> {
   });
 }
 
-/** What becomes of each, so many at a time. */
-async function eachOf<T, R>(items: T[], atOnce: number, does: (item: T, i: number) => Promise<R>): Promise<R[]> {
+/** Maps `items` with an async function, and runs at most `atOnce` calls at a time. */
+async function mapConcurrently<T, R>(
+  items: T[],
+  atOnce: number,
+  action: (item: T, i: number) => Promise<R>,
+): Promise<R[]> {
   const results: R[] = [];
   let next = 0;
   const work = async () => {
     while (next < items.length) {
       const i = next++;
-      results[i] = await does(items[i], i);
+      results[i] = await action(items[i], i);
     }
   };
   await Promise.all(Array.from({ length: atOnce }, work));

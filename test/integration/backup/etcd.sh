@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# An etcd of three members in one container, each at an address of its own: etcd-1 is what scripts take for that of the
-# machine. Run in a machine of the lab that has no systemd running.
+# Runs three etcd members in one container, each on its own loopback address. The scripts under test treat etcd-1 as the
+# local member. Run this script in a container of the lab's machine image, without systemd.
 #
-#   etcd.sh begin          certificates, the unit of etcd-1, and all three
-#   etcd.sh member N       one of them, in the foreground
+#   etcd.sh begin          create the certificates and the unit file of etcd-1, then start all three members
+#   etcd.sh member N       run member N in the foreground
 set -euo pipefail
 
 PKI=/etc/kubernetes/pki/etcd
@@ -24,7 +24,7 @@ begin() {
   sign healthcheck-client
   printf '  --%s \\\n' name=etcd-1 data-dir=/var/lib/etcd-1 quota-backend-bytes=16777216 \
     initial-advertise-peer-urls=https://127.0.0.1:2380 >/etc/systemd/system/etcd.service
-  # What systemd would do.
+  # systemd is not running, so a stand-in for systemctl starts and stops etcd-1.
   cat >/usr/local/bin/systemctl <<'STAND_IN'
 #!/bin/bash
 case "$*" in

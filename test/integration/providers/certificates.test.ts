@@ -57,7 +57,7 @@ beforeAll(async () => {
 afterAll(() => provider?.stop());
 
 describe("SelfSignedCert", () => {
-  test("is a CA that verifies itself", () => {
+  test("creates a CA certificate that verifies with its own key", () => {
     const x = cert(ca);
     expect(x.ca).toBe(true);
     expect(x.subject).toBe("CN=the-ca");
@@ -72,7 +72,7 @@ describe("SelfSignedCert", () => {
     expect([isSecret(ca.state.privateKeyPem), isSecret(ca.state.certPem)]).toEqual([true, false]);
   });
 
-  test("carries names of every kind", async () => {
+  test("includes the subject and the DNS, IP and URI alternative names", async () => {
     const named = await provider.create(SELF_SIGNED, {
       ...caArgs(),
       isCaCertificate: false,
@@ -91,7 +91,7 @@ describe("SelfSignedCert", () => {
     expect(x.keyUsage).toEqual(["1.3.6.1.5.5.7.3.1"]);
   });
 
-  test("the key ids are the digest of the key, on a CA always, on others on demand", async () => {
+  test("sets key IDs to the key's digest: always for a CA, and only on request for other certificates", async () => {
     expect(keyIds(ca)).toEqual([digest(key), undefined]);
     const plain = { ...caArgs(), isCaCertificate: false };
     expect(keyIds(await provider.create(SELF_SIGNED, plain))).toEqual([undefined, undefined]);
@@ -99,18 +99,18 @@ describe("SelfSignedCert", () => {
     expect(keyIds(await provider.create(SELF_SIGNED, marked))).toEqual([digest(key), digest(key)]);
   });
 
-  test("a CA needs a subject", async () => {
+  test("rejects a CA without a subject", async () => {
     const { subject: _, ...nameless } = caArgs();
     await expect(provider.create(SELF_SIGNED, nameless)).rejects.toThrow(/at least one distinguished name/i);
   });
 
-  test("names a use that it does not know", async () => {
+  test("rejects and names an unknown value in allowedUses", async () => {
     await expect(provider.check(SELF_SIGNED, { ...caArgs(), allowedUses: ["cert_signing", "sign"] })).rejects.toThrow(
       "sign",
     );
   });
 
-  test("an error about a key shows nothing of it", async () => {
+  test("keeps the content of an invalid private key out of the error", async () => {
     const broken = text(key.state.privateKeyPem).replace(/\n(.{8})/, "\n");
     const failure = await provider.create(SELF_SIGNED, { ...caArgs(), privateKeyPem: broken }).catch(String);
     expect(failure).toContain("tls create:");
@@ -118,10 +118,10 @@ describe("SelfSignedCert", () => {
   });
 
   test.each([
-    ["a broken address", { ipAddresses: ["10.0.0.300"] }],
-    ["negative hours", { validityPeriodHours: -1 }],
-    ["missing uses", { allowedUses: undefined }],
-  ])("%s is refused", async (_, change) => {
+    ["an invalid IP address", { ipAddresses: ["10.0.0.300"] }],
+    ["a negative validity period", { validityPeriodHours: -1 }],
+    ["a certificate without allowedUses", { allowedUses: undefined }],
+  ])("rejects %s", async (_, change) => {
     const args = Object.fromEntries(Object.entries({ ...caArgs(), ...change }).filter(([, v]) => v !== undefined));
     await expect(provider.create(SELF_SIGNED, args)).rejects.toThrow();
   });
@@ -152,7 +152,7 @@ describe("CertRequest and LocallySignedCert", () => {
     },
   );
 
-  test("a key that is not the CA's signs nothing", async () => {
+  test("signing fails if the private key does not belong to the CA", async () => {
     const request = await provider.create(REQUEST, { privateKeyPem: key.state.privateKeyPem });
     const other = await p256();
     const args = { ...leafArgs(request), caPrivateKeyPem: other.state.privateKeyPem };
@@ -167,12 +167,12 @@ describe("change and renewal", () => {
     ["validityPeriodHours", { validityPeriodHours: 25 }],
     ["dnsNames", { dnsNames: ["a.example"] }],
     ["privateKeyPem", { privateKeyPem: secret("-----BEGIN EC PRIVATE KEY-----\n") }],
-  ])("%s replaces", async (name, change) => {
+  ])("a change of %s replaces the certificate", async (name, change) => {
     expect(await provider.diff(ca, caArgs())).toEqual({ changes: false, replaces: [] });
     expect((await provider.diff(ca, { ...caArgs(), ...change })).replaces).toEqual([name]);
   });
 
-  test("earlyRenewalHours outside the window is an update, and the certificate stays", async () => {
+  test("a change of earlyRenewalHours keeps a certificate that is outside the renewal window", async () => {
     const args = { ...caArgs(), earlyRenewalHours: 23 };
     expect(await provider.diff(ca, args)).toEqual({ changes: true, replaces: [] });
     const planned = await provider.update(ca, args, { preview: true });
@@ -182,7 +182,7 @@ describe("change and renewal", () => {
     expect(isSecret(updated.state.privateKeyPem)).toBe(true);
   });
 
-  test("inside the window nothing else has to change for a replacement", async () => {
+  test("a certificate inside the renewal window is replaced even if no input changed", async () => {
     const early = { ...caArgs(), earlyRenewalHours: 24 };
     const renewable = await provider.create(SELF_SIGNED, early);
     expect((await provider.diff(renewable, early)).replaces).not.toEqual([]);
@@ -191,7 +191,7 @@ describe("change and renewal", () => {
     expect((await provider.diff(await provider.create(SELF_SIGNED, over), over)).replaces).not.toEqual([]);
   });
 
-  test("a leaf is renewed the same way", async () => {
+  test("a leaf certificate is replaced inside the renewal window, or if an input is unknown", async () => {
     const request = await provider.create(REQUEST, { privateKeyPem: key.state.privateKeyPem });
     const leaf = await provider.create(LOCALLY_SIGNED, leafArgs(request));
     expect(await provider.diff(leaf, leafArgs(request))).toEqual({ changes: false, replaces: [] });
@@ -201,7 +201,7 @@ describe("change and renewal", () => {
     expect((await provider.diff(leaf, uses)).replaces).toEqual(["allowedUses"]);
   });
 
-  test("that an input became secret, or stopped being it, is no change", async () => {
+  test("there is no diff if an input only becomes secret or stops being secret", async () => {
     expect(await provider.diff(ca, { ...caArgs(), subject: secret({ commonName: "the-ca" }) })).toEqual({
       changes: false,
       replaces: [],
@@ -214,7 +214,7 @@ describe("change and renewal", () => {
 });
 
 describe("preview", () => {
-  test("makes nothing and takes unknown inputs everywhere", async () => {
+  test("accepts an unknown value for any input, and returns unknown outputs", async () => {
     const preview = { preview: true };
     expect((await provider.create(KEY, { algorithm: "ED25519" }, preview)).state.publicKeyPem).toBe(UNKNOWN);
     expect((await provider.create(KEY, { algorithm: UNKNOWN, rsaBits: UNKNOWN }, preview)).state.publicKeyPem).toBe(
@@ -230,18 +230,18 @@ describe("preview", () => {
     );
   });
 
-  test("with all inputs known the outputs are still unknown", async () => {
+  test("returns unknown outputs even if all inputs are known", async () => {
     const planned = await provider.create(SELF_SIGNED, caArgs(), { preview: true });
     expect(planned.state).toMatchObject({ certPem: UNKNOWN, validityEndTime: UNKNOWN });
   });
 });
 
-describe("stricter than the vendor's plugin", () => {
-  test("maxPathLength 0 is refused, where the original issues a CA without a limit", async () => {
+describe("differences from Pulumi's provider", () => {
+  test("rejects maxPathLength 0, for which Pulumi's provider issues a CA without a limit", async () => {
     await expect(provider.check(SELF_SIGNED, { ...caArgs(), maxPathLength: 0 })).rejects.toThrow("maxPathLength");
   });
 
-  test("a certificate that is no CA signs nothing", async () => {
+  test("refuses to sign with a certificate that is not a CA", async () => {
     const request = await provider.create(REQUEST, { privateKeyPem: key.state.privateKeyPem });
     const leaf = await provider.create(SELF_SIGNED, { ...caArgs(), isCaCertificate: false });
     await expect(
@@ -249,13 +249,15 @@ describe("stricter than the vendor's plugin", () => {
     ).rejects.toThrow("caCertPem is not the certificate of a CA");
   });
 
-  test("write-only keys, other functions and imports are refused by name", async () => {
+  test("rejects write-only keys, functions and imports, and names the unsupported feature", async () => {
     await expect(provider.check(SELF_SIGNED, { ...caArgs(), privateKeyPemWo: "x" })).rejects.toThrow(
-      "the lab's double does not serve privateKeyPemWo",
+      "does not support privateKeyPemWo",
     );
     await expect(provider.invoke("tls:index/getPublicKey:getPublicKey", {})).rejects.toThrow(
-      "the lab's double does not serve tls:index/getPublicKey:getPublicKey",
+      "does not support tls:index/getPublicKey:getPublicKey",
     );
-    await expect(provider.read(KEY, "id")).rejects.toThrow("does not serve import of tls:index/privateKey:PrivateKey");
+    await expect(provider.read(KEY, "id")).rejects.toThrow(
+      "does not support import of tls:index/privateKey:PrivateKey",
+    );
   });
 });

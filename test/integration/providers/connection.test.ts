@@ -20,7 +20,7 @@ afterEach(() => {
   provider.logs.length = 0;
 });
 
-/** The arguments of a command on the test's machine. */
+/** The arguments of a command that runs on the test's SSH server. */
 const on = (args: Values, connection: Values = {}): Values => ({
   connection: secret({ ...sshd.connection, ...connection }),
   addPreviousOutputInEnv: false,
@@ -28,7 +28,7 @@ const on = (args: Values, connection: Values = {}): Values => ({
 });
 
 describe("check", () => {
-  test("completes the inputs and keeps the connection secret", async () => {
+  test("fills in the defaults and marks the connection as secret", async () => {
     const inputs = await provider.check(COMMAND, { connection: { host: "h" }, create: "true" });
     expect(inputs).toMatchObject({ addPreviousOutputInEnv: true, create: "true" });
     expect(isSecret(inputs.connection)).toBe(true);
@@ -40,17 +40,17 @@ describe("check", () => {
     });
   });
 
-  test("names an unknown field of the connection", async () => {
+  test("rejects and names an unknown connection field", async () => {
     await expect(provider.check(COMMAND, on({ create: "true" }, { extra: "x" }))).rejects.toThrow(/extra/);
   });
 
-  test("names a missing host", async () => {
+  test("rejects a connection without a host", async () => {
     await expect(provider.check(COMMAND, { connection: { user: "root" } })).rejects.toThrow(/host/);
   });
 });
 
-describe("dialling", () => {
-  test("gives up after the limit, with pauses of 100 ms and half as long again", async () => {
+describe("connecting", () => {
+  test("fails after dialErrorLimit retries, with a backoff that starts at 100 ms and grows by 50%", async () => {
     const refused = { port: await closedPort(), dialErrorLimit: 3 };
     const start = Date.now();
     await expect(provider.create(COMMAND, on({ create: "true" }, refused))).rejects.toThrow(
@@ -65,14 +65,14 @@ describe("dialling", () => {
     ]);
   });
 
-  test("without a limit it dials until the timeout", async () => {
+  test("retries until the timeout if dialErrorLimit is -1", async () => {
     const refused = { port: await closedPort(), dialErrorLimit: -1 };
     await expect(provider.create(COMMAND, on({ create: "true" }, refused), { timeout: 1 })).rejects.toThrow(
       "context deadline exceeded",
     );
   });
 
-  test("refuses another host key, every time", async () => {
+  test("rejects a different host key on every attempt", async () => {
     const other = await Sshd.start();
     const connections = sshd.connections;
     const error = provider.create(COMMAND, on({ create: "true" }, { hostKey: other.connection.hostKey }));
@@ -99,7 +99,7 @@ describe("dialling", () => {
     }
   });
 
-  test("a refused key is retried like any other failure, and the error shows no key", async () => {
+  test("retries failed authentication like any other failure, and keeps the key out of the error", async () => {
     const other = await Sshd.start();
     const error = await provider
       .create(COMMAND, on({ create: "true" }, { privateKey: other.privateKey, dialErrorLimit: 1 }))
@@ -109,7 +109,7 @@ describe("dialling", () => {
     await other.stop();
   });
 
-  test("a dead agent in the environment fails, even when a key is given", async () => {
+  test("fails if SSH_AUTH_SOCK points to a missing agent, even when a key is given", async () => {
     const withAgent = await Provider.start("command", { SSH_AUTH_SOCK: "/nonexistent/agent" });
     await expect(withAgent.create(COMMAND, on({ create: "true" }))).rejects.toThrow("dial unix /nonexistent/agent");
     await withAgent.stop();
@@ -117,14 +117,14 @@ describe("dialling", () => {
 });
 
 describe("preview", () => {
-  test("never dials, and the outputs of a create are unknown", async () => {
+  test("opens no connection, and returns unknown outputs for a create", async () => {
     const connections = sshd.connections;
     const planned = await provider.create(COMMAND, on({ create: "echo ran" }), { preview: true });
     expect(planned.state).toMatchObject({ create: "echo ran", stdout: UNKNOWN, stderr: UNKNOWN });
     expect(sshd.connections).toBe(connections);
   });
 
-  test("takes unknown inputs everywhere", async () => {
+  test("accepts an unknown value for any input", async () => {
     const args = { create: UNKNOWN, stdin: secret(UNKNOWN), triggers: [UNKNOWN], environment: UNKNOWN };
     await provider.create(COMMAND, { ...args, connection: UNKNOWN }, { preview: true });
     await provider.create(COMMAND, on(args, { host: UNKNOWN, privateKey: UNKNOWN }), { preview: true });
@@ -136,8 +136,8 @@ describe("preview", () => {
   });
 });
 
-describe("stricter than the vendor's plugin", () => {
-  test("what is wrong with a connection never makes the engine print it", async () => {
+describe("differences from Pulumi's provider", () => {
+  test("reports an invalid connection without making Pulumi print the private key", async () => {
     const failure = await provider.check(COMMAND, on({ create: "true" }, { extra: "x" })).catch(String);
     expect(failure).toContain("has a problem: connection: ");
     expect(failure).not.toContain("PRIVATE KEY");
@@ -146,19 +146,15 @@ describe("stricter than the vendor's plugin", () => {
   test.each([
     ["agentSocketPath", { agentSocketPath: "x" }],
     ["proxy.agentSocketPath", { proxy: { host: "h", agentSocketPath: "x" } }],
-  ])("connection.%s is refused", async (field, connection) => {
-    await expect(provider.check(COMMAND, on({}, connection))).rejects.toThrow(
-      `the lab's double does not serve connection.${field}`,
-    );
+  ])("rejects connection.%s as unsupported", async (field, connection) => {
+    await expect(provider.check(COMMAND, on({}, connection))).rejects.toThrow(`does not support connection.${field}`);
   });
 
-  test("other resources, functions and imports are refused by name", async () => {
+  test("rejects other resources, functions and imports, and names the unsupported feature", async () => {
     await expect(provider.check("command:remote:CopyToRemote", {})).rejects.toThrow(
-      "the lab's double does not serve command:remote:CopyToRemote",
+      "does not support command:remote:CopyToRemote",
     );
-    await expect(provider.invoke("command:local:run", {})).rejects.toThrow(
-      "the lab's double does not serve command:local:run",
-    );
-    await expect(provider.read(COMMAND, "id")).rejects.toThrow("does not serve import of command:remote:Command");
+    await expect(provider.invoke("command:local:run", {})).rejects.toThrow("does not support command:local:run");
+    await expect(provider.read(COMMAND, "id")).rejects.toThrow("does not support import of command:remote:Command");
   });
 });

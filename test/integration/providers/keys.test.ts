@@ -33,7 +33,7 @@ describe("PrivateKey", () => {
       "ecdsa-sha2-nistp384 ",
     ],
     [{ algorithm: "ED25519" }, "PRIVATE KEY", "ed25519", {}, "ssh-ed25519 "],
-  ])("%j", async (args, block, type, details, sshType) => {
+  ])("generates a key for %j in every supported format", async (args, block, type, details, sshType) => {
     const { state } = await provider.create(KEY, args);
     expect(text(state.privateKeyPem).split("\n")[0]).toBe(`-----BEGIN ${block}-----`);
     expect(text(state.privateKeyPemPkcs8).split("\n")[0]).toBe("-----BEGIN PRIVATE KEY-----");
@@ -60,7 +60,7 @@ describe("PrivateKey", () => {
     expect(forSsh.getPublicSSH().toString("base64")).toBe(text(state.publicKeyOpenssh).trim().split(" ")[1]);
   });
 
-  test("what is private is secret, what is public is not", () => {
+  test("marks the private key outputs as secret, but not the public key outputs", () => {
     for (const name of ["privateKeyPem", "privateKeyPemPkcs8", "privateKeyOpenssh"]) {
       expect([name, isSecret(key.state[name])]).toEqual([name, true]);
     }
@@ -70,7 +70,7 @@ describe("PrivateKey", () => {
     expect(key.state).toMatchObject({ algorithm: "ECDSA", ecdsaCurve: "P256", rsaBits: 2048 });
   });
 
-  test("no change is none, a default written out is none, any change replaces", async () => {
+  test("has no diff for the same inputs or an explicit default, and is replaced if an input changes", async () => {
     const args = { algorithm: "ECDSA", ecdsaCurve: "P256" };
     expect(await provider.diff(key, args)).toEqual({ changes: false, replaces: [] });
     expect(await provider.diff(key, { ...args, rsaBits: 2048 })).toEqual({ changes: false, replaces: [] });
@@ -80,7 +80,7 @@ describe("PrivateKey", () => {
     });
   });
 
-  test("unknown algorithms and curves are refused by name", async () => {
+  test("rejects and names an unknown algorithm or curve", async () => {
     await expect(provider.check(KEY, { algorithm: "DSA" })).rejects.toThrow("DSA");
     await expect(provider.check(KEY, { algorithm: "ECDSA", ecdsaCurve: "P-256" })).rejects.toThrow("P-256");
   });

@@ -17,8 +17,8 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-describe("life", () => {
-  test("create, update, delete run one after the other, each told what the last one printed", async () => {
+describe("lifecycle", () => {
+  test("update and delete receive the previous command's output in environment variables", async () => {
     const note = "echo $PULUMI_COMMAND_STDOUT:$PULUMI_COMMAND_STDERR >> log;";
     const args = {
       dir,
@@ -34,14 +34,14 @@ describe("life", () => {
     expect(readFileSync(join(dir, "log"), "utf8")).toBe(":\ncreated:e\nupdated:\n");
   });
 
-  test("without update it creates again; without addPreviousOutputInEnv it is told nothing", async () => {
+  test("create reruns if update is unset, and gets no previous output without addPreviousOutputInEnv", async () => {
     const args = { create: "echo .$PULUMI_COMMAND_STDOUT", addPreviousOutputInEnv: false };
     const created = await provider.create(COMMAND, args);
     const updated = await provider.update(created, { ...args, environment: { A: "b" } });
     expect(updated.state.stdout).toBe(".");
   });
 
-  test("the environment is the plugin's, and the resource's over it", async () => {
+  test("a command inherits the plugin's environment, and the resource's variables take precedence", async () => {
     const { state } = await provider.create(COMMAND, {
       create: "echo $FROM_THE_PLUGIN $HOME",
       environment: { HOME: "mine" },
@@ -49,14 +49,14 @@ describe("life", () => {
     expect(state.stdout).toBe("inherited mine");
   });
 
-  test("the interpreter, the directory and stdin are the resource's", async () => {
+  test("a command uses the resource's interpreter, directory and stdin", async () => {
     const { state } = await provider.create(COMMAND, { interpreter: ["/bin/echo", "-n"], create: "said" });
     expect(state.stdout).toBe("said");
     const shell = await provider.create(COMMAND, { dir, create: "pwd; cat", stdin: "in" });
     expect(shell.state.stdout).toBe(`${dir}\nin`);
   });
 
-  test("an error has the status, the command and all it printed", async () => {
+  test("an error contains the exit status, the command and its output", async () => {
     await expect(provider.create(COMMAND, { create: "echo out; exit 3" })).rejects.toThrow(
       'exit status 3: running "echo out; exit 3":\nout\n',
     );
@@ -72,7 +72,7 @@ describe("life", () => {
 });
 
 describe("diff and preview", () => {
-  test("every input is an update, triggers as a whole replace", async () => {
+  test("a changed input causes an update, but removing triggers causes a replacement", async () => {
     const command = await provider.create(COMMAND, { create: "true", triggers: [1] });
     expect(await provider.diff(command, { create: "true", triggers: [1] })).toEqual({ changes: false, replaces: [] });
     expect(await provider.diff(command, { create: "true", triggers: [2] })).toEqual({ changes: true, replaces: [] });
@@ -101,10 +101,10 @@ describe("diff and preview", () => {
   });
 });
 
-describe("stricter than the vendor's plugin", () => {
-  test.each(["assetPaths", "archivePaths"])("%s is refused", async (input) => {
+describe("differences from Pulumi's provider", () => {
+  test.each(["assetPaths", "archivePaths"])("rejects %s as unsupported", async (input) => {
     await expect(provider.check(COMMAND, { create: "true", [input]: ["*"] })).rejects.toThrow(
-      `the lab's double does not serve ${input}`,
+      `does not support ${input}`,
     );
   });
 });

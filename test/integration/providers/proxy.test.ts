@@ -34,7 +34,7 @@ const on = (args: Values, connection: Values = {}, proxy: Values = {}): Values =
 const retries = () => provider.logs.filter((l) => l.status).map((l) => l.message);
 
 describe("check", () => {
-  test("completes the proxy like the connection", async () => {
+  test("fills in the same defaults for the proxy as for the connection", async () => {
     const inputs = await provider.check(COMMAND, { connection: { host: "h", proxy: { host: "b" } }, create: "true" });
     expect((inputs.connection as { value: Values }).value.proxy).toEqual({
       host: "b",
@@ -45,17 +45,17 @@ describe("check", () => {
     });
   });
 
-  test("names an unknown field of the proxy, a second proxy among them", async () => {
+  test("rejects and names an unknown proxy field, including a nested proxy", async () => {
     await expect(provider.check(COMMAND, on({}, {}, { extra: "x" }))).rejects.toThrow(/extra/);
     await expect(provider.check(COMMAND, on({}, {}, { proxy: { host: "h" } }))).rejects.toThrow(/proxy/);
   });
 
-  test("names a missing host of the proxy", async () => {
+  test("rejects a proxy without a host", async () => {
     const connection = { host: "h", proxy: { user: "root" } };
     await expect(provider.check(COMMAND, { connection, create: "true" })).rejects.toThrow(/host/);
   });
 
-  test("takes unknown inputs everywhere", async () => {
+  test("accepts unknown hosts and host keys in a preview, and opens no connection", async () => {
     await provider.create(COMMAND, on({ create: "true" }, { host: UNKNOWN }, { host: UNKNOWN, hostKey: UNKNOWN }), {
       preview: true,
     });
@@ -63,8 +63,8 @@ describe("check", () => {
   });
 });
 
-describe("a change of the proxy", () => {
-  test("re-runs the command, as one of the connection does", async () => {
+describe("update and delete", () => {
+  test("a changed proxy reruns the command, like a changed connection", async () => {
     const command = await provider.create(COMMAND, on({ create: "echo ran" }));
     expect(command.state.stdout).toBe("ran");
     expect(await provider.diff(command, on({ create: "echo ran" }))).toEqual({ changes: false, replaces: [] });
@@ -74,15 +74,15 @@ describe("a change of the proxy", () => {
     expect(machine.commands).toEqual(["echo ran", "echo ran"]);
   });
 
-  test("delete goes by the proxy of the state", async () => {
+  test("delete connects through the proxy that is stored in the state", async () => {
     await provider.delete(await provider.create(COMMAND, on({ create: "true", delete: "echo gone" })));
     expect(machine.commands).toEqual(["true", "echo gone"]);
     expect(bastion.forwarded).toHaveLength(2);
   });
 });
 
-describe("dialling", () => {
-  test("runs on the machine, by way of the bastion, one connection to each", async () => {
+describe("connecting", () => {
+  test("runs the command on the machine through the bastion, with one connection to each", async () => {
     const before = [bastion.connections, machine.connections];
     const command = await provider.create(COMMAND, on({ create: "cat", stdin: "input" }));
     expect(command.state.stdout).toBe("input");
@@ -91,7 +91,7 @@ describe("dialling", () => {
     expect(bastion.forwarded).toEqual([`127.0.0.1:${machine.connection.port}`]);
   });
 
-  test("gives up on the proxy after the proxy's limit", async () => {
+  test("applies the proxy's dialErrorLimit if the bastion is unreachable", async () => {
     const port = await closedPort();
     await expect(
       provider.create(COMMAND, on({ create: "true" }, { dialErrorLimit: 9 }, { port, dialErrorLimit: 1 })),
@@ -99,19 +99,19 @@ describe("dialling", () => {
     expect(retries()).toEqual(["Dial proxy 1/1 failed: retrying"]);
   });
 
-  test("gives up on the machine after the machine's limit", async () => {
+  test("applies the connection's dialErrorLimit if the machine is unreachable", async () => {
     const port = await closedPort();
     const refused = on({ create: "true" }, { port, dialErrorLimit: 2 }, { dialErrorLimit: 0 });
     await expect(provider.create(COMMAND, refused)).rejects.toThrow(/proxy: after 2 failed attempts: ssh: rejected: /);
     expect(retries()).toEqual(["Dial from proxy 1/2 failed: retrying", "Dial from proxy 2/2 failed: retrying"]);
   });
 
-  test("without a limit it dials the machine until the timeout", async () => {
+  test("retries the machine until the timeout if dialErrorLimit is -1", async () => {
     const refused = on({ create: "true" }, { port: await closedPort(), dialErrorLimit: -1 });
     await expect(provider.create(COMMAND, refused, { timeout: 1 })).rejects.toThrow("context deadline exceeded");
   });
 
-  test("refuses another host key of the bastion, every time, and forwards nothing", async () => {
+  test("rejects a different host key of the bastion on every attempt, and forwards nothing", async () => {
     const before = bastion.connections;
     const error = provider.create(COMMAND, on({ create: "true" }, {}, { hostKey: machine.connection.hostKey }));
     await expect(error).rejects.toThrow(
@@ -121,7 +121,7 @@ describe("dialling", () => {
     expect(bastion.forwarded).toEqual([]);
   });
 
-  test("refuses another host key of the machine, and tries again on the same dead stream", async () => {
+  test("rejects a different host key of the machine, and retries on the same closed stream", async () => {
     const before = machine.connections;
     const error = provider.create(COMMAND, on({ create: "true" }, { hostKey: bastion.connection.hostKey }));
     await expect(error).rejects.toThrow("proxy: after 2 failed attempts: ssh: handshake failed: ");
@@ -130,7 +130,7 @@ describe("dialling", () => {
     expect(machine.commands).toEqual([]);
   });
 
-  test("the key of one is not offered to the other, and no error shows a key", async () => {
+  test("fails if the bastion is given the machine's private key, and keeps the key out of the error", async () => {
     const swapped = on({ create: "true" }, {}, { privateKey: machine.privateKey, dialErrorLimit: 0 });
     const error = await provider.create(COMMAND, swapped).catch(String);
     expect(error).toContain("proxy: after 0 failed attempts: ssh: handshake failed: ssh: unable to authenticate");
@@ -138,8 +138,8 @@ describe("dialling", () => {
   });
 });
 
-describe("stricter than the vendor's plugin", () => {
-  test("both connections are closed when the command is through", async () => {
+describe("differences from Pulumi's provider", () => {
+  test("closes both connections when the command finishes", async () => {
     await provider.create(COMMAND, on({ create: "true" }));
     await expect.poll(() => [bastion.live, machine.live], { timeout: 5000 }).toEqual([0, 0]);
   });

@@ -20,7 +20,7 @@ afterEach(() => {
   provider.logs.length = 0;
 });
 
-/** The arguments of a command on the test's machine. */
+/** The arguments of a command that runs on the test's SSH server. */
 const on = (args: Values, connection: Values = {}): Values => ({
   connection: secret({ ...sshd.connection, ...connection }),
   addPreviousOutputInEnv: false,
@@ -30,7 +30,7 @@ const on = (args: Values, connection: Values = {}): Values => ({
 describe("diff", () => {
   const before = { create: "cat", update: "cat", delete: "cat", stdin: "a", logging: "none", triggers: [1] };
 
-  test("no change is none", async () => {
+  test("unchanged inputs have no diff", async () => {
     const command = await provider.create(COMMAND, on(before));
     expect(await provider.diff(command, on(before))).toEqual({ changes: false, replaces: [] });
   });
@@ -45,8 +45,8 @@ describe("diff", () => {
     ["addPreviousOutputInEnv", { addPreviousOutputInEnv: true }],
     ["an element of triggers", { triggers: [2] }],
     ["the host", {}, { host: "localhost" }],
-    ["the dial limit", {}, { dialErrorLimit: 3 }],
-  ])("%s is an update", async (_, args, connection) => {
+    ["dialErrorLimit", {}, { dialErrorLimit: 3 }],
+  ])("a change of %s causes an update", async (_, args, connection) => {
     const command = await provider.create(COMMAND, on(before));
     expect(await provider.diff(command, on({ ...before, ...args }, connection))).toEqual({
       changes: true,
@@ -54,7 +54,7 @@ describe("diff", () => {
     });
   });
 
-  test("triggers coming or going as a whole replace", async () => {
+  test("adding or removing the triggers input causes a replacement", async () => {
     const { triggers: _, ...without } = before;
     const had = await provider.create(COMMAND, on(before));
     expect(await provider.diff(had, on(without))).toEqual({ changes: true, replaces: ["triggers"] });
@@ -63,14 +63,14 @@ describe("diff", () => {
   });
 });
 
-describe("life", () => {
-  test("create gives both outputs, each without its last newline only", async () => {
+describe("lifecycle", () => {
+  test("create returns stdout and stderr, and strips only the last newline of each", async () => {
     const command = await provider.create(COMMAND, on({ create: "printf 'a\\n\\n'; echo b >&2" }));
     expect(command.state).toMatchObject({ stdout: "a\n", stderr: "b", create: "printf 'a\\n\\n'; echo b >&2" });
     expect(command.id).not.toBe("");
   });
 
-  test("nothing to create is nothing to run", async () => {
+  test("a resource without create and delete commands opens no connection", async () => {
     const connections = sshd.connections;
     const command = await provider.create(COMMAND, on({ update: "echo updated" }));
     await provider.delete(command);
@@ -78,7 +78,7 @@ describe("life", () => {
     expect(command.state).toMatchObject({ stdout: "", stderr: "" });
   });
 
-  test("update runs update, or create again", async () => {
+  test("an update runs the update command, or reruns create if update is unset", async () => {
     const args = { create: "echo created", update: "echo updated" };
     const command = await provider.create(COMMAND, on(args));
     const updated = await provider.update(command, on({ ...args, logging: "none" }));
@@ -88,7 +88,7 @@ describe("life", () => {
     expect(sshd.commands).toEqual(["echo created", "echo updated", "echo created"]);
   });
 
-  test("delete runs from the state", async () => {
+  test("delete uses the command and stdin that are stored in the state", async () => {
     const command = await provider.create(
       COMMAND,
       on({ create: "cat", delete: "cat; exit 7", stdin: "from the state" }),
@@ -99,19 +99,19 @@ describe("life", () => {
     expect(sshd.commands).toEqual(["cat", "cat; exit 7"]);
   });
 
-  test("a failed create leaves nothing: an error, no partial state", async () => {
+  test("a failed create returns an error with the exit status and the command", async () => {
     await expect(provider.create(COMMAND, on({ create: "echo some out; echo some err >&2; exit 3" }))).rejects.toThrow(
       'Process exited with status 3: running "echo some out; echo some err >&2; exit 3":\n',
     );
   });
 
-  test("the error has all that was printed", async () => {
+  test("the error contains both stdout and stderr", async () => {
     const error = await provider.create(COMMAND, on({ create: "echo out; echo err >&2; exit 1" })).catch(String);
     expect(error).toContain("out\n");
     expect(error).toContain("err\n");
   });
 
-  test("the previous output is offered, and a refusal is a warning", async () => {
+  test("an update only warns if the server rejects the variable with the previous output", async () => {
     const args = { create: "echo .$PULUMI_COMMAND_STDOUT", addPreviousOutputInEnv: true };
     const command = await provider.create(COMMAND, on(args));
     const updated = await provider.update(command, on({ ...args, logging: "none" }));
@@ -121,26 +121,26 @@ describe("life", () => {
     ]);
   });
 
-  test("a timeout does not stop a command that runs", async () => {
+  test("a timeout does not stop a running command", async () => {
     const command = await provider.create(COMMAND, on({ create: "sleep 2; echo done" }), { timeout: 1 });
     expect(command.state.stdout).toBe("done");
   });
 });
 
 describe("environment and stdin", () => {
-  test("a variable that the server takes arrives", async () => {
+  test("a variable that the server accepts reaches the command", async () => {
     const command = await provider.create(COMMAND, on({ create: "echo $LC_TEST", environment: { LC_TEST: "v" } }));
     expect(command.state.stdout).toBe("v");
   });
 
-  test("a variable that the server refuses fails, before anything runs", async () => {
+  test("a variable that the server rejects causes an error before the command runs", async () => {
     await expect(provider.create(COMMAND, on({ create: "true", environment: { FOO: "the value" } }))).rejects.toThrow(
       'could not set environment variable "FOO": ssh: setenv failed',
     );
     expect(sshd.commands).toEqual([]);
   });
 
-  test("stdin carries megabytes unchanged", async () => {
+  test("several megabytes of stdin arrive unchanged", async () => {
     const stdin = randomBytes(3 << 20).toString("base64");
     const command = await provider.create(COMMAND, on({ create: "sha256sum | cut -c1-64", stdin: secret(stdin) }));
     expect(command.state.stdout).toBe(createHash("sha256").update(stdin).digest("hex"));
@@ -148,7 +148,7 @@ describe("environment and stdin", () => {
 });
 
 describe("secrets and logs", () => {
-  test("secret inputs stay secret in the state; what is printed is not secret by itself", async () => {
+  test("secret inputs stay secret in the state, but stdout is not marked as secret", async () => {
     const { state } = await provider.create(COMMAND, on({ create: secret("cat"), stdin: secret("topsecret") }));
     expect(isSecret(state.connection)).toBe(true);
     expect(isSecret(state.create)).toBe(true);
@@ -162,13 +162,13 @@ describe("secrets and logs", () => {
     ["stderr", ["err"]],
     ["stdoutAndStderr", ["out", "err"]],
     ["none", []],
-  ])("logging %s shows its lines while the command runs", async (logging, lines) => {
+  ])("logging: %s logs only the selected streams, as status messages", async (logging, lines) => {
     const command = await provider.create(COMMAND, on({ create: "echo out; sleep 0.1; echo err >&2", logging }));
     expect(command.state).toMatchObject({ stdout: "out", stderr: "err" });
     expect(provider.logs).toEqual(lines.map((message) => ({ message, severity: 1, status: true })));
   });
 
-  test("without logging a line may be of any length", async () => {
+  test("output lines have no length limit if logging is off", async () => {
     const { state } = await provider.create(
       COMMAND,
       on({ create: "head -c 200000 /dev/zero | tr '\\0' a", logging: "none" }),
@@ -177,8 +177,8 @@ describe("secrets and logs", () => {
   });
 });
 
-describe("stricter than the vendor's plugin", () => {
-  test("a logged line of 64 KiB fails, where the original hangs", async () => {
+describe("differences from Pulumi's provider", () => {
+  test("fails on a logged line of 64 KiB, on which Pulumi's provider hangs", async () => {
     const line = (bytes: number) => on({ create: `head -c ${bytes} /dev/zero | tr '\\0' a; echo` });
     expect(text((await provider.create(COMMAND, line(65535))).state.stdout)).toHaveLength(65535);
     await expect(provider.create(COMMAND, line(65536))).rejects.toThrow("a line of 65536 bytes or more");

@@ -5,18 +5,18 @@ import type { Values } from "../../support/pulumi/provider.js";
 import { newSshKey } from "../../support/ssh-key.js";
 
 /**
- * An SSH server on loopback that runs commands on this machine, and behaves as stock sshd does where it matters:
- * it takes root with one key, LANG and LC_* of the environment, and closes nothing that the command holds open.
+ * An SSH server on loopback that runs commands on the test host. It accepts the user root with one key. Like a default
+ * sshd, it accepts only the variables LANG and LC_*, and keeps a channel open until the command's output is closed.
  */
 export class Sshd {
   private readonly server: Server;
   private readonly hostKey = newSshKey();
-  /** The server's other host keys. */
+  /** Additional host keys, by key type. */
   readonly otherHostKeys: Record<string, { private: string; public: string }>;
   private readonly userKey = newSshKey();
   private readonly open = new Set<Connection>();
 
-  /** How many connections were made, what was run, and where to it forwarded, since the start. */
+  /** The number of connections, the commands and the forwarding destinations since the server started. */
   connections = 0;
   readonly commands: string[] = [];
   readonly forwarded: string[] = [];
@@ -30,7 +30,7 @@ export class Sshd {
       this.connections++;
       this.open.add(client);
       client.on("close", () => this.open.delete(client));
-      // A client that drops the connection half way is part of the tests, not an error of the server.
+      // Some tests drop the connection on purpose, so this is not a server error.
       client.on("error", () => client.end());
       client.on("authentication", (ctx) => {
         const known = ctx.method === "publickey" && ctx.username === "root" && ctx.key.data.equals(user.getPublicSSH());
@@ -48,7 +48,7 @@ export class Sshd {
         socket.once("error", () => reject());
       });
     });
-    // Nagle's algorithm and delayed acknowledgements would hold up every handshake several times for 40 ms.
+    // Nagle's algorithm and delayed acknowledgements would delay every handshake several times for 40 ms.
     this.server = createServer({ noDelay: true }, (socket) => protocol.injectSocket(socket));
   }
 
@@ -63,7 +63,7 @@ export class Sshd {
     await new Promise((resolve) => this.server.close(resolve));
   }
 
-  /** A connection that works, with few and quick attempts. */
+  /** Valid connection settings, with a low retry limit so that failures are quick. */
   get connection(): Values {
     return {
       host: "127.0.0.1",
@@ -74,12 +74,12 @@ export class Sshd {
     };
   }
 
-  /** How many connections are open. */
+  /** The number of open connections. */
   get live(): number {
     return this.open.size;
   }
 
-  /** The key that the connection must never show. */
+  /** The user's private key, which must never appear in an error. */
   get privateKey(): string {
     return this.userKey.private;
   }
@@ -95,7 +95,7 @@ export class Sshd {
       this.commands.push(command);
       const channel = accept();
       const child = spawn("/bin/sh", ["-c", command], { env });
-      // A command may end without reading all of its input.
+      // A command may exit without reading all of its input.
       child.stdin.on("error", () => {});
       channel.pipe(child.stdin);
       child.stdout.pipe(channel, { end: false });
@@ -103,14 +103,14 @@ export class Sshd {
       child.on("close", (code, signal) => {
         if (signal) channel.exit(signal.replace("SIG", ""));
         else channel.exit(code ?? 0);
-        // sshd closes as soon as the command is gone, whether the client is through with stdin or not.
+        // sshd closes the channel when the command exits, even if the client is still sending stdin.
         channel.end(() => channel.close());
       });
     });
   }
 }
 
-/** A port on which nobody listens. */
+/** Returns a loopback port on which nothing listens. */
 export async function closedPort(): Promise<number> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

@@ -4,7 +4,7 @@ import { clusterFacts, type NodeFacts, nodeFacts } from "../../../../cli/adopt/f
 import { type InspectedMachine, machinesOf, problemsOf } from "../../../../cli/adopt/machines";
 import { stackFile } from "../../../../cli/adopt/stack-file";
 
-// What `kubeadm-ha adopt` makes of a cluster that somebody else made, and what it refuses.
+// Tests the stack configuration that `kubeadm-ha adopt` generates for an existing cluster, and the problems it reports.
 
 const node = (name: string, last: number, labels = {}, ready = "True") => ({
   metadata: { name, labels },
@@ -52,7 +52,7 @@ function found(other: object = {}) {
     "kube-proxy": kubeProxy,
   });
   const cluster = clusterFacts(`Last login: yesterday\n${text}end\n`);
-  if (cluster === undefined) throw new Error("no cluster");
+  if (cluster === undefined) throw new Error("clusterFacts could not parse the test's documents");
   return cluster;
 }
 
@@ -62,15 +62,15 @@ const facts = (name: string, more = "socket\netcd\n") => {
 };
 const all = (names: string[]) => Object.fromEntries(names.map((name) => [name, facts(name)]));
 
-test("its stack has the cluster as it is, and says nothing that is so anyway", () => {
+test("the stack configuration describes the existing cluster and omits default values", () => {
   const cluster = found();
   const machines = machinesOf(cluster);
   expect(machines.map(({ name }) => name)).toEqual(["master-1", "master-2", "master-3", "worker-9", "worker-10"]);
-  const looked = all(machines.map(({ name }) => name));
-  expect(problemsOf(cluster, machines, looked)).toEqual([]);
-  expect(stackFile("prod", cluster, machines, looked, { user: "ubuntu" })).toMatchInlineSnapshot(`
+  const inspected = all(machines.map(({ name }) => name));
+  expect(problemsOf(cluster, machines, inspected)).toEqual([]);
+  expect(stackFile("prod", cluster, machines, inspected, { user: "ubuntu" })).toMatchInlineSnapshot(`
     "# yaml-language-server: $schema=schema.json
-    # The cluster prod as it was found. What it was made with never changes; docs/adopt.md says what may, and how.
+    # The cluster prod as 'kubeadm-ha adopt' found it. Some settings are immutable; see docs/adopt.md before you edit.
 
     config:
       kubeadm-ha:machines:
@@ -128,76 +128,76 @@ test("its stack has the cluster as it is, and says nothing that is so anyway", (
   `);
 });
 
-test("kubelets keep their feature gates, and a DNS server of their own", () => {
+test("keeps the kubelets' feature gates and custom DNS server", () => {
   const cluster = found();
   const machines = machinesOf(cluster);
-  const looked = all(machines.map(({ name }) => name));
+  const inspected = all(machines.map(({ name }) => name));
   Object.assign(cluster.kubelet, { clusterDNS: ["169.254.20.10"], featureGates: { NodeSwap: true } });
-  expect(stackFile("prod", cluster, machines, looked, { user: "root" })).toContain(
+  expect(stackFile("prod", cluster, machines, inspected, { user: "root" })).toContain(
     "clusterDNS:\n        - 169.254.20.10\n      failSwapOn: false\n      maxPods: 200\n      featureGates:\n        NodeSwap: true\n",
   );
 });
 
-test("kubelets go on with a cloud's controller manager, and none loses a flag that nobody knows", () => {
+test("keeps an external cloud provider, and reports a repeated API server flag and an unsupported kubelet flag", () => {
   const cluster = found({
     apiServer: { extraArgs: ["a", "b"].map((value) => ({ name: "service-account-issuer", value })) },
   });
   const machines = machinesOf(cluster);
-  const looked = all(machines.map(({ name }) => name));
-  looked["worker-9"] = facts("worker-9", "socket\nkubelet-flag cloud-provider external\nkubelet-flag max-pods 50\n");
-  expect(stackFile("prod", cluster, machines, looked, { user: "root" })).toContain("    cloudProvider: external\n");
-  expect(problemsOf(cluster, machines, looked)).toEqual([
-    expect.stringContaining("the API server has --service-account-issuer more than once"),
-    expect.stringContaining("worker-9: its kubelet is started with --max-pods, which the first change would end"),
+  const inspected = all(machines.map(({ name }) => name));
+  inspected["worker-9"] = facts("worker-9", "socket\nkubelet-flag cloud-provider external\nkubelet-flag max-pods 50\n");
+  expect(stackFile("prod", cluster, machines, inspected, { user: "root" })).toContain("    cloudProvider: external\n");
+  expect(problemsOf(cluster, machines, inspected)).toEqual([
+    expect.stringMatching(/API server .*--service-account-issuer more than once/),
+    expect.stringMatching(/^worker-9: .*kubelet .*--max-pods,.* would remove/),
   ]);
 });
 
-test("flags of a cluster that an older kubeadm made are a map", () => {
+test("reads extraArgs in the map format of older kubeadm versions", () => {
   const cluster = found({ scheduler: { extraArgs: { v: "4" } } });
   const machines = machinesOf(cluster);
-  const looked = all(machines.map(({ name }) => name));
-  expect(stackFile("prod", cluster, machines, looked, { user: "root" })).toContain(
+  const inspected = all(machines.map(({ name }) => name));
+  expect(stackFile("prod", cluster, machines, inspected, { user: "root" })).toContain(
     'scheduler:\n      extraArgs:\n        v: "4"\n',
   );
 });
 
-test("an etcd on machines of its own stays whose it is", () => {
+test("lists an external etcd as etcdEndpoints, without adopting its machines", () => {
   const endpoints = ["https://10.0.0.21:2379", "https://10.0.0.22:2379"];
   const cluster = found({ etcd: { external: { endpoints, caFile: "/etc/kubernetes/pki/etcd/ca.crt" } } });
   const machines = machinesOf(cluster);
-  const looked = Object.fromEntries(machines.map(({ name }) => [name, facts(name, "socket\n")]));
-  expect(problemsOf(cluster, machines, looked)).toEqual([]);
-  expect(stackFile("prod", cluster, machines, looked, { user: "root" })).toContain(
+  const inspected = Object.fromEntries(machines.map(({ name }) => [name, facts(name, "socket\n")]));
+  expect(problemsOf(cluster, machines, inspected)).toEqual([]);
+  expect(stackFile("prod", cluster, machines, inspected, { user: "root" })).toContain(
     "etcdEndpoints:\n      - https://10.0.0.21:2379\n      - https://10.0.0.22:2379\n",
   );
 });
 
-test("what cannot be taken over is said at once, each with its machine", () => {
+test("reports all problems that prevent adoption, and names the affected machines", () => {
   const cluster = found({ controlPlaneEndpoint: "10.0.0.11:6443" });
   cluster.nodes = [...items.slice(0, 2), node("worker-9", 29, {}, "Unknown")];
-  const looked: InspectedMachine = {
+  const inspected: InspectedMachine = {
     "master-1": facts("other", "flag secure-port 443\nflag encryption-provider-config /etc/enc.yaml\nkeyless ca.key\n"),
     "master-2": "Permission denied (publickey).",
     "worker-9": facts("worker-9", "missing containerd\nours\n"),
   };
-  expect(problemsOf(cluster, machinesOf(cluster), looked).join("\n")).toMatchInlineSnapshot(`
-    "it has 2 control planes; expected 3, 5 or 7: join or remove one first
-    its endpoint 10.0.0.11:6443 is master-1 itself; expected: a load balancer
-    master-1: it is other in its cluster; expected: master-1
-    master-1: containerd does not listen at /run/containerd/containerd.sock; no other is known
-    master-1: its API server listens at port 443; expected: 6443
-    master-1: its API server encrypts by /etc/enc.yaml, whose keys nobody else has; expected: no encryption, to begin with
-    master-1: not below /etc/kubernetes/pki: ca.key; machines that join later need the keys of all CAs
-    master-1: it has no member of etcd
-    master-2: Permission denied (publickey).; expected: a login by ssh with your own keys and known hosts, as root or with sudo
-    worker-9: its Node is not Ready; it has to be, to be compared with its configuration
-    worker-9: kubeadm-ha made it; it is in the list of another stack
+  expect(problemsOf(cluster, machinesOf(cluster), inspected).join("\n")).toMatchInlineSnapshot(`
+    "the number of control-plane nodes is 2; expected: 3, 5 or 7; join or remove nodes first
+    the endpoint 10.0.0.11:6443 points directly to the node master-1; expected: a load balancer
+    master-1: the node name in the kubelet's certificate is other; expected: master-1
+    master-1: containerd is not listening on /run/containerd/containerd.sock; no other runtime or socket is supported
+    master-1: the API server listens on port 443; expected: 6443
+    master-1: the API server uses the encryption configuration /etc/enc.yaml, whose keys cannot be imported; expected: no encryption at rest during adoption
+    master-1: missing from /etc/kubernetes/pki: ca.key; nodes that join later need the keys of all CAs
+    master-1: the node runs no etcd member, and the cluster has no external etcd
+    master-2: Permission denied (publickey).; expected: SSH access with your own keys and known_hosts, as root or with sudo
+    worker-9: the Node is not Ready; it must be Ready so that it can be compared with its configuration
+    worker-9: the machine is already managed by another kubeadm-ha stack
     worker-9: not installed: containerd
-    worker-9: containerd does not listen at /run/containerd/containerd.sock; no other is known"
+    worker-9: containerd is not listening on /run/containerd/containerd.sock; no other runtime or socket is supported"
   `);
 });
 
-test("half an answer is none", () => {
+test("returns no facts for incomplete script output", () => {
   expect(nodeFacts("node cp-1\nversion v1.37.2\n")).toBeUndefined();
   expect(clusterFacts("document nodes \nend\n")).toBeUndefined();
 });

@@ -9,26 +9,26 @@ const manifest = (data: string, more = "") => `spec:
 ${more}    - --data-dir=${data}
 `;
 
-test("a survivor whose first try was cut off does not keep the flag by which it would drop the others again", () => {
-  const there = new Elsewhere({
-    // Alone since the first try.
+test("removes the --force-new-cluster flag that an interrupted attempt left in the etcd manifest", () => {
+  const machine = new Elsewhere({
+    // The interrupted attempt already made cp-2 the only member.
     etcdctl:
       'case $* in *" member list "*) echo "b2, started, cp-2, https://10.0.0.12:2380, https://10.0.0.12:2379, false" ;; esac',
     curl: "true",
     ss: "true",
     kubectl: "true",
   });
-  there.input("instance-id", "cp-2\n");
-  const data = `${there.root}/var/lib/etcd`;
-  there.write("/etc/kubernetes/manifests/etcd.yaml", manifest(data, flag));
-  there.write("/etc/kubernetes/admin.conf", "");
+  machine.input("instance-id", "cp-2\n");
+  const data = `${machine.root}/var/lib/etcd`;
+  machine.write("/etc/kubernetes/manifests/etcd.yaml", manifest(data, flag));
+  machine.write("/etc/kubernetes/admin.conf", "");
   for (const pod of ["kube-apiserver", "kube-controller-manager", "kube-scheduler"])
-    there.write(`/var/lib/kubeadm-ha/stopped/${pod}.yaml`, "    - --advertise-address=10.0.0.12\n");
-  there.write("/var/lib/kubeadm-ha/stopped/etcd.yaml", manifest(data));
-  there.write("/var/lib/etcd/member/wal/0.wal", "data\n");
-  const { status, stderr } = there.step("cli/restore/survive.sh", []);
+    machine.write(`/var/lib/kubeadm-ha/stopped/${pod}.yaml`, "    - --advertise-address=10.0.0.12\n");
+  machine.write("/var/lib/kubeadm-ha/stopped/etcd.yaml", manifest(data));
+  machine.write("/var/lib/etcd/member/wal/0.wal", "data\n");
+  const { status, stderr } = machine.step("cli/restore/survive.sh", []);
   expect(status, stderr).toBe(0);
-  expect(there.read("root/etc/kubernetes/manifests/etcd.yaml")).toBe(manifest(data));
-  expect(there.below("/var/lib/kubeadm-ha/stopped")).toEqual([]);
-  expect(there.below("/etc/kubernetes/manifests")).toHaveLength(4);
+  expect(machine.read("root/etc/kubernetes/manifests/etcd.yaml")).toBe(manifest(data));
+  expect(machine.below("/var/lib/kubeadm-ha/stopped")).toEqual([]);
+  expect(machine.below("/etc/kubernetes/manifests")).toHaveLength(4);
 });

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# A control plane of three as somebody makes it who knows kubeadm well and has its commands in a script: what the
-# benchmark compares with. Everything that can go side by side does, and nothing is checked that kubeadm does not check.
+# The benchmark's baseline: creates three control-plane nodes as an experienced kubeadm user would with a script.
+# Independent steps run in parallel, and the script adds no checks to those of kubeadm.
 #
 #   by-hand.sh ENGINE STACK FILES BUNDLE
 #
-# Containers STACK-lb-1 and STACK-cp-1..3 are up, with nothing of Kubernetes but BUNDLE below /opt/kubeadm-ha/bundles.
-# FILES: what files.ts wrote. Ends when all nodes are Ready and so are all pods; prints the seconds of each part.
+# The containers STACK-lb-1 and STACK-cp-1..3 must be running, with BUNDLE in /opt/kubeadm-ha/bundles and Kubernetes not
+# installed. FILES is the folder `hand` that files.ts writes. The script prints the elapsed time after each phase, and
+# exits when all nodes and pods are Ready.
 set -euo pipefail
 
 IGNORED=NumCPU,Mem,Swap,SystemVerification
@@ -15,10 +16,10 @@ on() { "$engine" exec "$stack-$1" "${@:2}"; }
 
 lap() { printf '%6.1f s  %s\n' "$(($(date +%s%N) - started))e-9" "$*"; }
 
-# As the kubeadm documentation has it: binaries, units, CNI plugins, container runtime, images.
+# Installs the binaries, units, CNI plugins, container runtime and images, as the kubeadm documentation describes.
 install_node() {
   "$engine" cp "$files/." "$stack-$1:/root/"
-  # shellcheck disable=SC2016  # for the shell inside
+  # shellcheck disable=SC2016  # expanded by the shell in the container
   on "$1" bash -euc '
     cd "/opt/kubeadm-ha/bundles/$0"
     install -m 755 bin/kube* bin/containerd* bin/ctr bin/runc /usr/local/bin/
@@ -60,7 +61,7 @@ main() {
 
   pids=()
   for node in cp-2 cp-3; do
-    # shellcheck disable=SC2086  # the command's words
+    # shellcheck disable=SC2086  # $join must be split into words
     on "$node" $join --control-plane --certificate-key "$key" --ignore-preflight-errors "$IGNORED" &
     pids+=($!)
   done

@@ -1,6 +1,6 @@
 /**
- * Sums up what kube-bench found: `counts.ts WAY`, with its JSON on standard input. Prints a line for each target: how
- * many checks passed, failed, and are for a person to look at; then those that failed.
+ * Summarizes kube-bench's JSON from standard input. Usage: `counts.ts METHOD`. For each target, it prints how many
+ * checks passed, failed or need a manual review. It then lists the failed checks.
  */
 import { readFileSync } from "node:fs";
 

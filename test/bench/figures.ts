@@ -1,24 +1,24 @@
-/** The tables of previews that the benchmark prints, from what it measured. Pure. */
+/** Formats the benchmark's preview measurements as tables. */
 
-/** What a preview took: CPU seconds of all processes, and seconds. */
+/** The CPU time of all of a preview's processes, and its wall-clock time, in seconds. */
 export interface Used {
   cpu: number;
   wall: number;
 }
 
-/** A preview of a living stack and one of an empty program, one right after the other. */
+/** Two consecutive previews: one of an existing cluster's stack, and one of an empty program. */
 export interface Pair {
   pulumi: Used;
   empty: Used;
 }
 
-/** A first preview; memory is the most that the program has had, in MiB. */
+/** The first preview of a new stack. `memory` is the program's peak memory in MiB. */
 export interface First extends Used {
   workers: number;
   memory: number;
 }
 
-/** Previews with nothing to do: medians and ranges of both, and of the ratios of pairs. */
+/** Tabulates previews without changes: the median and range for each program, and for the ratio within each pair. */
 export function unchangedTable(pairs: Pair[]): string[] {
   const row = (name: string, digits: number, value: (pair: Pair, column: keyof Used) => number) => {
     const values = (column: keyof Used) => pairs.map((pair) => value(pair, column));
@@ -33,8 +33,8 @@ export function unchangedTable(pairs: Pair[]): string[] {
 }
 
 /**
- * First previews, some of each number of workers: what they took, how many times the first row's CPU that is, and what
- * a worker adds, which is the difference to the row before.
+ * Tabulates first previews, with one row per number of workers. A row has the measurements, the CPU time relative to
+ * the first row, and the cost per additional worker compared with the previous row.
  */
 export function previewsTable(all: First[]): string[] {
   const columns = ["cpu", "wall", "memory"] as const;
@@ -61,7 +61,7 @@ function median(values: number[]): number {
   return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2;
 }
 
-/** The median, and from where to where the values go. */
+/** Formats values as `median (minimum to maximum)`. */
 function spread(values: number[], digits: number): string {
   const all = [median(values), Math.min(...values), Math.max(...values)];
   const [middle, least, most] = all.map((value) => value.toFixed(digits));

@@ -1,8 +1,9 @@
 /**
- * Writes what the two ways of the benchmark are given: `files.ts DIRECTORY PREFIX KUBERNETES-VERSION`.
+ * Writes the input files for both methods of the benchmark. Usage: `files.ts DIRECTORY PREFIX KUBERNETES-VERSION`.
  *
- * PREFIX: the first three numbers of the machines' addresses. DIRECTORY holds `client` and `host.pub` (ssh-keygen) and
- * gets `hand/`, the files that by-hand.sh copies onto machines, and `stack.yaml`, the same machines for Pulumi.
+ * PREFIX is the first three octets of the machines' addresses. DIRECTORY must contain the SSH keys `client` and
+ * `host.pub`. The script adds `hand/`, which by-hand.sh copies to the machines, and the stack configuration
+ * `stack.yaml`.
  */
 import { randomBytes } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -16,13 +17,13 @@ import { labInstall, labOptions, readLabFacts } from "../../lab/machines/facts";
 const [directory, prefix, version] = process.argv.slice(2);
 const release = releaseOf(version);
 if (release === undefined)
-  throw new Error(`Kubernetes ${version} has no row in components/kubeadm/versions/releases.json`);
+  throw new Error(`Kubernetes ${version} is not listed in components/kubeadm/versions/releases.json`);
 const facts = readLabFacts();
 const endpoint = `${prefix}.10:6443`;
 const podSubnet = "10.244.0.0/16";
 const controlPlanes = [1, 2, 3].map((n) => ({ name: `cp-${n}`, address: `${prefix}.1${n}` }));
 
-// What this machine's containers need is the same for both ways; whatever else there is to choose is kubeadm's default.
+// Both methods get the settings that the lab's containers need. The other settings keep kubeadm's defaults.
 const { kubelet, kubeProxy } = labOptions(facts);
 const kubeadm = [
   {
@@ -40,7 +41,7 @@ const kubeadm = [
     networking: { podSubnet },
   },
   { apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration", cgroupDriver: "systemd", ...kubelet },
-  // The mode is not kubeadm's default but the components', so that what kube-proxy costs is the same.
+  // Use the components' default mode instead of kubeadm's, so that kube-proxy costs the same in both methods.
   {
     apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
     kind: "KubeProxyConfiguration",

@@ -1,36 +1,36 @@
 #!/usr/bin/env bash
-# What previews cost, in CPU seconds and seconds of all processes, and in memory of the program. Sourced after ways.sh,
-# never run. Whatever is made here is in $files, a backend of its own included.
-# shellcheck disable=SC2154  # here, files: set by ways.sh and whoever sources it
+# Measures previews: the CPU time of all processes, the wall-clock time and the program's peak memory. Sourced after
+# ways.sh, never run. All temporary files, including a separate Pulumi backend, are in $files.
+# shellcheck disable=SC2154  # here, files: set by ways.sh and by the script that sources it
 
 PAIRS=5 FIRST=3
 
-# pulumi_here ARGUMENT...: in the group of processes that a terminal interrupts, so that it ends with us; what it leaves
-# in temporary files then goes with $files.
+# pulumi_here ARGUMENT...: runs Pulumi in the foreground process group, so that Ctrl-C also stops it. Pulumi's temporary
+# files are deleted together with $files.
 pulumi_here() { TMPDIR=$files timeout --foreground --kill-after=30 1800 pulumi "$@" --non-interactive; }
 
-# aside ARGUMENT...: the engine with a backend that is thrown away.
-aside() { PULUMI_BACKEND_URL=file://$files/state pulumi_here "$@"; }
+# pulumi_temporary ARGUMENT...: runs Pulumi with a temporary backend.
+pulumi_temporary() { PULUMI_BACKEND_URL=file://$files/state pulumi_here "$@"; }
 
-# taken COMMAND...: runs it, and prints the CPU seconds and the seconds that it took, with all that it has started.
-taken() {
+# timed COMMAND...: runs the command. Prints its CPU seconds, including child processes, and its wall-clock seconds.
+timed() {
   local log=$LOGS/preview.log TIMEFORMAT='%U %S %R'
   { time "$@" >"$log" 2>&1; } 2>"$files/time" ||
-    die "a preview failed; the end of $log: $(tail -n 15 "$log")"
+    die "a preview failed; last lines of $log: $(tail -n 15 "$log")"
   awk '{ print $1 + $2, $3 }' "$files/time"
 }
 
-# script FILE ARGUMENT...: TypeScript of this directory.
+# script FILE ARGUMENT...: runs a TypeScript file from this directory.
 script() { (cd "$ROOT" && TMPDIR=$files node -r ts-node/register/transpile-only "$here/$1" "${@:2}"); }
 
-# aside_init PROJECT STACK: a stack in that backend, of the project in a directory.
-aside_init() {
+# temporary_stack_init PROJECT STACK: creates a stack in the temporary backend. PROJECT is the project's directory.
+temporary_stack_init() {
   mkdir -p "$files/state"
-  aside stack init --cwd "$1" --no-select "$2" >"$LOGS/stack.log" 2>&1 ||
-    die "stack $2 could not be made; see $LOGS/stack.log"
+  pulumi_temporary stack init --cwd "$1" --no-select "$2" >"$LOGS/stack.log" 2>&1 ||
+    die "cannot create stack $2; see $LOGS/stack.log"
 }
 
-# What `pulumi new typescript` creates. Only the SDK and the compiler are in its reach, so it needs no other plugin.
+# Creates a project like `pulumi new typescript` does. It has only the SDK and the compiler, so it needs no provider.
 empty_up() {
   local project=$files/empty module
   mkdir -p "$project/node_modules/"{@pulumi,@types}
@@ -42,21 +42,21 @@ empty_up() {
   echo '{ "compilerOptions": { "strict": true, "target": "es2020", "module": "commonjs", "moduleResolution": "node" } }' \
     >"$project/tsconfig.json"
   echo 'import * as pulumi from "@pulumi/pulumi";' >"$project/index.ts"
-  aside_init "$project" empty
-  aside up --cwd "$project" --stack empty --yes --skip-preview >"$LOGS/empty.log" 2>&1 ||
-    die "the empty program failed; the end of $LOGS/empty.log: $(tail -n 15 "$LOGS/empty.log")"
+  temporary_stack_init "$project" empty
+  pulumi_temporary up --cwd "$project" --stack empty --yes --skip-preview >"$LOGS/empty.log" 2>&1 ||
+    die "the empty program failed; last lines of $LOGS/empty.log: $(tail -n 15 "$LOGS/empty.log")"
 }
 
-preview_empty() { aside preview --cwd "$files/empty" --stack empty --expect-no-changes; }
+preview_empty() { pulumi_temporary preview --cwd "$files/empty" --stack empty --expect-no-changes; }
 
-# Without lab/pulumi, which would look for machines and stacks first; its `up` has left the file here.
+# Bypasses lab/pulumi, whose checks of machines and stacks would add time. `lab/pulumi up` wrote the configuration file.
 preview_pulumi() {
   pulumi_here preview --cwd "$ROOT" --stack bench-pulumi --config-file "$STATE/config/Pulumi.bench-pulumi.yaml" \
     --expect-no-changes
 }
 
-# unchanged: previews with nothing to do, of an empty program and of the living stack, in alternating order. Notes a
-# line for each pair.
+# unchanged: measures previews without changes, of an empty program and of the running cluster's stack, in alternating
+# order. Records one line per pair.
 unchanged() {
   local pair order program
   local -A used
@@ -64,41 +64,42 @@ unchanged() {
   for ((pair = 1; pair <= PAIRS; pair++)); do
     order=(empty pulumi)
     ((pair % 2)) || order=(pulumi empty)
-    for program in "${order[@]}"; do used[$program]=$(taken "preview_$program"); done
+    for program in "${order[@]}"; do used[$program]=$(timed "preview_$program"); done
     echo "${used[empty]} ${used[pulumi]}" >>"$files/unchanged"
   done
 }
 
 unchanged_report() {
-  echo "Previews with nothing to do, of the last cluster and of an empty TypeScript program: median"
-  echo "(range) of $PAIRS each, in turn; the ratio is that of two in a row."
+  echo "Previews without changes: the last cluster's stack (pulumi) and an empty TypeScript program (empty)."
+  echo "CPU and wall-clock seconds, as median (range) of $PAIRS alternating runs. The ratio is computed per pair."
   script report.ts unchanged <"$files/unchanged"
 }
 
 preview_workers() {
   BENCH_USAGE=$files/memory NODE_OPTIONS="${NODE_OPTIONS:-} --require \"$here/usage.js\"" \
-    aside preview --cwd "$ROOT" --stack workers --config-file "$files/workers.yaml"
+    pulumi_temporary preview --cwd "$ROOT" --stack workers --config-file "$files/workers.yaml"
 }
 
-# previews WORKERS...: first previews for each number of workers.
+# previews WORKERS...: measures the first preview of a new stack for each number of workers.
 previews() {
   local project=$files/project results=$files/previews workers used memory round
   mkdir -p "$project"
   cp "$ROOT/Pulumi.yaml" "$project"
-  aside_init "$project" workers
+  temporary_stack_init "$project" workers
   node "$ROOT/tools/build/compile.js"
   for workers in $(printf '%s\n' "$@" | sort -nu); do
-    say "previewing; workers: $workers"
+    say "measuring the first preview (workers: $workers)"
     script workers.ts "$files" "$workers" "$KUBERNETES"
     cat "$project/stacks/Pulumi.workers.yaml" "$files/stack.yaml" >"$files/workers.yaml"
     for ((round = 1; round <= FIRST; round++)); do
       rm -f "$files/memory"
-      used=$(taken preview_workers)
+      used=$(timed preview_workers)
       memory=$(<"$files/memory")
       echo "$workers $used $memory" >>"$results"
     done
   done
-  echo "First previews of three control planes, a load balancer and workers, $FIRST of each: median (range) of the CPU"
-  echo "of engine, program and plugins; the most memory of the program; /worker: what each adds to the row before."
+  echo "First preview of three control-plane nodes, a load balancer and workers, as median (range) of $FIRST runs."
+  echo "CPU s: Pulumi, the program and the plugins. times the first: CPU relative to the first row. s: wall-clock time."
+  echo "MiB: the program's peak memory. /worker: the cost per additional worker, compared with the previous row."
   script report.ts previews <"$results"
 }

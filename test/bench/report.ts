@@ -1,6 +1,8 @@
 /**
- * Prints a table of what was measured: `report.ts unchanged|previews`, with lines of numbers on standard input, of CPU
- * seconds and seconds: of an empty program and of the stack, each two; or WORKERS, those two, and MiB.
+ * Prints a table of the measurements on standard input. Times are in seconds. Usage, with the format of an input line:
+ *
+ *   report.ts unchanged    EMPTY-CPU EMPTY-WALL STACK-CPU STACK-WALL
+ *   report.ts previews     WORKERS CPU WALL MIB
  */
 import { readFileSync } from "node:fs";
 import { previewsTable, unchangedTable } from "./figures";

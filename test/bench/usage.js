@@ -1,9 +1,9 @@
-// Loaded into the program of a preview (`node --require`): as it ends, it adds a line with the most memory that it has
-// had, in MiB, to the file that BENCH_USAGE names. Only a process itself can tell: the engine does not pass it on.
+// Loaded into the Pulumi program with `node --require`. On exit, it appends the program's peak memory in MiB to the
+// file named by BENCH_USAGE. The process has to measure itself, because Pulumi does not report this value.
 
 const { appendFileSync } = require("node:fs");
 
-// The language host asks Node for a path or two as well; only this one is the program.
+// The language host also starts Node to resolve paths. Measure only the process that runs the program.
 if (/cmd[\\/]run([\\/]|$)/.test(process.argv[1] ?? ""))
   process.on("exit", () => {
     const { maxRSS } = process.resourceUsage();

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# What measurements share: the same machines, and a cluster on them made in two ways. Sourced, never run; sets engine
-# and files. Machines have the lab's label `bench`, the stack is bench-pulumi; nothing of them is left, whatever
-# happens. Logs: in the lab's cache, under bench/.
-# shellcheck disable=SC2154  # here: the directory of this file, of whoever sources it
+# Shared by the benchmarks: creates the machines, and a cluster on them with either method. Sourced, never run. Sets the
+# variables engine and files. The machines have the lab label `bench`, and the stack is bench-pulumi. Both are removed
+# on exit, even after a failure. The logs are in the lab's cache, in bench/.
+# shellcheck disable=SC2154  # here: this file's directory, set by the script that sources it
 
 # shellcheck source=lab/lib.sh
 . "$here/../../lab/lib.sh"
@@ -12,12 +12,12 @@ LOGS=$CACHE/bench
 STACK_FILE=$ROOT/stacks/Pulumi.bench-pulumi.yaml
 machines=(lb-1 cp-1 cp-2 cp-3)
 
-# Deadlines are a multiple of what a slow machine needs.
+# bounded SECONDS COMMAND...: each timeout in the benchmarks is several times what a slow machine needs.
 bounded() { timeout --kill-after=30 "$@"; }
 
 fact() { node -p "require('$KUBEADM_HA_LAB').$1"; }
 
-# Keys, configuration, and the script that makes the lab's machines with its input beside it.
+# Writes the SSH keys and the configuration, and copies the lab's container script next to its input files.
 prepare() {
   mkdir -p "$files/lab/machines" "$files/shell" "$files/input"
   cp "$LAB/machines/container.sh" "$files/lab/machines"
@@ -29,11 +29,11 @@ prepare() {
   (cd "$ROOT" && node -r ts-node/register/transpile-only "$here/files.ts" "$files" "$PREFIX" "$KUBERNETES")
 }
 
-# The stack as its user has it before the first `up`: made, and empty.
+# Creates the empty stack, as a user has it before the first `pulumi up`.
 stack_up() {
   cp "$files/stack.yaml" "$STACK_FILE"
   STACK=bench-pulumi bounded 120 "$LAB/pulumi" config >/dev/null 2>"$LOGS/stack.log" ||
-    die "stack bench-pulumi could not be made; see $LOGS/stack.log"
+    die "cannot create stack bench-pulumi; see $LOGS/stack.log"
 }
 
 machines_up() {
@@ -46,15 +46,15 @@ machines_up() {
       "$(dirname "$bundle")" >/dev/null &
     pids+=($!)
   done
-  for i in "${pids[@]}"; do wait "$i" || die "a machine of the benchmark did not come up"; done
+  for i in "${pids[@]}"; do wait "$i" || die "a benchmark machine failed to start"; done
 }
 
-# The stack is destroyed as its user would, while its machines are there.
+# Destroys the stack first, while its machines still exist, as a user would.
 remove() {
   {
     STACK=bench-pulumi bounded 900 "$LAB/down"
     STACK=bench bounded 300 "$LAB/down" --lost
-  } >"$LOGS/down.log" 2>&1 || say "not everything is gone; the end of $LOGS/down.log: $(tail -n 3 "$LOGS/down.log")"
+  } >"$LOGS/down.log" 2>&1 || say "cleanup is incomplete; last lines of $LOGS/down.log: $(tail -n 3 "$LOGS/down.log")"
   rm -f "$STACK_FILE"
 }
 
@@ -62,21 +62,21 @@ by_hand() { bounded 1500 "$here/by-hand.sh" "$engine" bench "$files/hand" "$(bas
 
 by_pulumi() { STACK=bench-pulumi bounded 1500 "$LAB/pulumi" up --yes --skip-preview --non-interactive; }
 
-# begin AT-END: the lab's environment, and a directory that is gone whatever happens, once AT-END has run.
+# begin CLEANUP: loads the lab's environment and creates $files. On exit, CLEANUP runs and $files is deleted.
 begin() {
   local environment
   umask 077
-  export LC_ALL=C # figures have a point
+  export LC_ALL=C # numbers must use a decimal point
   mkdir -p "$LOGS"
   environment=$(STACK=bench-pulumi "$LAB/env")
   eval "$environment"
   files=$(mktemp -d)
-  # shellcheck disable=SC2064  # the command's name
+  # shellcheck disable=SC2064  # $1 must be expanded now
   trap "$1; "'rm -rf "$files"' EXIT
   trap 'exit 130' HUP INT TERM
 }
 
-# setup: to be called first. What a run that was killed left is taken away: its stack would be updated, not made.
+# setup: call this first. It removes the leftovers of a killed run, because that stack would be updated, not created.
 setup() {
   begin remove
   engine=$(fact engine)

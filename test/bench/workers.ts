@@ -1,6 +1,6 @@
 /**
- * Writes a stack of existing machines that nobody has, to be previewed: `workers.ts DIRECTORY WORKERS
- * KUBERNETES-VERSION`, into DIRECTORY as `stack.yaml`, and `machines.yaml` beside it.
+ * Writes `stack.yaml` and `machines.yaml` to DIRECTORY. They describe machines that do not exist, for use in previews.
+ * Usage: `workers.ts DIRECTORY WORKERS KUBERNETES-VERSION`.
  */
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -8,7 +8,7 @@ import { stringify } from "yaml";
 import { newSshKey } from "../support/ssh-key";
 
 const [directory, workers, kubernetesVersion] = process.argv.slice(2);
-// Nobody's, of the right size.
+// A dummy key with a valid length.
 const hostKey = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${"A".repeat(43)}`;
 // 198.18.0.0/15 is for benchmarks (RFC 2544).
 const machine = (name: string, i: number) => ({ name, address: `198.18.${i >> 8}.${i & 255}`, hostKey });
@@ -25,10 +25,10 @@ const machines = {
   ],
 };
 const config = {
-  // For any number of machines the same way: in the stack's own file there is room for some hundreds.
+  // The stack configuration can hold only a few hundred machines. Use a machines file for every size, to be comparable.
   "kubeadm-ha:machines": { file: resolve(directory, "machines.yaml") },
   "kubeadm-ha:sshPrivateKey": newSshKey().private,
-  // The default has room for 256 Nodes.
+  // The default pod CIDR is large enough for only 256 Nodes.
   "kubeadm-ha:cluster": { kubernetesVersion, podCidr: "10.128.0.0/9" },
 };
 writeFileSync(join(directory, "machines.yaml"), stringify(machines));

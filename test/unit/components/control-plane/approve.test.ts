@@ -22,23 +22,20 @@ function request(names: string, subject = "/O=system:nodes/CN=system:node:cp-1")
   return execFileSync("openssl", ["req", "-new", "-key", key, "-subj", subject, ...san], { encoding: "utf8" });
 }
 
-/** What the API is asked for one after the other: lines of shell, to which `$here` is a directory of theirs. */
+/** Shell code that stands in for the API's two watches. `$here` is the test's temporary directory. */
 interface Api {
-  /** Changes of the list, as a watch tells them. */
+  /** The watch on the allowlist. It prints one line per change. */
   listChanges: string;
-  /** The watch for requests; when it ends, the script does. */
+  /** The watch on certificate signing requests. The script exits when this watch ends. */
   requests: string;
 }
 
-const still: Api = { listChanges: "exec sleep 60", requests: "cat $here/line" };
+const unchangedList: Api = { listChanges: "exec sleep 60", requests: "cat $here/line" };
 
-/**
- * Has the script judge one request, with a kubectl that has nothing else to tell; gives whether it approved it, and
- * what it said.
- */
-function judge(
+/** Runs approve.sh on one request. Returns whether the request was approved, and what the script logged. */
+function review(
   pem: string,
-  { name = "csr-1", user = "system:node:cp-1", asked = usages, decided = "", list = nodes, api = still } = {},
+  { name = "csr-1", user = "system:node:cp-1", asked = usages, decided = "", list = nodes, api = unchangedList } = {},
 ) {
   const here = mkdtempSync(join(tmpdir(), "approve-"));
   const line = [name, encodeURIComponent(user), asked, decided, Buffer.from(pem).toString("base64")].join("|");
@@ -79,108 +76,121 @@ esac
   });
   expect(status, stderr).toBe(0);
   expect(readFileSync(join(here, "asked"), "utf8")).toContain("get csr --watch");
-  return { approved: existsSync(join(here, "approved")), said: stderr.trim() };
+  return { approved: existsSync(join(here, "approved")), logged: stderr.trim() };
 }
 
-const pending = (why: string) => ({ approved: false, said: `csr-1 stays pending: ${why}` });
+const pending = (why: string) => ({ approved: false, logged: `csr-1 stays pending: ${why}` });
 
-describe("a kubelet gets a certificate for its own", () => {
+describe("a kubelet's request is approved for its own", () => {
   test.each([
     ["name and address", "DNS:cp-1, IP:10.0.0.11"],
-    ["other address", "IP:192.0.2.11"],
-    ["IPv6 address, however it is written", "IP:FD00:0:0:0:0:0:0:11"],
-    ["name in the DNS of its cloud", `DNS:${own}, IP:10.0.0.11`],
-  ])("%s", (_, names) => expect(judge(request(names))).toEqual({ approved: true, said: "" }));
+    ["second address", "IP:192.0.2.11"],
+    ["IPv6 address in any notation", "IP:FD00:0:0:0:0:0:0:11"],
+    ["cloud DNS name", `DNS:${own}, IP:10.0.0.11`],
+  ])("%s", (_, names) => expect(review(request(names))).toEqual({ approved: true, logged: "" }));
 });
 
-/** Names as a certificate request has them, which openssl(1) would not write. */
+/** Encodes DNS names as DER, to create requests with names that openssl(1) would not write. */
 function rawNames(...names: string[]): string {
   const each = names.map((name) => Buffer.concat([Buffer.from([0x82, name.length]), Buffer.from(name)]));
   const all = Buffer.concat(each);
   return `DER:${Buffer.concat([Buffer.from([0x30, all.length]), all]).toString("hex")}`;
 }
 
-test("a name that hides others behind a line break is none of the node's", () => {
-  expect(judge(request(rawNames("cp-1")))).toEqual({ approved: true, said: "" });
-  expect(judge(request(rawNames("cp-1\n", "kubernetes.default.svc")))).toMatchObject({ approved: false });
+test("a request is not approved if a line break in a name hides further names", () => {
+  expect(review(request(rawNames("cp-1")))).toEqual({ approved: true, logged: "" });
+  expect(review(request(rawNames("cp-1\n", "kubernetes.default.svc")))).toMatchObject({ approved: false });
 });
 
-test("a kubelet whose node is called by its full domain name gets one for it, and for no name like it", () => {
+test("a node with a fully qualified name gets a certificate for that name, but not for a similar name", () => {
   const node = "cp-1.example.com";
   const user = `system:node:${node}`;
   const list = `${node} 10.0.0.11\n`;
-  const asked = (names: string) => judge(request(names, `/O=system:nodes/CN=${user}`), { user, list });
-  expect(asked(`DNS:${node}, IP:10.0.0.11`)).toEqual({ approved: true, said: "" });
+  const asked = (names: string) => review(request(names, `/O=system:nodes/CN=${user}`), { user, list });
+  expect(asked(`DNS:${node}, IP:10.0.0.11`)).toEqual({ approved: true, logged: "" });
   expect(asked("DNS:cp-1xexample.com")).toEqual(pending(`'DNS:cp-1xexample.com' is not a name of ${node}`));
 });
 
-describe("a kubelet gets none for", () => {
+describe("a kubelet's request stays pending if it has", () => {
   test.each([
     ["another node's name", "DNS:cp-2", "'DNS:cp-2' is not a name of cp-1"],
     [
-      "another node's name in the DNS of its cloud",
+      "another node's cloud DNS name",
       "DNS:ip-10-0-0-12.eu-central-1.compute.internal",
       "'DNS:ip-10-0-0-12.eu-central-1.compute.internal' is not a name of cp-1",
     ],
-    ["a part of its name", "DNS:ip-10-0-0-11.eu-central-1", "'DNS:ip-10-0-0-11.eu-central-1' is not a name of cp-1"],
-    ["names like its own", `DNS:${own.replace(".", "x")}`, `'DNS:${own.replace(".", "x")}' is not a name of cp-1`],
-    ["a name beside its own", `DNS:${own}, DNS:*.example.com`, "'DNS:*.example.com' is not a name of cp-1"],
+    [
+      "only a part of its own name",
+      "DNS:ip-10-0-0-11.eu-central-1",
+      "'DNS:ip-10-0-0-11.eu-central-1' is not a name of cp-1",
+    ],
+    [
+      "a name that is similar to its own",
+      `DNS:${own.replace(".", "x")}`,
+      `'DNS:${own.replace(".", "x")}' is not a name of cp-1`,
+    ],
+    [
+      "a wildcard name in addition to its own",
+      `DNS:${own}, DNS:*.example.com`,
+      "'DNS:*.example.com' is not a name of cp-1",
+    ],
     ["another node's address", "IP:10.0.0.12", "10.0.0.12 is not an address of cp-1"],
-    ["an address as a name", "DNS:10.0.0.11", "'DNS:10.0.0.11' is not a name of cp-1"],
+    ["an IP address as a DNS name", "DNS:10.0.0.11", "'DNS:10.0.0.11' is not a name of cp-1"],
     ["an e-mail address", "email:a@example.com", "'email:a@example.com' is not a name of cp-1"],
     ["no name", "", "it asks for no name"],
-  ])("%s", (_, names, why) => expect(judge(request(names))).toEqual(pending(why)));
+  ])("%s", (_, names, why) => expect(review(request(names))).toEqual(pending(why)));
 
-  test("another use", () =>
-    expect(judge(request("DNS:cp-1"), { asked: "server+auth,client+auth," })).toEqual(
+  test("an additional key usage", () =>
+    expect(review(request("DNS:cp-1"), { asked: "server+auth,client+auth," })).toEqual(
       pending("it asks for the usage client+auth"),
     ));
-  test("another subject", () =>
-    expect(judge(request("DNS:cp-1", "/O=system:masters/CN=system:node:cp-1"))).toEqual(
+  test("a different subject", () =>
+    expect(review(request("DNS:cp-1", "/O=system:masters/CN=system:node:cp-1"))).toEqual(
       pending("its subject=CN=system:node:cp-1,O=system:masters is not that of system:node:cp-1"),
     ));
 });
 
-test("a name cannot be another request, or a command", () => {
+test("a request's name cannot inject a second request, a command or a flag", () => {
   for (const name of ["x%0Acsr-2", "a%24%28id%29", "-f"])
-    expect(judge(request("DNS:cp-1"), { name })).toEqual({
+    expect(review(request("DNS:cp-1"), { name })).toEqual({
       approved: false,
-      said: `${name} stays pending: no kubelet calls a request so`,
+      logged: `${name} stays pending: no kubelet calls a request so`,
     });
 });
 
-test("who is no node gets none, and what is decided is left alone", () => {
+test("a request from a user that is not a listed node stays pending, and a decided request is ignored", () => {
   for (const user of ["system:node:cp-9", "cp-1", "system:node:DNS"])
-    expect(judge(request("DNS:cp-1"), { user })).toEqual(pending(`${user} is not a node of this cluster`));
-  expect(judge(request("DNS:cp-1"), { decided: "decided" })).toEqual({ approved: false, said: "" });
+    expect(review(request("DNS:cp-1"), { user })).toEqual(pending(`${user} is not a node of this cluster`));
+  expect(review(request("DNS:cp-1"), { decided: "decided" })).toEqual({ approved: false, logged: "" });
 });
 
-describe("the list of machines", () => {
+describe("a pending request", () => {
   const why = "csr-1 stays pending: system:node:cp-1 is not a node of this cluster";
   /**
-   * The request comes, the list is read, the list becomes `text`, and the watch ends when that has been read.
+   * The request arrives and the script reads the allowlist. The allowlist then changes to `text`, and the watch ends
+   * once the script has read it again.
    */
   const changes = (text: string): Api => ({
     listChanges: `until [ -s $here/read ]; do sleep 0.05; done; printf '${text}' >$here/nodes; echo '{}'; exec sleep 60`,
     requests: "cat $here/line; until [ $(wc -l <$here/read) = 2 ]; do sleep 0.05; done",
   });
 
-  test("is waited for while there is none", () => {
-    expect(judge(request("DNS:cp-1"), { list: "", api: changes("cp-1 10.0.0.11\\n") })).toEqual({
+  test("is approved once a missing allowlist is created", () => {
+    expect(review(request("DNS:cp-1"), { list: "", api: changes("cp-1 10.0.0.11\\n") })).toEqual({
       approved: true,
-      said: why,
+      logged: why,
     });
   });
 
-  test("has every request that waits judged again when it changes, by what it is then", () => {
+  test("is checked again against the new allowlist when the allowlist changes", () => {
     const list = "cp-2 10.0.0.12\n";
-    expect(judge(request("IP:10.0.0.11"), { list, api: changes("cp-1 10.0.0.11\\n") })).toEqual({
+    expect(review(request("IP:10.0.0.11"), { list, api: changes("cp-1 10.0.0.11\\n") })).toEqual({
       approved: true,
-      said: why,
+      logged: why,
     });
-    expect(judge(request("IP:10.0.0.11"), { list, api: changes("cp-1 10.0.0.13\\n") })).toEqual({
+    expect(review(request("IP:10.0.0.11"), { list, api: changes("cp-1 10.0.0.13\\n") })).toEqual({
       approved: false,
-      said: `${why}\ncsr-1 stays pending: 10.0.0.11 is not an address of cp-1`,
+      logged: `${why}\ncsr-1 stays pending: 10.0.0.11 is not an address of cp-1`,
     });
   });
 });

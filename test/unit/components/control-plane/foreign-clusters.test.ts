@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { Elsewhere } from "../../../support/shell/elsewhere";
 
-// Whoever gives the CAs of a living cluster as custom ones wants to keep it. What looks like a half-done join of ours
-// would be cleared, etcd's data with it.
+// A user who configures the CAs of a running cluster as custom CAs wants to keep that cluster. Without this check, its
+// nodes would look like incomplete joins and would be wiped, including the etcd data.
 
-/** A control plane that somebody has made with `kubeadm init` or `kubeadm join`, and others that serve beside it. */
+/** A control-plane node that was created by running kubeadm manually, in a cluster with other running nodes. */
 function controlPlane(): Elsewhere {
   const machine = new Elsewhere({ curl: "exit 0", kubeadm: "exit 0" });
   for (const file of ["ca.crt", "ca.key", "apiserver.key"]) machine.write(`/etc/kubernetes/pki/${file}`, file);
@@ -24,12 +24,13 @@ function refuses(script: string, args: string[]): void {
   const machine = controlPlane();
   const before = machine.files();
   const { status, stderr } = machine.step(script, args);
-  expect(stderr).toMatch(/is a control plane of this cluster already, and not made by kubeadm-ha\n {2}expected: /);
+  expect(stderr).toMatch(/already a control-plane node .*kubeadm-ha did not create.*\n {2}expected: /);
   expect(status).toBe(1);
   expect(machine.files()).toEqual(before);
 }
 
-test("init leaves a control plane alone that others made, whose CA it was given", () =>
+test("init refuses a control-plane node that has the configured CA but was not created by kubeadm-ha", () =>
   refuses("control-plane/init.sh", ["cp-1", ""]));
 
-test("a join does, too", () => refuses("control-plane/join.sh", ["cp-1", "kube-system"]));
+test("join refuses a control-plane node that has the configured CA but was not created by kubeadm-ha", () =>
+  refuses("control-plane/join.sh", ["cp-1", "kube-system"]));

@@ -3,7 +3,7 @@ import { type Around, Leaver } from "../../../support/shell/leaver";
 
 const script = "control-plane/leave.sh";
 
-describe("a machine is left as it is", () => {
+describe("the removal of a control-plane node leaves the machine unchanged", () => {
   const untouched = (around: Around, change: (leaver: Leaver) => void = () => {}) => {
     const leaver = new Leaver(around).controlPlane();
     change(leaver);
@@ -15,38 +15,38 @@ describe("a machine is left as it is", () => {
     return stderr;
   };
 
-  test("that belongs to another cluster", () => {
+  test("if it belongs to a different cluster", () => {
     const other = (leaver: Leaver) => leaver.machine.write("/etc/kubernetes/pki/ca.crt", "another CA\n");
-    expect(untouched({}, other)).toMatch(/belongs to another cluster now; it is left as it is\n$/);
+    expect(untouched({}, other)).toMatch(/different cluster.*unchanged\n$/);
   });
 
-  test("that is another one of the cluster by now", () => {
-    expect(untouched({ own: "cp-4" })).toMatch(/ is cp-4 of the cluster now; it is left as it is\n$/);
+  test("if it is now a different node of the cluster", () => {
+    expect(untouched({ own: "cp-4" })).toMatch(/node cp-4\b.*unchanged\n$/);
   });
 
-  test("that is another instance to the stack by now, as by another address", () => {
+  test("if it is now a different instance in the stack, for example with a new address", () => {
     const other = ({ machine }: Leaver) => {
       machine.input("instance-id", "192.0.2.12 KEY\n");
       machine.write("/var/lib/kubeadm-ha/instance", "cp-2.example.com KEY\n");
     };
-    expect(untouched({}, other)).toMatch(/ is known as cp-2\.example\.com KEY now; it is left as it is\n$/);
+    expect(untouched({}, other)).toMatch(/registered as cp-2\.example\.com KEY.*unchanged\n$/);
   });
 
-  test("that is no control plane any more, but a worker, be it by the same name", () => {
+  test("if it is now a worker, even under the same name", () => {
     const worker = (leaver: Leaver) => {
       for (const path of ["admin.conf", "super-admin.conf", "manifests"])
         leaver.machine.remove(`/etc/kubernetes/${path}`);
     };
-    expect(untouched({ own: "worker-9" }, worker)).toMatch(/ is worker-9 of the cluster now; it is left as it is\n$/);
+    expect(untouched({ own: "worker-9" }, worker)).toMatch(/node worker-9\b.*unchanged\n$/);
     const sameName = (leaver: Leaver) => {
       worker(leaver);
       leaver.machine.remove("/etc/kubernetes/pki/apiserver.crt");
     };
-    expect(untouched({}, sameName)).toMatch(/ is a worker now; it is left as it is\n$/);
+    expect(untouched({}, sameName)).toMatch(/now a worker.*unchanged\n$/);
     const elsewhere = (leaver: Leaver) => {
       worker(leaver);
       leaver.machine.write("/etc/kubernetes/pki/ca.crt", "another CA\n");
     };
-    expect(untouched({}, elsewhere)).toMatch(/belongs to another cluster now; it is left as it is\n$/);
+    expect(untouched({}, elsewhere)).toMatch(/different cluster.*unchanged\n$/);
   });
 });

@@ -21,7 +21,7 @@ const drained = [
     `{.status.conditions[?(@.type=="Ready")].status}{"\\n"}{end} ${api}`,
   `drain cp-2 --ignore-daemonsets --delete-emptydir-data --force --timeout=20s --skip-wait-for-delete-timeout=20 ${api}`,
 ];
-const forgotten = [
+const nodeDeleted = [
   `delete node cp-2 --ignore-not-found --wait=false ${api}`,
   `-n kube-node-lease delete lease cp-2 --ignore-not-found ${api}`,
   "-n kube-system delete lease --ignore-not-found " +
@@ -35,51 +35,52 @@ const inOrder = [
   `removed b2 ${others}`,
   "lock is free",
   "left: *.yaml",
-  ...forgotten,
+  ...nodeDeleted,
 ];
 const pods = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
-/** What the machine still has by which it is a control plane. */
-const has = (machine: Leaver["machine"]) =>
+/** The machine's remaining control-plane files: static pod manifests and administrator kubeconfigs. */
+const controlPlaneFiles = (machine: Leaver["machine"]) =>
   machine.below("/etc/kubernetes").filter((name) => /\.yaml$|admin\.conf$/.test(name));
 const everything = ["admin.conf", ...pods.map((pod) => `manifests/${pod}.yaml`), "super-admin.conf"];
 
-describe("a control plane that leaves", () => {
-  test("leads no more, moves its pods, then ends its API server, is removed by the others, and is forgotten", () => {
+describe("the removal of a control-plane node", () => {
+  test("moves etcd leadership, drains, stops the API server, removes the member, then deletes the Node", () => {
     const { status, stderr, events, asked, machine } = leave({ leader: "b2" });
     expect({ status, events }, stderr).toEqual({ status: 0, events: inOrder });
     expect(asked).not.toContain("asked https://10.0.0.12:2379");
-    expect(has(machine)).toEqual([]);
+    expect(controlPlaneFiles(machine)).toEqual([]);
     expect(machine.read("members")).not.toContain("b2");
-    expect(stderr).toContain("cp-2 has left the cluster\n");
+    expect(stderr).toContain("cp-2 has left");
   });
 
-  test("has etcd asked whether it can be spared before anything of it ends, and under the lock", () => {
+  test("checks etcd quorum before it stops any static pod, and checks again under the lock", () => {
     const programs = {
       etcdctl:
         '[[ $* != *" endpoint health" ]] || { ls $there/lock $there/root/etc/kubernetes/manifests | xargs; } >>$there/during',
     };
     const { machine, status } = leave({ programs });
     expect(status).toBe(0);
-    const during = machine.read("during").split("\n");
+    const during = machine.read("during").trimEnd().split("\n");
     expect(during[0]).toContain("kube-apiserver.yaml");
-    expect(machine.read("during")).not.toContain("No such file");
+    // ls prints the lock directory only while the lock is held.
+    expect(during.at(-1)).toContain("/lock:");
   });
 
-  test("hands nothing over where another one leads", () => {
+  test("does not move etcd leadership if a different member is the leader", () => {
     expect(leave().events).toEqual(inOrder.filter((event) => !event.startsWith("leader")));
   });
 
-  test("is kept as it is where the machine goes with the stack, and else is reset", () => {
+  test("resets the machine, unless Pulumi deletes the machine itself", () => {
     const kept = leave();
     expect(kept.machine.files().join("\n")).toMatch(/kubelet\.conf/);
     const { status, stderr, machine } = leave({}, { mode: "reset" });
     expect(status, stderr).toBe(0);
-    expect(stderr).toMatch(/cp-2 has left the cluster\n(.*\n)*.* is reset after \d+ s\n$/);
+    expect(stderr).toMatch(/cp-2 has left.*\n(.*\n)*.* was reset .*\n$/);
     expect(machine.files().filter((file) => /kubernetes\/|kubeadm-ha\/member/.test(file))).toEqual([]);
   });
 
-  test("without a member of its own takes its turn by the etcd of others: the last API server is to stay", () => {
+  test("takes the lock in an external etcd, so that concurrent removals cannot stop the last API server", () => {
     const { machine, run } = prepared({});
     machine.input("etcd-data-dir", "");
     machine.write("/etc/kubernetes/manifests/kube-apiserver.yaml", "    - --etcd-servers=https://10.0.0.21:2379\n");
@@ -89,21 +90,21 @@ describe("a control plane that leaves", () => {
     const held = "lock is held [https://10.0.0.21:2379]";
     expect({ status, events }, stderr).toEqual({
       status: 0,
-      events: [...drained, held, "left: etcd.yaml", ...forgotten, "lock is free"],
+      events: [...drained, held, "left: etcd.yaml", ...nodeDeleted, "lock is free"],
     });
   });
 
-  test("that is no member any more, and no Node, ends what still runs here", () => {
+  test("stops the remaining static pods if the etcd member and the Node are already gone", () => {
     const rest = { nodes: { "cp-1": nodes["cp-1"], "cp-3": nodes["cp-3"] }, members: [members[0], members[2]] };
     const { status, events, machine } = leave(rest);
     expect({ status, events }).toEqual({
       status: 0,
-      events: ["left: etcd.yaml", "left: *.yaml", ...forgotten],
+      events: ["left: etcd.yaml", "left: *.yaml", ...nodeDeleted],
     });
-    expect(has(machine)).toEqual([]);
+    expect(controlPlaneFiles(machine)).toEqual([]);
   });
 
-  test("whose join was interrupted takes the learner with it that was never started, and has no name", () => {
+  test("removes the unnamed learner that an interrupted join left behind", () => {
     const { machine, run } = prepared({
       nodes: { "cp-1": nodes["cp-1"], "cp-3": nodes["cp-3"] },
       members: [members[0], members[2], { id: "b2", host: nodes["cp-2"], learner: true }],
@@ -115,86 +116,84 @@ describe("a control plane that leaves", () => {
     expect(events).toContain(`removed b2 ${others}`);
   });
 
-  test("asks another API server that is ready, whichever the load balancer has", () => {
+  test("bypasses the load balancer and uses a ready API server on a different node", () => {
     const { status, events } = leave({ unready: [nodes["cp-1"]] });
     expect(status).toBe(0);
     expect(events[0]).toContain("[https://10.0.0.13:6443]");
   });
 });
 
-describe("nothing of a control plane ends", () => {
-  test("where etcd cannot spare it, and it is said what each member answered", () => {
+describe("the removal of a control-plane node stops no static pod", () => {
+  test("if etcd would lose quorum, and reports the state of each member", () => {
     const { status, stderr, events, machine } = leave({ dead: [nodes["cp-3"]] }, { deadline: 3 });
     expect(status).toBe(1);
-    expect(stderr).toMatch(
-      /error: waited \d s for an etcd that can spare cp-2; last seen: without it 2 voters, 1 of them healthy, 2 needed, 0 learners in flight \(cp-1 healthy, cp-3 does not answer\)\n/,
-    );
+    expect(stderr).toMatch(/error: waited \d s .*quorum without cp-2.* 1 of the 2 .*healthy.*needs 2, learners: 0/);
+    expect(stderr).toContain("(cp-1 is healthy, cp-3 does not respond)");
     expect(events).toEqual([]);
-    expect(has(machine)).toEqual(everything);
+    expect(controlPlaneFiles(machine)).toEqual(everything);
   });
 
-  test("where it would leave a single voter", () => {
+  test("if only one voting member would remain", () => {
     const { status, stderr, machine } = leave({ members: members.slice(0, 2) }, { deadline: 3 });
     expect(status).toBe(1);
-    expect(stderr).toContain("2 voters are to stay: one machine after the other\n");
-    expect(has(machine)).toEqual(everything);
+    expect(stderr).toMatch(/at least 2 voting members .*one machine at a time/);
+    expect(controlPlaneFiles(machine)).toEqual(everything);
   });
 
-  test("where no other API server is ready", () => {
+  test("if no other API server is ready", () => {
     const { status, stderr, events, machine } = leave({ unready: [nodes["cp-1"], nodes["cp-3"]] }, { deadline: 2 });
     expect({ status, events }).toEqual({ status: 1, events: [] });
-    expect(stderr).toMatch(
-      /error: waited \d s for another control plane of the cluster to be ready; last seen: no other control plane of cp-1 10\.0\.0\.11, cp-2 10\.0\.0\.12, cp-3 10\.0\.0\.13 has a ready API server\n$/,
-    );
-    expect(has(machine)).toEqual(everything);
+    expect(stderr).toMatch(/error: waited \d s .*no other control-plane node .*ready API server.*\n$/);
+    expect(stderr).toContain("cp-1 10.0.0.11, cp-2 10.0.0.12, cp-3 10.0.0.13");
+    expect(controlPlaneFiles(machine)).toEqual(everything);
   });
 
-  test("while another machine has the lock", () => {
+  test("while another machine holds the etcd lock", () => {
     const { machine, run } = prepared({});
     machine.note("lock/of", "cp-3\n");
     const { status, stderr, events } = run(["cp-2", "keep"], 3);
     expect(status).toBe(1);
-    expect(stderr).toContain("another machine's turn to be over, of those that change etcd's members");
+    expect(stderr).toMatch(/error: waited .*release the etcd lock/);
     expect(events).toEqual(drained);
-    expect(has(machine)).toEqual(everything);
+    expect(controlPlaneFiles(machine)).toEqual(everything);
   });
 
-  test("where the API does not tell whether its Node is alive", () => {
+  test("if the query for the Node's readiness fails", () => {
     const programs = { kubectl: "case $* in *Ready*) exit 1 ;; esac" };
     const { status, stderr, events, machine } = leave({ programs }, { deadline: 2 });
     expect({ status, events }).toEqual({ status: 1, events: drained.slice(0, 2) });
-    expect(stderr).toContain("for the API server to answer 'kubectl get node cp-2'");
-    expect(has(machine)).toEqual(everything);
+    expect(stderr).toMatch(/error: waited .*'kubectl get node cp-2'/);
+    expect(controlPlaneFiles(machine)).toEqual(everything);
   });
 });
 
-test("a member is not removed while nobody knows whether its API server still serves", () => {
+test("the etcd member is not removed if the script cannot verify that the API server has stopped", () => {
   const { status, stderr, machine } = leave({ programs: { ss: 'echo "ss: no answer" >&2; exit 1' } }, { deadline: 4 });
   expect(status).toBe(1);
-  expect(stderr).toContain("for the API server of cp-2 to end; last seen: ss: no answer\n");
+  expect(stderr).toMatch(/API server on cp-2 to stop; last seen: ss: no answer\n/);
   expect(machine.read("members")).toContain("b2");
-  expect(has(machine)).toEqual(["admin.conf", "manifests/etcd.yaml", "super-admin.conf"]);
+  expect(controlPlaneFiles(machine)).toEqual(["admin.conf", "manifests/etcd.yaml", "super-admin.conf"]);
 });
 
-describe("where the whole cluster goes", () => {
-  test("nobody is asked, and the machine is reset", () => {
+describe("during a teardown of the cluster", () => {
+  test("the machine is reset without any request to the API or to etcd", () => {
     const { machine, run } = prepared({});
     machine.write("/var/lib/kubeadm-ha/dissolving", `${Math.floor(Date.now() / 1000) - 60}\n`);
     const { status, stderr, events } = run(["cp-2", "reset"]);
     expect({ status, events }, stderr).toEqual({ status: 0, events: [] });
     expect(machine.read("calls")).not.toMatch(/^(kubectl|etcdctl|curl)/m);
-    expect(has(machine)).toEqual([]);
+    expect(controlPlaneFiles(machine)).toEqual([]);
   });
 
-  test("one that is in no list any more hears of it from its own etcd, while it waits for the others", () => {
+  test("an unlisted node finds the teardown mark in its own etcd member while it waits for other nodes", () => {
     const etcdctl = `case $* in *" get --consistency=s "*" kubeadm-ha/dissolving") date +%s; exit ;; esac`;
     const { machine, run } = prepared({ unready: [nodes["cp-1"], nodes["cp-3"]], programs: { etcdctl } });
     const { status, stderr, events } = run(["cp-2", "reset"]);
     expect({ status, events }, stderr).toEqual({ status: 0, events: [] });
-    expect(has(machine)).toEqual([]);
+    expect(controlPlaneFiles(machine)).toEqual([]);
   });
 
-  test("was said too long ago, the others are asked", () => {
+  test("an expired teardown mark is ignored, and the member is removed normally", () => {
     const { machine, run } = prepared({});
     machine.write("/var/lib/kubeadm-ha/dissolving", `${Math.floor(Date.now() / 1000) - 3700}\n`);
     expect(run(["cp-2", "keep"]).events).toContain(`removed b2 ${others}`);
@@ -202,19 +201,19 @@ describe("where the whole cluster goes", () => {
 });
 
 test.each(inOrder.filter((event) => !event.startsWith("left") && event !== "lock is free"))(
-  "what was interrupted after '%s' is gone on with",
+  "a removal that was interrupted after '%s' is resumed",
   (crash) => {
     const { machine, run } = prepared({ leader: "b2", crash });
     expect(run(["cp-2", "keep"]).events).toContain("crashed");
     const { status, stderr, events } = run(["cp-2", "keep"]);
     expect(status, stderr).toBe(0);
-    expect(has(machine)).toEqual([]);
+    expect(controlPlaneFiles(machine)).toEqual([]);
     expect(machine.read("members")).toMatch(/^a1.*\nc3.*\n$/);
     expect(machine.read("nodes")).toBe("cp-1 10.0.0.11\ncp-3 10.0.0.13\n");
-    // The lock of the one that was killed is free, too.
+    // The killed script's lock was released too.
     expect(events.filter((event) => event === "lock is free").length).toBe(
       events.filter((event) => event.startsWith("lock is held")).length,
     );
-    expect(events.slice(-3)).toEqual(forgotten);
+    expect(events.slice(-3)).toEqual(nodeDeleted);
   },
 );

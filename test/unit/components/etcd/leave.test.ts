@@ -7,7 +7,7 @@ const script = "etcd/leave.sh";
 const own = `${createHash("sha256").update(ca).digest("hex")}  -\n`;
 const others = "[https://10.0.0.11:2379,https://10.0.0.13:2379]";
 
-/** A machine of an external etcd, whose members have the names and addresses of the others' tests. */
+/** A machine of an external etcd. The members reuse the names and addresses of the control-plane tests. */
 function member(around: Around = {}, owner = own) {
   const leaver = new Leaver({ ...around, programs: { curl: "exit 7", ...around.programs } });
   const { machine } = leaver;
@@ -22,10 +22,10 @@ function member(around: Around = {}, owner = own) {
 }
 const leave = (leaver: Leaver, { mode = "keep", deadline = 30 } = {}) => leaver.run(script, ["cp-2", mode], deadline);
 const calls = (leaver: Leaver) => leaver.machine.read("calls").split("\n");
-const ended = "systemctl disable --quiet --now etcd";
+const stopEtcd = "systemctl disable --quiet --now etcd";
 
-describe("a member of an external etcd that leaves", () => {
-  test("hands over, is removed by the others under the lock, and ends", () => {
+describe("the removal of an external etcd member", () => {
+  test("moves leadership, removes the member through the other members under the lock, and stops etcd", () => {
     const leaver = member({ leader: "b2" });
     const { status, stderr, events } = leave(leaver);
     expect({ status, events }, stderr).toEqual({
@@ -37,51 +37,46 @@ describe("a member of an external etcd that leaves", () => {
         "lock is free",
       ],
     });
-    expect(calls(leaver)).toContain(ended);
+    expect(calls(leaver)).toContain(stopEtcd);
     expect(leaver.machine.below("/var/lib/etcd")).toContain("member/wal/0.wal");
   });
 
-  test("is known by its address, be it that it was never started", () => {
+  test("finds a member that never started by its address", () => {
     const unstarted = { id: "b2", host: "10.0.0.12", learner: true };
     expect(leave(member({ members: [members[0], unstarted, members[2]] })).events).toContain(`removed b2 ${others}`);
   });
 
-  test("is reset where somebody else owns the machine", () => {
+  test("resets a machine that Pulumi does not delete", () => {
     const leaver = member();
     const { status, stderr } = leave(leaver, { mode: "reset" });
     expect(status, stderr).toBe(0);
-    expect(stderr).toMatch(/cp-2 has left etcd\n(.*\n)*.* is reset after \d+ s\n$/);
+    expect(stderr).toMatch(/cp-2 has left etcd\n(.*\n)*.* was reset .*\n$/);
     expect(leaver.machine.below("/var/lib/etcd")).toEqual([]);
     expect(leaver.machine.below("/etc/kubernetes")).toEqual([]);
   });
 
-  test("stays where etcd cannot spare it, runs on, and keeps nobody from joining meanwhile", () => {
+  test("keeps the member running if etcd would lose quorum, and does not take the lock that joins need", () => {
     const leaver = member({ dead: ["10.0.0.13"] });
     const { status, stderr, events } = leave(leaver, { mode: "reset", deadline: 3 });
     expect({ status, events }).toEqual({ status: 1, events: [] });
-    expect(stderr).toContain(
-      "1 of them healthy, 2 needed, 0 learners in flight (cp-1 healthy, cp-3 does not answer)\n",
-    );
+    expect(stderr).toMatch(/1 of the 2 .*healthy.*needs 2, learners: 0 \(cp-1 is healthy, cp-3 does not respond\)/);
     expect(leaver.machine.below("/var/lib/etcd")).toContain("member/wal/0.wal");
-    expect(calls(leaver)).not.toContain(ended);
+    expect(calls(leaver)).not.toContain(stopEtcd);
   });
 
-  test("and has ended here is left to the others, and that is said", () => {
+  test("leaves the removal to the remaining machines, with a note, if etcd has stopped and no peer responds", () => {
     const programs = { etcdctl: "exit 1", curl: "exit 7", systemctl: "[ $1 != show ] || echo inactive" };
     const leaver = member({ programs });
     const { status, stderr, events } = leave(leaver);
     expect({ status, events }).toEqual({ status: 0, events: [] });
-    expect(stderr).toContain("note: etcd on cp-2 has ended, and knows nobody who answers; ");
-    expect(calls(leaver)).toContain(ended);
+    expect(stderr).toMatch(/^note: etcd on cp-2 has stopped.*none .*peers responds/m);
+    expect(calls(leaver)).toContain(stopEtcd);
   });
 
   test.each([
-    [
-      "as its peer port has them",
-      `echo '[${members.map(({ host }) => `{"peerURLs":["https://${host}:2380"]}`)}]'; exit`,
-    ],
-    ["as it knew them when it began", "exit 28"],
-  ])("and tells no client of the others, as a learner or one that hangs, asks them %s", (_, curl) => {
+    ["its peer port", `echo '[${members.map(({ host }) => `{"peerURLs":["https://${host}:2380"]}`)}]'; exit`],
+    ["its initial cluster setting", "exit 28"],
+  ])("finds the other members through %s if the member is a learner or hangs", (_, curl) => {
     const etcdctl = "case $* in --endpoints=https://127.0.0.1:2379*) exit 1 ;; esac";
     const leaver = member({ programs: { etcdctl, curl } });
     const initial = members.map(({ name, host }) => `${name}=https://${host}:2380`).join(",");
@@ -91,37 +86,37 @@ describe("a member of an external etcd that leaves", () => {
     expect(events).toContain(`removed b2 ${others}`);
   });
 
-  test("stays where it hangs, and nobody else answers", () => {
+  test("fails and keeps the data if the member hangs and no other member responds", () => {
     const leaver = member({ programs: { etcdctl: "exit 1", curl: "exit 28" } });
     expect(leave(leaver, { mode: "reset", deadline: 2 })).toMatchObject({ status: 1, events: [] });
     expect(leaver.machine.below("/var/lib/etcd")).toContain("member/wal/0.wal");
   });
 
-  test("stays where etcd has no quorum: it may have the last copy", () => {
+  test("fails and keeps the data if etcd has no quorum, because it may be the last copy", () => {
     const leaver = member({ programs: { etcdctl: 'case $* in *" member list "*) exit 1 ;; esac' } });
     const { status, stderr, events } = leave(leaver, { mode: "reset", deadline: 2 });
     expect({ status, events }).toEqual({ status: 1, events: [] });
-    expect(stderr).toContain("s for a quorum of etcd, by which cp-2 is to be let go");
+    expect(stderr).toMatch(/error: waited .*etcd quorum.*remove cp-2/);
     expect(leaver.machine.below("/var/lib/etcd")).toContain("member/wal/0.wal");
-    expect(calls(leaver)).not.toContain(ended);
+    expect(calls(leaver)).not.toContain(stopEtcd);
   });
 
-  test("is left as it is where it has another name by now", () => {
+  test("leaves the machine unchanged if its member now has a different name", () => {
     const leaver = member();
     leaver.machine.write("/etc/systemd/system/etcd.service", "ExecStart=etcd \\\n  --name=cp-9 \\\n");
     const before = leaver.machine.files();
     const { status, stderr, events } = leave(leaver, { mode: "reset" });
     expect({ status, events }, stderr).toEqual({ status: 0, events: [] });
-    expect(stderr).toMatch(/ is the member cp-9 now; it is left as it is\n$/);
+    expect(stderr).toMatch(/member cp-9\b.*unchanged\n$/);
     expect(leaver.machine.files()).toEqual(before);
   });
 
-  test("that is none any more by the others' word asks nobody else", () => {
+  test("changes nothing in etcd if the other members no longer list the member", () => {
     const { status, events } = leave(member({ members: [members[0], members[2]] }));
     expect({ status, events }).toEqual({ status: 0, events: [] });
   });
 
-  test("asks nobody where all of it goes", () => {
+  test("resets the machine without querying etcd during a teardown", () => {
     const leaver = member();
     leaver.machine.write("/var/lib/kubeadm-ha/dissolving", `${Math.floor(Date.now() / 1000)}\n`);
     const { status, events } = leave(leaver, { mode: "reset" });
@@ -130,7 +125,7 @@ describe("a member of an external etcd that leaves", () => {
     expect(leaver.machine.below("/var/lib/etcd")).toEqual([]);
   });
 
-  test.each([`lock is held ${others}`, `removed b2 ${others}`])("is gone on with after '%s'", (crash) => {
+  test.each([`lock is held ${others}`, `removed b2 ${others}`])("resumes after a crash at '%s'", (crash) => {
     const leaver = member({ crash });
     expect(leave(leaver).events).toContain("crashed");
     const { status, stderr } = leave(leaver);
@@ -141,9 +136,9 @@ describe("a member of an external etcd that leaves", () => {
 });
 
 test.each([
-  ["of another cluster", "another\n"],
-  ["that did not come from here", ""],
-])("an etcd %s is left alone", (_, owner) => {
+  ["belongs to a different cluster", "another\n"],
+  ["kubeadm-ha did not create", ""],
+])("the removal does not change an etcd that %s", (_, owner) => {
   const leaver = member({}, owner);
   leaver.machine.remove("/etc/kubernetes");
   const before = leaver.machine.files();

@@ -20,12 +20,12 @@ const everything: EtcdOptions = {
   extraArgs: { "log-level": "warn", "experimental-x": '50% of "$HOME" \\' },
 };
 
-test("a member's unit, with defaults and with everything that can be tuned", () => {
+test("renders a member's systemd unit, with defaults and with every option set", () => {
   expect(etcdUnit({ name: "etcd-1", address: "10.0.0.21" })).toMatchSnapshot();
   expect(etcdUnit({ name: "etcd-1", address: "2001:db8::21" }, everything)).toMatchSnapshot();
 });
 
-test("variables of a member's environment mean themselves, whatever is in them", () => {
+test("escapes special characters in a member's environment variables", () => {
   const unit = etcdUnit(
     { name: "etcd-1", address: "10.0.0.21" },
     { extraEnvs: { GOMEMLIMIT: "2GiB", A: '50% of "$HOME" \\' } },
@@ -33,18 +33,18 @@ test("variables of a member's environment mean themselves, whatever is in them",
   expect(unit).toContain('\nEnvironment="A=50%% of \\"$HOME\\" \\\\"\nEnvironment="GOMEMLIMIT=2GiB"\n');
 });
 
-test("behind a name a member listens on all addresses, for etcd binds to no name", () => {
+test("a member with a DNS name listens on all addresses, because etcd cannot bind to a name", () => {
   const unit = etcdUnit({ name: "etcd-1", address: "etcd-1.example.com" });
   expect(unit).toContain("--listen-peer-urls=https://0.0.0.0:2380 ");
   expect(unit).toContain("--listen-client-urls=https://0.0.0.0:2379 ");
   expect(unit).toContain("--advertise-client-urls=https://etcd-1.example.com:2379 ");
 });
 
-test("client URLs", () => {
+test("a client URL has brackets around an IPv6 address", () => {
   expect(clientUrl({ name: "a", address: "2001:db8::21" })).toBe("https://[2001:db8::21]:2379");
 });
 
-describe("kubeadm is told", () => {
+describe("the kubeadm configuration", () => {
   const cluster = (etcd?: string[]) =>
     parseAllDocuments(
       initConfiguration(
@@ -55,7 +55,7 @@ describe("kubeadm is told", () => {
       ),
     )[1].toJS().etcd;
 
-  test("of an external etcd by its endpoints and certificates, and of nothing that is its own business", () => {
+  test("has only the endpoints and certificates of an external etcd, without its tuning options", () => {
     expect(cluster(["https://10.0.0.21:2379", "https://10.0.0.22:2379"])).toEqual({
       external: {
         endpoints: ["https://10.0.0.21:2379", "https://10.0.0.22:2379"],
@@ -66,7 +66,7 @@ describe("kubeadm is told", () => {
     });
   });
 
-  test("of the variables of a stacked one", () => {
+  test("has the environment variables of a stacked etcd", () => {
     const options = { kubernetesVersion: "1.36.3", etcd: { extraEnvs: { GOMEMLIMIT: "2GiB" } } };
     const [, { etcd }] = parseAllDocuments(
       initConfiguration({ name: "cp-1", address: "10.0.0.11" }, "a:1", options),
@@ -74,7 +74,7 @@ describe("kubeadm is told", () => {
     expect(etcd.local.extraEnvs).toEqual([{ name: "GOMEMLIMIT", value: "2GiB" }]);
   });
 
-  test("the same settings of a stacked one as flags", () => {
+  test("has the tuning options of a stacked etcd as flags", () => {
     const { local } = cluster();
     expect(local.dataDir).toBe("/data/etcd");
     const flags = local.extraArgs.map(({ name, value }: { name: string; value: string }) => [name, value]);
@@ -83,7 +83,7 @@ describe("kubeadm is told", () => {
   });
 });
 
-/** Runs lines of bash with the library of etcd, and an etcdctl that knows these members. */
+/** Runs bash with the etcd libraries, and with a stand-in for etcdctl that reports these members. */
 function quorum(members: { id: string; learner?: boolean; healthy?: boolean; started?: boolean }[], lines: string) {
   const bin = mkdtempSync(join(tmpdir(), "etcdctl-"));
   const list = members.map(({ id, learner, started }) => {
@@ -109,56 +109,55 @@ esac
   return { status, stdout: stdout.trim(), stderr };
 }
 
-describe("the quorum", () => {
+describe("the quorum check", () => {
   const [a, b, c, d, e] = ["a", "b", "c", "d", "e"].map((id) => ({ id }));
   const dead = (member: { id: string }) => ({ ...member, healthy: false });
 
   test.each([
-    ["a dead one of three may go", [a, b, dead(c)], "c", 0],
-    ["a healthy one of three may go", [a, b, c], "c", 0],
-    ["a healthy one may not go beside a dead one", [a, b, dead(c)], "b", 1],
-    ["one of two dead ones of five may go", [a, b, c, dead(d), dead(e)], "e", 0],
-    ["a healthy one may not go beside two dead ones of five", [a, b, c, dead(d), dead(e)], "a", 1],
-    ["nobody may go while a learner is in flight", [a, b, c, { id: "l", learner: true }], "c", 1],
-    ["a learner may always go", [a, dead(b), dead(c), { id: "l", learner: true, started: false }], "l", 0],
-    ["a voter that never started is none that helps", [a, { id: "b", started: false }, c], "a", 1],
-  ])("after a removal: %s", (_, members, id, status) => {
+    ["allows an unreachable member of three", [a, b, dead(c)], "c", 0],
+    ["allows a healthy member of three", [a, b, c], "c", 0],
+    ["refuses a healthy member of three if another member is unreachable", [a, b, dead(c)], "b", 1],
+    ["allows one of two unreachable members of five", [a, b, c, dead(d), dead(e)], "e", 0],
+    ["refuses a healthy member of five if two members are unreachable", [a, b, c, dead(d), dead(e)], "a", 1],
+    ["refuses a voting member while a learner is joining", [a, b, c, { id: "l", learner: true }], "c", 1],
+    ["allows a learner even without quorum", [a, dead(b), dead(c), { id: "l", learner: true, started: false }], "l", 0],
+    ["does not count a voting member that never started as healthy", [a, { id: "b", started: false }, c], "a", 1],
+  ])("for a removal %s", (_, members, id, status) => {
     expect(quorum(members, `etcd_quorum_after_removal ${id}`).status).toBe(status);
   });
 
   test.each([
-    ["one of three, when the others are healthy", [a, b, c], "c", 0],
-    ["not beside a dead one of three", [a, b, dead(c)], "b", 1],
-    ["beside one dead one of five", [a, b, c, d, dead(e)], "a", 0],
-    ["not beside two of five", [a, b, c, dead(d), dead(e)], "a", 1],
-  ])("during a restart: %s", (_, members, id, status) => {
+    ["allows one of three members if the others are healthy", [a, b, c], "c", 0],
+    ["refuses one of three members if another member is unreachable", [a, b, dead(c)], "b", 1],
+    ["allows one of five members if one member is unreachable", [a, b, c, d, dead(e)], "a", 0],
+    ["refuses one of five members if two members are unreachable", [a, b, c, dead(d), dead(e)], "a", 1],
+  ])("for a restart %s", (_, members, id, status) => {
     expect(quorum(members, `etcd_quorum_during_restart ${id}`).status).toBe(status);
   });
 
-  test("what was counted is said", () => {
-    expect(quorum([a, b, dead(c)], "etcd_quorum_after_removal b").stdout).toBe(
-      "without it 2 voters, 1 of them healthy, 2 needed, 0 learners in flight (a healthy, c does not answer)",
-    );
+  const counts = /1 of the 2 .*healthy.*needs 2, learners: 0 \(a is healthy, c does not respond\)$/;
+
+  test("prints the counts and the state of each member", () => {
+    expect(quorum([a, b, dead(c)], "etcd_quorum_after_removal b").stdout).toMatch(counts);
   });
 
-  test("a removal that it does not allow ends with what was counted, and etcd is asked for none", () => {
+  test("fails an unsafe removal with the counts, and sends no removal request to etcd", () => {
     const { status, stderr } = quorum(
       [a, b, dead(c)],
-      'DEADLINE=1; etcd_try_remove() { echo "$1 was removed"; }; etcd_remove b "one of them"',
+      'DEADLINE=1; etcd_try_remove() { echo "$1 was removed"; }; etcd_remove b "the member"',
     );
     expect(status).toBe(1);
-    expect(stderr.replace(/waited \d+ s/, "waited … s")).toBe(
-      "removing one of them (b) from etcd\nerror: waited … s for an etcd that can spare one of them; last seen: without it 2 voters, 1 of them healthy, 2 needed, 0 learners in flight (a healthy, c does not answer)\n",
-    );
+    expect(stderr).toMatch(/^removing the member \(b\).*\nerror: waited \d+ s .*quorum without the member.*\n$/);
+    expect(stderr.trimEnd()).toMatch(counts);
   });
 
-  test("where etcd does not answer, nothing may be taken away", () => {
+  test("refuses removals and restarts if the members cannot be listed", () => {
     expect(quorum([], "etcd_members() { return 1; }; etcd_quorum_after_removal a").status).toBe(1);
     expect(quorum([], "etcd_members() { return 1; }; etcd_quorum_during_restart a").status).toBe(1);
   });
 });
 
-test("only members that are not in the list are unwanted, and none where etcd does not tell", () => {
+test("member_unwanted prints only unlisted members, and fails if the members cannot be listed", () => {
   const directory = mkdtempSync(join(tmpdir(), "input-"));
   writeFileSync(join(directory, "members"), "x a\ny b\nz c\n");
   writeFileSync(join(directory, "data-dir"), "/var/lib/etcd\n");
@@ -169,14 +168,14 @@ test("only members that are not in the list are unwanted, and none where etcd do
     );
   expect(ask(["a", "b", "c"])).toMatchObject({ status: 0, stdout: "" });
   expect(ask(["d", "a", "b", "c", "e"])).toMatchObject({ status: 0, stdout: "d\ne" });
-  // A learner in flight keeps every voter.
+  // The learner comes first, because it blocks the removal of every voting member.
   const both =
     "etcd_members() { printf '%s\\n' 'd|started|d|https://d:2380|https://d:2379|false' 'e|started|e|https://e:2380|https://e:2379|true'; }";
   expect(ask([], both)).toMatchObject({ status: 0, stdout: "e\nd" });
   expect(ask([], "etcd_members() { return 1; }")).toMatchObject({ status: 1, stdout: "" });
 });
 
-test("what a peer port says of the cluster is read without a quorum", () => {
+test("reads the member list from a peer port, which needs no quorum", () => {
   const json =
     '[{"id":1,"peerURLs":["https://10.0.0.21:2380"],"name":"etcd-1","clientURLs":["https://10.0.0.21:2379"]},{"id":2,"peerURLs":["https://10.0.0.22:2380"],"name":"etcd-2"}]';
   const directory = mkdtempSync(join(tmpdir(), "input-"));

@@ -8,7 +8,7 @@ import { recordProgram } from "../../../support/pulumi/graph";
 const seed = 39;
 const paths = { controlPlanes: "controlPlanes", etcd: "etcd" };
 
-/** A list of 3, 5 or 7 machines. Few names and instances, so that successive lists overlap. */
+/** A list of 3, 5 or 7 machines. It uses few names and instances, so that successive lists overlap. */
 const list = fc
   .constantFrom(3, 5, 7)
   .chain((size) =>
@@ -67,7 +67,7 @@ async function listingKeys(machines, name: string, hostKey: string): Promise<Map
   );
 }
 
-test("only removed and replaced machines are reset, even if Pulumi deletes every removal", async () => {
+test("only removed and replaced machines are reset, even if Pulumi deletes every removal resource", async () => {
   const edit = fc.tuple(list, list).filter(([before, after]) => accepts(before, after));
   const names = fc.constantFrom("prod", "renamed");
   const property = fc.asyncProperty(

@@ -3,7 +3,7 @@ import { type Member, memberLine, members } from "../../../support/shell/leaver"
 import { type Run, settle } from "../../../support/shell/membership";
 import { runStep } from "../../../support/shell/run-step";
 
-/** A cluster of cp-1 and cp-3 by its list, in which cp-2 was; with these Nodes and these members. */
+/** A cluster whose allowlist has cp-1 and cp-3, and previously had cp-2. `list` is the etcd member list. */
 function cluster({ former = "cp-2", nodes = "cp-1 cp-2 cp-3", list = members, ...more }: Partial<Straggling>): Run {
   return {
     kubectl: `case $words in
@@ -29,88 +29,88 @@ interface Straggling extends Run {
   list: Member[];
 }
 
-const forgotten = (name: string) => [
+const nodeDeleted = (name: string) => [
   `delete node ${name} --ignore-not-found --wait=false`,
   `-n kube-node-lease delete lease ${name} --ignore-not-found`,
   `-n kube-system delete lease --ignore-not-found -l apiserver.kubernetes.io/identity=kube-apiserver,kubernetes.io/hostname in (${name})`,
 ];
 const marked = ["annotate node cp-2 --overwrite kubeadm-ha/leaving=true", "cordon cp-2"];
 
-describe("a control plane of an earlier list that has not left by itself", () => {
-  test("is taken out: its member under the lock, then its Node and its leases", () => {
+describe("a previously listed control-plane node that did not remove itself", () => {
+  test("is removed: first its etcd member under the lock, then its Node and its leases", () => {
     const { status, stderr, changed } = settle(cluster({}));
     expect({ status, changed }, stderr).toEqual({
       status: 0,
-      changed: [...marked, "etcd is locked", "etcd removes b2", ...forgotten("cp-2")],
+      changed: [...marked, "etcd is locked", "etcd removes b2", ...nodeDeleted("cp-2")],
     });
-    expect(stderr).toContain("taking cp-2 out of the cluster, which did not leave by itself\n");
-    expect(stderr).toContain("cp-2 is out of the cluster\n");
+    expect(stderr).toMatch(/removing cp-2 .*did not remove itself/);
+    expect(stderr).toContain("cp-2 was removed");
   });
 
-  test("is taken out where it has a member alone, or a Node alone", () => {
+  test("is removed if only its etcd member or only its Node remains", () => {
     const member = settle(cluster({ nodes: "cp-1 cp-3" }));
-    expect(member.changed).toEqual(["etcd is locked", "etcd removes b2", ...forgotten("cp-2")]);
+    expect(member.changed).toEqual(["etcd is locked", "etcd removes b2", ...nodeDeleted("cp-2")]);
     const node = settle(cluster({ list: [members[0], members[2]] }));
-    expect(node.changed).toEqual([...marked, ...forgotten("cp-2")]);
+    expect(node.changed).toEqual([...marked, ...nodeDeleted("cp-2")]);
   });
 
-  test("stays where etcd cannot spare it, and that is said", () => {
+  test("is kept, with an error, if only one voting member would remain", () => {
     const list = [members[1], members[0]];
     const { status, stderr, changed } = settle(cluster({ list, deadline: 3 }));
     expect({ status, changed }).toEqual({ status: 1, changed: [] });
-    expect(stderr).toContain("2 voters are to stay: one machine after the other\n");
+    expect(stderr).toMatch(/at least 2 voting members .*one machine at a time/);
   });
 
-  test("asks no etcd where that is on other machines", () => {
+  test("is removed without etcd requests if etcd is external", () => {
     const { status, changed } = settle({ ...cluster({}), etcdctl: undefined });
-    expect({ status, changed }).toEqual({ status: 0, changed: [...marked, ...forgotten("cp-2")] });
+    expect({ status, changed }).toEqual({ status: 0, changed: [...marked, ...nodeDeleted("cp-2")] });
   });
 });
 
-describe("nobody is taken out", () => {
+describe("no control-plane node is removed", () => {
   test.each<[string, Partial<Straggling>]>([
-    ["where the former list is empty", { former: "" }],
-    ["who was in no list ever", { former: "cp-9" }],
-    ["who was a worker of an earlier list, and is gone", { former: "worker-1" }],
-    ["whose name another's begins with, or is a pattern of", { former: "cp cp-22 cp.2" }],
+    ["if no machine was previously listed", { former: "" }],
+    ["if the unlisted node was never on the allowlist", { former: "cp-9" }],
+    ["if the previously listed machine is a worker that is already gone", { former: "worker-1" }],
+    ["if a previously listed name matches only as a prefix or as a pattern", { former: "cp cp-22 cp.2" }],
   ])("%s", (_, straggling) => {
     expect(settle(cluster(straggling))).toMatchObject({ status: 0, changed: [] });
   });
 
-  test("on a control plane whose etcd does not answer: another one is asked", () => {
+  test("if the local etcd member is unhealthy; the step passes to the next machine", () => {
     const { status, changed } = settle({ ...cluster({}), etcdctl: "exit 1" });
     expect({ status, changed }).toEqual({ status: 75, changed: [] });
   });
 
-  test("where the API does not tell who has a Node, which is no success", () => {
+  test("if the Nodes cannot be listed; the step fails", () => {
     const run = cluster({ deadline: 2 });
     const kubectl = `case $words in "get nodes -l"*) exit 1 ;; esac\n${run.kubectl}`;
     const { status, stderr, changed } = settle({ ...run, kubectl });
     expect({ status, changed }).toEqual({ status: 1, changed: [] });
-    expect(stderr).toContain("for the API server to answer 'kubectl get nodes -l'");
+    expect(stderr).toMatch(/error: waited .*'kubectl get nodes -l'/);
   });
 
-  test("where etcd does not tell its members, which is no success either", () => {
+  test("if the etcd members cannot be listed; the step fails", () => {
     const run = cluster({ nodes: "cp-1 cp-3", deadline: 2 });
     const etcdctl = `[[ $* != *" member list "* ]] || exit 1\n${run.etcdctl}`;
     const { status, stderr, changed } = settle({ ...run, etcdctl });
     expect({ status, changed }).toEqual({ status: 1, changed: [] });
-    expect(stderr).toContain("for etcd's learner to get its vote, or to be given up");
+    expect(stderr).toMatch(/error: waited .*etcd learner/);
   });
 
-  test("where the list cannot be read", () => {
+  test("if the allowlist cannot be read; the step fails", () => {
     const run = cluster({ deadline: 2 });
     const kubectl = `case $words in *configmap*) exit 1 ;; esac\n${run.kubectl}`;
     const { status, stderr, changed } = settle({ ...run, kubectl });
     expect({ status, changed }).toEqual({ status: 1, changed: [] });
-    expect(stderr).toContain("for the list of who is in the cluster");
+    expect(stderr).toMatch(/error: waited .*allowlist/);
   });
 });
 
-describe("the list of who is in the cluster", () => {
+describe("write-allowlist.sh", () => {
   const nodes = (names: string[]) => names.map((name) => `${name} 10.0.0.1 DNS:${name}.example.com\n`).join("");
-  /** Admits these, where the list was OLD and the former one FORMER; undefined: there is none. */
-  function admit(names: string[], old?: string[], former: string[] = []) {
+  /** Writes `names` to the allowlist. `old` is the existing allowlist, if any, and `former` its former machines. */
+  function writeAllowlist(names: string[], old?: string[], former: string[] = []) {
     const answer = old ? `${nodes(old)}\n--\n${former.map((name) => `${name}\n`).join("")}` : "";
     const { read, ...ended } = runStep("membership/write-allowlist.sh", {
       args: [names.join(",")],
@@ -128,33 +128,33 @@ describe("the list of who is in the cluster", () => {
     return { ...ended, nodes: read("nodes"), former: read("former").split("\n").filter(Boolean) };
   }
 
-  test("notes who was in it and is no more, beside whom an earlier one had", () => {
-    expect(admit(["cp-1", "cp-3"], ["cp-1", "cp-2", "cp-3"], ["cp-0"])).toMatchObject({
+  test("adds the machines that are no longer listed to the former machines", () => {
+    expect(writeAllowlist(["cp-1", "cp-3"], ["cp-1", "cp-2", "cp-3"], ["cp-0"])).toMatchObject({
       status: 0,
       nodes: nodes(["cp-1", "cp-3"]),
       former: ["cp-0", "cp-2"],
     });
   });
 
-  test("has nobody among the former ones who is in it again", () => {
-    expect(admit(["cp-1", "cp-2"], ["cp-1"], ["cp-2", "cp-3"]).former).toEqual(["cp-3"]);
-    expect(admit(["cp-1"], ["cp-1"], ["cp-1"]).former).toEqual([]);
+  test("removes a machine from the former machines if it is listed again", () => {
+    expect(writeAllowlist(["cp-1", "cp-2"], ["cp-1"], ["cp-2", "cp-3"]).former).toEqual(["cp-3"]);
+    expect(writeAllowlist(["cp-1"], ["cp-1"], ["cp-1"]).former).toEqual([]);
   });
 
-  test("tells names apart that begin alike", () => {
-    expect(admit(["cp-1", "cp-11"], ["cp-1", "cp-11", "cp-111"], ["cp.1"]).former).toEqual(["cp-111", "cp.1"]);
+  test("distinguishes names that have a common prefix", () => {
+    expect(writeAllowlist(["cp-1", "cp-11"], ["cp-1", "cp-11", "cp-111"], ["cp.1"]).former).toEqual(["cp-111", "cp.1"]);
   });
 
-  test("has no former ones where there was none, and they stay when it is made again", () => {
-    expect(admit(["cp-1"]).former).toEqual([]);
-    expect(admit(["cp-1"], ["cp-1"], ["cp-2"]).former).toEqual(["cp-2"]);
+  test("records no former machines at first, and keeps them when it writes the same list again", () => {
+    expect(writeAllowlist(["cp-1"]).former).toEqual([]);
+    expect(writeAllowlist(["cp-1"], ["cp-1"], ["cp-2"]).former).toEqual(["cp-2"]);
   });
 
-  test("is not overwritten where the one that there is cannot be read", () => {
+  test("does not overwrite an allowlist that it cannot read", () => {
     const { status, read } = runStep("membership/write-allowlist.sh", {
       args: ["cp-1"],
       input: { nodes: nodes(["cp-1"]) },
-      programs: { kubectl: 'case $* in *" get configmap "*) exit 1 ;; *apply*) touch $there/applied ;; esac' },
+      programs: { kubectl: 'case $* in *" get configmap "*) exit 1 ;; *apply*) echo yes >$there/applied ;; esac' },
       deadline: 2,
     });
     expect({ status, applied: read("applied") }).toEqual({ status: 1, applied: "" });

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { settle } from "../../../support/shell/membership";
 
-describe("workers that are in no list", () => {
+describe("workers that are no longer listed", () => {
   const marked = (name: string) => [`annotate node ${name} --overwrite kubeadm-ha/leaving=true`, `cordon ${name}`];
   const drain = (name: string) =>
     `drain ${name} --ignore-daemonsets --delete-emptydir-data --force --timeout=20s --skip-wait-for-delete-timeout=20`;
   const gone = (name: string) => `delete node ${name} --ignore-not-found --wait=false`;
 
-  test("take no more pods, all of them, before the first is drained; then each is, and deleted", () => {
+  test("are all cordoned first, and then drained and deleted one at a time", () => {
     const { status, changed } = settle({ workers: "w-1", inPools: "w-1 w-2 w-3" });
     expect({ status, changed }).toEqual({
       status: 0,
@@ -15,44 +15,42 @@ describe("workers that are in no list", () => {
     });
   });
 
-  test("are drained to the last when there are no pools any more, and none where there never were", () => {
+  test("are removed even if no pool remains, and a cluster without workers is not changed", () => {
     expect(settle({ inPools: "w-1" }).changed).toEqual([...marked("w-1"), drain("w-1"), gone("w-1")]);
     expect(settle({}).changed).toEqual([]);
   });
 
-  test("are not waited for where they are dead, and where they die meanwhile", () => {
+  test("are deleted without waiting if they are not Ready, or fail during the drain", () => {
     const dead = 'case $words in "get node w-2 "*Ready*) echo Unknown; exit ;; esac';
     expect(settle({ inPools: "w-2", kubectl: dead })).toMatchObject({
       status: 0,
       changed: [...marked("w-2"), gone("w-2")],
-      stderr: expect.stringContaining("w-2 is not Ready; its pods are lost\n"),
+      stderr: expect.stringMatching(/w-2 is not Ready.*pods are lost/),
     });
     const dying =
       "case $words in drain*) touch $there/dead; exit 1 ;; *Ready*) [ ! -e $there/dead ] || { echo Unknown; exit; } ;; esac";
     expect(settle({ inPools: "w-2", kubectl: dying })).toMatchObject({
       status: 0,
       changed: [...marked("w-2"), drain("w-2"), gone("w-2")],
-      stderr: expect.stringContaining("w-2 does not answer any more; its pods are lost\n"),
+      stderr: expect.stringMatching(/w-2 is no longer Ready.*pods are lost/),
     });
   });
 
-  test("stay where a disruption budget does not let their pods go, and it is said which", () => {
+  test("are kept if a disruption budget blocks the drain, and the error lists the remaining pods", () => {
     const { status, stderr, changed } = settle({
       inPools: "w-2",
       kubectl: "case $words in drain*) exit 1 ;; esac",
     });
     expect(status).toBe(1);
-    expect(changed, "once a second, however soon it fails").toEqual([...marked("w-2"), drain("w-2"), drain("w-2")]);
-    expect(stderr).toContain(`error: w-2 could not be drained in 1 s; left on it: default/web 
-  expected: pods that may be moved
-  to do: see 'kubectl get poddisruptionbudgets --all-namespaces'; 'pulumi up' goes on with the drain, and w-2 stays cordoned until then
-`);
+    expect(changed, "at most one attempt per second").toEqual([...marked("w-2"), drain("w-2"), drain("w-2")]);
+    expect(stderr).toMatch(/^error: w-2 could not be drained in 1 s.*: default\/web \n {2}expected: /m);
+    expect(stderr).toMatch(/to do: .*'kubectl get poddisruptionbudgets --all-namespaces'.*'pulumi up'.*w-2 .*cordoned/);
   });
 
   test.each([
-    ["who is in the cluster", '"get nodes -o"*'],
-    ["whether one is alive", '"get node "*Ready*'],
-  ])("stay where the API does not tell %s", (_, question) => {
+    ["the list of Nodes", '"get nodes -o"*'],
+    ["a Node's readiness", '"get node "*Ready*'],
+  ])("are kept if the query for %s fails", (_, question) => {
     const { status, changed } = settle({
       inPools: "w-2",
       kubectl: `case $words in ${question}) echo "no answer" >&2; exit 1 ;; esac`,

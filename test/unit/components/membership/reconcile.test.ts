@@ -14,7 +14,7 @@ const controlPlane = (name: string, taints: Taint[]) => ({
   [`control-planes/${name}.yaml`]: nodeManifest({ node: { name, address: "", zone: "a" }, taints }),
 });
 
-test("a control plane that is in the list alone is named at the end, but one that serves without its Node is not", () => {
+test("reports a listed control-plane node that has no Node, unless its API server is ready", () => {
   const listed = (name: string) => controlPlane(name, []);
   const { status, stderr, changed } = settle({
     found: { "cp-1": { taints: "" } },
@@ -25,11 +25,11 @@ test("a control plane that is in the list alone is named at the end, but one tha
     fi`,
   });
   expect({ status, changed }).toEqual({ status: 1, changed: [apply] });
-  expect(stderr).toContain("error: not in the cluster, though in its list: cp-3\n");
+  expect(stderr).toMatch(/^error: .*not in the cluster: cp-3$/m);
   expect(stderr).toContain("to do: pulumi up --replace '**-cp-3-prepare' --replace '**-cp-3-stage' ");
 });
 
-test("a control plane that had begun to leave, and serves no more, stays cordoned and is named", () => {
+test("reports a partly removed control-plane node whose API server is down, and leaves it cordoned", () => {
   const files = { ...controlPlane("cp-1", []), ...controlPlane("cp-2", []) };
   const found = { "cp-1": { taints: "", leaving: true }, "cp-2": { taints: "", leaving: true } };
   const { status, stderr, changed } = settle({
@@ -44,11 +44,11 @@ test("a control plane that had begun to leave, and serves no more, stays cordone
     status: 1,
     changed: ["uncordon cp-1", "annotate node cp-1 kubeadm-ha/leaving-", apply],
   });
-  expect(stderr).toContain("error: not in the cluster, though in its list: cp-2\n");
+  expect(stderr).toMatch(/^error: .*not in the cluster: cp-2$/m);
 });
 
-describe("labels and taints", () => {
-  test("what came from here and is configured no more goes, and what is not from here stays", () => {
+describe("reconciling labels and taints", () => {
+  test("removes managed labels and taints that are no longer configured, and keeps all others", () => {
     const { status, changed, applied } = settle({
       found: {
         "w-1": {
@@ -72,12 +72,12 @@ describe("labels and taints", () => {
     });
     const [node] = Object.values(worker("w-1", { labels: { disk: "ssd", rack: "7" }, taints: [gpu] }));
     expect(applied).toContain(node);
-    // What the next run goes by.
+    // The next update reads the managed taints and labels from this record.
     const { data } = parse(applied.replace(node, ""));
     expect(data).toEqual({ nodes: "w-1|gpu=yes:NoSchedule|disk,kubeadm-ha/pool,rack\n" });
   });
 
-  test("a Node that is as configured is only applied, and one that is not there is no error", () => {
+  test("only applies a Node that is up to date, and prints a note for a missing Node", () => {
     const there = ["gpu=yes:NoSchedule", "node.kubernetes.io/unreachable=:NoExecute"];
     const { status, stderr, changed } = settle({
       found: { "w-1": { taints: "gpu=yes:NoSchedule", labels: "kubeadm-ha/pool", there } },
@@ -86,12 +86,10 @@ describe("labels and taints", () => {
       inPools: "w-1",
     });
     expect({ status, changed }).toEqual({ status: 0, changed: [apply] });
-    expect(stderr).toBe(
-      "settling the Nodes\nnote: there is no Node w-2; it registers again when the machine is rebooted\n",
-    );
+    expect(stderr).toMatch(/^reconciling .*\nnote: .*Node w-2 does not exist.*reboot.*\n$/);
   });
 
-  test("kubeadm's taint goes from a control plane that takes pods, and one that somebody set there later stays", () => {
+  test("removes kubeadm's taint from a schedulable control-plane node, but not if a user added it later", () => {
     const there = ["node-role.kubernetes.io/control-plane=:NoSchedule"];
     const files = controlPlane("cp-1", []);
     expect(settle({ found: { "cp-1": { there } }, files }).changed).toEqual([
@@ -104,7 +102,7 @@ describe("labels and taints", () => {
     ).toEqual(["taint node cp-1 --overwrite node-role.kubernetes.io/control-plane=:NoSchedule", apply]);
   });
 
-  test("a Node that an earlier version made loses no label that nobody knows the origin of", () => {
+  test("removes no label from a Node of an earlier version, which has no record of managed labels", () => {
     const { changed } = settle({
       found: { "w-1": { taints: "" } },
       files: worker("w-1"),
@@ -114,16 +112,17 @@ describe("labels and taints", () => {
     expect(changed).toEqual([apply]);
   });
 
-  test("cluster DNS that is not ready is said, and stops nobody", () => {
+  test("prints a note, but does not fail, if CoreDNS pods are not ready", () => {
     const { status, stderr } = settle({ dns: "coredns-a True\ncoredns-b False\ncoredns-c \n" });
     expect({ status, stderr }).toEqual({
       status: 0,
-      stderr:
-        "settling the Nodes\nnote: cluster DNS is not whole yet: coredns-b coredns-c; 'kubectl -n kube-system logs' of one says why\n",
+      stderr: expect.stringMatching(
+        /^reconciling .*\nnote: .*not ready.*: coredns-b coredns-c;.*'kubectl -n kube-system logs'\n$/,
+      ),
     });
   });
 
-  test("a name with dots in it is no other Node's", () => {
+  test("does not treat the dots in a node name as wildcards", () => {
     const there = ["gpu=yes:NoSchedule"];
     const { status, stderr, changed } = settle({
       found: { "w-1xexample": { taints: "", id: "" }, "w-2.example": { taints: "gpu=yes:NoSchedule", there, id: "b" } },
@@ -133,10 +132,10 @@ describe("labels and taints", () => {
       inPools: "w-2.example",
     });
     expect({ status, changed }).toEqual({ status: 0, changed: [apply] });
-    expect(stderr).toContain("note: there is no Node w-1.example; ");
+    expect(stderr).toContain("Node w-1.example does not exist");
   });
 
-  test("one that comes back before it has left takes pods again", () => {
+  test("uncordons a node that is listed again before its removal has finished", () => {
     const { changed } = settle({
       found: { "w-1": { taints: "", labels: "kubeadm-ha/pool", leaving: true } },
       files: worker("w-1"),
@@ -148,8 +147,8 @@ describe("labels and taints", () => {
 
   test.each([
     ["set", [], [gpu]],
-    ["taken off", ["gpu=yes:NoSchedule"], []],
-  ])("a taint that cannot be %s is tried again, and is an error in the end", (_, there, taints) => {
+    ["removed", ["gpu=yes:NoSchedule"], []],
+  ])("retries if a taint cannot be %s, and fails at the deadline", (_, there, taints) => {
     const found = { "w-1": { taints: "gpu=yes:NoSchedule", labels: "kubeadm-ha/pool", there } };
     const run = { found, files: worker("w-1", { taints }), workers: "w-1", inPools: "w-1" };
     const once =
@@ -169,14 +168,14 @@ describe("labels and taints", () => {
   });
 });
 
-describe("provider IDs", () => {
+describe("reconciling provider IDs", () => {
   const run = {
     found: { "w-1": {}, "w-2": { id: "cloud://two" }, "w-3": { id: "cloud://three" } },
     files: { ...worker("w-1"), ...worker("w-2") },
     workers: "w-1,w-2,w-3",
   };
 
-  test("one is set where there is none", () => {
+  test("sets the provider ID of a Node that has none", () => {
     const { status, changed } = settle({ ...run, ids: "w-1 cloud://one\nw-2 cloud://two\nw-9 cloud://nine\n" });
     expect(status).toBe(0);
     expect(changed.filter((line) => line !== apply)).toEqual([
@@ -184,16 +183,15 @@ describe("provider IDs", () => {
     ]);
   });
 
-  test("another one is refused, before anything is changed", () => {
-    expect(settle({ ...run, ids: "w-1 cloud://one\nw-2 cloud://other\nw-3 cloud://same\n" })).toMatchObject({
-      status: 1,
-      changed: [],
-      stderr: `settling the Nodes
-error: another provider ID than is configured: w-2 has cloud://two (configured: cloud://other); w-3 has cloud://three (configured: cloud://same)
-  expected: what the Node has: this never changes in its life; nothing was touched
-  to do: put providerId back; or take --provider-id out of /var/lib/kubelet/kubeadm-flags.env there, delete the Node, and reboot the machine, which registers it again
-`,
-    });
+  test("refuses a different provider ID before anything is changed", () => {
+    const ids = "w-1 cloud://one\nw-2 cloud://other\nw-3 cloud://same\n";
+    const { status, changed, stderr } = settle({ ...run, ids });
+    expect({ status, changed }).toEqual({ status: 1, changed: [] });
+    expect(stderr).toMatch(/^reconciling .*\nerror: .*provider ID .*differs.*\n {2}expected: .*\n {2}to do: .*\n$/);
+    expect(stderr).toContain(
+      ": w-2 has cloud://two (configured: cloud://other); w-3 has cloud://three (configured: cloud://same)\n",
+    );
+    expect(stderr).toMatch(/to do: .*providerId.*--provider-id .*\/var\/lib\/kubelet\/kubeadm-flags\.env.*reboot/);
   });
 });
 
@@ -203,7 +201,7 @@ test.each([
   ["membership/read-allowlist.sh", []],
   ["network/apply.sh", ["flannel", "10.244.0.0/16"]],
   ["rollout/rewrite-secrets.sh", ["identity"]],
-])("a machine that was given to another cluster is asked nothing, and tells nothing of that: %s", (script, args) => {
+])("%s runs no kubectl and prints nothing on a machine that is now in a different cluster", (script, args) => {
   const { status, stdout, read } = runStep(script, {
     args,
     files: { "pki/ca.crt": "another CA\n" },
@@ -212,23 +210,23 @@ test.each([
   expect({ status, stdout, calls: read("calls") }).toEqual({ status: 75, stdout: "", calls: "" });
 });
 
-test("a machine that serves no cluster leaves it to another one", () => {
+test("a machine that cannot reach a ready API server passes the step to the next machine", () => {
   expect(settle({ answers: false })).toMatchObject({
     status: 75,
-    stderr: expect.stringMatching(/^the API is not ready for .*\n$/),
+    stderr: expect.stringMatching(/^.*API readiness check failed.*\n$/),
     changed: [],
   });
 });
 
-describe("who may have a serving certificate", () => {
-  test("is a line a machine, each address and name once", () => {
+describe("the allowlist for kubelet serving certificates", () => {
+  test("has one line per machine, without duplicate addresses or empty names", () => {
     expect(allowlistLine("cp-1", ["192.0.2.11", "10.0.0.11"], [])).toBe("cp-1 192.0.2.11 10.0.0.11\n");
     expect(allowlistLine("cp-1", ["10.0.0.11", "10.0.0.11"], ["", "a.internal"])).toBe(
       "cp-1 10.0.0.11 DNS:a.internal\n",
     );
   });
 
-  test("is written where approve.sh reads it, as often as it takes", () => {
+  test("is written to the ConfigMap that approve.sh reads, with a retry after a failure", () => {
     const { status, stderr, read } = runStep("membership/write-allowlist.sh", {
       args: ["cp-1,cp-2"],
       input: { nodes: "cp-1 10.0.0.11\n" },
@@ -242,7 +240,7 @@ describe("who may have a serving certificate", () => {
 esac`,
       },
     });
-    expect({ status, stderr }).toEqual({ status: 0, stderr: "admitting cp-1, cp-2\n" });
+    expect({ status, stderr }).toEqual({ status: 0, stderr: expect.stringMatching(/^.*allowlist: cp-1, cp-2\n$/) });
     expect(read("applied")).toBe("cp-1 10.0.0.11\n");
   });
 });

@@ -2,8 +2,8 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { labConfig, labFacts, otherHostKey, staticConfig } from "../../../support/fixtures";
 import { type Registration, recordGraph } from "../../../support/pulumi/graph";
 
-/** A stack of three control planes, two load balancers and a worker, on machines of this network. */
-function fuller({ machines, cluster, ...more }: { machines: object; cluster: object }, network: string, each = {}) {
+/** Adds two load balancers and a worker in this subnet to a configuration with three control-plane nodes. */
+function extended({ machines, cluster, ...more }: { machines: object; cluster: object }, network: string, each = {}) {
   const machine = (name: string, host: number) => ({ name, address: `${network}.${host}`, ...each });
   return {
     machines: {
@@ -19,14 +19,14 @@ function fuller({ machines, cluster, ...more }: { machines: object; cluster: obj
 const controlPlanes = ["cp-1", "cp-2", "cp-3"];
 
 describe.each([
-  { stack: "lab", config: fuller(labConfig, "10.89.40"), mode: "keep", made: true },
+  { stack: "lab", config: extended(labConfig, "10.89.40"), mode: "keep", created: true },
   {
     stack: "prod",
-    config: fuller(staticConfig, "192.0.2", { hostKey: otherHostKey }),
+    config: extended(staticConfig, "192.0.2", { hostKey: otherHostKey }),
     mode: "reset",
-    made: false,
+    created: false,
   },
-])("what leaves of stack $stack", ({ stack, config, mode, made }) => {
+])("the removal steps of stack $stack", ({ stack, config, mode, created }) => {
   let graph: Registration[];
   beforeAll(async () => {
     labFacts();
@@ -47,26 +47,27 @@ describe.each([
         .filter((r) => r.dependencies.includes(`${stack}-${name}`) && r.type.startsWith("command:"))
         .map((r) => r.name),
     ).sort();
-  const machine = (name: string) => (made ? [`machines-${name}`] : []);
-  const words = (name: string) => String(named(name).inputs.delete);
+  const machine = (name: string) => (created ? [`machines-${name}`] : []);
+  const deleteCommand = (name: string) => String(named(name).inputs.delete);
 
-  test("a machine goes after it has left, and joins after who had its place has", () => {
+  test("a machine is deleted after its removal step, and its replacement joins after that step", () => {
     for (const name of [...controlPlanes, "worker-1"]) {
-      // One that cannot be reached takes nobody's place. A worker's is registered after that.
+      // A new control-plane node is prepared first, so an unreachable machine cannot replace a working node. Workers do
+      // not have this dependency.
       const first = controlPlanes.includes(name) ? [`${name}-prepare`] : [];
       expect(needs(`${name}-leave`), name).toEqual([...first, ...machine(name)]);
       expect(needs(`${name}-join`), name).toContain(`${name}-leave`);
-      const told = controlPlanes.includes(name) ? ["dissolve"] : [];
-      expect(neededBy(`${name}-leave`), name).toEqual([`${name}-join`, ...told, "rollout-cp-1"].sort());
+      const teardown = controlPlanes.includes(name) ? ["dissolve"] : [];
+      expect(neededBy(`${name}-leave`), name).toEqual([`${name}-join`, ...teardown, "rollout-cp-1"].sort());
     }
   });
 
-  test("it is told by its own name whether it is kept or reset, and not let go of before it has left", () => {
+  test("a removal gets the node's name and the keep or reset mode, must succeed, and receives no keys", () => {
     for (const name of controlPlanes)
-      expect(words(`${name}-leave`)).toMatch(
+      expect(deleteCommand(`${name}-leave`)).toMatch(
         new RegExp(` bash -s -- ${name} ${mode} # control-plane/leave\\.sh \\w+' insist # remote/run-on-delete\\.sh `),
       );
-    expect(words("worker-1-leave")).toMatch(
+    expect(deleteCommand("worker-1-leave")).toMatch(
       new RegExp(` bash -s -- worker-1 ${mode} # workers/leave\\.sh \\w+' insist # remote/run-on-delete\\.sh `),
     );
     const input = String(named("cp-2-leave").clear.stdin);
@@ -74,7 +75,7 @@ describe.each([
     expect(input).not.toMatch(/^KEY /m);
   });
 
-  test("another machine in the same place has the former one leave, and that alone", () => {
+  test("only a different machine triggers a removal, which runs before the replacement is created", () => {
     for (const name of [...controlPlanes, "worker-1"]) {
       const { inputs, deleteBeforeReplace, deletedWith } = named(`${name}-leave`);
       expect({ deleteBeforeReplace, deletedWith }).toEqual({ deleteBeforeReplace: true, deletedWith: "" });
@@ -82,40 +83,42 @@ describe.each([
     }
   });
 
-  test("control planes leave by the list after all have joined and had their turn, and before Nodes are settled", () => {
+  test("unlisted control-plane nodes are removed after the rollout, and before the Nodes are reconciled", () => {
     expect(needs("roster-depart")).toEqual([...controlPlanes.flatMap(machine), "rollout-worker-1"]);
     expect(needs("rollout-worker-1")).toContain("rollout-cp-3");
-    // Where all go, that is said before somebody asks the others whether he may.
+    // On destroy, the teardown is marked before any removal checks quorum.
     expect(neededBy("roster-depart")).toEqual(["network-check-verify", "roster-dissolve", "roster-settle"]);
     const { inputs, deleteBeforeReplace } = named("roster-depart");
     expect(inputs).toMatchObject({ create: "true # until it is deleted", triggers: ["cp-1,cp-2,cp-3"] });
     expect(deleteBeforeReplace).toBe(true);
-    expect(words("roster-depart")).toMatch(/^bash -s -- cp-1,cp-2,cp-3 # membership\/remove-control-planes\.sh /);
+    expect(deleteCommand("roster-depart")).toMatch(
+      /^bash -s -- cp-1,cp-2,cp-3 # membership\/remove-control-planes\.sh /,
+    );
   });
 
-  test("where all of it goes, that is said first of all: before there is a cluster it can be, and nothing has it done again", () => {
+  test("the teardown step is created before the cluster, is deleted before any removal, and has no triggers", () => {
     const leaves = controlPlanes.map((name) => `${name}-leave`);
-    // A destroy that this refuses has not ended load balancers by then.
+    // If the teardown step fails, the load balancers are still running.
     const farewells = ["lb-1", "lb-2"].map((name) => `virtual-address-${name}-farewell`);
     expect(needs("dissolve")).toEqual(expect.arrayContaining([...leaves, ...farewells]));
     expect(neededBy("dissolve")).toEqual(["init"]);
     expect(named("dissolve").inputs.triggers).toBeUndefined();
-    expect(words("dissolve")).toMatch(/^bash -s -- cp-1,cp-2,cp-3 # membership\/announce-teardown\.sh /);
+    expect(deleteCommand("dissolve")).toMatch(/^bash -s -- cp-1,cp-2,cp-3 # membership\/announce-teardown\.sh /);
   });
 
-  test("who asks the machines of the former list knows all of them, and resets none that the stack made", () => {
+  test("the step that removes unlisted nodes has a command for each node, with its keep or reset mode", () => {
     const { clear } = named("roster-depart");
     const leaves = String(clear.stdin).match(/bash -s -- cp-\d \w+ # control-plane\/leave\.sh/g);
     expect(leaves).toEqual(controlPlanes.map((name) => `bash -s -- ${name} ${mode} # control-plane/leave.sh`));
   });
 
-  test("a load balancer of a pair is let go of by itself, with the whole pair where its machine stays, and not before that is said", () => {
+  test("a load balancer releases the virtual IP after the teardown step, unless both are deleted together", () => {
     for (const name of ["lb-1", "lb-2"]) {
       const farewell = `virtual-address-${name}-farewell`;
       expect(needs(farewell), name).toEqual([`${name}-configure`, ...machine(name)]);
       expect(neededBy(farewell), name).toEqual(["dissolve"]);
-      expect(words(farewell)).not.toContain("insist");
-      expect(named(farewell).deletedWith).toBe(made ? `${stack}-virtual-address-password` : "");
+      expect(deleteCommand(farewell)).not.toContain("insist");
+      expect(named(farewell).deletedWith).toBe(created ? `${stack}-virtual-address-password` : "");
     }
   });
 });

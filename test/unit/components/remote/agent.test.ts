@@ -15,37 +15,37 @@ const messages = (socket?: string) => agentProblems({ SSH_AUTH_SOCK: socket }).m
 
 afterEach(() => vi.unstubAllEnvs());
 
-test("no agent is none to ask", () => {
+test("accepts an unset or empty SSH_AUTH_SOCK", () => {
   expect(messages()).toEqual([]);
   expect(messages("")).toEqual([]);
 });
 
-test("an agent that answers is no problem", async () => {
+test("accepts an agent socket that accepts connections", async () => {
   const server = createServer().listen(place("live"));
   await once(server, "listening");
   expect(messages(place("live"))).toEqual([]);
   server.close();
 });
 
-test("one whose socket is gone, is something else, or was left behind is", async () => {
-  const rest =
-    ", and Pulumi's command provider connects to that agent before it does to a machine, although none is needed; " +
-    "unset SSH_AUTH_SOCK, or start the agent again";
-  expect(messages(place("gone"))).toEqual([`"${place("gone")}" does not exist${rest}`]);
+test("reports an agent socket that is missing, is not a socket, is inaccessible or is stale", async () => {
+  const expectProblem = (socket: string, problem: string) => {
+    const found = messages(socket);
+    expect(found).toEqual([expect.stringContaining(`"${socket}" ${problem}`)]);
+    expect(found[0]).toContain("unset SSH_AUTH_SOCK");
+  };
+  expectProblem(place("gone"), "does not exist");
   writeFileSync(place("file"), "");
-  expect(messages(place("file"))).toEqual([`"${place("file")}" is not a socket${rest}`]);
-  expect(messages(join(place("file"), "agent"))).toEqual([
-    expect.stringContaining('agent" cannot be reached (ENOTDIR)'),
-  ]);
+  expectProblem(place("file"), "is not a socket");
+  expectProblem(join(place("file"), "agent"), "is not accessible (ENOTDIR)");
   const script = 'require("node:net").createServer().listen(process.argv[1], () => console.log("up"))';
   const agent = spawn(process.execPath, ["-e", script, place("dead")], { stdio: ["ignore", "pipe", "ignore"] });
   await once(agent.stdout, "data");
   agent.kill("SIGKILL");
   await once(agent, "exit");
-  expect(messages(place("dead"))).toEqual([`"${place("dead")}" does not answer (ECONNREFUSED)${rest}`]);
+  expectProblem(place("dead"), "does not accept connections (ECONNREFUSED)");
 });
 
-test("the program and the components say so with all else", () => {
+test("the program and the components report a missing agent socket with their other validation problems", () => {
   vi.stubEnv("SSH_AUTH_SOCK", place("gone"));
   expect(environmentProblems()).toMatchObject([{ path: "SSH_AUTH_SOCK", keys: ["SSH_AUTH_SOCK"] }]);
   const line = /\n {2}SSH_AUTH_SOCK: ".*gone" does not exist/;

@@ -9,22 +9,25 @@ const scripts = execFileSync("git", ["ls-files", "components/*.sh", "cli/*.sh"],
   .trim()
   .split("\n");
 
-/** What bash makes of each text, as it prints a function that has it for its body; comments of awk are none to it. */
-function understood(texts: string[]): string {
+/**
+ * Returns bash's own rendering of each text as a function body. Comments inside awk programs are removed separately,
+ * because bash treats them as part of a string.
+ */
+function parsed(texts: string[]): string {
   const functions = texts.map((text, i) => `f${i}() {\n${text}\n}\n`);
   const printed = execFileSync("bash", { input: `${functions.join("")}declare -f`, encoding: "utf8" });
   return printed.replaceAll(/^\s*(#.*)?\n/gm, "");
 }
 
-test("a script keeps its meaning and its line numbers without its comments", () => {
+test("removing the comments from a script keeps its code and its line numbers", () => {
   const texts = scripts.map((file) => readFileSync(join(root, file), "utf8"));
   const short = texts.map(blankComments);
-  expect(understood(short)).toBe(understood(texts));
+  expect(parsed(short)).toBe(parsed(texts));
   expect(short.map((text) => text.split("\n").length)).toEqual(texts.map((text) => text.split("\n").length));
   expect(short.join("").length).toBeLessThan(0.75 * texts.join("").length);
 });
 
-test("what looks like a comment and is none stays", () => {
+test("keeps the shebang line and the lines of a here-document that look like comments", () => {
   const text = "#!/bin/bash\n# One.\ncat <<'E'\n# kept\n\nE\n  # two\nread -r x <<<text\n# three\n";
   expect(blankComments(text)).toBe("#!/bin/bash\n\ncat <<'E'\n# kept\n\nE\n\nread -r x <<<text\n\n");
 });

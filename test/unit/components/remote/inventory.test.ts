@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { chooseCluster, clustersIn } from "../../../../cli/stack";
 import { Inventory } from "../../../../components/remote/inventory";
 
-/** What a secret is among what a program registers. */
+/** The key that marks a secret in Pulumi's serialized properties. */
 const secret = "4dabf18193072939515e22adb298388d";
 
 const machine = (name: string, address: string) => ({
@@ -14,7 +14,7 @@ const machine = (name: string, address: string) => ({
   ssh: { privateKey: pulumi.secret("KEY"), hostKey: "ssh-ed25519 AAAA", user: "admin" },
 });
 
-test("the state has a cluster's machines with their logins, as one secret, and nothing that a preview would show", async () => {
+test("stores the machines and their logins as one secret output, with no inputs for a preview to show", async () => {
   const newResource = ({ name }: pulumi.runtime.MockResourceArgs) => ({ id: name, state: {} });
   await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, "project", "stack");
   const monitor = pulumi.runtime.getMonitor() as unknown as MockMonitor;
@@ -46,7 +46,7 @@ test("the state has a cluster's machines with their logins, as one secret, and n
   expect(inputs).toEqual({});
   const { [secret]: mark, value } = outputs.cluster as Record<string, unknown>;
   expect(mark).toBeDefined();
-  // As `pulumi stack export --show-secrets` has it.
+  // The format of `pulumi stack export --show-secrets`.
   const type = "kubeadm-ha:index:Inventory";
   const state = { deployment: { resources: [{ type, outputs: { cluster: { plaintext: JSON.stringify(value) } } }] } };
   const login = (host: string) => ({
@@ -65,7 +65,7 @@ test("the state has a cluster's machines with their logins, as one secret, and n
   ]);
 });
 
-test("of several clusters in a stack one has to be named, and of none the message says what to do", () => {
+test("requires --cluster if the stack has several clusters, and suggests a fix if it has none", () => {
   const [blue, green] = ["blue", "green"].map((name) => ({
     name,
     kubernetesVersion: "1.36.3",
@@ -74,7 +74,7 @@ test("of several clusters in a stack one has to be named, and of none the messag
   }));
   expect(chooseCluster([blue])).toBe(blue);
   expect(chooseCluster([blue, green], "green")).toBe(green);
-  expect(() => chooseCluster([blue, green])).toThrow("name one of them by --cluster: blue, green");
-  expect(() => chooseCluster([blue, green], "red")).toThrow('no cluster "red"; expected one of: blue, green');
-  expect(() => chooseCluster([])).toThrow("'pulumi up' notes the machines of a KubeadmCluster");
+  expect(() => chooseCluster([blue, green])).toThrow("--cluster: blue, green");
+  expect(() => chooseCluster([blue, green], "red")).toThrow(/no cluster "red".*blue, green/);
+  expect(() => chooseCluster([])).toThrow(/no cluster inventory.*'pulumi up'.*KubeadmCluster/);
 });

@@ -5,7 +5,7 @@ import { renderStep } from "../../../../components/remote/render";
 import { shellSources } from "../../../../components/remote/sources";
 import { Sandbox } from "../../../support/shell/sandbox";
 
-// A listening socket stands for a Pulumi operation that still runs.
+// A listening socket stands in for a Pulumi operation that is still running.
 const server = createServer((socket) => socket.destroy());
 const ports = { running: 0, finished: 0 };
 
@@ -36,8 +36,8 @@ function connects(operation: string, key: string, line: string): boolean {
 test.each([
   ["Pulumi is replacing the resource", "running", "key", "mine registering"],
   ["a different resource is about to take the machine over", "running", "key", "other registering"],
-  ["a different resource has taken it over", "running", "key", "other registered"],
-])("a machine is left alone if %s", (_, operation, key, line) => {
+  ["a different resource has taken the machine over", "running", "key", "other registered"],
+])("a machine is not removed if %s", (_, operation, key, line) => {
   expect(connects(operation, key, line)).toBe(false);
 });
 

@@ -13,52 +13,50 @@ const library = join(__dirname, "../../../../components/shell/load.sh");
 const bash = (lines: string, env: Record<string, string> = {}) => shell(lines, { env });
 
 describe("poll", () => {
-  test("goes on as soon as the command succeeds", () => {
+  test("returns as soon as the command succeeds", () => {
     const dir = mkdtempSync(join(tmpdir(), "poll-"));
     const { status } = bash(`poll 10 "three tries" bash -c 'echo x >>${dir}/n; [ "$(wc -l <${dir}/n)" -ge 3 ]'`);
     expect(status).toBe(0);
     expect(readFileSync(join(dir, "n"), "utf8")).toBe("x\nx\nx\n");
   });
 
-  test("fails after its limit with what it waited for and what it saw last", () => {
-    const { status, stderr } = bash(`poll 1 "the moon" bash -c 'echo still cheese; exit 1'`);
+  test("fails at its limit, and reports what it waited for and the last output", () => {
+    const { status, stderr } = bash(`poll 1 "the API" bash -c 'echo not ready; exit 1'`);
     expect(status).toBe(1);
-    expect(stderr).toContain("error: waited 1 s for the moon; last seen: still cheese");
+    expect(stderr).toMatch(/error: waited 1 s for the API.*not ready/);
   });
 
-  test("says what it waits for where that takes long", () => {
+  test("prints progress during a long wait", () => {
     const { stderr } = bash(
-      `sleep() { SECONDS=$((SECONDS + 4)); }; poll 30 "the moon" bash -c 'echo still cheese; exit 1'`,
+      `sleep() { SECONDS=$((SECONDS + 4)); }; poll 30 "the API" bash -c 'echo not ready; exit 1'`,
     );
-    expect(stderr).toBe(
-      "still waiting for the moon; last seen: still cheese\nerror: waited 32 s for the moon; last seen: still cheese\n",
-    );
+    expect(stderr).toMatch(/^still waiting for the API.*not ready\nerror: waited 32 s for the API.*not ready\n$/);
   });
 
   test("never waits longer than the step's deadline", () => {
     const start = Date.now();
-    const { status, stderr } = bash(`poll 60 "the moon" false`, { DEADLINE: "1" });
+    const { status, stderr } = bash(`poll 60 "the API" false`, { DEADLINE: "1" });
     expect(status).toBe(1);
-    expect(stderr).toBe("error: waited 1 s for the moon\n");
+    expect(stderr).toBe("error: waited 1 s for the API\n");
     expect(Date.now() - start).toBeLessThan(10_000);
   });
 });
 
-test("the backstop's signal says what was going on", () => {
-  const { status, stderr } = bash(`begin "counting sheep"; kill -TERM $$; sleep 1`, { DEADLINE: "9" });
+test("a step that times out reports its current activity", () => {
+  const { status, stderr } = bash(`begin "pulling images"; kill -TERM $$; sleep 1`, { DEADLINE: "9" });
   expect(status).toBe(124);
-  expect(stderr).toBe("counting sheep\nerror: the deadline of 9 s ran out while counting sheep\n");
+  expect(stderr).toMatch(/^pulling images\nerror: .*timed out after 9 s while pulling images\n$/);
 });
 
-test("the backstop's signal says what a wait saw last, and nothing of a wait that is over", () => {
-  const look = `look() { if [ -e $1 ]; then kill -TERM $$; else touch $1; echo still cheese; return 1; fi; }`;
-  const waiting = bash(`${look}; poll 60 "the moon" look "$(mktemp -u)"`, { DEADLINE: "9" });
+test("a step that times out reports the last output of the current wait, but not of a finished wait", () => {
+  const probe = `probe() { if [ -e $1 ]; then kill -TERM $$; else touch $1; echo not ready; return 1; fi; }`;
+  const waiting = bash(`${probe}; poll 60 "the API" probe "$(mktemp -u)"`, { DEADLINE: "9" });
   expect(waiting.status).toBe(124);
-  expect(waiting.stderr).toContain("the deadline of 9 s ran out while waiting for the moon; last seen: still cheese\n");
-  expect(bash(`${look}; poll 9 "the moon" echo cheese; kill -TERM $$; sleep 1`).stderr).not.toContain("cheese");
+  expect(waiting.stderr).toMatch(/timed out after 9 s while waiting for the API.*not ready\n/);
+  expect(bash(`${probe}; poll 9 "the API" echo finished; kill -TERM $$; sleep 1`).stderr).not.toContain("finished");
 });
 
-test("fail says what was found, expected and to be done", () => {
+test("fail prints what was found, what was expected and what to do", () => {
   expect(bash(`fail "a" "b" "c"`)).toMatchObject({
     status: 1,
     stdout: "",
@@ -67,7 +65,7 @@ test("fail says what was found, expected and to be done", () => {
 });
 
 describe("write_if_changed", () => {
-  test("sets the mode from the first byte, and tells whether something changed", () => {
+  test("creates the file with its mode, and reports whether the content or the mode changed", () => {
     const dir = mkdtempSync(join(tmpdir(), "place-"));
     writeFileSync(join(dir, "a"), "secret");
     const { stdout } = bash(
@@ -79,16 +77,16 @@ describe("write_if_changed", () => {
   });
 });
 
-test("a file that cannot be written ends the step, wherever write_if_changed is called", () => {
+test("a failed write stops the step, even if write_if_changed is called in a condition", () => {
   const dir = mkdtempSync(join(tmpdir(), "place-"));
   writeFileSync(join(dir, "a"), "");
-  const { status, stderr } = bash(`if write_if_changed ${dir}/a ${dir}/a/b; then :; fi; echo went on >&2`);
+  const { status, stderr } = bash(`if write_if_changed ${dir}/a ${dir}/a/b; then :; fi; echo continued >&2`);
   expect(status).toBe(1);
-  expect(stderr).toContain(`error: could not write ${dir}/a/b on `);
-  expect(stderr).not.toContain("went on");
+  expect(stderr).toContain(`error: cannot write ${dir}/a/b on `);
+  expect(stderr).not.toContain("continued");
 });
 
-test("logged shows the end of the log of what failed, and keeps the log from others", () => {
+test("logged prints the end of the log after a failure, and only the owner can read the log", () => {
   const { status, stderr } = bash(
     `logged step bash -c 'echo one; echo two >&2; exit 7' || { status=$?; stat -c %a "$LOGS/step.log" >&2; exit "$status"; }`,
   );
@@ -104,32 +102,35 @@ describe("swap", () => {
        swap_devices() { echo /swapfile; }; boot_in_container() { ${container}; }; ${input}; swap_refuse`,
     );
 
-  test("is refused, in a container where nothing is said of it, too", () => {
-    const found = "error: swap is on: /swapfile\n  expected: none, since the kubelet does not start beside it\n";
-    const fix = "  to do: swapoff -a, and take it out of /etc/fstab";
-    expect(swap(false, "touch $INPUT/swap-in-containers")).toMatchObject({ status: 1, stderr: `${found}${fix}\n` });
-    expect(swap(true, ":")).toMatchObject({
-      status: 1,
-      stderr: `${found}${fix}, on the host of this container; or set install.swapInContainers, and failSwapOn of the kubelet to false\n`,
-    });
+  test("is refused on a machine, and in a container without install.swapInContainers", () => {
+    const machine = swap(false, "touch $INPUT/swap-in-containers");
+    const container = swap(true, ":");
+    for (const { status, stderr } of [machine, container]) {
+      expect(status).toBe(1);
+      expect(stderr).toMatch(
+        /^error: swap .*: \/swapfile\n {2}expected: .*\n {2}to do: .*swapoff -a.*\/etc\/fstab.*\n$/,
+      );
+    }
+    expect(machine.stderr).not.toContain("swapInContainers");
+    expect(container.stderr).toMatch(/to do: .*host.*install\.swapInContainers.*failSwapOn/);
   });
 
-  test("is no obstacle in a container that may have it", () => {
+  test("is allowed, with a note, in a container with install.swapInContainers", () => {
     const { status, stderr } = swap(true, "touch $INPUT/swap-in-containers");
-    expect({ status, stderr }).toEqual({ status: 0, stderr: "note: the host of cp-1 has swap on\n" });
+    expect({ status, stderr }).toEqual({ status: 0, stderr: expect.stringMatching(/^note: swap .*host .*cp-1\n$/) });
   });
 });
 
 describe("a rendered step", () => {
   const text = (script: string, input: Record<string, string>) =>
     renderStep({
-      script: "room/step.sh",
-      sources: { "shell/load.sh": readFileSync(library, "utf8"), "room/step.sh": script },
+      script: "test/step.sh",
+      sources: { "shell/load.sh": readFileSync(library, "utf8"), "test/step.sh": script },
       input,
       deadline: 30,
     });
 
-  test("gives the script its arguments and its input, whatever is in them", () => {
+  test("passes arguments and input with special characters to the script unchanged", () => {
     const input = { plain: "a\nb\n", "folder/quotes": `$HOME 'x' "y" \`z\` \\\n`, "no newline": "end" };
     const script = `. "\${BASH_SOURCE[0]%/*}/../shell/load.sh"; printf '%s|' "$@" "$DEADLINE"; cat "$INPUT/plain" "$INPUT/folder/quotes"; stat -c %a "$INPUT/plain"; echo "$INPUT"; cat`;
     const out = execFileSync("bash", ["-s", "--", "one", "two words"], {
@@ -138,13 +139,13 @@ describe("a rendered step", () => {
       timeout: 20_000,
     });
     const [first, ...rest] = out.trimEnd().split("\n");
-    // The deadline is counted from when the step began to be read.
+    // The deadline starts when bash begins to read the step.
     expect(first).toMatch(/^one\|two words\|(30|2\d)\|a$/);
     expect(rest.slice(0, -1)).toEqual(["b", `$HOME 'x' "y" \`z\` \\`, "600"]);
     expect(readdirSync(tmpdir())).not.toContain(rest.at(-1)?.split("/")[2]);
   });
 
-  test("ends as the script does", () => {
+  test("exits with the script's status", () => {
     expect(spawnSync("bash", ["-s"], { input: text("exit 3", {}), timeout: 20_000 }).status).toBe(3);
   });
 });
@@ -187,13 +188,13 @@ describe("a failed step", () => {
   });
 });
 
-test("a step that succeeds leaves nothing but its lock", () => {
+test("a successful step leaves only its lock file behind", () => {
   const { text, folder } = machineStep("true\n");
   execFileSync("bash", ["-s"], { input: text, timeout: 20_000 });
   expect(readdirSync(join(folder, ".."))).toEqual(["test-step.lock"]);
 });
 
-test("a step on a machine sees nothing of what the session brings along", () => {
+test("a step on a machine does not inherit the environment of the SSH session", () => {
   const { text } = machineStep("env | sort; command -v sh\n");
   const env = {
     PATH: "/usr/bin:/bin",
@@ -217,21 +218,21 @@ test("a step on a machine sees nothing of what the session brings along", () => 
   ]);
 });
 
-test("a proxy is for what fetches something, and for nothing after it", () => {
+test("proxied sets the proxy only for its own command", () => {
   const { status, stdout } = shell(`proxied bash -c 'echo "$HTTP_PROXY"; exit 3' || echo "$? \${HTTP_PROXY:-none}"`, {
     input: { "proxy.env": "export HTTP_PROXY=http://proxy:3128\n" },
   });
   expect({ status, stdout }).toEqual({ status: 0, stdout: "http://proxy:3128\n3 none\n" });
 });
 
-test("an earlier run of the same step is waited for as long as the step has, and that is said", () => {
+test("a step waits for an earlier run of the same step, and fails at its deadline with the lock's path", () => {
   const { text, folder } = machineStep("true\n", 7);
   const { status, stderr } = whileLocked(folder, "bash -s", text);
   expect(status).toBe(1);
-  expect(stderr).toMatch(/^error: waited [1-5] s for an earlier run of test\/moved\.sh to end on this machine \(lock /);
+  expect(stderr).toMatch(/^error: waited [1-5] s .*earlier run of test\/moved\.sh .*\(lock /);
 });
 
-test("words are quoted only where a shell would see something in them", () => {
+test("quote adds quotes only to words that the shell would interpret", () => {
   expect(["cp-1", "10.0.0.1:6443", "a b", "it's", ""].map(quote)).toEqual([
     "cp-1",
     "10.0.0.1:6443",
@@ -244,7 +245,7 @@ test("words are quoted only where a shell would see something in them", () => {
   }
 });
 
-test("a text in which somebody chose a word has another fingerprint, which is slow to guess by", () => {
+test("text that contains a guessable secret gets a different fingerprint, which is slow to brute-force", () => {
   expect(secretFingerprint("login: geheim")).toBe(fingerprint("login: geheim"));
   registerGuessableSecret("geheim");
   const begun = process.cpuUsage().user;
@@ -256,11 +257,11 @@ test("a text in which somebody chose a word has another fingerprint, which is sl
   expect(secretFingerprint("login: other")).toBe(fingerprint("login: other"));
 });
 
-test("a fingerprint tells texts apart by where they end, too", () => {
+test("a fingerprint depends on the boundaries between its parts", () => {
   expect(fingerprint("ab", "c")).not.toBe(fingerprint("a", "bc"));
 });
 
-test("in a test no time passes but by sleep, whoever has started the tests", () => {
+test("the test clock advances only through sleep, regardless of the caller's environment", () => {
   const lines = "command sleep 1; echo $SECONDS; sleep 0.5; sleep 0.5; echo $SECONDS";
   expect(bash(lines)).toMatchObject({ stdout: "0\n1\n", stderr: "" });
 });

@@ -10,7 +10,7 @@ import { shell } from "../../../support/shell/shell";
 const rsa = "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAAQE=";
 let printed: MockInstance;
 
-// Without an engine, the SDK prints its warnings.
+// Without a Pulumi engine, the SDK prints its warnings to the console.
 beforeEach(() => {
   printed = vi.spyOn(console, "warn").mockImplementation(() => {});
 });
@@ -45,7 +45,7 @@ describe("a step's warning", () => {
   });
 });
 
-describe("the preview explains an RSA host key", () => {
+describe("the preview warns about an RSA host key", () => {
   test.each([
     ["a string", () => rsa],
     ["an output", () => pulumi.secret(rsa)],

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { own } from "../../../support/shell/own";
 import { shell } from "../../../support/shell/shell";
 
-/** What an API server with these members of an external etcd is told to use, where those of today are b and c. */
-function mended(present: string, ready = false): string {
+/** Returns --etcd-servers after the repair. `present` is its current value, and the configured members are b and c. */
+function repaired(present: string, ready = false): string {
   const { stdout, stderr } = shell(
     `MANIFESTS=$there; echo '    - --etcd-servers=${present}' >"$there/kube-apiserver.yaml"
      kube_ready_at() { ${ready}; }
@@ -15,8 +15,10 @@ function mended(present: string, ready = false): string {
   return stdout.trim().replace("- --etcd-servers=", "");
 }
 
-test("an API server that knows no living member of its etcd is told of them", () => {
-  expect(mended("https://a:2379")).toBe("https://b:2379,https://c:2379");
-  expect(mended("https://a:2379", true), "it serves").toBe("https://a:2379");
-  expect(mended("https://a:2379,https://b:2379"), "it knows one").toBe("https://a:2379,https://b:2379");
+test("updates --etcd-servers only if the API server is not ready and has no current etcd member", () => {
+  expect(repaired("https://a:2379")).toBe("https://b:2379,https://c:2379");
+  expect(repaired("https://a:2379", true), "the API server is ready").toBe("https://a:2379");
+  expect(repaired("https://a:2379,https://b:2379"), "one endpoint is a current member").toBe(
+    "https://a:2379,https://b:2379",
+  );
 });

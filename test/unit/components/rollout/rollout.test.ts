@@ -6,7 +6,7 @@ import type { ResolvedOptions } from "../../../../components/kubeadm/resolved-op
 import { securityFiles } from "../../../../components/kubeadm/security";
 import { shell } from "../../../support/shell/shell";
 
-/** Runs lines of bash with these libraries and these input files; `$there` is a machine's root. */
+/** Runs bash with these libraries and input files. `$there` is the test's temporary directory. */
 const bash = (libraries: string[], input: Record<string, string>, lines: string) => shell(lines, { libraries, input });
 
 const value = (key: string) => `"Value" : "k8s:enc:secretbox:v1:${key}:\\x01\\x02"\n`;
@@ -18,7 +18,7 @@ const keysAs = (keys: string[]) => {
   return Object.fromEntries(Object.entries(files).map(([name, text]) => [`security/${name}`, text]));
 };
 
-describe("the key that a machine starts to write with when it joins", () => {
+describe("the encryption key that a joining node writes with", () => {
   const start = (keys: string[], secrets: string) =>
     bash(
       ["shell/kube/encryption"],
@@ -27,30 +27,35 @@ describe("the key that a machine starts to write with when it joins", () => {
     );
 
   test.each([
-    ["there is no Secret yet", ["key-1"], "", "key-1\n"],
-    ["there is one key", ["key-1"], value("key-1"), "key-1\n"],
-    ["nobody writes with the new one yet", ["key-2", "key-1"], value("key-1"), "key-1 key-2\n"],
-    ["somebody does", ["key-2", "key-1"], value("key-1") + value("key-2"), "key-2 key-1\n"],
-    ["encryption begins", ["key-1", "identity"], '"Value" : "k8s\\x00\\nk8s:enc:x:v1:gone:"\n', "identity key-1\n"],
+    ["is the configured key if no Secret exists yet", ["key-1"], "", "key-1\n"],
+    ["is the only key if one key is configured", ["key-1"], value("key-1"), "key-1\n"],
+    ["is the old key while no Secret uses the new key", ["key-2", "key-1"], value("key-1"), "key-1 key-2\n"],
+    ["is the new key once a Secret uses it", ["key-2", "key-1"], value("key-1") + value("key-2"), "key-2 key-1\n"],
+    [
+      "is identity while no Secret is encrypted yet",
+      ["key-1", "identity"],
+      '"Value" : "k8s\\x00\\nk8s:enc:x:v1:gone:"\n',
+      "identity key-1\n",
+    ],
   ])("%s", (_, keys, secrets, order) => {
     expect(start(keys, secrets)).toMatchObject({ status: 0, stdout: order });
   });
 
-  test("none, where the first but one of the keys is new, too: no other API server reads that", () => {
+  test("is refused if the second key is also new, because no other API server can read it", () => {
     const { status, stderr } = start(["key-3", "key-2", "key-1"], value("key-1"));
     expect(status).toBe(1);
-    expect(stderr).toContain("and no Secret is under key-2\n");
+    expect(stderr).toMatch(/no stored Secret uses .*key-2\n/);
   });
 
-  test("none, where it could not read what is there", () => {
+  test("is refused if stored Secrets use a key that is not configured", () => {
     const { status, stderr, there: dir } = start(["key-2"], value("key-1") + value("key-2"));
     expect(status).toBe(1);
-    expect(stderr).toContain("error: security.encryption.keys is key-2, and Secrets are under key-1\n");
+    expect(stderr).toMatch(/^error: security\.encryption\.keys is key-2, .*Secrets use .*key-1$/m);
     expect(existsSync(join(dir, "encryption.yaml"))).toBe(false);
   });
 });
 
-describe("a control plane reads a new key before it writes with it", () => {
+describe("loading a new encryption key before a control-plane node writes with it", () => {
   const read = (now: string[], keys: string[]) =>
     bash(
       ["shell/kube/encryption"],
@@ -60,35 +65,46 @@ describe("a control plane reads a new key before it writes with it", () => {
     );
 
   test.each([
-    ["a new one", ["key-1"], ["key-2", "key-1"], "key-1 key-2\n"],
-    ["the same again", ["key-2", "key-1"], ["key-2", "key-1"], "key-2 key-1\n"],
-    ["an old one goes, which is no business of this step", ["key-2", "key-1"], ["key-2"], "key-2 key-1\n"],
-    ["back again, before anybody wrote with the new one", ["key-1", "key-2"], ["key-1"], "key-1 key-2\n"],
-    ["encryption ends", ["key-1"], ["identity", "key-1"], "key-1 identity\n"],
+    ["adds a new key after the current write key", ["key-1"], ["key-2", "key-1"], "key-1 key-2\n"],
+    ["changes nothing if the keys are unchanged", ["key-2", "key-1"], ["key-2", "key-1"], "key-2 key-1\n"],
+    ["keeps a removed key, because a later step removes it", ["key-2", "key-1"], ["key-2"], "key-2 key-1\n"],
+    [
+      "changes nothing if a rotation is reverted before the new key is used",
+      ["key-1", "key-2"],
+      ["key-1"],
+      "key-1 key-2\n",
+    ],
+    [
+      "adds identity after the current write key when encryption is being disabled",
+      ["key-1"],
+      ["identity", "key-1"],
+      "key-1 identity\n",
+    ],
   ])("%s", (_, now, keys, order) => {
     expect(read(now, keys)).toMatchObject({ status: 0, stdout: order });
   });
 
   test.each([
-    [["key-1"], ["key-2"], "Secrets may still be under key-1"],
-    [["key-1"], ["key-2", "key-3", "key-1"], "key-1 writes now"],
-  ])("%j to %j is refused", (now, keys, reason) => {
+    [["key-1"], ["key-2"], /may still use .*key-1\n/],
+    [["key-1"], ["key-2", "key-3", "key-1"], /current write key is key-1\n/],
+  ])("refuses the change from %j to %j", (now, keys, reason) => {
     const { status, stderr, there: dir } = read(now, keys);
     expect(status).toBe(1);
-    expect(stderr).toContain(`error: security.encryption.keys is ${keys.join(",")}, and ${reason}\n`);
-    expect(stderr).toContain("no key was touched");
+    expect(stderr).toContain(`error: security.encryption.keys is ${keys.join(",")}, `);
+    expect(stderr).toMatch(reason);
+    expect(stderr).toContain("no key was changed");
     expect(readFileSync(join(dir, "encryption.yaml"), "utf8")).toBe(keysAs(now)["security/encryption.yaml"]);
   });
 });
 
-describe("what a cluster was made with", () => {
-  const made = { kubernetesVersion: "1.36.3" };
-  const judge = (options: Partial<ResolvedOptions>, etcd?: string[]) => {
+describe("the check of immutable settings", () => {
+  const initial = { kubernetesVersion: "1.36.3" };
+  const check = (options: Partial<ResolvedOptions>, etcd?: string[]) => {
     const text = (changed: Partial<ResolvedOptions>, endpoints?: string[]) =>
       initConfiguration(
         { name: "cp-1", address: "10.0.0.11" },
         "10.0.0.10:6443",
-        { ...made, ...changed },
+        { ...initial, ...changed },
         { etcd: endpoints },
       );
     const published = text({}).split("---\n")[1];
@@ -99,29 +115,29 @@ describe("what a cluster was made with", () => {
     );
   };
 
-  test("may stay while everything else changes", () => {
+  test("allows changes to other settings", () => {
     const changed = { extraSans: ["a.example.com"], apiServer: { extraArgs: { v: "2" } }, featureGates: { X: true } };
-    expect(judge(changed)).toMatchObject({ status: 0, stderr: "" });
+    expect(check(changed)).toMatchObject({ status: 0, stderr: "" });
   });
 
   test.each([
-    [{ podCidr: "10.9.0.0/16" }, "podSubnet: 10.244.0.0/16; configured is podSubnet: 10.9.0.0/16"],
-    [{ dnsDomain: "a.example" }, "dnsDomain: cluster.local; configured is dnsDomain: a.example"],
-    [{ etcd: { dataDir: "/data" } }, "dataDir: /var/lib/etcd; configured is dataDir: /data"],
-  ])("%j is refused", (options, reason) => {
-    const { status, stderr } = judge(options);
+    [{ podCidr: "10.9.0.0/16" }, "podSubnet: 10.244.0.0/16", "podSubnet: 10.9.0.0/16"],
+    [{ dnsDomain: "a.example" }, "dnsDomain: cluster.local", "dnsDomain: a.example"],
+    [{ etcd: { dataDir: "/data" } }, "dataDir: /var/lib/etcd", "dataDir: /data"],
+  ])("refuses %j", (options, current, configured) => {
+    const { status, stderr } = check(options);
     expect(status).toBe(1);
-    expect(stderr).toContain(`error: the cluster was made with ${reason}\n`);
+    expect(stderr).toMatch(new RegExp(`^error: .*created with ${current},[^:]* ${configured}$`, "m"));
   });
 
-  test("an etcd of its own does not become a stacked one, nor the other way", () => {
-    expect(judge({}, ["https://10.0.0.21:2379"]).stderr).toContain(
-      "made with dataDir: /var/lib/etcd, local:; configured is external:",
+  test("refuses a change from stacked to external etcd", () => {
+    expect(check({}, ["https://10.0.0.21:2379"]).stderr).toMatch(
+      /created with dataDir: \/var\/lib\/etcd, local:,.* external:/,
     );
   });
 });
 
-test("what a machine works with is for root to know, and another password is a change", () => {
+test("only root can read the applied fingerprint, and a changed registry file changes the fingerprint", () => {
   const { status, stdout, stderr } = bash(
     ["shell/kube/applied-config"],
     { "kubeadm.yaml": "kind: ClusterConfiguration\n", "software/certs.d/a.test/hosts.toml": "former\n" },
@@ -132,7 +148,7 @@ test("what a machine works with is for root to know, and another password is a c
   expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: "600\ncurrent\nchanged\n" });
 });
 
-describe("a machine is not made by what is published", () => {
+describe("the published kubeadm configuration is unusable for a join", () => {
   const usable = (record: string, here: string[] = []) =>
     bash(
       ["shell/kube/applied-config"],
@@ -142,12 +158,12 @@ describe("a machine is not made by what is published", () => {
   const record =
     "0123\napiServer:\n  - name: audit-policy-file\n    value: /etc/kubernetes/security/audit-policy-a1.yaml\n";
 
-  test("where it names a file that is not there", () => {
+  test("if it refers to a file that the machine does not have", () => {
     expect(usable(record)).toBe("no\n");
     expect(usable(record, ["audit-policy-a1.yaml"])).toBe("yes\n");
   });
 
-  test("while no machine has worked with it", () => {
+  test("while no node has run with it", () => {
     expect(usable(record.replace("0123", "unverified"), ["audit-policy-a1.yaml"])).toBe("no\n");
   });
 });

@@ -1,29 +1,29 @@
 import { describe, expect, test } from "vitest";
 import { shell } from "../../../support/shell/shell";
 
-/** Waits until the API has the changed pod, whose record becomes right when that is done. */
-const show = (right: string) =>
+/** Runs static_pods_show. The mirror pod becomes up to date once the event `trigger` has happened. */
+const show = (trigger: string) =>
   shell(
     `mkdir -p "$STATIC_PODS"; echo etcd >"$STATIC_PODS/changed"
      static_pods_logs() { echo /var/log/pods/kube-system_etcd-cp-1_new/etcd; }
      sleep() { SECONDS=$((SECONDS + 1)); echo slept >>"$there/done"; }
      systemctl() { echo "$*" | tee -a "$there/done"; }
-     kube() { if grep -q '${right}' "$there/done" 2>/dev/null; then echo new; else echo old; fi; }
+     kube() { if grep -q '${trigger}' "$there/done" 2>/dev/null; then echo new; else echo old; fi; }
      static_pods_show cp-1`,
     { libraries: ["rollout/rollout", "rollout/static-pods"], input: { "etcd-data-dir": "/var/lib/etcd\n" } },
   );
 
-test("a kubelet that has told the API of a changed pod is left alone", () => {
+test("does not restart a kubelet that updates the mirror pod in time", () => {
   expect(show("slept")).toMatchObject({ status: 0, stdout: "" });
 });
 
-test("one that could not, for the API server beside it was away, is started again and tells at once", () => {
+test("restarts a kubelet that could not update the mirror pod while its API server was down", () => {
   expect(show("restart kubelet")).toMatchObject({ status: 0, stdout: "restart kubelet\n" });
 });
 
-describe("another setting of etcd alone", () => {
+describe("a change to only the etcd manifest", () => {
   const pods = ["etcd", "kube-apiserver", "kube-scheduler"];
-  /** Brings it to a control plane, and says what ends and starts. */
+  /** Runs `lines` on a control-plane node with that change, and prints which pods stop and start. */
   const change = (lines: string) =>
     shell(
       `MANIFESTS=$there/manifests ROLLBACK=$there/backup
@@ -41,19 +41,19 @@ describe("another setting of etcd alone", () => {
       { libraries: ["rollout/rollout", "rollout/static-pods"], input: { "etcd-data-dir": "/var/lib/etcd\n" } },
     );
 
-  const ended = ["left: etcd.yaml kube-scheduler.yaml", "left: kube-scheduler.yaml"];
+  const stopped = ["left: etcd.yaml kube-scheduler.yaml", "left: kube-scheduler.yaml"];
 
-  test("ends the API server before etcd, for that would keep everybody waiting", () => {
+  test("stops the API server before etcd, because its requests would otherwise hang", () => {
     const { status, stdout, stderr } = change("static_pods_apply cp-1 10.0.0.1");
     expect(status, stderr).toBe(0);
-    expect(stdout.trimEnd().split("\n")).toEqual([...ended, "etcd.yaml: new", "kube-apiserver.yaml: same"]);
+    expect(stdout.trimEnd().split("\n")).toEqual([...stopped, "etcd.yaml: new", "kube-apiserver.yaml: same"]);
   });
 
-  test("goes as it came", () => {
+  test("is rolled back in the same order", () => {
     const { status, stdout, stderr } = change(
       "static_pods_apply cp-1 10.0.0.1 >/dev/null; static_pods_undo cp-1 10.0.0.1",
     );
     expect(status, stderr).toBe(0);
-    expect(stdout.trimEnd().split("\n")).toEqual([...ended, "etcd.yaml: same", "kube-apiserver.yaml: same"]);
+    expect(stdout.trimEnd().split("\n")).toEqual([...stopped, "etcd.yaml: same", "kube-apiserver.yaml: same"]);
   });
 });

@@ -6,13 +6,13 @@ const pods = ["1 default web-1", "4 default bare"];
 const podsThere = pods.map((line) => `${line}\n`).join("");
 const api = "[https://api.example.com:6443]";
 
-/** A kubectl with pods that go when they are evicted, but for those whose budget says no. */
+/** A stand-in for kubectl. Evicted pods disappear, except the pod that the file `budget` protects. */
 const kubectl = `case $* in
   *" get pods "*) cat $there/pods; exit ;;
   *" create --raw "*) namespace=$(cut -d/ -f5 <<<"$6") name=$(cut -d/ -f7 <<<"$6")
-    [ "$namespace/$name" != "$(cat $there/budget)" ] || { echo "a budget says no" >&2; exit 1; }
+    [ "$namespace/$name" != "$(cat $there/budget)" ] || { echo "blocked by a budget" >&2; exit 1; }
     sed -i "/ $namespace $name$/d" $there/pods; cat >>$there/evictions; echo >>$there/evictions; exit ;;
-  *" get node "*dissolving*) cat $there/said; exit ;;
+  *" get node "*dissolving*) cat $there/teardown; exit ;;
 esac`;
 
 function worker(around: Around = {}, change: (leaver: Leaver) => void = () => {}) {
@@ -20,7 +20,8 @@ function worker(around: Around = {}, change: (leaver: Leaver) => void = () => {}
   const leaver = new Leaver({ nodes: { "w-1": "10.0.0.21" }, own: "w-1", ...around, programs }).controlPlane();
   for (const path of ["admin.conf", "super-admin.conf", "manifests"]) leaver.machine.remove(`/etc/kubernetes/${path}`);
   leaver.machine.note("manifests", "\n");
-  for (const [name, text] of Object.entries({ pods: podsThere, budget: "", said: "" })) leaver.machine.note(name, text);
+  for (const [name, text] of Object.entries({ pods: podsThere, budget: "", teardown: "" }))
+    leaver.machine.note(name, text);
   change(leaver);
   return leaver;
 }
@@ -28,8 +29,8 @@ function worker(around: Around = {}, change: (leaver: Leaver) => void = () => {}
 const leave = (leaver: Leaver, { mode = "keep", deadline = 30 } = {}) => leaver.run(script, ["w-1", mode], deadline);
 const now = () => `${Math.floor(Date.now() / 1000)}`;
 
-describe("a worker that leaves", () => {
-  test("has its pods evicted in its own name", () => {
+describe("the removal of a worker", () => {
+  test("evicts the pods with the kubelet's credentials", () => {
     const leaver = worker();
     const { status, stderr, events } = leave(leaver);
     expect({ status, events }, stderr).toEqual({
@@ -49,34 +50,33 @@ describe("a worker that leaves", () => {
     expect(asked.filter((line) => /^kubectl(?!.*\/etc\/kubernetes\/kubelet\.conf )/.test(line))).toEqual([]);
   });
 
-  test("does not wait for a pod that is started there again, whatever keeps others away", () => {
+  test("does not wait for a pod that is recreated on the node despite the cordon", () => {
     const again = kubectl.replace("; cat >>$there/evictions", "; echo ' 5 default bare' >>$there/pods$&");
     const leaver = worker({ programs: { kubectl: again } });
     expect(leave(leaver)).toMatchObject({ status: 0 });
     expect(leaver.machine.read("pods")).toContain(" 5 default bare\n");
   });
 
-  test("is left as it is where it is a control plane by now", () => {
+  test("leaves the machine unchanged if it is now a control-plane node", () => {
     const leaver = worker({}, ({ machine }) => machine.write("/etc/kubernetes/manifests/kube-apiserver.yaml", "Pod\n"));
     const before = leaver.machine.files();
     const { status, stderr, events } = leave(leaver, { mode: "reset" });
     expect({ status, events }, stderr).toEqual({ status: 0, events: [] });
-    expect(stderr).toMatch(/ is a control plane now; it is left as it is\n$/);
+    expect(stderr).toMatch(/now a control-plane node.*unchanged\n$/);
     expect(leaver.machine.files()).toEqual(before);
   });
 
-  test("is not reset while a disruption budget says no, and it is said which pods are left", () => {
+  test("does not reset the machine while a disruption budget blocks an eviction, and lists the remaining pods", () => {
     const leaver = worker({}, ({ machine }) => machine.note("budget", "default/bare"));
     const before = leaver.machine.files();
     const { status, stderr } = leave(leaver, { mode: "reset", deadline: 3 });
     expect(status).toBe(1);
-    expect(stderr).toMatch(
-      /error: waited \d s for the pods of w-1 to go \(see 'kubectl get poddisruptionbudgets --all-namespaces'\); last seen: a budget says no\npods are left on w-1: default\/bare \n$/,
-    );
+    expect(stderr).toMatch(/error: waited \d s .*pods on w-1 .*'kubectl get poddisruptionbudgets --all-namespaces'/);
+    expect(stderr).toMatch(/last seen: blocked by a budget\n.*remaining on w-1: default\/bare \n$/);
     expect(leaver.machine.files()).toEqual(before);
   });
 
-  test("is reset once they are gone", () => {
+  test("resets the machine once the pods are evicted", () => {
     const leaver = worker();
     const { status, stderr } = leave(leaver, { mode: "reset" });
     expect(status, stderr).toBe(0);
@@ -85,48 +85,52 @@ describe("a worker that leaves", () => {
   });
 });
 
-describe("no pod of a worker is waited for", () => {
-  test.each<[string, Around, (leaver: Leaver) => void, string]>([
-    ["whose Node is gone: it left by the list", { nodes: {} }, () => {}, ""],
+describe("the removal of a worker evicts no pods", () => {
+  test.each<[string, Around, (leaver: Leaver) => void, RegExp]>([
+    ["if reconcile.sh has already deleted the Node", { nodes: {} }, () => {}, /^$/],
     [
-      "where the cluster does not answer, and that is said",
+      "if the API is unreachable, and prints a note",
       { programs: { kubectl: "exit 1" } },
       () => {},
-      "note: the cluster does not answer; the pods of w-1 are not waited for\n",
+      /^note: .*API is unreachable.*without evicting .*w-1$/m,
     ],
-    ["where all of the cluster goes", {}, ({ machine }) => machine.note("said", now()), ""],
+    ["during a teardown of the cluster", {}, ({ machine }) => machine.note("teardown", now()), /^$/],
     [
-      "that is none any more",
+      "if the machine is no longer a worker",
       {},
       ({ machine }) => machine.remove("/etc/kubernetes/kubelet.conf"),
-      "is no worker any more",
+      /no longer a worker/,
     ],
-  ])("%s", (_, around, change, said) => {
+  ])("%s", (_, around, change, message) => {
     const leaver = worker(around, change);
     const { status, stderr, events } = leave(leaver);
     expect({ status, events }, stderr).toEqual({ status: 0, events: [] });
-    expect(stderr).toContain(said);
+    expect(stderr).toMatch(message);
     expect(leaver.machine.read("evictions")).toBe("");
   });
 });
 
 test.each<[string, Around, (leaver: Leaver) => void]>([
-  ["of another cluster", {}, ({ machine }) => machine.write("/etc/kubernetes/pki/ca.crt", "another CA\n")],
-  ["under another name", { own: "w-9" }, () => {}],
   [
-    "of another cluster, which has not joined it yet",
+    "is now a worker of a different cluster",
+    {},
+    ({ machine }) => machine.write("/etc/kubernetes/pki/ca.crt", "another CA\n"),
+  ],
+  ["is now a worker with a different name", { own: "w-9" }, () => {}],
+  [
+    "has started to join a different cluster",
     { own: "" },
     ({ machine }) => {
       machine.write("/etc/kubernetes/pki/ca.crt", "another CA\n");
       machine.remove("/etc/kubernetes/kubelet.conf");
     },
   ],
-])("a machine is left as it is that is a worker %s now", (_, around, change) => {
+])("the removal of a worker leaves the machine unchanged if it %s", (_, around, change) => {
   const leaver = worker(around, change);
   const before = leaver.machine.files();
   const { status, stderr, events } = leave(leaver, { mode: "reset" });
   expect({ status, events }, stderr).toEqual({ status: 0, events: [] });
-  expect(stderr).toContain("it is left as it is\n");
+  expect(stderr).toContain("leaving it unchanged");
   expect(leaver.machine.files()).toEqual(before);
   expect(leaver.machine.read("calls")).not.toMatch(/^(kubectl|systemctl)/m);
 });

@@ -33,19 +33,19 @@ const named = (name: string) => {
   return found[0];
 };
 
-test("each worker is prepared and joined by itself; workers are changed in turns, and all are settled at the end", () => {
+test("workers are prepared and joined independently, then updated in batches before the final membership steps", () => {
   const before = (name: string) =>
     named(name).dependencies.filter((d) => !/-key$|-machines-|^lab-pki-|-settings$/.test(d));
   const workers = ["worker-1", "worker-2", "worker-3"];
-  let turn = "lab-rollout-cp-3";
+  let previous = "lab-rollout-cp-3";
   for (const worker of workers) {
     expect(before(`lab-${worker}-prepare`)).toEqual([]);
     expect(before(`lab-${worker}-stage`)).toEqual([`lab-${worker}-prepare`]);
     expect(before(`lab-${worker}-join`)).toEqual(
       ["lab-admission-admit", "lab-init", "lab-network-flannel", `lab-${worker}-leave`, `lab-${worker}-stage`].sort(),
     );
-    expect(before(`lab-rollout-${worker}`)).toEqual([turn]);
-    turn = `lab-rollout-${worker}`;
+    expect(before(`lab-rollout-${worker}`)).toEqual([previous]);
+    previous = `lab-rollout-${worker}`;
   }
   expect(before("lab-rollout-cp-1")).toEqual(
     ["cp-1", "cp-2", "cp-3", ...workers].flatMap((each) => [`lab-${each}-join`, `lab-${each}-leave`]),
@@ -53,7 +53,7 @@ test("each worker is prepared and joined by itself; workers are changed in turns
   expect(before("lab-roster-depart")).toEqual(["lab-rollout-worker-3"]);
 });
 
-test("behind NGINX, which knows nothing of API servers that have just begun, workers join after all control planes", async () => {
+test("workers join after all control-plane nodes behind NGINX, which does not check API server readiness", async () => {
   const cluster = { ...labConfig.cluster, loadBalancer: { kind: "nginx" } };
   const config = { ...labConfig, machines: { ...labConfig.machines, workerPools }, cluster };
   const joins = (await recordGraph({ config, stack: "lab" })).filter(({ name }) => /-worker-\d-join$/.test(name));
@@ -62,7 +62,7 @@ test("behind NGINX, which knows nothing of API servers that have just begun, wor
     expect(dependencies).toEqual(expect.arrayContaining(["lab-cp-1-join", "lab-cp-2-join", "lab-cp-3-join"]));
 });
 
-test("a tenth of the workers have their turn at once, or as many as are configured", () => {
+test("a rollout batch has a tenth of the workers, unless a batch size is configured", () => {
   expect(batches([1, 2, 3, 4, 5], 2)).toEqual([[1, 2], [3, 4], [5]]);
   const sizes = (count: number) => batches(Array.from({ length: count })).map((batch) => batch.length);
   expect(sizes(0)).toEqual([]);
@@ -70,7 +70,7 @@ test("a tenth of the workers have their turn at once, or as many as are configur
   expect(sizes(25)).toEqual([...Array(12).fill(2), 1]);
 });
 
-test("a worker never gets a key of the cluster, and its certificate is its own", () => {
+test("a worker receives its own bootstrap certificate, and no cluster key or administrator credentials", () => {
   const inputs = ["worker-1", "worker-2"].map((worker) => String(named(`lab-${worker}-join`).clear.stdin));
   const identity = inputs.map((stdin) => /client-certificate-data: (\S+)/.exec(stdin)?.[1]);
   expect(identity[0]).toBeTruthy();
@@ -82,31 +82,31 @@ test("a worker never gets a key of the cluster, and its certificate is its own",
   }
 });
 
-test("what a worker joined with is no change later, and another machine of its name joins", () => {
+test("new join credentials do not rerun a worker's join, but a different machine with its name does", () => {
   const join = named("lab-worker-1-join");
   expect(join.ignoreChanges).toEqual(["connection", "create", "stdin"]);
   expect(join.inputs.triggers).toEqual(["stdout of lab-machines-worker-1"]);
 });
 
-test("the roster is settled again for another list, whoever the control planes are, and has nothing to do when it is deleted", () => {
+test("the reconcile step reruns when a list changes, ignores command changes, and has no delete command", () => {
   const settle = named("lab-roster-settle");
   expect(settle.ignoreChanges).toEqual(["create", "stdin"]);
   expect(settle.inputs.create).toMatch(/ worker-1,worker-2,worker-3 300 # remote\/run-on-any\.sh /);
   expect(settle.inputs.delete).toBeUndefined();
-  const print = expect.stringMatching(/^[0-9a-f]{12}$/);
-  expect(settle.inputs.triggers).toEqual([print, "lab-admission-admit-id", print]);
+  const fingerprint = expect.stringMatching(/^[0-9a-f]{12}$/);
+  expect(settle.inputs.triggers).toEqual([fingerprint, "lab-admission-admit-id", fingerprint]);
 });
 
-test("Nodes are settled again where a change of theirs is taken back after a run that failed: the state has it before", () => {
+test("the list token includes the Node fingerprint, so reverting a failed update reconciles the Nodes again", () => {
   const [nodes] = named("lab-roster-settle").inputs.triggers as string[];
   expect(named("lab-roster-list").inputs.triggers).toContain(nodes);
 });
 
-test("how many leave is not known here: the whole has time for the drains of forty, each with its own limit", () => {
+test("the reconcile step has time for more than 40 drains, each with its own limit", () => {
   const settle = named("lab-roster-settle");
   const [, each] = / (\d+) # remote\/run-on-any\.sh /.exec(String(settle.inputs.create)) ?? [];
-  const [, whole] =
+  const [, total] =
     /timeout -k 10 (\d+) bash -s -- \S+ \d+ # membership\/reconcile\.sh /.exec(String(settle.clear.stdin)) ?? [];
   expect(each).toBe("300");
-  expect(Number(whole)).toBeGreaterThan(40 * Number(each));
+  expect(Number(total)).toBeGreaterThan(40 * Number(each));
 });

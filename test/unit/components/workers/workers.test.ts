@@ -10,7 +10,7 @@ const taints = [
   { key: "batch", effect: TaintEffect.NoExecute },
 ];
 
-test("the join of a worker, with defaults and with everything", () => {
+test("renders the join configuration of a worker, with defaults and with every option set", () => {
   expect(workerConfiguration({ node, pool: "general", taints: [] }, { kubernetesVersion: "1.36.3" })).toMatchSnapshot();
   expect(
     workerConfiguration(
@@ -25,7 +25,7 @@ test("the join of a worker, with defaults and with everything", () => {
   ).toMatchSnapshot();
 });
 
-test("what the roll-out of a worker reads has nothing of the control plane in it", () => {
+test("renders the rollout configuration of a worker without control-plane settings", () => {
   const text = workerKubeadm(node, "10.0.0.10:6443", {
     kubernetesVersion: "1.36.3",
     apiServer: { extraArgs: { v: "4" } },
@@ -35,7 +35,7 @@ test("what the roll-out of a worker reads has nothing of the control plane in it
   expect(text).not.toContain("apiServer");
 });
 
-test("the Node of a worker and of a control plane, with labels and taints and without", () => {
+test("renders the Node of a worker and of a control-plane node, with and without labels and taints", () => {
   const bare = { name: "worker-1", address: "10.0.0.21" };
   expect(nodeManifest({ node: bare, pool: "general", taints: [] })).toMatchSnapshot();
   expect(
@@ -44,7 +44,7 @@ test("the Node of a worker and of a control plane, with labels and taints and wi
   expect(nodeManifest({ node: { ...node, name: "cp-1", region: "r" }, taints: [controlPlaneTaint] })).toMatchSnapshot();
 });
 
-test("a label is one by its name, also where YAML 1.1 reads something else", () => {
+test("quotes a label name that YAML 1.1 would read as a boolean", () => {
   const text = nodeManifest({ node, pool: "general", labels: { on: "yes" }, taints: [] });
   expect(text).toContain('"on": "yes"');
 });

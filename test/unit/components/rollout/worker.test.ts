@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { runStep } from "../../../support/shell/run-step";
+
+// The Pulumi state already records the join, so a plain `pulumi up` would not run it again.
+test("the rollout fails on a worker that has not joined, and prints the command that rejoins it", () => {
+  const recordCall = 'echo "$0 $*" >>$there/calls';
+  const { status, stderr, read } = runStep("rollout/worker.sh", {
+    args: ["w-1", "kube-system"],
+    input: { "software/way": "preinstalled\n" },
+    programs: { kubectl: recordCall, kubeadm: recordCall, systemctl: recordCall },
+  });
+  expect({ status, calls: read("calls") }, stderr).toEqual({ status: 1, calls: "" });
+  expect(stderr).toMatch(/^error: w-1 is not a worker/);
+  expect(/to do: .*(pulumi up.*)/.exec(stderr)?.[1]).toBe(
+    "pulumi up --replace '**-w-1-prepare' --replace '**-w-1-stage' --replace '**-w-1-join' --replace '**-rollout-w-1'",
+  );
+});

@@ -116,7 +116,7 @@ function cells({ what, machine = "-", leftOut, reads, writes, lost = 0, promised
   const late = reads.gap > promised.read || writes.gap > promised.write;
   const broken = [
     ...(late ? [`gap too long: the limit is ${promised.read} s for reads and ${promised.write} s for writes`] : []),
-    ...(lost > 0 ? [`${lost} acknowledged writes were lost`] : []),
+    ...(lost > 0 ? [`acknowledged writes lost: ${lost}`] : []),
     ...(findings === undefined ? [] : [`cluster did not recover: ${findings}`]),
   ];
   return [

@@ -43,7 +43,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
     !/securityGroup(In|E)gressRule|RouteTableAssociation|:Route\|/.test(dependency);
   const short = (dependency: string) => dependency.replace(/^.*:/, "").replace(`${stack}-aws-`, "");
 
-  test("the resources and what they wait for are what they were", () => {
+  test("the resources and their dependencies match the snapshot", () => {
     const lines = aws.map(
       ({ type, name, parent, dependsOn }) =>
         `${parent.replace(`${stack}-aws`, "")} > ${type.split(":").pop()} ${name.replace(`${stack}-aws-`, "")} < ${dependsOn.filter(outsideRules).map(short).join(", ")}`,

@@ -16,11 +16,11 @@ const named = (name: string) => {
 };
 const steps = () => graph.filter((r) => r.type === "command:remote:Command" && r.name !== "lab-former");
 
-test("the resources, their names and their parents are what they were: URNs are public API", () => {
+test("keeps the type, name and parent of every resource, because URNs are public API", () => {
   expect(graph.map((r) => `${r.parent} > ${r.type} ${r.name}`).sort()).toMatchSnapshot();
 });
 
-test("every step waits for what it needs, and for nothing else", () => {
+test("every step depends on exactly the resources that it needs", () => {
   const machines = ["lab-machines-cp-1", "lab-machines-cp-2", "lab-machines-cp-3"];
   const joined = ["lab-cp-1", "lab-cp-2", "lab-cp-3"].flatMap((each) => [`${each}-join`, `${each}-leave`]);
   const onAny = graph.filter(
@@ -39,11 +39,11 @@ test("every step waits for what it needs, and for nothing else", () => {
     "lab-cp-3-stage": ["lab-cp-3-prepare", "lab-machines-cp-3"],
     "lab-lb-1-configure": [...machines, balancer],
     "lab-init": ["lab-cp-1-stage", "lab-dissolve", "lab-lb-1-configure", ...machines, balancer],
-    // The bundle decides which flannel runs.
+    // flannel depends on the software steps, because the bundle determines the flannel image.
     "lab-network-flannel": ["lab-cp-1-stage", "lab-cp-2-stage", "lab-cp-3-stage", "lab-init", ...machines, balancer],
     "lab-network-check-verify": [...machines, balancer, "lab-roster-depart", "lab-roster-settle"],
     "lab-admission-admit": ["lab-init", ...machines],
-    // Whose place a machine takes has left before it joins, and not before that is there.
+    // When a machine is replaced, the old machine is removed after the new one is prepared and before it joins.
     "lab-cp-1-leave": ["lab-cp-1-prepare", "lab-machines-cp-1"],
     "lab-cp-2-leave": ["lab-cp-2-prepare", "lab-machines-cp-2"],
     "lab-cp-3-leave": ["lab-cp-3-prepare", "lab-machines-cp-3"],
@@ -54,16 +54,16 @@ test("every step waits for what it needs, and for nothing else", () => {
     "lab-rollout-cp-2": ["lab-machines-cp-2", balancer, "lab-rollout-cp-1"],
     "lab-rollout-cp-3": ["lab-machines-cp-3", balancer, "lab-rollout-cp-2"],
     "lab-rollout-secrets": [...machines, balancer, "lab-rollout-cp-3"],
-    // Nobody is away while Secrets are written anew.
+    // Node removal waits for the last node update. It does not wait for the re-encryption of Secrets.
     "lab-roster-depart": [...machines, "lab-rollout-cp-3"],
     "lab-roster-settle": ["lab-admission-admit", ...machines, "lab-roster-depart"],
-    // There before there is a cluster, and deleted before any machine leaves it.
+    // The teardown marker is created before the cluster, and deleted before any machine is removed.
     "lab-dissolve": ["lab-cp-1-leave", "lab-cp-2-leave", "lab-cp-3-leave", "lab-lb-1-configure", ...machines],
     "lab-roster-dissolve": [...machines, "lab-roster-depart", "lab-roster-settle"],
   });
 });
 
-test("connections, standard input and output are secret, and commands are not", () => {
+test("marks each step's connection, stdin and output as secret, but not its command line", () => {
   for (const { name, inputs, secretOutputs } of steps()) {
     expect(inputs.connection, name).toBe("[secret]");
     expect(inputs.stdin, name).toBe("[secret]");
@@ -77,7 +77,7 @@ test("connections, standard input and output are secret, and commands are not", 
   }
 });
 
-test("every connection pins the host key that was made for the machine", () => {
+test("every connection pins the host key that was generated for its machine", () => {
   for (const { name, clear } of steps()) {
     const machine = /(cp|lb)-\d/.exec(name)?.[0] ?? "cp-1";
     expect((clear.connection as Record<string, unknown>).hostKey, name).toBe(
@@ -86,50 +86,50 @@ test("every connection pins the host key that was made for the machine", () => {
   }
 });
 
-test("no key is anywhere but in a secret", () => {
+test("private keys appear only in secret inputs", () => {
   const shown = graph.map((r) => ({ ...r, clear: undefined }));
   expect(JSON.stringify(shown)).not.toMatch(/(OPENSSH )?KEY lab-(?!.*PUBLIC)/);
 });
 
-test("init is never repeated for a change, only for another generation; a join for another machine alone", () => {
+test("reruns init only for a new generation, and a join only for a replaced machine", () => {
   const init = named("lab-init");
   const generation = "localhost/kubeadm-ha-machine:0123";
   expect(init.ignoreChanges).toEqual(["connection", "create", "stdin"]);
   expect(init.inputs.triggers).toEqual([generation]);
-  // Another one is an empty cluster.
+  // A new generation is an empty cluster, so these steps must run again.
   for (const name of ["lab-network-flannel", "lab-admission-admit"])
     expect(named(name).inputs.triggers, name).toContain(generation);
   for (const machine of ["cp-1", "cp-2", "cp-3"])
     expect(named(`lab-${machine}-join`).inputs.triggers).toEqual([`stdout of lab-machines-${machine}`]);
 });
 
-test("a step is done again for what is configured, and for no other key and no other text of a script", () => {
+test("reruns a step when its configuration changes, but not when the SSH key or the script text changes", () => {
   for (const { name, ignoreChanges } of steps())
     expect(ignoreChanges, name).toEqual(expect.arrayContaining(["connection"]));
   const { ignoreChanges, inputs } = named("lab-rollout-cp-2");
   expect(ignoreChanges).toEqual(["connection", "create", "stdin"]);
   const [args, machine, files, ...more] = inputs.triggers as [string, string, object];
   expect([args, machine]).toEqual(["cp-2 kube-system,kube-flannel", "stdout of lab-machines-cp-2"]);
-  // That settings were others for a run that was interrupted; and what Kubernetes it gets.
+  // The settings revision, which detects an interrupted run with different settings, and the Kubernetes version.
   expect(more).toEqual([expect.stringMatching(/^[0-9a-f]{12}$/), "Kubernetes 1.36.3"]);
   expect(files).toMatchObject({ "kubeadm.yaml": expect.stringMatching(/^[0-9a-f]{12}$/) });
 });
 
-test("another image is another machine, and another bundle is none", () => {
+test("replaces a lab machine when its image changes, but not when the bundle changes", () => {
   for (const machine of ["cp-1", "cp-2", "cp-3", "lb-1"])
     expect(named(`lab-machines-${machine}`).inputs.triggers, machine).toEqual(["localhost/kubeadm-ha-machine:0123"]);
 });
 
-test("nothing is created before what it replaces is gone", () => {
+test("sets deleteBeforeReplace only on steps that have a delete command", () => {
   for (const { name, type, inputs, deleteBeforeReplace } of graph)
     if (type === "command:local:Command" && !name.endsWith("-settings"))
       expect(deleteBeforeReplace, name).toBe(inputs.delete !== undefined);
-  // A step has nothing that would be deleted, and what depends on its outputs is not to be replaced with it.
+  // Remote steps have no delete command. deleteBeforeReplace would also replace the resources that use their outputs.
   for (const { name, inputs, deleteBeforeReplace } of steps())
     expect([name, inputs.delete, deleteBeforeReplace]).toEqual([name, undefined, false]);
 });
 
-test("each machine gets its own input and nobody else's key", () => {
+test("sends each machine only its own configuration, and no keys that it does not need", () => {
   const stdin = String(named("lab-cp-2-join").clear.stdin);
   expect(stdin).toContain("name: cp-2");
   expect(stdin).toContain("advertiseAddress: 10.89.40.12");

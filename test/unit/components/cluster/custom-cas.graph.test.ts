@@ -21,21 +21,21 @@ beforeAll(async () => {
 });
 
 const stdin = (name: string) => String(graph.find((r) => r.name === name && r.type.endsWith(":Command"))?.clear.stdin);
-const made = (type: string) => graph.filter((r) => r.type.endsWith(`:${type}`));
+const ofType = (type: string) => graph.filter((r) => r.type.endsWith(`:${type}`));
 
-test("what was brought is not made, and the others are, for as long as was asked", () => {
-  expect(made("SelfSignedCert").map(({ name }) => name)).toEqual(["lab-pki-front-proxy-ca", "lab-pki-etcd-ca"]);
-  for (const { inputs, ignoreChanges, name } of made("SelfSignedCert")) {
+test("generates only the CAs that the user did not provide, with the configured validity periods", () => {
+  expect(ofType("SelfSignedCert").map(({ name }) => name)).toEqual(["lab-pki-front-proxy-ca", "lab-pki-etcd-ca"]);
+  for (const { inputs, ignoreChanges, name } of ofType("SelfSignedCert")) {
     expect(inputs.validityPeriodHours, name).toBe(24_000);
-    expect(ignoreChanges, "another period would be another CA").toEqual(["validityPeriodHours"]);
+    expect(ignoreChanges, "a new validity period must not replace the CA").toEqual(["validityPeriodHours"]);
   }
-  for (const { inputs, name } of made("LocallySignedCert")) expect(inputs.validityPeriodHours, name).toBe(24 * 90);
+  for (const { inputs, name } of ofType("LocallySignedCert")) expect(inputs.validityPeriodHours, name).toBe(24 * 90);
 });
 
-test("machines trust the intermediate alone; its root goes to those who know roots only", () => {
-  const [alone] = certificatesIn(own.certificate);
+test("nodes trust only the intermediate CA, and clients that need a root CA get the full chain", () => {
+  const [intermediate] = certificatesIn(own.certificate);
   for (const step of ["lab-init", "lab-cp-2-join"]) {
-    expect(fileIn(stdin(step), "pki/ca.crt")).toBe(alone);
+    expect(fileIn(stdin(step), "pki/ca.crt")).toBe(intermediate);
     expect(fileIn(stdin(step), "pki/ca-chain.crt")).toBe(own.certificate);
     expect(fileIn(stdin(step), "pki/ca.key")).toBe(own.privateKey);
     expect(stdin(step)).toMatch(/name: root-ca-file\n +value: \/etc\/kubernetes\/pki\/ca-chain.crt\n/);
@@ -43,11 +43,11 @@ test("machines trust the intermediate alone; its root goes to those who know roo
   expect(fileIn(stdin("lab-lb-1-configure"), "ca.crt")).toBe(own.certificate);
 });
 
-test("its key is nowhere in the clear", () => {
+test("the custom CA's private key appears only in secret inputs", () => {
   expect(JSON.stringify(graph.map((r) => ({ ...r, clear: undefined })))).not.toContain("PRIVATE KEY");
 });
 
-/** An input file, as the text of a step has it. */
+/** Extracts an input file from a step's stdin. */
 function fileIn(text: string, file: string): string | undefined {
   const [, content] = new RegExp(`/input/${file} <<'(?:\\w+)'\\n([\\s\\S]*?)\\nend_`).exec(text) ?? [];
   return content && `${content}\n`;

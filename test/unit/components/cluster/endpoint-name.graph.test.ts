@@ -17,14 +17,14 @@ beforeAll(async () => {
   graph = await recordGraph({ config, stack: "lab" });
 });
 
-/** The text of a file in a step's input. */
+/** Extracts an input file from a step's stdin. */
 function input(step: string, file: string): string | undefined {
   const { clear } = graph.find(({ name, type }) => name === step && type.startsWith("command:")) as Registration;
   const [, end] = new RegExp(`>"\\$dir"/input/${file} <<'(end_\\w+)'`).exec(`${clear.stdin}`) ?? [];
   return end && `${clear.stdin}`.split(`<<'${end}'\n`)[1].split(`${end}`)[0];
 }
 
-test("machines and clients reach the API at the name", () => {
+test("uses endpointName as the control-plane endpoint, as a certificate SAN and for worker discovery", () => {
   for (const step of ["lab-init", "lab-cp-2-join", "lab-rollout-cp-3", "lab-rollout-worker-1"]) {
     const documents = parseAllDocuments(input(step, "kubeadm.yaml") ?? "").map((document) => document.toJS());
     const cluster = documents.find(({ kind }) => kind === "ClusterConfiguration");
@@ -35,13 +35,13 @@ test("machines and clients reach the API at the name", () => {
   expect(discovery.clusters[0].cluster.server).toBe("https://api.example.com:6443");
 });
 
-test("every node looks the name up before anything else is done there, and nobody else", () => {
+test("every node resolves endpointName in its prepare step, but the load balancer does not", () => {
   for (const node of ["cp-1", "cp-2", "cp-3", "worker-1"])
     expect(input(`lab-${node}-prepare`, "looks-up")).toBe("api.example.com\n");
   expect(input("lab-lb-1-configure", "looks-up")).toBeUndefined();
 });
 
-test("clients reach load balancers by their second addresses, too, with a name and without", () => {
+test("lists the load balancers' second addresses as additional API addresses, with or without endpointName", () => {
   const machine = (name: string, last: number) => ({
     name,
     address: `192.0.2.${last}`,

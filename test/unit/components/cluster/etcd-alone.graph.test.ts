@@ -3,6 +3,7 @@ import { ExternalEtcd, type ExternalEtcdArgs, InstallMode } from "../../../../co
 import { newAuthority } from "../../../support/authority";
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { type Registration, recordProgram, resolved } from "../../../support/pulumi/graph";
+import { errorLines, problem, report } from "./validation/expected";
 
 const ssh = { privateKey: sshKey, hostKey };
 const machine = (host: number) => ({ name: `etcd-${host}`, address: `10.0.0.${host}`, ssh });
@@ -31,7 +32,7 @@ const step = (name: string) => {
   return found[0];
 };
 
-test("an etcd alone has the steps that it has in a cluster, and none of Kubernetes", () => {
+test("a standalone ExternalEtcd registers the etcd steps and no Kubernetes steps", () => {
   const ofEach = (names: (machine: string) => string[]) => machines.flatMap(({ name }) => names(name));
   expect(
     graph
@@ -66,7 +67,7 @@ test("an etcd alone has the steps that it has in a cluster, and none of Kubernet
   ]);
 });
 
-test("living members have their turns one after the other, when those who left the list are gone", () => {
+test("updates the members one at a time, after the unlisted members have been removed", () => {
   const waits = (name: string) => step(name).dependencies.filter((each) => !/-pki-|-settings$/.test(each));
   expect(waits("store-members-prune")).toEqual(
     expect.arrayContaining(machines.map(({ name }) => `store-${name}-join`)),
@@ -76,7 +77,7 @@ test("living members have their turns one after the other, when those who left t
   expect(step("store-etcd-2-join").clear.stdin).toContain("--snapshot-count=5000");
 });
 
-test("its outputs are what the API servers of a kubeadm cluster need; the key alone is a secret", () => {
+test("outputs the etcd client settings for kubeadm, and marks only the key as secret", () => {
   expect(outputs).toEqual({
     endpoints: { value: machines.map(({ address }) => `https://${address}:2379`), secret: false },
     caCertificate: { value: expect.stringContaining("CERTIFICATE store-etcd-pki-ca"), secret: false },
@@ -85,46 +86,45 @@ test("its outputs are what the API servers of a kubeadm cluster need; the key al
   });
 });
 
-test("its CA is protected unless that is not wanted, and may be another's", async () => {
+test("protects the CA by default, rejects retainOnDelete, and accepts a custom CA", async () => {
   const protectedNames = (all: Registration[]) => all.filter((r) => r.protect).map((r) => r.name);
   expect(protectedNames(graph)).toEqual(["store-etcd-pki-ca-key", "store-etcd-pki-ca", "store-etcd-dissolve"]);
-  const make = (args: Partial<ExternalEtcdArgs>) =>
+  const record = (args: Partial<ExternalEtcdArgs>) =>
     recordProgram(async () => void new ExternalEtcd("store", { machines, ...args }), { config: {} });
-  expect(protectedNames(await make({ protect: false }))).toEqual([]);
-  // On every step it would refuse what is done again by being replaced.
-  const whole = () => new ExternalEtcd("store", { machines }, { protect: true });
-  expect(protectedNames(await recordProgram(whole, { config: {} }))).toEqual(protectedNames(graph));
-  const kept = () => new ExternalEtcd("store", { machines }, { retainOnDelete: true });
-  expect(kept).toThrow("retainOnDelete: no machine would leave its cluster in order any more");
-  const own = await make({ authority: await newAuthority() });
+  expect(protectedNames(await record({ protect: false }))).toEqual([]);
+  // The `protect` resource option must not reach the steps, because a step reruns by being replaced.
+  const withProtect = () => new ExternalEtcd("store", { machines }, { protect: true });
+  expect(protectedNames(await recordProgram(withProtect, { config: {} }))).toEqual(protectedNames(graph));
+  const withRetain = () => new ExternalEtcd("store", { machines }, { retainOnDelete: true });
+  expect(withRetain).toThrow("retainOnDelete is not supported");
+  const own = await record({ authority: await newAuthority() });
   expect(own.filter((r) => r.type.includes("SelfSigned"))).toEqual([]);
   expect(own.filter((r) => r.type.includes("LocallySigned"))).toHaveLength(8);
 });
 
-test("what it cannot be made with is refused, all at once, by the names of its own arguments", () => {
-  const refused = (args: ExternalEtcdArgs) => () => new ExternalEtcd("store", args);
-  expect(
-    refused({
-      machines: [machine(1), machine(1)],
-      install: { mode: InstallMode.Packages, etcdArchive: "etcd.tar.gz" },
-      etcd: { dataDir: "/etc/etcd" },
-      certificates: { validityDays: 40_000 },
-      authority: { certificate: "ca.crt", privateKey: Promise.resolve("KEY") },
-    }),
-  ).toThrow(
-    new RegExp(
+test("reports all invalid arguments at once, using ExternalEtcd's own argument names", () => {
+  const create = (args: ExternalEtcdArgs) => () => new ExternalEtcd("store", args);
+  const invalid = create({
+    machines: [machine(1), machine(1)],
+    install: { mode: InstallMode.Packages, etcdArchive: "etcd.tar.gz" },
+    etcd: { dataDir: "/etc/etcd" },
+    certificates: { validityDays: 40_000 },
+    authority: { certificate: "ca.crt", privateKey: Promise.resolve("KEY") },
+  });
+  expect(errorLines(invalid)).toEqual(
+    report(
       [
-        'ExternalEtcd "store" has 8 problems; nothing of it was made:',
-        'authority.certificate: "ca.crt" is the path of a file; .*',
-        "certificates.validityDays: 40000 is not a valid number of days; allowed: 1 to 36500",
-        'etcd.dataDir: "/etc/etcd" is where the unit of etcd may not write .*',
-        'install.etcdArchive: "etcd.tar.gz" is neither the absolute path of a file nor an http\\(s\\) address',
-        'install.etcdArchiveSha256: "" is not a SHA-256; .*',
-        "machines: 2 machines of etcd; allowed: 3, 5 or 7, .*",
-        'machines\\[1\\].address: address "10.0.0.1" is taken by machines\\[0\\]; every machine needs its own',
-        'machines\\[1\\].name: name "etcd-1" is taken by machines\\[0\\]; every machine needs its own',
-      ].join("\n *"),
+        problem("authority.certificate", '"ca.crt"', "file path"),
+        problem("certificates.validityDays", "40000", "1 to 36500"),
+        problem("etcd.dataDir", '"/etc/etcd"', "not writable"),
+        problem("install.etcdArchive", '"etcd.tar.gz"', "absolute file path", "URL"),
+        problem("install.etcdArchiveSha256", '""', "not a SHA-256"),
+        problem("machines", "2 etcd machines", "3, 5 or 7"),
+        problem("machines[1].address", '"10.0.0.1"', "already used by machines[0]"),
+        problem("machines[1].name", '"etcd-1"', "already used by machines[0]"),
+      ],
+      'ExternalEtcd "store"',
     ),
   );
-  expect(refused({ machines: [] })).toThrow("machines: 0 machines of etcd; allowed: 3, 5 or 7");
+  expect(create({ machines: [] })).toThrow(problem("machines", "0 etcd machines", "3, 5 or 7"));
 });

@@ -23,21 +23,21 @@ const named = (name: string) => {
 };
 const members = ["etcd-1", "etcd-2", "etcd-3"];
 
-test("the resources of etcd, their names and their parents are what they were: URNs are public API", () => {
-  const ofEtcd = graph.filter((r) => /etcd/.test(`${r.type} ${r.name}`) && !r.type.startsWith("command:local"));
-  expect(ofEtcd.map((r) => `${r.parent} > ${r.type} ${r.name}`).sort()).toMatchSnapshot();
+test("keeps the type, name and parent of every etcd resource, because URNs are public API", () => {
+  const etcdResources = graph.filter((r) => /etcd/.test(`${r.type} ${r.name}`) && !r.type.startsWith("command:local"));
+  expect(etcdResources.map((r) => `${r.parent} > ${r.type} ${r.name}`).sort()).toMatchSnapshot();
 });
 
-test("every step waits for what it needs, and for nothing else", () => {
+test("every step depends on exactly the steps that it needs", () => {
   const waits = (name: string) => named(name).dependencies.filter((d) => !/-key$|-pki-|machines|-settings$/.test(d));
   for (const member of members) {
     expect(waits(`x-${member}-prepare`)).toEqual([]);
-    // Not for each other: they start at the same time.
+    // The members do not depend on each other, because they must start at the same time.
     expect(waits(`x-${member}-stage`)).toEqual([`x-${member}-prepare`]);
     expect(waits(`x-${member}-join`)).toEqual(["x-etcd-init", `x-${member}-leave`, `x-${member}-stage`].sort());
   }
   expect(waits("x-etcd-init")).toEqual(["x-etcd-1-stage", "x-etcd-dissolve"]);
-  // In turns, and before the control planes have theirs.
+  // The etcd members are updated one at a time, before the control-plane nodes.
   expect(waits("x-rollout-etcd-2")).toEqual(["x-rollout-etcd-1"]);
   expect(waits("x-rollout-etcd-3")).toEqual(["x-rollout-etcd-2"]);
   expect(waits("x-rollout-cp-1")).toEqual(["x-rollout-etcd-3"]);
@@ -46,7 +46,7 @@ test("every step waits for what it needs, and for nothing else", () => {
   );
 });
 
-test("etcd is born once, and again only for another generation", () => {
+test("reruns the etcd bootstrap only for a new generation, and a join only for a replaced machine", () => {
   const init = named("x-etcd-init");
   expect(init.ignoreChanges).toEqual(["connection", "create", "stdin"]);
   expect(init.inputs.triggers).toEqual(named("x-init").inputs.triggers);
@@ -54,7 +54,7 @@ test("etcd is born once, and again only for another generation", () => {
     expect(named(`x-${member}-join`).inputs.triggers).toEqual([`stdout of x-machines-${member}`]);
 });
 
-test("the key of etcd's CA leaves Pulumi for no machine, and no machine has another's key", () => {
+test("sends the etcd CA key to no machine, and each member's keys only to that member", () => {
   for (const { name, type, clear } of graph) {
     if (type !== "command:remote:Command") continue;
     expect(String(clear.stdin), name).not.toMatch(/^KEY x-pki-etcd-ca-key$/m);
@@ -64,7 +64,7 @@ test("the key of etcd's CA leaves Pulumi for no machine, and no machine has anot
   }
 });
 
-test("control planes get a client certificate of etcd, its endpoints, and no member's place", () => {
+test("control-plane nodes get the etcd client certificate and endpoints, but no etcd data directory", () => {
   for (const step of ["x-init", "x-cp-2-join"]) {
     const stdin = String(named(step).clear.stdin);
     expect(stdin).toContain("KEY x-etcd-pki-apiserver-client-key");
@@ -76,7 +76,7 @@ test("control planes get a client certificate of etcd, its endpoints, and no mem
   }
 });
 
-test("leaves have the names and uses that etcd asks for, and are renewed in time", () => {
+test("leaf certificates have the SANs and key usages that etcd requires, and are renewed before they expire", () => {
   expect(
     graph.find((r) => r.name === "x-etcd-pki-etcd-2-peer" && r.type.includes("CertRequest"))?.inputs,
   ).toMatchObject({

@@ -24,14 +24,14 @@ beforeAll(async () => {
   graph = await recordGraph({ config, stack: "lab" });
 });
 
-/** The text of a file in a step's input. */
+/** Extracts an input file from a step's stdin. */
 function input(step: string, file: string): string {
   const { clear } = graph.find(({ name, type }) => name === step && type.startsWith("command:")) as Registration;
   const [, end] = new RegExp(`>"\\$dir"/input/${file} <<'(end_\\w+)'`).exec(`${clear.stdin}`) ?? [];
   return `${clear.stdin}`.split(`<<'${end}'\n`)[1].split(`${end}`)[0];
 }
 
-test("a machine's name may be its full domain name, and everything of it is called so", () => {
+test("uses a fully qualified machine name in resource names and as the node name", () => {
   const names = graph.map(({ name }) => name);
   expect(names).toEqual(
     expect.arrayContaining([
@@ -52,7 +52,7 @@ test("a machine's name may be its full domain name, and everything of it is call
   }
 });
 
-test("load balancers and etcd know machines by it", () => {
+test("uses fully qualified names in the load balancer, etcd and membership inputs", () => {
   expect(input("lab-lb-0.example.com-configure", "haproxy.cfg")).toContain(
     "\n  server cp-1.example.com 10.89.40.11:6443\n",
   );
@@ -62,20 +62,24 @@ test("load balancers and etcd know machines by it", () => {
   expect(input("lab-roster-settle", "workers/worker-1.example.com.yaml")).toContain('name: "worker-1.example.com"');
 });
 
-test("a pod of a machine whose name differs by what a dot could stand for is none of its pods", () => {
+test("kube_pods_ready does not treat a dot in the node name as a wildcard", () => {
   const ready = (pod: string) =>
     shell(
-      'kube_await_ready() { false; }; MANIFESTS=$there; touch "$there/etcd.yaml"; kube_pods_ready cp-1.example kube-system',
+      'kube_await_ready() { false; }; MANIFESTS=$there; touch "$there/etcd.yaml"; ' +
+        "kube_pods_ready cp-1.example kube-system",
       {
         libraries: ["shell/kube/api"],
         programs: { kubectl: `printf 'pod/%s Running True\\n' coredns-1 ${pod}` },
       },
     );
-  expect(ready("etcd-cp-1xexample")).toMatchObject({ status: 1, stdout: "no etcd-cp-1.example yet\n" });
+  expect(ready("etcd-cp-1xexample")).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/etcd-cp-1\.example does not exist/),
+  });
   expect(ready("etcd-cp-1.example").status).toBe(0);
 });
 
-test("one that the kubelet rejected has no condition, and is not waited for", () => {
+test("kube_pods_ready does not wait for a pod that the kubelet rejected, which has no Ready condition", () => {
   const ready = (line: string) =>
     shell("kube_await_ready() { false; }; MANIFESTS=$there; kube_pods_ready cp-1 kube-system", {
       libraries: ["shell/kube/api"],

@@ -3,6 +3,7 @@ import { InstallMode, KubeadmHosts, type KubeadmHostsArgs } from "../../../../co
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { type Registration, recordProgram, resolved } from "../../../support/pulumi/graph";
 import { runStep } from "../../../support/shell/run-step";
+import { errorLines, problem, report } from "./validation/expected";
 
 const ssh = { privateKey: sshKey, hostKey };
 const machine = (name: string, host: number) => ({ name, address: `10.0.0.${host}`, ssh });
@@ -25,7 +26,7 @@ beforeAll(async () => {
   );
 });
 
-test("each machine is prepared and gets its software, all at the same time, and nothing else", () => {
+test("KubeadmHosts only prepares the machines and installs their software, on all machines in parallel", () => {
   expect(graph.map((r) => `${r.parent} > ${r.type} ${r.name}`).sort()).toEqual([
     " > kubeadm-ha:index:KubeadmHosts nodes",
     "nodes > kubeadm-ha:index:Host nodes-cp-1",
@@ -41,51 +42,52 @@ test("each machine is prepared and gets its software, all at the same time, and 
   expect(ready).toEqual({ value: ["cp-1", "node-1"], secret: false });
 });
 
-test("only control planes pull the images of a control plane", () => {
+test("only control-plane nodes pull the control-plane images", () => {
   const input = (name: string) => String(graph.find((r) => r.name === name)?.clear.stdin);
   expect(input("nodes-cp-1-stage")).toContain("input/software/images.env");
   expect(input("nodes-node-1-stage")).not.toContain("input/software/images.env");
 });
 
-test("a machine that somebody made a node of is left alone, whatever version it has", () => {
+test("skips the installation on a machine that a different tool has joined to a cluster", () => {
   expect(graph.find((r) => r.name === "nodes-cp-1-stage")?.clear.stdin).toContain('"$dir"/input/leave-nodes');
   const { status, stderr } = runStep("host/install.sh", {
     args: ["1.36.3", "preinstalled"],
     input: { "leave-nodes": "", "software/way": "preinstalled\n" },
     files: { "kubelet.conf": "the kubeconfig of a node" },
   });
-  expect(stderr).toMatch(/is a node already; whoever made it one changes it/);
+  expect(stderr).toMatch(/already a node.*tool that joined it/);
   expect(status).toBe(0);
 });
 
-test("what it cannot be made with is refused, all at once, by the names of its own arguments", () => {
-  const refused = (other: Partial<KubeadmHostsArgs>) => () => new KubeadmHosts("nodes", { ...args, ...other });
-  expect(
-    refused({
-      kubernetesVersion: "1.19.4",
-      workers: [machine("cp-1", 300)],
-      install: { mode: InstallMode.Bundle, source: "bundle", sha256: "a".repeat(64) },
-    }),
-  ).toThrow(
-    [
-      'KubeadmHosts "nodes" has 4 problems; nothing of it was made:',
-      '  install.source: "bundle" is neither an absolute directory nor an http(s) address',
-      '  kubernetesVersion: "1.19.4" is not supported; supported: 1.35.x, 1.36.x, 1.37.x',
-      '  workers[0].address: "10.0.0.300" is neither an IP address nor a DNS name',
-      '  workers[0].name: name "cp-1" is taken by controlPlanes[0]; every machine needs its own',
-    ].join("\n"),
+test("reports all invalid arguments at once, using KubeadmHosts' own argument names", () => {
+  const create = (other: Partial<KubeadmHostsArgs>) => () => new KubeadmHosts("nodes", { ...args, ...other });
+  const invalid = create({
+    kubernetesVersion: "1.19.4",
+    workers: [machine("cp-1", 300)],
+    install: { mode: InstallMode.Bundle, source: "bundle", sha256: "a".repeat(64) },
+  });
+  expect(errorLines(invalid)).toEqual(
+    report(
+      [
+        problem("install.source", '"bundle"', "absolute directory", "URL"),
+        problem("kubernetesVersion", '"1.19.4"', "not a supported", "1.35.x, 1.36.x, 1.37.x"),
+        problem("workers[0].address", '"10.0.0.300"', "neither an IP address nor a DNS name"),
+        problem("workers[0].name", '"cp-1"', "already used by controlPlanes[0]"),
+      ],
+      'KubeadmHosts "nodes"',
+    ),
   );
-  expect(refused({ controlPlanes: [], workers: undefined })).toThrow(
-    "  controlPlanes: no machine here nor in workers; needed: 1 at least, in either",
+  expect(create({ controlPlanes: [], workers: undefined })).toThrow(
+    problem("controlPlanes", "workers", "empty", "at least 1"),
   );
 });
 
-test("nor is it taken for one whose join was interrupted, when a cluster lists it later", () => {
+test("a cluster rejects a node that KubeadmHosts prepared, instead of treating it as an interrupted join", () => {
   const { status, stderr } = runStep("host/install.sh", {
     args: ["1.36.3", "bundle"],
     input: { "software/way": "bundle\n" },
     files: { "kubelet.conf": "the kubeconfig of a node", "state/started": "", "state/for-others": "" },
   });
-  expect(stderr).toMatch(/is in a cluster that kubeadm-ha did not make/);
+  expect(stderr).toMatch(/cluster that kubeadm-ha did not create/);
   expect(status).toBe(1);
 });

@@ -21,7 +21,7 @@ const named = (name: string) => {
 };
 const steps = () => graph.filter((r) => r.type.startsWith("command:"));
 
-test("no authority is made here, and no key of one can be in the state", () => {
+test("creates no CA in Pulumi, so the state cannot contain a CA key", () => {
   expect(graph.filter(({ type }) => type.startsWith("tls:")).map(({ name }) => name)).toEqual(
     expect.arrayContaining(["lab-sharing-seed"]),
   );
@@ -32,7 +32,7 @@ test("no authority is made here, and no key of one can be in the state", () => {
   ).toEqual([]);
 });
 
-test("the CA comes first, then balancers and init, then upload, downloads and joins, and at last the credentials go", () => {
+test("orders the steps: CA, load balancers, init, certificate upload, downloads, joins, credential revocation", () => {
   const before = (name: string) => named(name).dependencies.filter((d) => !/-key$|-machines-|-encryption-/.test(d));
   const joinable = ["lab-admission-admit", "lab-init", "lab-network-flannel"];
   expect(before("lab-authority-make")).toEqual(["lab-cp-1-stage"]);
@@ -63,7 +63,7 @@ test("the CA comes first, then balancers and init, then upload, downloads and jo
   );
 });
 
-test("what a later batch joins with is no change for a machine that has joined", () => {
+test("new join credentials do not rerun the steps of machines that have already joined", () => {
   for (const { name, type, ignoreChanges } of steps()) {
     if (/-(upload|download|revoke|make|sign-admin|join)$/.test(name))
       expect(ignoreChanges, name).toEqual([
@@ -76,15 +76,17 @@ test("what a later batch joins with is no change for a machine that has joined",
   expect(String(named("lab-sharing-cp-2-download").clear.stdin)).toMatch(/^ *certificateKey: /m);
 });
 
-test("what is read back is shown to nobody while it is read", () => {
+test("does not log the stdout of steps that return their result on stdout", () => {
   const read = steps().filter(({ inputs }) => inputs.logging !== undefined);
   expect(read.map(({ name, inputs }) => [name, inputs.logging]).sort()).toEqual([
     ["lab-authority-make", "stderr"],
+    // The lab's steps return container and network IDs.
+    ...["cp-1", "cp-2", "cp-3", "lb-1", "network", "worker-1"].map((name) => [`lab-machines-${name}`, "stderr"]),
     ["lab-sharing-sign-admin", "stderr"],
   ]);
 });
 
-test("an external etcd has a CA of its own, whose key leaves Pulumi for no machine", async () => {
+test("creates a separate CA for an external etcd, and sends its key to no machine", async () => {
   const etcd = [1, 2, 3].map((i) => ({ name: `etcd-${i}`, address: `10.89.40.3${i}` }));
   const external = await recordGraph({
     config: {
@@ -96,14 +98,14 @@ test("an external etcd has a CA of its own, whose key leaves Pulumi for no machi
   expect(external.filter(({ type }) => type.endsWith(":SelfSignedCert")).map(({ name }) => name)).toEqual([
     "lab-etcd-pki-ca",
   ]);
-  const ofEtcd = external.filter(({ type }) => type.startsWith("command:"));
-  for (const { name, clear } of ofEtcd) expect(String(clear.stdin), name).not.toMatch(/^KEY lab-etcd-pki-ca-key$/m);
+  const commands = external.filter(({ type }) => type.startsWith("command:"));
+  for (const { name, clear } of commands) expect(String(clear.stdin), name).not.toMatch(/^KEY lab-etcd-pki-ca-key$/m);
   for (const step of ["lab-init", "lab-cp-2-join"]) {
-    const stdin = String(ofEtcd.find(({ name }) => name === step)?.clear.stdin);
+    const stdin = String(commands.find(({ name }) => name === step)?.clear.stdin);
     expect(stdin).toContain("CERTIFICATE lab-etcd-pki-ca");
     expect(stdin).toContain("KEY lab-etcd-pki-apiserver-client-key");
   }
-  // What is uploaded is what the configuration names, so it has to know that etcd is elsewhere.
-  const upload = ofEtcd.find(({ name }) => name === "lab-sharing-upload");
+  // kubeadm uploads the certificates that its configuration names, so that configuration must list the external etcd.
+  const upload = commands.find(({ name }) => name === "lab-sharing-upload");
   expect(String(upload?.clear.stdin)).toContain("https://10.89.40.31:2379");
 });

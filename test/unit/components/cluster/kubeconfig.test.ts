@@ -6,13 +6,13 @@ import { kubeconfig, withServer } from "../../../../components/kubeadm/kubeconfi
 import { checkConfig } from "../../../../stacks/program/config";
 import { staticConfig } from "../../../support/fixtures";
 
-// test/e2e/first-run.test.ts uses the option with a real API server.
+// test/e2e/first-run.test.ts tests kubeconfigEndpoint against a real API server.
 
 const at = (endpoint: string) => kubeconfig({ clusterName: "c", endpoint, caCertificate: "CA", user: "u", token: "t" });
 const configured = (kubeconfigEndpoint: string) => () =>
   checkConfig({ ...staticConfig, cluster: { ...staticConfig.cluster, kubeconfigEndpoint } });
 
-test("a different server keeps the CA and the user, and verifies a name that every API server has", () => {
+test("changing the server keeps the CA and the user, and sets tls-server-name to a name in every certificate", () => {
   const expected = parse(at("203.0.113.10:443"));
   expected.clusters[0].cluster["tls-server-name"] = "kubernetes";
   expect(parse(withServer(at("10.0.0.10:6443"), "203.0.113.10:443"))).toEqual(expected);
@@ -22,11 +22,14 @@ test.each(["203.0.113.10", "API.example.com:443", "[2001:db8::1]:6443"])("%s is 
   expect(configured(text)).not.toThrow();
 });
 
-test.each(["https://api.example.com", "api.example.com:0", ""])("%j is refused with its path", (text) => {
-  expect(configured(text)).toThrow(`cluster.kubeconfigEndpoint: "${text}"`);
-});
+test.each(["https://api.example.com", "api.example.com:0", ""])(
+  "rejects the kubeconfigEndpoint %j and reports its path",
+  (text) => {
+    expect(configured(text)).toThrow(`cluster.kubeconfigEndpoint: "${text}"`);
+  },
+);
 
-test("a server that stays silent, and one that refuses, are reported by the error's code", async () => {
+test("returns the error code if the server does not respond or refuses the connection", async () => {
   const server = createServer((socket) => socket.resume());
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const text = at(`127.0.0.1:${(server.address() as AddressInfo).port}`);

@@ -4,11 +4,11 @@ import { register } from "ts-node";
 import { beforeAll, expect, test } from "vitest";
 import { type Known, recordUrns } from "../../../support/pulumi/urns";
 
-/** By stack: what version 0.1 had there that a removal does harm to; steps without a `delete` are none of it. */
-const formers = join(__dirname, "../../../fixtures/urns-0.1");
+/** One file per stack, with the version 0.1 URNs that are unsafe to delete. Steps without `delete` are omitted. */
+const oldUrnsDirectory = join(__dirname, "../../../fixtures/urns-0.1");
 
-/** What those stacks had that those of stacks/ have not. */
-// biome-ignore lint/suspicious/noExplicitAny: configuration as a stack has it
+/** Settings that the version 0.1 stacks had and that the current files in stacks/ lack. */
+// biome-ignore lint/suspicious/noExplicitAny: the raw stack configuration is untyped
 const changes: Record<string, (config: any) => object> = {
   lab: ({ machines, cluster }) => ({
     machines: {
@@ -23,33 +23,38 @@ const changes: Record<string, (config: any) => object> = {
   }),
 };
 
-// The program loads its part on AWS by a `require` of its own, which knows nothing of vitest.
+// The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
 beforeAll(() => {
   register({ transpileOnly: true });
 });
 
-/** Stacks that version 0.1 had; those that came later are without such a file. */
 const stackOf = (file: string) => file.replace(/^Pulumi\.|(\.example)?\.yaml$/g, "");
+/** The stacks that existed in version 0.1. Newer stacks have no URN file. */
 const stacks = readdirSync(join(__dirname, "../../../../stacks")).filter((file) =>
-  existsSync(join(formers, `${stackOf(file)}.txt`)),
+  existsSync(join(oldUrnsDirectory, `${stackOf(file)}.txt`)),
 );
 
-test("there are as many stacks as were there", () => expect(stacks).toHaveLength(readdirSync(formers).length));
+test("every version 0.1 stack still has a file in stacks/", () =>
+  expect(stacks).toHaveLength(readdirSync(oldUrnsDirectory).length));
 
-test.each(stacks)("%s: a stack of version 0.1 keeps what it has", async (file) => {
+test.each(stacks)("%s: every version 0.1 resource is kept under its URN or an alias", async (file) => {
   const stack = stackOf(file);
   const resources = await recordUrns(file, changes[stack] ?? ((config) => config));
   const byUrn = new Map<string, Known[]>();
   for (const each of resources)
     for (const urn of new Set([each.urn, ...each.aliases])) byUrn.set(urn, [...(byUrn.get(urn) ?? []), each]);
-  const former = readFileSync(join(formers, `${stack}.txt`), "utf8")
+  const former = readFileSync(join(oldUrnsDirectory, `${stack}.txt`), "utf8")
     .trim()
     .split("\n");
   const now = former.map((urn) => [urn, byUrn.get(urn)?.map((each) => typeOf(each.urn))]);
-  // One and no other, and no provider would take what another kind of resource has left.
+  // Each old URN must map to exactly one resource of the same type, because a provider cannot read the state of a
+  // different resource type.
   expect(now).toEqual(former.map((urn) => [urn, [typeOf(urn)]]));
   for (const each of former.filter((urn) => urn.endsWith("-workers-settle")).flatMap((urn) => byUrn.get(urn) ?? []))
-    expect([each.deletes, each.triggers], "all workers would leave").toEqual([false, false]);
+    expect([each.deletes, each.triggers], "deleting or replacing this step would remove all workers").toEqual([
+      false,
+      false,
+    ]);
 });
 
 const typeOf = (urn: string) => urn.split("::")[0].split("$").pop();

@@ -6,8 +6,9 @@ import { validateResolvedBackup } from "../../../../components/cluster/backup";
 import { newAuthority } from "../../../support/authority";
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { recordProgram } from "../../../support/pulumi/graph";
+import { problem } from "./validation/expected";
 
-// Addresses, keys and names may come from other resources, wherever they are: the cluster is the same.
+// Addresses, keys and names may be Outputs of other resources. The resulting cluster must be the same.
 
 const ssh = { privateKey: sshKey, hostKey };
 const machine = (name: string, host: number) => ({ name, address: `10.0.0.${host}`, ssh });
@@ -18,8 +19,8 @@ beforeAll(async () => {
 
 type Given = <T>(value: T) => pulumi.Input<T>;
 
-/** A cluster with everything that may be an output, each passed through GIVEN. */
-function args(given: Given, place: "s3" | "sftp", whole: Given = (value) => value): KubeadmClusterArgs {
+/** Sets options that accept Outputs. `given` wraps each single value, and `wrapList` wraps each list. */
+function args(given: Given, place: "s3" | "sftp", wrapList: Given = (value) => value): KubeadmClusterArgs {
   const copyTo = {
     s3: {
       url: given("s3://bucket-1a2b3c/prod"),
@@ -35,48 +36,48 @@ function args(given: Given, place: "s3" | "sftp", whole: Given = (value) => valu
     controlPlanes: [machine("cp-1", 11), machine("cp-2", 12), machine("cp-3", 13)],
     loadBalancers: [machine("lb-1", 8)],
     endpointName: given("api.example.com"),
-    extraSans: whole([given("api.internal.example.com"), "198.51.100.7"]),
+    extraSans: wrapList([given("api.internal.example.com"), "198.51.100.7"]),
     install: {
       mode: InstallMode.Packages,
       registries: [{ host: "registry.example.com", ca: given(ca), username: given("robot"), password: given("word") }],
     },
-    backup: { recipients: whole([given(`age1${"q".repeat(58)}`)]), copyTo: copyTo[place] },
+    backup: { recipients: wrapList([given(`age1${"q".repeat(58)}`)]), copyTo: copyTo[place] },
     security: {
       oidc: { issuerUrl: given("https://login.example.com"), clientId: given("kubernetes"), caCertificate: given(ca) },
     },
   };
 }
 
-/** What is told to every machine. */
-async function told(args: KubeadmClusterArgs, preview = false): Promise<{ [name: string]: unknown }> {
+/** Returns the stdin of every step. */
+async function stepInputs(args: KubeadmClusterArgs, preview = false): Promise<{ [name: string]: unknown }> {
   const graph = await recordProgram(() => new KubeadmCluster("prod", args), { config: {}, preview });
   const steps = graph.filter(({ type }) => type.startsWith("command:"));
-  // Each run has CAs of its own, and marks of the length of a text stand around it.
+  // Mask the parts that differ between runs: the generated CAs, and the numbered here-document delimiters.
   const text = (value: unknown) =>
     `${value}`.replace(/( prod-[\w-]+\n)-----BEGIN[\s\S]*?-----END [A-Z ]+-----/g, "$1").replace(/\bend_\d+\b/g, "end");
   return Object.fromEntries(steps.map(({ name, type, clear }) => [`${type} ${name}`, text(clear.stdin)]));
 }
 
 test.each(["s3", "sftp"] as const)(
-  "what outputs come to is what plain values are, with backups by %s",
+  "Outputs produce the same step inputs as plain values, with backups copied over %s",
   async (place) => {
-    const plain = await told(args((value) => value, place));
+    const plain = await stepInputs(args((value) => value, place));
     expect(Object.keys(plain).length).toBeGreaterThan(25);
     const output: Given = (value) => pulumi.output(Promise.resolve(value)) as pulumi.Input<typeof value>;
-    expect(await told(args(output, place))).toEqual(plain);
-    expect(await told(args(output, place, output))).toEqual(plain);
+    expect(await stepInputs(args(output, place))).toEqual(plain);
+    expect(await stepInputs(args(output, place, output))).toEqual(plain);
   },
 );
 
-test("backups are not taken for keys that another resource turns out not to have", () => {
-  const refused = (recipients: unknown) => () =>
+test("rejects backup recipients that resolve to no value or to a private key", () => {
+  const validate = (recipients: unknown) => () =>
     validateResolvedBackup({ recipients: pulumi.output([]) }, { recipients } as Backup);
-  expect(refused(undefined)).toThrow("backup.recipients: came to nothing");
-  expect(refused([`AGE-SECRET-KEY-1${"Q".repeat(58)}`])).toThrow("backup.recipients[0]: is a private key");
-  expect(refused([`age1${"q".repeat(58)}`])).not.toThrow();
+  expect(validate(undefined)).toThrow(problem("backup.recipients", "no value"));
+  expect(validate([`AGE-SECRET-KEY-1${"Q".repeat(58)}`])).toThrow(problem("backup.recipients[0]", "is a private key"));
+  expect(validate([`age1${"q".repeat(58)}`])).not.toThrow();
 });
 
-test("a first preview, in which none of them is known, goes through", async () => {
+test("a first preview registers the same steps when all of these Outputs are unknown", async () => {
   const unknown: Given = (value) =>
     new (pulumi.Output as unknown as new (...args: unknown[]) => pulumi.Output<typeof value>)(
       new Set(),
@@ -85,9 +86,9 @@ test("a first preview, in which none of them is known, goes through", async () =
       Promise.resolve(false),
       Promise.resolve(new Set()),
     ) as pulumi.Input<typeof value>;
-  const plain = await told(
+  const plain = await stepInputs(
     args((value) => value, "s3"),
     true,
   );
-  expect(Object.keys(await told(args(unknown, "s3", unknown), true))).toEqual(Object.keys(plain));
+  expect(Object.keys(await stepInputs(args(unknown, "s3", unknown), true))).toEqual(Object.keys(plain));
 });

@@ -21,7 +21,7 @@ beforeAll(async () => {
 
 const named = (name: string) => graph.find((r) => r.name === name && r.type.startsWith("command:"));
 
-test("machines are told where packages come from, and for which containerd what to write", () => {
+test("passes the package repository, the image repository and the containerd configuration to the install step", () => {
   const step = named("prod-cp-1-stage");
   expect(step?.inputs.create).toMatch(/bash -s -- 1\.36\.3 packages # host\/install\.sh [0-9a-f]{12}$/);
   const stdin = String(step?.clear.stdin);
@@ -34,17 +34,17 @@ test("machines are told where packages come from, and for which containerd what 
   );
 });
 
-test("flannel brings its plugin, which no package has", () => {
+test("flannel installs its CNI plugin from an image, because no package provides it", () => {
   expect(String(named("prod-network-flannel")?.clear.stdin)).toContain("image: ghcr.io/flannel-io/flannel-cni-plugin:");
 });
 
-test("etcd comes from the archive of its release", () => {
+test("installs etcd from the configured release archive", () => {
   expect(named("prod-etcd-1-stage")?.inputs.create).toMatch(
     /bash -s -- archive https:\/\/files\.example\.com\/etcd-v3\.6\.8-linux-amd64\.tar\.gz 0{64} # host\/install-etcd\.sh/,
   );
 });
 
-test("every machine that installs something goes by the proxy", () => {
+test("every step that installs software uses the proxy", () => {
   for (const step of [
     "prod-cp-1-prepare",
     "prod-cp-1-stage",

@@ -46,7 +46,7 @@ beforeAll(async () => {
   );
 });
 
-test("what a program gives as a secret is one in every input of every resource", () => {
+test("a secret argument stays secret in every input of every resource", () => {
   expect(graph.length).toBeGreaterThan(50);
   const plain = graph.flatMap(({ name, inputs }) => {
     const text = JSON.stringify(inputs);
@@ -56,6 +56,6 @@ test("what a program gives as a secret is one in every input of every resource",
   expect(plain).toEqual([]);
 });
 
-test("so is the endpoint that it comes out with", () => {
+test("the endpoint output is secret if controlPlaneEndpoint is secret", () => {
   expect(endpoint).toEqual({ value: "api.secret.example:6443", secret: true });
 });

@@ -14,7 +14,7 @@ beforeAll(async () => {
   graph = await recordGraph({ config, stack: "prod", preview: true });
 });
 
-test("machines that somebody owns are neither made nor changed: all that is registered is PKI and steps", () => {
+test("registers only PKI resources and steps for static machines", () => {
   expect([...new Set(graph.filter((r) => !r.type.startsWith("kubeadm-ha:")).map((r) => r.type))].sort()).toEqual([
     "command:local:Command",
     "command:remote:Command",
@@ -25,7 +25,7 @@ test("machines that somebody owns are neither made nor changed: all that is regi
   ]);
 });
 
-test("authorities, the service-account key and what takes the whole cluster are protected, leaves are not", () => {
+test("protects the CAs, the service account key and the teardown markers, but not the leaf certificates", () => {
   expect(
     graph
       .filter((r) => r.protect)
@@ -44,25 +44,25 @@ test("authorities, the service-account key and what takes the whole cluster are 
   ]);
 });
 
-test("a login that is not root goes by sudo, and every machine has its own port", () => {
+test("uses sudo for a non-root user, and connects to each machine's own SSH port", () => {
   const step = (name: string) => graph.find((r) => r.name === name);
   expect(step("prod-cp-1-prepare")?.inputs.create).toMatch(/^sudo -n timeout /);
   expect(step("prod-cp-1-prepare")?.clear.connection).toMatchObject({ host: "192.0.2.11", user: "admin", port: 22 });
   expect(step("prod-cp-3-prepare")?.clear.connection).toMatchObject({ host: "192.0.2.13", port: 2222 });
 });
 
-test("every connection goes by the bastion, whose host key is pinned, too", () => {
+test("every connection uses the bastion and pins the bastion's host key", () => {
   const steps = graph.filter((r) => r.type === "command:remote:Command");
   expect(steps).toHaveLength(15);
   for (const { name, clear } of steps)
     expect(clear.connection, name).toMatchObject({ proxy: { ...proxy, port: 22, privateKey: sshKey } });
 });
 
-test("@pulumi/aws is loaded by a stack on AWS alone", () => {
-  const asked = required.mock.calls.map(([name]) => name);
-  expect(asked.filter((name) => /aws/.test(name))).toEqual([]);
+test("does not load @pulumi/aws for a stack that is not on AWS", () => {
+  const loaded = required.mock.calls.map(([name]) => name);
+  expect(loaded.filter((name) => /aws/.test(name))).toEqual([]);
 });
 
-test("a preview with nothing known yet interpolates no unknown value", () => {
+test("a first preview interpolates no unknown value into an input", () => {
   expect(JSON.stringify(graph)).not.toMatch(/undefined|Calling \[toString\]|\[object Object\]/);
 });

@@ -47,25 +47,25 @@ const everything: ResolvedOptions = {
 
 const kinds = (yaml: string) => parseAllDocuments(yaml).map((document) => document.toJS());
 
-test("init, with defaults", () => {
+test("renders the init configuration with default options", () => {
   expect(initConfiguration(node, "10.0.0.10:6443", plain)).toMatchSnapshot();
 });
 
-test("init, with everything that can be tuned", () => {
+test("renders the init configuration with every option set", () => {
   expect(initConfiguration(node, "[2001:db8::10]:6443", everything)).toMatchSnapshot();
 });
 
-test("join, with defaults and with everything", () => {
+test("renders the join configuration with default options and with every option set", () => {
   expect(joinConfiguration(node, plain)).toMatchSnapshot();
   expect(joinConfiguration(node, everything)).toMatchSnapshot();
 });
 
-test("of a machine with addresses of both families, the kubelet has both, and the API server the first", () => {
+test("on a dual-stack node, the kubelet gets both addresses and the API server advertises the first", () => {
   const both = { name: "cp-2", address: "2001:db8::12", secondAddress: "10.0.0.12" };
   const ranges = { podCidr: "fd00:10:244::/56,10.244.0.0/16", serviceCidr: "fd00:10:96::/112,10.96.0.0/12" };
   const options = { ...plain, ...ranges, extraSans: ["api.example.com"] };
-  const told = initConfiguration(both, "[2001:db8::10]:6443", options, { alsoAt: ["10.0.0.10"] });
-  const [init, cluster] = kinds(told);
+  const rendered = initConfiguration(both, "[2001:db8::10]:6443", options, { alsoAt: ["10.0.0.10"] });
+  const [init, cluster] = kinds(rendered);
   expect(init.localAPIEndpoint.advertiseAddress).toBe("2001:db8::12");
   const flag = { name: "node-ip", value: "2001:db8::12,10.0.0.12" };
   expect(init.nodeRegistration.kubeletExtraArgs).toContainEqual(flag);
@@ -74,7 +74,7 @@ test("of a machine with addresses of both families, the kubelet has both, and th
   expect(cluster.networking).toMatchObject({ podSubnet: ranges.podCidr, serviceSubnet: ranges.serviceCidr });
 });
 
-test("a kubelet in a cloud says where it is, and leaves the rest to the cloud's controller manager", () => {
+test("passes the zone, region, labels, provider ID and external cloud provider to the kubelet", () => {
   const inCloud = {
     ...node,
     zone: "eu-central-1a",
@@ -97,7 +97,7 @@ test("a kubelet in a cloud says where it is, and leaves the rest to the cloud's 
   }
 });
 
-test('kubeadm takes "all" alone only, so nothing stands beside it, of ours or of anybody', () => {
+test('reduces ignorePreflightErrors to "all" if it contains "all", because kubeadm rejects a mixed list', () => {
   const ignored = (text: string) => kinds(text)[0].nodeRegistration.ignorePreflightErrors;
   const options = { ...plain, ignorePreflightErrors: ["NumCPU", "ALL"] };
   const worker = { node, pool: "general", taints: [] };
@@ -107,14 +107,14 @@ test('kubeadm takes "all" alone only, so nothing stands beside it, of ours or of
   expect(ignored(workerConfiguration(worker, plain))).toBeUndefined();
 });
 
-test("the endpoint's host is in the certificate, an IPv6 one without brackets", () => {
+test("adds the endpoint's host to the certificate SANs, without brackets for IPv6", () => {
   const sans = (endpoint: string) => kinds(initConfiguration(node, endpoint, plain))[1].apiServer.certSANs;
   expect(sans("api.example.com:6443")).toEqual(["api.example.com"]);
   expect(sans("10.0.0.10:6443")).toEqual(["10.0.0.10"]);
   expect(sans("[2001:db8::10]:6443")).toEqual(["2001:db8::10"]);
 });
 
-test("behind a name the load balancers' address is in the certificate, too", () => {
+test("adds the load balancer's address to the certificate SANs if the endpoint is a DNS name", () => {
   const sans = (endpoint: string, host: string) => {
     const [, cluster] = kinds(initConfiguration(node, endpoint, { ...plain, extraSans: ["x"] }, { alsoAt: [host] }));
     return [cluster.controlPlaneEndpoint, ...cluster.apiServer.certSANs];
@@ -125,7 +125,7 @@ test("behind a name the load balancers' address is in the certificate, too", () 
   expect(sans(name, "api.example.com")).toEqual([name, "api.example.com", "x"]);
 });
 
-test("flags are a sorted list, so that their order in a configuration is no change", () => {
+test("sorts flags, so that reordering extraArgs does not change the configuration", () => {
   const args = (extraArgs: Record<string, string>) =>
     initConfiguration(node, "a:1", { ...plain, apiServer: { extraArgs } });
   expect(args({ b: "1", a: "2" })).toBe(args({ a: "2", b: "1" }));
@@ -134,7 +134,7 @@ test("flags are a sorted list, so that their order in a configuration is no chan
   expect(names).toEqual(expect.arrayContaining(["a", "b", "profiling"]));
 });
 
-test("variables are a sorted list, too, and nothing is there where none is given", () => {
+test("sorts environment variables, and omits an empty list", () => {
   const text = (extraEnvs: Record<string, string>) =>
     initConfiguration(node, "a:1", { ...plain, scheduler: { extraEnvs } });
   expect(text({ B: "1", A: "2" })).toBe(text({ A: "2", B: "1" }));

@@ -15,7 +15,7 @@ test("patches keep their order and get kubeadm's file names", () => {
   ).toEqual(["etcd00+strategic.yaml", "etcd01+json.yaml"]);
 });
 
-test("the user's patches come last; an external etcd is no pod of kubeadm's", () => {
+test("applies the user's patches last, and patches etcd only if it is stacked", () => {
   const options = { kubernetesVersion: "1.36.3", patches: [{ target: "kube-scheduler", patch: "spec: {}" }] };
   const targets = (stacked: boolean) => controlPlanePatches(options, stacked).map(({ target }) => target);
   const pods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -23,7 +23,7 @@ test("the user's patches come last; an external etcd is no pod of kubeadm's", ()
   expect(targets(false)).toEqual([...pods, "kube-scheduler"]);
 });
 
-test("a pod has as long to start as kubeadm waits for it", () => {
+test("the startup probe allows a pod as much time as kubeadm's health check timeout", () => {
   for (const { target, patch } of controlPlanePatches({ kubernetesVersion: "1.36.3" }, true)) {
     const [container] = parse(patch).spec.containers;
     expect(container.name).toBe(target);

@@ -3,8 +3,9 @@ import { parse } from "yaml";
 import type { ResolvedSecurity } from "../../../../components/kubeadm/resolved-options";
 import { apiServerFlags, apiServerVolumes, etcdFlags, securityFiles } from "../../../../components/kubeadm/security";
 import { PodSecurityLevel, TlsVersion } from "../../../../components/kubeadm/security-options";
-import { checkConfig } from "../../../../stacks/program/config";
 import { labConfig } from "../../../support/fixtures";
+import { problems } from "../../../support/problems";
+import { problem, report } from "../cluster/validation/expected";
 
 const keys = { "key-1": "S0VZMQ==", "key-2": "S0VZMg==" };
 const everything: ResolvedSecurity = {
@@ -22,12 +23,12 @@ const everything: ResolvedSecurity = {
   kubeletServingCertificates: false,
 };
 
-test("the files of API servers, with defaults and with everything", () => {
+test("renders the API server's security files with default options and with every option set", () => {
   expect(securityFiles(undefined, keys)).toMatchSnapshot();
   expect(securityFiles(everything, keys)).toMatchSnapshot();
 });
 
-test("every file that a flag names is there, and in a directory that is mounted", () => {
+test("every file that a flag refers to is rendered into a mounted directory", () => {
   for (const security of [undefined, everything]) {
     const files = Object.keys(securityFiles(security, keys)).map((name) => `/etc/kubernetes/security/${name}`);
     const flags = apiServerFlags(security);
@@ -38,19 +39,19 @@ test("every file that a flag names is there, and in a directory that is mounted"
   }
 });
 
-test("without an audit log there is no flag, no file and no volume of it", () => {
+test("omits the audit flags, policy file and volume if audit logging is disabled", () => {
   const security = { audit: { enabled: false } };
   expect(JSON.stringify([apiServerFlags(security), apiServerVolumes(security)])).not.toContain("audit");
   expect(Object.keys(securityFiles(security, keys)).filter((name) => name.startsWith("audit"))).toEqual([]);
 });
 
-test("changed content is another file, and so a changed flag", () => {
+test("changes a file's name, and therefore its flag, only when its content changes", () => {
   const flag = (security: ResolvedSecurity) => apiServerFlags(security)["authentication-config"];
   expect(flag({ anonymousPaths: ["/version"] })).not.toBe(flag({}));
   expect(flag({ tlsMinVersion: TlsVersion.Tls13 })).toBe(flag({}));
 });
 
-test("a new key is read by everybody before anybody writes with it", () => {
+test("a key rotation first adds the new key for decryption, and then uses it for encryption", () => {
   const order = (file: string) =>
     parse(securityFiles(everything, keys)[file]).resources[0].providers.map(
       (provider: { secretbox?: { keys: { name: string }[] } }) => provider.secretbox?.keys[0].name ?? "identity",
@@ -60,7 +61,7 @@ test("a new key is read by everybody before anybody writes with it", () => {
   expect(securityFiles({}, keys)).not.toHaveProperty("encryption-before.yaml");
 });
 
-test("what YAML 1.1 would read as something else than a text is quoted, for so Kubernetes reads it", () => {
+test("quotes strings such as on and yes, which Kubernetes' YAML 1.1 parser would read as booleans", () => {
   const oidc = { issuerUrl: "https://a.test", clientId: "on", requiredClaims: { yes: "no" } };
   const security = { oidc, podSecurity: { exemptNamespaces: ["off"] }, encryption: { keys: ["y"] } };
   const text = Object.values(securityFiles(security, { y: "KEY" })).join("");
@@ -70,50 +71,45 @@ test("what YAML 1.1 would read as something else than a text is quoted, for so K
   expect(text).toMatch(/- name: "y"\n/);
 });
 
-test("etcd gets no choice of suites where TLS 1.3 leaves none", () => {
+test("sets no cipher suites for etcd with TLS 1.3, where they are not configurable", () => {
   expect(etcdFlags({ tlsMinVersion: TlsVersion.Tls13 })).toEqual({ "tls-min-version": "TLS1.3" });
 });
 
 test.each([
   [
     { security: { encryption: { keys: ["Key_1", "a", "a"] } } },
-    `the configuration has 2 problems; nothing was touched:
-  cluster.security.encryption.keys[0]: "Key_1" is not a valid key name; allowed: lowercase letters, digits and inner hyphens
-  cluster.security.encryption.keys[2]: "a" is there twice`,
+    [
+      problem("cluster.security.encryption.keys[0]", '"Key_1"', "not a valid key name"),
+      problem("cluster.security.encryption.keys[2]", '"a"', "twice"),
+    ],
   ],
-  [
-    { security: { encryption: { keys: [] } } },
-    `the configuration has 1 problem; nothing was touched:
-  cluster.security.encryption.keys: no key; expected: the name of one at least, or "identity" alone for no encryption`,
-  ],
+  [{ security: { encryption: { keys: [] } } }, [problem("cluster.security.encryption.keys", "empty", '"identity"')]],
   [
     { security: { audit: { policy: "kind: Policy" }, anonymousPaths: ["healthz"] } },
-    `the configuration has 2 problems; nothing was touched:
-  cluster.security.anonymousPaths[0]: "healthz" is not a path; it begins with a slash, and only that very path is meant
-  cluster.security.audit.policy: is not a valid audit policy; expected: YAML with apiVersion audit.k8s.io/v1, kind Policy and at least one rule`,
+    [
+      problem("cluster.security.anonymousPaths[0]", '"healthz"', "starts with a slash"),
+      problem("cluster.security.audit.policy", "not a valid audit policy", "audit.k8s.io/v1"),
+    ],
   ],
   [
     { security: { oidc: { issuerUrl: "http://login", clientId: "a" } } },
-    `the configuration has 1 problem; nothing was touched:
-  cluster.security.oidc.issuerUrl: "http://login" is not a valid issuer; expected: https://…, without user, query and fragment`,
+    [problem("cluster.security.oidc.issuerUrl", '"http://login"', "not a valid issuer", "https://")],
   ],
   [
     { security: { tlsMinVersion: "TLS1.1" } },
-    `the configuration has 1 problem; nothing was touched:
-  cluster.security.tlsMinVersion: "TLS1.1" is not allowed; allowed: TLS1.2, TLS1.3`,
+    [problem("cluster.security.tlsMinVersion", '"TLS1.1"', "not allowed", "TLS1.2, TLS1.3")],
   ],
   [
     {
       apiServer: { extraArgs: { "anonymous-auth": "false", "oidc-client-id": "a" } },
       kubelet: { serverTLSBootstrap: false },
     },
-    `the configuration has 3 problems; nothing was touched:
-  cluster.apiServer.extraArgs.anonymous-auth: use security.anonymousPaths
-  cluster.apiServer.extraArgs.oidc-client-id: use security.oidc
-  cluster.kubelet.serverTLSBootstrap: use security.kubeletServingCertificates`,
+    [
+      problem("cluster.apiServer.extraArgs.anonymous-auth", "use security.anonymousPaths"),
+      problem("cluster.apiServer.extraArgs.oidc-client-id", "use security.oidc"),
+      problem("cluster.kubelet.serverTLSBootstrap", "use security.kubeletServingCertificates"),
+    ],
   ],
-])("%j is refused", (cluster, message) => {
-  expect(() => checkConfig({ ...labConfig, cluster: { ...labConfig.cluster, ...cluster } })).toThrow(
-    expect.objectContaining({ message }),
-  );
+])("rejects %j", (cluster, expected) => {
+  expect(problems({ ...labConfig, cluster: { ...labConfig.cluster, ...cluster } })).toEqual(report(expected));
 });

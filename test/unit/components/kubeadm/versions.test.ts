@@ -9,14 +9,14 @@ beforeEach(() => {
   home = new LabHome();
 });
 
-test("the lab makes what goes with its Kubernetes by the product's table", () => {
+test("the lab uses the component versions that releases.json lists for its Kubernetes version", () => {
   const names = ["KUBERNETES", "PAUSE", "ETCD_IMAGE", "ETCD", "COREDNS", "FLANNEL"];
   const [kubernetes, ...found] = home.bash(`echo ${names.map((name) => `$${name}`).join(" ")}`).split(" ");
   const row = releases[kubernetes.replace(/\.\d+$/, "") as keyof typeof releases];
   expect(found).toEqual([row.pause, row.etcd, row.etcd.replace(/-\d+$/, ""), row.coredns, row.flannel]);
 });
 
-test("a version of a minor in the table has its images, and another has none", () => {
+test("finds the images of each supported minor version, and rejects unsupported or malformed versions", () => {
   for (const [minor, row] of Object.entries(releases)) {
     const release = releaseOf(`${minor}.0`);
     expect(release?.pause).toBe(`registry.k8s.io/pause:${row.pause}`);

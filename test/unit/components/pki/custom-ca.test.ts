@@ -6,6 +6,7 @@ import { certificatesIn } from "../../../../components/util/certificates";
 import { type Authority, newAuthority } from "../../../support/authority";
 import { labConfig } from "../../../support/fixtures";
 import { only, problems } from "../../../support/problems";
+import { lines, problem } from "../cluster/validation/expected";
 
 let root: Authority;
 let intermediate: Authority;
@@ -18,13 +19,13 @@ beforeAll(async () => {
 const messages = ({ certificate, privateKey }: Authority) =>
   caProblems(certificate, privateKey).map(({ part, message }) => `${part}: ${message}`);
 
-describe("a custom CA is taken", () => {
-  test("that is a root, and one that is an intermediate with its root", () => {
+describe("custom CA validation accepts", () => {
+  test("a root CA, and an intermediate CA followed by its root", () => {
     expect(messages(root)).toEqual([]);
     expect(messages(intermediate)).toEqual([]);
   });
 
-  test("with an RSA key, and with keys in every form that openssl writes", async () => {
+  test("an RSA key, and EC keys in every format that OpenSSL writes", async () => {
     expect(messages(await newAuthority({ kind: "RSA-2048" }))).toEqual([]);
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     const pkcs8 = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
@@ -34,85 +35,87 @@ describe("a custom CA is taken", () => {
     expect(traditionalKey(parameters + traditional)).toBe(traditional);
   });
 
-  test("and what an intermediate signs names it as issuer byte by byte, as Go's verification asks", async () => {
+  test("an intermediate CA, and signing copies its subject byte for byte as issuer, as Go requires", async () => {
     const [own] = certificatesIn(intermediate.certificate);
     const { certificate } = await signClient({ ...intermediate, certificate: own }, { name: "a", group: "b" }, 60);
     expect(new X509Certificate(certificate).checkIssued(new X509Certificate(own))).toBe(true);
   });
 });
 
-describe("a custom CA is refused", () => {
-  const special: [string, () => Promise<Authority>, string[]][] = [
-    ["that is none", () => newAuthority({ ca: false }), ["is not a CA; expected: basicConstraints with CA:TRUE"]],
+describe("custom CA validation rejects", () => {
+  const unusable: [string, () => Promise<Authority>, string[]][] = [
+    ["a certificate that is not a CA", () => newAuthority({ ca: false }), ["not a CA", "CA:TRUE"]],
     [
-      "that may not sign",
+      "a CA that is not allowed to sign certificates",
       () => newAuthority({ usages: 1 }),
-      ["may not sign certificates; expected: keyUsage with keyCertSign"],
+      ["not allowed to sign", "keyCertSign"],
     ],
   ];
-  test.each(special)("%s", async (_, made, expected) => {
-    expect(messages(await made())).toEqual(expected.map((text) => `certificate: "CN=kubernetes" ${text}`));
+  test.each(unusable)("%s", async (_, create, keywords) => {
+    expect(messages(await create())).toEqual(lines(problem("certificate", '"CN=kubernetes"', ...keywords)));
   });
 
-  test("that has expired, or is not valid yet", async () => {
+  test("a CA that has expired or is not valid yet", async () => {
     expect(messages(await newAuthority({ from: -9, days: -2 }))).toEqual([
       expect.stringMatching(/^certificate: "CN=kubernetes" expired on \d{4}-\d\d-\d\d$/),
     ]);
     expect(messages(await newAuthority({ from: 2 }))).toEqual([
-      expect.stringMatching(/^certificate: "CN=kubernetes" is valid from \d{4}-\d\d-\d\d on only$/),
+      expect.stringMatching(/^certificate: "CN=kubernetes" is not valid until \d{4}-\d\d-\d\d$/),
     ]);
   });
 
-  test("whose chain is not one, or does not end with a root, or is longer than its root allows", async () => {
+  test("a chain that lacks its root, has the wrong issuer, or exceeds a path length limit", async () => {
     const [own] = certificatesIn(intermediate.certificate);
     const stranger = await newAuthority({ name: "CN=Stranger" });
-    expect(messages({ ...intermediate, certificate: own })).toEqual([
-      'certificate: "CN=Clusters, O=Example" is the last and not a root; put its issuers behind it, up to and with the root',
-    ]);
-    expect(messages({ ...intermediate, certificate: own + stranger.certificate })).toEqual([
-      'certificate: "CN=Clusters, O=Example" was not issued by "CN=Stranger", which is behind it',
-    ]);
+    expect(messages({ ...intermediate, certificate: own })).toEqual(
+      lines(problem("certificate", '"CN=Clusters, O=Example"', "not a root CA", "append its issuers")),
+    );
+    expect(messages({ ...intermediate, certificate: own + stranger.certificate })).toEqual(
+      lines(problem("certificate", '"CN=Clusters, O=Example"', 'not issued by "CN=Stranger"')),
+    );
     const third = await newAuthority({ name: "CN=Third", issuer: intermediate });
-    expect(messages(third)).toEqual([
-      'certificate: "CN=Clusters, O=Example" allows a path length of 0; needed: 1, for so many CAs are before it',
-    ]);
+    expect(messages(third)).toEqual(
+      lines(problem("certificate", '"CN=Clusters, O=Example"', "path length of 0", "at least 1")),
+    );
   });
 
-  test("whose key is another one, none, or of a kind that kubeadm does not read", async () => {
+  test("a private key that does not match, is malformed, or has a type that kubeadm does not support", async () => {
     const { privateKey } = await newAuthority();
-    expect(messages({ ...root, privateKey })).toEqual(["privateKey: does not belong to the certificate"]);
-    expect(messages({ ...root, privateKey: "secret" })).toEqual([
-      "privateKey: is not a private key in PEM, or one that is encrypted; expected: -----BEGIN PRIVATE KEY----- and so on",
-    ]);
+    expect(messages({ ...root, privateKey })).toEqual(lines(problem("privateKey", "does not match")));
+    expect(messages({ ...root, privateKey: "secret" })).toEqual(
+      lines(problem("privateKey", "not a private key", "PEM")),
+    );
     const ed25519 = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }).toString();
-    expect(messages({ ...root, privateKey: ed25519 })).toEqual([
-      "privateKey: is a key of type ed25519; allowed: RSA of 2048 bits or more, ECDSA on P-256, P-384 or P-521",
-    ]);
+    expect(messages({ ...root, privateKey: ed25519 })).toEqual(
+      lines(problem("privateKey", "type ed25519", "RSA", "2048", "ECDSA")),
+    );
   });
 
-  test("that is no certificate at all, or the path of one", () => {
-    expect(messages({ ...root, certificate: "ca" })).toEqual([
-      "certificate: is not a certificate in PEM; expected: -----BEGIN CERTIFICATE----- and so on",
-    ]);
-    expect(messages({ certificate: "/etc/ca.crt", privateKey: "~/ca.key" })).toEqual([
-      'certificate: "/etc/ca.crt" is the path of a file; expected: the certificate that is in it, -----BEGIN CERTIFICATE----- and so on',
-      'privateKey: "~/ca.key" is the path of a file; expected: the key that is in it, -----BEGIN PRIVATE KEY----- and so on',
-    ]);
+  test("text that is not a certificate, and file paths instead of file contents", () => {
+    expect(messages({ ...root, certificate: "ca" })).toEqual(
+      lines(problem("certificate", "not a valid PEM certificate")),
+    );
+    expect(messages({ certificate: "/etc/ca.crt", privateKey: "~/ca.key" })).toEqual(
+      lines(
+        problem("certificate", '"/etc/ca.crt"', "file path", "contents"),
+        problem("privateKey", '"~/ca.key"', "file path", "contents"),
+      ),
+    );
   });
 });
 
-describe("in the configuration", () => {
+describe("CAs in the stack configuration", () => {
   const withAuthorities = (authorities: unknown, certificates = {}) => ({
     ...labConfig,
     cluster: { ...labConfig.cluster, certificates },
     authorities,
   });
 
-  test("all three may be one's own", () => {
+  test("accepts custom cluster, etcd and front proxy CAs together", () => {
     expect(problems(withAuthorities({ cluster: intermediate, etcd: root, frontProxy: root }))).toEqual([]);
   });
 
-  test("the CA of a provider of users is a certificate, too", () => {
+  test("requires the OIDC provider's CA to contain only valid PEM certificates", () => {
     const oidc = (caCertificate: string) => ({
       ...labConfig,
       cluster: {
@@ -121,23 +124,28 @@ describe("in the configuration", () => {
       },
     });
     expect(problems(oidc(`# the CA of example.com\n${intermediate.certificate}`))).toEqual([]);
-    expect(only(oidc("/etc/ssl/certs/ca.pem"))).toBe(
-      'cluster.security.oidc.caCertificate: "/etc/ssl/certs/ca.pem" is the path of a file; expected: the certificate that is in it, -----BEGIN CERTIFICATE----- and so on',
+    const path = "cluster.security.oidc.caCertificate";
+    expect(only(oidc("/etc/ssl/certs/ca.pem"))).toMatch(
+      problem(path, '"/etc/ssl/certs/ca.pem"', "file path", "contents"),
     );
-    expect(only(oidc(root.privateKey))).toMatch(/^cluster\.security\.oidc\.caCertificate: is not a certificate in PEM/);
+    expect(only(oidc(root.privateKey))).toMatch(problem(path, "not a valid PEM certificate"));
     const broken = root.certificate.replace(/\n.{8}/, "\n");
-    expect(only(oidc(`${intermediate.certificate}${broken}`))).toMatch(/caCertificate: is not a certificate in PEM/);
+    expect(only(oidc(`${intermediate.certificate}${broken}`))).toMatch(problem(path, "not a valid PEM certificate"));
   });
 
-  test("messages name the path, and never show a key", () => {
-    expect(only(withAuthorities({ etcd: { ...root, privateKey: intermediate.privateKey } }))).toBe(
-      "authorities.etcd.privateKey: does not belong to the certificate",
+  test("reports the path of an invalid CA, and never shows a private key", () => {
+    const found = [
+      only(withAuthorities({ etcd: { ...root, privateKey: intermediate.privateKey } })),
+      only(withAuthorities({ cluster: root.privateKey })),
+      only(withAuthorities({ etcd: root }, { mode: "kubeadm" })),
+    ];
+    expect(found).toEqual(
+      lines(
+        problem("authorities.etcd.privateKey", "does not match"),
+        problem("authorities.cluster", "wrong type", "object"),
+        problem("authorities.etcd", "certificates.mode kubeadm", "set certificates.mode to pulumi"),
+      ),
     );
-    expect(only(withAuthorities({ cluster: root.privateKey }))).toBe(
-      "authorities.cluster: is of the wrong type; expected: object",
-    );
-    expect(only(withAuthorities({ etcd: root }, { mode: "kubeadm" }))).toBe(
-      "authorities.etcd: its key would be in the state, which certificates.mode kubeadm is there to avoid; leave it out, or set the mode to pulumi",
-    );
+    for (const { privateKey } of [root, intermediate]) expect(found.join()).not.toContain(privateKey.split("\n")[1]);
   });
 });

@@ -5,6 +5,7 @@ import { normalizeEndpoint } from "../../../../components/util/addresses";
 import { certificatesIn } from "../../../../components/util/certificates";
 import { newAuthority } from "../../../support/authority";
 import { type Registration, recordProgram, resolved } from "../../../support/pulumi/graph";
+import { errorLines, problem, report } from "../cluster/validation/expected";
 
 let graph: Registration[];
 let values: Record<string, { value: unknown; secret: boolean }>;
@@ -22,7 +23,7 @@ beforeAll(async () => {
   );
 });
 
-test("a PKI alone asks for no machine and no cluster", () => {
+test("a standalone Pki creates only TLS resources, and applies validityDays", () => {
   expect([...new Set(graph.map((r) => r.type))].sort()).toEqual([
     "kubeadm-ha:index:Pki",
     "tls:index/certRequest:CertRequest",
@@ -35,7 +36,7 @@ test("a PKI alone asks for no machine and no cluster", () => {
   });
 });
 
-test("it gives the files that kubeadm takes, and a kubeconfig that is called after it; keys are secrets", () => {
+test("outputs kubeadm's PKI files and a kubeconfig named after the component, and marks the keys as secret", () => {
   expect(Object.keys(values.files.value as object).sort()).toEqual([
     "ca.crt",
     "ca.key",
@@ -52,39 +53,40 @@ test("it gives the files that kubeadm takes, and a kubeconfig that is called aft
   expect(values.caCertificate.secret || values.trusted.secret).toBe(false);
 });
 
-test("what it cannot be made with is refused, all at once", async () => {
+test("reports all invalid arguments at once", async () => {
   const root = await newAuthority({ ca: false });
-  const make = () =>
+  const create = () =>
     new Pki("ca", {
       endpoint: "api.example.com",
       validityDays: 0,
       authorities: { etcd: { ...root, privateKey: "secret" } },
     });
-  expect(make).toThrow(
-    [
-      'Pki "ca" has 4 problems; nothing of it was made:',
-      '  authorities.etcd.certificate: "CN=kubernetes" is not a CA; expected: basicConstraints with CA:TRUE',
-      "  authorities.etcd.privateKey: is not a private key in PEM, or one that is encrypted; expected: " +
-        "-----BEGIN PRIVATE KEY----- and so on",
-      '  endpoint: "api.example.com" is not of the form host:port; example: api.example.com:6443',
-      "  validityDays: 0 is not a valid number of days; allowed: 1 to 36500",
-    ].join("\n"),
+  expect(errorLines(create)).toEqual(
+    report(
+      [
+        problem("authorities.etcd.certificate", '"CN=kubernetes"', "not a CA", "CA:TRUE"),
+        problem("authorities.etcd.privateKey", "not a private key", "-----BEGIN PRIVATE KEY-----"),
+        problem("endpoint", '"api.example.com"', "host:port"),
+        problem("validityDays", "0", "1 to 36500"),
+      ],
+      'Pki "ca"',
+    ),
   );
 });
 
-test("what is no option of it, and an algorithm that there is not, are refused", () => {
-  const make = (more: object) => () => new Pki("ca", { endpoint: "api.example.com:6443", ...more });
-  expect(make({ keyAlgorithm: "RSA" })).toThrow('keyAlgorithm: "RSA" is not allowed; allowed: ECDSA-P256, ');
-  expect(make({ keyAlgoritm: "RSA-2048" })).toThrow("keyAlgoritm: unknown; known here: ");
+test("rejects an unknown key algorithm and an unknown option", () => {
+  const create = (more: object) => () => new Pki("ca", { endpoint: "api.example.com:6443", ...more });
+  expect(create({ keyAlgorithm: "RSA" })).toThrow(problem("keyAlgorithm", '"RSA"', "not allowed", "ECDSA-P256"));
+  expect(create({ keyAlgoritm: "RSA-2048" })).toThrow(problem("keyAlgoritm", "unknown key", "keyAlgorithm"));
 });
 
-test("an endpoint that is known later may be the name of a load balancer, as AWS has it", () => {
+test("normalizes an endpoint, such as an AWS load balancer name, to lowercase host:port", () => {
   expect(normalizeEndpoint("Prod-1.elb.eu-west-1.amazonaws.com")).toBe("prod-1.elb.eu-west-1.amazonaws.com:6443");
   expect(normalizeEndpoint("fd00::1")).toBe("[fd00::1]:6443");
   expect(normalizeEndpoint("api.example.com:443")).toBe("api.example.com:443");
 });
 
-test("custom CAs may be those of other resources", async () => {
+test("accepts a custom CA that is given as Outputs", async () => {
   const root = await newAuthority({ name: "CN=Root" });
   const own = await newAuthority({ name: "CN=Clusters", issuer: root });
   let files: Record<string, string> = {};

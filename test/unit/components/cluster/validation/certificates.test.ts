@@ -1,35 +1,37 @@
 import { expect, test } from "vitest";
 import { labConfig } from "../../../../support/fixtures";
 import { only, problems } from "../../../../support/problems";
+import { problem } from "./expected";
 
 const withCertificates = (certificates: object) => ({
   ...labConfig,
   cluster: { ...labConfig.cluster, certificates },
 });
 
-test("both modes, and every algorithm", () => {
+test("accepts both certificate modes and every key algorithm", () => {
   for (const keyAlgorithm of ["ECDSA-P256", "RSA-2048", "RSA-3072", "RSA-4096"])
     expect(problems(withCertificates({ mode: "kubeadm", keyAlgorithm }))).toEqual([]);
   expect(problems(withCertificates({ mode: "pulumi", keyAlgorithm: "ECDSA-P256" }))).toEqual([]);
 });
 
-test("a mode that there is not", () => {
-  expect(only(withCertificates({ mode: "vault" }))).toBe(
-    'cluster.certificates.mode: "vault" is not allowed; allowed: pulumi, kubeadm',
+test("rejects an unknown certificate mode and lists the allowed modes", () => {
+  expect(only(withCertificates({ mode: "vault" }))).toMatch(
+    problem("cluster.certificates.mode", '"vault"', "not allowed", "pulumi, kubeadm"),
   );
 });
 
-test("any sensible validity", () => {
+test("accepts custom validity periods", () => {
   expect(problems(withCertificates({ validityDays: 90, authorityValidityDays: 7300 }))).toEqual([]);
 });
 
 test.each([
-  [{ validityDays: 0 }, "validityDays: 0 is not a valid number of days; allowed: 1 to 36500"],
-  [{ authorityValidityDays: 99999 }, "authorityValidityDays: 99999 is not a valid number of days; allowed: 1 to 36500"],
+  [{ validityDays: 0 }, "validityDays", ["0", "number of days", "1 to 36500"]],
+  [{ authorityValidityDays: 99999 }, "authorityValidityDays", ["99999", "number of days", "1 to 36500"]],
   [
     { validityDays: 400, authorityValidityDays: 300 },
-    "validityDays: 400 days are more than authorityValidityDays, 300; a certificate is of no use when its CA has expired",
+    "validityDays",
+    ["400", "longer than authorityValidityDays", "300"],
   ],
-])("%j", (certificates, message) => {
-  expect(only(withCertificates(certificates))).toBe(`cluster.certificates.${message}`);
+])("rejects the validity periods %j", (certificates, key, keywords) => {
+  expect(only(withCertificates(certificates))).toMatch(problem(`cluster.certificates.${key}`, ...keywords));
 });

@@ -3,79 +3,93 @@ import { expect, test } from "vitest";
 import type { KubeadmClusterArgs } from "../../../../../components";
 import { clusterSpec } from "../../../../../components/cluster/validation/cluster-spec";
 import { hostKey } from "../../../../support/fixtures";
+import { errorLines, problem, report } from "./expected";
 
 const release = (given: KubeadmClusterArgs) => clusterSpec("prod", given).release;
+const title = 'KubeadmCluster "prod"';
 
 const ssh = { privateKey: pulumi.secret("KEY"), hostKey };
-const later = pulumi.output(Promise.resolve("10.0.0.1"));
+const unresolved = pulumi.output(Promise.resolve("10.0.0.1"));
 const args = (more: Partial<KubeadmClusterArgs>): KubeadmClusterArgs => ({
   kubernetesVersion: "1.36.3",
-  controlPlanes: ["cp-1", "cp-2", "cp-3"].map((name) => ({ name, address: later, ssh })),
-  controlPlaneEndpoint: later,
+  controlPlanes: ["cp-1", "cp-2", "cp-3"].map((name) => ({ name, address: unresolved, ssh })),
+  controlPlaneEndpoint: unresolved,
   ...more,
 });
 
-test("what is known only later is not judged, but for its being there", () => {
+test("counts an unresolved Output or Promise as set, without validating its value", () => {
   expect(() => release(args({}))).not.toThrow();
   expect(() => release(args({ controlPlaneEndpoint: Promise.resolve("api:6443") }))).not.toThrow();
-  expect(() => release(args({ controlPlaneEndpoint: undefined }))).toThrow(/loadBalancers: 0 load balancers;/);
+  expect(() => release(args({ controlPlaneEndpoint: undefined }))).toThrow(
+    problem("loadBalancers", "0 load balancers"),
+  );
 });
 
-test("no machine is reached whose host key nobody has named, be it by a lookup that found nothing", () => {
+test("requires a host key for each machine and bastion, and treats an undefined key as missing", () => {
   const keys: Record<string, string> = {};
   const { controlPlanes } = args({});
   const [cp1, ...others] = controlPlanes;
   const without = (ssh: object) => () =>
     release(args({ controlPlanes: [{ ...cp1, ssh: ssh as typeof cp1.ssh }, ...others] }));
-  expect(without({ ...ssh, hostKey: keys["cp-1"] })).toThrow(/controlPlanes\[0\]\.ssh\.hostKey: missing; expected: /);
-  expect(without({ ...ssh, proxy: { host: "b", privateKey: "KEY" } })).toThrow(/\.ssh\.proxy\.hostKey: missing; /);
-  expect(without({ ...ssh, hostKey: later })).not.toThrow();
+  expect(without({ ...ssh, hostKey: keys["cp-1"] })).toThrow(problem("controlPlanes[0].ssh.hostKey", "missing"));
+  expect(without({ ...ssh, proxy: { host: "b", privateKey: "KEY" } })).toThrow(
+    problem("controlPlanes[0].ssh.proxy.hostKey", "missing"),
+  );
+  expect(without({ ...ssh, hostKey: unresolved })).not.toThrow();
 });
 
-test("options that nobody has type-checked are judged by the schema of a configuration", () => {
+test("validates options against the configuration schema, for programs that are not type-checked", () => {
   const options = (more: object) => () => release(args(more as Partial<KubeadmClusterArgs>));
-  expect(options({ backups: {}, certificates: { mode: "Kubeadm" } })).toThrow(
-    /backups: unknown; known here: .*\n {2}certificates\.mode: "Kubeadm" is not allowed; allowed: /,
+  expect(errorLines(options({ backups: {}, certificates: { mode: "Kubeadm" } }))).toEqual(
+    report([problem("backups", "unknown key"), problem("certificates.mode", '"Kubeadm"', "not allowed")], title),
   );
-  expect(options({ backup: null })).toThrow(/backup: is empty; expected: object/);
+  expect(options({ backup: null })).toThrow(problem("backup", "empty", "object"));
   expect(options({ apiServer: { extraArgs: { profiling: false } } })).toThrow(
-    /apiServer\.extraArgs\.profiling: false is of the wrong type; expected: string, written in quotes/,
+    problem("apiServer.extraArgs.profiling", "false", "wrong type", "string", "in quotes"),
   );
-  // As `config.getObject` gives what is not set.
+  // `config.getObject` returns undefined for a key that is not set.
   expect(options({ etcdEndpoints: undefined, podCidr: undefined })).not.toThrow();
 });
 
-test("custom CAs that are called otherwise, or lack a key, are not left out without a word", () => {
+test("rejects a custom CA with an unknown name or without a private key", () => {
   const authorities = (given: object) => () =>
     release(args({ authorities: given as KubeadmClusterArgs["authorities"] }));
   expect(authorities({ frontproxy: {} })).toThrow(
-    "authorities.frontproxy: unknown; known here: cluster, etcd, frontProxy",
+    problem("authorities.frontproxy", "unknown key", "cluster, etcd, frontProxy"),
   );
   expect(authorities({ cluster: { certificate: "PEM" } })).toThrow(
-    "authorities.cluster.privateKey: missing; expected: the CA's key in PEM",
+    problem("authorities.cluster.privateKey", "missing", "PEM"),
   );
-  expect(authorities({ cluster: { certificate: later, privateKey: later } })).not.toThrow();
+  expect(authorities({ cluster: { certificate: unresolved, privateKey: unresolved } })).not.toThrow();
 });
 
-test("lists that are none, as YAML without hyphens or values gives them, are refused with their paths", () => {
+test("rejects a machine list that is a map, null or missing, and reports its path", () => {
   const lists = (more: object) => () => release(args(more as Partial<KubeadmClusterArgs>));
-  expect(lists({ controlPlanes: { "cp-1": {} }, workerPools: null })).toThrow(
-    /has 2 problems; .*\n {2}controlPlanes: is no list; expected: .*\n {2}workerPools: is no list; /,
+  expect(errorLines(lists({ controlPlanes: { "cp-1": {} }, workerPools: null }))).toEqual(
+    report([problem("controlPlanes", "not a list"), problem("workerPools", "not a list")], title),
   );
-  expect(lists({ workerPools: [{ name: "general" }] })).toThrow("workerPools[0].machines: missing; expected: a list");
+  expect(lists({ workerPools: [{ name: "general" }] })).toThrow(problem("workerPools[0].machines", "missing", "list"));
 });
 
-test("messages name the arguments of the cluster, not the keys of a configuration", () => {
+test("reports the component's argument names instead of the stack configuration keys", () => {
   const etcdMachines = [{ name: "cp-1", address: "10.0.0.1", ssh }];
-  expect(() => release(args({ etcdMachines, etcd: { snapshotCount: 0 } }))).toThrow(
-    /etcd\.snapshotCount: 0 .*\n {2}etcdMachines: 1 machines .*\n {2}etcdMachines\[0\]\.name: /,
+  expect(errorLines(() => release(args({ etcdMachines, etcd: { snapshotCount: 0 } })))).toEqual(
+    report(
+      [
+        problem("etcd.snapshotCount", "0", "greater than 0"),
+        problem("etcdMachines", "1 etcd", "3, 5 or 7"),
+        problem("etcdMachines[0].name", '"cp-1"', "already used"),
+      ],
+      title,
+    ),
   );
 });
 
-test("what is known is judged next to it, at its own path", () => {
+test("validates a plain list entry that follows an Output, and reports it at its own index", () => {
   const { controlPlanes } = args({});
-  const dnsNames = [later, "A.example.com"];
-  expect(() =>
-    release(args({ controlPlanes: [{ ...controlPlanes[0], dnsNames }, ...controlPlanes.slice(1)] })),
-  ).toThrow(/^KubeadmCluster "prod" has 1 problem; .*\n {2}controlPlanes\[0\]\.dnsNames\[1\]: "A\.example\.com"/);
+  const dnsNames = [unresolved, "A.example.com"];
+  const given = args({ controlPlanes: [{ ...controlPlanes[0], dnsNames }, ...controlPlanes.slice(1)] });
+  expect(errorLines(() => release(given))).toEqual(
+    report([problem("controlPlanes[0].dnsNames[1]", '"A.example.com"', "lowercase")], title),
+  );
 });

@@ -3,19 +3,20 @@ import { parse } from "yaml";
 import { labFacts, staticConfig } from "../../../../support/fixtures";
 import { only, problems } from "../../../../support/problems";
 import { recordGraph } from "../../../../support/pulumi/graph";
+import { problem, report } from "./expected";
 
-// An etcd that is somebody else's.
+// `etcdEndpoints` points the cluster at an existing etcd that the user manages.
 
 const etcdEndpoints = ["https://192.0.2.41:2379", "https://[2001:db8::42]:2379"];
 const certificates = { mode: "kubeadm" };
 const configured = (more: object) => ({ ...staticConfig, cluster: { ...staticConfig.cluster, ...more } });
 
-test("it is taken in the mode in which control planes share what they need for it", () => {
+test("etcdEndpoints requires certificates.mode kubeadm", () => {
   expect(problems(configured({ etcdEndpoints, certificates }))).toEqual([]);
-  expect(only(configured({ etcdEndpoints }))).toMatch(/^cluster\.certificates\.mode: has to be kubeadm/);
+  expect(only(configured({ etcdEndpoints }))).toMatch(problem("cluster.certificates.mode", "must be kubeadm"));
 });
 
-test("nothing is configured of it here, and it is no machine of the cluster", () => {
+test("rejects malformed URLs, an empty list, and options that apply only to a managed etcd", () => {
   const wrong = configured({
     etcdEndpoints: ["192.0.2.41:2379", "https://192.0.2.42", "http://192.0.2.43:2379", "https://a:2379/v3"],
     certificates,
@@ -23,23 +24,25 @@ test("nothing is configured of it here, and it is no machine of the cluster", ()
     backup: {},
     patches: [{ target: "etcd", patch: "{}" }],
   });
-  expect(problems(wrong).join("\n")).toMatchInlineSnapshot(`
-    "the configuration has 7 problems; nothing was touched:
-      cluster.backup: is for an etcd of the cluster's own; with etcdEndpoints it is yours to see to
-      cluster.etcd: is for an etcd of the cluster's own; with etcdEndpoints it is yours to see to
-      cluster.etcdEndpoints[0]: "192.0.2.41:2379" is not of the form https://host:port
-      cluster.etcdEndpoints[1]: "https://192.0.2.42" is not of the form https://host:port
-      cluster.etcdEndpoints[2]: "http://192.0.2.43:2379" is not of the form https://host:port
-      cluster.etcdEndpoints[3]: "https://a:2379/v3" is not of the form https://host:port
-      cluster.patches[0]: is for an etcd of the cluster's own; with etcdEndpoints it is yours to see to"
-  `);
-  expect(problems(configured({ etcdEndpoints: [], certificates })).join("\n")).toMatchInlineSnapshot(`
-    "the configuration has 1 problem; nothing was touched:
-      cluster.etcdEndpoints: has none; expected: each member, or leave it out"
-  `);
+  const notApplicable = (key: string) => problem(`cluster.${key}`, "does not apply with etcdEndpoints");
+  const malformed = (i: number, url: string) => problem(`cluster.etcdEndpoints[${i}]`, `"${url}"`, "https://host:port");
+  expect(problems(wrong)).toEqual(
+    report([
+      notApplicable("backup"),
+      notApplicable("etcd"),
+      malformed(0, "192.0.2.41:2379"),
+      malformed(1, "https://192.0.2.42"),
+      malformed(2, "http://192.0.2.43:2379"),
+      malformed(3, "https://a:2379/v3"),
+      notApplicable("patches[0]"),
+    ]),
+  );
+  expect(problems(configured({ etcdEndpoints: [], certificates }))).toEqual(
+    report([problem("cluster.etcdEndpoints", "empty")]),
+  );
 });
 
-test("API servers are told of it, and no control plane has a member", async () => {
+test("configures the API servers with the etcd endpoints, and runs no stacked etcd member", async () => {
   labFacts();
   const graph = await recordGraph({ config: configured({ etcdEndpoints, certificates }), stack: "prod" });
   const { clear } = graph.find(({ name, type }) => name === "prod-cp-2-join" && type.startsWith("command:")) ?? {};

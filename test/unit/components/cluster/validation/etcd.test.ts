@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { checkConfig } from "../../../../../stacks/program/config";
 import { labConfig } from "../../../../support/fixtures";
+import { lines, problem } from "./expected";
 
 function problems(machines: object, cluster: object): string[] {
   try {
@@ -20,76 +21,59 @@ function problems(machines: object, cluster: object): string[] {
 const machines = (count: number) =>
   Array.from({ length: count }, (_, i) => ({ name: `etcd-${i + 1}`, address: `10.89.40.${21 + i}` }));
 
-test.each([3, 5, 7])("%i machines of etcd are allowed", (count) => {
+test.each([3, 5, 7])("accepts %i etcd machines", (count) => {
   expect(problems({ etcd: machines(count) }, {})).toEqual([]);
 });
 
-test.each([1, 2, 4, 6, 9])("%i machines of etcd are not", (count) => {
-  expect(problems({ etcd: machines(count) }, {})).toEqual([
-    `machines.etcd: ${count} machines of etcd; allowed: 3, 5 or 7, or none (it keeps its quorum with 1, 2 or 3 of them lost; an even number adds a machine that can fail, not one that may)`,
-  ]);
+test.each([1, 2, 4, 6, 9])("rejects %i etcd machines", (count) => {
+  expect(problems({ etcd: machines(count) }, {})).toEqual(
+    lines(problem("machines.etcd", `${count} etcd`, "3, 5 or 7")),
+  );
 });
 
-test("a machine of etcd has a name and an address of its own", () => {
+test("rejects an etcd machine with the name and address of a control-plane node", () => {
   const [, ...others] = machines(3);
-  expect(problems({ etcd: [{ name: "cp-1", address: "10.89.40.11" }, ...others] }, {})).toEqual([
-    'machines.etcd[0].address: address "10.89.40.11" is taken by machines.controlPlanes[0]; every machine needs its own',
-    'machines.etcd[0].name: name "cp-1" is taken by machines.controlPlanes[0]; every machine needs its own',
-  ]);
+  expect(problems({ etcd: [{ name: "cp-1", address: "10.89.40.11" }, ...others] }, {})).toEqual(
+    lines(
+      problem("machines.etcd[0].address", '"10.89.40.11"', "already used by machines.controlPlanes[0]"),
+      problem("machines.etcd[0].name", '"cp-1"', "already used by machines.controlPlanes[0]"),
+    ),
+  );
 });
 
-test("a patch of etcd's pod, where there is none", () => {
-  expect(problems({ etcd: machines(3) }, { patches: [{ target: "etcd", patch: "{}" }] })).toEqual([
-    'cluster.patches[0].target: "etcd" is not a pod of kubeadm where etcd has machines of its own; use etcd.extraArgs',
-  ]);
+test("rejects a patch of the etcd static pod if etcd is external", () => {
+  expect(problems({ etcd: machines(3) }, { patches: [{ target: "etcd", patch: "{}" }] })).toEqual(
+    lines(problem("cluster.patches[0].target", '"etcd"', "cannot be patched", "etcd.extraArgs")),
+  );
 });
 
 test.each([
-  [
-    { heartbeatInterval: 300 },
-    "electionTimeout: 1000 ms is too short for a heartbeatInterval of 300 ms; needed: 5 of them, better 10",
-  ],
-  [{ electionTimeout: 60000 }, "electionTimeout: 60000 ms is too long; allowed: 50000 ms at most"],
-  [{ snapshotCount: 0 }, "snapshotCount: 0 is not above zero"],
-  [{ quotaBackendBytes: "8G" }, 'quotaBackendBytes: "8G" is of the wrong type; expected: number'],
-  [
-    { autoCompactionMode: "revision" },
-    "autoCompactionRetention: missing; autoCompactionMode and autoCompactionRetention go together",
-  ],
-  [
-    { autoCompactionRetention: "8h" },
-    "autoCompactionMode: missing; autoCompactionMode and autoCompactionRetention go together",
-  ],
+  [{ heartbeatInterval: 300 }, "electionTimeout", ["1000 ms", "too short", "300 ms", "5 times"]],
+  [{ electionTimeout: 60000 }, "electionTimeout", ["60000 ms", "too long", "50000 ms"]],
+  [{ snapshotCount: 0 }, "snapshotCount", ["0", "greater than 0"]],
+  [{ quotaBackendBytes: "8G" }, "quotaBackendBytes", ['"8G"', "wrong type", "number"]],
+  [{ autoCompactionMode: "revision" }, "autoCompactionRetention", ["missing", "together"]],
+  [{ autoCompactionRetention: "8h" }, "autoCompactionMode", ["missing", "together"]],
   [
     { autoCompactionMode: "revision", autoCompactionRetention: "8h" },
-    'autoCompactionRetention: "8h" is not a number of revisions; example: 10000',
+    "autoCompactionRetention",
+    ['"8h"', "number of revisions"],
   ],
   [
     { autoCompactionMode: "periodic", autoCompactionRetention: "1000" },
-    'autoCompactionRetention: "1000" is not a duration above zero; examples: 8h, 30m',
+    "autoCompactionRetention",
+    ['"1000"', "positive duration"],
   ],
-  [
-    { dataDir: "data/etcd" },
-    'dataDir: "data/etcd" is not an absolute path of letters, digits, dots, hyphens and underscores; example: /var/lib/etcd',
-  ],
-  [
-    { dataDir: "/data/../etcd" },
-    'dataDir: "/data/../etcd" is not an absolute path of letters, digits, dots, hyphens and underscores; example: /var/lib/etcd',
-  ],
-  [{ extraArgs: { "snapshot-count": "5" } }, "extraArgs.snapshot-count: use snapshotCount"],
-  [
-    { extraArgs: { "initial-cluster-state": "new" } },
-    "extraArgs.initial-cluster-state: is what makes a member one of this cluster; leave it out",
-  ],
-  [
-    { extraArgs: { "client-cert-auth": "false" } },
-    "extraArgs.client-cert-auth: is what makes a member one of this cluster; leave it out",
-  ],
-])("%j", (etcd, message) => {
-  expect(problems({}, { etcd })).toEqual([`cluster.etcd.${message}`]);
+  [{ dataDir: "data/etcd" }, "dataDir", ['"data/etcd"', "absolute path"]],
+  [{ dataDir: "/data/../etcd" }, "dataDir", ['"/data/../etcd"', "absolute path"]],
+  [{ extraArgs: { "snapshot-count": "5" } }, "extraArgs.snapshot-count", ["use snapshotCount"]],
+  [{ extraArgs: { "initial-cluster-state": "new" } }, "extraArgs.initial-cluster-state", ["membership", "remove"]],
+  [{ extraArgs: { "client-cert-auth": "false" } }, "extraArgs.client-cert-auth", ["TLS", "remove"]],
+])("rejects the etcd settings %j", (etcd, key, keywords) => {
+  expect(problems({}, { etcd })).toEqual(lines(problem(`cluster.etcd.${key}`, ...keywords)));
 });
 
-test("what etcd accepts is accepted, stacked or external", () => {
+test("accepts valid settings for both stacked and external etcd", () => {
   const etcd = {
     heartbeatInterval: 250,
     electionTimeout: 2500,

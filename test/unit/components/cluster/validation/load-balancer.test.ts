@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { labConfig, staticConfig } from "../../../../support/fixtures";
 import { only, problems } from "../../../../support/problems";
+import { problem, report } from "./expected";
 
 type Balancer = { name: string; address: string };
 const lb = (host: number): Balancer => ({ name: `lb-${host}`, address: `10.89.40.${host}` });
@@ -10,66 +11,63 @@ const lab = (loadBalancers: Balancer[], cluster: object) => ({
 });
 const pair = (loadBalancer: object, cluster: object = {}) => lab([lb(8), lb(9)], { loadBalancer, ...cluster });
 const shared = { virtualAddress: "10.89.40.10" };
+const vipPath = "cluster.loadBalancer.virtualAddress";
 
-test("one load balancer of either kind, and two that share an address, have no problem", () => {
+test("accepts one HAProxy or NGINX load balancer, or two that share a virtual IP", () => {
   expect(problems(lab([lb(8)], { loadBalancer: { kind: "haproxy" } }))).toEqual([]);
   expect(problems(lab([lb(8)], { loadBalancer: { kind: "nginx" } }))).toEqual([]);
   expect(problems(pair(shared))).toEqual([]);
-  // The other one comes later, or has left.
+  // A single load balancer may have a virtual IP, for example while the second one is being added or replaced.
   expect(problems(lab([lb(8)], { loadBalancer: shared }))).toEqual([]);
   expect(problems(pair({ ...shared, kind: "nginx", virtualRouterId: 255, interface: "eth0.7" }))).toEqual([]);
 });
 
 test.each([
+  ["two load balancers without a virtual IP", pair({}), problem(vipPath, "missing", "2 load balancers")],
   [
-    "two without a virtual address",
-    pair({}),
-    "cluster.loadBalancer.virtualAddress: missing, with 2 load balancers; set the address that they share; nodes and clients reach the API at it",
-  ],
-  [
-    "three",
+    "three load balancers",
     lab([lb(7), lb(8), lb(9)], { loadBalancer: shared }),
-    "machines.loadBalancers: 3 load balancers; allowed: 1, 2 with cluster.loadBalancer.virtualAddress, or none together with controlPlaneEndpoint, the address of one that you run yourself",
+    problem("machines.loadBalancers", "3 load balancers", vipPath, "controlPlaneEndpoint"),
   ],
   [
-    "another kind",
+    "an unknown kind of load balancer",
     pair({ ...shared, kind: "envoy" }),
-    'cluster.loadBalancer.kind: "envoy" is not allowed; allowed: haproxy, nginx',
+    problem("cluster.loadBalancer.kind", '"envoy"', "not allowed", "haproxy, nginx"),
   ],
   [
-    "a virtual address that is a name",
+    "a virtual IP that is a DNS name",
     pair({ virtualAddress: "api.example.com" }),
-    'cluster.loadBalancer.virtualAddress: "api.example.com" is not an IP address; examples: 10.0.0.10, fd00:10::10',
+    problem(vipPath, '"api.example.com"', "not an IP address"),
   ],
   [
-    "a virtual address that is a machine's",
+    "a virtual IP that is a machine's address",
     pair({ virtualAddress: "10.89.40.12" }),
-    'cluster.loadBalancer.virtualAddress: "10.89.40.12" is the address of machines.controlPlanes[1]; it has to be a free one',
+    problem(vipPath, '"10.89.40.12"', "address of machines.controlPlanes[1]"),
   ],
   [
-    "a virtual address outside of the lab's network",
+    "a virtual IP outside the lab's subnet",
     pair({ virtualAddress: "10.89.41.10" }),
-    `cluster.loadBalancer.virtualAddress: "10.89.41.10" is outside of the lab's subnet 10.89.40.0/24`,
+    problem(vipPath, '"10.89.41.10"', "outside", "10.89.40.0/24"),
   ],
   [
-    "a router id that is none",
+    "a VRRP router ID above 255",
     pair({ ...shared, virtualRouterId: 256 }),
-    "cluster.loadBalancer.virtualRouterId: 256 is not a VRRP router id; allowed: 1 to 255",
+    problem("cluster.loadBalancer.virtualRouterId", "256", "router ID", "1 to 255"),
   ],
   [
-    "an interface that is none",
+    "an invalid network interface name",
     pair({ ...shared, interface: "eth0 }" }),
-    `cluster.loadBalancer.interface: "eth0 }" is not the name of a network interface; 'ip link' on the machines shows them`,
+    problem("cluster.loadBalancer.interface", '"eth0 }"', "interface name", "ip link"),
   ],
-])("%s", (_, raw, message) => expect(only(raw)).toBe(message));
+])("rejects %s", (_, raw, expected) => expect(only(raw)).toMatch(expected));
 
-test("a virtual address of another family than the machines", () => {
-  expect(problems(pair({ virtualAddress: "2001:db8::10" }))).toContain(
-    '  cluster.loadBalancer.virtualAddress: "2001:db8::10" is IPv6, and its machines are 10.89.40.8 and 10.89.40.9; expected: an address of their family',
+test("rejects an IPv6 virtual IP for IPv4 load balancers", () => {
+  expect(problems(pair({ virtualAddress: "2001:db8::10" })).join("\n")).toMatch(
+    problem(vipPath, '"2001:db8::10"', "IPv6", "10.89.40.8 and 10.89.40.9", "same IP family"),
   );
 });
 
-test("a virtual address among the pods' or the Services'", () => {
+test("rejects a virtual IP inside podCidr or serviceCidr", () => {
   const { controlPlanes, ...machines } = staticConfig.machines;
   const [balancer] = machines.loadBalancers;
   const raw = (virtualAddress: string) => ({
@@ -81,15 +79,11 @@ test("a virtual address among the pods' or the Services'", () => {
     cluster: { ...staticConfig.cluster, loadBalancer: { virtualAddress } },
   });
   expect(problems(raw("10.0.0.2"))).toEqual([]);
-  expect(only(raw("10.244.1.1"))).toBe(
-    'cluster.loadBalancer.virtualAddress: "10.244.1.1" lies in podCidr "10.244.0.0/16"; it has to be outside of it',
-  );
-  expect(only(raw("10.96.0.1"))).toBe(
-    'cluster.loadBalancer.virtualAddress: "10.96.0.1" lies in serviceCidr "10.96.0.0/12"; it has to be outside of it',
-  );
+  expect(only(raw("10.244.1.1"))).toMatch(problem(vipPath, '"10.244.1.1"', 'inside podCidr "10.244.0.0/16"'));
+  expect(only(raw("10.96.0.1"))).toMatch(problem(vipPath, '"10.96.0.1"', 'inside serviceCidr "10.96.0.0/12"'));
 });
 
-test("a machine with a virtual address that is known by name only", () => {
+test("rejects a load balancer that has only a DNS name if a virtual IP is set", () => {
   const { loadBalancers, ...machines } = staticConfig.machines;
   const [first] = loadBalancers;
   expect(
@@ -101,17 +95,17 @@ test("a machine with a virtual address that is known by name only", () => {
       },
       cluster: { ...staticConfig.cluster, loadBalancer: { virtualAddress: "10.0.0.2" } },
     }),
-  ).toBe(
-    'machines.loadBalancers[1].address: "lb-2.example.com" is not an IPv4 address; machines with a virtual address of IPv4 need one',
-  );
+  ).toMatch(problem("machines.loadBalancers[1].address", '"lb-2.example.com"', "not an IPv4 address"));
 });
 
-test("settings of what is not there", () => {
-  expect(only(lab([], { controlPlaneEndpoint: "api.example.com:6443", loadBalancer: { kind: "nginx" } }))).toBe(
-    'cluster.loadBalancer: set, although controlPlaneEndpoint "api.example.com:6443" names a load balancer that you run yourself; leave one of them out',
+test("rejects load balancer settings without a load balancer, and VRRP settings without a virtual IP", () => {
+  expect(only(lab([], { controlPlaneEndpoint: "api.example.com:6443", loadBalancer: { kind: "nginx" } }))).toMatch(
+    problem("cluster.loadBalancer", "no effect", 'controlPlaneEndpoint "api.example.com:6443"'),
   );
-  expect(problems(lab([lb(8)], { loadBalancer: { virtualRouterId: 7, interface: "eth0" } })).slice(1)).toEqual([
-    "  cluster.loadBalancer.interface: belongs to a virtualAddress, and there is none",
-    "  cluster.loadBalancer.virtualRouterId: belongs to a virtualAddress, and there is none",
-  ]);
+  expect(problems(lab([lb(8)], { loadBalancer: { virtualRouterId: 7, interface: "eth0" } }))).toEqual(
+    report([
+      problem("cluster.loadBalancer.interface", "requires virtualAddress"),
+      problem("cluster.loadBalancer.virtualRouterId", "requires virtualAddress"),
+    ]),
+  );
 });

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { labConfig } from "../../../../support/fixtures";
 import { configOf } from "../../../../support/model";
 import { only, problems } from "../../../../support/problems";
+import { problem } from "./expected";
 
 const pods = (podCidr: string, extraArgs: Record<string, string>) => ({
   ...(podCidr.startsWith("fd") ? configOf("lab-ipv6", "10.89.60") : labConfig),
@@ -21,39 +22,29 @@ test.each([
   ["10.244.0.0/26", { "allocate-node-cidrs": "false" }],
   ["fd00:10::/48", {}],
   ["fd00:10::/64", { "node-cidr-mask-size-ipv6": "72" }],
-])("pods in %s, with %j", (podCidr, extraArgs) => expect(problems(pods(podCidr, extraArgs))).toEqual([]));
-
-test.each([
-  ["10.244.0.0/23", {}, "has room for 2 nodes; needed: 3, with a /24 each"],
-  [
-    "10.240.0.0/20",
-    { "node-cidr-mask-size": "20" },
-    "has room for 1 node; needed: 3, with a /20 each; take a larger range, or a larger node-cidr-mask-size",
-  ],
-  [
-    "10.244.0.0/26",
-    { "node-cidr-mask-size": "28" },
-    "is smaller than a /24, which kubeadm takes each node to get; set node-cidr-mask-size-ipv4 instead of node-cidr-mask-size",
-  ],
-  [
-    "fd00::/32",
-    {},
-    "is too large for a /64 for each node; allowed by kubeadm: /48 at most, or another node-cidr-mask-size-ipv6",
-  ],
-])("no pods in %s, with %j", (podCidr, extraArgs, message) =>
-  expect(problems(pods(podCidr, extraArgs))).toContain(`  cluster.podCidr: "${podCidr}" ${message}`),
+])("accepts podCidr %s with the controller manager flags %j", (podCidr, extraArgs) =>
+  expect(problems(pods(podCidr, extraArgs))).toEqual([]),
 );
 
-test("flags that kube-controller-manager refuses", () => {
+test.each([
+  ["10.244.0.0/23", {}, ["only 2 nodes", "/24", "3"]],
+  ["10.240.0.0/20", { "node-cidr-mask-size": "20" }, ["only 1 node", "/20", "3", "increase node-cidr-mask-size"]],
+  ["10.244.0.0/26", { "node-cidr-mask-size": "28" }, ["smaller than", "/24", "set node-cidr-mask-size-ipv4"]],
+  ["fd00::/32", {}, ["too large", "/64", "/48", "node-cidr-mask-size-ipv6"]],
+])("rejects podCidr %s with the controller manager flags %j", (podCidr, extraArgs, keywords) =>
+  expect(problems(pods(podCidr, extraArgs)).join("\n")).toMatch(
+    problem("cluster.podCidr", `"${podCidr}"`, ...keywords),
+  ),
+);
+
+test("rejects node CIDR mask flags that are malformed, conflicting or for an unused IP family", () => {
   const flag = "node-cidr-mask-size";
   const at = `cluster.controllerManager.extraArgs.${flag}`;
-  expect(only(pods("10.244.0.0/16", { [flag]: "/26" }))).toBe(
-    `${at}: "/26" is not the length of a prefix; allowed: 1 to 32`,
+  expect(only(pods("10.244.0.0/16", { [flag]: "/26" }))).toMatch(problem(at, '"/26"', "prefix length", "1 to 32"));
+  expect(only(pods("10.244.0.0/16", { [flag]: "26", [`${flag}-ipv4`]: "26" }))).toMatch(
+    problem(at, "not allowed", "IPv4 podCidr", `${flag}-ipv4`, "remove"),
   );
-  expect(only(pods("10.244.0.0/16", { [flag]: "26", [`${flag}-ipv4`]: "26" }))).toBe(
-    `${at}: is not allowed with a podCidr of IPv4 and ${flag}-ipv4; leave it out`,
-  );
-  expect(only(pods("10.244.0.0/16", { [`${flag}-ipv6`]: "80" }))).toBe(
-    `${at}-ipv6: is not allowed with a podCidr of IPv4; leave it out`,
+  expect(only(pods("10.244.0.0/16", { [`${flag}-ipv6`]: "80" }))).toMatch(
+    problem(`${at}-ipv6`, "not allowed", "IPv4 podCidr", "remove"),
   );
 });

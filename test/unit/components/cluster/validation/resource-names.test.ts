@@ -8,15 +8,16 @@ import { machineNames } from "../../../../../components/machines/aws/names";
 import { machinesWithPaths } from "../../../../../components/machines/machine-lists";
 import type { DerivedName } from "../../../../../components/machines/names";
 import { staticConfig } from "../../../../support/fixtures";
-import { only } from "../../../../support/problems";
+import { only, problems } from "../../../../support/problems";
 import { recordUrns } from "../../../../support/pulumi/urns";
+import { problem } from "./expected";
 
-// The program loads its part on AWS by a `require` of its own, which knows nothing of vitest.
+// The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
 beforeAll(() => {
   register({ transpileOnly: true });
 });
 
-/** A stack's configuration, as far as it matters here. */
+/** The parts of a stack configuration that affect resource names. */
 type Config = { machines: Omit<ClusterPlan, "options">; cluster: ClusterPlan["options"] };
 
 const noMachines: Partial<Config["machines"]> = { loadBalancers: [], etcd: [], workerPools: [] };
@@ -27,8 +28,8 @@ const pair = {
   ],
 };
 
-/** All that a stack can have, which those of stacks/ do not have already. */
-function fuller(stack: string, { machines, cluster }: Config): Config {
+/** Adds the features that create more resources and that the stacks in stacks/ do not use. */
+function withAllFeatures(stack: string, { machines, cluster }: Config): Config {
   const balancer = stack === "lab" ? { loadBalancer: { virtualAddress: "10.89.40.10" } } : {};
   return {
     machines: { ...noMachines, ...machines, ...(stack === "lab" ? pair : {}) },
@@ -36,7 +37,7 @@ function fuller(stack: string, { machines, cluster }: Config): Config {
   };
 }
 
-/** A name by the name of a machine in it. */
+/** A resource name, split around the machine name that it contains. */
 interface Part {
   types: string;
   machine: string;
@@ -55,8 +56,8 @@ function partsOf(types: string, name: string, machines: string[]): Part[] {
   );
 }
 
-/** The name of a machine by which one resource would be the other; undefined where there is none. */
-function between({ before, after }: Part, name: string): string | undefined {
+/** Returns the machine name that would turn this part into the resource name `name`, if there is one. */
+function collidingName({ before, after }: Part, name: string): string | undefined {
   const fits = name.startsWith(before) && name.endsWith(after) && name.length > before.length + after.length;
   return fits ? name.slice(before.length, name.length - after.length) : undefined;
 }
@@ -67,51 +68,55 @@ const expectedOf = (stack: string) => [
 ];
 
 const stacks = readdirSync(join(__dirname, "../../../../../stacks")).filter((file) => file.endsWith(".yaml"));
-test.each(stacks)("%s: what resources are called", async (file) => {
-  const stack = file.replace(/^Pulumi\.|(\.example)?\.yaml$/g, "");
-  let config: Config | undefined;
-  const recorded = await recordUrns(file, (given) => {
-    config = fuller(stack, given as Config);
-    return { ...given, ...config };
-  });
-  const { machines, cluster } = config ?? expect.fail("no configuration");
-  const names = machinesWithPaths(machines, "").map(({ name }) => name);
-  const resources = recorded.map(({ urn }) => urn.split("::"));
-  const short = (types: string) => types.replace(/[^$]*:/g, "");
-  expect(new Set(recorded.map(({ urn }) => urn)).size, "one is made twice").toBe(recorded.length);
+test.each(stacks)(
+  "%s: only the known machine names can collide with a resource name, and validation covers all names",
+  async (file) => {
+    const stack = file.replace(/^Pulumi\.|(\.example)?\.yaml$/g, "");
+    let config: Config | undefined;
+    const recorded = await recordUrns(file, (given) => {
+      config = withAllFeatures(stack, given as Config);
+      return { ...given, ...config };
+    });
+    const { machines, cluster } = config ?? expect.fail("no configuration");
+    const names = machinesWithPaths(machines, "").map(({ name }) => name);
+    const resources = recorded.map(({ urn }) => urn.split("::"));
+    const short = (types: string) => types.replace(/[^$]*:/g, "");
+    expect(new Set(recorded.map(({ urn }) => urn)).size, "a URN is registered twice").toBe(recorded.length);
 
-  // Of all machines that there could be instead of one that is there, which run into another resource?
-  const parts = resources.flatMap(([types, name]) => partsOf(types, name, names));
-  const found = parts.flatMap((part) =>
-    resources
-      .filter(([types]) => types === part.types)
-      .map(([, name]) => between(part, name))
-      .filter((machine) => machine !== undefined && !names.includes(machine))
-      .map((machine) => `${short(part.types)}: ${machine?.replace(/^cp-\d/, "<cp>")}`),
-  );
-  expect([...new Set(found)].sort()).toEqual(expectedOf(stack));
+    // Find every machine name that would make two resources of the same type share a name.
+    const parts = resources.flatMap(([types, name]) => partsOf(types, name, names));
+    const found = parts.flatMap((part) =>
+      resources
+        .filter(([types]) => types === part.types)
+        .map(([, name]) => collidingName(part, name))
+        .filter((machine) => machine !== undefined && !names.includes(machine))
+        .map((machine) => `${short(part.types)}: ${machine?.replace(/^cp-\d/, "<cp>")}`),
+    );
+    expect([...new Set(found)].sort()).toEqual(expectedOf(stack));
 
-  // What two clusters are judged by is what there is: with another word at the end, it is the same machine's.
-  const { workerPools, ...others } = machines;
-  const onAws = { ...others, workers: workerPools.flatMap((pool) => pool.machines) } as unknown;
-  const derived: [string, DerivedName[]][] = [
-    ["KubeadmCluster", clusterNames(stack, { ...machines, options: cluster }, { machines: "", options: "" })],
-    ["AwsMachines", machineNames(`${stack}-aws`, onAws as Parameters<typeof machineNames>[1])],
-  ];
-  for (const [component, all] of derived) {
-    const own = resources.filter(([types]) => short(types).startsWith(component));
-    for (const { kind, name } of own.length > 0 ? all : [])
-      expect(
-        own.filter(([types, other]) => short(types).split("$").includes(kind) && `${other}-`.startsWith(`${name}-`)),
-        `${kind} ${name}`,
-      ).not.toEqual([]);
-    const covered = ({ machine, before }: Part) =>
-      all.some(({ name, given }) => given === machine && name.startsWith(`${before}${machine}`));
-    expect(parts.filter((part) => short(part.types).startsWith(component) && !covered(part))).toEqual([]);
-  }
-});
+    // Conflict detection uses the derived names. Each derived name must be a prefix of a real resource name, and each
+    // resource name that contains a machine name must be covered by a derived name.
+    const { workerPools, ...others } = machines;
+    const onAws = { ...others, workers: workerPools.flatMap((pool) => pool.machines) } as unknown;
+    const derived: [string, DerivedName[]][] = [
+      ["KubeadmCluster", clusterNames(stack, { ...machines, options: cluster }, { machines: "", options: "" })],
+      ["AwsMachines", machineNames(`${stack}-aws`, onAws as Parameters<typeof machineNames>[1])],
+    ];
+    for (const [component, all] of derived) {
+      const own = resources.filter(([types]) => short(types).startsWith(component));
+      for (const { kind, name } of own.length > 0 ? all : [])
+        expect(
+          own.filter(([types, other]) => short(types).split("$").includes(kind) && `${other}-`.startsWith(`${name}-`)),
+          `${kind} ${name}`,
+        ).not.toEqual([]);
+      const covered = ({ machine, before }: Part) =>
+        all.some(({ name, given }) => given === machine && name.startsWith(`${before}${machine}`));
+      expect(parts.filter((part) => short(part.types).startsWith(component) && !covered(part))).toEqual([]);
+    }
+  },
+);
 
-test("a machine that is called as the key step of a control plane is refused, where there is such a step", () => {
+test("rejects the machine name cp-1-key only while a key rotation creates a step with that name", () => {
   const [first, second, third] = staticConfig.machines.controlPlanes;
   const machines = { ...staticConfig.machines, controlPlanes: [first, { ...second, name: "cp-1-key" }, third] };
   const withKeys = (...keys: string[]) => ({
@@ -119,9 +124,15 @@ test("a machine that is called as the key step of a control plane is refused, wh
     machines,
     cluster: { ...staticConfig.cluster, security: { encryption: { keys } } },
   });
-  expect(only(withKeys("new", "old"))).toBe(
-    'machines.controlPlanes[1].name: "cp-1-key" and "cp-1" of machines.controlPlanes[0] would both have the resource ' +
-      '"<cluster>-rollout-cp-1-key"; give one of them another name',
+  expect(only(withKeys("new", "old"))).toMatch(
+    problem(
+      "machines.controlPlanes[1].name",
+      '"cp-1-key"',
+      '"cp-1"',
+      "machines.controlPlanes[0]",
+      '"<cluster>-rollout-cp-1-key"',
+      "rename",
+    ),
   );
-  expect(() => only(withKeys("new"))).toThrow();
+  expect(problems(withKeys("new"))).toEqual([]);
 });

@@ -21,11 +21,11 @@ test("bash reads a quoted word back unchanged", () => {
   fc.assert(property, { seed, numRuns: 40 });
 });
 
-/** A secret that a message could quote, escape or cut. Its marker survives all three. */
+/** Every secret contains this marker, which stays recognizable if a message quotes, escapes or splits the secret. */
 const marker = "s3cr3t";
 const secret = fc.tuple(text, text).map(([before, after]) => `${before}${marker}${after}`);
 
-test("no message about a library option contains its secret value", async () => {
+test("no message about a component argument contains its secret value", async () => {
   const machine = (i: number) => ({ name: `cp-${i}`, address: `192.0.2.${i}`, ssh: { privateKey: sshKey, hostKey } });
   const valid = {
     kubernetesVersion: "1.36.3",
@@ -72,7 +72,7 @@ test("no message about the stack configuration contains a secret value", () => {
   }
 });
 
-test("no message of a guard contains a secret address", () => {
+test("no message about a rejected member or endpoint change contains a secret address", () => {
   const property = fc.property(fc.domain(), fc.boolean(), fc.boolean(), (domain, wasSecret, givenUp) => {
     const address = `${marker}.${domain}`;
     const members = (disk: string, secretAddress: boolean) => ({
@@ -81,7 +81,7 @@ test("no message of a guard contains a secret address", () => {
       etcd: [],
     });
     const giveUp = givenUp ? [`cp-1 ${address}`, `other ${address}`] : [];
-    const judged = [
+    const results = [
       checkMembers(members("a", wasSecret), members("b", !wasSecret), giveUp, { controlPlanes: "list", etcd: "etcd" }),
       checkEndpoint(
         { address: `${address}:1`, secret: wasSecret },
@@ -89,8 +89,8 @@ test("no message of a guard contains a secret address", () => {
         "at",
       ),
     ];
-    expect(judged.flatMap(({ problems }) => problems)).toHaveLength(2);
-    expect(JSON.stringify(judged)).not.toContain(marker);
+    expect(results.flatMap(({ problems }) => problems)).toHaveLength(2);
+    expect(JSON.stringify(results)).not.toContain(marker);
   });
   fc.assert(property, { seed, numRuns: 20 });
 });

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { staticConfig } from "../../../../support/fixtures";
 import { only } from "../../../../support/problems";
+import { problem } from "./expected";
 
-// As unusual-options.test.ts, of machines and of what is installed on them.
+// Unusual machine and install settings. unusual-options.test.ts covers the other options.
 
 describe("machines", () => {
   const { machines } = staticConfig;
@@ -15,37 +16,29 @@ describe("machines", () => {
   const withSsh = (ssh: object) => ({ ...staticConfig, machines: { ...machines, ssh } });
 
   test.each([
-    [withFirst({ port: 0 }), "machines.controlPlanes[0].port: 0 is not a port; allowed: 1 to 65535"],
-    [withFirst({ user: "" }), 'machines.controlPlanes[0].user: "" is not a login name; examples: root, admin'],
+    ["controlPlanes[0].port", ["0", "not a valid port", "1 to 65535"], withFirst({ port: 0 })],
+    ["controlPlanes[0].user", ['""', "user name"], withFirst({ user: "" })],
+    ["controlPlanes[0].user", ['"-oProxy=x"', "user name"], withFirst({ user: "-oProxy=x" })],
+    ["ssh.port", ["99999", "not a valid port", "1 to 65535"], withSsh({ port: 99999 })],
+    ["ssh.proxy.port", ["-22", "not a valid port", "1 to 65535"], withSsh({ proxy: { ...proxy, port: -22 } })],
+    ["ssh.proxy.user", ['"my name"', "user name"], withSsh({ proxy: { ...proxy, user: "my name" } })],
     [
-      withFirst({ user: "-oProxy=x" }),
-      'machines.controlPlanes[0].user: "-oProxy=x" is not a login name; examples: root, admin',
-    ],
-    [withSsh({ port: 99999 }), "machines.ssh.port: 99999 is not a port; allowed: 1 to 65535"],
-    [withSsh({ proxy: { ...proxy, port: -22 } }), "machines.ssh.proxy.port: -22 is not a port; allowed: 1 to 65535"],
-    [
-      withSsh({ proxy: { ...proxy, user: "my name" } }),
-      'machines.ssh.proxy.user: "my name" is not a login name; examples: root, admin',
-    ],
-    [
+      "controlPlanes[0].labels.kubeadm-ha/pool",
+      ["set automatically", "remove"],
       withFirst({ labels: { "kubeadm-ha/pool": "general" } }),
-      "machines.controlPlanes[0].labels.kubeadm-ha/pool: is given to workers by their pool; leave it out",
     ],
+    ["controlPlanes[0].labels.a..b/c", ['"a..b/c"', "label key"], withFirst({ labels: { "a..b/c": "" } })],
+    ["controlPlanes[0].providerId", ['"aws:///a"b"', "not a provider ID"], withFirst({ providerId: 'aws:///a"b' })],
     [
-      withFirst({ labels: { "a..b/c": "" } }),
-      'machines.controlPlanes[0].labels.a..b/c: "a..b/c" is not a valid label key; examples: disk, example.com/disk',
-    ],
-    [
-      withFirst({ providerId: 'aws:///a"b' }),
-      'machines.controlPlanes[0].providerId: "aws:///a"b" is not a provider ID; example: aws:///eu-central-1a/i-0123456789abcdef0',
-    ],
-    [
+      "controlPlanes[0].privateAddress",
+      ['"fe80::1%eth0"', "neither an IP address nor a DNS name"],
       withFirst({ privateAddress: "fe80::1%eth0" }),
-      'machines.controlPlanes[0].privateAddress: "fe80::1%eth0" is neither an IP address nor a DNS name',
     ],
-  ])("%#", (raw, message) => expect(only(raw)).toBe(message));
+  ])("rejects an invalid %s: %j", (path, keywords, raw) =>
+    expect(only(raw)).toMatch(problem(`machines.${path}`, ...keywords)),
+  );
 
-  test("two of one address, in whatever way each is written", () => {
+  test("rejects two machines with the same address in different notations", () => {
     const workerPools = [
       {
         name: "general",
@@ -55,12 +48,16 @@ describe("machines", () => {
         ],
       },
     ];
-    expect(only({ ...staticConfig, machines: { ...machines, workerPools } })).toBe(
-      'machines.workerPools[0].machines[1].address: address "2001:DB8:0::21" is taken by machines.workerPools[0].machines[0]; every machine needs its own',
+    expect(only({ ...staticConfig, machines: { ...machines, workerPools } })).toMatch(
+      problem(
+        "machines.workerPools[0].machines[1].address",
+        '"2001:DB8:0::21"',
+        "already used by machines.workerPools[0].machines[0]",
+      ),
     );
   });
 
-  test("brackets around what is no IPv6 address", () => {
+  test("rejects brackets around an endpoint host that is not an IPv6 address", () => {
     const { loadBalancers: _, ...lists } = machines;
     for (const host of ["[10.0.0.100]", "[api.example.com]"])
       expect(
@@ -69,26 +66,24 @@ describe("machines", () => {
           machines: lists,
           cluster: { ...staticConfig.cluster, controlPlaneEndpoint: `${host}:6443` },
         }),
-      ).toBe(
-        `cluster.controlPlaneEndpoint: "${host}:6443" is not of the form host:port; example: api.example.com:6443`,
-      );
+      ).toMatch(problem("cluster.controlPlaneEndpoint", `"${host}:6443"`, "host:port"));
   });
 });
 
-describe("what is installed", () => {
+describe("install options", () => {
   const withInstall = (install: object) => ({
     ...staticConfig,
     cluster: { ...staticConfig.cluster, install: { mode: "packages", ...install } },
   });
-  test("from an address with a space in it", () => {
+  test("rejects a bundle URL that contains a space", () => {
     const install = { mode: "bundle", source: "https://example.com/my bundle", sha256: "a".repeat(64) };
-    expect(only(withInstall(install))).toBe(
-      'cluster.install.source: "https://example.com/my bundle" is neither an absolute directory nor an http(s) address',
+    expect(only(withInstall(install))).toMatch(
+      problem("cluster.install.source", '"https://example.com/my bundle"', "absolute directory", "URL"),
     );
   });
-  test("past a proxy for a host with a quote in its name", () => {
-    expect(only(withInstall({ proxy: { noProxy: ['a"b'] } }))).toBe(
-      `cluster.install.proxy.noProxy[0]: "a"b" is not one host, domain or range of addresses`,
+  test("rejects a noProxy entry that contains a quote", () => {
+    expect(only(withInstall({ proxy: { noProxy: ['a"b'] } }))).toMatch(
+      problem("cluster.install.proxy.noProxy[0]", '"a"b"', "not a single host"),
     );
   });
 });

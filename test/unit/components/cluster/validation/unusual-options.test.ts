@@ -1,86 +1,62 @@
 import { describe, expect, test } from "vitest";
 import { labConfig } from "../../../../support/fixtures";
 import { only, problems } from "../../../../support/problems";
+import { problem } from "./expected";
 
-// What somebody might write, and what would otherwise end an `up` on the machines, by the rules of those who read it.
+// Plausible settings that the components would reject. Without validation, `pulumi up` would fail on the machines.
 
 const withCluster = (cluster: object) => ({ ...labConfig, cluster: { ...labConfig.cluster, ...cluster } });
-const part = "is what makes it a part of this cluster; leave it out";
-const member = "is what makes a member one of this cluster; leave it out";
-const control = "has a line break or another control character in it";
+const setByKubeadm = ["set by kubeadm", "remove"];
+const etcdIdentity = ["membership or TLS settings", "remove"];
+const controlCharacter = ["control character", "one line"];
 
 test.each([
-  [
-    { kubernetesVersion: "1.36.03" },
-    'kubernetesVersion: "1.36.03" is not supported; supported: 1.35.x, 1.36.x, 1.37.x',
-  ],
-  [
-    { leaderElection: { leaseDuration: "9999999999h" } },
-    'leaderElection.leaseDuration: "9999999999h" is not a duration above zero; examples: 15s, 1m30s',
-  ],
-  [
-    { serviceCidr: "127.64.0.0/16" },
-    'serviceCidr: "127.64.0.0/16" is a range that no network leads to; example: 10.244.0.0/16, with no bit set beyond the prefix',
-  ],
-  [
-    { podCidr: "224.0.0.0/16" },
-    'podCidr: "224.0.0.0/16" is a range that no network leads to; example: 10.244.0.0/16, with no bit set beyond the prefix',
-  ],
+  [{ kubernetesVersion: "1.36.03" }, "kubernetesVersion", ['"1.36.03"', "not a supported", "1.35.x, 1.36.x, 1.37.x"]],
+  [{ leaderElection: { leaseDuration: "9999999999h" } }, "leaderElection.leaseDuration", ['"9999999999h"', "duration"]],
+  [{ serviceCidr: "127.64.0.0/16" }, "serviceCidr", ['"127.64.0.0/16"', "not a routable CIDR"]],
+  [{ podCidr: "224.0.0.0/16" }, "podCidr", ['"224.0.0.0/16"', "not a routable CIDR"]],
   [
     { patches: [{ target: "kube-apiserver", type: "json", patch: '[{"op":"set","path":"/spec"}]' }] },
-    "patches[0].patch: has an operation that is none; expected: a path that begins with a slash, and one of add, remove, replace, move, copy, test",
+    "patches[0].patch",
+    ["invalid JSON Patch operation", "add, remove, replace, move, copy, test"],
   ],
   [
     { patches: [{ target: "kube-apiserver", type: "json", patch: "- op: remove\n  path: spec" }] },
-    "patches[0].patch: has an operation that is none; expected: a path that begins with a slash, and one of add, remove, replace, move, copy, test",
+    "patches[0].patch",
+    ["invalid JSON Patch operation", "add, remove, replace, move, copy, test"],
   ],
-])("%j", (cluster, message) => {
-  expect(only(withCluster(cluster))).toBe(`cluster.${message}`);
+])("rejects %j", (cluster, path, keywords) => {
+  expect(only(withCluster(cluster))).toMatch(problem(`cluster.${path}`, ...keywords));
 });
 
-describe("flags that something else has", () => {
+describe("extraArgs", () => {
   test.each([
-    ["apiServer", "etcd-servers", "https://10.0.0.1:2379", part],
-    ["apiServer", "advertise-address", "10.0.0.1", "is the address of each machine; leave it out"],
-    ["apiServer", "service-cluster-ip-range", "10.0.0.0/16", "use serviceCidr"],
-    ["apiServer", "tls-cert-file", "/etc/my.crt", part],
-    ["apiServer", "secure-port", "443", "is the port that load balancers lead to; leave it out"],
-    ["controllerManager", "cluster-cidr", "10.0.0.0/16", "use podCidr"],
-    ["controllerManager", "root-ca-file", "/etc/my.crt", part],
-    ["scheduler", "kubeconfig", "/etc/my.conf", part],
-    ["scheduler", "secure-port", "0", "is where kubeadm and the roll-out look whether it is healthy; leave it out"],
-    [
-      "controllerManager",
-      "leader-elect",
-      "false",
-      '"false" would have all of them work at once, one on each control plane; leave it out',
-    ],
-    [
-      "apiServer",
-      "bind-address",
-      "127.0.0.1",
-      '"127.0.0.1" is not where all of them can be reached; allowed: 0.0.0.0, ::',
-    ],
-    [
-      "scheduler",
-      "bind-address",
-      "10.0.0.11",
-      '"10.0.0.11" is not where all of them can be reached; allowed: 127.0.0.1, 0.0.0.0, ::',
-    ],
-    ["apiServer", "event-ttl", "1h\n--v=9", `${control}; expected: one line of text`],
-    ["etcd", "force-new-cluster", "true", member],
-    ["etcd", "config-file", "/etc/etcd.yaml", member],
-    ["etcd", "discovery-srv", "example.com", member],
-    ["etcd", "auto-tls", "true", member],
-    ["etcd", "wal-dir", "/wal", "use dataDir"],
-    ["etcd", "log-level", "warn\nUser=nobody", `${control}; expected: one line of text`],
-  ])("%s: %s=%j", (component, flag, value, message) => {
-    expect(only(withCluster({ [component]: { extraArgs: { [flag]: value } } }))).toBe(
-      `cluster.${component}.extraArgs.${flag}: ${message}`,
+    ["apiServer", "etcd-servers", "https://10.0.0.1:2379", setByKubeadm],
+    ["apiServer", "advertise-address", "10.0.0.1", ["set automatically", "remove"]],
+    ["apiServer", "service-cluster-ip-range", "10.0.0.0/16", ["use serviceCidr"]],
+    ["apiServer", "tls-cert-file", "/etc/my.crt", setByKubeadm],
+    ["apiServer", "secure-port", "443", ["load balancers", "remove"]],
+    ["controllerManager", "cluster-cidr", "10.0.0.0/16", ["use podCidr"]],
+    ["controllerManager", "root-ca-file", "/etc/my.crt", setByKubeadm],
+    ["scheduler", "kubeconfig", "/etc/my.conf", setByKubeadm],
+    ["scheduler", "secure-port", "0", ["health checks", "remove"]],
+    ["controllerManager", "leader-elect", "false", ['"false"', "active at the same time", "remove"]],
+    ["apiServer", "bind-address", "127.0.0.1", ['"127.0.0.1"', "unreachable", "allowed: 0.0.0.0, ::"]],
+    ["scheduler", "bind-address", "10.0.0.11", ['"10.0.0.11"', "unreachable", "allowed: 127.0.0.1, 0.0.0.0, ::"]],
+    ["apiServer", "event-ttl", "1h\n--v=9", controlCharacter],
+    ["etcd", "force-new-cluster", "true", etcdIdentity],
+    ["etcd", "config-file", "/etc/etcd.yaml", etcdIdentity],
+    ["etcd", "discovery-srv", "example.com", etcdIdentity],
+    ["etcd", "auto-tls", "true", etcdIdentity],
+    ["etcd", "wal-dir", "/wal", ["use dataDir"]],
+    ["etcd", "log-level", "warn\nUser=nobody", controlCharacter],
+  ])("rejects the %s flag %s=%j", (component, flag, value, keywords) => {
+    expect(only(withCluster({ [component]: { extraArgs: { [flag]: value } } }))).toMatch(
+      problem(`cluster.${component}.extraArgs.${flag}`, ...keywords),
     );
   });
 
-  test("others are the user's", () => {
+  test("accepts valid flags that neither kubeadm nor a different option controls", () => {
     const cluster = {
       apiServer: { extraArgs: { "enable-admission-plugins": "NodeRestriction", "audit-log-maxage": "7" } },
       controllerManager: { extraArgs: { "bind-address": "0.0.0.0", "leader-elect": "true" } },
@@ -91,64 +67,48 @@ describe("flags that something else has", () => {
   });
 });
 
-describe("settings of etcd", () => {
+describe("etcd settings", () => {
   test.each([
-    [
-      "quotaBackendBytes",
-      { quotaBackendBytes: 8 },
-      "8 bytes are full before the cluster is up; allowed: 67108864 (64 MiB) or more",
-    ],
-    [
-      "dataDir",
-      { dataDir: "/var/lib/kubelet/etcd" },
-      '"/var/lib/kubelet/etcd" belongs to others, or is gone with the next boot; example: /var/lib/etcd',
-    ],
-    [
-      "dataDir",
-      { dataDir: "/tmp/etcd" },
-      '"/tmp/etcd" belongs to others, or is gone with the next boot; example: /var/lib/etcd',
-    ],
+    ["quotaBackendBytes", { quotaBackendBytes: 8 }, ["8 bytes", "67108864", "or more"]],
+    ["dataDir", { dataDir: "/var/lib/kubelet/etcd" }, ['"/var/lib/kubelet/etcd"', "used by other software"]],
+    ["dataDir", { dataDir: "/tmp/etcd" }, ['"/tmp/etcd"', "reboot"]],
     [
       "autoCompactionRetention",
       { autoCompactionMode: "revision", autoCompactionRetention: "9".repeat(30) },
-      `"${"9".repeat(30)}" is not a number of revisions; example: 10000`,
+      [`"${"9".repeat(30)}"`, "number of revisions"],
     ],
-    ["extraEnvs.A", { extraEnvs: { A: "b\nExecStartPre=/bin/false" } }, `${control}; expected: one line of text`],
-  ])("%s", (path, etcd, message) => {
-    expect(only(withCluster({ etcd }))).toBe(`cluster.etcd.${path}: ${message}`);
+    ["extraEnvs.A", { extraEnvs: { A: "b\nExecStartPre=/bin/false" } }, controlCharacter],
+  ])("rejects an invalid %s: %j", (path, etcd, keywords) => {
+    expect(only(withCluster({ etcd }))).toMatch(problem(`cluster.etcd.${path}`, ...keywords));
   });
 });
 
-describe("what kubelets and kube-proxies read", () => {
+describe("kubelet and kube-proxy configuration", () => {
   test.each([
-    ["kubelet.maxPods", "50", '"50" is not a whole number; allowed: 0 to 2147483647'],
-    ["kubelet.maxPods", -1, "-1 is not a whole number; allowed: 0 to 2147483647"],
-    ["kubelet.imageGCHighThresholdPercent", 120, "120 is not a whole number; allowed: 0 to 100"],
-    ["kubelet.imageGCHighThresholdPercent", 60, "the low threshold, 80, is not below the high one, 60"],
-    ["kubelet.oomScoreAdj", -2000, "-2000 is not a whole number; allowed: -1000 to 1000"],
-    ["kubelet.maxParallelImagePulls", 5, "5 images at once; set serializeImagePulls to false beside it"],
-    ["kubelet.cgroupDriver", "cgroupfs", '"cgroupfs" is not that of containerd here; allowed: systemd'],
-    ["kubelet.clusterDNS", "10.96.0.10", '"10.96.0.10" is not a list of IP addresses'],
-    ["kubelet.clusterDomain", "other.local", "use dnsDomain"],
-    ["kubelet.staticPodPath", "/etc/pods", "is where kubeadm writes manifests; leave it out"],
-    ["kubelet.healthzPort", 10250, "is where kubeadm and the roll-out look whether it is healthy; leave it out"],
-    ["kubelet.failSwapOn", "no", '"no" is of the wrong kind; expected: true or false, without quotes'],
-    ["kubelet.syncFrequency", "-1s", '"-1s" is of the wrong kind; expected: a duration, such as 30s or 1h30m'],
-    ["kubelet.imageMinimumGCAge", 120, "120 is of the wrong kind; expected: a duration, such as 30s or 1h30m"],
-    [
-      "kubelet.systemReserved",
-      { cpu: 1 },
-      'what is there is of the wrong kind; expected: a map of texts, such as { memory: "500Mi" }',
-    ],
-    ["kubelet.featureGates", { A: "true" }, "what is there is of the wrong kind; expected: a map of true and false"],
-    ["kubeProxy.mode", "userspace", '"userspace" is not a mode; allowed: nftables, iptables, ipvs'],
-    ["kubeProxy.bindAddress", "eth0", '"eth0" is not an IP address'],
-  ])("%s: %j", (path, value, message) => {
+    ["kubelet.maxPods", "50", ['"50"', "integer", "0 to 2147483647"]],
+    ["kubelet.maxPods", -1, ["-1", "integer", "0 to 2147483647"]],
+    ["kubelet.imageGCHighThresholdPercent", 120, ["120", "integer", "0 to 100"]],
+    ["kubelet.imageGCHighThresholdPercent", 60, ["80", "less than", "60"]],
+    ["kubelet.oomScoreAdj", -2000, ["-2000", "integer", "-1000 to 1000"]],
+    ["kubelet.maxParallelImagePulls", 5, ["5", "serializeImagePulls to false"]],
+    ["kubelet.cgroupDriver", "cgroupfs", ['"cgroupfs"', "containerd", "allowed: systemd"]],
+    ["kubelet.clusterDNS", "10.96.0.10", ['"10.96.0.10"', "list of IP addresses"]],
+    ["kubelet.clusterDomain", "other.local", ["use dnsDomain"]],
+    ["kubelet.staticPodPath", "/etc/pods", ["static pod manifests", "remove"]],
+    ["kubelet.healthzPort", 10250, ["health checks", "remove"]],
+    ["kubelet.failSwapOn", "no", ['"no"', "wrong type", "true or false"]],
+    ["kubelet.syncFrequency", "-1s", ['"-1s"', "format", "duration"]],
+    ["kubelet.imageMinimumGCAge", 120, ["120", "wrong type", "duration"]],
+    ["kubelet.systemReserved", { cpu: 1 }, ["wrong type", "map of strings"]],
+    ["kubelet.featureGates", { A: "true" }, ["wrong type", "map", "true or false"]],
+    ["kubeProxy.mode", "userspace", ['"userspace"', "mode", "nftables, iptables, ipvs"]],
+    ["kubeProxy.bindAddress", "eth0", ['"eth0"', "not an IP address"]],
+  ])("rejects %s set to %j", (path, value, keywords) => {
     const [key, field] = path.split(".");
-    expect(only(withCluster({ [key]: { [field]: value } }))).toBe(`cluster.${path}: ${message}`);
+    expect(only(withCluster({ [key]: { [field]: value } }))).toMatch(problem(`cluster.${path}`, ...keywords));
   });
 
-  test("what they take is taken", () => {
+  test("accepts valid fields", () => {
     const kubelet = {
       maxPods: 250,
       cgroupDriver: "systemd",

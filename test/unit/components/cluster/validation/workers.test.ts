@@ -1,17 +1,11 @@
 import { expect, test } from "vitest";
-import { checkConfig } from "../../../../../stacks/program/config";
 import { labConfig } from "../../../../support/fixtures";
+import { problems } from "../../../../support/problems";
+import { problem, report } from "./expected";
 
-function problems(workerPools: object[]): string {
-  try {
-    checkConfig({ ...labConfig, machines: { ...labConfig.machines, workerPools } });
-  } catch (error) {
-    return (error as Error).message;
-  }
-  return "";
-}
+const withPools = (workerPools: object[]) => ({ ...labConfig, machines: { ...labConfig.machines, workerPools } });
 
-test("worker pools with names, labels and taints that can not be", () => {
+test("reports every invalid name, label and taint of the worker pools", () => {
   const pool = (rest: object) => ({ name: "general", machines: [], ...rest });
   const workerPools = [
     pool({ labels: { "kubeadm-ha/pool": "x", "a b": "c", disk: "fast ssd" } }),
@@ -25,19 +19,20 @@ test("worker pools with names, labels and taints that can not be", () => {
     }),
     pool({ name: "GPU", machines: [{ name: "cp-1", address: "10.89.40.21" }] }),
   ];
-  expect(problems(workerPools)).toBe(
-    `the configuration has 9 problems; nothing was touched:
-  machines.workerPools[0].labels.a b: "a b" is not a valid key; examples: disk, example.com/disk
-  machines.workerPools[0].labels.disk: "fast ssd" is not a valid value; allowed: letters, digits and inner ., _ and -, 63 at most
-  machines.workerPools[0].labels.kubeadm-ha/pool: the pool's name is this label's value; leave it out
-  machines.workerPools[1].name: name "general" is taken by machines.workerPools[0]; every pool needs its own
-  machines.workerPools[1].taints[1]: key and effect are those of taints[0]; a Node has one taint of each
-  machines.workerPools[1].taints[3].key: "/gpu" is not a valid key; examples: disk, example.com/disk
-  machines.workerPools[1].taints[3].value: "*" is not a valid value; allowed: letters, digits and inner ., _ and -, 63 at most
-  machines.workerPools[2].machines[0].name: name "cp-1" is taken by machines.controlPlanes[0]; every machine needs its own
-  machines.workerPools[2].name: "GPU" is not a DNS label; allowed: lowercase letters, digits and inner hyphens, 63 at most`,
+  expect(problems(withPools(workerPools))).toEqual(
+    report([
+      problem("machines.workerPools[0].labels.a b", '"a b"', "not a valid key"),
+      problem("machines.workerPools[0].labels.disk", '"fast ssd"', "not a valid value"),
+      problem("machines.workerPools[0].labels.kubeadm-ha/pool", "set automatically", "remove"),
+      problem("machines.workerPools[1].name", '"general"', "already used by machines.workerPools[0]"),
+      problem("machines.workerPools[1].taints[1]", "same key and effect", "taints[0]"),
+      problem("machines.workerPools[1].taints[3].key", '"/gpu"', "not a valid key"),
+      problem("machines.workerPools[1].taints[3].value", '"*"', "not a valid value"),
+      problem("machines.workerPools[2].machines[0].name", '"cp-1"', "already used by machines.controlPlanes[0]"),
+      problem("machines.workerPools[2].name", '"GPU"', "not a DNS label"),
+    ]),
   );
-  expect(problems([pool({ taints: [{ key: "a", effect: "Never" }] })])).toContain(
-    'machines.workerPools[0].taints[0].effect: "Never" is not allowed; allowed: NoSchedule, PreferNoSchedule, NoExecute',
+  expect(problems(withPools([pool({ taints: [{ key: "a", effect: "Never" }] })])).join("\n")).toMatch(
+    problem("machines.workerPools[0].taints[0].effect", '"Never"', "NoSchedule, PreferNoSchedule, NoExecute"),
   );
 });

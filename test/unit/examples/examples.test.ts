@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { cloudController, controllerTag, diskDriver } from "../../../examples/aws-cloud-controller/charts";
 
-test("the cloud controller manager comes up on Nodes that wait for it, and leaves routes alone", () => {
+test("the cloud controller manager tolerates uninitialized Nodes and does not configure routes", () => {
   const { values, ...chart } = cloudController("prod", controllerTag("1.37.2"));
   expect(chart).toMatchSnapshot();
   const { args, tolerations, image } = values;
@@ -13,7 +13,7 @@ test("the cloud controller manager comes up on Nodes that wait for it, and leave
   );
 });
 
-test("the disk driver brings a default class of encrypted disks in the pod's zone", () => {
+test("the EBS CSI driver has a default StorageClass for encrypted volumes in the pod's zone", () => {
   const { values, ...chart } = diskDriver();
   expect(chart).toMatchSnapshot();
   const { storageClasses } = values;

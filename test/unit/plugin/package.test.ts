@@ -22,12 +22,12 @@ const types = (): [string, Any][] => [
   ...Object.entries(schema.types as Any).map(([token, type]: [string, Any]): [string, Any] => [token, type.properties]),
 ];
 
-// These snapshots show additions for review. test/integration/releases.test.ts refuses breaks.
-test("the schema is what programs in other languages rely on", async () => {
+// These snapshots show additions for review. test/integration/releases.test.ts rejects breaking changes.
+test("the package schema for other languages matches its snapshot", async () => {
   await expect(`${JSON.stringify(schema, null, 2)}\n`).toMatchFileSnapshot("../../fixtures/public-api/schema.json");
 });
 
-test("what a program may import is what it relies on", async () => {
+test("the exported names match their snapshot", async () => {
   const exported = {
     "kubeadm-ha": names("components/index"),
     "kubeadm-ha/aws": names("components/aws"),
@@ -41,7 +41,7 @@ test("what a program may import is what it relies on", async () => {
     expect(names(file)).toEqual(expect.arrayContaining(Object.keys(values)));
 });
 
-/** All that a module of the public surface exports, types included. Packages are left alone: those of AWS are large. */
+/** The names that a public module exports, including types. Skips npm packages, because the AWS package is large. */
 function names(file: string): string[] {
   const path = join(root, `${file}.ts`);
   const options: ts.CompilerOptions = { noLib: true, types: [], module: ts.ModuleKind.CommonJS };
@@ -56,7 +56,7 @@ function names(file: string): string[] {
   return (module ? program.getTypeChecker().getExportsOfModule(module) : []).map(({ name }) => name).sort();
 }
 
-test("the package has the version that its next release will have", () => {
+test("package.json has the version of the next release, according to CHANGELOG.md", () => {
   const headings = readFileSync(join(root, "CHANGELOG.md"), "utf8").match(/(?<=^## )\S+/gm) ?? [];
   const numbers = (version: string) => version.split(/\W/).slice(0, 3).map(Number);
   const [major, minor, patch] = numbers(packageJson.version);
@@ -66,7 +66,7 @@ test("the package has the version that its next release will have", () => {
   expect(major - lastMajor || minor - lastMinor || patch - lastPatch).toBeGreaterThan(0);
 });
 
-test("every property and every type is described, with its default, in words of any language", () => {
+test("every property and type has a description without TypeScript-specific links or defaults", () => {
   for (const [type, properties] of types())
     for (const [name, { description }] of Object.entries(properties ?? {}) as [string, Any][])
       expect(description, `${type}.${name}`).toMatch(/^(?!.*(\[object|\{@link|Default: [A-Z]\w+\.[A-Z]))(.{5})/s);
@@ -85,7 +85,7 @@ test("keys and kubeconfigs are secrets", () => {
   expect(found.filter(({ secret }) => secret !== true)).toEqual([]);
 });
 
-test("what holds an address or a key may be, or have in it, an output of another resource", () => {
+test("arguments that contain addresses or keys accept outputs, but names and versions do not", () => {
   const { controlPlanes, workerPools, kubernetesVersion } =
     schema.resources["kubeadm-ha:index:KubeadmCluster"].inputProperties;
   for (const list of [controlPlanes, workerPools]) {

@@ -18,7 +18,7 @@ beforeEach(async () => {
   );
 });
 
-/** An output as an engine hands it over: of a resource or of none, known or not. */
+/** An output as Pulumi passes it to the plugin. It depends on `from`, and is unknown if `value` is undefined. */
 function output<T>(value: T | undefined, from: pulumi.Resource[] = []): pulumi.Output<T> {
   const Output = pulumi.Output as unknown as new (...parts: unknown[]) => pulumi.Output<T>;
   const known = Promise.resolve(value !== undefined);
@@ -27,15 +27,15 @@ function output<T>(value: T | undefined, from: pulumi.Resource[] = []): pulumi.O
 
 const unknown = () => output<never>(undefined);
 
-test("a list of another resource is waited for, and what is made by it depends on that", async () => {
-  const maker = new pulumi.ComponentResource("test:index:Maker", "maker");
-  const machines = output([{ name: "cp-1", address: "192.0.2.1" }], [maker]);
+test("resolves a list that is an output of another resource, and returns that resource as a dependency", async () => {
+  const source = new pulumi.ComponentResource("test:index:Source", "source");
+  const machines = output([{ name: "cp-1", address: "192.0.2.1" }], [source]);
   const { value, resources } = await resolveArgument("controlPlanes", machines, list, types);
   expect(value).toEqual([{ name: "cp-1", address: "192.0.2.1" }]);
-  expect(resources).toEqual([maker]);
+  expect(resources).toEqual([source]);
 });
 
-test("an address may wait, wherever it is; a name and the number of machines may not", async () => {
+test("accepts an unknown address, but rejects an unknown name or an unknown list of machines", async () => {
   const address = unknown();
   const { value } = await resolveArgument("controlPlanes", [{ name: "cp-1", address }], list, types);
   expect((value as { address: unknown }[])[0].address).toBe(address);
@@ -45,16 +45,16 @@ test("an address may wait, wherever it is; a name and the number of machines may
       ({ path, message }) => `${path}: ${message}`,
     );
   expect(await refused([{ name: unknown(), address }, { name: unknown() }], list)).toEqual([
-    expect.stringContaining("lists[0].name: is not known"),
-    expect.stringContaining("lists[1].name: is not known"),
+    expect.stringContaining("lists[0].name: is unknown"),
+    expect.stringContaining("lists[1].name: is unknown"),
   ]);
-  expect(await refused(unknown(), list)).toEqual([expect.stringContaining("lists: is not known")]);
+  expect(await refused(unknown(), list)).toEqual([expect.stringContaining("lists: is unknown")]);
   expect(await refused([{ machines: unknown() }], pools)).toEqual([
-    expect.stringContaining("lists[0].machines: is not known"),
+    expect.stringContaining("lists[0].machines: is unknown"),
   ]);
 });
 
-test("a list of endpoints may wait as a whole", async () => {
+test("accepts an unknown list of strings as one output, unless the property is plain", async () => {
   const endpoints = unknown();
   const property = { type: "array", items: { type: "string", plain: true } };
   expect((await resolveArgument("etcdEndpoints", endpoints, property, types)).value).toBe(endpoints);
@@ -64,7 +64,7 @@ test("a list of endpoints may wait as a whole", async () => {
   expect(problems).toHaveLength(1);
 });
 
-test("a secret stays one where it may be an output", async () => {
+test("keeps a value secret if its property accepts outputs", async () => {
   const address = pulumi.secret("192.0.2.1");
   const { value } = await resolveArgument("controlPlanes", [{ name: "cp-1", address }], list, types);
   expect(await pulumi.isSecret((value as { address: pulumi.Output<string> }[])[0].address)).toBe(true);
@@ -72,7 +72,7 @@ test("a secret stays one where it may be an output", async () => {
   expect(await pulumi.isSecret(endpoint.value as pulumi.Output<string>)).toBe(true);
 });
 
-test("of a list that is a secret as a whole, addresses stay secrets, and names are known", async () => {
+test("keeps the addresses of a secret list secret, and resolves its names to plain values", async () => {
   const machines = pulumi.secret([{ name: "cp-1", address: "192.0.2.1" }]);
   const { value } = await resolveArgument("controlPlanes", machines, list, types);
   const [{ name, address }] = value as { name: string; address: pulumi.Output<string> }[];
@@ -87,15 +87,15 @@ test("of a list that is a secret as a whole, addresses stay secrets, and names a
   expect(plain).toEqual([{ name: "cp-1", address: "192.0.2.1" }]);
 });
 
-test("a secret that would be in plain is refused by its path", async () => {
+test("rejects a secret in a plain property, and reports its path", async () => {
   const environment = { type: "object", additionalProperties: { type: "string", plain: true } };
   const { problems } = await resolveArgument("extraEnvs", { TOKEN: pulumi.secret("word") }, environment, types);
   expect(problems).toEqual([
-    { path: "extraEnvs.TOKEN", message: expect.stringContaining("is a secret, and would be in plain") },
+    { path: "extraEnvs.TOKEN", message: expect.stringMatching(/^is a secret, .* plain text/) },
   ]);
 });
 
-test("what another language says is nothing is not set, also where only the output says so", async () => {
+test("treats null from another language as unset, also if an output resolves to null", async () => {
   const later = output("a");
   expect(withoutNulls({ a: null, b: { c: null, later }, list: [null] })).toEqual({ b: { later }, list: [null] });
   const ssh = { properties: { user: { type: "string" }, port: { type: "integer", plain: true } } };
@@ -104,7 +104,7 @@ test("what another language says is nothing is not set, also where only the outp
   expect(value).toEqual({});
 });
 
-test("what is known of outputs is judged, and secrets that a message would repeat are not", async () => {
+test("passes known outputs to validation, except for secrets that a message would quote", async () => {
   const wrong = { name: "cp-1", address: output("nowhere!"), ssh: { user: pulumi.secret("a b") } };
   const withLogin = {
     ...types,

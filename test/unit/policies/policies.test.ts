@@ -9,15 +9,15 @@ import type { Any } from "../../support/model";
 import { kubernetes } from "../../support/place";
 import { recordStack } from "../../support/pulumi/urns";
 
-// test/integration/policies.test.ts has the engine ask them.
+// These tests call the policies directly. test/integration/policies.test.ts runs them through Pulumi.
 
 beforeAll(() => {
-  // The program loads its part on AWS by a `require` of its own, which knows nothing of vitest.
+  // The program loads its AWS module with Node's `require`, which bypasses vitest and needs ts-node.
   register({ transpileOnly: true });
 });
 afterEach(() => void vi.useRealTimers());
 
-/** What policies say of a program's resources, asked of each in the order in which the engine gets them. */
+/** The policy violations of a stack. Resources are checked in the order in which they are registered. */
 async function violations(file: string, change: (config: Any) => void = () => {}, config: Any = {}): Promise<string[]> {
   const { requests } = await recordStack(`Pulumi.${file}.yaml`, (from) => {
     const changed = structuredClone(from);
@@ -25,7 +25,7 @@ async function violations(file: string, change: (config: Any) => void = () => {}
     return changed;
   });
   return requests.flatMap((request) =>
-    judged(config, {
+    violationsOf(config, {
       type: request.getType(),
       name: request.getName(),
       props: request.getObject()?.toJavaScript() ?? {},
@@ -34,8 +34,8 @@ async function violations(file: string, change: (config: Any) => void = () => {}
   );
 }
 
-/** What they say of one. */
-function judged(config: Any, resource: object): string[] {
+/** The policy violations of one resource. */
+function violationsOf(config: Any, resource: object): string[] {
   const found: string[] = [];
   for (const { name, validateResource } of policies) {
     const args = { ...resource, getConfig: () => config[name] ?? {} } as ResourceValidationArgs;
@@ -45,20 +45,20 @@ function judged(config: Any, resource: object): string[] {
   return found;
 }
 
-const sound = ({ cluster }: Any) => Object.assign(cluster, { protect: true, backup: {} });
+const compliant = ({ cluster }: Any) => Object.assign(cluster, { protect: true, backup: {} });
 const zoned =
   (...zones: string[]) =>
   (config: Any) => {
-    sound(config);
+    compliant(config);
     for (const [i, zone] of zones.entries()) config.machines.controlPlanes[i].zone = zone;
   };
 
-test("a cluster on AWS over three zones, with backups, breaks none", async () => {
-  expect(await violations("aws.example", sound)).toEqual([]);
-  expect(await violations("aws-external-etcd.example", sound)).toEqual([]);
+test("a protected AWS cluster in three zones with backups violates no policy", async () => {
+  expect(await violations("aws.example", compliant)).toEqual([]);
+  expect(await violations("aws-external-etcd.example", compliant)).toEqual([]);
 });
 
-test("the lab breaks those that it is not meant for", async () => {
+test("a lab cluster violates only protected-authorities and spread-zones", async () => {
   const broken = await violations("lab-external-etcd");
   expect(broken.map((each) => each.split(":")[0]).sort()).toEqual([
     ...Array(3).fill("protected-authorities"),
@@ -66,80 +66,74 @@ test("the lab breaks those that it is not meant for", async () => {
   ]);
 });
 
-test.each<[string, string, (config: Any) => void, Any, string]>([
+test.each<[string, string, (config: Any) => void, Any, RegExp]>([
   [
-    "too few voters for a team",
+    "fewer voters than the configured minimum",
     "lab",
     zoned("a", "b", "c"),
     { "odd-voters": { minimum: 5 } },
-    "odd-voters: there are 3 control planes (cp-1, cp-2, cp-3); expected: an odd number, 5 or more",
+    /^odd-voters: .*3 control-plane nodes \(cp-1, cp-2, cp-3\).*at least 5$/,
   ],
   [
-    "two of three in a zone",
+    "two of three control-plane nodes in one zone",
     "lab",
     zoned("a", "b", "a"),
     {},
-    "spread-zones: with zone a 2 of 3 control planes are lost (cp-1, cp-3), and with them etcd's quorum; expected: 1 at most in a zone",
+    /^spread-zones: zone a .*2 of 3 control-plane nodes \(cp-1, cp-3\).*quorum.*at most 1 /,
   ],
+  ["a machine without a zone", "lab", zoned("a", "b"), {}, /^spread-zones: no zone .* cp-3;.*`zone`/],
   [
-    "a machine without a zone",
-    "lab",
-    zoned("a", "b"),
-    {},
-    "spread-zones: no zone is known of cp-3; expected: `zone` of each machine",
-  ],
-  [
-    "an API for everybody",
+    "an API that is open to every address",
     "aws-external-etcd.example",
     (config) => {
-      sound(config);
+      compliant(config);
       config.machines.apiCidrs = ["0.0.0.0/0"];
     },
     {},
-    "closed-api: 0.0.0.0/0 reaches the API, and that is everybody; expected: `apiCidrs` with the ranges of those who use it",
+    /^closed-api: .*open .*0\.0\.0\.0\/0.*`apiCidrs`/,
   ],
   [
-    "Secrets in clear",
+    "unencrypted Secrets",
     "aws.example",
     (config) => {
-      sound(config);
+      compliant(config);
       config.cluster.security = { encryption: { keys: ["identity", "key-1"] } };
     },
     {},
-    "encrypted-secrets: security.encryption.keys begins with identity, which writes Secrets in clear; expected: a key first",
+    /^encrypted-secrets: security\.encryption\.keys starts with identity.*unencrypted/,
   ],
   [
-    "backups that stay where they are",
+    "backups without a remote copy, if a copy is required",
     "aws.example",
-    sound,
+    compliant,
     { backups: { copied: true } },
-    "backups: backups stay on the machines that they are of; expected: `backup.copyTo`, a place off them",
+    /^backups: .*only on the machines.*`backup\.copyTo`/,
   ],
   [
-    "an old version",
+    "a version below the configured minimum",
     "aws.example",
-    sound,
+    compliant,
     { "supported-version": { minimum: "1.99.0" } },
-    `supported-version: Kubernetes ${kubernetes} is older than 1.99.0; expected: that, or later`,
+    new RegExp(`^supported-version: Kubernetes ${kubernetes} is older than 1\\.99\\.0`),
   ],
-])("%s", async (_, file, change, config, message) => {
-  expect(await violations(file, change, config)).toEqual([message]);
+])("reports %s", async (_, file, change, config, message) => {
+  expect(await violations(file, change, config)).toEqual([expect.stringMatching(message)]);
 });
 
-test("a version that gets no more fixes, or soon none", () => {
+test("reports a version that has reached its end of life, or will reach it within the configured days", () => {
   const cluster = { type: "kubeadm-ha:index:KubeadmHosts", props: { kubernetesVersion: "1.36.3" } };
   vi.useFakeTimers({ now: Date.parse("2027-06-01") });
-  expect(judged({}, cluster)).toEqual([]);
-  const ended = [
-    "supported-version: Kubernetes 1.36.3 gets no more fixes from 2027-06-28 on; expected: a later minor version by now",
-  ];
-  expect(judged({ "supported-version": { days: 30 } }, cluster)).toEqual(ended);
+  expect(violationsOf({}, cluster)).toEqual([]);
+  const ended = [expect.stringMatching(/^supported-version: .*end-of-life .*1\.36\.3 .*2027-06-28/)];
+  expect(violationsOf({ "supported-version": { days: 30 } }, cluster)).toEqual(ended);
   vi.setSystemTime(Date.parse("2027-06-28"));
-  expect(judged({}, cluster)).toEqual(ended);
+  expect(violationsOf({}, cluster)).toEqual(ended);
 });
 
-test("docs/policies.md has each of them, and what may be configured of it", () => {
-  const rows = [...textOf("docs/policies.md").matchAll(/^\| `([\w-]+)` \|.*\|(.*)\|$/gm)].map(([, name, config]) => ({
+test("docs/integrations.md lists every policy with its options", () => {
+  const sections = textOf("docs/integrations.md").split(/^## /m);
+  const section = sections.find((text) => text.startsWith("Policies\n")) ?? "";
+  const rows = [...section.matchAll(/^\| `([\w-]+)` \|.*\|(.*)\|$/gm)].map(([, name, config]) => ({
     name,
     keys: [...config.matchAll(/`(\w+)`/g)].map(([, key]) => key).sort(),
   }));
@@ -148,6 +142,6 @@ test("docs/policies.md has each of them, and what may be configured of it", () =
   );
 });
 
-test("every version that is supported here has its end", () => {
+test("every supported Kubernetes version has an end-of-life date", () => {
   expect(Object.keys(endsOfLife)).toEqual(Object.keys(releases));
 });

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { anchorsOf, filesLike, textOf } from "../../support/docs";
 import { root } from "../../support/place";
 
-test("every relative link in the docs leads to a file, and to its section", () => {
+test("every relative link in the docs points to an existing file and section", () => {
   const links = filesLike("*.md").flatMap((page) =>
     [...textOf(page).matchAll(/\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]+))?\)/g)].map(([link, path, anchor]) => ({
       where: `${page}: ${link}`,

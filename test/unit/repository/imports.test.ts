@@ -4,7 +4,7 @@ import { filesLike, textOf } from "../../support/docs";
 
 const sources = filesLike("*.ts", ":!test", ":!examples");
 
-/** What a file imports: other sources by their path, and packages by their name. */
+/** The imports of a file: paths for source files, and names for packages. */
 function importsOf(file: string, pattern = /^(?:import|export)[^;]*?from "([^"]+)";/gm): string[] {
   return [...textOf(file).matchAll(pattern)].map(([, name]) => {
     const path = name.startsWith(".") ? join(dirname(file), name) : name;
@@ -14,7 +14,7 @@ function importsOf(file: string, pattern = /^(?:import|export)[^;]*?from "([^"]+
 
 const imports = new Map(sources.map((file) => [file, importsOf(file)]));
 
-/** Everything that a file imports, directly or not. */
+/** Everything that a file imports, directly or indirectly. */
 function reachable(file: string, found = new Set<string>()): Set<string> {
   for (const next of imports.get(file) ?? []) if (!found.has(next)) reachable(next, found.add(next));
   return found;
@@ -40,7 +40,7 @@ function folderOf(file: string): { folder: string; layer: number } {
   return folders.filter(({ folder }) => file.startsWith(folder)).sort((a, b) => b.folder.length - a.folder.length)[0];
 }
 
-test("imports point down", () => {
+test("a folder imports only from lower layers", () => {
   const wrong = sources.flatMap((file) =>
     (imports.get(file) ?? [])
       .filter((other) => sources.includes(other) && folderOf(other).folder !== folderOf(file).folder)
@@ -69,7 +69,7 @@ test("only remote/ uses the command provider", () => {
   expect([...new Set(users.map((file) => folderOf(file).folder))]).toEqual(["components/remote/"]);
 });
 
-test("only kubeadm-ha/aws needs @pulumi/aws, and it loads single services", () => {
+test("only kubeadm-ha/aws needs @pulumi/aws, and it imports individual services instead of the entire package", () => {
   const needsAws = (file: string) => [...reachable(file)].some((name) => name.startsWith("@pulumi/aws"));
   const users = sources.filter((file) => !file.startsWith("components/machines/aws/") && needsAws(file));
   expect(users).toEqual(["components/aws.ts"]);

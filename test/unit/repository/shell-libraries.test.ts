@@ -5,29 +5,30 @@ import { stepKinds } from "../../../components/remote/step-kinds";
 import { filesLike, textOf as text } from "../../support/docs";
 import { root } from "../../support/place";
 
-/** A script's path as steps name it. */
+/** A script's path in the form that steps use. */
 const stepPath = (file: string) => file.replace(/^components\//, "");
 
-/** Programs that scripts run, or might: POSIX's utilities, and those of a node. */
-const programs =
-  "kubectl kubeadm kubelet etcd etcdctl apt dpkg dnf rpm containerd ctr runc haproxy nginx keepalived systemctl openssl curl ip ss nft ssh " +
-  "awk basename cat chmod cmp comm cp cut date df diff dirname env find flock grep head hostname id install join kill link ln ls mkdir " +
-  "mktemp mount mv nl paste printf ps read rm sed sha256sum sleep sort split stat sync tail tar tee test timeout touch tr tsort uniq wait wc xargs";
+/** The binaries that scripts may run: Kubernetes and system tools, and POSIX utilities. */
+const binaries =
+  "kubectl kubeadm kubelet etcd etcdctl apt dpkg dnf rpm containerd ctr runc haproxy nginx keepalived systemctl " +
+  "openssl curl ip ss nft ssh awk basename cat chmod cmp comm cp cut date df diff dirname env find flock grep head " +
+  "hostname id install join kill link ln ls mkdir mktemp mount mv nl paste printf ps read rm sed sha256sum sleep " +
+  "sort split stat sync tail tar tee test timeout touch tr tsort uniq wait wc xargs";
 
-describe("shell", () => {
+describe("shell scripts", () => {
   const scripts = filesLike("components/*.sh", "cli/*.sh", "lab/machines/*.sh");
   const isLibrary = (file: string) => /Sourced,\s+(# )?never run/.test(text(file));
   const libraries = scripts.filter(isLibrary);
   const functions = (file: string) => [...text(file).matchAll(/^(\w+)\(\) \{/gm)].map(([, name]) => name);
 
-  test("every script that runs on a machine is strict and ends in main with no standard input", () => {
+  test("every executable script sets -euo pipefail and calls main with standard input from /dev/null", () => {
     for (const file of scripts.filter((name) => !isLibrary(name))) {
       expect(text(file), file).toMatch(/^set -euo pipefail$/m);
       expect(text(file).trimEnd(), file).toMatch(/^main "\$@" <\/dev\/null$/m);
     }
   });
 
-  test("shell/ has libraries only, and a script loads only those, its own folder's and remote/'s", () => {
+  test("shell/ contains only libraries, and a script loads only from shell/, remote/ and its own folder", () => {
     for (const file of scripts) {
       const path = stepPath(file);
       if (path.startsWith("shell/")) expect(isLibrary(file), file).toBe(true);
@@ -36,38 +37,38 @@ describe("shell", () => {
     }
   });
 
-  test("a library's functions start with the first word of its name, or with its folder's name", () => {
+  test("a library's function names start with the first word of its file name, or with its folder's name", () => {
     for (const file of libraries.filter((name) => !name.endsWith("/load.sh"))) {
       const prefix = new RegExp(`^(${basename(file).split(/[-.]/)[0]}|${basename(dirname(file))})(_|$)`);
       for (const each of functions(file)) expect(each, file).toMatch(prefix);
     }
   });
 
-  test("every kind of step has its script", () => {
+  test("the script of every step kind exists", () => {
     for (const kind of Object.values(stepKinds))
       if ("script" in kind) expect(scripts).toContain(relative(root, sourceFile(kind.script)));
   });
 
-  test("no function of a library has another's name, and no function that of a program", () => {
+  test("no function shadows a library function or a binary", () => {
     const known = libraries.flatMap((file) => functions(file));
     expect(known.filter((name, i) => known.indexOf(name) !== i)).toEqual([]);
     for (const file of scripts) {
       const own = functions(file);
-      // What travels by itself loads nothing.
+      // A standalone script loads no library, so it may reuse a library's function names.
       if (!isLibrary(file) && text(file).includes("load.sh"))
         expect(
           own.filter((name) => known.includes(name)),
           file,
         ).toEqual([]);
       expect(
-        own.filter((name) => programs.split(" ").includes(name)),
+        own.filter((name) => binaries.split(" ").includes(name)),
         file,
       ).toEqual([]);
     }
   });
 
-  test("what a step loads is all that it calls", () => {
-    const home = Object.fromEntries(libraries.flatMap((file) => functions(file).map((name) => [name, file])));
+  test("a script loads every library whose functions it calls", () => {
+    const definedIn = Object.fromEntries(libraries.flatMap((file) => functions(file).map((name) => [name, file])));
     for (const file of scripts.filter((name) => !isLibrary(name))) {
       const files = Object.keys(shellSources(stepPath(file))).map((path) => relative(root, sourceFile(path)));
       const calls = files.flatMap((each) =>
@@ -76,7 +77,7 @@ describe("shell", () => {
           .filter((line) => !/^\s*#/.test(line))
           .flatMap((line) => line.match(/\b[a-z]+(?:_[a-z0-9]+)+\b/g) ?? []),
       );
-      const missing = calls.filter((name) => home[name] !== undefined && !files.includes(home[name]));
+      const missing = calls.filter((name) => definedIn[name] !== undefined && !files.includes(definedIn[name]));
       expect([...new Set(missing)], file).toEqual([]);
     }
   });

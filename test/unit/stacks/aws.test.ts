@@ -4,6 +4,7 @@ import { checkConfig } from "../../../stacks/program/config";
 import { hostKey, sshKey } from "../../support/fixtures";
 import { only, problems } from "../../support/problems";
 import { stackConfig } from "../../support/pulumi/aws";
+import { problemAt } from "./problem-line";
 
 const stack = (name: string) => {
   const { "aws:region": region, ...raw } = stackConfig(join(__dirname, `../../../stacks/Pulumi.${name}.example.yaml`));
@@ -14,17 +15,17 @@ const withMachines = (machines: object) => ({ ...raw, machines: { ...raw.machine
 const list = (...names: string[]) => names.map((name) => ({ name }));
 
 test.each(["aws", "aws-external-etcd"])(
-  "the example stack %s has no problem, and its zones are of its region",
+  "the example stack %s is valid in its own region, and is rejected in a different region",
   (name) => {
     const { raw, region } = stack(name);
     expect(() => checkConfig(raw, [], { "aws:region": region })).not.toThrow();
     expect(() => checkConfig(raw, [], { "aws:region": "us-east-1" })).toThrow(
-      /machines\.zones: eu-central-1a, .* are not of us-east-1, the region of the AWS provider; pulumi config set aws:region eu-central-1$/,
+      /machines\.zones: eu-central-1a, .* are not in us-east-1.* pulumi config set aws:region eu-central-1$/,
     );
   },
 );
 
-test("other choices that are fine", () => {
+test("accepts an existing VPC, an HAProxy machine, a custom DNS name and an existing bastion", () => {
   const subnets = Object.fromEntries(["a", "b", "c"].map((z) => [`eu-central-1${z}`, `subnet-0123456789abcde${z}0`]));
   const network = { vpcId: "vpc-0123456789abcdef0", cidr: "172.31.0.0/16", privateSubnets: subnets };
   expect(problems(withMachines({ network, bastion: undefined, sshCidrs: ["172.31.0.0/16"] }))).toEqual([]);
@@ -36,153 +37,130 @@ test("other choices that are fine", () => {
   expect(problems({ ...behind, sshProxyPrivateKey: sshKey })).toEqual([]);
 });
 
-test("ranges of IPv6, which its machines have no addresses of", () => {
+test("rejects IPv6 CIDRs, because the machines have only IPv4 addresses", () => {
   const ranges = { podCidr: "10.244.0.0/16,fd00:10:244::/56", serviceCidr: "10.96.0.0/12,fd00:10:96::/112" };
   expect(problems({ ...raw, cluster: { ...raw.cluster, ...ranges } }).slice(1)).toEqual(
-    Object.entries(ranges).map(
-      ([key, range]) =>
-        `  cluster.${key}: "${range}" includes IPv6, but the machines on AWS have only IPv4 addresses; use one IPv4 CIDR, or machines that you create yourself`,
-    ),
+    Object.entries(ranges).map(([key, range]) => problemAt(`cluster.${key}`, `"${range}"`, "IPv6", "only IPv4")),
   );
 });
 
-test("API servers that a Network Load Balancer could not check", () => {
+test("rejects TLS 1.3 as the minimum version behind a Network Load Balancer", () => {
   const security = { tlsMinVersion: "TLS1.3" };
   expect(problems({ ...raw, cluster: { ...raw.cluster, security } }).slice(1)).toEqual([
     expect.stringContaining("cluster.security.tlsMinVersion: the health checks of a Network Load Balancer"),
   ]);
 });
 
-describe("what EC2 would refuse, or what would not hold a zone's loss", () => {
+describe("settings that do not work on EC2 or do not tolerate a zone failure", () => {
   test.each([
     [
       { zones: ["eu-central-1a", "eu-central-1b"] },
-      "machines.zones: eu-central-1a, eu-central-1b; expected: 3 to 8 different zones, so that the loss of one leaves a quorum",
+      problemAt("machines.zones", "eu-central-1a, eu-central-1b", "3 to 8 different zones"),
     ],
     [
       { controlPlanes: [...list("cp-1", "cp-2"), { name: "cp-3", zone: "eu-central-1b" }] },
-      "machines.controlPlanes: cp-2, cp-3 are all in eu-central-1b; allowed in one zone: 1 of 3 etcd members, or its loss takes the quorum",
+      problemAt("machines.controlPlanes", "cp-2, cp-3", "eu-central-1b", "quorum", "at most 1 of the 3"),
     ],
     [
       { controlPlanes: [...list("cp-1", "cp-2"), { name: "cp-3", zone: "eu-central-1d" }] },
-      'machines.controlPlanes[2].zone: "eu-central-1d" is not one of zones; allowed: eu-central-1a, eu-central-1b, eu-central-1c',
+      problemAt("machines.controlPlanes[2].zone", '"eu-central-1d"', "not listed in zones", "eu-central-1c"),
     ],
     [
       { workerPools: [{ name: "general", machines: list("solo") }] },
-      'machines.workerPools[0].machines[0].zone: missing; "solo" does not end in a number, from which it would follow',
+      problemAt("machines.workerPools[0].machines[0].zone", "missing", '"solo"', "number"),
     ],
     [
       { instanceTypes: { controlPlane: "m6i" } },
-      'machines.instanceTypes.controlPlane: "m6i" is not an instance type; examples: m6i.large, m7g.large',
+      problemAt("machines.instanceTypes.controlPlane", '"m6i"', "not an instance type"),
     ],
     [
       { instanceTypes: { controlPlane: "m7g.medium" } },
-      'machines.instanceTypes.controlPlane: "m7g.medium" has less than the 2 processors and 1700 MB that kubeadm asks for',
+      problemAt("machines.instanceTypes.controlPlane", '"m7g.medium"', "2 CPUs", "1700 MB"),
     ],
-    [
-      { instanceTypes: { etcd: "m4.large" } },
-      'machines.instanceTypes.etcd: "m4.large" is older than the Nitro System, whose NVMe disks name their volume; expected: a newer generation, such as m6i or m7g',
-    ],
+    [{ instanceTypes: { etcd: "m4.large" } }, problemAt("machines.instanceTypes.etcd", '"m4.large"', "not a Nitro")],
     [
       { etcd: [...list("etcd-1", "etcd-2"), { name: "etcd-3", instanceType: "m7g.large" }] },
-      "machines.etcd: instance types with x86_64 and arm64 processors; expected: one kind, since they install from one archive; members that live keep theirs",
+      problemAt("machines.etcd", "x86_64 and arm64", "one architecture"),
     ],
-    [{ rootVolumeSize: 7 }, "machines.rootVolumeSize: 7 GiB; allowed: 20 to 16384 (the image alone has 8)"],
+    [{ rootVolumeSize: 7 }, problemAt("machines.rootVolumeSize", "7 GiB", "20 to 16384")],
     [
       { etcdVolume: { size: 8, iops: 6000 } },
-      "machines.etcdVolume.iops: 6000; allowed: 3000 to 80000, and no more than 500 for each GiB beyond that",
+      problemAt("machines.etcdVolume.iops", "6000", "3000 to 80000", "500 per GiB"),
     ],
     [
       { etcdVolume: { throughput: 1000 } },
-      "machines.etcdVolume.throughput: 1000 MiB/s; allowed: 125 to 2000, and no more than a quarter of iops (3000)",
+      problemAt("machines.etcdVolume.throughput", "1000 MiB/s", "125 to 2000", "iops (3000)"),
     ],
-    [
-      { network: { cidr: "10.0.0.0/12" } },
-      'machines.network.cidr: "10.0.0.0/12" cannot be divided into subnets for a VPC; expected: a range of IPv4 addresses from /16 to /24, with no bit set beyond the prefix',
-    ],
+    [{ network: { cidr: "10.0.0.0/12" } }, problemAt("machines.network.cidr", '"10.0.0.0/12"', "/16 to /24")],
     [
       { network: { cidr: "10.96.0.0/16" } },
-      'cluster.serviceCidr: "10.96.0.0/12" overlaps the VPC\'s network.cidr "10.96.0.0/16"; change one of them',
+      problemAt("cluster.serviceCidr", '"10.96.0.0/12" overlaps', 'network.cidr "10.96.0.0/16"'),
     ],
     [
       { bastion: { allowedCidrs: ["203.0.113.7"] } },
-      'machines.bastion.allowedCidrs[0]: "203.0.113.7" is not a valid range of IPv4 addresses; examples: 203.0.113.0/24, 198.51.100.7/32',
+      problemAt("machines.bastion.allowedCidrs[0]", '"203.0.113.7"', "not a valid IPv4 CIDR"),
     ],
-    [
-      { bastion: undefined },
-      "machines.sshCidrs: empty, and no bastion is to be made; expected: the addresses that SSH comes from, those of ssh.proxy or of whoever runs Pulumi inside the VPC",
-    ],
+    [{ bastion: undefined }, problemAt("machines.sshCidrs", "empty", "bastion is not set")],
     [
       { networkLoadBalancer: { scheme: "internet-facing" }, network: { nat: "none" } },
-      "machines.apiCidrs: empty, with an internet-facing load balancer and no NAT gateway made here; expected: the addresses that the machines reach it from",
+      problemAt("machines.apiCidrs", "empty", "internet-facing", "no NAT gateway"),
     ],
     [
       { networkLoadBalancer: { dnsName: "api.example.com" } },
-      "machines.networkLoadBalancer.hostedZoneId: missing, next to dnsName; expected: both, or neither",
+      problemAt("machines.networkLoadBalancer.hostedZoneId", "missing", "dnsName"),
     ],
-    [
-      { podNetwork: [{ protocol: "udp", port: 0 }] },
-      "machines.podNetwork[0].port: 0 is not a port; allowed: 1 to 65535",
-    ],
+    [{ podNetwork: [{ protocol: "udp", port: 0 }] }, problemAt("machines.podNetwork[0].port", "0 is not a valid port")],
     [
       { podNetwork: [...Array(2)].map(() => ({ protocol: "udp", port: 4789 })) },
-      "machines.podNetwork[1]: udp 4789 is there twice; a rule exists once",
+      problemAt("machines.podNetwork[1]", "udp 4789", "twice"),
     ],
     [
       { podNetwork: [{ protocol: "tcp", port: 10250 }] },
-      "machines.podNetwork[0].port: 10250 is a port of SSH, etcd or Kubernetes, which have rules of their own; take it out",
+      problemAt("machines.podNetwork[0].port", "10250", "own rules"),
     ],
     [
       { podNetwork: [{ protocol: "icmp", port: 1 }] },
-      'machines.podNetwork[0].protocol: "icmp" is not allowed; allowed: tcp, udp',
+      problemAt("machines.podNetwork[0].protocol", '"icmp"', "not allowed", "tcp, udp"),
     ],
     [
       { image: "centos-7" },
-      'machines.image: "centos-7" is not allowed; allowed: ubuntu-24.04, ubuntu-22.04, debian-13, debian-12',
+      problemAt("machines.image", '"centos-7"', "not allowed", "ubuntu-24.04, ubuntu-22.04, debian-13, debian-12"),
     ],
     [
       { network: { nat: "gateway" } },
-      'machines.network.nat: "gateway" is not allowed; allowed: per-zone, single, none',
+      problemAt("machines.network.nat", '"gateway"', "not allowed", "per-zone, single, none"),
     ],
-    [
-      { tags: { "aws:x": "y" } },
-      'machines.tags.aws:x: "aws:x" is not a valid tag key; allowed: 128 letters, digits, spaces and _.:/=+-@, not beginning with aws:',
-    ],
-  ])("%j", (machines, message) => expect(only(withMachines(machines))).toBe(message));
+    [{ tags: { "aws:x": "y" } }, problemAt("machines.tags.aws:x", '"aws:x"', "not a valid tag key")],
+  ])("rejects %j", (machines, problem) => expect(only(withMachines(machines))).toEqual(problem));
 
-  test("a region of another partition", () => {
+  test("rejects zones in an unsupported AWS partition", () => {
     const zones = ["us-gov-west-1a", "us-gov-west-1b", "us-gov-west-1c"];
     expect(problems(withMachines({ zones })).slice(1)).toEqual(
-      zones.map(
-        (zone, i) =>
-          `  machines.zones[${i}]: "${zone}" is of a partition with accounts, images and policies of its own; expected: a commercial region (machines.source static takes machines of any)`,
-      ),
+      zones.map((zone, i) => problemAt(`machines.zones[${i}]`, `"${zone}"`, "unsupported AWS partition")),
     );
   });
-  test("a bundle for two kinds of processors", () => {
+  test("rejects a bundle if the instance types have different architectures", () => {
     const install = { mode: "bundle", source: "/opt/bundle", sha256: "0".repeat(64) };
     const mixed = withMachines({ instanceTypes: { worker: "m7g.large" } });
     expect(problems(mixed)).toEqual([]);
-    expect(only({ ...mixed, cluster: { ...raw.cluster, install } })).toBe(
-      "cluster.install.mode: a bundle is for one architecture, but the instance types are x86_64 and arm64; set mode: packages, or choose instance types with one architecture",
+    expect(only({ ...mixed, cluster: { ...raw.cluster, install } })).toEqual(
+      problemAt("cluster.install.mode", "bundle", "x86_64 and arm64", "mode: packages"),
     );
   });
-  test("a bastion that is there, but not so", () => {
+  test("rejects an existing bastion with an invalid host and host key", () => {
     const ssh = { proxy: { host: "bastion example", hostKey: "SHA256:abc" } };
     const behind = withMachines({ bastion: undefined, ssh, sshCidrs: ["10.9.0.0/24"] });
     expect(problems({ ...behind, sshProxyPrivateKey: sshKey }).slice(1)).toEqual([
-      '  machines.ssh.proxy.host: "bastion example" is neither an IP address nor a DNS name',
-      `  machines.ssh.proxy.hostKey: "SHA256:abc" is not a public host key; expected: one line such as "ssh-ed25519 AAAA…", 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine prints it`,
+      problemAt("machines.ssh.proxy.host", '"bastion example"', "neither an IP address nor a DNS name"),
+      problemAt("machines.ssh.proxy.hostKey", '"SHA256:abc"', "not an SSH host public key"),
     ]);
   });
-  test("data of etcd beside its volume", () => {
-    expect(only({ ...raw, cluster: { ...raw.cluster, etcd: { dataDir: "/data/etcd" } } })).toBe(
-      'cluster.etcd.dataDir: "/data/etcd" is not on the etcd volume of the machines on AWS; allowed: /var/lib/etcd, or a folder below it',
+  test("rejects an etcd data directory outside the etcd volume", () => {
+    expect(only({ ...raw, cluster: { ...raw.cluster, etcd: { dataDir: "/data/etcd" } } })).toEqual(
+      problemAt("cluster.etcd.dataDir", '"/data/etcd"', "not on the etcd volume", "/var/lib/etcd"),
     );
   });
-  test("keys that nobody asks for", () => {
-    expect(only({ ...raw, sshPrivateKey: "KEY" })).toBe(
-      "sshPrivateKey: machines on AWS get a key of their own; leave it out",
-    );
+  test("rejects sshPrivateKey, because the key is generated", () => {
+    expect(only({ ...raw, sshPrivateKey: "KEY" })).toEqual(problemAt("sshPrivateKey", "not used", "generated"));
   });
 });

@@ -3,40 +3,45 @@ import { parse } from "yaml";
 import { checkConfig, parsed } from "../../../stacks/program/config";
 import { labConfig } from "../../support/fixtures";
 import { only, problems } from "../../support/problems";
+import { problemAt } from "./problem-line";
 
 const withCluster = (cluster: object) => ({ ...labConfig, cluster: { ...labConfig.cluster, ...cluster } });
 const withMachines = (machines: object) => ({ ...labConfig, machines: { ...labConfig.machines, ...machines } });
 
-describe("form", () => {
+describe("schema validation", () => {
   test.each([
     [
       "a version without quotes",
       withCluster({ kubernetesVersion: 1.36 }),
-      "cluster.kubernetesVersion: is the number 1.36 for YAML, as others are (2.10 is 2.1); expected: string, written in quotes",
+      problemAt("cluster.kubernetesVersion", "number 1.36", "in quotes"),
     ],
     [
-      "a version whose last zero YAML drops",
+      "an unquoted value that loses its trailing zero in YAML",
       withMachines({ ...parse("loadBalancers: [{ name: lb-1, address: 10.89.40.10, zone: 2.10 }]") }),
-      "machines.loadBalancers[0].zone: is the number 2.1 for YAML, as others are (2.10 is 2.1); expected: string, written in quotes",
+      problemAt("machines.loadBalancers[0].zone", "number 2.1 ", "in quotes"),
     ],
     [
-      "a truth without quotes",
+      "a boolean flag value without quotes",
       withCluster({ apiServer: { extraArgs: { profiling: false } } }),
-      "cluster.apiServer.extraArgs.profiling: false is of the wrong type; expected: string, written in quotes",
+      problemAt("cluster.apiServer.extraArgs.profiling", "false", "wrong type", "in quotes"),
     ],
-    ["nothing at all about the cluster", { machines: labConfig.machines }, "cluster: missing; expected: object"],
+    ["a missing cluster key", { machines: labConfig.machines }, problemAt("cluster", "missing", "object")],
     [
-      "another source of machines",
+      "an unknown machine source",
       withMachines({ source: "vsphere" }),
-      "machines.source: not allowed; allowed: lab, static, aws",
+      problemAt("machines.source", "not allowed", "lab, static, aws"),
     ],
-    ["another network", withCluster({ cni: "calico" }), 'cluster.cni: "calico" is not allowed; allowed: flannel, none'],
     [
-      "an unknown key at the top",
-      { ...labConfig, color: "blue" },
-      "color: unknown; known here: machines, cluster, authorities, giveUp, sshPrivateKey, sshPrivateKeyPassphrase, sshProxyPrivateKey, sshProxyPrivateKeyPassphrase",
+      "an unknown CNI",
+      withCluster({ cni: "calico" }),
+      problemAt("cluster.cni", '"calico"', "not allowed", "flannel, none"),
     ],
-  ])("%s", (_, raw, message) => expect(only(raw)).toBe(message));
+    [
+      "an unknown top-level key",
+      { ...labConfig, color: "blue" },
+      problemAt("color", "unknown key", "machines, cluster, authorities, giveUp, sshPrivateKey"),
+    ],
+  ])("rejects %s", (_, raw, problem) => expect(only(raw)).toEqual(problem));
 });
 
 describe("a key that was set without --path", () => {
@@ -48,27 +53,27 @@ describe("a key that was set without --path", () => {
     ["cluster.install", { mode: "packages" }, "--path cluster.install.<key> <value>"],
     ["authorities.etcd.certificate", "PEM\n", "--path authorities.etcd.certificate < FILE"],
     ["authorities.etcd.privateKey", "secret", "--secret --path authorities.etcd.privateKey < FILE"],
-  ])("%s", (key, value, command) => {
+  ])("is reported with the commands that fix it: %s", (key, value, command) => {
     const name = key.includes("[") ? `'${key}'` : key;
-    expect(only({ cluster, machines, [key]: value })).toBe(
-      `${key}: is one key with a dot in its name; expected: a key below "${key.split(".")[0]}"; pulumi config rm ${name} && pulumi config set ${command}`,
-    );
+    const problem = only({ cluster, machines, [key]: value });
+    expect(problem).toEqual(problemAt(key, "without --path", `"${key.split(".")[0]}"`));
+    expect(problem.split("run: ")[1]).toBe(`pulumi config rm ${name} && pulumi config set ${command}`);
   });
 
-  test("is not missing as well", () => {
-    expect(only({ machines, "cluster.kubernetesVersion": "1.36.3" })).toMatch(
-      /^cluster\.kubernetesVersion: is one key/,
+  test("is not also reported as missing", () => {
+    expect(only({ machines, "cluster.kubernetesVersion": "1.36.3" })).toEqual(
+      problemAt("cluster.kubernetesVersion", "without --path"),
     );
     const keys = { "machines.source": "lab", "machines.subnet": "10.0.0.0/8", "cluster.kubernetesVersion": "1.36.3" };
     expect(problems({ machines, cluster: {}, ...keys })).toHaveLength(4);
   });
 
-  test("is unknown where there is nothing it could be below", () => {
-    expect(only({ ...labConfig, "color.blue": "1" })).toMatch(/^color\.blue: unknown; known here: machines, /);
+  test("is reported as unknown if it does not start with a top-level key", () => {
+    expect(only({ ...labConfig, "color.blue": "1" })).toEqual(problemAt("color.blue", "unknown key", "machines, "));
   });
 });
 
-test("a value that is not JSON is one of the problems, with its path and without a stack", () => {
+test("reports invalid JSON as a problem with its path, without a stack trace", () => {
   const [raw, unread] = parsed([
     ["machines", "{not json"],
     ["cluster", JSON.stringify({ kubernetesVersion: "1.29.1" })],
@@ -76,6 +81,6 @@ test("a value that is not JSON is one of the problems, with its path and without
   ]);
   expect(raw).toEqual({ cluster: { kubernetesVersion: "1.29.1" }, sshPrivateKey: "text" });
   expect(() => checkConfig(raw, unread)).toThrow(
-    /^the configuration has 1 problem; nothing was touched:\n {2}machines: is not valid JSON \(.*\); write it as YAML in the stack's file, or with 'pulumi config set --path machines\.<key> <value>'$/,
+    /has 1 problem;.*\n {2}machines: is not valid JSON \(.*\);.*'pulumi config set --path machines\.<key> <value>'$/,
   );
 });

@@ -12,13 +12,13 @@ import { machinesFileSchema } from "../../../stacks/program/machines-file";
 import { type Config, configSchema } from "../../../stacks/program/schema";
 import { textOf } from "../../support/docs";
 
-/** Arguments as a file can hold them: no outputs, no promises. */
+/** Arguments without Outputs and Promises, which a configuration file cannot contain. */
 type Plain<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown>
   ? never
   : T extends object
     ? { [K in keyof T]: Plain<T[K]> }
     : T;
-/** Every key of a type as a path; those of maps are the user's. */
+/** The path of every key in a type. Skips maps, because the user chooses their keys. */
 type Keys<T> = T extends readonly (infer Element)[]
   ? Keys<Element>
   : T extends object
@@ -29,14 +29,12 @@ type Keys<T> = T extends readonly (infer Element)[]
 type Only<A, B> = [Exclude<Keys<A>, Keys<B>>] extends [never] ? "none" : Exclude<Keys<A>, Keys<B>>;
 type Same<A, B> = [A, B] extends [B, A] ? "same" : "different";
 
-/**
- * Compiles where two types have the same keys with the same values; else the compiler names the keys that only one has.
- */
+/** Compiles only if both types have the same keys and value types. Otherwise the compiler names the extra keys. */
 function agree<Schema, Args>(inSchema: Only<Schema, Args>, inArgs: Only<Args, Schema>, values: Same<Schema, Args>) {
   expect([inSchema, inArgs, values]).toEqual(["none", "none", "same"]);
 }
 
-test("the schema has the keys that the arguments have, with the same values", () => {
+test("the configuration schema has the same keys and value types as the component arguments", () => {
   type Machines = "controlPlanes" | "loadBalancers" | "etcdMachines" | "workerPools";
   type Options = Plain<Omit<KubeadmClusterArgs, Machines>>;
   agree<Config["cluster"], Omit<Options, "authorities">>("none", "none", "same");
@@ -52,10 +50,10 @@ test("the schema has the keys that the arguments have, with the same values", ()
   agree<AwsConfig["controlPlanes"], OnAws["controlPlanes"]>("none", "none", "same");
 });
 
-/** The key of the configuration that each list of machines stands for: every list has machines of the same keys. */
+/** Machines have the same keys in every list, so these lists are treated as `machines.controlPlanes`. */
 const lists = /^machines\.(loadBalancers|etcd|workerPools\.machines)\./;
 
-/** Every key of a schema as a path, and the values of those that allow only some. */
+/** The path of every key in a schema, with the allowed values if the key is an enumeration. */
 function keysOf(schema: z.core.$ZodType, path = ""): { path: string; values: string[] }[] {
   const { def } = schema as z.ZodType & { def: Record<string, never> };
   const at = path.replace(lists, "machines.controlPlanes.");
@@ -72,8 +70,10 @@ function keysOf(schema: z.core.$ZodType, path = ""): { path: string; values: str
 const schemaKeys = [...keysOf(configSchema), ...keysOf(machinesFileSchema, "machines")];
 const paths = new Set(schemaKeys.map(({ path }) => path));
 
-/** The table of docs/own-machines.md: what stands in the first cell of each row as code, and in the second. */
-const rows = [...textOf("docs/own-machines.md").matchAll(/^\| key.*\n\|[-| ]+\n((?:\|.*\n)+)/gm)].flatMap(([, table]) =>
+const page = "docs/getting-started.md";
+
+/** For each row of the page's key table, the code spans in the first cell (`keys`) and in the second cell (`words`). */
+const rows = [...textOf(page).matchAll(/^\| [Kk]ey.*\n\|[-| ]+\n((?:\|.*\n)+)/gm)].flatMap(([, table]) =>
   table
     .trim()
     .split("\n")
@@ -84,10 +84,10 @@ const rows = [...textOf("docs/own-machines.md").matchAll(/^\| key.*\n\|[-| ]+\n(
     }),
 );
 
-test("what docs/own-machines.md has of keys is there", () => {
+test(`every key in the table of ${page} exists`, () => {
   expect(rows.length).toBeGreaterThan(10);
   expect(rows.flatMap(({ keys }) => keys).filter((key) => !paths.has(key))).toEqual([]);
-  // What the row of a key with keys below it shows as code are those, and what they allow.
+  // If a key has nested keys, each code span in its description must be a known key or an allowed value.
   for (const { keys, words } of rows) {
     const below = schemaKeys.filter(({ path }) => keys.some((key) => path.startsWith(`${key}.`)));
     const known = [...paths, ...below.flatMap(({ path, values }) => [...path.split("."), ...values])];
@@ -99,6 +99,6 @@ test("what docs/own-machines.md has of keys is there", () => {
   }
 });
 
-test("docs/own-machines.md names the versions that are supported", () => {
-  expect(textOf("docs/own-machines.md")).toContain(`| \`cluster.kubernetesVersion\` | ${supportedVersions()} |`);
+test(`${page} lists the supported Kubernetes versions`, () => {
+  expect(textOf(page)).toContain(`| \`cluster.kubernetesVersion\` | ${supportedVersions()} |`);
 });

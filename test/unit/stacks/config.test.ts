@@ -6,18 +6,19 @@ import { InstallMode } from "../../../components";
 import { withDefaults } from "../../../stacks/program/defaults";
 import { labConfig, sshKey, staticConfig } from "../../support/fixtures";
 import { only, problems } from "../../support/problems";
+import { problemAt } from "./problem-line";
 
 const root = join(__dirname, "../../..");
 
 const withCluster = (cluster: object) => ({ ...labConfig, cluster: { ...labConfig.cluster, ...cluster } });
 const withMachines = (machines: object) => ({ ...labConfig, machines: { ...labConfig.machines, ...machines } });
 
-test("the configurations of the example stacks have no problem", () => {
+test("the lab and static test configurations are valid", () => {
   expect(problems(labConfig)).toEqual([]);
   expect(problems(staticConfig)).toEqual([]);
 });
 
-test("the stacks in stacks/ have no problem", () => {
+test("the lab and static stack configurations in stacks/ are valid", () => {
   const stacks = readdirSync(join(root, "stacks")).filter((file) => /^Pulumi\.(lab|static).*\.yaml$/.test(file));
   expect(stacks.length).toBeGreaterThanOrEqual(2);
   for (const file of stacks) {
@@ -30,7 +31,7 @@ test("the stacks in stacks/ have no problem", () => {
   }
 });
 
-test("every problem comes at once, of form and of meaning, each with its path", () => {
+test("reports all schema and semantic problems at once, sorted by path", () => {
   const [cp1, cp2] = labConfig.machines.controlPlanes;
   expect(
     problems({
@@ -49,42 +50,42 @@ test("every problem comes at once, of form and of meaning, each with its path", 
         podCidr: "10.96.0.0/16",
         leaderElection: { leaseDuration: "10s", renewDeadline: "10s" },
       },
-    }).join("\n"),
-  ).toBe(
-    `the configuration has 8 problems; nothing was touched:
-  cluster.kubernetesVersion: "1.29.1" is not supported; supported: 1.35.x, 1.36.x, 1.37.x
-  cluster.leaderElection.renewDeadline: "10s" is too long for leaseDuration "10s"; it must be less than that
-  cluster.podCidr: "10.96.0.0/16" overlaps serviceCidr "10.96.0.0/12"; they must have no address in common
-  cluster.podCIDR: unknown; known here: kubernetesVersion, loadBalancer, etcdEndpoints, controlPlaneEndpoint, endpointName, kubeconfigEndpoint, install, backup, upgrade, podCidr, serviceCidr, dnsDomain, extraSans, apiServer, controllerManager, scheduler, etcd, security, leaderElection, featureGates, patches, imageRepository, kubelet, kubeProxy, ignorePreflightErrors, schedulable, cloudProvider, cni, certificates, protect, generation
-  machines.controlPlanes: 4 control planes; allowed: 3, 5 or 7 (etcd keeps its quorum with 1, 2 or 3 of them lost; an even number adds a machine that can fail, not one that may)
-  machines.controlPlanes[1].name: name "cp-1" is taken by machines.controlPlanes[0]; every machine needs its own
-  machines.controlPlanes[2].address: address "10.89.40.11" is taken by machines.controlPlanes[0]; every machine needs its own
-  machines.controlPlanes[3].address: "10.1.1.1" is outside of the lab's subnet 10.89.40.0/24`,
-  );
+    }),
+  ).toEqual([
+    expect.stringContaining("the configuration has 8 problems"),
+    problemAt("cluster.kubernetesVersion", '"1.29.1"', "not a supported", "1.35.x, 1.36.x, 1.37.x"),
+    problemAt("cluster.leaderElection.renewDeadline", '"10s"', "too long", 'leaseDuration "10s"'),
+    problemAt("cluster.podCidr", '"10.96.0.0/16" overlaps serviceCidr "10.96.0.0/12"'),
+    problemAt("cluster.podCIDR", "unknown key", "podCidr"),
+    problemAt("machines.controlPlanes", "4 control-plane nodes", "3, 5 or 7"),
+    problemAt("machines.controlPlanes[1].name", '"cp-1"', "already used by machines.controlPlanes[0]"),
+    problemAt("machines.controlPlanes[2].address", '"10.89.40.11"', "already used by machines.controlPlanes[0]"),
+    problemAt("machines.controlPlanes[3].address", '"10.1.1.1"', "outside", "10.89.40.0/24"),
+  ]);
 });
 
 describe("machines", () => {
-  test("two masters", () => {
-    expect(only(withMachines({ controlPlanes: labConfig.machines.controlPlanes.slice(0, 2) }))).toMatch(
-      /^machines\.controlPlanes: 2 control planes; allowed: 3, 5 or 7 /,
+  test("rejects two control-plane nodes", () => {
+    expect(only(withMachines({ controlPlanes: labConfig.machines.controlPlanes.slice(0, 2) }))).toEqual(
+      problemAt("machines.controlPlanes", "2 control-plane nodes", "3, 5 or 7"),
     );
   });
-  const called = (name: string) => {
+  const withName = (name: string) => {
     const [first, ...others] = labConfig.machines.controlPlanes;
     return withMachines({ controlPlanes: [{ ...first, name }, ...others] });
   };
   test.each(["CP_1", "cp-1.", "cp..1", "-cp", "cp-1.Example.com", "10.0.0.1", "", `${"a".repeat(60)}.com`])(
-    "a name that is not %j",
+    "rejects the name %j",
     (name) => {
-      expect(only(called(name))).toBe(
-        `machines.controlPlanes[0].name: "${name}" is not the name of a machine; allowed: DNS names in lowercase, 63 characters at most, for example cp-1 or cp-1.example.com`,
+      expect(only(withName(name))).toEqual(
+        problemAt("machines.controlPlanes[0].name", `"${name}"`, "not a valid machine name"),
       );
     },
   );
-  test.each(["cp-1.example.com", "1", "a".repeat(63), `${"a".repeat(59)}.com`])("a name that is %j", (name) => {
-    expect(problems(called(name))).toEqual([]);
+  test.each(["cp-1.example.com", "1", "a".repeat(63), `${"a".repeat(59)}.com`])("accepts the name %j", (name) => {
+    expect(problems(withName(name))).toEqual([]);
   });
-  test("what Nodes are told of their machines", () => {
+  test("rejects invalid labels, zones, provider IDs and DNS names", () => {
     const [first, ...others] = labConfig.machines.controlPlanes;
     const labels = {
       "example.com/disk": "ssd",
@@ -98,112 +99,89 @@ describe("machines", () => {
         ...others,
       ],
     });
-    expect(
-      problems(raw)
-        .slice(1)
-        .map((line) => line.trim()),
-    ).toEqual([
-      'machines.controlPlanes[0].dnsNames[0]: "CP-1" is not a DNS name in lowercase; example: ip-10-0-0-11.eu-central-1.compute.internal',
-      'machines.controlPlanes[0].labels._a: "_a" is not a valid label key; examples: disk, example.com/disk',
-      'machines.controlPlanes[0].labels.node-role.kubernetes.io/etcd: a kubelet may not set "node-role.kubernetes.io/etcd"; allowed below kubernetes.io and k8s.io: kubernetes.io/hostname, kubernetes.io/arch, kubernetes.io/os, node.kubernetes.io/instance-type, topology.kubernetes.io/region, topology.kubernetes.io/zone, and what is below node.kubernetes.io and kubelet.kubernetes.io',
-      'machines.controlPlanes[0].labels.node.kubernetes.io/pool: "a b" is not a valid label value; allowed: letters, digits and inner ., _ and -, 63 at most',
-      'machines.controlPlanes[0].providerId: "i-0123" is not a provider ID; example: aws:///eu-central-1a/i-0123456789abcdef0',
-      'machines.controlPlanes[0].zone: "zone a" is not a valid label value; allowed: letters, digits and inner ., _ and -, 63 at most',
+    const path = "machines.controlPlanes[0]";
+    expect(problems(raw).slice(1)).toEqual([
+      problemAt(`${path}.dnsNames[0]`, '"CP-1"', "not a lowercase DNS name"),
+      problemAt(`${path}.labels._a`, '"_a"', "not a valid label key"),
+      problemAt(`${path}.labels.node-role.kubernetes.io/etcd`, 'kubelet may not set "node-role.kubernetes.io/etcd"'),
+      problemAt(`${path}.labels.node.kubernetes.io/pool`, '"a b"', "not a valid label value"),
+      problemAt(`${path}.providerId`, '"i-0123"', "not a provider ID"),
+      problemAt(`${path}.zone`, '"zone a"', "not a valid label value"),
     ]);
   });
-  test("no load balancer and no endpoint, and both", () => {
-    expect(only(withMachines({ loadBalancers: [] }))).toMatch(
-      /^machines\.loadBalancers: 0 load balancers; allowed: 1, 2 with cluster\.loadBalancer\.virtualAddress, or none together/,
+  test("requires either load balancers or controlPlaneEndpoint, but not both", () => {
+    expect(only(withMachines({ loadBalancers: [] }))).toEqual(
+      problemAt("machines.loadBalancers", "0 load balancers", "loadBalancer.virtualAddress", "controlPlaneEndpoint"),
     );
-    expect(only(withCluster({ controlPlaneEndpoint: "api.example.com:6443" }))).toMatch(
-      /^machines\.loadBalancers: 1 load balancer together with/,
+    expect(only(withCluster({ controlPlaneEndpoint: "api.example.com:6443" }))).toEqual(
+      problemAt("machines.loadBalancers", "1 load balancer", "cannot be combined with controlPlaneEndpoint"),
     );
   });
-  test("an endpoint of one's own, without a port", () => {
+  test("rejects a controlPlaneEndpoint without a port", () => {
     const raw = {
       ...withMachines({ loadBalancers: [] }),
       cluster: { ...labConfig.cluster, controlPlaneEndpoint: "api.example.com" },
     };
-    expect(only(raw)).toBe(
-      'cluster.controlPlaneEndpoint: "api.example.com" is not of the form host:port; example: api.example.com:6443',
-    );
+    expect(only(raw)).toEqual(problemAt("cluster.controlPlaneEndpoint", '"api.example.com"', "host:port"));
   });
-  test("static machines without the key, or with a host key that is none", () => {
+  test("rejects static machines without sshPrivateKey, or with an invalid host key", () => {
     expect(only({ ...staticConfig, sshPrivateKey: undefined })).toMatch(/^sshPrivateKey: missing; set the key/);
     const [first, ...others] = staticConfig.machines.controlPlanes;
     const raw = {
       ...staticConfig,
       machines: { ...staticConfig.machines, controlPlanes: [{ ...first, hostKey: "SHA256:abc" }, ...others] },
     };
-    expect(only(raw)).toBe(
-      `machines.controlPlanes[0].hostKey: "SHA256:abc" is not a public host key; expected: one line such as "ssh-ed25519 AAAA…", 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine prints it`,
+    expect(only(raw)).toEqual(
+      problemAt("machines.controlPlanes[0].hostKey", '"SHA256:abc"', "not an SSH host public key"),
     );
   });
 });
 
-describe("settings", () => {
+describe("cluster settings", () => {
   test.each([
-    [
-      { podCidr: "10.244.0.0/16x" },
-      'cluster.podCidr: "10.244.0.0/16x" is not a valid range of addresses; example: 10.244.0.0/16, with no bit set beyond the prefix',
-    ],
-    [
-      { podCidr: "10.244.0.1/16" },
-      'cluster.podCidr: "10.244.0.1/16" is not a valid range of addresses; example: 10.244.0.0/16, with no bit set beyond the prefix',
-    ],
-    [{ podCidr: "10.244.0.0/23" }, 'cluster.podCidr: "10.244.0.0/23" has room for 2 nodes; needed: 3, with a /24 each'],
-    [
-      { serviceCidr: "172.16.0.0/11" },
-      'cluster.serviceCidr: "172.16.0.0/11" is not a valid range of addresses; example: 10.244.0.0/16, with no bit set beyond the prefix',
-    ],
-    [
-      { serviceCidr: "100.64.0.0/10" },
-      'cluster.serviceCidr: "100.64.0.0/10" is too large; the API server takes 20 bits of addresses at most (/12)',
-    ],
+    [{ podCidr: "10.244.0.0/16x" }, problemAt("cluster.podCidr", '"10.244.0.0/16x"', "not a valid CIDR")],
+    [{ podCidr: "10.244.0.1/16" }, problemAt("cluster.podCidr", '"10.244.0.1/16"', "not a valid CIDR", "host bits")],
+    [{ podCidr: "10.244.0.0/23" }, problemAt("cluster.podCidr", '"10.244.0.0/23"', "only 2 nodes", "/24", "has 3")],
+    [{ serviceCidr: "172.16.0.0/11" }, problemAt("cluster.serviceCidr", '"172.16.0.0/11"', "not a valid CIDR")],
+    [{ serviceCidr: "100.64.0.0/10" }, problemAt("cluster.serviceCidr", '"100.64.0.0/10"', "too large", "/12")],
     [
       { leaderElection: { retryPeriod: "9s" } },
-      'cluster.leaderElection.retryPeriod: "9s" is too long for renewDeadline "10s"; with a jitter of 1.2 it must be less than that',
+      problemAt("cluster.leaderElection.retryPeriod", '"9s"', "too long", 'renewDeadline "10s"', "1.2"),
     ],
     [
       { leaderElection: { leaseDuration: "fast" } },
-      'cluster.leaderElection.leaseDuration: "fast" is not a duration above zero; examples: 15s, 1m30s',
+      problemAt("cluster.leaderElection.leaseDuration", '"fast"', "not a positive duration"),
     ],
-    [{ dnsDomain: "cluster_local" }, 'cluster.dnsDomain: "cluster_local" is not a DNS domain; example: cluster.local'],
-    [{ extraSans: ["https://api"] }, 'cluster.extraSans[0]: "https://api" is neither a DNS name nor an IP address'],
+    [{ dnsDomain: "cluster_local" }, problemAt("cluster.dnsDomain", '"cluster_local"', "not a DNS domain")],
+    [{ extraSans: ["https://api"] }, problemAt("cluster.extraSans[0]", '"https://api"', "neither a DNS name nor")],
     [
       { apiServer: { extraArgs: { "--v": "2" } } },
-      'cluster.apiServer.extraArgs.--v: "--v" is not a flag name; write it without the leading dashes',
+      problemAt("cluster.apiServer.extraArgs.--v", '"--v"', "not a flag name", "dashes"),
     ],
     [
       { scheduler: { extraArgs: { "leader-elect-retry-period": "2s" } } },
-      "cluster.scheduler.extraArgs.leader-elect-retry-period: use leaderElection",
+      problemAt("cluster.scheduler.extraArgs.leader-elect-retry-period", "use leaderElection"),
     ],
     [
       { patches: [{ target: "coredns", patch: "{}" }] },
-      'cluster.patches[0].target: "coredns" cannot be patched; allowed: kube-apiserver, kube-controller-manager, kube-scheduler, etcd, kubeletconfiguration, corednsdeployment',
+      problemAt("cluster.patches[0].target", '"coredns"', "cannot be patched", "corednsdeployment"),
     ],
-    [
-      { patches: [{ target: "etcd", patch: "/etc/patch.yaml" }] },
-      "cluster.patches[0].patch: is not a map of fields, as YAML or JSON; expected: the patch itself",
-    ],
+    [{ patches: [{ target: "etcd", patch: "/etc/patch.yaml" }] }, problemAt("cluster.patches[0].patch", "not a map")],
     [
       { patches: [{ target: "etcd", type: "json", patch: "op: add" }] },
-      "cluster.patches[0].patch: is not a list of operations, as YAML or JSON; expected: the patch itself",
+      problemAt("cluster.patches[0].patch", "not a list of operations"),
     ],
-    [
-      { install: { mode: "preinstalled" } },
-      "cluster.install: lab machines install from the lab's own bundle, or from packages; leave it out, or set mode: packages",
-    ],
-  ])("%j", (cluster, message) => expect(only(withCluster(cluster))).toBe(message));
+    [{ install: { mode: "preinstalled" } }, problemAt("cluster.install", "lab machines", "mode: packages")],
+  ])("rejects %j", (cluster, problem) => expect(only(withCluster(cluster))).toEqual(problem));
 
-  test("machines inside of the pods' addresses", () => {
-    expect(only(withCluster({ podCidr: "10.89.0.0/16" }))).toBe(
-      'cluster.podCidr: "10.89.0.0/16" holds the addresses of cp-1, cp-2, cp-3, lb-1; machines must lie outside of it',
+  test("rejects a podCidr that contains machine addresses, and names the machines", () => {
+    expect(only(withCluster({ podCidr: "10.89.0.0/16" }))).toEqual(
+      problemAt("cluster.podCidr", '"10.89.0.0/16"', "addresses of cp-1, cp-2, cp-3, lb-1;"),
     );
   });
 });
 
-test("an entry of the user's takes none of a source's own away", () => {
+test("merges kubelet and ignorePreflightErrors with the machine source's defaults, but replaces install", () => {
   const defaults = {
     ignorePreflightErrors: ["NumCPU", "Mem"],
     kubelet: { failSwapOn: false },

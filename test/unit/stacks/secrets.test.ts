@@ -23,17 +23,17 @@ const secure = { secure: "v1:abc:def" };
 const texts = (written: unknown, value: unknown = cluster, key = "cluster") =>
   secretTexts(key, value, written).map(({ text }) => text);
 
-describe("which texts of a key are secrets", () => {
-  test("those that the stack's file encrypts, where it is the file in force", () => {
+describe("finding the secrets below a configuration key", () => {
+  test("returns only the encrypted values if the stack configuration file matches the value", () => {
     const [first, second] = cluster.patches;
     expect(texts({ ...cluster, patches: [first, { ...second, patch: secure }] })).toEqual(["two: 2\n"]);
     expect(texts({ ...cluster, install: { mode: "bundle", source: secure } })).toEqual(["https://me:word@example.com"]);
   });
 
-  test("all but harmless words where that is not known", () => {
+  test("returns all strings except harmless values if the file does not show which are secret", () => {
     const all = ["https://me:word@example.com", "one: 1\n", "two: 2\n"];
     const [first] = cluster.patches;
-    // Another file, another value, a file without a secret, a key that is one as a whole.
+    // No file, two files that do not match the value, a file without secrets, and a key that is encrypted entirely.
     for (const written of [
       undefined,
       { ...cluster, patches: [first] },
@@ -46,7 +46,7 @@ describe("which texts of a key are secrets", () => {
     expect(texts(undefined, machines, "machines")).toEqual(["192.0.2.1"]);
   });
 
-  test("none that are always", () => {
+  test("omits values that are always treated as secrets", () => {
     expect(texts(secure, "-----BEGIN", "sshPrivateKey")).toEqual([]);
     const authorities = { cluster: { certificate: "CERTIFICATE", privateKey: "KEY" } };
     expect(texts(undefined, authorities, "authorities")).toEqual(["CERTIFICATE"]);
@@ -59,18 +59,18 @@ describe("which texts of a key are secrets", () => {
     expect(texts(login(secure, "robot", secure), value)).toEqual(["a.test"]);
   });
 
-  test("names of resources cannot be", () => {
+  test("rejects a secret that is used in resource names", () => {
     const machines = { workerPools: [{ name: "general", machines: [{ name: "worker-1" }] }] };
     const written = { workerPools: [{ name: "general", machines: [{ name: secure }] }] };
     expect(namedProblems(secretTexts("machines", machines, written))).toMatchObject([
       {
         path: "machines.workerPools[0].machines[0].name",
-        message: "is a secret, and names of resources, which are none, are made of it; set it without --secret",
+        message: expect.stringMatching(/^cannot be a secret.* resource names.* without --secret/),
       },
     ]);
   });
 
-  test("a stack's file that is not there says nothing", () => {
+  test("reads a key from the stack configuration file, and returns undefined if the file is missing", () => {
     const directory = mkdtempSync(join(tmpdir(), "stacks-"));
     expect(writtenIn(directory, "prod", "kubeadm-ha")("cluster")).toBeUndefined();
     writeFileSync(join(directory, "Pulumi.prod.yaml"), "config:\n  kubeadm-ha:cluster:\n    podCidr: 10.0.0.0/8\n");
@@ -80,7 +80,7 @@ describe("which texts of a key are secrets", () => {
 
 const secrets = ["one: 1\ntwo: it's\n", "short"].map((text) => ({ keys: ["cluster"], text }));
 
-test("the program's own configuration is refused without a word of them", () => {
+test("readConfig masks secret values in validation errors", () => {
   const key = (name: string) => `${pulumi.getProject()}:${name}`;
   const hidden = { ...staticConfig.cluster, dnsDomain: "Hidden_domain", podCidr: "shown" };
   const { machines, sshPrivateKey } = staticConfig;
@@ -92,24 +92,24 @@ test("the program's own configuration is refused without a word of them", () => 
   expect(readConfig).toThrow('cluster.dnsDomain: "Hidden_domain" is not a DNS domain');
 });
 
-test("a message has none of them, in whatever form", () => {
+test("masks secrets in a message in plain, escaped and redacted form", () => {
   const message = 'cluster.a: "one: 1\\ntwo: it\'s" and one: 1\ntwo: it\'s; "short" shorter';
   expect(withoutTexts(message, secrets)).toBe('cluster.a: "[secret]" and [secret]; "[secret]" shorter');
   const address = [{ keys: ["cluster"], text: "https://me:word@example.com" }];
-  expect(withoutTexts('"https://…@example.com" is none', address)).toBe('"[secret]" is none');
+  expect(withoutTexts('"https://…@example.com" is invalid', address)).toBe('"[secret]" is invalid');
 });
 
-test("a text has a secret that is part of it, unless that is part of many a word", () => {
+test("finds a long secret anywhere in a string, and a short secret only as the entire string", () => {
   const has = hasSecret(secrets);
   expect(has("before\none: 1\ntwo: it's\nafter")).toBe(true);
   expect(has("run 'one: 1\ntwo: it'\\''s'")).toBe(true);
   expect([has("short"), has("shorter"), has("")]).toEqual([true, false, false]);
 });
 
-test("of any value what has one in it is a secret, now or later", async () => {
-  const kept = keepSecret([{ keys: ["cluster"], text: "secret text" }]);
+test("marks plain values and Outputs as secret if they contain a secret", async () => {
+  const markSecrets = keepSecret([{ keys: ["cluster"], text: "secret text" }]);
   const asset = new pulumi.asset.StringAsset("secret text");
-  const value = kept({
+  const value = markSecrets({
     list: ["plain", "secret text"],
     later: pulumi.output({ deep: ["a secret text"] }),
     named: pulumi.output({ "a secret text": 1 }),
@@ -126,7 +126,7 @@ test("of any value what has one in it is a secret, now or later", async () => {
   expect(keepSecret([])(other)).toBe(other);
 });
 
-test("a component keeps them in its inputs and in its outputs", async () => {
+test("marks secrets in the inputs and outputs of a component", async () => {
   const newResource = ({ name }: pulumi.runtime.MockResourceArgs) => ({ id: name, state: {} });
   await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, "project", "stack");
   const monitor = pulumi.runtime.getMonitor() as unknown as MockMonitor;

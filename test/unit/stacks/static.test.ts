@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { sshKey, staticConfig } from "../../support/fixtures";
 import { only, problems } from "../../support/problems";
+import { problemAt } from "./problem-line";
 
-describe("a bastion", () => {
+describe("a bastion for static machines", () => {
   const behind = (proxy: object, more: object = {}) => ({
     ...staticConfig,
     machines: { ...staticConfig.machines, ssh: { user: "admin", proxy } },
@@ -10,19 +11,19 @@ describe("a bastion", () => {
   });
   const hostKey = staticConfig.machines.controlPlanes[0].hostKey;
 
-  test("in front of static machines, with the machines' key or one of its own", () => {
+  test("is accepted with the machines' private key or with a separate key", () => {
     expect(problems(behind({ host: "bastion.example.com", hostKey }))).toEqual([]);
     expect(problems(behind({ host: "192.0.2.1", hostKey, user: "jump" }, { sshProxyPrivateKey: sshKey }))).toEqual([]);
   });
-  test("without a host key, or with one that is none", () => {
-    expect(only(behind({ host: "192.0.2.1" }))).toBe("machines.ssh.proxy.hostKey: missing; expected: string");
-    expect(only(behind({ host: "192.0.2.1", hostKey: "abc" }))).toMatch(
-      /^machines\.ssh\.proxy\.hostKey: "abc" is not a public host key; expected: one line/,
+  test("is rejected if its host key is missing or invalid", () => {
+    expect(only(behind({ host: "192.0.2.1" }))).toEqual(problemAt("machines.ssh.proxy.hostKey", "missing"));
+    expect(only(behind({ host: "192.0.2.1", hostKey: "abc" }))).toEqual(
+      problemAt("machines.ssh.proxy.hostKey", '"abc"', "not an SSH host public key"),
     );
   });
-  test("a key for a bastion that is not there", () => {
-    expect(only({ ...staticConfig, sshProxyPrivateKey: sshKey })).toBe(
-      "sshProxyPrivateKey: there is no machines.ssh.proxy that would accept it",
+  test("is required if sshProxyPrivateKey is set", () => {
+    expect(only({ ...staticConfig, sshProxyPrivateKey: sshKey })).toEqual(
+      problemAt("sshProxyPrivateKey", "is set", "machines.ssh.proxy is not"),
     );
   });
 });

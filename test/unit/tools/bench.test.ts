@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { previewsTable, unchangedTable } from "../../bench/figures";
 
-test("a preview with nothing to do is compared pair by pair", () => {
+test("compares a preview without changes to an empty program, pair by pair", () => {
   const pair = (cpu: number, wall: number) => ({ pulumi: { cpu, wall }, empty: { cpu: 1, wall: 2 } });
   expect(unchangedTable([pair(1.5, 3), pair(10, 1), pair(1.25, 5), pair(1.75, 4)])).toEqual([
     "no change                   CPU s                       s",
@@ -11,7 +11,7 @@ test("a preview with nothing to do is compared pair by pair", () => {
   ]);
 });
 
-test("a worker's share is what it adds to a preview with fewer of them", () => {
+test("computes the cost per worker from the difference to the preview with fewer workers", () => {
   const rows = previewsTable([
     { workers: 10, cpu: 3, wall: 4, memory: 218 },
     { workers: 10, cpu: 4, wall: 5, memory: 218 },

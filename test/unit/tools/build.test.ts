@@ -7,7 +7,7 @@ import { root } from "../../support/place";
 
 let clone: string;
 
-/** A clone in small: what compiles and starts, and a program of a few lines. */
+// A minimal clone with the real build tools and a tiny program.
 beforeEach(() => {
   clone = mkdtempSync(join(tmpdir(), "build-"));
   for (const file of ["tools/build", "components/util/stale-build.ts", "tsconfig.json", "tsconfig.build.json"])
@@ -26,30 +26,30 @@ function write(file: string, text: string): void {
   writeFileSync(join(clone, file), text);
 }
 
-/** A run of the program, as Pulumi starts it. */
+/** Runs the program in the same way as Pulumi does. */
 function start(...options: string[]) {
-  const words = [...options, "tools/build/start.js"];
-  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd: clone, encoding: "utf8" });
+  const args = [...options, "tools/build/start.js"];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: clone, encoding: "utf8" });
   return { status, stdout, stderr };
 }
 
 const dist = (file: string) => readFileSync(join(clone, "dist", file), "utf8");
 
-test("a fresh clone is compiled by its first run, and every later one takes an edit, and no compiler, along", () => {
+test("compiles a fresh clone on its first run, and needs the compiler again only after an edit", () => {
   expect(start()).toEqual({ status: 0, stdout: "first", stderr: "" });
   expect(existsSync(join(clone, "dist/components/words.d.ts"))).toBe(true);
   expect(dist("components/words.js")).not.toContain("sourceMappingURL");
 
-  const without = join(clone, "node_modules");
-  rmSync(without);
+  const modules = join(clone, "node_modules");
+  rmSync(modules);
   expect(start()).toMatchObject({ status: 0, stdout: "first" });
-  symlinkSync(join(root, "node_modules"), without);
+  symlinkSync(join(root, "node_modules"), modules);
 
   write("components/words.ts", 'export const word: string = "second";\n');
   expect(start()).toEqual({ status: 0, stdout: "second", stderr: "" });
 });
 
-test("a script and a new file come along, and what was deleted is gone", () => {
+test("updates dist/ after a script is changed, a file is added and a file is deleted", () => {
   start();
   write("components/step.sh", "false\n");
   write("components/more.ts", 'export const word = "third";\n');
@@ -60,7 +60,7 @@ test("a script and a new file come along, and what was deleted is gone", () => {
   expect(existsSync(join(clone, "dist/components/words.js"))).toBe(false);
 });
 
-test("a script that is missing for a run is there again when it is back, with the line ends that machines take", () => {
+test("removes a deleted script, skips editor swap files, and copies a restored script with LF line endings", () => {
   start();
   rmSync(join(clone, "components/step.sh"));
   write("components/.step.sh.swp", "an editor's");
@@ -101,7 +101,7 @@ test("an optional property accepts undefined under exactOptionalPropertyTypes", 
   );
 });
 
-test("an error of types stops the run, says where it is, and goes on doing so; no half of it is in dist/", () => {
+test("a type error fails every run, is reported with its location, and leaves dist/ unchanged", () => {
   start();
   write("components/words.ts", 'export const word: string = 5;\nexport const other = "x";\n');
   for (const { status, stdout, stderr } of [start(), start()]) {
@@ -112,7 +112,7 @@ test("an error of types stops the run, says where it is, and goes on doing so; n
   expect(dist("components/words.js")).toContain('"first"');
 });
 
-test("who has no machines on AWS, and no policies, can do without their packages", () => {
+test("builds without the optional packages @pulumi/aws and @pulumi/policy", () => {
   const modules = join(clone, "node_modules");
   rmSync(modules);
   for (const name of ["typescript", "@types/node", "undici-types"]) {
@@ -126,12 +126,13 @@ test("who has no machines on AWS, and no policies, can do without their packages
 
 test("the program runs with the runtime's own Error and module cache", () => {
   const checks =
-    "[new Error().constructor === Error, /index\\.js:\\d+/.test(String(new Error().stack)), Object.values(require.cache).every((module) => module?.filename)]";
+    "[new Error().constructor === Error, /index\\.js:\\d+/.test(String(new Error().stack)), " +
+    "Object.values(require.cache).every((module) => module?.filename)]";
   write("index.ts", `process.stdout.write(String(${checks}));\n`);
   expect(start().stdout).toBe("true,true,true");
 });
 
-test("a trace through Pulumi's SDK can be shown in colour", () => {
+test("a stack trace through Pulumi's SDK can be printed in color", () => {
   write(
     "index.ts",
     `import { inspect } from "node:util";
@@ -141,7 +142,7 @@ test("a trace through Pulumi's SDK can be shown in colour", () => {
   expect(start("--require", "source-map-support/register").stdout).toMatch(/refused.*\boutput\.ts:\d+/s);
 });
 
-test("every text is checked out with the line ends that it is sent with", () => {
+test("every text file is stored and checked out with LF line endings", () => {
   const files = execFileSync("git", ["ls-files", "--eol"], { cwd: root, encoding: "utf8" }).trim().split("\n");
   const texts = files.filter((line) => !/\ttest\/fixtures\/.*\.(gz|br)$/.test(line));
   expect(texts.filter((line) => !/^i\/(lf|none) +w\/(lf|none) +attr\/text=auto eol=lf/.test(line))).toEqual([]);

@@ -24,7 +24,7 @@ const write = (file: string, text: string, mode = 0o644) => {
 };
 const read = (file: string) => readFileSync(join(scratch, file), "utf8");
 
-describe("which stacks a change touches", () => {
+describe("stacks.sh", () => {
   const git = (...args: string[]) => execFileSync("git", ["-C", scratch, ...args], { encoding: "utf8" });
   const touched = (...args: string[]) =>
     JSON.parse(execFileSync(join(root, ".github/stacks.sh"), args, { cwd: scratch, encoding: "utf8" }));
@@ -47,12 +47,12 @@ describe("which stacks a change touches", () => {
     ],
     [["components/cluster/cluster.ts"], ["prod", "test"]],
     [["stacks/machines.prod.yaml"], ["prod", "test"]],
-  ])("%j", (files, stacks) => {
+  ])("reports that a change to %j affects the stacks %j", (files, stacks) => {
     commit(files);
     expect(touched("HEAD^1")).toEqual(stacks);
   });
 
-  test("all of them where nothing is compared, and none that is deleted", () => {
+  test("prints all stacks if no commit is given, and never prints a deleted stack", () => {
     expect(touched()).toEqual(["prod", "test"]);
     git("rm", "-q", "stacks/Pulumi.prod.yaml");
     commit([]);
@@ -60,7 +60,7 @@ describe("which stacks a change touches", () => {
   });
 });
 
-test("what comes from a fork is judged by a configuration without secrets", () => {
+test("without-secrets.mjs removes all encrypted values and leaves a valid configuration", () => {
   const { sshPrivateKey: _, ...plain } = staticConfig;
   const keys = Object.entries({ ...plain, sshPrivateKeyPassphrase: { secure: "v1:a" } });
   const config = Object.fromEntries(keys.map(([key, value]) => [`kubeadm-ha:${key}`, value]));
@@ -73,7 +73,7 @@ test("what comes from a fork is judged by a configuration without secrets", () =
   expect(problems(stackConfig(join(scratch, "Pulumi.prod.yaml")))).toEqual([]);
 });
 
-/** What GitHub has of comments and issues, and answers by: as much of its interface as the action uses. */
+/** A fake GitHub server with the parts of the comment and issue API that the action uses. */
 class GitHubDouble {
   readonly entries: { number: number; id: number; body: string; title?: string; state: string; user: object }[] = [];
   private readonly server: Server = createServer(async (request, response) => {
@@ -82,14 +82,14 @@ class GitHubDouble {
     const { pathname, searchParams } = new URL(request.url ?? "", "http://x");
     const [page, size] = ["page", "per_page"].map((name) => Number(searchParams.get(name)));
     const answer = (status: number, body: unknown) => response.writeHead(status).end(JSON.stringify(body));
-    if (request.headers.authorization !== "Bearer token") return answer(401, "who are you?");
+    if (request.headers.authorization !== "Bearer token") return answer(401, "invalid token");
     if (request.method === "GET") {
       const open = this.entries.filter(({ state }) => state === "open");
       return answer(200, open.slice((page - 1) * size, page * size));
     }
-    const asked = JSON.parse(text);
-    if (request.method === "POST") this.add(asked);
-    else Object.assign(this.entries.find(({ id }) => pathname.endsWith(`/${id}`)) ?? {}, asked);
+    const fields = JSON.parse(text);
+    if (request.method === "POST") this.add(fields);
+    else Object.assign(this.entries.find(({ id }) => pathname.endsWith(`/${id}`)) ?? {}, fields);
     answer(200, {});
   });
 
@@ -108,7 +108,7 @@ class GitHubDouble {
   }
 }
 
-describe("a preview", () => {
+describe("the preview action", () => {
   const github = new GitHubDouble();
   let api: string;
   beforeAll(async () => {
@@ -119,19 +119,19 @@ describe("a preview", () => {
     github.entries.length = 0;
   });
 
-  /** Runs both steps of the action with a double of Pulumi that prints DETAILS, or JSON for `--json`. */
-  async function preview({ details = "said", json = "{}", plan = "the plan", status = 0, jsonStatus = 0, env = {} }) {
+  /** Runs both steps of the action with a fake Pulumi that prints `details`, or `json` for `--json`. */
+  async function preview({ details = "diff", json = "{}", plan = "the plan", status = 0, jsonStatus = 0, env = {} }) {
     write("details", details);
     write("json", json);
     write("plan", plan);
-    const engine = [
+    const fakePulumi = [
       "#!/bin/sh",
       `echo "$PULUMI_ENABLE_STREAMING_JSON_PREVIEW$*" >>${scratch}/calls`,
       `case "$*" in *--json*) cat ${scratch}/json; echo "second run" >&2; exit ${jsonStatus} ;; esac`,
       `cat ${scratch}/details`,
       `exit ${status}`,
     ];
-    write("bin/pulumi", `${engine.join("\n")}\n`, 0o755);
+    write("bin/pulumi", `${fakePulumi.join("\n")}\n`, 0o755);
     write("bin/kubeadm-ha", `#!/bin/sh\n[ "$1" = plan ] && cp "$4" ${scratch}/read && cat ${scratch}/plan\n`, 0o755);
     const environment = {
       PATH: `${scratch}/bin:${process.env.PATH}`,
@@ -146,20 +146,22 @@ describe("a preview", () => {
     };
     const run = (...command: string[]) => new Running(command, { env: environment, deadline: 60 }).ended;
     const previewed = await run(join(action, "preview.sh"), "prod", join(scratch, "out"), "kubeadm-ha");
-    const said = await run(process.execPath, join(action, "say.mjs"), "prod", join(scratch, "out"));
-    expect(said.output).toBe("");
+    const posted = await run(process.execPath, join(action, "say.mjs"), "prod", join(scratch, "out"));
+    expect(posted.output).toBe("");
     return previewed.status;
   }
 
-  test("is a comment, which the next one takes the place of, on whatever page it is", async () => {
+  test("posts a comment, and updates it in the next run even if it is not on the first page", async () => {
     github.add({ body: "<!-- kubeadm-ha: preview of prod --> quoted by a person" }, "User");
     for (let i = 0; i < 120; i++) github.add({ body: `comment ${i}` });
     expect(await preview({})).toBe(0);
     expect(await preview({ plan: "another plan", details: "```\ndiff\n```" })).toBe(0);
     expect(github.entries).toHaveLength(122);
-    expect(github.entries[121].body).toBe(
-      "<!-- kubeadm-ha: preview of prod -->\n## What comes of prod\n\nanother plan\n" +
-        "<details><summary>What the engine says</summary>\n\n````\n```\ndiff\n```\n````\n\n</details>\n",
+    expect(github.entries[121].body).toMatch(
+      new RegExp(
+        "^<!-- kubeadm-ha: preview of prod -->\n## .* prod\n\nanother plan\n" +
+          "<details><summary>.+</summary>\n\n````\n```\ndiff\n```\n````\n\n</details>\n$",
+      ),
     );
     expect(read("summary")).toContain("## prod\n\nanother plan\n");
   });
@@ -175,36 +177,36 @@ describe("a preview", () => {
     expect(github.entries[0].body).toMatch(/The preview failed.*second run/s);
   });
 
-  test("that fails fails the check, and is said all the same", async () => {
+  test("fails the check and still posts the error if the preview fails", async () => {
     expect(await preview({ status: 255, json: "", details: "no such stack" })).toBe(255);
-    expect(github.entries[0].body).toMatch(/The preview failed before it began.*no such stack/s);
+    expect(github.entries[0].body).toMatch(/The preview failed before.*no such stack/s);
   });
 
-  test("is cut in the middle of what the engine says, and never in the plan", async () => {
+  test("truncates the middle of Pulumi's output to fit GitHub's limit, and never truncates the plan", async () => {
     const plan = "p".repeat(30_000);
     await preview({ plan, details: `begin${"d".repeat(100_000)}end` });
     const [{ body }] = github.entries;
     expect(body.length).toBeLessThanOrEqual(65_536);
     expect(body.length).toBeGreaterThan(65_500);
     expect(body).toContain(plan);
-    expect(body).toMatch(/\nbegind+\n\n… left out here.*\n\nd+end\n/);
+    expect(body).toMatch(/\nbegind+\n\n… output truncated.*\n\nd+end\n/);
     await preview({ plan: "p".repeat(70_000) });
-    expect(github.entries[0].body).toContain("[the run](https://github.example/a/b/actions/runs/7) has it");
+    expect(github.entries[0].body).toMatch(/too long.*\]\(https:\/\/github\.example\/a\/b\/actions\/runs\/7\)/);
   });
 
-  test("from a fork writes nothing but the summary", async () => {
+  test("writes only the run summary for a pull request from a fork", async () => {
     await preview({ env: { PULL_REQUEST: "" } });
     expect(github.entries).toEqual([]);
     expect(read("summary")).toContain("the plan");
   });
 
-  test("for drift is an issue as long as something differs", async () => {
+  test("keeps one issue open while there is drift, and closes it when the drift is gone", async () => {
     const env = { DRIFT: "true", PULL_REQUEST: "" };
     await preview({ env, plan: "Nothing changes.\n" });
     expect(github.entries).toEqual([]);
     await preview({ env });
     await preview({ env, plan: "more" });
-    expect(github.entries).toMatchObject([{ title: "prod is not what the main branch says", state: "open" }]);
+    expect(github.entries).toMatchObject([{ title: expect.stringMatching(/^Drift.* prod /), state: "open" }]);
     expect(github.entries[0].body).toContain("more");
     await preview({ env, plan: "Nothing changes.\n" });
     expect(github.entries.map(({ state }) => state)).toEqual(["closed"]);

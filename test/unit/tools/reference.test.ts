@@ -16,7 +16,7 @@ const components = ["components/index.ts", "components/aws.ts"]
   .flatMap((file) => textOf(file).match(/\w+(?=Args\b)/g) ?? [])
   .filter((name) => declared[name]);
 
-/** Keys without a description in a schema, at whatever depth. */
+/** The keys of a schema that have no description, at any depth. */
 function undescribed(node: unknown, under = ""): string[] {
   if (typeof node !== "object" || node === null) return [];
   return Object.entries(node).flatMap(([name, each]) => [
@@ -25,15 +25,15 @@ function undescribed(node: unknown, under = ""): string[] {
   ]);
 }
 
-test("every key is described", () => {
+test("every configuration key has a description", () => {
   expect(undescribed(schema.definitions)).toEqual([]);
 });
 
-// `npm run reference` writes all of this; `git diff` then says what users see of a change.
+// `npm run reference` regenerates these files. Read the diff to see how a change appears to users.
 test.each([
   ["stacks/schema.json", `${JSON.stringify(schema, null, 2)}\n`],
   ["docs/reference/configuration.md", configurationPage(schema)],
   ["docs/reference/components.md", componentsPage(declared, components)],
-])("%s is current", async (file, text) => {
+])("%s is up to date", async (file, text) => {
   await expect(text).toMatchFileSnapshot(join(root, file));
 });

@@ -39,19 +39,19 @@ describe("test/run", () => {
     write("test/e2e/hook.test.ts", 'beforeAll(() => { throw new Error("no cluster"); }); test("never", () => {});');
   });
 
-  async function tiers(...names: string[]) {
+  async function runTiers(...names: string[]) {
     const env = { PATH: `${home.path}/bin:${process.env.PATH}`, HOME: home.path, XDG_CACHE_HOME: home.path };
     return run([join(clone, "test/run"), ...names], { env, deadline: 110 });
   }
 
-  test("ends with the totals, and keeps nothing of a run that passed", async () => {
-    const { status, output } = await tiers("good");
+  test("ends with the totals, and keeps no output if the run passes", async () => {
+    const { status, output } = await runTiers("good");
     expect(output).toMatch(/\n2 passed, 0 failed\n$/);
     expect({ status, kept: keptRuns() }).toEqual({ status: 0, kept: [] });
   });
 
   test("stops at the first failing tier, keeps its output, and prints the failure above the totals", async () => {
-    const { status, output } = await tiers("good", "bad", "hook");
+    const { status, output } = await runTiers("good", "bad", "hook");
     expect(status).toBe(1);
     expect(output).toMatch(/\nFAILED test\/e2e\/bad.test.ts > breaks\n {2}the reason\n2 passed, 1 failed\n$/);
     const kept = join(home.cache, "runs", keptRuns()[0]);
@@ -60,15 +60,15 @@ describe("test/run", () => {
   });
 
   test("counts a failed hook and a failed linter as failures", async () => {
-    expect((await tiers("hook")).output).toMatch(
+    expect((await runTiers("hook")).output).toMatch(
       /\nFAILED test\/e2e\/hook.test.ts\n {2}no cluster\n0 passed, 1 failed\n$/,
     );
     home.program("npm", "echo bad style; exit 2");
-    expect((await tiers("check", "good")).output).toMatch(/\nFAILED check .*\nbad style\n0 passed, 1 failed\n$/);
+    expect((await runTiers("check", "good")).output).toMatch(/\nFAILED check .*\nbad style\n0 passed, 1 failed\n$/);
   });
 
-  test.each([[["nothing"]], [[]]])("lists the suites when asked for %j", async (names) => {
-    const { status, output } = await tiers(...names);
+  test.each([[["nothing"]], [[]]])("fails and lists the suites if the arguments are %j", async (names) => {
+    const { status, output } = await runTiers(...names);
     expect(status).toBe(1);
     expect(output).toContain("one of: good bad hook");
   });

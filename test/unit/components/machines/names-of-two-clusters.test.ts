@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { KubeadmCluster, type KubeadmClusterArgs } from "../../../../components";
 import { AwsMachines } from "../../../../components/machines/aws/aws";
 import { isOneDeployment } from "../../../../components/machines/names";
@@ -7,12 +7,12 @@ import { hostKey } from "../../../support/fixtures";
 import { refusal, urns } from "../../../support/pulumi/urns";
 
 const ssh = { privateKey: pulumi.secret("KEY"), hostKey };
-/** Machines of a cluster with addresses of their own; each cluster has a network. */
+/** Each cluster gets its own subnet, so that no two clusters share an address. */
 const machines = (names: string[], list: number) =>
   names.map((name, i) => ({ name, address: `10.${network}.2.${20 * list + i}`, ssh }));
 let network = 0;
 
-/** Who a cluster is made of, by list. */
+/** The machine names of a cluster, by role. */
 interface Names {
   cp?: string[];
   etcd?: string[];
@@ -43,26 +43,36 @@ const x = "p-rollout-x";
 type Cluster = [name: string, machines: Names, more?: Partial<KubeadmClusterArgs>];
 
 test.each<[string, boolean, Cluster, Cluster]>([
-  ["control planes", true, ["prod", { cp: ["eu-cp-1"] }], ["prod-eu", { cp: ["cp-1"] }]],
-  ["a worker and a control plane", true, ["prod-eu", { cp: ["cp-1"] }], ["prod", { worker: ["eu-cp-1"] }]],
-  ["etcd and a worker", true, ["prod", { etcd: ["eu-1"] }], ["prod-eu", { worker: ["1"] }]],
-  ["load balancers", true, ["prod", { lb: ["eu-lb"] }], ["prod-eu", { lb: ["lb"] }]],
-  ["a load balancer and a control plane", false, ["prod", { lb: ["eu-a"] }], ["prod-eu", one]],
-  ["a pair", true, ["p", { lb: ["x-virtual-address-a", "b"] }, vip], ["p-virtual-address-x", { lb: ["a", "b"] }, vip]],
-  ["turns", true, ["prod", { cp: ["eu-rollout-a"] }], ["prod-rollout-eu", { worker: ["a"] }]],
-  ["a turn, and a key step", true, ["p", { cp: ["x-rollout-a-key"] }], [x, one, keys("new", "old")]],
-  ["a turn, and one key", false, ["p", { cp: ["x-rollout-a-key"] }], [x, one]],
-  ["certificates of etcd", true, ["p", { etcd: ["x-etcd-pki-a"] }], ["p-etcd-pki-x", { etcd: ["a"] }]],
-  ["one called like those", false, ["p", { cp: ["x-etcd-pki-a"] }], ["p-etcd-pki-x", { etcd: ["a"] }]],
-  ["what kubeadm shares", true, ["p", { cp: ["x-sharing-a"] }, kubeadm], ["p-sharing-x", one, kubeadm]],
-  ["keys", true, ["p", {}, keys("x-pki-encryption-key-1")], ["p-pki-encryption-x", {}]],
-  ["an etcd, and a cluster called after it", true, ["prod", { etcd: ["a"] }], ["prod-etcd", {}]],
-  ["no etcd, and a cluster called after it", false, ["prod", {}], ["prod-etcd", {}]],
-  ["words of ours", false, ["prod", { cp: ["rollout", "etcd-pki"], worker: ["init", "a-join"] }], ["prod-a", {}]],
-  ["a cluster called like a part of another", false, ["prod", {}], ["prod-pki", { cp: ["encryption"] }]],
-  ["a common beginning", false, ["prod", { cp: ["eu-1"] }], ["prod-eu", { cp: ["eu-1"] }]],
-  ["the same machines", false, ["prod", { cp: ["cp-1"] }], ["test", { cp: ["cp-1"] }]],
-])("%s: two clusters are refused just where they have a URN in common", async (_, refused, ...clusters) => {
+  ["control-plane node names that collide", true, ["prod", { cp: ["eu-cp-1"] }], ["prod-eu", { cp: ["cp-1"] }]],
+  ["a worker and a control-plane node", true, ["prod-eu", { cp: ["cp-1"] }], ["prod", { worker: ["eu-cp-1"] }]],
+  ["an etcd machine and a worker", true, ["prod", { etcd: ["eu-1"] }], ["prod-eu", { worker: ["1"] }]],
+  ["load balancer names that collide", true, ["prod", { lb: ["eu-lb"] }], ["prod-eu", { lb: ["lb"] }]],
+  ["a load balancer and a control-plane node", false, ["prod", { lb: ["eu-a"] }], ["prod-eu", one]],
+  [
+    "virtual IPs",
+    true,
+    ["p", { lb: ["x-virtual-address-a", "b"] }, vip],
+    ["p-virtual-address-x", { lb: ["a", "b"] }, vip],
+  ],
+  ["rollout steps", true, ["prod", { cp: ["eu-rollout-a"] }], ["prod-rollout-eu", { worker: ["a"] }]],
+  ["a rollout step and a key rotation step", true, ["p", { cp: ["x-rollout-a-key"] }], [x, one, keys("new", "old")]],
+  ["a rollout step and a cluster without key rotation", false, ["p", { cp: ["x-rollout-a-key"] }], [x, one]],
+  ["etcd certificates", true, ["p", { etcd: ["x-etcd-pki-a"] }], ["p-etcd-pki-x", { etcd: ["a"] }]],
+  ["a node named like an etcd certificate", false, ["p", { cp: ["x-etcd-pki-a"] }], ["p-etcd-pki-x", { etcd: ["a"] }]],
+  ["certificate sharing steps", true, ["p", { cp: ["x-sharing-a"] }, kubeadm], ["p-sharing-x", one, kubeadm]],
+  ["encryption keys", true, ["p", {}, keys("x-pki-encryption-key-1")], ["p-pki-encryption-x", {}]],
+  ["an external etcd and a cluster with the same name", true, ["prod", { etcd: ["a"] }], ["prod-etcd", {}]],
+  ["stacked etcd and a cluster whose name ends in -etcd", false, ["prod", {}], ["prod-etcd", {}]],
+  [
+    "machines named like steps",
+    false,
+    ["prod", { cp: ["rollout", "etcd-pki"], worker: ["init", "a-join"] }],
+    ["prod-a", {}],
+  ],
+  ["a cluster named like a child of another cluster", false, ["prod", {}], ["prod-pki", { cp: ["encryption"] }]],
+  ["a common prefix", false, ["prod", { cp: ["eu-1"] }], ["prod-eu", { cp: ["eu-1"] }]],
+  ["the same machine names", false, ["prod", { cp: ["cp-1"] }], ["test", { cp: ["cp-1"] }]],
+])("%s: rejects two clusters only if they share a URN", async (_, refused, ...clusters) => {
   const programs = clusters.map(([name, list, more]) => {
     const args = argsOf(list, more);
     return () => new KubeadmCluster(name, args);
@@ -78,21 +88,24 @@ test.each<[string, boolean, Cluster, Cluster]>([
 const prod = argsOf({ cp: ["eu-cp-1"], lb: ["eu-lb"] });
 const europe = argsOf({ cp: ["x", "cp-1"], lb: ["lb"] });
 
-test("the message names both machines and both clusters, and comes with all other problems", async () => {
-  const rename = "give one of the two, or its cluster, another name (what is made already would be made again)";
+test("names both machines and both clusters of a name conflict, and lists it with all other problems", async () => {
   const message = await refusal(() => {
     new KubeadmCluster("prod", prod);
     new KubeadmCluster("prod-eu", { ...europe, podCidr: "10.96.0.0/16" });
   });
   expect(message.split("\n").map((line) => line.trim())).toEqual([
-    'KubeadmCluster "prod-eu" has 3 problems; nothing of it was made:',
-    `controlPlanes[1].name: "cp-1" of cluster "prod-eu" and "eu-cp-1" of cluster "prod" would both have the resource "prod-eu-cp-1"; ${rename}`,
-    `loadBalancers[0].name: "lb" of cluster "prod-eu" and "eu-lb" of cluster "prod" would both have the resource "prod-eu-lb"; ${rename}`,
-    'podCidr: "10.96.0.0/16" overlaps serviceCidr "10.96.0.0/12"; they must have no address in common',
+    expect.stringContaining('KubeadmCluster "prod-eu" has 3 problems'),
+    expect.stringMatching(
+      /^controlPlanes\[1\]\.name: "cp-1" .* "prod-eu" and "eu-cp-1" .* "prod" .* "prod-eu-cp-1"; rename .*recreates/,
+    ),
+    expect.stringMatching(
+      /^loadBalancers\[0\]\.name: "lb" .* "prod-eu" and "eu-lb" .* "prod" .* "prod-eu-lb"; rename .*recreates/,
+    ),
+    expect.stringContaining('podCidr: "10.96.0.0/16" overlaps serviceCidr "10.96.0.0/12"'),
   ]);
 });
 
-/** What a cluster is in: components of somebody's own, by their types from the outermost on. */
+/** Options that nest a cluster in parent components of the given types, outermost first. */
 function below(name: string, ...types: string[]): pulumi.ComponentResourceOptions {
   return types.reduce<pulumi.ComponentResourceOptions>(
     (opts, type, i) => ({ parent: new pulumi.ComponentResource(type, `${name}-${i}`, {}, opts) }),
@@ -107,7 +120,7 @@ test.each([
   [false, ["a:b:Site"], []],
   [false, ["a:b:Region", "a:b:Site"], ["a:b:Zone", "a:b:Site"]],
   [false, ["a:b:Region", "a:b:Site"], ["a:b:Site"]],
-])("a URN has the types of what a cluster is in, not its name: %s for %j and %j", async (refused, one, other) => {
+])("compares parent types, not parent names: conflict is %s for %j and %j", async (refused, one, other) => {
   const first = () => new KubeadmCluster("prod", prod, below("one", ...one));
   const second = () => new KubeadmCluster("prod-eu", europe, below("two", ...other));
   const [inFirst, inSecond] = [await urns(first), await urns(second)];
@@ -115,7 +128,7 @@ test.each([
   expect((await refusal(() => [first(), second()])) !== "").toBe(refused);
 });
 
-test("what one deployment has is nothing to the next, nor a parent from elsewhere", async () => {
+test("reports no conflict with an earlier deployment, or if the parent's type is unknown", async () => {
   await urns(() => new KubeadmCluster("prod", prod));
   expect(await refusal(() => new KubeadmCluster("prod-eu", europe))).toBe("");
   const elsewhere = () => ({ parent: new pulumi.DependencyResource("urn:pulumi:test::kubeadm-ha::a:b:Site::one") });
@@ -126,27 +139,27 @@ test("what one deployment has is nothing to the next, nor a parent from elsewher
   expect(await refusal(program)).toBe("");
 });
 
-test("two clusters with the same machine are refused, and it is said which one", async () => {
+test("rejects two clusters that share a machine, and names the machine", async () => {
   const [one, other] = [argsOf({ lb: ["lb-1"] }), argsOf({ lb: ["lb-2"] })];
   const both = () => [new KubeadmCluster("prod", one), new KubeadmCluster("test", other)];
   expect(await refusal(both)).toBe("");
   const { address } = one.loadBalancers[0];
   other.loadBalancers[0].address = address;
   expect(await refusal(both)).toContain(
-    `loadBalancers[0].address: "${address}" is loadBalancers[0].address of cluster "prod"; expected: one of its own`,
+    `loadBalancers[0].address: "${address}" is already used by loadBalancers[0].address of cluster "prod"`,
   );
 });
 
-test("two clusters cannot have one virtual address, nor one machine by being in components of two types", async () => {
+test("rejects a shared virtual IP, and a shared machine even if the clusters have different parent types", async () => {
   const [one, other] = [argsOf({ lb: ["a", "b"] }, vip), argsOf({ lb: ["a", "b"] }, vip)];
   expect(await refusal(() => [new KubeadmCluster("prod", one), new KubeadmCluster("test", other)])).toContain(
-    'loadBalancer.virtualAddress: "192.0.2.250" is loadBalancer.virtualAddress of cluster "prod"; expected: one of its own',
+    'loadBalancer.virtualAddress: "192.0.2.250" is already used by loadBalancer.virtualAddress of cluster "prod"',
   );
   const twice = () => [new KubeadmCluster("prod", prod), new KubeadmCluster("prod", prod, below("one", "a:b:Site"))];
-  expect(await refusal(twice)).toContain('is controlPlanes[0].address of cluster "prod"');
+  expect(await refusal(twice)).toContain('is already used by controlPlanes[0].address of cluster "prod"');
 });
 
-test("machines on AWS are called after those that they are among, too", async () => {
+test("rejects two AwsMachines components whose resource names collide", async () => {
   const zones = ["eu-central-1a", "eu-central-1b", "eu-central-1c"];
   const args = (...names: string[]) => ({
     cluster: "c",
@@ -155,26 +168,28 @@ test("machines on AWS are called after those that they are among, too", async ()
     networkLoadBalancer: {},
     sshCidrs: ["172.31.0.0/16"],
   });
-  const made = (first: [string, ...string[]], second: [string, ...string[]]) =>
+  const errorFor = (first: [string, ...string[]], second: [string, ...string[]]) =>
     refusal(() => {
       for (const [name, ...rest] of [first, second]) new AwsMachines(name, args(...rest));
     });
-  expect(await made(["prod", "eu-1", "a-2", "a-3"], ["prod-eu", "b-1", "b-2", "b-3"])).toBe("");
-  expect(await made(["prod", "eu-b-1", "a-2", "a-3"], ["prod-eu", "b-1", "b-2", "b-3"])).toMatch(
-    /\n {2}controlPlanes\[0\]\.name: "b-1" of machines "prod-eu" and "eu-b-1" of machines "prod" would both have /,
+  expect(await errorFor(["prod", "eu-1", "a-2", "a-3"], ["prod-eu", "b-1", "b-2", "b-3"])).toBe("");
+  expect(await errorFor(["prod", "eu-b-1", "a-2", "a-3"], ["prod-eu", "b-1", "b-2", "b-3"])).toMatch(
+    /\n {2}controlPlanes\[0\]\.name: "b-1" of machines "prod-eu" and "eu-b-1" of machines "prod" would both /,
   );
-  expect(await made(["prod", "x-api-b-1", "a-2", "a-3"], ["prod-api-x", "b-1", "b-2", "b-3"])).toMatch(
+  expect(await errorFor(["prod", "x-api-b-1", "a-2", "a-3"], ["prod-api-x", "b-1", "b-2", "b-3"])).toMatch(
     /"b-1" of machines "prod-api-x" and "x-api-b-1" of machines "prod"/,
   );
 });
 
-test("a plugin has a connection for each cluster, and is of one deployment all the same", async () => {
+test("detects a shared machine in the plugin, where each cluster has its own resource monitor", async () => {
   const [one, other] = [argsOf({ cp: ["cp-1"] }), argsOf({ cp: ["cp-1"] })];
   other.controlPlanes[0].address = one.controlPlanes[0].address;
   const second = () => refusal(() => new KubeadmCluster("test", other));
   await urns(() => new KubeadmCluster("prod", one));
   expect(await second()).toBe("");
+  // This cannot be undone, and test files share modules, so later files must load new copies of the modules.
+  onTestFinished(() => void vi.resetModules());
   isOneDeployment();
   await urns(() => new KubeadmCluster("prod", one));
-  expect(await second()).toContain('is controlPlanes[0].address of cluster "prod"');
+  expect(await second()).toContain('is already used by controlPlanes[0].address of cluster "prod"');
 });

@@ -19,7 +19,7 @@ const pem = (type: "pkcs1" | "pkcs8", cipher = {}) => rsa.export({ type, format:
 const cipher = { cipher: "aes-256-cbc", passphrase: "s3cret" };
 const legacy = pem("pkcs1", cipher);
 
-/** A key in OpenSSH's form as far as it can be read without its passphrase. */
+/** A fake key in OpenSSH format. Only the fields that can be read without the passphrase are valid. */
 function openssh(encryption: string, end = "-----END OPENSSH PRIVATE KEY-----\n"): string {
   const field = (text: string) => Buffer.from([0, 0, 0, text.length, ...Buffer.from(text)]);
   const fields = [
@@ -38,11 +38,11 @@ describe("a private key", () => {
   const found = (key: string, hasPassphrase = false) => sshKeyProblems(key, hasPassphrase, "key", "passphrase");
 
   test.each([sshKey, pem("pkcs1"), pem("pkcs8"), openssh("none"), pem("pkcs1").replaceAll("\n", "\r\n")])(
-    "is taken in every form that SSH reads",
+    "is accepted in every format that SSH reads (format %#)",
     (key) => expect(found(key)).toEqual([]),
   );
 
-  test("comes as people save it, and goes to ssh(1) and to the provider as both read it", async () => {
+  test("is normalized for ssh(1) and the provider if it has CRLF, a byte order mark or extra whitespace", async () => {
     const sandbox = new Sandbox({});
     const path = join(sandbox.there, "key");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "", "-f", path]);
@@ -66,61 +66,60 @@ describe("a private key", () => {
     expect(new Set(keys)).toEqual(new Set([key]));
   });
 
-  const rest = "; expected: what is in the file of the private key, -----BEGIN OPENSSH PRIVATE KEY----- and so on";
-  const wrong: [string, string][] = [
-    ["~/.ssh/id_ed25519", "is the path of a file"],
-    ["/home/me/.ssh/id_rsa\n", "is the path of a file"],
-    ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGv0 me@example.com", "is a public key"],
-    [publicKey.export({ type: "spki", format: "pem" }).toString(), "is a public key"],
-    [openssh("none").replaceAll("\n", "\\n"), "has \\n as two characters where its lines end"],
-    [openssh("none").replaceAll("\n", " "), "has lost the ends of its lines"],
-    [openssh("none", ""), "has lost its end"],
-    [openssh("none").replace(/..\n-----END/, "\n-----END"), "is broken"],
-    [sshKey.replace(/\n.{8}/, "\n"), "is broken"],
-    [`"${openssh("none")}"`, "has something before its first line, quotation marks perhaps"],
-    ["s3cret", "is not a private key"],
-    ["", "is not a private key"],
-    ["PuTTY-User-Key-File-3: ssh-rsa\n", "is in PuTTY's form; 'puttygen FILE -O private-openssh' reads it"],
+  const invalid: [problem: string, key: string][] = [
+    ["is a file path", "~/.ssh/id_ed25519"],
+    ["is a file path", "/home/me/.ssh/id_rsa\n"],
+    ["is a public key", "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGv0 me@example.com"],
+    ["is a public key", publicKey.export({ type: "spki", format: "pem" }).toString()],
+    ["contains the literal characters \\n", openssh("none").replaceAll("\n", "\\n")],
+    ["has no line break", openssh("none").replaceAll("\n", " ")],
+    ["is truncated", openssh("none", "")],
+    ["is corrupt", openssh("none").replace(/..\n-----END/, "\n-----END")],
+    ["is corrupt", sshKey.replace(/\n.{8}/, "\n")],
+    ["has extra characters", `"${openssh("none")}"`],
+    ["is not a private key", "s3cret"],
+    ["is not a private key", ""],
+    ["puttygen FILE -O private-openssh", "PuTTY-User-Key-File-3: ssh-rsa\n"],
   ];
-  test.each(wrong)("that is none, as %j, is refused without a word of it", (key, message) =>
-    expect(found(key)).toEqual([{ path: "key", message: message + rest }]),
-  );
+  test.each(invalid)("is rejected with %j, and the message does not quote the key (case %#)", (problem, key) => {
+    const all = found(key);
+    expect(all).toEqual([{ path: "key", message: expect.stringContaining(problem) }]);
+    expect(all[0].message).toMatch(/; expected: .*private key file/);
+    for (const part of key.match(/[\w+/]{12,}|s3cret|id_\w+/g) ?? []) expect(all[0].message).not.toContain(part);
+  });
 
-  test("is encrypted with a passphrase, or has none", () => {
-    const message = "is encrypted; set passphrase, or take a key without a passphrase";
+  test("needs a passphrase only if it is encrypted, and cannot be an encrypted PKCS#8 key", () => {
+    const message = expect.stringContaining("is encrypted; set passphrase");
     for (const key of [openssh("aes256-ctr"), legacy]) {
       expect(found(key)).toEqual([{ path: "key", message }]);
       expect(found(key, true)).toEqual([]);
     }
     expect(found(sshKey, true)).toEqual([
-      { path: "passphrase", message: "the key is not encrypted; leave its passphrase out" },
+      { path: "passphrase", message: expect.stringMatching(/not encrypted; remove/) },
     ]);
     expect(found(pem("pkcs8", cipher), true)).toEqual([
-      {
-        path: "key",
-        message: "is encrypted in a form that is not read here; 'ssh-keygen -p -f FILE' gives it another",
-      },
+      { path: "key", message: expect.stringMatching(/encrypted PKCS#8 .*'ssh-keygen -p -f FILE'/) },
     ]);
   });
 });
 
-test("the keys of a configuration are refused by name", () => {
+test("reports an invalid key or passphrase in the stack configuration under its configuration key", () => {
   const keys = (fields: object) => ({ ...staticConfig, ...fields });
-  expect(only(keys({ sshPrivateKey: "~/.ssh/id_ed25519" }))).toMatch(/^sshPrivateKey: is the path of a file; expected/);
+  expect(only(keys({ sshPrivateKey: "~/.ssh/id_ed25519" }))).toMatch(/^sshPrivateKey: is a file path; expected/);
   expect(only(keys({ sshPrivateKey: legacy }))).toMatch(
     /^sshPrivateKey: is encrypted; set sshPrivateKeyPassphrase, or/,
   );
   expect(problems(keys({ sshPrivateKey: legacy, sshPrivateKeyPassphrase: "s3cret" }))).toEqual([]);
-  expect(only(keys({ sshProxyPrivateKeyPassphrase: "s3cret" }))).toBe(
-    "sshProxyPrivateKeyPassphrase: there is no sshProxyPrivateKey that it would open; leave it out",
+  expect(only(keys({ sshProxyPrivateKeyPassphrase: "s3cret" }))).toMatch(
+    /^sshProxyPrivateKeyPassphrase: is set, but sshProxyPrivateKey is not/,
   );
 });
 
-test("a passphrase may begin as an object does in a stack's file", () => {
+test("does not parse a passphrase that starts with { as JSON", () => {
   expect(parsed([["sshPrivateKeyPassphrase", "{s3cret"]])).toEqual([{ sshPrivateKeyPassphrase: "{s3cret" }, []]);
 });
 
-test("those of machines are refused once, as far as they are known", () => {
+test("reports an invalid key that machines share only once, and skips keys that are Outputs", () => {
   const hosts = (ssh: Partial<MachineArgs["ssh"]> & { privateKey: pulumi.Input<string> }) => () => {
     const machine = (host: number) => ({
       name: `host-${host}`,
@@ -134,25 +133,24 @@ test("those of machines are refused once, as far as they are known", () => {
     const args = { kubernetesVersion: "1.36.3", install: { mode: "preinstalled" } as const };
     new KubeadmHosts("lab", { ...args, workers: [machine(8), machine(9)] });
   };
-  const proxy = "\n  workers[0].ssh.proxy.privateKey: is the path of a file; ";
   expect(hosts({ privateKey: pulumi.secret("id.key") })).toThrow(
-    `KubeadmHosts "lab" has 1 problem; nothing of it was made:${proxy}`,
+    /^KubeadmHosts "lab" has 1 problem;.*\n {2}workers\[0\]\.ssh\.proxy\.privateKey: is a file path; /,
   );
   expect(hosts({ privateKey: legacy })).toThrow(
-    "\n  workers[0].ssh.privateKey: is encrypted; set workers[0].ssh.privateKeyPassphrase, or take",
+    "\n  workers[0].ssh.privateKey: is encrypted; set workers[0].ssh.privateKeyPassphrase",
   );
-  // One that comes later, and one that is not set after all, which is the same to see.
+  // Neither a passphrase that is an Output nor an undefined passphrase adds to the problem of the bastion's key.
   expect(hosts({ privateKey: legacy, privateKeyPassphrase: pulumi.secret("x") })).toThrow("has 1 problem;");
   expect(hosts({ privateKey: sshKey, privateKeyPassphrase: undefined })).toThrow("has 1 problem;");
   expect(hosts({ privateKey: sshKey, privateKeyPassphrase: "x" })).toThrow(
-    "\n  workers[0].ssh.privateKeyPassphrase: the key is not encrypted; leave",
+    "\n  workers[0].ssh.privateKeyPassphrase: the key is not encrypted",
   );
   expect(hosts({ privateKey: sshKey, hostKey: `${sshKey}` })).toThrow(
-    '\n  workers[0].ssh.hostKey: "<a private key>" is not a public host key; expected: one line',
+    '\n  workers[0].ssh.hostKey: "<a private key>" is not an SSH host public key',
   );
 });
 
-test("a passphrase goes with its key to every connection, as a secret", async () => {
+test("passes each passphrase with its key to every connection, as a secret", async () => {
   const proxy = { host: "bastion.example.com", hostKey: otherHostKey };
   const config = {
     ...staticConfig,
@@ -174,7 +172,7 @@ test("a passphrase goes with its key to every connection, as a secret", async ()
   expect(JSON.stringify(graph.map(({ inputs }) => inputs))).not.toContain("s3cret");
 });
 
-describe("before ssh(1) runs", () => {
+describe("key decryption before ssh(1) runs", () => {
   const login = { host: "10.0.0.8", port: 22, user: "root", hostKey, privateKey: "KEY" };
   const open = (keygen: string, before = "") => {
     const sandbox = new Sandbox({ ssh: "ls . | xargs", "ssh-keygen": keygen });
@@ -184,23 +182,23 @@ describe("before ssh(1) runs", () => {
     return sandbox.run(["-c", script, join(root, "components/remote/ssh.sh")], { timeout: 20_000 });
   };
 
-  test("a key is opened by the passphrase beside it, which is in no argument", () => {
+  test("decrypts a key with its passphrase file, without passing the passphrase as an argument", () => {
     const { stdout, status, read } = open(
-      'printf "%s|" "$@" >$there/words; "$SSH_ASKPASS" "Enter old passphrase: " >$there/said',
+      'printf "%s|" "$@" >$there/arguments; "$SSH_ASKPASS" "Enter old passphrase: " >$there/passphrase',
     );
     expect([status, stdout]).toEqual([0, "known_hosts machine.key proxy.key ssh_config\n"]);
-    expect([read("words"), read("said")]).toEqual(["-q|-p|-N||-f|machine.key|", "s3 $cret\n"]);
+    expect([read("arguments"), read("passphrase")]).toEqual(["-q|-p|-N||-f|machine.key|", "s3 $cret\n"]);
   });
 
-  test("a directory for temporary files in which nothing can be run is said there, too", () => {
+  test("writes an error to ssh.log if the temporary directory does not allow executables", () => {
     const { status, read } = open("exit 1", "chmod() { :; }; ");
     expect(status).toBe(255);
-    expect(read("step/ssh.log")).toMatch(/^no program can be run in \S+, which the passphrase is asked by; set TMPDIR/);
+    expect(read("step/ssh.log")).toMatch(/^cannot run the passphrase helper in \S+; set TMPDIR/);
   });
 
-  test("a passphrase that does not open it is said where ssh's own words are", () => {
+  test("writes the error of ssh-keygen to ssh.log if the passphrase is wrong", () => {
     const { stdout, status, read } = open("echo noise; echo 'incorrect passphrase' >&2; exit 1");
     expect([status, stdout]).toEqual([255, ""]);
-    expect(read("step/ssh.log")).toBe("the passphrase does not open the key: incorrect passphrase\n");
+    expect(read("step/ssh.log")).toMatch(/^the passphrase does not decrypt .*: incorrect passphrase\n$/);
   });
 });

@@ -12,7 +12,7 @@ const identity = (hostKey: string, more: object = {}) => {
   return { instanceId: machine.instanceId, hostKey: machine.ssh.hostKey };
 };
 
-test("what stands around a host key says nothing of the machine: a comment, or the host that ssh-keyscan prints", () => {
+test("ignores a host key's comment, and the host name that ssh-keyscan prints, when it identifies a machine", () => {
   const bare = identity("ssh-ed25519 AAAA");
   expect(bare.instanceId).toBe("192.0.2.8 ssh-ed25519 AAAA");
   expect(identity("ssh-ed25519 AAAA root@lb-1")).toEqual(bare);
@@ -21,18 +21,18 @@ test("what stands around a host key says nothing of the machine: a comment, or t
   expect(identity("ssh-ed25519 BBBB root@lb-1")).not.toEqual(bare);
 });
 
-test("a machine that was installed again, and has address and host key as before, is told by its instanceId", () => {
+test("identifies a reinstalled machine by its instanceId if its address and host key are unchanged", () => {
   const before = identity("ssh-ed25519 AAAA");
   const after = identity("ssh-ed25519 AAAA", { instanceId: "2" });
   expect(after).toEqual({ ...before, instanceId: "192.0.2.8 ssh-ed25519 AAAA 2" });
 });
 
-/** Whether the load balancer of a machine with this owner's file goes on when lb-1, instance A, is removed. */
-const goesOn = (owner: string) => {
+/** What happens to the load balancer on a machine with this owner file when lb-1, with host key AAAA, is removed. */
+const outcomeFor = (owner: string) => {
   const { status, stdout, stderr, there } = shell(
     `still_owner() { ${/still_owner\(\) \{\n([\s\S]*?)\n\}/.exec(leave)?.[1]}\n}
      ${/^is_input\(\) .*$/m.exec(leave)?.[0]}
-     SERVICE_OWNER=$INPUT/owner; if still_owner lb-1; then echo leaves; else echo goes on; fi`,
+     SERVICE_OWNER=$INPUT/owner; if still_owner lb-1; then echo removed; else echo kept; fi`,
     { input: { owner, "instance-id": "192.0.2.8 ssh-ed25519 AAAA\n", component: "urn:prod-lb-1\n" } },
   );
   expect(status, `${stderr} in ${there}`).toBe(0);
@@ -40,10 +40,12 @@ const goesOn = (owner: string) => {
 };
 
 test.each([
-  ["the very machine that is removed", "lb-1\n192.0.2.8 ssh-ed25519 AAAA\n", "leaves"],
-  ["one that version 0.1 made, which noted no instance", "lb-1\n", "leaves"],
-  ["one that has come back as another instance", "lb-1\n192.0.2.8 ssh-ed25519 BBBB\n", "goes on"],
-  ["one that has come back under another name", "lb-2\n192.0.2.8 ssh-ed25519 AAAA\n", "goes on"],
-  ["by the component that goes", "lb-1\n192.0.2.8 ssh-ed25519 AAAA\n\nurn:prod-lb-1\n", "leaves"],
-  ["by another one, as after a renaming", "lb-1\n192.0.2.8 ssh-ed25519 AAAA\n\nurn:api-lb-1\n", "goes on"],
-])("a load balancer that is removed: %s", (_, owner, outcome) => expect(goesOn(owner)).toBe(outcome));
+  ["removed", "the same machine", "lb-1\n192.0.2.8 ssh-ed25519 AAAA\n"],
+  ["removed", "only the name, as in version 0.1", "lb-1\n"],
+  ["kept", "a different instance", "lb-1\n192.0.2.8 ssh-ed25519 BBBB\n"],
+  ["kept", "a different machine name", "lb-2\n192.0.2.8 ssh-ed25519 AAAA\n"],
+  ["removed", "the component that is being deleted", "lb-1\n192.0.2.8 ssh-ed25519 AAAA\n\nurn:prod-lb-1\n"],
+  ["kept", "a different component, as after a rename", "lb-1\n192.0.2.8 ssh-ed25519 AAAA\n\nurn:api-lb-1\n"],
+])("a load balancer is %s if its owner file records %s", (outcome, _, owner) =>
+  expect(outcomeFor(owner)).toBe(outcome),
+);

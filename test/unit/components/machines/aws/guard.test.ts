@@ -37,27 +37,32 @@ describe("the guard of AwsMachines", () => {
   }
   const larger = { instanceTypes: { controlPlane: "m6i.xlarge" } };
 
-  test("refuses a new instance type for all control-plane nodes at once", async () => {
-    expect(await refusal(larger)).toMatch(/controlPlanes: 0 of the 3 .* giveUp with "cp-1 10.0.0.0", "cp-2 10.0.0.1"/);
+  test("rejects a new instance type for all control-plane nodes at once", async () => {
+    expect(await refusal(larger)).toMatch(
+      /controlPlanes: .*keeps 0 of the 3 .* giveUp: "cp-1 10.0.0.0", "cp-2 10.0.0.1"/,
+    );
   });
 
   test.each([
     ["no change", {}],
     [
-      "one node at a time",
+      "a new instance type for one node",
       { controlPlanes: [{ name: "cp-1", instanceType: "m6i.xlarge" }, ...controlPlanes.slice(1)] },
     ],
-    ["machines that giveUp names", { ...larger, giveUp: stored.controlPlanes.map((m) => `${m.name} ${m.address}`) }],
+    [
+      "a change to machines that are listed in giveUp",
+      { ...larger, giveUp: stored.controlPlanes.map((m) => `${m.name} ${m.address}`) },
+    ],
     ["a new generation", { ...larger, generation: "2" }],
   ])("accepts %s", async (_, changes) => {
     expect(await refusal(changes)).toBe("");
   });
 
-  test("refuses zones outside the region of the default provider or of an explicit one", async () => {
+  test("rejects zones outside the region of the default provider or of an explicit provider", async () => {
     const explicit = (region) => () => ({ providers: [new Provider("explicit", { region })] });
     const config = { "aws:region": "us-east-1" };
-    expect(await refusal({}, config)).toContain("are not of us-east-1");
-    expect(await refusal({}, config, explicit("eu-west-1"))).toContain("are not of eu-west-1");
+    expect(await refusal({}, config)).toContain("are not in us-east-1");
+    expect(await refusal({}, config, explicit("eu-west-1"))).toContain("are not in eu-west-1");
     expect(await refusal({}, config, explicit("eu-central-1"))).toBe("");
   });
 });
@@ -72,14 +77,14 @@ test.each([
     { workers: [{ name: "w-1", instanceType: "m7g.large" }] },
     "install.mode: a bundle is for one architecture",
   ],
-])("a library program's cluster refuses %j on AwsMachines", async (options, changes, message) => {
+])("KubeadmCluster rejects %j on machines from AwsMachines", async (options, changes, message) => {
   const program = () => {
-    const made = new AwsMachines("aws", { ...machines, ...changes });
+    const aws = new AwsMachines("aws", { ...machines, ...changes });
     const args = {
       kubernetesVersion: "1.36.3",
-      controlPlaneEndpoint: made.endpoint,
-      controlPlanes: made.machines.slice(0, 3),
-      workerPools: [{ name: "general", machines: made.machines.slice(3) }],
+      controlPlaneEndpoint: aws.endpoint,
+      controlPlanes: aws.machines.slice(0, 3),
+      workerPools: [{ name: "general", machines: aws.machines.slice(3) }],
     };
     expect(() => new KubeadmCluster("prod", { ...args, ...options })).toThrow(message);
   };

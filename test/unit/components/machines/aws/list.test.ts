@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { root } from "../../../../support/place";
 import { output } from "../../../../support/process";
 
-test("the lists for a checker are of every example on AWS, whole, and refer to nothing outside", async () => {
+test("test/aws/list.ts writes a complete resource list without dangling references for each AWS example", async () => {
   const cwd = mkdtempSync(join(tmpdir(), "aws-list-"));
   const register = join(root, "node_modules/ts-node/register/transpile-only");
   await output([process.execPath, "-r", register, join(root, "test/aws/list.ts")], {

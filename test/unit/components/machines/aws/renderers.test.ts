@@ -13,7 +13,7 @@ describe("zones", () => {
     const counts = zones.map((zone) => named(count).filter((machine) => zoneOf(machine, zones) === zone).length);
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
   });
-  test("one more machine, one less, or another order moves no other", () => {
+  test("adding, removing or reordering machines does not move the other machines", () => {
     const placed = (machines: { name: string }[]) =>
       Object.fromEntries(place({ cluster: "c", zones, controlPlanes: machines }).map(({ name, zone }) => [name, zone]));
     const five = placed(named(5));
@@ -21,13 +21,13 @@ describe("zones", () => {
     expect(five).toMatchObject(placed(named(5).filter(({ name }) => name !== "cp-2")));
     expect(placed(named(5).reverse())).toEqual(five);
   });
-  test("of a full domain name its first label counts", () => {
+  test("only the first label of a fully qualified name selects the zone", () => {
     for (const name of ["cp-1", "cp-2", "worker12"])
       expect(zoneOf({ name: `${name}.example2.com` }, zones)).toBe(zoneOf({ name }, zones));
     expect(zoneOf({ name: "bastion.example2.com" }, zones)).toBeUndefined();
   });
 
-  test("a zone that is appended moves nobody, and is for those who name it", () => {
+  test("an appended zone moves no machine, and is used only by machines that name it", () => {
     const more = [...zones, "r-1d"];
     for (const machine of named(7)) expect(zoneOf(machine, more), machine.name).toBe(zoneOf(machine, zones));
     expect(zoneOf({ name: "cp-4", zone: "r-1d" }, more)).toBe("r-1d");
@@ -36,7 +36,7 @@ describe("zones", () => {
 
 describe("subnets", () => {
   test.each(["10.0.0.0/16", "172.31.128.0/20", "192.168.4.0/24"])(
-    "of %s are inside of it, and none overlaps another",
+    "of the VPC %s are inside the VPC and do not overlap",
     (vpc) => {
       const all = [0, 1, 2, 3, 4, 5, 6, 7].flatMap((i) => Object.values(subnetCidrs(vpc, i)));
       expect(new Set(all).size).toBe(16);
@@ -48,7 +48,7 @@ describe("subnets", () => {
       });
     },
   );
-  test("of the default VPC", () => {
+  test("of the default VPC are one private and one public /20 per zone", () => {
     expect([0, 1, 2].map((i) => subnetCidrs("10.0.0.0/16", i))).toEqual([
       { private: "10.0.0.0/20", public: "10.0.128.0/20" },
       { private: "10.0.16.0/20", public: "10.0.144.0/20" },
@@ -57,7 +57,7 @@ describe("subnets", () => {
   });
 });
 
-test("the processor follows from the instance type", () => {
+test("derives the CPU architecture, Nitro support and sufficient size from the instance type", () => {
   for (const type of ["t4g.micro", "m7g.large", "c6gn.xlarge", "r8gd.large", "x2gd.large", "im4gn.large", "a1.large"])
     expect(architectureOf(type), type).toBe("arm64");
   for (const type of ["t3.micro", "m6i.large", "g5.xlarge", "c7a.large", "m5zn.large", "i4i.large"])
@@ -69,7 +69,7 @@ test("the processor follows from the instance type", () => {
   expect(["t3.medium", "t4g.medium", "m6i.large"].map(isLargeEnough)).toEqual([true, true, true]);
 });
 
-test("the load balancer's name is one that AWS and kubeadm take", () => {
+test("builds a load balancer name that AWS and kubeadm accept", () => {
   expect(balancerName("internal-tools")).toBe("int-tools-api");
   expect(balancerName("prod")).toBe("prod-api");
   expect(balancerName("Prod_EU.1")).toBe("prod-eu-1-api");
@@ -77,12 +77,12 @@ test("the load balancer's name is one that AWS and kubeadm take", () => {
     expect(balancerName(name)).toMatch(/^[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])$/);
 });
 
-test("a security group's name does not pass for an id", () => {
+test("never starts a security group name with sg-, which AWS reserves for IDs", () => {
   expect(securityGroupName("prod", "etcd")).toBe("prod-etcd");
   expect(securityGroupName("sg-prod", "etcd")).toBe("cluster-sg-prod-etcd");
 });
 
-test("user data", () => {
+test("renders the user data of an etcd machine and of a bastion", () => {
   const boot = { hostname: "cp-1", hostKey: { private: "PRIVATE\nKEY\n", public: "ecdsa PUBLIC\n" } };
   expect(
     userData({

@@ -7,6 +7,6 @@ isSoundOnAws("aws", {
   tags: {},
   internal: true,
   cloudProvider: false,
-  // A value, too, and one that grants nothing.
+  // `none` is also a valid value, and must not grant any IAM permissions.
   options: { cloudProvider: "none" },
 });

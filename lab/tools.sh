@@ -35,7 +35,7 @@ pulumi_get() {
     fi
   fi
   pulumi_download "$dir" pulumi pulumi-language-nodejs && return
-  say "building pulumi $PULUMI and its Node host from Go modules"
+  say "building pulumi $PULUMI and its Node.js language host from Go modules"
   GO_LDFLAGS="-X $variable=v$PULUMI" go_build "$dir" $module/pkg/v3 "v$PULUMI" pulumi=$module/pkg/v3/cmd/pulumi
   GO_LDFLAGS="-X $variable=$PULUMI_NODEJS" go_build "$dir" $module/sdk/v3 "v$PULUMI_NODEJS" \
     pulumi-language-nodejs-built=$module/sdk/v3/nodejs/cmd/pulumi-language-nodejs

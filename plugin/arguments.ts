@@ -142,9 +142,8 @@ function secretValueProblem(path: string): Problem {
 
 function unknownValueProblem(path: string): Problem {
   const message =
-    "is unknown until other resources are created; expected: a plain value or an output of an existing resource " +
-    "(nested inputs such as addresses and keys can be unknown); set the value directly, or first create the " +
-    "resource that it comes from with 'pulumi up --skip-preview --target URN'";
+    "is unknown, because it comes from a resource that does not exist yet; expected: a value that is known in the " +
+    "preview; set the value directly, or first create that resource with 'pulumi up --skip-preview --target URN'";
   return { path, message };
 }
 

@@ -95,7 +95,7 @@ api_servers_read() {
 }
 
 publish_configuration() {
-  begin "publishing the new configuration"
+  begin "uploading the new configuration to the kubeadm-config ConfigMap"
   # A new Kubernetes version may need new RBAC rules for the kubelets and the API servers.
   [ "$(applied_version)" = "$(node_version)" ] ||
     logged rollout kubeadm init phase bootstrap-token --config "$INPUT/kubeadm.yaml" --skip-token-print ||

@@ -59,8 +59,8 @@ function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): voi
   check(
     kind !== undefined,
     "url",
-    `"${url}" is not a valid backup destination; examples: /mnt/backups/prod, sftp://backup@10.0.0.9/srv/prod, ` +
-      "s3://bucket/prod",
+    `"${url}" is not a valid backup destination; examples: /mnt/backups/prod, s3://bucket/prod, ` +
+      "sftp://…@host/path (with the user name before the @)",
   );
   if (kind === undefined) return;
   const kindByKey = { hostKey: "sftp", privateKey: "sftp", endpoint: "s3", region: "s3", accessKeyId: "s3" } as const;

@@ -171,7 +171,7 @@ function quantityChecks(fields: Fields, check: Check): void {
       check(
         quantity.test(text) || (evictions.includes(field) && /^\d+(\.\d+)?%$/.test(text)),
         key === "" ? field : `${field}.${key}`,
-        `"${text}" is not a Kubernetes quantity; examples: ${example}`,
+        `"${text}" is not a Kubernetes quantity, such as ${example}`,
       );
   }
 }

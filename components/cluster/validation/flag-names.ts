@@ -75,8 +75,8 @@ function flagProblem(
   const plugin = value.split(",").find((name) => !plugins.includes(name));
   return plugin === undefined
     ? undefined
-    : `"${plugin}" is not an admission plugin${hint(plugin, (all) => all.admissionPlugins)}; ` +
-        "expected: a comma-separated list of plugin names";
+    : `"${plugin}" is not an admission plugin; expected: a comma-separated list of plugin names` +
+        hint(plugin, (all) => all.admissionPlugins);
 }
 
 function gateProblem({ known, hint }: NameCheck, gate: string, on: unknown, version: string): string | undefined {

@@ -30,11 +30,12 @@ export interface Resolved {
 const scalars = ["string", "number", "integer", "boolean"];
 
 /**
- * Converts an argument to the form that the components expect. Plain values and the number of machines determine the
- * resource graph, so they must be known now. Inputs such as addresses and keys can remain Outputs.
+ * Converts an argument from a program in another language to the form that the TypeScript components expect. Properties
+ * marked `plain` and the number of machines decide which resources exist, so they must be known now. Other values, such
+ * as addresses and keys, can remain Outputs.
  *
- * An input stays secret if it is a secret itself, or if the value that contains it is a secret (`secret`). Null means
- * unset, because the SDKs of other languages send null for omitted arguments.
+ * `secret` is true if the argument is nested in a secret, and so must stay secret. Null means unset, because the SDKs
+ * of other languages send null for omitted arguments.
  */
 export async function resolveArgument(
   path: string,
@@ -69,8 +70,8 @@ function resolvedAs(value: unknown): Resolved {
 }
 
 /**
- * Resolves an argument that the components accept as an Output. If its value is known, the value is attached for
- * validation. A secret value is attached only at paths whose values are never quoted in messages.
+ * Resolves an argument that the components accept as an Output. A known value is also passed to `withKnownValue`, so
+ * that validation can check it. A secret is passed only if validation messages never quote it, as for a private key.
  */
 async function resolveInput(path: string, output: pulumi.Output<unknown>): Promise<Resolved> {
   const state = internalsOf(output);
@@ -80,7 +81,7 @@ async function resolveInput(path: string, output: pulumi.Output<unknown>): Promi
   return resolvedAs(isSecret(path) || !(await pulumi.isSecret(output)) ? withKnownValue(output, value) : output);
 }
 
-/** Whether the property contains an input at any depth. Only inputs can keep a value secret. */
+/** Whether the property, or any nested property, accepts an Output. A plain property cannot keep a value secret. */
 function keepsSecrets(property: Property, types: Types): boolean {
   if (scalars.includes(property.type ?? "")) return !property.plain;
   const named = types[property.$ref?.replace("#/types/", "") ?? ""]?.properties ?? {};

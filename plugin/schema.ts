@@ -27,7 +27,7 @@ const secrets = [
   "kubeconfig",
 ];
 
-/** A property as the SDK infers it. */
+/** A schema property, as the Pulumi SDK infers it from the TypeScript types. */
 interface Inferred extends Property {
   description?: string;
   optional?: boolean;
@@ -114,7 +114,7 @@ function complete(properties: Properties | undefined, docs: Docs[string], inputT
   }
 }
 
-/** The SDK generators append `Args` to type names themselves. */
+/** Removes `Args` from a type name, because Pulumi's SDK generators append that suffix themselves. */
 function withoutArgsSuffix(token: string): string {
   return token.replace(/Args$/, "");
 }
@@ -122,7 +122,7 @@ function withoutArgsSuffix(token: string): string {
 /** Descriptions by type name and property name. The key `""` holds the description of the type itself. */
 type Docs = { [type: string]: { [property: string]: string } };
 
-/** Extracts the JSDoc comments and defaults from the sources, without TypeScript-specific names. */
+/** Extracts the JSDoc comments and defaults from the sources, and replaces names that exist only in TypeScript. */
 function documentation(program: ts.Program, components: string, exported: object): Docs {
   const checker = program.getTypeChecker();
   // Types and constants have different names in other languages. Drop the `Args` suffix from linked types, and replace

@@ -27,15 +27,15 @@ export const oddVoters = policy<VotersConfig>({
 });
 
 /**
- * The zone of each machine, by cluster URN. Pulumi registers the machines before the member lists that name them, so
- * the zones are known when a list is checked.
+ * The zone of each machine, by cluster URN. Pulumi registers each machine's Host component before the components that
+ * list the etcd members, so the zones are already here when the policy checks those lists.
  */
 const zones = new Map<string, Map<string, string | undefined>>();
 
 /** The placeholder for a zone that is unknown during a preview. The policy checks that zone during the update. */
 const unknownZone = "";
 
-/** The policy SDK throws when a policy reads a value that is unknown during a preview. */
+/** Returns a machine's zone, or `unknownZone`. The policy SDK throws if a value is unknown during a preview. */
 function zoneOf(props: { zone?: string }): string | undefined {
   try {
     return props.zone;

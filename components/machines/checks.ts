@@ -14,7 +14,7 @@ import type { Problem } from "../util/problems";
 import type { SshArgs } from "./machine";
 import type { PlainValues } from "./plain-values";
 
-/** A machine as validation sees it. A field whose value is an Output is present but undefined. */
+/** A machine's arguments, prepared for validation. A field whose value is an Output is present but undefined. */
 export interface MachineWithPath {
   /** The machine's path in validation messages, such as `controlPlanes[0]`. */
   path: string;
@@ -199,7 +199,7 @@ export function placeProblems(machines: MachineWithPath[]): Problem[] {
       if (address === undefined) continue;
       if (!isHost(address) && key !== "secondAddress")
         problems.push({ path: `${path}.${key}`, message: `"${address}" is neither an IP address nor a DNS name` });
-      // Without `privateAddress`, `reachProblems` already reports this address.
+      // Check `address` here only if `privateAddress` is set. Otherwise `reachProblems` already checks it.
       if (key === "address" && "privateAddress" in machine && isHost(address) && !isDialable(address))
         problems.push({
           path: `${path}.${key}`,

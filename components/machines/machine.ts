@@ -197,20 +197,21 @@ export function addressLines(machines: MachineArgs[]): pulumi.Output<string> {
   return clusterAddresses(machines).apply((list) => list.map(({ name, address }) => `${name} ${address}\n`).join(""));
 }
 
-/** The properties whose change makes EC2 stop or replace the instance. Empty for any other machine. */
+/** Returns a string that changes when EC2 must stop or replace the instance. It is empty for a machine outside AWS. */
 export function kindOf({ aws }: Pick<MachineArgs, "aws">): string {
   return aws === undefined ? "" : `${aws.instanceType} in ${aws.zone}, ${aws.subnet}`;
 }
 
 /** The ID that distinguishes this machine from an earlier machine with the same name. */
 export function instanceOf({ incarnation, instanceId, address }: MachineArgs): pulumi.Input<string> {
-  // `incarnation` comes first because programs for 0.1 set it on a copy of a machine that has an `instanceId`.
+  // `incarnation` is the old name of `instanceId`. It has priority, because programs written for version 0.1 may set it
+  // on a machine that already has an `instanceId`.
   return incarnation ?? instanceId ?? address;
 }
 
 /**
- * Lets programs for 0.1 read and write the `instanceId` of a machine that this package returns as `incarnation`. The
- * alias is not enumerable: in a copy such as `{ ...machine, instanceId }` it would override the new ID.
+ * Adds `incarnation` as an alias of `instanceId`, for programs written for version 0.1. The alias is not enumerable,
+ * because it would otherwise override the new ID in a copy such as `{ ...machine, instanceId }`.
  */
 export function aliasIncarnation(machine: MachineArgs): MachineArgs {
   return Object.defineProperty(machine, "incarnation", {

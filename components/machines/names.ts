@@ -13,7 +13,7 @@ export interface GivenName {
 
 /** A resource name that is built from a name that the user chose. */
 export interface DerivedName extends GivenName {
-  /** Two resources with the same kind and name get the same URN if their parents have the same types. */
+  /** A component type, such as `Host`. Resources with equal `kind`, `name` and parent types get the same URN. */
   kind: string;
   name: string;
 }
@@ -27,7 +27,7 @@ export function derived(kind: string, prefix: string, names: GivenName[], suffix
   return names.map((each) => ({ ...each, kind, name: `${prefix}-${each.given}${suffix}` }));
 }
 
-/** An address, if it is known, and the SSH settings that identify its network. */
+/** A machine's address, if it is known, and its SSH settings. The bastion tells apart networks with equal addresses. */
 type SshAddress = Pick<MachineWithPath, "path" | "address" | "ssh">;
 
 export function addressesOf(machines: MachineWithPath[]): SshAddress[] {
@@ -35,8 +35,8 @@ export function addressesOf(machines: MachineWithPath[]): SshAddress[] {
 }
 
 /**
- * The virtual IP of the machines, for conflict detection. It is omitted if the machines use `privateAddress`, because a
- * different private network may use the same address.
+ * Returns the load balancers' virtual IP, to check that no other component uses it. Returns an empty list if the
+ * machines use `privateAddress`, because a different private network may use the same address.
  */
 export function sharedAddress(path: string, address: string | undefined, machines: MachineWithPath[]): SshAddress[] {
   const [first] = machines;
@@ -52,9 +52,9 @@ export interface NamedComponent {
   word: string;
   name: string;
   parent?: pulumi.Resource;
-  /** The names of its child resources. */
+  /** The names of the component's child resources. */
   names: DerivedName[];
-  /** The addresses of its machines and its virtual IP. No other component of the same kind may use them. */
+  /** The component's machine addresses and virtual IP. No other component of the same kind may use them. */
   addresses?: SshAddress[];
 }
 
@@ -64,7 +64,10 @@ export interface NamedComponent {
  */
 const deployments = new WeakMap<object, Map<string, NamedComponent>>();
 
-/** Replaces the monitor as the key in the plugin, which serves one deployment but has a monitor per component. */
+/**
+ * The key of `deployments` when this code runs as a Pulumi plugin. A plugin serves only one deployment, but gets a new
+ * resource monitor for each component, so the monitor cannot be the key.
+ */
 let singleDeployment: object | undefined;
 
 /** Declares that all components in this process belong to the same deployment. */

@@ -14,8 +14,8 @@ export interface Node {
 }
 
 /**
- * Returns an object of Inputs instead of an Output, so that a caller can resolve a list of machines with one Output
- * instead of one per machine.
+ * Returns the properties of a machine that its Kubernetes Node uses. The result is an object of Inputs, not an Output,
+ * so that a caller can resolve a whole list of machines with a single Output.
  */
 export function nodeOf(machine: MachineArgs): { [Key in keyof Node]: pulumi.Input<Node[Key]> } {
   const { name, labels, zone, region, providerId, secondAddress } = machine;
@@ -23,8 +23,8 @@ export function nodeOf(machine: MachineArgs): { [Key in keyof Node]: pulumi.Inpu
 }
 
 /**
- * A machine without the fields that the kubelet uses only when it first registers its Node. The membership module
- * reconciles labels, zone, region and provider ID after that, so changing them must not trigger a rollout.
+ * Returns a machine without its labels, zone, region and provider ID. The kubelet uses these fields only when it first
+ * registers its Node. Later changes are applied through the Kubernetes API, so they must not trigger a rolling update.
  */
 export function registered({ labels: _l, zone: _z, region: _r, providerId: _p, ...machine }: MachineArgs): MachineArgs {
   return machine;

@@ -9,7 +9,7 @@ const text = z.string();
 const input = text.optional();
 const login = { user: input, port: z.int().optional(), privateKey: input, privateKeyPassphrase: input, hostKey: input };
 
-/** The schema of a machine after `plainValues`. */
+/** The schema of a machine in which `plainValues` has replaced all Outputs with undefined. */
 const machineSchema = z.strictObject({
   name: text,
   address: input,
@@ -51,7 +51,7 @@ export const poolSchema = <Machine extends z.ZodType>(machine: Machine) =>
     machines: z.array(machine),
   });
 
-/** Accepts any machines, because they are validated separately. */
+/** The schema of a worker pool that does not check the pool's machines, because they are validated separately. */
 const anyPool = poolSchema(z.any());
 
 /**

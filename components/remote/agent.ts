@@ -2,13 +2,13 @@ import { spawnSync } from "node:child_process";
 import { statSync } from "node:fs";
 import type { Problem } from "../util/problems";
 
-/** The sockets that have passed the check. They are cached, because each check starts a process. */
+/** The SSH agent sockets that accepted a connection. They are cached, because each check starts a process. */
 const reachable = new Set<string>();
 
 /**
  * Reports an SSH_AUTH_SOCK that points to no running agent. Pulumi's command provider connects to the agent before
- * every SSH connection, even if it has a private key, so every step would fail. `environment` is the environment that
- * the provider inherits.
+ * every SSH connection, even if it has a private key, so every remote Command would fail. `environment` is the
+ * environment that the provider inherits.
  */
 export function agentProblems(environment: NodeJS.ProcessEnv = process.env): Problem[] {
   const { SSH_AUTH_SOCK: socket = "" } = environment;

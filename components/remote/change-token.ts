@@ -4,8 +4,9 @@ import { fingerprint } from "../util/fingerprint";
 import { type ResourceKind, stepName } from "./step-kinds";
 
 /**
- * A value that changes whenever `values` change, even if that update then fails. A step at the end of an update uses it
- * as a trigger. Otherwise the step would be skipped when an update fails halfway and the next one reverts the change.
+ * Returns a token that changes whenever `values` change, even if that `pulumi up` then fails. Use it as a trigger for a
+ * Command that runs at the end of an update. With `values` as its triggers, that Command would be skipped if one update
+ * fails halfway and the next update reverts the change.
  */
 export function changeToken(
   kind: ResourceKind,

@@ -35,11 +35,11 @@ export interface InventoryArgs extends Pick<ListedCluster, "name" | "kubernetesV
 }
 
 /**
- * Stores a cluster's machines and their SSH logins in the stack's state, where the CLI reads them. Users therefore need
- * not export anything from their program.
+ * Stores a cluster's machines and their SSH logins in the stack's state, where the kubeadm-ha CLI reads them. Users
+ * therefore need not export anything from their program.
  *
- * The inventory depends only on the machines and not on the steps that run on them, so the CLI also works after a
- * failed update. It has no inputs, because a preview would otherwise show every change of a machine list twice.
+ * This resource does not depend on the Commands that configure the machines, so the CLI also works after a failed
+ * update. It has no inputs, because a preview would otherwise show every change of a machine list twice.
  */
 export class Inventory extends pulumi.ComponentResource {
   constructor(name: string, { machines, ...plain }: InventoryArgs, opts?: pulumi.ComponentResourceOptions) {

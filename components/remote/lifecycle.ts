@@ -2,10 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { userError } from "../util/errors";
 
 /**
- * Resource options for a component whose steps rerun by replacement, and whose machines are removed by deleting a step.
+ * Turns off `protect` and `retainOnDelete` in a component's resource options. The component reruns a script by
+ * replacing a Command resource, and removes a machine by deleting a Command resource.
  *
- * An inherited `protect` would block both, so it is turned off. The component's own `protect` argument protects the CAs
- * and keys instead, which is enough to block a destroy.
+ * An inherited `protect` would block both operations. The component's own `protect` argument protects the CAs and keys
+ * instead, which is enough to block a destroy.
  *
  * `retainOnDelete` would drop machines from the state without removing them from the cluster. It is rejected on this
  * component, and ignored if it is inherited from a parent.

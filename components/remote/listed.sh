@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Finds out why Pulumi deletes a resource, from the files that listed.ts writes. Sourced, never run.
-# Input: listed (the keys of the machines, one per line) and owner (identifies the resource that is being deleted).
+# Lets a delete command check whether its machines are still in the Pulumi program. It reads the temporary files that
+# listed.ts writes. Sourced, never run.
+# Input: listed (hashes that identify the machines, one per line) and owner (identifies the resource being deleted).
 
-# listed_still: succeeds if the running program still lists one of the machines. Pulumi is then only replacing this
-# resource, or a different resource has taken over the machine.
+# listed_still: succeeds if a machine in $INPUT/listed is still in the running Pulumi program, and so must not be
+# removed. In that case, Pulumi is only replacing the resource, or a different resource now manages the machine.
 listed_still() {
   local folder key owner state
   for folder in /tmp/kubeadm-ha-listed.* "${TMPDIR:-/tmp}"/kubeadm-ha-listed.*; do
@@ -11,7 +12,8 @@ listed_still() {
     while read -r key; do
       [ -f "$folder/$key" ] || continue
       read -r owner state <"$folder/$key" || continue
-      # Only `pulumi destroy --run-program` deletes a resource after the program has registered it.
+      # If the program registered this same resource and Pulumi still deletes it, the operation is
+      # `pulumi destroy --run-program`. The machine must then be removed, so ignore this file.
       [ "$owner $state" != "$(cat "$INPUT/owner") registered" ] || continue
       ! listed_is_running "$folder" || return 0
     done <"$INPUT/listed"

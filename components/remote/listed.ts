@@ -1,8 +1,8 @@
-// Lets the delete commands of an update find out which machines the running program still lists.
+// Lets a delete command find out whether its machine is still in the Pulumi program.
 //
 // Pulumi runs a delete command from the state, so the command cannot see the program. The program therefore writes
-// files for each listed machine, and listed.sh reads them. The folder's name contains the port of the Pulumi operation,
-// so the files are valid only while that operation runs. docs/architecture.md explains the design.
+// temporary files for each of its machines, and listed.sh reads them. The name of their folder contains the TCP port of
+// the Pulumi process, so the files are valid only while that port is open. docs/architecture.md explains the design.
 
 import { spawn } from "node:child_process";
 import { mkdtempSync, renameSync, writeFileSync } from "node:fs";
@@ -16,8 +16,9 @@ import { memoize } from "../util/memoize";
 import { enginePort, knownValue, urnOf } from "../util/sdk-internals";
 
 /**
- * Two keys that identify a machine in a role. A match of either key is enough. Name and instance ID alone would confuse
- * machines that have the same private address on different networks.
+ * Returns two hashes that identify a machine in a role: one includes its SSH host key, the other its address and
+ * bastion. A match of either hash is enough. The name and instance ID alone are not unique, because machines on
+ * different networks can have the same private address.
  */
 export function listingKeys(role: string, machine: MachineArgs): pulumi.Output<string>[] {
   const { hostKey, proxy } = machine.ssh;
@@ -29,19 +30,26 @@ export function listingKeys(role: string, machine: MachineArgs): pulumi.Output<s
   ];
 }
 
-/** The inputs and dependencies that a resource with a delete command needs for listed.sh. */
+/** Holds what a resource needs so that its delete command can check whether its machines are still in the program. */
 export interface Listing {
   /** The input files that `listed_still` of listed.sh reads. */
   input: Record<string, pulumi.Input<string>>;
-  /** Resolves when the files are written. The resource must not be registered earlier. */
+  /**
+   * Resolves when the temporary files that listed.sh reads are written. Use it as the `dependsOn` of the resource that
+   * has the delete command.
+   */
   written: Promise<pulumi.Resource[]>;
   /** Records that Pulumi has registered the resource, and so is not replacing it. */
   registered(resource: pulumi.Resource): void;
 }
 
-/** Lists machines, by their keys, on behalf of the resource `name` below `parent`. */
+/**
+ * Writes one temporary file for each machine hash in `keys`, to show delete commands that these machines are still in
+ * the program. `name` and `parent` identify the resource whose deletion removes the machines.
+ */
 export function listing(name: string, parent: pulumi.Resource | undefined, keys: pulumi.Output<string>[]): Listing {
-  // The types and the name in the URN. Renaming the stack or the project does not change the owner.
+  // Identify the resource by its name and its parents' types. Unlike a full URN, this value stays the same when the
+  // stack or the project is renamed.
   const owner = urnOf(parent ?? (pulumi.runtime.getStackResource() as pulumi.Resource)).then((urn) =>
     fingerprint(urn.split("::")[2], name),
   );
@@ -50,12 +58,15 @@ export function listing(name: string, parent: pulumi.Resource | undefined, keys:
   return {
     input: { listed: pulumi.all(keys).apply((all) => `${all.join("\n")}\n`), owner },
     written,
-    // A failed registration is reported by the resource itself.
+    // Ignore a failed registration here, because Pulumi already reports that error.
     registered: (resource) => void urnOf(resource).then(() => write("registered"), ignore),
   };
 }
 
-/** Lists a machine that has no delete command now, but may have one in the state. */
+/**
+ * Writes the temporary files that show listed.sh that a machine is still in the program. Use it for a machine that
+ * needs no delete command now, so that a delete command left in the state does not remove the machine.
+ */
 export function listWithoutCommand(keys: pulumi.Output<string>[]): Promise<void> {
   return writeKeys(keys, "none registered");
 }
@@ -75,7 +86,10 @@ async function writeKeys(keys: pulumi.Output<string>[], line: string): Promise<v
   );
 }
 
-/** One folder per Pulumi operation, because one process can run many operations through the Automation API. */
+/**
+ * Returns the temporary folder of the current Pulumi operation. Each operation has its own folder, because one process
+ * can run many operations through the Automation API.
+ */
 const folderOf = memoize((_engine: object) => {
   const port = `${enginePort()}`;
   const folder = createFolder(`kubeadm-ha-listed.${port}.`);
@@ -87,7 +101,7 @@ const folderOf = memoize((_engine: object) => {
   return folder;
 });
 
-/** Prefers /tmp, because the program and the provider may have different values of TMPDIR. */
+/** Prefers /tmp, because the Pulumi program and the command provider may have different values of TMPDIR. */
 function createFolder(prefix: string): string {
   try {
     return mkdtempSync(join("/tmp", prefix));

@@ -6,9 +6,9 @@ import { renderStep } from "./render";
 import { onlyUsed } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 
-/** A step that runs on the computer that runs Pulumi. */
+/** The settings of a script that runs on the computer that runs Pulumi. */
 export interface LocalStepArgs {
-  /** The script's path, as sources.ts resolves it. */
+  /** The script's path, relative to `components/`. See `sourceFile` in sources.ts for the exceptions. */
   script: string;
   /**
    * The script's arguments when the resource is created. If unset, the script runs only on deletion. Keep them short
@@ -22,14 +22,14 @@ export interface LocalStepArgs {
   delete?: pulumi.Input<string[]>;
   /** The script's input files, by name. This is the only place for secrets. */
   input: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /** The time limit for the whole step, in seconds. */
+  /** The time limit for the script, in seconds. */
   deadline: number;
   /**
-   * Hides standard output from the log, because the program reads it. The output is a secret only if the resource
-   * options make it a secret.
+   * Set this if the Pulumi program reads the script's stdout. It hides stdout from the log. To also encrypt stdout in
+   * the state, set `additionalSecretOutputs`.
    */
   reads?: boolean;
-  /** If one of these values changes, the step is replaced: its delete command runs, and then the step runs again. */
+  /** If one of these values changes, Pulumi replaces the Command: it runs `delete`, and then `create` again. */
   replaceOn?: pulumi.Input<string>[];
 }
 
@@ -56,8 +56,8 @@ export function localStep(name: string, args: LocalStepArgs, opts: pulumi.Custom
       logging: args.reads ? local.Logging.Stderr : undefined,
       addPreviousOutputInEnv: false,
     },
-    // Use deleteBeforeReplace only if there is a delete command. It also deletes everything that depends on the step's
-    // output, such as a Kubernetes provider that uses a kubeconfig, and all resources of that provider.
+    // Use deleteBeforeReplace only if there is a delete command. The option also deletes everything that depends on
+    // this Command's output, such as a Kubernetes provider that uses a kubeconfig, and all resources of that provider.
     { deleteBeforeReplace: args.delete !== undefined, ...opts, hideDiffs: ["stdin"], transformations },
   );
 }

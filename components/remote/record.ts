@@ -4,11 +4,14 @@ import { userError } from "../util/errors";
 import { previousOutputs, urnOf } from "../util/sdk-internals";
 
 /**
- * A value that a component stores in the stack's state for the next update. The record has no inputs, so it never
- * appears in a preview, and it keeps its value when an update fails before {@link write} has one.
+ * A value that a component stores in the stack's state for the next update. This resource has no inputs, so it never
+ * appears in a preview. If an update fails before {@link write} stores a new value, the old value stays.
  */
 export class StateRecord<T> extends pulumi.ComponentResource {
-  /** The stored value. Undefined for a new component, and for one that an earlier version created. */
+  /**
+   * The value that the previous update stored. Undefined if the parent component is new, or was last updated by a
+   * kubeadm-ha version that stored no value.
+   */
   readonly previous: Promise<T | undefined>;
 
   constructor(name: string, schema: z.ZodType<T>, parent: pulumi.Resource) {
@@ -21,14 +24,17 @@ export class StateRecord<T> extends pulumi.ComponentResource {
     });
   }
 
-  /** Stores a new value as soon as `after` is resolved. */
+  /** Stores `value` in the stack's state as soon as all inputs in `after` are resolved. */
   write(value: pulumi.Input<unknown>, after: pulumi.Input<unknown>[]): void {
     // Waiting for `previous` keeps the new value from overwriting the old one before it has been read.
     const ready = pulumi.all([this.previous, ...after]);
     this.registerOutputs({ record: pulumi.secret(ready.apply(() => value)) });
   }
 
-  /** Pulumi calls this without outputs after the constructor. That would erase the record if nothing was written. */
+  /**
+   * Ignores the call without outputs that Pulumi makes after the constructor. That call would erase the value that the
+   * previous update stored.
+   */
   protected override registerOutputs(outputs?: pulumi.Inputs): void {
     if (outputs !== undefined) super.registerOutputs(outputs);
   }

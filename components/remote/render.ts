@@ -4,7 +4,7 @@ import { prefixPaths, quote } from "../util/shell-words";
 import type { ShellSources } from "./sources";
 
 export interface StepText {
-  /** The script's path among the sources. */
+  /** The path of the script to run. It is one of the keys of `sources`. */
   script: string;
   /** The script and every shell file that it needs. */
   sources: ShellSources;
@@ -12,23 +12,25 @@ export interface StepText {
   input: Record<string, string>;
   /** The deadline in seconds. */
   deadline: number;
-  /** For a step on a machine of the cluster: the step's ID and the machine's instance ID. Absent for a local step. */
+  /** Set only if the script runs over SSH. `id` names the script's lock file and folder on the machine. */
   remote?: { id: string; instanceId: string };
 }
 
 /**
- * The standard input of `bash -s`: unpacks the sources and the input into a private folder, and runs the script there.
+ * Returns the stdin for `bash -s`: shell code that unpacks a script, its libraries and its input files into a private
+ * folder, and runs the script there.
  *
- * On a machine the folder is `/run/kubeadm-ha/<id>`, which is in memory. After a failure it stays until the next boot,
- * with a script named `rerun`. Each step has its own lock, so a second `pulumi up` waits for the same step of an
- * interrupted run. Different steps must not share a lock, because one may be waiting for the other's result.
+ * On a remote machine the folder is `/run/kubeadm-ha/<id>`, which is in memory. After a failure the folder stays until
+ * the next boot, with a script named `rerun`. Each `id` has its own lock, so a second `pulumi up` waits if an
+ * interrupted update left the same script running. Different scripts must not share a lock, because one script may be
+ * waiting for the other's result.
  */
 export function renderStep({ script, sources, input, deadline, remote }: StepText): string {
   const files = prefixPaths("input", input);
   const paths = [...Object.keys(sources), ...Object.keys(files)];
   const folders = [...new Set(["input/", ...paths.map((path) => path.replace(/[^/]*$/, ""))])];
   const mkdir = `mkdir -p ${folders.map((folder) => `"$dir"/${quote(folder)}`).join(" ")}`;
-  // The time spent waiting for the lock counts.
+  // Subtract the time already spent, such as waiting for the lock file, from the script's time limit.
   const remaining = `export DEADLINE=$((${deadline} - SECONDS))`;
   const run = `bash "$dir"/${script} "$@" </dev/null`;
   if (remote === undefined)
@@ -71,8 +73,8 @@ const strict = ["set -euo pipefail", "umask 077"];
 const temporaryFolder = [
   "dir=$(mktemp -d)",
   `trap 'rm -rf "$dir"' EXIT`,
-  // The folder holds keys. After a second Ctrl-C, Pulumi kills the process group and no trap runs, so a process in a
-  // group of its own removes the folder.
+  // The temporary folder holds private keys. After a second Ctrl-C, Pulumi kills the process group and no trap runs. A
+  // background process in a separate process group therefore removes the folder.
   "set -m",
   '(while kill -0 $$ 2>/dev/null; do sleep 1; done; rm -rf "$dir") </dev/null >/dev/null 2>&1 &',
   "set +m",
@@ -88,19 +90,20 @@ function lock(id: string, script: string, deadline: number): string[] {
   ];
 }
 
-/** Commands that write files. Here-documents would start a process for each file. */
+/** Returns shell commands that write files. They use printf, because here-documents would start a process per file. */
 function written(files: Readonly<Record<string, string>>): string[] {
   return Object.entries(files).map(
     ([path, text]) => `printf '%s\\n' ${quote(text.replace(/\n$/, ""))} >"$dir"/${quote(path)}`,
   );
 }
 
-/** Cached, because the sources are most of a step's text and are the same on every machine. */
+/** Cached, because the shell files are most of a Command's stdin and are the same for every machine. */
 const plainSources = memoize((sources: ShellSources) => written(stripped(sources)));
 const packedSources = memoize((sources: ShellSources) => packed(stripped(sources)));
 
 /**
- * Removes all comments except the script's header. This keeps the state small, which Pulumi rewrites after every step.
+ * Removes all comments from the shell files, except the main script's header. The files are stored in the state, and
+ * Pulumi rewrites the whole state after every resource operation, so they should be small.
  */
 function stripped(sources: ShellSources): Record<string, string> {
   return Object.fromEntries(
@@ -126,8 +129,9 @@ export function blankComments(text: string): string {
 }
 
 /**
- * Compresses files for a machine; every Linux has gzip and base64. Node's own zlib is not used, because its output
- * depends on the CPU and the Node version, and a delete command would then change with the computer that runs Pulumi.
+ * Returns shell commands that unpack gzip-compressed files; every Linux system has gzip and base64. Node's own zlib is
+ * not used, because its output depends on the CPU and the Node version. A preview on a different computer would then
+ * show changed Command inputs.
  */
 function packed(files: Record<string, string>): string[] {
   const text = gzipSync(strToU8(written(files).join("\n")), { level: 9, mtime: 0 });

@@ -7,8 +7,8 @@ const clockSkew = 60_000;
 type Reporting = pulumi.Resource & { stdout: pulumi.Output<string> };
 
 /**
- * The lines that a step reports during this update. A step's output stays in the state, so the timestamp in each line
- * distinguishes new output from the output of an earlier update.
+ * Returns the timestamped lines that a Command printed during this update. A Command's stdout stays in the state, so
+ * the timestamp is needed to tell new lines from the lines of an earlier update.
  */
 export function newReports(step: Reporting): pulumi.Output<string[]> {
   const since = Date.now() - clockSkew;
@@ -20,8 +20,8 @@ export function newReports(step: Reporting): pulumi.Output<string[]> {
 }
 
 /**
- * Repeats a step's warnings as Pulumi warnings. The provider shows a script's output only as a status line, which the
- * next line replaces, whereas Pulumi lists its own warnings at the end of the update.
+ * Repeats a script's warnings as Pulumi warnings, which Pulumi lists at the end of the update. The command provider
+ * shows a script's output only as a status line, and each line replaces the previous line.
  */
 export function forwardWarnings<T extends Reporting>(step: T): T {
   if (pulumi.runtime.isDryRun()) return step;

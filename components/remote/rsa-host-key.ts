@@ -4,8 +4,8 @@ import { plainHostKey } from "../util/host-key";
 import { memoize } from "../util/memoize";
 
 /**
- * Warns if a machine or its bastion is pinned by an RSA host key. It is not an error, because a server that enables
- * ssh-rsa works. See `SSHConfig` in provider/pkg/provider/remote/connection.go of pulumi/pulumi-command.
+ * Warns if the `hostKey` of a machine or its bastion is an RSA key. This is not an error, because the key works if sshd
+ * enables ssh-rsa. See `SSHConfig` in provider/pkg/provider/remote/connection.go of pulumi/pulumi-command.
  */
 export function warnOfRsaHostKeys({ name, ssh }: MachineArgs): void {
   warnIfRsa(

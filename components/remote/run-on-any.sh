@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a step on the first machine of a list that can run it. This script runs on the computer that runs Pulumi.
+# Runs SCRIPT over SSH on the first machine of a list that can run it. This file runs on the computer that runs Pulumi.
 #
 #   run-on-any.sh SCRIPT ARGUMENT…
 #
@@ -10,25 +10,26 @@
 #                  `command`, the command line to run on the machine
 #   command.step   the standard input of that command
 #   limit          the time limit on one machine, in seconds
-# Prints the step's standard output.
+# Prints SCRIPT's standard output.
 # Guarantees: a machine that is unreachable or exits with status 75 is skipped, which takes a few seconds. The list is
-# retried for two minutes. Any other failure of the step fails this script with the same status. If the connection
-# breaks during the step, the next machine runs the step again, which is safe because steps are idempotent.
+# retried for two minutes. Any other failure of SCRIPT fails this script with the same status. If the connection
+# breaks while SCRIPT runs, the next machine runs SCRIPT again, which is safe because SCRIPT must be idempotent.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load remote/ssh
 
-# on_machine NAME: runs the step on a machine, and sets `status` to its exit status. Overwrites the file `output` with
-# the step's standard output.
+# on_machine NAME: runs the remote script on machine NAME over SSH, and sets `status` to its exit status. Overwrites the
+# file `output` with the script's standard output.
 on_machine() {
   status=0
   cd "$INPUT/$1"
   ssh_limited "$LIMIT" -E ssh.log machine "$(cat command)" <"$INPUT/command.step" >"$INPUT/output" || status=$?
 }
 
-# ask_all: tries each machine until the step succeeds. Otherwise returns 1, with each machine's reason in `refusals`.
+# ask_all: tries each machine until the remote script succeeds. If no machine can run the script, returns 1 and sets
+# `refusals` to the reason for each machine.
 ask_all() {
   local name begun
   refusals=""
@@ -45,7 +46,8 @@ ask_all() {
   return 1
 }
 
-# give_up NAME SECONDS: exits after the step itself has failed. The step has printed its own error, unless it timed out.
+# give_up NAME SECONDS: exits because the remote script failed on machine NAME after SECONDS. Prints an error only for a
+# timeout, because the remote script has already printed any other error.
 give_up() {
   [ "$2" -lt "$LIMIT" ] || fail "the step did not finish on $1 within $LIMIT s" "" \
     "check that machine, then run 'pulumi up' again"

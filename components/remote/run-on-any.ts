@@ -6,7 +6,7 @@ import { forwardWarnings } from "./reports";
 import { sshBundle } from "./ssh-bundle";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
 
-/** A step for the whole cluster, which any available control-plane node can run. */
+/** The settings of a script that acts on the whole cluster, and that any available control-plane node can run. */
 export interface RunOnAnyArgs {
   /** The machines, in the order in which they are tried. */
   machines: MachineArgs[];
@@ -16,15 +16,15 @@ export interface RunOnAnyArgs {
   input: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /** The time limit for the script on one machine, in seconds. */
   deadline: number;
-  /** The step runs again only if one of these values changes. A change of `machines` does not rerun it. */
+  /** The script runs again only if one of these values changes. A change of `machines` does not rerun it. */
   replaceOn: pulumi.Input<string>[];
-  /** Hides standard output from the log, because the program reads it as a secret. */
+  /** Set this if the script prints a secret for the Pulumi program to read. It hides stdout from the log. */
   reads?: boolean;
 }
 
 /**
- * Runs a step on the first machine that can run it. If the script exits with `TRY_NEXT_MACHINE`, the next machine is
- * tried. The command provider connects to one fixed machine, so the local ssh(1) is used instead.
+ * Runs a script on the first machine that can run it. If the script exits with `TRY_NEXT_MACHINE`, the next machine is
+ * tried. This uses the local ssh(1), because a `remote.Command` can connect to only one fixed machine.
  */
 export function runOnAny(
   kind: StepKind,

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Runs a final step on a machine that is removed from the stack, if the machine is reachable. This script runs on the
-# computer that runs Pulumi.
+# Runs a cleanup command over SSH on a machine that is removed from the stack, if the machine is reachable. This script
+# runs on the computer that runs Pulumi.
 #
 #   run-on-delete.sh NAME FIX COMMAND [insist]
 #
-# NAME is the machine's name. FIX describes the manual cleanup, and is printed if the step could not run or failed.
+# NAME is the machine's name. FIX describes the manual cleanup, and is printed if COMMAND could not run or failed.
 # COMMAND is the command line to run on the machine. With `insist`, this script fails if COMMAND runs and fails.
 # Input: ssh_config (with the host `machine`) and the files that it refers to; step, the standard input of COMMAND; see
 # also listed.sh.

@@ -11,7 +11,7 @@ import { sshFiles } from "./ssh-files";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
 import { refusal, refuseInPreview, type UnguardedCommand, unguardedCommands, updateOnly } from "./unguarded";
 
-/** A step that runs on a machine when the machine is removed from the stack. */
+/** The settings of a script that runs on a machine when the machine is removed from the stack. */
 export interface RunOnDeleteArgs {
   machine: MachineArgs;
   args: string[];
@@ -21,7 +21,7 @@ export interface RunOnDeleteArgs {
   deadline: number;
   /** Fails the removal if the machine is reachable and the script fails. The next update then retries the removal. */
   insists?: boolean;
-  /** The manual cleanup, for the message that is printed if the script could not run or failed. */
+  /** Instructions for cleaning up the machine manually. They are printed if the script fails or cannot run. */
   fix: string;
 }
 
@@ -30,18 +30,22 @@ export function removalArgs({ name, disposable = false }: MachineArgs): string[]
   return [name, disposable ? "keep" : "reset"];
 }
 
-/** The resource whose deletion removes a machine. It is registered once the state has been checked for old commands. */
+/**
+ * The Command resource whose deletion removes a machine from the cluster. It is a promise, because the state must first
+ * be searched for delete commands from kubeadm-ha 0.1 and 0.2.
+ */
 export type Removal = Promise<pulumi.Resource>;
 
-/** Registers the removal steps for the machines of one component. */
+/** Registers one Command resource per machine of a component. Deleting that resource removes the machine. */
 export class Removals {
   private readonly pending: Promise<unknown>[] = [];
   /** The delete commands of earlier versions that the state still holds. */
   readonly unguarded: Promise<UnguardedCommand[]>;
 
   /**
-   * @param record The component's record. A component that has one has no old delete commands in the state.
-   * @param giveUp Permanently lost machines, as `name address`. Their old delete commands may run.
+   * @param record The value of the component's `StateRecord`. If it is defined, the state has no delete commands
+   *   from kubeadm-ha 0.1 or 0.2.
+   * @param giveUp Permanently lost machines, as `name address`. Delete commands from 0.1 or 0.2 may run for them.
    */
   constructor(
     record: Promise<unknown>,
@@ -51,11 +55,11 @@ export class Removals {
   }
 
   /**
-   * Runs a script on a machine when the machine is no longer listed, a different machine takes its place, or the stack
-   * is destroyed. If Pulumi deletes the resource for any other reason, nothing runs (listed.ts).
+   * Runs a script on a machine when the machine is removed from the program, a different machine replaces it, or the
+   * stack is destroyed. If Pulumi deletes the resource for any other reason, nothing runs (see listed.ts).
    *
-   * The `delete` of a step cannot do this, because it fails on an unreachable machine and blocks every later update. So
-   * the local ssh(1) runs the script, and an unreachable machine only causes a message.
+   * The `delete` of a `remote.Command` would fail on an unreachable machine, and block every later update. The local
+   * ssh(1) therefore runs the script, and an unreachable machine only causes a message.
    */
   runOnDelete(kind: StepKind, component: string, args: RunOnDeleteArgs, opts: pulumi.CustomResourceOptions): Removal {
     const { machine, deadline, insists = false } = args;
@@ -82,12 +86,18 @@ export class Removals {
     return removal;
   }
 
-  /** Resolves when Pulumi has created or updated every removal so far, and no old delete command is about to run. */
+  /**
+   * Returns one promise for each resource registered by `runOnDelete`. It resolves when Pulumi has created or updated
+   * that resource, so a delete command from an earlier version can no longer run.
+   */
   updated(): Promise<unknown>[] {
     return [...this.pending];
   }
 
-  /** For a listed machine that no longer needs a removal step. Prevents a removal in the state from running. */
+  /**
+   * Use this instead of `runOnDelete` for a machine that stays in the program but no longer needs a delete command. It
+   * prevents the delete command that is still in the state from removing the machine.
+   */
   withoutRemoval(kind: StepKind, machine: MachineArgs): void {
     const checked = this.storedCommand(kind, machine).then((stored) => {
       if (stored !== undefined) throw refusal(stored.name, machine.name);
@@ -96,9 +106,12 @@ export class Removals {
     this.pending.push(checked);
   }
 
-  /** The old delete command for this instance of the machine. A command for a replaced instance is allowed to run. */
+  /**
+   * Finds the delete command that kubeadm-ha 0.1 or 0.2 stored for this machine. Ignores a command with a different
+   * instance ID: that instance has been replaced, so its delete command should run.
+   */
   private async storedCommand(kind: StepKind, machine: MachineArgs): Promise<UnguardedCommand | undefined> {
-    // In versions 0.1 and 0.2, a script was in the folder that its step ID starts with.
+    // In versions 0.1 and 0.2, the `id` of a script was also its path, so stored commands contain this folder.
     const folder = dirname(stepKinds[kind].id);
     const candidates = (await this.unguarded).filter(
       ({ command }) => command.startsWith(`bash -s -- ${machine.name} `) && command.includes(`# ${folder}/`),
@@ -109,12 +122,12 @@ export class Removals {
   }
 }
 
-/** Stored delete commands look for these keys, so the format of the role must not change. */
+/** Returns the hashes that identify a machine. Do not change `<id>.sh`: delete commands in existing states use it. */
 function keysOf(kind: StepKind, machine: MachineArgs): pulumi.Output<string>[] {
   return listingKeys(`${stepKinds[kind].id}.sh`, machine);
 }
 
-/** The command that the machine runs, and the local files with which ssh(1) sends it there. */
+/** Returns the command line to run on the machine, and the local files that ssh(1) needs: its config and stdin. */
 function remoteStep(kind: StepKind, { machine, deadline, ...args }: RunOnDeleteArgs) {
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);

@@ -11,7 +11,7 @@ import { warnOfRsaHostKeys } from "./rsa-host-key";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
 
-/** A step on one machine. It uses one SSH connection. */
+/** The settings of a script that runs on one machine, over one SSH connection. */
 export interface RunOnArgs {
   machine: MachineArgs;
   /** The script's arguments. Keep them short and free of secrets, because previews and error messages show them. */
@@ -21,26 +21,27 @@ export interface RunOnArgs {
    * and `instance-id` are added automatically.
    */
   input: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /** More input files, for checks that matter only on a new machine. Changing them does not rerun the step. */
+  /** More input files, for checks that matter only on a new machine. Changing them does not rerun the script. */
   untracked?: pulumi.Input<Record<string, string>>;
-  /** The time limit for the whole step, in seconds. */
+  /** The time limit for the script, in seconds. */
   deadline: number;
-  /** Hides standard output from the log, because the program reads it as a secret. */
+  /** Set this if the script prints a secret for the Pulumi program to read. It hides stdout from the log. */
   reads?: boolean;
   /**
-   * Replaces the default triggers, which are the arguments, the input and the machine's instance ID. The step then runs
-   * again only if one of these values changes.
+   * Replaces the default triggers, which are `args`, `input` and the machine's instance ID. The script then runs again
+   * only if one of these values changes.
    */
   replaceOn?: pulumi.Input<string>[];
-  /** Triggers in addition to the default triggers. */
+  /** More values that rerun the script when they change. Ignored if `replaceOn` is set. */
   also?: pulumi.Input<string>[];
 }
 
 /**
- * Runs a step on one machine. `component` is the name of the component that the step belongs to.
+ * Runs a script on one machine, as a `remote.Command`. `component` is the prefix of the resource's name.
  *
- * A step is rerun by replacing it, because an update would use the ignored script and connection from the state. The
- * new resource is created first: deleting the old one first would also replace everything that uses its outputs.
+ * The script is rerun by replacing the Command. An in-place update would use the old script and connection from the
+ * state, because they are in `ignoreChanges`. The new resource is created first: deleting the old resource first would
+ * also replace everything that uses its outputs.
  *
  * Previews and errors show the command line, so it is short and has no secrets. The script and its input are sent on
  * standard input. Environment variables cannot be used, because sshd rejects them by default.
@@ -57,7 +58,7 @@ export function runOn(kind: StepKind, component: string, args: RunOnArgs, opts: 
     {
       connection: connectionOf(args.machine),
       create: typeof user === "string" ? line(user) : pulumi.output(user).apply(line),
-      // Marking the values as secret before rendering, instead of afterwards, creates one Output less per step.
+      // Calling `secret` before `apply`, instead of after it, saves one Output per Command in a large stack.
       stdin: pulumi
         .secret([args.input, args.untracked, instanceId] as const)
         .apply(([files, untracked, instanceId]) => {
@@ -70,16 +71,16 @@ export function runOn(kind: StepKind, component: string, args: RunOnArgs, opts: 
         pulumi.unsecret(pulumi.output(args.input)).apply(fingerprints),
         ...(args.also ?? []),
       ],
-      // By default the provider logs both streams while the step runs, even if the outputs are secrets.
+      // By default the command provider logs stdout and stderr while the script runs, even if they are secret outputs.
       logging: args.reads ? remote.Logging.Stderr : undefined,
       addPreviousOutputInEnv: false,
     },
     {
       ...opts,
       additionalSecretOutputs: ["stdout", "stderr"],
-      // The script and its input form one secret string, so its diff is useless. `create` has the readable part.
+      // `stdin` is one secret string, so its diff shows nothing useful. `create` shows the script name and arguments.
       hideDiffs: ["stdin"],
-      // A new SSH key or an edited script must not rerun the step on existing machines.
+      // A new SSH key or an edited script must not rerun the Command on existing machines.
       ignoreChanges: ["connection", "create", "stdin"],
       transformations: [onlyUsed],
     },
@@ -92,24 +93,24 @@ function fingerprints(input: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(input).map(([path, text]) => [path, secretFingerprint(text)]));
 }
 
-/** The resource of a step, with the standard output of its script. */
+/** A Command resource that runs a script, with the script's standard output. */
 export type Step = pulumi.CustomResource & Pick<remote.Command, "stdout">;
 
-/** A step's standard output, starting at `beginning`. A login shell may print other text first (`~/.bashrc`). */
+/** Returns a Command's stdout from the text `beginning` onward, because `~/.bashrc` may print other text first. */
 export function printed({ stdout }: Pick<Step, "stdout">, beginning: string): pulumi.Output<string> {
   return stdout.apply((text) => text.slice(Math.max(0, text.indexOf(beginning))));
 }
 
 /**
- * Omits the properties of a Command that a step does not set. The SDK creates several Outputs for each property, and a
- * stack with hundreds of machines has thousands of steps.
+ * Omits the unset properties of a Command, for speed. The Pulumi SDK creates several Outputs for each property, and a
+ * stack with hundreds of machines has thousands of Commands.
  */
 export const onlyUsed: pulumi.ResourceTransformation = ({ props, opts }) => ({
   props: Object.fromEntries(Object.entries(props).filter(([key, value]) => value !== undefined || key === "stdout")),
   opts,
 });
 
-/** The command provider's connection settings for a machine, shared by all of its steps. */
+/** Returns the SSH `connection` input for a machine. All Commands on that machine share it. */
 export const connectionOf = memoize((machine: MachineArgs) => {
   warnOfRsaHostKeys(machine);
   const { proxy, dialErrorLimit, ...login } = machine.ssh;
@@ -120,8 +121,8 @@ export const connectionOf = memoize((machine: MachineArgs) => {
 });
 
 /**
- * The resource options for a step inside a component. The step repeats the component's `dependsOn`, because Pulumi
- * records it only for the component itself, and a destroy follows the recorded dependencies.
+ * Returns the options for a child resource of a component. The child repeats the component's `dependsOn`, because
+ * Pulumi stores that option only for the component itself, and a destroy follows the stored dependencies.
  */
 export function childOptions(
   component: pulumi.ComponentResource,

@@ -25,14 +25,14 @@ function leavesOf(tree: unknown): unknown[] {
 
 let programHidesConfig = false;
 
-/** For a program that knows which parts of its configuration are secrets, and hides them itself. */
+/** Turns off `hideConfigSecrets`. Call this if the Pulumi program marks its secret configuration values itself. */
 export function leaveConfigSecretsToProgram(): void {
   programHidesConfig = true;
 }
 
 /**
- * Every string below a configuration key that contains a secret. `Config.requireObject` decrypts such a key, and Pulumi
- * does not report which of its values were encrypted.
+ * Returns every string nested in a configuration key that contains a secret. `Config.requireObject` decrypts such a
+ * key, and Pulumi does not report which of its values were encrypted, so all of them count as secrets.
  */
 function configSecrets(): Set<unknown> {
   if (programHidesConfig) return new Set();
@@ -48,7 +48,10 @@ function parsed(text: string): unknown {
   }
 }
 
-/** Options that `kubeadm-ha plan` and the policies read, and that have a few well-known values. */
+/**
+ * Options that are never marked as secret, because `kubeadm-ha plan` and the policy pack must read them. They have only
+ * a few well-known values.
+ */
 const neverSecret = ["kubernetesVersion", "mode", "kind", "cni", "containerd"];
 
 /** Marks each string that comes from a secret configuration key as a secret, for use in a component's inputs. */
@@ -60,8 +63,8 @@ export function hideConfigSecrets<T>(options: T): T {
 }
 
 /**
- * Resolves options, and registers their secrets. A file that contains such a secret gets a slow fingerprint, which
- * resists guessing.
+ * Resolves all Outputs in `options`, and passes the secret values to `registerGuessableSecret`. A file that contains
+ * such a secret is then hashed with scrypt, so that the secret is hard to guess from the hash.
  */
 export function resolveOptions<T>(options: T): pulumi.Output<pulumi.Unwrap<T>> {
   const registered = leavesOf(hideConfigSecrets(options))

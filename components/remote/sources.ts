@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { fingerprint } from "../util/fingerprint";
 import { memoize } from "../util/memoize";
 
-/** The shell files of a step: their text, by their path in the step's folder. */
+/** The contents of a script and of the shell libraries that it loads, by relative path. */
 export type ShellSources = Readonly<Record<string, string>>;
 
 /** Cached, because a stack runs the same few scripts on all of its machines. */
@@ -16,10 +16,10 @@ export function shellSources(script: string): ShellSources {
   return sources;
 }
 
-/** Shows in a diff that a step's shell files changed. */
+/** Returns a hash of a script and its libraries, so that a Pulumi diff shows when one of them has changed. */
 export const sourcesFingerprint = memoize((sources: ShellSources) => fingerprint(...Object.values(sources)));
 
-/** The file of a script. Paths are relative to `components/`, unless they start with `cli/` or `lab/`. */
+/** Returns a script's absolute path. `path` is relative to `components/`, unless it starts with `cli/` or `lab/`. */
 export function sourceFile(path: string): string {
   return join(__dirname, /^(cli|lab)\//.test(path) ? "../.." : "..", path);
 }
@@ -35,7 +35,9 @@ function readSources(script: string): ShellSources {
   return Object.freeze(found);
 }
 
-/** The libraries in the `load` lines of a shell file, and the loader. */
+/**
+ * Returns the files that a shell script needs: the libraries in its `load` lines, and shell/load.sh if it is sourced.
+ */
 export function needs(text: string): string[] {
   const libraries = (text.match(/(?<=^load ).*/gm) ?? []).flatMap((line) => line.split(" "));
   return [...(/^\. .*\/load\.sh"$/m.test(text) ? ["shell/load"] : []), ...libraries].map((name) => `${name}.sh`);

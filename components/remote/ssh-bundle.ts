@@ -7,10 +7,10 @@ import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
 import { type ScriptKind, stepKinds } from "./step-kinds";
 
-/** A step that a local script can run on remote machines. */
+/** A script that runs on remote machines, and that a local script starts through ssh(1). */
 export interface BundledStep {
   kind: ScriptKind;
-  /** The script's arguments on a machine. Never a secret. */
+  /** Returns the script's arguments for one machine. They must not contain secrets. */
   args: (machine: MachineArgs) => string[];
   /** The script's input files, by name. */
   input?: pulumi.Input<Record<string, pulumi.Input<string>>>;
@@ -19,9 +19,10 @@ export interface BundledStep {
 }
 
 /**
- * The input files with which a local script (local-step.ts) runs steps on machines through ssh(1):
+ * Returns the input files that a local script needs to run remote scripts through ssh(1). `<step>` is a key of `steps`.
  * - `machines`: the machines' names.
- * - `<machine>/`: the files for ssh(1), and for each step a file with its command line, named after the step.
+ * - `<machine>/`: the ssh(1) configuration and keys for that machine.
+ * - `<machine>/<step>`: the command line to run on that machine.
  * - `<step>.step`: the standard input of that command.
  */
 export function sshBundle(machines: MachineArgs[], steps: Record<string, BundledStep>): pulumi.Output<Files> {

@@ -8,16 +8,16 @@ ssh_require() {
     "an entry for this user ID in /etc/passwd" "add the entry, or run Pulumi as a different user"
 }
 
-# ssh_limited SECONDS WORD…: runs ssh(1) with the ssh_config in the current directory, and stops it after SECONDS. That
-# needs timeout(1) or perl. Without them, the remote command still has its own time limit, and keepalives still detect a
-# broken connection.
+# ssh_limited SECONDS WORD…: runs ssh(1) with the ssh_config in the current directory, and stops it after SECONDS. The
+# time limit needs timeout(1) or perl. Without them, the remote command still has its own time limit, and keepalives
+# still detect a broken connection.
 ssh_limited() {
   local limit=()
   ssh_open_keys || return 255
   if command -v timeout >/dev/null; then
     limit=(timeout -k 5 "$1")
   elif command -v perl >/dev/null; then
-    # macOS has no timeout(1). A pending alarm survives exec.
+    # macOS has no timeout(1). Instead, perl sets an alarm and then execs ssh, and SIGALRM stops ssh at the limit.
     limit=(perl -e 'alarm shift; exec @ARGV or exit 127' "$1")
   fi
   shift
@@ -47,7 +47,8 @@ ssh_step() {
       break
     fi
   done
-  # A status 124 before the local limit is a timeout on the machine, so the machine is reachable and the step failed.
+  # Status 124 before the local time limit comes from timeout(1) on the machine. The machine is therefore reachable, so
+  # report an ordinary failure.
   [ "$status" != 124 ] || [ "$lasted" -ge "$1" ] || status=1
   return "$status"
 }
@@ -59,8 +60,9 @@ ssh_is_unreachable() {
 }
 
 # ssh_open_keys: decrypts each key in the current directory that has a passphrase file. This exposes nothing new: the
-# directory already holds both files, and is deleted after the step. ssh(1) cannot ask for the passphrase, because
-# BatchMode disables all prompts. Neither key nor passphrase is passed as an argument, which other users could see.
+# directory already holds both files, and is deleted when the script exits. ssh(1) cannot ask for the passphrase,
+# because BatchMode disables all prompts. Neither key nor passphrase is passed as an argument, which other users could
+# see.
 ssh_open_keys() {
   local passphrase key reason
   for passphrase in *.passphrase; do

@@ -1,19 +1,20 @@
-// Every kind of step. The components create their steps from this table, and `kubeadm-ha plan` recognizes them by it.
+// The table of steps. A step is a Command resource, a script that runs on a machine, or both. The components create
+// their Commands from this table, and `kubeadm-ha plan` uses the table to recognize them in a preview.
 //
-// Only a script's path may change. Names are part of URNs, and IDs name the locks on machines: a new version must wait
-// for a step that an interrupted run of an older version left running.
+// In an existing entry, only the script's path may change. `name` is part of a URN. `id` names a lock file on the
+// machines, and a new version must wait for a script that an interrupted update of an older version left running.
 
 /** A shell script that runs on a machine. */
 export interface Script {
-  /** Names the step's lock and its folder in `/run/kubeadm-ha`. */
+  /** The name of the script's lock file and working folder in `/run/kubeadm-ha` on the machine. */
   id: string;
-  /** The script's path, as sources.ts resolves it. */
+  /** The script's path, relative to `components/`. See `sourceFile` in sources.ts for the exceptions. */
   script: string;
 }
 
-/** A Pulumi resource below one of the components. */
+/** A child resource of a kubeadm-ha component. */
 interface Resource {
-  /** The components that contain this resource, each by the last part of its type. */
+  /** The types of the components that can be this resource's parent, without the `kubeadm-ha:index:` prefix. */
   components: string[];
   /** The suffix that is added to the component's name to form the resource's name. May start with `<machine>`. */
   name: string;
@@ -91,23 +92,23 @@ export const stepKinds = {
 type Kinds = typeof stepKinds;
 type KindsWith<Part> = { [Kind in keyof Kinds]: Kinds[Kind] extends Part ? Kind : never }[keyof Kinds];
 
-/** The kinds that have a script for a machine. */
+/** The keys of `stepKinds` whose entry has a script that runs on a machine. */
 export type ScriptKind = KindsWith<Script>;
-/** The kinds that are Pulumi resources. */
+/** The keys of `stepKinds` whose entry is a Pulumi resource. */
 export type ResourceKind = KindsWith<Resource>;
-/** The kinds that are both. */
+/** The keys of `stepKinds` whose entry is a Pulumi resource that runs a script on a machine. */
 export type StepKind = ScriptKind & ResourceKind;
 
 const placeholder = "<machine>";
 
-/** The name of a step's resource, given the name of its component. */
+/** Returns the Pulumi resource name for an entry of `stepKinds`: the component's name, followed by a suffix. */
 export function stepName(kind: ResourceKind, component: string, machine = ""): string {
   return `${component}-${stepKinds[kind].name.replace(placeholder, machine)}`;
 }
 
 /**
- * The reverse of {@link stepName}. `name` is the suffix after the component's name. If several kinds match, the first
- * in the table is returned.
+ * Finds the entry of `stepKinds` for a resource. `component` is the parent's type, and `name` is the resource's name
+ * without the parent's name. If several entries match, the first entry is returned.
  */
 export function identifyStep(component: string, name: string): { kind: ResourceKind; machine?: string } | undefined {
   const kinds = (Object.keys(stepKinds) as ResourceKind[]).filter((kind) =>

@@ -1,5 +1,5 @@
-// Versions 0.1 and 0.2 stored delete commands that act whenever Pulumi deletes their resource. An update replaces the
-// command in place. Until then, replacing the resource would run the old command.
+// kubeadm-ha 0.1 and 0.2 stored delete commands that remove a machine whenever Pulumi deletes their resource, even
+// during a replacement. This module blocks such a replacement until an in-place update has stored the new command.
 
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
@@ -13,12 +13,12 @@ import { connectionOf } from "./run-on";
 
 const commandSchema = z.object({ delete: z.string(), stdin: z.string(), triggers: z.array(z.unknown()).optional() });
 
-/** A delete command of an earlier version. */
+/** A delete command that kubeadm-ha 0.1 or 0.2 stored in the state. */
 export interface UnguardedCommand {
   name: string;
-  /** The command line. For the removal of a machine, it has the machine's name and the script. */
+  /** The stored command line. If the command removes a machine, it contains the machine's name and the script path. */
   command: string;
-  /** The stored trigger. For the removal of a machine, this is the instance ID in the earlier version's format. */
+  /** The first entry of `triggers`. If the command removes a machine, this is the instance ID in its old format. */
   trigger: string;
   /** The instance ID in the current format. */
   instance: string;
@@ -43,7 +43,7 @@ export async function unguardedCommands(): Promise<UnguardedCommand[]> {
   });
 }
 
-/** The instance ID of a static machine is its address and host key. Version 0.1 included the key's comment. */
+/** Removes the SSH key comment that version 0.1 included in a static machine's instance ID (`ADDRESS HOST_KEY`). */
 function withoutKeyComment(instance: string): string {
   const [address, ...hostKey] = instance.split(" ");
   return hostKey.length === 0 ? instance : `${address} ${plainHostKey(hostKey.join(" "))}`;
@@ -57,31 +57,40 @@ export function refusal(resource: string, affected: string): Error {
   );
 }
 
-/** Marks the value of an ignored input. An update keeps the stored value, so only a replacement has the mark. */
+/**
+ * Appended to an input that is listed in `ignoreChanges`, to detect a replacement. An update keeps the old value, so
+ * this text appears only when Pulumi replaces the resource.
+ */
 export const replacedMark = "# replaced";
 
-/** Fails a preview that replaces a resource. `marked` is the resource's output for the input with the mark. */
+/**
+ * Fails the preview if Pulumi plans to replace a resource. `marked` is an output of that resource, which contains
+ * `replacedMark` only in a replacement.
+ */
 export async function refuseInPreview(marked: pulumi.Output<unknown>, name: string, affected: string): Promise<void> {
   if (pulumi.runtime.isDryRun() && `${await knownValue(marked)}`.includes(replacedMark)) throw refusal(name, affected);
 }
 
 /**
- * Options for a local command that let Pulumi update it, but make its replacement fail before the old resource is
- * deleted. An update keeps the stored `create`; a replacement runs the failing one.
+ * Returns resource options that let Pulumi update a `local.Command`, but not replace it. They set `create` to a failing
+ * command, and add it to `ignoreChanges`. Only a replacement runs the new `create`, and so fails before the old
+ * resource is deleted.
  */
 export function updateOnly(stored: UnguardedCommand, affected: string): pulumi.CustomResourceOptions {
   const create = `echo ${quote(refusal(stored.name, affected).message)} >&2; exit 1 ${replacedMark}`;
   return {
     deleteBeforeReplace: false,
-    // A trigger in the old format stays until the next update, which can replace the resource safely.
+    // Changing a trigger to the new format replaces the resource. Delay that until the next update, when the old delete
+    // command is gone.
     ignoreChanges: stored.trigger === stored.instance ? ["create"] : ["create", "triggers"],
     transformations: [({ props, opts }) => ({ props: { ...props, create }, opts })],
   };
 }
 
 /**
- * Replaces a step of an earlier version that had a `delete` command, so that Pulumi drops the command without running
- * it. The resource has no command, so it opens no connection. In a new stack, it only adds an entry to the state.
+ * Registers an empty Command under the name of an earlier version's Command, so that Pulumi drops the old `delete`
+ * command without running it. The empty Command opens no connection. In a new stack, it only adds an entry to the
+ * state.
  */
 export function retiredStep(
   name: string,

@@ -11,15 +11,17 @@ export function fingerprint(...texts: string[]): string {
 const guessable = new Set<string>();
 const slowFingerprints = new Map<string, string>();
 
-/** Marks a secret as guessable. Secrets under 4 characters are ignored, because almost any file contains them. */
+/**
+ * Makes `secretFingerprint` use a slow hash for any text that contains this secret. Secrets under 4 characters are
+ * ignored, because almost any file contains them.
+ */
 export function registerGuessableSecret(text: string): void {
   if (text.length >= 4) guessable.add(text);
 }
 
 /**
- * The fingerprint of a string that may contain secrets. A random key cannot be guessed from its hash, but a password
- * can. If the string contains a secret from `registerGuessableSecret`, this uses scrypt, so each guess takes about 0.1
- * s.
+ * Hashes a string that may contain secrets. A random key cannot be guessed from its hash, but a password can. If the
+ * string contains a secret from `registerGuessableSecret`, this uses scrypt, so each guess takes about 0.1 seconds.
  */
 export function secretFingerprint(text: string): string {
   if (![...guessable].some((each) => text.includes(each))) return fingerprint(text);

@@ -19,5 +19,5 @@ export const sshPort = 22;
 /** The load balancer's statistics page. It listens on loopback only. */
 export const statsPort = 8404;
 
-/** The load balancer's listener for keepalived's check. It forwards to the API without logging, on loopback only. */
+/** The loopback port on which keepalived checks the load balancer. It forwards to the API servers without logging. */
 export const checkPort = 8405;

@@ -1,4 +1,4 @@
-// The undocumented parts of Pulumi that the components depend on. Each one fails with an explanation if it changes.
+// Wraps the undocumented Pulumi APIs that the components use. Each wrapper throws a clear error if its API changes.
 
 import * as pulumi from "@pulumi/pulumi";
 import * as rpc from "@pulumi/pulumi/runtime/rpc";
@@ -16,7 +16,7 @@ function unsupported(what: string): Error {
   return userError(`this version of Pulumi does not provide ${what}; ${advice}`);
 }
 
-/** The state of an Output. `apply` cannot report that a value is unknown. */
+/** Returns the internal fields of an Output. They show whether its value is unknown, which `apply` cannot report. */
 export function internalsOf<T>(output: pulumi.Output<T>): OutputInternals<T> {
   const internals = output as unknown as OutputInternals<T>;
   const methods = [internals.promise, internals.allResources];
@@ -25,14 +25,17 @@ export function internalsOf<T>(output: pulumi.Output<T>): OutputInternals<T> {
   return internals;
 }
 
-/** The parent of a resource. Undefined for the stack, and for a resource that only stands for a URN. */
+/** Returns a resource's parent. Undefined for the stack, and for a resource that this process knows only by URN. */
 export function parentOf(resource: pulumi.Resource): pulumi.Resource | undefined {
-  // A missing property also means "no parent", so the class itself is checked.
+  // `__parentResource` is also missing on a resource without a parent. To detect that Pulumi has renamed the property,
+  // search the source code of the Resource class.
   if (!`${pulumi.Resource}`.includes("__parentResource")) throw unsupported("Resource.__parentResource");
   return Reflect.get(resource, "__parentResource");
 }
 
-/** A component package receives only the URN of a parent. This restores the parent's type from that URN. */
+/**
+ * Sets the type of `parent` from its URN. When this code runs as a Pulumi plugin, it receives only the parent's URN.
+ */
 export async function restoreType(parent: pulumi.Resource): Promise<void> {
   const types = (await urnOf(parent)).split("::")[2];
   Reflect.set(parent, "__pulumiType", types);
@@ -40,8 +43,8 @@ export async function restoreType(parent: pulumi.Resource): Promise<void> {
 }
 
 /**
- * Passes the inputs of a component package through `change`. This works around a bug in which Python's `None` inside an
- * object crashes `containsOutputs`:
+ * Applies `change` to the inputs that this plugin receives, before the Pulumi SDK inspects them. This works around an
+ * SDK bug in which Python's `None` inside an object crashes `containsOutputs`:
  * https://github.com/pulumi/pulumi/blob/v3.248.0/sdk/nodejs/provider/server.ts
  */
 export function filterProviderInputs(change: (inputs: unknown) => unknown): void {
@@ -50,7 +53,7 @@ export function filterProviderInputs(change: (inputs: unknown) => unknown): void
   if (!Reflect.set(rpc, "deserializeProperties", filtered)) throw unsupported("a writable rpc.deserializeProperties");
 }
 
-/** Passes the outputs of a component through `change`. Transformations see only inputs. */
+/** Applies `change` to the outputs that a component registers. A Pulumi transformation can change only inputs. */
 export function filterOutputs(resource: pulumi.Resource, change: (outputs: unknown) => unknown): void {
   const register: unknown = Reflect.get(resource, "registerOutputs");
   if (typeof register !== "function") {
@@ -60,7 +63,10 @@ export function filterOutputs(resource: pulumi.Resource, change: (outputs: unkno
   Reflect.set(resource, "registerOutputs", (outputs: unknown) => register.call(resource, change(outputs)));
 }
 
-/** The URN of a resource, without a dependency on it: a child that depends on its parent would wait for itself. */
+/**
+ * Returns a resource's URN as a promise. An Output would add a dependency on the resource, and a child that depends on
+ * its parent component would wait for itself.
+ */
 export function urnOf({ urn }: pulumi.Resource): Promise<string> {
   return internalsOf(urn).promise();
 }

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 
-/** In a clone, refuses to run a `dist/` that is older than the sources. An installed package has no sources. */
+/** In a Git clone, throws if the sources have changed since `dist/` was built. Does nothing in an installed package. */
 export function refuseStaleBuild(): void {
   const dist = join(__dirname, "../..");
   const sources = join(dist, "../tools/build/sources.js");

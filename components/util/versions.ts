@@ -6,7 +6,7 @@ export function versionIn(text: string): string | undefined {
   return /\d+\.\d+\.\d+/.exec(text)?.[0];
 }
 
-/** `1.36` for `1.36.3`. Empty if the string is not a version. */
+/** Returns the minor version, such as `1.36` for `1.36.3`. Empty if the string is not a version. */
 export function minorOf(version: string): string {
   return /^(\d+\.\d+)\.(0|[1-9]\d*)$/.exec(version)?.[1] ?? "";
 }

@@ -8,12 +8,15 @@ import { configPaths } from "./machine-providers/lists";
 import { byRole } from "./machine-providers/source";
 import type { Config } from "./schema";
 
-/** Problems in the environment that Pulumi runs in. They apply to every machine source, because all use SSH. */
+/** Reports problems on the computer that runs Pulumi, such as an SSH agent that is not running. */
 export function environmentProblems(): SchemaError[] {
   return agentProblems().map((problem) => ({ ...problem, keys: [problem.path] }));
 }
 
-/** Problems that the schema cannot detect. Omits those at or below a path in `reported`, which has a schema error. */
+/**
+ * Reports problems that the schema cannot detect. Skips the paths in `reported` and the keys nested in them, because
+ * they already have a schema error.
+ */
 export function semanticProblems(config: Config, reported: string[] = []): Problem[] {
   const { machines, cluster, authorities } = config;
   const source = sourceOf(machines);

@@ -90,7 +90,10 @@ export function checkConfig(
   return config;
 }
 
-/** Paths start with `machines` even if the machines are in a separate file. The last line names that file. */
+/**
+ * Returns the error that lists all problems. If some problems are in a separate machines file, the last line of the
+ * message names that file.
+ */
 function configError(problems: Problem[], machinesFile?: string): pulumi.RunError {
   const text = problemText(problems);
   const aboutMachines = problems.some(({ path }) => /^machines\b/.test(path));

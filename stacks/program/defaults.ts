@@ -7,8 +7,8 @@ const maps = ["kubelet", "kubeProxy"] as const;
 const lists = ["ignorePreflightErrors"] as const;
 
 /**
- * Applies the user's options on top of the machine source's defaults. The options in `maps` and `lists` are merged with
- * their defaults. Any other option replaces its default completely.
+ * Applies the user's cluster options on top of the defaults for the selected `machines.source`. The options in `maps`
+ * and `lists` are merged with their defaults. Any other option replaces its default completely.
  */
 export function withDefaults<Options extends Partial<KubeadmClusterArgs>>(
   options: Options,

@@ -73,7 +73,7 @@ function contentOf(path: string): { content: Buffer } | { problem: string } {
 
 const expected = 'expected: the content of the "machines" key, starting with "source: <static, aws or lab>"';
 
-/** Parses a machines file. Each problem is worded to follow the file's path directly. */
+/** Parses a machines file. The caller prints the file's path before each problem, so a problem starts mid-sentence. */
 function parsedMachines(text: string): { machines: Tree } | { problems: string[] } {
   const lineCounter = new LineCounter();
   // Allow merge keys and any number of aliases, as the stack configuration does.

@@ -11,8 +11,8 @@ import type { Config } from "./schema";
 type Lists = Pick<Config, "machines" | "cluster">;
 
 /**
- * Makes the cluster's change guards use configuration keys in their messages. If the state has no record of the
- * cluster, the guards use the outputs of the previous update instead.
+ * Makes the cluster's checks for unsafe changes name stack configuration keys in their messages. Also lets those checks
+ * read the previous machines from the stack outputs, where version 0.2 stored them.
  */
 export function inStack(args: KubeadmClusterArgs, config: Lists): KubeadmClusterArgs {
   stackContexts.set(args, {
@@ -22,7 +22,7 @@ export function inStack(args: KubeadmClusterArgs, config: Lists): KubeadmCluster
   return args;
 }
 
-/** The stack output `members`. */
+/** Returns the stack output `members`, which lists the control-plane nodes and the etcd machines. */
 export function membersOf<Address>(
   { machines, cluster: { generation = "1" } }: Lists,
   controlPlanes: { name: string; address?: Address }[],
@@ -30,12 +30,15 @@ export function membersOf<Address>(
 ) {
   const kinds = sourceOf(machines).kinds?.(machines) ?? {};
   const members = (list: typeof etcd) => list.map(({ name, address }) => ({ name, address, kind: kinds[name] }));
-  // Use the configured generation, not the source's default. The default changes only when the source replaces all
-  // machines, and they keep their names in that case.
+  // Use the `generation` from the stack configuration, not the default for `machines.source`. That default changes only
+  // when all machines are replaced, and the new machines then have the same names.
   return { generation, controlPlanes: members(controlPlanes), etcd: members(etcd) };
 }
 
-/** Earlier versions recorded only the CPU architecture as the kind. That is too little to detect a replacement. */
+/**
+ * A string that changes when a machine is replaced. Earlier versions stored only the CPU architecture here. Such a
+ * value cannot show a replacement, so it is ignored.
+ */
 const kind = z
   .string()
   .optional()
@@ -47,7 +50,7 @@ const shape = z.object({
   endpoint: z.string().optional(),
 });
 
-/** Builds a record from the stack outputs `members`, `version` and `endpoint` of the previous update, if present. */
+/** Returns the cluster's previous state from the stack outputs `members`, `version` and `endpoint`, if they exist. */
 async function recordFromOutputs({ machines, cluster }: Lists, generation: string): Promise<ClusterRecord | undefined> {
   const stack = pulumi.runtime.getStackResource();
   const outputs = stack === undefined ? {} : await previousOutputs(stack);
@@ -62,7 +65,8 @@ async function recordFromOutputs({ machines, cluster }: Lists, generation: strin
         "'pulumi state edit'",
     );
   const { members, version, endpoint } = parsed.data;
-  // The outputs hold the configured generation, and kinds in the source's format. Only whether they changed matters.
+  // The stack outputs store `generation` and `kind` in a different format than the cluster component does. Compare them
+  // with the configuration here, and pass on only whether they changed.
   if (members.generation !== (cluster.generation ?? "1")) return undefined;
   const kinds = sourceOf(machines).kinds?.(machines) ?? {};
   const converted = (machines: z.infer<typeof list>) =>

@@ -4,7 +4,7 @@ import { registerGuessableSecret } from "../../components/util/fingerprint";
 import { filterOutputs } from "../../components/util/sdk-internals";
 import { hasSecret, type SecretText } from "./secrets";
 
-/** Inputs that are always secret and are large, so they are not searched. */
+/** Command inputs that are large and always secret, so they are not searched for secret strings. */
 const alwaysSecret = ["connection", "stdin"];
 
 /**
@@ -16,7 +16,7 @@ export function keepSecret(secrets: SecretText[]): <T>(value: T) => T {
   const has = hasSecret(secrets);
   const hasAny = (value: unknown): boolean => {
     if (typeof value === "string") return has(value);
-    // Search keys too: a fingerprint is keyed by its file's path, and the path may contain a registry name.
+    // Search object keys too. `triggers` has file paths as keys, and a path may contain a secret registry name.
     return typeof value === "object" && value !== null && Object.entries(value).flat().some(hasAny);
   };
   const markSecrets = (value: unknown): unknown => {

@@ -6,7 +6,7 @@ import { pathText, type SchemaError } from "../../components/util/schema-errors"
 
 /** A secret string in the stack configuration. */
 export interface SecretText {
-  /** Its path, as a list of keys. */
+  /** The path of the secret in the stack configuration, as a list of keys. */
   keys: PropertyKey[];
   text: string;
 }
@@ -33,9 +33,10 @@ function readStack(path: string): Tree {
 }
 
 /**
- * Finds the secret strings below a top-level key that contains a secret. If the file does not match the value that
- * Pulumi passed, the secrets cannot be located. All strings then count as secret, except for names and well-known
- * values. Values that are always handled as secrets (SSH keys, CA keys, registry passwords) are never returned.
+ * Finds the secret strings below a top-level key. `value` is the decrypted value from Pulumi, and `written` is the same
+ * key in the stack configuration file. If the two do not match, the secrets cannot be located. All strings then count
+ * as secret, except for names and well-known values. Values that are always handled as secrets (SSH keys, CA keys,
+ * registry passwords) are never returned.
  */
 export function secretTexts(key: string, value: unknown, written: unknown): SecretText[] {
   const all = textsIn(value, [key]).filter(({ keys }) => keys.length > 1 && !isAlwaysSecret(keys));
@@ -51,7 +52,7 @@ export function namedProblems(secrets: SecretText[]): SchemaError[] {
   return secrets
     .filter(({ keys }) => isName(keys))
     .map(({ keys }) => ({
-      // No keys, so that the name stays in the configuration and is still validated.
+      // Leave `keys` empty. Otherwise `checkConfig` would remove the name, and skip its other checks.
       keys: [],
       path: pathText(keys),
       message:
@@ -116,7 +117,7 @@ function isAlwaysSecret(keys: PropertyKey[]): boolean {
   return /^authorities\.\w+\.privateKey$|^cluster\.install\.registries\[\d+\]\.password$/.test(pathText(keys));
 }
 
-/** Names of machines, pools and encryption keys. */
+/** Whether a configuration path holds the name of a machine, a worker pool or an encryption key. */
 function isName(keys: PropertyKey[]): boolean {
   return /^machines\..*\bname$|^cluster\.security\.encryption\.keys\[/.test(pathText(keys));
 }

@@ -11,10 +11,12 @@ const dist = join(root, "dist");
 const schema = join(dist, "plugin/schema.json");
 const manifest = join(dist, "plugin/package.json");
 
-/** If compilation fails, this throws the compiler's messages and leaves dist/ unchanged. */
+/**
+ * Builds dist/ if it is out of date. If compilation fails, throws the compiler's messages and leaves dist/ unchanged.
+ */
 function build(asPackage = false) {
   if (!isUpToDate()) {
-    // A program in another language may be using the package.
+    // If dist/ already has the Pulumi plugin, rebuild its schema too. A program in another language may be using it.
     asPackage ||= fs.existsSync(manifest);
     compile();
   }
@@ -23,7 +25,7 @@ function build(asPackage = false) {
 }
 
 function compile() {
-  // Hashed first, so that an edit during the build causes another build.
+  // Hash the sources before compiling, so that an edit during this build causes another build.
   const digest = sourcesDigest();
   fs.mkdirSync(dist, { recursive: true });
   const out = fs.mkdtempSync(join(dist, ".build-"));
@@ -55,7 +57,7 @@ function isInstalled(name) {
 
 function copyAssets(out) {
   for (const file of sourceFiles()) {
-    // plugin.js writes the package's own package.json.
+    // Skip TypeScript files and the plugin's build settings. plugin.js generates dist/plugin/package.json.
     if (/\.ts$|[\\/]plugin[\\/](tsconfig|package)\.json$/.test(file)) continue;
     const target = join(out, relative(root, file));
     fs.mkdirSync(dirname(target), { recursive: true });
@@ -64,7 +66,7 @@ function copyAssets(out) {
   }
 }
 
-/** Renames file by file, because another process may be reading dist/. */
+/** Moves the new build into dist/ one file at a time, because another process may be reading dist/. */
 function install(out) {
   const built = new Set(filesIn(out).map((file) => relative(out, file)));
   for (const file of built) {

@@ -2,8 +2,8 @@ const fs = require("node:fs");
 const ts = require("typescript");
 
 /**
- * Adds `| undefined` to the optional properties in declaration files. Released programs that compile with
- * `exactOptionalPropertyTypes` pass `undefined` for unset options, and tsc has no flag for this.
+ * Adds `| undefined` to the optional properties in declaration files, because tsc has no flag for this. Users who
+ * compile with `exactOptionalPropertyTypes` could otherwise not pass `undefined` for an unset option.
  */
 exports.allowUndefined = (files) => {
   for (const file of files) {

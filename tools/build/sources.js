@@ -23,7 +23,7 @@ function sourceFiles() {
   return folders.flatMap((folder) => filesIn(join(root, folder)));
 }
 
-/** Hashes contents, because a checkout changes modification times. */
+/** Hashes the contents of all source files. Modification times are not used, because `git checkout` changes them. */
 function sourcesDigest() {
   const hash = createHash("sha256");
   for (const file of [...settings.map((name) => join(root, name)), ...filesIn(__dirname), ...sourceFiles()].sort())

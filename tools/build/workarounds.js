@@ -1,7 +1,8 @@
 // Workarounds for upstream bugs. Only the stack program uses them; they are not published.
 
 /**
- * If Pulumi is killed, the SDK logs the broken pipe to that same pipe, and loops forever at full CPU:
+ * Exits if stdout or stderr breaks, as when Pulumi is killed. The Pulumi SDK would otherwise log the error to the same
+ * broken pipe, and loop forever at full CPU:
  * https://github.com/pulumi/pulumi/issues/1465, https://github.com/pulumi/pulumi-awsx/issues/1113
  */
 exports.exitWithPulumi = () => {
@@ -9,8 +10,9 @@ exports.exitWithPulumi = () => {
 };
 
 /**
- * The SDK's source maps name files such as `node_modules/@pulumi/resource.ts`. Coloring such a stack trace takes
- * Node 20 a minute and all of its memory: https://github.com/nodejs/node/issues/64011
+ * Corrects Pulumi SDK paths in stack traces. The SDK's source maps name files that do not exist, such as
+ * `node_modules/@pulumi/resource.ts`. On Node 20, printing such a trace in color takes a minute and all available
+ * memory: https://github.com/nodejs/node/issues/64011
  */
 exports.fixSdkPathsInTraces = () => {
   const { prepareStackTrace } = Error;

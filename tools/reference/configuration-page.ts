@@ -33,12 +33,12 @@ export function configurationPage({ definitions = {} }: Schema): string {
   );
 }
 
-/** The keys of `machines` that do not depend on the source. */
+/** Returns the schema of the keys under `machines` that do not depend on `machines.source`. */
 function ofAnySource({ then: file, else: source, description }: Schema): Schema {
   return { description, properties: { ...source?.properties, ...file?.properties } };
 }
 
-/** One section for each source, with the keys of `machines` that are specific to that source. */
+/** Returns one page section for each value of `machines.source`, with the keys that only that value allows. */
 function bySource(machines: Schema): Section[] {
   return (machines.else?.allOf ?? []).map(({ then: schema = {} }) => {
     const { source, ...properties } = schema.properties ?? {};

@@ -37,7 +37,10 @@ interface Place {
   machine?: string;
 }
 
-/** `top` documents the top-level keys. `below` documents the nested keys of objects that are not interface fields. */
+/**
+ * The interfaces whose JSDoc describes the top-level configuration keys (`top`), and the keys nested in `cluster`,
+ * `authorities` and `ssh` (`below`).
+ */
 const top: Place = { types: ["SshKeys"] };
 const below: Record<string, Place> = {
   cluster: { types: ["KubeadmClusterArgs"] },
@@ -45,7 +48,7 @@ const below: Record<string, Place> = {
   ssh: { types: ["StaticSsh"] },
 };
 
-/** The interfaces that document `machines`, for each source. */
+/** The interfaces whose JSDoc describes the keys under `machines`, for each value of `machines.source`. */
 const machines: Record<string, Place> = {
   lab: { types: ["MachineLists", "LabMachinesArgs"], machine: "LabMachine" },
   static: { types: ["MachineLists"], machine: "StaticMachine" },
@@ -94,8 +97,8 @@ export function stackSchema(declared: Declarations): Schema {
 }
 
 /**
- * Selects the schema by `source` with if/then instead of `oneOf`, so that an editor marks the invalid key instead of
- * the entire object.
+ * Returns the JSON Schema of the `machines` key. It selects by `source` with if/then instead of `oneOf`, so that an
+ * editor marks only the invalid key and not the entire object.
  */
 function machinesSchema({ oneOf = [], description }: Schema, file: Schema, declared: Declarations): Schema {
   const nameOf = ({ properties = {} }: Schema) => (properties.source as Schema).const as string;

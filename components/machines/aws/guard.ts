@@ -12,7 +12,7 @@ import { regionProblems } from "./checks";
 import type { AwsMachinesArgs, AwsRole } from "./options";
 import { place, placementOf } from "./placement";
 
-/** Compares the arguments of AwsMachines with the record of the previous update and with the provider's region. */
+/** Checks the arguments of AwsMachines against the machines of the previous update and the AWS provider's region. */
 export class AwsGuard {
   /** Resolves if the change is accepted. Every instance depends on it. */
   readonly passed: Promise<pulumi.Resource[]>;
@@ -32,7 +32,7 @@ export class AwsGuard {
     });
   }
 
-  /** Updates the record once the instances exist. */
+  /** Stores the control-plane and etcd machines in the stack's state once their instances exist. */
   recordAfter(machines: MachineArgs[]): void {
     const addresses = pulumi.output(Object.fromEntries(machines.map(({ name, address }) => [name, address])));
     const members = addresses.apply((known) => this.members(known));

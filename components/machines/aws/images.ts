@@ -41,7 +41,7 @@ export function architectureOf(instanceType: string): Architecture {
   return /^(a1\.|[a-z]+\d+g)/.test(instanceType) ? "arm64" : "x86_64";
 }
 
-/** Checks only the format, not whether the instance type exists. */
+/** Whether a string has the format of an EC2 instance type. This does not check that the type exists. */
 export function isInstanceType(text: string): boolean {
   return /^[a-z][a-z0-9-]*\d[a-z0-9-]*\.(nano|micro|small|medium|large|\d*xlarge|metal(-\d+xl)?)$/.test(text);
 }

@@ -32,8 +32,8 @@ export interface AwsInstanceArgs {
    */
   lastingAddress?: { protect: boolean };
   /**
-   * Disables the public IP that an existing subnet might assign. Subnets that AwsNetwork creates assign none. Do not
-   * set this on an instance that gets an Elastic IP later: the provider would see a difference and replace it.
+   * Disables the public IP that an existing subnet might assign. Subnets that AwsNetwork creates assign no public IPs.
+   * Do not set this on an instance that gets an Elastic IP later, because Pulumi would then replace the instance.
    */
   refusesPublicAddress?: boolean;
   /**
@@ -127,7 +127,7 @@ export class AwsInstance extends pulumi.ComponentResource {
             }),
           ),
         ),
-        // The SSH user depends on the image at creation time, so record it on the instance.
+        // Store the SSH user in a tag. An instance keeps its original image and user even if `image` changes later.
         tags: { ...tags, [loginTag]: source.user },
       },
       {
@@ -135,7 +135,7 @@ export class AwsInstance extends pulumi.ComponentResource {
         dependsOn: opts?.dependsOn,
         // A new image or new user data must not replace an existing instance.
         ignoreChanges: ["ami", "userData", `tags["${loginTag}"]`],
-        // The new instance takes over the old instance's volume and its place in the load balancer.
+        // Delete the old instance first, because the new instance reuses its etcd volume or network interface.
         deleteBeforeReplace: true,
         additionalSecretOutputs: ["userData"],
       },
@@ -155,7 +155,7 @@ export class AwsInstance extends pulumi.ComponentResource {
       .apply(([address]) => address);
     this.privateDns = instance.privateDns;
     this.hostKey = key.publicKeyOpenssh.apply((line) => line.trim());
-    // Instances created by version 0.1 do not have this tag.
+    // Instances created by kubeadm-ha 0.1 have no tag with the SSH user, so use the image's default user.
     this.user = instance.tags.apply((recorded) => recorded?.[loginTag] ?? source.user);
     this.registerOutputs();
   }

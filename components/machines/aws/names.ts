@@ -19,8 +19,8 @@ export function machineNames(name: string, args: AwsMachinesArgs): DerivedName[]
 }
 
 /**
- * AWS allows at most 32 letters, digits and inner hyphens. The name is also lowercased, because it becomes part of a
- * DNS name that kubeadm validates.
+ * Returns the load balancer's name. AWS allows at most 32 letters, digits and inner hyphens. The name is also
+ * lowercased, because it becomes part of a DNS name that kubeadm validates.
  */
 export function balancerName(cluster: string): string {
   return `${cluster

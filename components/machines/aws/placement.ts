@@ -16,9 +16,9 @@ export interface Placed extends AwsMachine {
 const spread = 3;
 
 /**
- * Returns the machine's `zone`, or one of the first three zones, chosen by the number that ends the first label of its
- * name. The result does not depend on other machines or on appended zones, so adding them never moves a machine.
- * Returns undefined if the name has no such number.
+ * Returns the machine's `zone`. If that is unset, the number at the end of the short hostname selects one of the first
+ * three zones: `cp-1` gets the first zone. Adding machines or appending zones therefore never moves a machine. Returns
+ * undefined if the name has no such number.
  */
 export function zoneOf(machine: AwsMachine, zones: string[]): string | undefined {
   if (machine.zone !== undefined) return machine.zone;
@@ -47,10 +47,10 @@ export function place(args: AwsMachinesArgs): Placed[] {
   ];
 }
 
-/** What a cluster needs to know about a placed machine. */
+/** Returns a machine's instance type, zone and network, which the cluster component uses for validation. */
 export function placementOf(args: AwsMachinesArgs, { instanceType, zone }: Placed): AwsPlacement {
   const { cidr = awsDefaults.cidr, privateSubnets } = args.network ?? {};
-  // The arguments may not have been validated yet.
+  // This can run before validation, so `cidr` may be invalid.
   const created = ipaddr.IPv4.isValidCIDR(cidr) ? subnetCidrs(cidr, args.zones.indexOf(zone)).private : "";
   return {
     instanceType,

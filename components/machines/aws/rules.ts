@@ -64,7 +64,7 @@ export function ingressRules(plan: RulePlan): Rule[] {
     if (front === "load-balancer" || !plan.internetFacing) tcp(front, [...nodes, "bastion"], apiPort, "Kubernetes API");
     tcp("control-plane", [front], apiPort, "Kubernetes API and its health");
   }
-  // An external load balancer must be listed among the clients, so allow those to reach the API servers directly.
+  // Users who run their own load balancer list it in `apiCidrs`, so let those CIDRs reach the API servers directly.
   if (!has("network-load-balancer") && !has("load-balancer"))
     tcp("control-plane", plan.clients, apiPort, "Kubernetes API");
   if (plan.internetFacing) {

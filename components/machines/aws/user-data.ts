@@ -15,8 +15,8 @@ export interface FirstBoot {
 const etcdVolumeScript = "/usr/local/lib/kubeadm-ha/etcd-volume.sh";
 
 /**
- * Renders the machine's cloud-config. It installs the host key that SSH pins, so even the first connection is verified.
- * It contains no cluster secrets, because anyone who may describe the instance can read it.
+ * Renders the machine's cloud-config. It installs a pre-generated SSH host key, so even the first connection is
+ * verified. It contains no cluster secrets, because anyone who may describe the instance can read its user data.
  * https://docs.cloud-init.io/en/latest/reference/modules.html
  */
 export function userData(boot: FirstBoot): string {
@@ -34,8 +34,8 @@ export function userData(boot: FirstBoot): string {
           { path: etcdVolumeScript, permissions: "0755", content: boot.etcdVolume.script },
           { path: "/etc/systemd/system/etcd-volume@.service", content: boot.etcdVolume.unit },
         ],
-        // cloud-init runs these commands only at the first boot. The unit runs the script at later boots, in case the
-        // machine stopped before the volume was attached.
+        // cloud-init runs these commands only at the first boot. The systemd unit runs etcd-volume.sh at later boots,
+        // in case the machine stopped before the volume was attached.
         runcmd: [
           ["systemctl", "enable", `etcd-volume@${boot.etcdVolume.id}.service`],
           ["bash", etcdVolumeScript, boot.etcdVolume.id],

@@ -3,7 +3,7 @@ import { poolSchema } from "../../../components/machines/schema";
 
 const text = z.string();
 
-/** The machine lists that every source has, given the source's schema of one machine. */
+/** Returns the schemas of the machine lists under the `machines` key, given the schema of one machine. */
 export const lists = <Machine extends z.ZodType>(machine: Machine) => ({
   controlPlanes: z.array(machine),
   loadBalancers: z.array(machine).default([]),

@@ -5,7 +5,10 @@ import type { MachineLists } from "../../../components/machines/machine-lists";
 import type { Problem } from "../../../components/util/problems";
 import type { SshKeys } from "./ssh";
 
-/** A source of machines. Each source is a folder next to this file, with schema.ts, checks.ts and source.ts. */
+/**
+ * The implementation of one value of `machines.source`, such as `aws`. Each implementation is a folder next to this
+ * file, with schema.ts, checks.ts and source.ts.
+ */
 export interface MachineSource<Schema extends z.ZodType> {
   /** The schema of the `machines` key. Its `source` field is a literal with the source's name. */
   schema: Schema;
@@ -13,7 +16,7 @@ export interface MachineSource<Schema extends z.ZodType> {
   checks(machines: z.infer<Schema>, around: AroundMachines): Problem[];
   /** Whether the source provides the control-plane endpoint, which is known only after the machines are created. */
   bringsEndpoint?(machines: z.infer<Schema>): boolean;
-  /** A string per machine name that changes when the machine is replaced or must be stopped. */
+  /** Returns a string for each machine name. The string changes if the configuration replaces or stops that machine. */
   kinds?(machines: z.infer<Schema>): { [machine: string]: string };
   /**
    * The value that {@link MachineArgs.aws} will have, by machine name. It lets the cluster's AWS checks run together
@@ -27,7 +30,7 @@ export interface MachineSource<Schema extends z.ZodType> {
 /** The cluster arguments that list machines. */
 type Roles = Pick<KubeadmClusterArgs, "controlPlanes" | "loadBalancers" | "etcdMachines" | "workerPools">;
 
-/** The parts of the stack configuration that a source may need in addition to `machines`. */
+/** The keys of the stack configuration, other than `machines`, that are needed to create or validate the machines. */
 export interface AroundMachines extends SshKeys {
   cluster: Omit<KubeadmClusterArgs, keyof Roles | "authorities">;
   giveUp?: string[];
@@ -35,7 +38,7 @@ export interface AroundMachines extends SshKeys {
   providers: { [key: string]: string };
 }
 
-/** The result of a source: the machines by role, and the cluster options that they need. */
+/** The machines that a {@link MachineSource} returns, by role, and the cluster options that those machines need. */
 export type SourcedMachines = Roles & {
   /** Cluster options that apply unless the stack configuration overrides them. */
   defaults: Partial<KubeadmClusterArgs>;

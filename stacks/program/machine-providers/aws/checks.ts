@@ -5,13 +5,13 @@ import type { AroundMachines } from "../source";
 import { keyProblems, proxyProblems, sshKeys } from "../ssh";
 import type { AwsConfig } from "./schema";
 
-/** Converts the `machines` key into the arguments of AwsMachines, except for those that need other keys. */
+/** Converts the `machines` configuration into arguments of AwsMachines. The caller adds arguments from other keys. */
 export function awsArgs(cluster: string, aws: AwsConfig): AwsMachinesArgs {
   const { source, ssh, workerPools, ...args } = aws;
   return { ...args, cluster, workers: workerPools.flatMap((pool) => pool.machines) };
 }
 
-/** Validates an AWS configuration, and converts argument paths into configuration paths. */
+/** Validates an AWS configuration. Problems name the stack configuration's keys, not the arguments of AwsMachines. */
 export function awsChecks(aws: AwsConfig, given: AroundMachines): Problem[] {
   const args = { ...awsArgs("cluster", aws), proxy: aws.ssh && { ...aws.ssh.proxy, privateKey: "" } };
   const pools = aws.workerPools.flatMap((pool, i) => pool.machines.map((_, j) => `workerPools[${i}].machines[${j}]`));

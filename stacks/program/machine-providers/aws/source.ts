@@ -51,8 +51,8 @@ function backupsTo({
 type AwsModule = { AwsMachines: new (name: string, args: AwsMachinesArgs) => MadeMachines };
 
 /**
- * Loads AwsMachines on demand, because \@pulumi/aws is large, slow to load and not always installed. Only AWS stacks
- * need it, so no other code may import it, not even for types, which ts-node would load.
+ * Loads AwsMachines on demand, because \@pulumi/aws is large, slow to load and not always installed. Do not import
+ * AwsMachines elsewhere in the stack program, not even as a type, because ts-node would then load \@pulumi/aws.
  */
 function createMachines(name: string, args: AwsMachinesArgs): MadeMachines {
   let module: AwsModule;

@@ -19,7 +19,8 @@ export const labSource: MachineSource<typeof labSchema> = {
     });
     return {
       ...byRole(lab, named(machines)),
-      // A new image replaces all machines at once, so it also starts a new generation of the cluster.
+      // A new container image replaces all machines at once. Using the image as `generation` then creates a new
+      // cluster.
       defaults: {
         ...labOptions(facts),
         install: labInstall(facts),

@@ -58,14 +58,20 @@ export interface ControlPlaneMachineArgs extends ControlPlaneArgs {
    * The namespaces whose pods on this node must be ready. Empty without a CNI, because the node cannot become Ready.
    */
   namespaces: string[];
-  /** The first step on the machine. The removal depends on it, so an unreachable machine never replaces a node. */
+  /**
+   * The first resource that connects to the machine. The resource that removes the node depends on it, so an existing
+   * node is not removed if its replacement machine is unreachable.
+   */
   host: pulumi.Resource;
   removals: Removals;
 }
 
-/** Runs `kubeadm init` once per cluster, on the first listed machine. All later steps treat the machines equally. */
+/**
+ * Runs `kubeadm init` once per cluster, on the first machine in `machines`. Afterwards that machine has no special
+ * role.
+ */
 export class Init extends pulumi.ComponentResource {
-  /** The `kubeadm init` step. Resources that need the cluster to exist depend on it. */
+  /** The resource that runs `kubeadm init`. Resources that need the cluster to exist depend on it. */
   readonly init: pulumi.CustomResource;
 
   constructor(name: string, args: InitArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -83,7 +89,7 @@ export class Init extends pulumi.ComponentResource {
           .all([controlPlaneFiles(args, machine), args.pki, peers])
           .apply(([files, pki, peers]) => ({ ...files, ...prefixPaths("pki", pki), peers: `${peers.join("\n")}\n` })),
         deadline: 1200,
-        // Only a new generation reruns this step. A different first machine or a configuration change does not.
+        // Only a new `generation` reruns `kubeadm init`. A different first machine or a configuration change does not.
         replaceOn: [generation],
       },
       childOptions(this, opts),
@@ -94,8 +100,10 @@ export class Init extends pulumi.ComponentResource {
 
 /**
  * One control-plane node. The node is removed from the cluster when this resource is deleted, or before a different
- * machine joins under the same name. A node that is no longer listed has already been removed by then (membership/),
- * and is only reset. If the machine is reachable but cannot be removed, the deletion fails.
+ * machine joins under the same name. If the machine is reachable but the removal fails, the deletion fails.
+ *
+ * If the node was dropped from `controlPlanes`, the `Membership` component has already removed it from the cluster.
+ * Deleting this resource then only resets the machine.
  */
 export class ControlPlane extends pulumi.ComponentResource {
   /** The resource whose deletion removes the node. It is created before the cluster exists. */
@@ -149,18 +157,18 @@ export class ControlPlane extends pulumi.ComponentResource {
             "join.yaml": joinConfiguration(node, options),
           })),
         deadline: 1200,
-        // Only a different machine reruns the join. The rollout applies configuration changes to a running node.
+        // Only a different machine reruns the join. The `Rollout` component applies changes to a running node.
         replaceOn: [instanceOf(machine)],
       },
       { parent: this, dependsOn: [...others, this.leave] },
     );
     this.registerOutputs();
-    // Return the URN, because the ID is unknown in a preview and would make every dependent value unknown too.
+    // Return the URN, not the ID. The ID is unknown in a preview, which would make every dependent value unknown too.
     return joined.urn;
   }
 }
 
-/** The step that removes a control-plane node from its cluster. It runs on that node. */
+/** Describes how to run leave.sh, which removes a control-plane node from its cluster. The script runs on that node. */
 export function removalStep({
   pki,
   options,
@@ -175,12 +183,15 @@ export function removalStep({
         ...(etcdEndpoints ? {} : { "etcd-data-dir": `${options.etcd?.dataDir ?? defaultDataDir}\n` }),
       }),
     ),
-    // Covers the drain, the wait for the lock, and the wait for quorum.
+    // In seconds. Long enough to drain the node, to wait for the etcd lock, and to wait for etcd quorum.
     deadline: 1800,
   };
 }
 
-/** The input files of a control-plane node's scripts. Without a machine: the part that all of these nodes share. */
+/**
+ * Returns the input files for the scripts on a control-plane node. If `machine` is omitted, returns only the content
+ * that is the same for all control-plane nodes.
+ */
 export function controlPlaneFiles(
   args: ControlPlaneArgs,
   machine?: MachineArgs,

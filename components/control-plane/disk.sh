@@ -2,9 +2,9 @@
 # Makes the kubelet wait for the disk that holds the data of a stacked etcd member. Sourced, never run.
 load shell/kube/node
 
-# disk_require: lets the kubelet start only after the etcd data disk is mounted, at every boot. On the empty mount
-# point, the first control-plane node would create a new etcd cluster, and any other member would start without its Raft
-# log. RequiresMountsFor is not used, because systemd never retries a start that failed on a dependency.
+# disk_require: adds a systemd drop-in, so that the kubelet starts only after the etcd data disk is mounted. Without the
+# disk, etcd would find an empty directory, and would create a new cluster or start without its Raft log.
+# RequiresMountsFor is not used, because systemd never retries a start that failed on a dependency.
 disk_require() {
   local drop_in=/etc/systemd/system/kubelet.service.d/20-kubeadm-ha-etcd.conf data=$NODE_ETCD_DATA above first=""
   [ -n "$data" ] || return 0

@@ -10,15 +10,15 @@ load shell/etcd/client shell/etcd/lock shell/etcd/lost shell/membership/allowlis
 # The unreachable voting members, one "ID NAME" per line.
 ETCD_JOIN_UNREACHABLE=$INPUT/away
 
-# etcd_join_prepare NODE: waits until etcd can accept the member of NODE. Removes unreachable voting members that are no
-# longer listed, provided quorum holds. An unreachable member that is still listed gets 90 s to recover.
+# etcd_join_prepare NODE: waits until etcd can accept NODE as a new member. Unreachable voting members that are no
+# longer configured are removed, provided quorum holds. A configured member that blocks the join gets 90 s to recover.
 etcd_join_prepare() {
   poll 90 "etcd to be able to accept a new member" etcd_join_has_slot "$1"
   etcd_lost_remove_of <"$ETCD_JOIN_UNREACHABLE"
 }
 
-# etcd_join_has_slot NODE: succeeds if no listed member blocks the join. NODE must be in the allowlist, which shows that
-# the current update has already written the allowlist.
+# etcd_join_has_slot NODE: fails if an unreachable etcd member that is still configured blocks the join of NODE. Also
+# fails until NODE is in the node allowlist ConfigMap, because the allowlist is out of date until then.
 etcd_join_has_slot() {
   local name blocked=()
   allowlist_read || return 1
@@ -31,8 +31,8 @@ etcd_join_has_slot() {
     { etcd_blame_unreachable "${blocked[@]}" && return 1; }
 }
 
-# etcd_join_despite_unreachable STAY: succeeds if etcd accepts a new member while STAY unreachable members keep their
-# votes. The other unreachable members are removed first. The oldest version among the reachable members decides.
+# etcd_join_despite_unreachable COUNT: succeeds if etcd accepts a new member while COUNT voting members are unreachable.
+# That requires etcd 3.6.11 or later on all reachable members, and they must be a quorum of the enlarged cluster.
 etcd_join_despite_unreachable() {
   local answering version
   answering=$(($(etcd_members | grep -c '|false$') - $(wc -l <"$ETCD_JOIN_UNREACHABLE")))
@@ -42,12 +42,12 @@ etcd_join_despite_unreachable() {
   [ -n "$version" ] && ! is_older "$version" 3.6.11
 }
 
-# Joins must run one at a time. etcd allows only one learner, and it records every rejected member addition. After a
-# restart, a member keeps connecting to each rejected address ten times a second, which used 40% of a CPU per rejection.
+# Takes the etcd lock, so that nodes join one at a time. etcd allows only one learner, and it logs rejected additions in
+# Raft. After a restart, a member connects to each rejected address ten times a second, which used 40% of a CPU each.
 # See applyConfChange in https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/server.go
 etcd_join_lock() {
-  # A joining node holds the lock until its learner is promoted. So a learner that the next lock holder finds was
-  # abandoned.
+  # A joining node holds the lock until its learner is promoted. So any learner that exists after this node gets the
+  # lock is left over from an interrupted join.
   # shellcheck disable=SC2034  # read by etcd/quorum.sh
   local ETCD_QUORUM_LOCK=yes
   etcd_hold 900

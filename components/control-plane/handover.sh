@@ -7,9 +7,9 @@ load shell/kube/api shell/kube/applied-config control-plane/sign control-plane/l
 # HANDOVER_OWN is the kubelet's final kubeconfig. HANDOVER_FAILED exists if the switch to that kubeconfig failed.
 HANDOVER_OWN=$INPUT/kubelet.conf HANDOVER_FAILED=$INPUT/handover-failed
 
-# handover_begin ADDRESS: configures the kubelet to start with the API server at ADDRESS. A kubelet must not be newer
-# than its API server, and after an interrupted upgrade that server may be older. If the versions differ, the kubelet
-# waits for the local API server instead. See https://kubernetes.io/releases/version-skew-policy/#kubelet
+# handover_begin ADDRESS: configures the kubelet to start with the API server at ADDRESS, if their versions are equal.
+# Otherwise the kubelet waits for the local API server. After an interrupted upgrade, the API server at ADDRESS may be
+# older than the kubelet, which is not supported: https://kubernetes.io/releases/version-skew-policy/#kubelet
 handover_begin() {
   (umask 077 && cp "$SIGN_KUBELET_CONF" "$HANDOVER_OWN")
   if [ "$(handover_version "$1")" = "v$(applied_version)" ]; then
@@ -46,8 +46,8 @@ handover_end() {
   systemctl restart kubelet
 }
 
-# Status 404 counts as success, because the Node need not be registered yet. A starting API server returns 503 until its
-# APIs are installed, and 403 until authorization works.
+# handover_is_served URL: succeeds if the API server accepts the kubelet's request for its Node at URL. Status 404
+# counts as success, because the Node may not be registered yet. A starting API server returns 503, and then 403.
 handover_is_served() {
   local status
   status=$(curl -q -sS -o /dev/null --max-time 3 --cacert "$PKI/ca.crt" --cert "$SIGN_KUBELET_PEM" -w '%{http_code}' \

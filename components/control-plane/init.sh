@@ -17,7 +17,7 @@ set -euo pipefail
 load shell/etcd/client shell/kube/applied-config shell/kube/encryption shell/kube/approver shell/software/install
 load shell/kube/foreign shell/kube/ranges control-plane/disk
 
-# Prints the first peer whose API server has a certificate signed by this cluster's CA.
+# Prints the address of the first other control-plane node that already runs an API server of this cluster.
 living_peer() {
   local peer
   while read -r peer; do
@@ -32,8 +32,8 @@ living_peer() {
   return 1
 }
 
-# An incomplete init has at most one etcd member, because joins start only after init. More members mean that the
-# cluster is in use.
+# Fails if the local etcd has more than one member, which means that the cluster is in use and must not be reset. An
+# interrupted `kubeadm init` leaves at most one member.
 refuse_grown_etcd() {
   local members
   [ -n "$NODE_ETCD_DATA" ] && [ -f "$PKI/etcd/healthcheck-client.crt" ] || return 0
@@ -76,7 +76,7 @@ main() {
       "read $LOGS/init.log on $node, then run 'pulumi up' to clean up and try again"
   node_mark_member
   applied_save_own
-  # If this fails, the rollout sets the annotation later.
+  # Annotate the kubeadm-config ConfigMap as current. If this fails, rollout/control-plane.sh sets the annotation later.
   applied_mark_current || true
   say "the control plane is running on $node after $SECONDS s"
 }

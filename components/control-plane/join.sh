@@ -26,15 +26,15 @@ load shell/kube/addons control-plane/disk control-plane/handover control-plane/s
 load shell/kube/ranges
 
 # use_ready_server NODE: points kubeadm at a ready API server, because kubeadm does not retry some requests. A load
-# balancer that does not check /readyz may pick an API server that has just started, and that rejects all requests until
-# it has loaded the RBAC rules.
+# balancer that does not check /readyz may pick an API server that has just started. Such a server rejects all requests
+# until it has loaded the RBAC rules.
 use_ready_server() {
   poll 120 "a ready API server for the join" ready_other_than "$1"
   sed -i -E -e '/^ *tls-server-name: /d' -e "$(kube_server_at "$(cat "$INPUT/ready")")" "$SIGN_DISCOVERY"
 }
 
-# With stacked etcd, the list of other nodes has already been read. If none of them is ready, the list is discarded, so
-# that the next attempt also finds nodes that have joined since.
+# ready_other_than NODE: finds a ready API server on a node other than NODE, and writes its address to $INPUT/ready. On
+# failure, deletes the cached node list $INPUT/others, so that the next attempt also finds newly joined nodes.
 ready_other_than() {
   local address
   [ -s "$INPUT/others" ] || others_of "$1" || return 1
@@ -45,7 +45,7 @@ ready_other_than() {
   rm "$INPUT/others" && return 1
 }
 
-# Directs etcd requests to the other control-plane nodes that are in the cluster now, regardless of the configuration.
+# With stacked etcd, sends later etcd requests to the other control-plane nodes that the Kubernetes API lists.
 use_other_members() {
   local node=$1
   [ -n "$NODE_ETCD_DATA" ] || return 0
@@ -72,11 +72,12 @@ forget_node() {
   [ -z "$found" ] || kube delete node "$1" --ignore-not-found --timeout=30s
 }
 
-# Removes the etcd member before its data. In a two-member cluster, deleting the data of a voting member loses quorum.
+# Cleans up after an interrupted `kubeadm join`. The etcd member is removed from the cluster before its data is deleted,
+# because a two-member cluster loses quorum if a voting member loses its data.
 clear_half_join() {
   local node=$1 address=$2
   say "cleaning up an incomplete kubeadm join"
-  # Until the local etcd member is removed, the quorum may depend on it.
+  # Keep the local etcd pod running until its member is removed, because etcd quorum may depend on it.
   systemctl start kubelet
   prune_etcd "$node" "$address"
   # The node may have been Ready and may run pods that are in use, so drain it. Disruption budgets are ignored here.
@@ -85,14 +86,14 @@ clear_half_join() {
   node_clear
 }
 
-# A stacked member with this name or address was left by a previous machine or by an interrupted join.
+# prune_etcd NODE ADDRESS: removes a stale stacked etcd member with this name or address. A previous machine or an
+# interrupted join may have left such a member.
 prune_etcd() {
   [ -z "$NODE_ETCD_DATA" ] || etcd_prune "$1" "https://$(url_host "$2"):2380"
 }
 
-# was_removed NODE ADDRESS: succeeds if the other etcd members no longer list the peer URL that this node joined with.
-# The member was then removed while the node was unreachable, and its data is useless. A node with a ready API server
-# always counts as a member.
+# was_removed NODE ADDRESS: succeeds if this node's etcd member was removed while the node was unreachable, which means
+# that the other members no longer list its peer URL. Fails if the node's API server is ready.
 was_removed() {
   local members url
   ! kube_ready_at "$2" 2>/dev/null || return 1
@@ -138,7 +139,6 @@ recover() {
   fi
 }
 
-# join_cluster NODE ADDRESS NAMESPACES
 join_cluster() {
   local node=$1 address=$2
   [ -z "$NODE_ETCD_DATA" ] || etcd_join_prepare "$node"
@@ -156,13 +156,15 @@ join_cluster() {
   run_kubeadm "$node" "$address"
   rm -f "$SIGN_DISCOVERY"
   node_mark_member
-  # If this node replaces one that an upgrade had not reached, its rollout must still finish that upgrade.
+  # Record the node as up to date only if the cluster's configuration and add-ons are current too. Otherwise an upgrade
+  # may be unfinished, and rollout/control-plane.sh must still complete it on this node.
   ! { applied_is_current && addons_are_current; } || applied_save_own
   kube_use /etc/kubernetes/admin.conf
 }
 
-# kubeadm_join: stops when its parent process exits. The check-etcd phase is skipped because it would wait minutes for
-# an unreachable member, and etcd_join_prepare has already checked the members. learner.sh replaces etcd-join.
+# kubeadm_join: runs `kubeadm join`, which is terminated if its parent process exits. With stacked etcd, two phases are
+# skipped. check-etcd would wait minutes for an unreachable member, and etcd_join_prepare has already checked the
+# members. etcd-join is replaced by learner.sh.
 kubeadm_join() {
   setpriv --pdeathsig TERM kubeadm join --config "$INPUT/join.yaml" \
     ${NODE_ETCD_DATA:+--skip-phases=check-etcd,etcd-join}
@@ -188,14 +190,13 @@ run_kubeadm() {
     fail "could not restart the kubelet on $node" "" "check 'journalctl -u kubelet' on $node"
 }
 
-# kubeadm configures this node from the kubeadm-config ConfigMap, which may be unusable. It may refer to API server
-# files that the current update no longer provides, or an interrupted update may have published settings that do not
-# work. In those cases this publishes the desired configuration first. The Kubernetes version is kept, because only the
-# rollout may change it.
+# Uploads the desired configuration to the kubeadm-config ConfigMap, if `kubeadm join` cannot use the current content.
+# That happens if the ConfigMap refers to API server files that are no longer configured, or if an interrupted update
+# uploaded settings that do not work. The Kubernetes version is kept, because a join must not upgrade the cluster.
 publish_usable() {
   local tag
   ! applied_is_current && applied_is_unusable || return 0
-  # Keep the etcd version too. Without an imageTag, kubeadm uses its own default.
+  # During an upgrade, keep the cluster's current etcd imageTag. If the cluster has none, kubeadm uses its default.
   if [ "$(applied_version)" != "$(node_version)" ]; then
     tag=$(sed -n '/^etcd:/,/^[^ ]/s/^ *imageTag: //p' "$APPLIED" | head -n 1)
     sed -i -E "s/^( *imageTag: ).*/\1${tag:-none}/; /^ *imageTag: none$/d" "$INPUT/kubeadm.yaml"
@@ -205,7 +206,8 @@ publish_usable() {
   poll 60 "the cluster's configuration" applied_read
 }
 
-# is_ready ADDRESS: tries curl first, because it is cheaper. The kubectl fallback shows which readiness checks fail.
+# is_ready ADDRESS: succeeds if the API server at ADDRESS is ready. It tries curl first, which is faster. If that fails,
+# kubectl prints which readiness checks fail.
 is_ready() {
   kube_ready_at "$1" || kube --server "https://$(url_host "$1"):6443" get --raw "/readyz?verbose"
 }

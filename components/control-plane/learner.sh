@@ -2,19 +2,20 @@
 # Adds the stacked etcd member of a joining control-plane node, while `kubeadm join` does the rest. Sourced, never run.
 #
 # This replaces kubeadm's etcd-join phase, for two reasons:
-# - kubeadm starts the member with an empty data directory. The member publishes its attributes, but the cluster commits
-#   them before it sends the snapshot, so the member never sees the confirmation. It retries after 7 s and serves no
-#   clients until then. Here the member receives its data in a separate first start, so its pod serves immediately. See
-#   publishV3 in https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/server.go
-# - kubeadm promotes the learner as soon as its log has caught up. Here it is promoted only when it serves clients.
+# - kubeadm starts the member with an empty data directory. The member publishes its name and URLs to the cluster, but
+#   misses the confirmation, because the cluster commits it before it sends the snapshot. The member retries after 7 s,
+#   and serves no clients until then. This script first runs etcd once outside the pod to receive the data, so the pod
+#   serves immediately. See publishV3 in https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/server.go
+# - kubeadm promotes the learner as soon as its log has caught up. This script also waits until it serves clients.
 load shell/etcd/client shell/etcd/lock shell/software/images
 
-# The directory for the etcd manifest that kubeadm renders, and the metrics URL of the member's first start.
+# LEARNER is the directory into which kubeadm renders the etcd manifest. LEARNER_METRICS is the metrics URL of the
+# temporary etcd process that receives the cluster's data before the pod starts.
 LEARNER=$INPUT/learner
 LEARNER_METRICS=http://127.0.0.1:2381
 
-# learner_join NODE PEER_URL: returns when the member is a voting member. The caller must hold the etcd lock and must
-# have called use_work.
+# learner_join NODE PEER_URL: adds this node to etcd as a learner, and waits until it is a voting member. The caller
+# must hold the etcd lock, and must have created the directory $WORK with use_work.
 learner_join() {
   local node=$1 url=$2
   learner_render
@@ -29,7 +30,7 @@ learner_join() {
   poll 900 "$node to be promoted to a voting etcd member" learner_has_vote "$url"
 }
 
-# learner_render: renders the etcd manifest from the cluster's published configuration, as `kubeadm join` would.
+# learner_render: renders the etcd manifest from the kubeadm-config ConfigMap, as `kubeadm join` would.
 learner_render() {
   (umask 077 && mkdir -p "$LEARNER")
   { sed '/^---$/,$d' "$INPUT/kubeadm.yaml" && echo --- && sed 1d "$APPLIED"; } >"$LEARNER/kubeadm.yaml"
@@ -37,8 +38,8 @@ learner_render() {
     --config "$LEARNER/kubeadm.yaml" || fail "kubeadm could not render the etcd manifest on $(hostname)"
 }
 
-# learner_add NODE PEER_URL: needs retries, because etcd adds a member only after it has been connected to enough voting
-# members for 5 s.
+# learner_add NODE PEER_URL: adds NODE to etcd as a learner. The caller must retry, because etcd rejects new members
+# until the existing members have been connected to each other for 5 s.
 learner_add() {
   local said
   said=$(etcd_ctl member add "$1" --learner --peer-urls="$2" 2>&1) && return
@@ -46,19 +47,20 @@ learner_add() {
   [[ $said == *"Peer URLs already exists"* ]]
 }
 
-# learner_name_members NODE PEER_URL: writes the current members into --initial-cluster, which the first start needs.
+# learner_name_members NODE PEER_URL: writes the current etcd members into the --initial-cluster flag of the new etcd
+# manifest. A new member needs this list when it starts for the first time.
 learner_name_members() {
   local members
   members=$(etcd_initial_cluster "$1" "$2") || return 1
   sed -i "s|^\( *- --initial-cluster\)=.*|\1=$members\n\1-state=existing|" "$LEARNER/etcd.yaml"
 }
 
-# learner_fill NODE: runs the etcd binary with the flags from its manifest until it has received the cluster's data. If
-# that is not possible, the member receives the data when the kubelet starts it.
+# learner_fill NODE: runs a temporary etcd process, with the flags from the etcd manifest, until it has received the
+# cluster's data. If this process cannot run, the etcd pod receives the data later.
 learner_fill() {
   local flags filling
   install -d -m 0700 "$NODE_ETCD_DATA"
-  # A patch may have moved the data directory.
+  # Skip this if there is no etcd binary, or if a kubeadm patch has moved the etcd data directory.
   [ -x "$WORK/etcd" ] && grep -qx " *path: $NODE_ETCD_DATA" "$LEARNER/etcd.yaml" || return 0
   # Flags that are quoted in the YAML are skipped. They do not affect the data.
   mapfile -t flags < <(sed -nE 's/^ *- (--[^ "'\'']+)$/\1/p' "$LEARNER/etcd.yaml")

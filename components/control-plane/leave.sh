@@ -22,7 +22,7 @@ set -euo pipefail
 load shell/kube/node shell/membership/removal shell/membership/teardown shell/kube/pods shell/reset/machine
 load shell/etcd/lock
 
-# A kubeconfig for the API server of a control-plane node that stays.
+# A kubeconfig for the API server of a control-plane node that is not being removed.
 ELSEWHERE=$INPUT/elsewhere.conf
 
 # use_other NODE: writes a kubeconfig that bypasses the load balancer and uses a ready API server on a different node.
@@ -86,7 +86,7 @@ lock_external_etcd() {
     return
   fi
   etcd_hold 900
-  # The node that was chosen earlier may have been removed during the wait for the lock.
+  # Choose an API server again, because its node may have been removed while this script waited for the lock.
   find_other "$1"
 }
 
@@ -94,7 +94,7 @@ leave() {
   local node=$1 url=""
   find_other "$node"
   if [ -n "$NODE_ETCD_DATA" ]; then
-    # Use the other members, because this one is about to be removed.
+    # Send etcd requests to the other members, because the local member is about to be removed.
     etcd_use_nodes <"$INPUT/others"
     url=$(sed -n 's/^ *- --initial-advertise-peer-urls=//p' "$MANIFESTS/etcd.yaml" 2>/dev/null) || true
   fi

@@ -3,7 +3,7 @@ import type { ControlPlaneOptions } from "../kubeadm/options";
 import type { ResolvedInputs, SecretOption } from "../kubeadm/resolved-options";
 import { resolveOptions } from "../remote/secrets";
 
-/** Resolves only the options that may be outputs of other resources. The rest, including the machines, are left out. */
+/** Resolves the control-plane options that may be Pulumi outputs, and returns only those options. */
 export function resolvedOptions(
   options: ControlPlaneOptions,
 ): pulumi.Output<{ [Key in SecretOption | "extraSans" | "security"]: ResolvedInputs[Key] }> {

@@ -14,8 +14,8 @@ sign_user() {
     fail "kubeadm could not sign a certificate for $2: $(tail -n 1 "$LOGS/sign.log")"
 }
 
-# Gives the node the group of a bootstrap token without creating a token. The group may read kubeadm-config and Nodes,
-# and request a kubelet certificate. See
+# Writes a discovery kubeconfig for `kubeadm join`. Its client certificate has the same group as a bootstrap token, so
+# no token is needed. That group may read kubeadm-config and Nodes, and request a kubelet certificate. See
 # https://kubernetes.io/docs/reference/setup-tools/kubeadm/implementation-details/
 sign_discovery() {
   sign_user "$SIGN_DISCOVERY" "system:bootstrap:$1" system:bootstrappers:kubeadm:default-node-token
@@ -25,8 +25,8 @@ sign_administrator() {
   sign_user "$SIGN_ADMINISTRATOR" "kubeadm-ha-join:$1" kubeadm:cluster-admins
 }
 
-# An interrupted kubeadm can leave a key without a certificate. kubeadm would treat that key as provided by the user, so
-# it is deleted first.
+# Signs the etcd healthcheck-client certificate if it is missing. A key left by an interrupted kubeadm is deleted first,
+# because kubeadm would assume that the user provided that key.
 sign_etcd_client() {
   local pair=$PKI/etcd/healthcheck-client
   if [ -z "$NODE_ETCD_DATA" ] || [ -s "$pair.crt" ]; then return 0; fi

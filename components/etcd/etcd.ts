@@ -10,13 +10,19 @@ import { prefixPaths } from "../util/shell-words";
 import { clientUrl, etcdUnit } from "./unit";
 
 export interface EtcdClusterArgs {
-  /** 3, 5 or 7 machines. The lists below have the same order. */
+  /** 3, 5 or 7 machines. `hosts`, `software` and `certificates` have one entry per machine, in the same order. */
   machines: MachineArgs[];
-  /** The first step on each machine. The removal depends on it, so an unreachable machine never replaces a member. */
+  /**
+   * The first resource that connects to each machine. The resource that removes the member depends on it, so an
+   * existing member is not removed if its replacement machine is unreachable.
+   */
   hosts: pulumi.Resource[];
-  /** The step that installs etcd on each machine. */
+  /** The resource that installs etcd on each machine. */
   software: pulumi.Resource[];
-  /** Given the removals of the members, creates the resource that must exist before the first member starts. */
+  /**
+   * Creates the teardown resource, which must exist before the first member starts. `leaves` are the resources whose
+   * deletion removes each member.
+   */
   first: (leaves: Removal[]) => pulumi.Resource;
   removals: Removals;
   /** The files in `/etc/kubernetes/pki/etcd` on each machine, in PEM, by file name. They are secrets. */
@@ -25,22 +31,22 @@ export interface EtcdClusterArgs {
   /** Flags for every member. `options` takes precedence over them. */
   flags?: { [flag: string]: string };
   /**
-   * Changing this reruns the step that creates the etcd cluster, as it reruns `kubeadm init`.
+   * Changing this reruns the script that creates the etcd cluster. It also reruns `kubeadm init`.
    * @default "1"
    */
   generation?: string;
 }
 
 /**
- * An etcd cluster on dedicated machines. One step creates the cluster by starting the first member. Then all machines
- * run the same join step in parallel, until every member is a healthy voting member. The rollout applies later changes,
- * and prune.ts removes the members that are no longer listed.
+ * An etcd cluster on dedicated machines. init.sh creates the cluster by starting the first member. Then all machines
+ * run join.sh in parallel, until every member is a healthy voting member. The `Rollout` component applies later
+ * changes, and prune.ts removes the members that are no longer configured.
  */
 export class EtcdCluster extends pulumi.ComponentResource {
   /** The client URLs of the members, in the order of the machines. */
   readonly endpoints: pulumi.Output<string[]>;
   /**
-   * One value per member. It is known in a preview. In an update, it resolves when the member is healthy and voting.
+   * One output per member, which resolves when the member is a healthy voting member. It is also known in a preview.
    */
   readonly joined: pulumi.Output<string>[];
 
@@ -78,7 +84,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         args: [names[0]],
         input: joinFiles(args, files[0]),
         deadline: 300,
-        // Only a new generation reruns this step, so a member that is added later never creates a cluster.
+        // Only a new `generation` reruns init.sh, so a member that is added later never creates a new etcd cluster.
         replaceOn: [generation],
       },
       { parent: this, dependsOn: [software[0], args.first(leaves)] },
@@ -92,7 +98,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
           args: [machine.name],
           input: joinFiles(args, files[i]),
           deadline: 900,
-          // Only a different machine reruns the join. The rollout applies configuration changes.
+          // Only a different machine reruns the join. The `Rollout` component applies configuration changes.
           replaceOn: [instanceOf(machine)],
         },
         { parent: this, dependsOn: [init, software[i], leaves[i]] },
@@ -103,7 +109,10 @@ export class EtcdCluster extends pulumi.ComponentResource {
   }
 }
 
-/** The input files of the scripts of the member at `index`. Without an index: the part that all members share. */
+/**
+ * Returns the input files for the scripts on the etcd member at `index`. If `index` is omitted, returns only the
+ * content that is the same for all members.
+ */
 export function etcdFiles(args: EtcdClusterArgs, index?: number): pulumi.Output<Record<string, string>> {
   const member =
     index === undefined
@@ -123,12 +132,12 @@ export function etcdFiles(args: EtcdClusterArgs, index?: number): pulumi.Output<
   );
 }
 
-/** The input files of the removal, which identify the member and its cluster. */
+/** Selects the input files for leave.sh, which identify the etcd member and its cluster. */
 function leaveFiles(files: Record<string, string>): Record<string, string> {
   return Object.fromEntries(["members", "data-dir", "pki/ca.crt"].map((path) => [path, files[path]]));
 }
 
-/** The input files of the join: the member's own files, and the list of all members. */
+/** The input files for init.sh and join.sh: the etcd member's own files, and the list of all members. */
 function joinFiles({ machines }: EtcdClusterArgs, files: pulumi.Output<Record<string, string>>) {
   return pulumi.all([files, addressLines(machines)]).apply(([files, members]) => ({ ...files, members }));
 }

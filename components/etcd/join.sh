@@ -14,9 +14,9 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/instance shell/etcd/member shell/membership/teardown shell/etcd/software shell/etcd/lock
 
-# Prints the value for --initial-cluster during the initial bootstrap, when there is no quorum yet. Succeeds only if a
-# different member lists this machine and no member has ever served clients. Such a cluster has no data, so starting
-# with the state "new" cannot lose anything.
+# initial_cluster NAME: prints the value for --initial-cluster while a new etcd cluster has no quorum yet. Succeeds only
+# if a different member lists this machine and no member has ever served clients. Such a cluster has no data, so
+# starting with --initial-cluster-state=new is safe.
 initial_cluster() {
   local other list
   for other in $(member_others "$1"); do
@@ -40,19 +40,20 @@ join_mode() {
   fi
 }
 
-# find_mode NAME: saves the result of join_mode. A second call could fail while the other members are just starting.
+# find_mode NAME: saves the output of join_mode in $INPUT/mode. Calling join_mode again later is not safe, because it
+# can fail while the other members are starting.
 find_mode() {
   join_mode "$1" >"$INPUT/mode" || { cat "$INPUT/mode" && return 1; }
 }
 
-# Removes failed members that are no longer listed, provided quorum holds, because they would stop etcd from accepting a
-# learner. A healthy unlisted member stays until the new member has been promoted.
+# Removes failed etcd members that are no longer configured, provided quorum holds, because they would stop etcd from
+# accepting a learner. Healthy members are kept until the new member has been promoted.
 prune_dead() {
   local list ids id client learner
   { list=$(etcd_members) && ids=$(member_unwanted); } ||
     fail "cannot list etcd members" "a healthy majority of the members"
   for id in $ids; do
-    # An unlisted learner, or a voting member that never started, also blocks the new learner.
+    # Also remove learners and members that never started, because they block a new learner too.
     IFS='|' read -r _ _ _ _ client learner < <(grep "^$id|" <<<"$list") || continue
     if [ "$learner" = false ] && [ -n "$client" ] && etcd_is_healthy "$client" >/dev/null; then continue; fi
     ! etcd_quorum_after_removal "$id" >/dev/null || etcd_remove "$id" "a failed member that is no longer listed"
@@ -79,7 +80,8 @@ add_learner() {
   prune_dead
   line=$(etcd_member "$name" "$(member_peer_url "$name")")
   IFS='|' read -r id _ _ _ client _ <<<"$line"
-  # Reuse a member entry that never started. It comes from an interrupted update or from the initial bootstrap.
+  # If a member with this name has run before, it belongs to a previous machine, so remove it. A member that never
+  # started (no client URL) is reused.
   if [ -n "$line" ] && [ -n "$client" ]; then
     etcd_remove "$id" "the stale member $name of a previous machine"
     line=
@@ -95,8 +97,8 @@ add_learner() {
   etcd_release
 }
 
-# Needs retries: etcd allows only one learner, and adds a member only after it has been connected to enough voting
-# members for 5 s.
+# try_add NAME: adds this machine to etcd as a learner. The caller must retry: etcd allows only one learner, and rejects
+# new members until the existing members have been connected to each other for 5 s.
 try_add() {
   local away
   etcd_quorum_settled || return 1
@@ -106,7 +108,7 @@ try_add() {
   return 1
 }
 
-# Succeeds if the other members no longer list this machine. Its member was then removed, and its data is useless.
+# Succeeds if this machine was removed from the etcd member list. Its etcd data can then no longer be used.
 was_removed() {
   local list
   list=$(etcd_members 2>/dev/null) || return 1

@@ -19,9 +19,9 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/instance shell/etcd/member shell/membership/removal shell/membership/teardown shell/reset/machine
 
-# use_others NAME: directs later requests to the other members. Their URLs come from the local member's peer port, which
-# needs no quorum, or else from its initial cluster setting. The local client port is not used, because a learner does
-# not serve the member list, and a member that hangs still counts as a voting member.
+# use_others NAME: sends later etcd requests to the other members. Their URLs are read from the local peer port, which
+# works without quorum, or else from ETCD_INITIAL_CLUSTER. The local client port is not used, because the local member
+# may be a learner or may hang, and then does not return the member list.
 use_others() {
   local urls
   urls=$(member_list_at_peer "$1" | cut -d' ' -f1) ||
@@ -30,8 +30,8 @@ use_others() {
   [ -n "$urls" ] && etcd_at "$urls" member list --write-out=simple >/dev/null 2>&1 && etcd_use "$urls"
 }
 
-# Succeeds if the etcd service has stopped. A removed member exits by itself, and all peers that it knew may have been
-# replaced since. A member that keeps restarting or waits for its peers may hold the last copy of the data.
+# Succeeds if the etcd service has stopped, as it does after its member is removed. A service that is starting or keeps
+# restarting does not count as stopped, because it may hold the last copy of the data.
 has_ended() {
   case $(systemctl show --property=ActiveState --value etcd) in inactive | failed) ;; *) return 1 ;; esac
 }

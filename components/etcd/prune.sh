@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Removes the members of an external etcd that are no longer listed. Runs on any healthy member.
+# Removes the members of an external etcd that are no longer configured. Runs on any healthy member.
 #
 #   prune.sh NAMES
 #
@@ -14,8 +14,8 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/member shell/kube/node shell/etcd/lock
 
-# Fails if a listed machine is not a member, although the Pulumi state says that it has joined. This happens after a
-# manual removal, or if a failed update removed the member and the configuration was then reverted.
+# Fails if a configured machine is not an etcd member, although the Pulumi state says that it has joined. This happens
+# after a manual removal, or if a failed update removed the member and the configuration was then reverted.
 refuse_missing() {
   local there name missing=()
   there=$(etcd_members) || fail "cannot list etcd members" "a healthy majority of the members"
@@ -27,8 +27,8 @@ refuse_missing() {
       "$(node_again "${missing[0]}")"
 }
 
-# refuse_moved ID: fails if the healthy member ID is listed with a different address, and has not joined at that
-# address. In that case only the configuration has changed, and the member must not be removed.
+# refuse_moved ID: fails if the etcd member ID is healthy, but its name is now configured with a different address at
+# which no member has joined. The user has then only edited the address, and the member must not be removed.
 refuse_moved() {
   local there name url client
   there=$(etcd_members) || fail "cannot list etcd members" "a healthy majority of the members"
@@ -53,7 +53,7 @@ remove_unwanted() {
 }
 
 main() {
-  # If the local member is removed or unhealthy, pass the step to the next listed machine.
+  # If the local etcd member is removed or unhealthy, exit so that the script is retried on the next machine.
   etcd_ctl endpoint health >/dev/null 2>&1 || exit "$TRY_NEXT_MACHINE"
   # shellcheck disable=SC2046  # names contain no spaces
   etcd_use "$(member_client_urls $(awk '{ print $1 }' "$INPUT/members"))"

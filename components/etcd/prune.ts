@@ -8,13 +8,13 @@ export interface EtcdMembersArgs {
   machines: MachineArgs[];
   dataDir?: string;
   /**
-   * Changes whenever the list of machines changes, even if that update fails. A member that joined in a failed update
-   * may be in neither the previous list nor the current list.
+   * A trigger that changes whenever `machines` changes, even if that update fails. A member that joined in a failed
+   * update must still be removed if the user then reverts the change.
    */
   listed: pulumi.Input<string>;
 }
 
-/** Removes the members of an external etcd that are no longer listed. The step runs on any healthy member. */
+/** Removes the members of an external etcd that are no longer configured. Any healthy member can run the script. */
 export class EtcdMembers extends pulumi.ComponentResource {
   constructor(name: string, args: EtcdMembersArgs, opts?: pulumi.ComponentResourceOptions) {
     const { machines, dataDir = defaultDataDir, listed } = args;

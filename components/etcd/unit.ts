@@ -8,7 +8,7 @@ import { etcdClientPort, etcdMetricsPort, etcdPeerPort } from "../util/ports";
 export interface EtcdMachine {
   /** The name of both the member and the machine. */
   name: string;
-  /** The address at which the other members and the API servers reach it. */
+  /** The address at which the other members and the API servers reach this member. */
   address: string;
 }
 
@@ -22,10 +22,10 @@ export function clientUrl({ address }: EtcdMachine): string {
 
 /**
  * Renders the systemd unit of a member, with the flags that kubeadm uses for a stacked member. The --initial-cluster
- * settings are in an environment file, because they are determined on the machine when it joins. Without a machine,
- * renders the part that all members share.
+ * settings are in an environment file, because they are determined on the machine when it joins. If `machine` is
+ * undefined, the unit has only the flags that all members share.
  *
- * Any change to the text, including its comments, restarts every member.
+ * Any change to the rendered unit, even to a comment in it, restarts every member.
  */
 export function etcdUnit(
   machine: EtcdMachine | undefined,

@@ -2,6 +2,6 @@
 export interface Backend {
   /** The name of the control-plane node. */
   name: string;
-  /** The address at which the load balancer reaches it. */
+  /** The address at which the load balancer reaches the API server. */
   address: string;
 }

@@ -13,9 +13,9 @@ interface DecommissionArgs {
 /**
  * Stops the load balancer and restores the original files when the machine is removed.
  *
- * Pulumi also deletes this resource when a virtual IP is added or removed, or when the component gets a new URN. The
- * script therefore receives the virtual IP and the URN, and leaves the load balancer running if the machine has
- * recorded different values since.
+ * Pulumi also deletes this resource when a virtual IP is added or removed, or when the component gets a new URN. In
+ * those cases the load balancer must keep running. So leave.sh receives the old virtual IP and URN, and does nothing if
+ * the machine has since been configured with different values.
  */
 export function decommission(
   name: string,

@@ -30,7 +30,7 @@ haproxy_refuse_other_ca() {
 haproxy_run() {
   service_configure haproxy "$INPUT/haproxy.cfg" /etc/haproxy/haproxy.cfg
   write_if_changed "$INPUT/down-state" /etc/haproxy/down-state || true
-  # Every start resets the state file to "all backends down", because the state from before a reboot is out of date.
+  # Every HAProxy start resets its server state file to "all backends down", because the old state may be out of date.
   cat >"$INPUT/haproxy.service.conf" <<'UNIT'
 [Unit]
 StartLimitIntervalSec=0
@@ -46,8 +46,8 @@ UNIT
   service_run haproxy
 }
 
-# Writes the state file before a reload. A backend with an unchanged name and address keeps its current state, and all
-# other backends start as down. The query may fail if HAProxy still runs with a configuration that is not ours.
+# Writes HAProxy's server state file before a reload. A backend with an unchanged name and address keeps its current
+# state. All other backends start as down, and so do all backends if the current state cannot be read.
 haproxy_reloads() {
   local state=/var/lib/haproxy/server-state
   echo "show servers state" | socat - /run/haproxy/admin.sock >"$INPUT/now" 2>/dev/null || : >"$INPUT/now"

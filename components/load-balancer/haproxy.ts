@@ -7,7 +7,7 @@ import type { Backend } from "./backend";
  * check is not enough, because an API server that has lost etcd still accepts connections. See
  * https://kubernetes.io/docs/reference/using-api/health-checks/
  *
- * Any edit to this text, even to a comment, reconfigures the load balancers of existing clusters.
+ * Any edit to the rendered file, even to a comment in it, reconfigures the load balancers of existing clusters.
  */
 export function haproxyConfig(backends: Backend[]): string {
   return `global

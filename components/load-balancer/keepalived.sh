@@ -38,8 +38,8 @@ UNIT
   keepalived_be_equal "$virtual_address"
 }
 
-# keepalived_be_equal VIRTUAL-ADDRESS: if keepalived_keep_former raised the priority, waits up to 10 s for the virtual
-# IP, and then restores the normal priority. With equal priorities, the address stays on this machine.
+# keepalived_be_equal VIRTUAL-ADDRESS: resets a temporarily raised VRRP priority from 101 to 100. It first waits up to
+# 10 s for this machine to get the virtual IP. With equal priorities, the address then stays on this machine.
 keepalived_be_equal() {
   local end=$((SECONDS + 10)) config=$INPUT/keepalived.whole
   grep -qx '  priority 101' "$config" || return 0
@@ -80,19 +80,21 @@ keepalived_refuse_taken() {
     "an unused address in that subnet" "choose a different virtualAddress, or remove the address from that machine"
 }
 
-# keepalived_keep_former PRESENT NEXT: copies running peers from the current configuration file PRESENT to the new file
-# NEXT. A peer that is removed later in this update must receive VRRP advertisements until then. Otherwise it would also
-# take the virtual IP, and clients would not be redirected when it stops.
+# keepalived_keep_former CURRENT NEW: copies the VRRP peers that are still running from the configuration file CURRENT
+# to the file NEW. A peer that this update removes later must receive VRRP advertisements until then. Otherwise that
+# peer would also claim the virtual IP, and clients would keep sending traffic to it after it stops.
 keepalived_keep_former() {
   local peer
   while read -r peer; do
     if grep -qx " *$peer" "$2" || ! keepalived_answers "$peer"; then continue; fi
-    # Only this machine is a peer of both the old and the new machine, so it holds the address until the old is removed.
+    # Raise the priority, so that this machine holds the virtual IP until the old peer is removed. The old peer and the
+    # new peer do not exchange VRRP advertisements, so neither of them may hold it.
     sed -i -e "/unicast_peer {/a\\    $peer" -e 's/^  priority 100$/  priority 101/' "$2"
   done < <(keepalived_peers "$1" 2>/dev/null)
 }
 
-# keepalived_peers FILE: prints the peer addresses in a configuration file, without the placeholders of keepalived.ts.
+# keepalived_peers FILE: prints the peer addresses in a keepalived configuration file. Omits the placeholder addresses
+# that a single load balancer has instead of a peer.
 keepalived_peers() {
   sed -n '/unicast_peer {/,/}/s/^ *\([0-9a-f.:]\{1,\}\)$/\1/p' "$1" | grep -vxE '127\.0\.0\.1|fe80::6b:6861'
 }

@@ -10,9 +10,9 @@ export interface VirtualRouter {
 }
 
 /**
- * Both machines have the same priority, so the machine that holds the virtual IP keeps it until it is less healthy than
- * its peer. A machine that recovers does not take the address back. (`nopreempt` would keep the address even on the
- * less healthy machine.)
+ * Renders keepalived.conf. Both machines have the same priority, so the virtual IP moves only when its holder is less
+ * healthy than the peer. A machine that recovers does not take the address back. `nopreempt` is not used, because it
+ * would keep the address even on the less healthy machine.
  *
  * A machine whose load balancer is not listening cannot hold the address. A machine that reaches no ready API server
  * only gets a lower priority, so that the address also exists before `kubeadm init` and while all API servers are down.
@@ -23,7 +23,7 @@ export interface VirtualRouter {
  *
  * keepalived.sh defines `$INTERFACE` when it installs the file (https://www.keepalived.org/manpage.html).
  *
- * Any edit to this text, even to a comment, reconfigures the load balancers of existing clusters.
+ * Any edit to the rendered file, even to a comment in it, reconfigures the load balancers of existing clusters.
  */
 export function keepalivedConfig(router: VirtualRouter): string {
   const ipv6 = router.virtualAddress.includes(":");

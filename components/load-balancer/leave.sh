@@ -16,8 +16,8 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/original-files load-balancer/service
 
-# still_owner NAME [VIRTUAL-ADDRESS]: succeeds if the owner recorded on the machine matches the load balancer that is
-# being removed. Version 0.1 recorded only the name.
+# still_owner NAME [VIRTUAL-ADDRESS]: succeeds if the file $SERVICE_OWNER still describes the load balancer that is
+# being removed. In kubeadm-ha 0.1, that file contained only the name.
 still_owner() {
   local owner id shared component
   { read -r owner && read -r id && read -r shared && read -r component; } <"$SERVICE_OWNER" || true
@@ -25,11 +25,11 @@ still_owner() {
     is_input component "${component:-}"
 }
 
-# is_input FILE NOTED: succeeds if the recorded value NOTED is empty or equals the content of the input file FILE.
+# is_input FILE VALUE: succeeds if VALUE is empty or equals the content of $INPUT/FILE.
 is_input() { [ -z "$2" ] || [ "$2" = "$(cat "$INPUT/$1")" ]; }
 
-# Deletes kubeadm-ha's files and restores the originals. Earlier versions saved no originals. In that case the
-# configuration files are only deleted, and reinstalling the package restores them.
+# Deletes kubeadm-ha's files and restores the original files. Earlier versions of kubeadm-ha saved no originals. In that
+# case the configuration files are only deleted, and reinstalling the package restores them.
 put_back() {
   local service
   original_is_known || rm -f /etc/haproxy/haproxy.cfg /etc/nginx/nginx.conf /etc/keepalived/keepalived.conf

@@ -54,12 +54,13 @@ main() {
   instance_refuse_other_role "a load balancer" member "a cluster node" etcd "a member of an external etcd"
   refuse_taken "$kind"
   refuse_used "$kind"
-  # Check before the owner is recorded. If a rejected component became the owner, the removal of the real owner would
-  # not stop the load balancer.
+  # Check the CA before this Pulumi component is recorded as the owner of the load balancer. Otherwise a rejected
+  # component would replace the real owner, and deleting the real owner would no longer stop the load balancer.
   [ "$kind" != haproxy ] || haproxy_refuse_other_ca
   [ -e "$SERVICE_OWNER" ] || firewall_require 6443/tcp
   write_if_changed "$INPUT/owner" "$SERVICE_OWNER" || true
-  # Record the original state first, because installing a package enables and starts its service.
+  # Record which services were enabled before kubeadm-ha. Do this first, because installing a package enables its
+  # service.
   for service in "${SERVICE_ALL[@]}"; do original_save_enabled "$service"; done
   boot_await
   # The health checks verify certificates, which are not yet valid if this machine's clock is behind.

@@ -24,8 +24,8 @@ interface LoadBalancerArgs extends Omit<LoadBalancersArgs, "machines"> {
   /** The other machines that share the virtual IP. */
   peers: MachineArgs[];
   /**
-   * A change token for the settings. It also changes if an update fails halfway and the next update reverts it, because
-   * the failed update may have reconfigured the machine.
+   * A trigger that changes whenever the load balancer settings change. It also changes when a failed update is
+   * reverted, because the failed update may have reconfigured the machine.
    */
   settings: pulumi.Input<string>;
   removals: Removals;
@@ -36,7 +36,7 @@ class LoadBalancer extends pulumi.ComponentResource {
   /** Resolves after the load balancer runs with its configuration. The value is also known in a preview. */
   readonly configured: pulumi.Output<string>;
   /**
-   * Stops the load balancer when its machine is removed. Unset if there is a virtual IP or the machine is disposable.
+   * The resource whose deletion stops the load balancer. Unset if there is a virtual IP or the machine is disposable.
    */
   readonly leave?: Removal;
 
@@ -72,7 +72,7 @@ class LoadBalancer extends pulumi.ComponentResource {
       childOptions(this, opts),
     );
     this.configured = configure.urn;
-    // With a virtual IP, virtual-address.ts registers the removal instead.
+    // With a virtual IP, virtual-address.ts creates the resource that stops the load balancer on deletion.
     const owned = { machine, component: urnOf(this), removals };
     if (virtualAddress === undefined && machine.disposable) removals.withoutRemoval("removeBalancer", machine);
     else if (virtualAddress === undefined)
@@ -113,8 +113,9 @@ export function createBalancers(
 }
 
 /**
- * The settings that affect a running load balancer. They include the machines' instance IDs: a failed update may
- * already have decommissioned a machine, which must be configured again if the next update restores it.
+ * The values whose change reconfigures the load balancers. They include the machines' instance IDs, because a failed
+ * update may have stopped the load balancer on a removed machine. If the user adds it back, it must be configured
+ * again.
  */
 function settingsOf(args: LoadBalancersArgs): pulumi.Input<string>[] {
   const { kind = LoadBalancerKind.HaProxy, virtualAddress = "", controlPlanes, machines } = args;
@@ -127,7 +128,9 @@ export function endpointAt(machine: MachineArgs, virtualAddress?: string): pulum
   return pulumi.output(virtualAddress ?? clusterAddress(machine)).apply((address) => socketAddress(address, apiPort));
 }
 
-/** keepalived's health check. It is an input file because it stays on the machine, so any edit reruns the step. */
+/**
+ * keepalived's health check script. It is installed on the machine, so any edit to it reconfigures the load balancers.
+ */
 const checkScript = readFileSync(join(__dirname, "check.sh"), "utf8");
 
 type Files = Record<string, pulumi.Input<string>>;

@@ -56,7 +56,8 @@ export class LoadBalancers extends pulumi.ComponentResource {
       { machines: names(machines), controlPlanes: names(controlPlanes), kind, virtualAddress },
       lifecycleOptions(opts),
     );
-    // The record is empty: it only shows that the state has no delete commands of an earlier version.
+    // This StateRecord stores no data. Its presence in the Pulumi state shows that the state has no delete commands
+    // from an earlier version of kubeadm-ha.
     const record = new StateRecord(`${name}-balancers`, z.object({}), this);
     const removals = new Removals(record.previous);
     const { loadBalancers, leaves } = createBalancers(
@@ -72,7 +73,10 @@ export class LoadBalancers extends pulumi.ComponentResource {
     this.registerOutputs({ endpoint: this.endpoint });
   }
 
-  /** Makes `dependsOn` of this component include the removals, which are registered after the constructor returns. */
+  /**
+   * Makes a `dependsOn` on this component also wait for the resources that stop the load balancers on deletion. Those
+   * resources are registered only after the constructor returns.
+   */
   protected override async initialize(): Promise<object> {
     // Pulumi calls this from `super`. Awaiting lets the constructor finish first.
     await Promise.resolve();
@@ -81,7 +85,10 @@ export class LoadBalancers extends pulumi.ComponentResource {
   }
 }
 
-/** Not a field, because a component package treats every field as an output. */
+/**
+ * The resources that stop each component's load balancers on deletion. This is not a field of `LoadBalancers`, because
+ * a Pulumi component package exposes every field as an output.
+ */
 const removalsOf = new WeakMap<LoadBalancers, Removal[]>();
 
 const optionsSchema = loadBalancerSchema.extend({ proxy: proxySchema.optional(), timeSync: z.boolean().optional() });

@@ -7,7 +7,7 @@ import type { Backend } from "./backend";
  * server and skips the failed server for 5 s. Open-source NGINX has no active checks:
  * https://nginx.org/en/docs/stream/ngx_stream_upstream_hc_module.html
  *
- * Any edit to this text, even to a comment, reconfigures the load balancers of existing clusters.
+ * Any edit to the rendered file, even to a comment in it, reconfigures the load balancers of existing clusters.
  */
 export function nginxConfig(backends: Backend[]): string {
   return `# Where distributions keep the stream module; others have it built in.

@@ -2,12 +2,12 @@
 # Manages the systemd services of the load balancer, which come from distribution packages. Sourced, never run.
 load shell/host/packages shell/host/original-files
 
-# Records for whom the load balancer was configured, in four lines: the machine's name, its instance ID, the virtual IP
-# (or an empty line), and the URN of the component.
+# A file that identifies the Pulumi component that owns this load balancer. It has four lines: the machine's name, its
+# instance ID, the virtual IP (or an empty line), and the URN of the component.
 # shellcheck disable=SC2034  # for the scripts that source this
 SERVICE_OWNER=$STATE/load-balancer
 
-# In the order in which they are stopped: keepalived must release the virtual IP before the load balancer stops.
+# The services, in the order in which they are stopped. keepalived must release the virtual IP before the others stop.
 # shellcheck disable=SC2034
 SERVICE_ALL=(keepalived haproxy nginx)
 
@@ -16,8 +16,8 @@ service_drop_in() {
   echo "/etc/systemd/system/$1.service.d/kubeadm-ha.conf"
 }
 
-# Prints the path of a marker that exists from just before a configuration file changes until the service has loaded it.
-# If a run is interrupted in between, the next run still reloads the service.
+# Prints the path of a file that exists while the service has not yet loaded its changed configuration. If the script is
+# interrupted before the reload, the next run finds this file and reloads the service.
 service_not_loaded() {
   echo "$STATE/$1.not-loaded"
 }

@@ -28,18 +28,19 @@ export class VirtualAddress extends pulumi.ComponentResource {
     );
     this.name = name;
     this.address = address;
-    // This key is never used as a key. It represents the virtual IP in `deletedWith`, which does not accept a
-    // component. It is named "password" for compatibility with existing stacks: a new name would replace the resource.
+    // This private key is only a placeholder resource. `deletedWith` does not accept a component, so it refers to this
+    // resource instead. The name "password" is kept for existing stacks, because a new name would replace the resource.
     this.key = new tls.PrivateKey(`${name}-password`, { algorithm: "ED25519" }, { parent: this });
     this.registerOutputs();
   }
 
   /**
-   * Makes a machine release the virtual IP when the machine is removed. The removal runs after the load balancers are
-   * configured, which records each machine's current identity. A machine that was only renamed therefore keeps running.
+   * Creates the resource whose deletion makes a machine release the virtual IP. Pulumi deletes it only after the load
+   * balancers are configured with their current names, so a machine that was only renamed keeps running.
    */
   onRemoval(machine: MachineArgs, loadBalancer: pulumi.Resource, removals: Removals): Removal {
-    // If the virtual IP itself is deleted, as in a destroy, skip the removal on a machine that is deleted anyway.
+    // If the virtual IP is deleted too, as in `pulumi destroy`, skip the cleanup on a machine that Pulumi deletes
+    // anyway.
     const deletedWith = machine.disposable ? this.key : undefined;
     const opts = { parent: this, deletedWith, dependsOn: [loadBalancer] };
     return decommission(

@@ -6,13 +6,13 @@ import { fingerprint } from "../util/fingerprint";
 import { allowlistLine } from "./node";
 
 export interface NodeAllowlistArgs {
-  /** The control-plane nodes. The step runs on any available node. */
+  /** The control-plane nodes. Any available node can write the allowlist. */
   controlPlanes: MachineArgs[];
   /** All machines that should be Nodes of the cluster. */
   nodes: MachineArgs[];
-  /** The cluster CA's certificate in PEM. The step uses it to identify the cluster. */
+  /** The cluster CA's certificate in PEM. It is used to check that a machine belongs to this cluster. */
   caCertificate: pulumi.Input<string>;
-  /** A new generation is an empty cluster, so the allowlist must be written again. */
+  /** A new `generation` creates an empty cluster, so the allowlist must be written again. */
   generation?: string;
 }
 

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Marks every machine for the teardown of the cluster, so that its removal skips the drain and the quorum check. Runs on
-# the machine that runs Pulumi.
+# Marks every machine before the whole cluster is destroyed, so that the machines are removed without a drain or an etcd
+# quorum check. Runs on the machine that runs Pulumi.
 #
 #   announce-teardown.sh NAMES
 #
 # NAMES: not used by the script. It shows the machine names in previews.
-# Input: see remote/listed.sh, and remote/ssh-bundle.ts with the step `dissolve`.
-# An unreachable machine is skipped after about 10 s. If the step fails on a reachable machine, this script fails.
+# Input: see remote/listed.sh and remote/ssh-bundle.ts. The remote script `dissolve` is mark-teardown.sh.
+# An unreachable machine is skipped after about 10 s. If a reachable machine cannot be marked, this script fails.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

@@ -15,8 +15,8 @@ export interface GuardResult {
  * members, or that replaces more than one member. The scripts check quorum again before each removal, but this check
  * fails before anything is changed.
  *
- * `giveUp` lifts these limits for lost machines. Each entry includes the machine's address, so the entry has no effect
- * once that machine is gone.
+ * `giveUp` lists permanently lost machines, to which these limits do not apply. Each entry includes the machine's
+ * address, so a forgotten entry does not match a later machine with the same name and a different address.
  */
 export function checkMembers(
   present: Members | undefined,
@@ -52,7 +52,7 @@ export function checkMembers(
 
 /**
  * Compares the configured Kubernetes version with the version of the previous update. A downgrade is only a warning
- * here. It is allowed until a control-plane node runs the newer version, and only the nodes can check that.
+ * here, because it is valid as long as no control-plane node runs the newer version. Only the nodes can check that.
  */
 export function checkVersion(present: string, wanted: string, path: string): GuardResult {
   const step = versionStep(present, wanted);
@@ -91,8 +91,8 @@ export function checkEndpoint(present: Endpoint, wanted: Endpoint, path: string)
 
 /**
  * Warns if an update both adds machines and changes the Kubernetes version. New nodes join with the version that the
- * cluster runs, which is the old version until the first control-plane node is upgraded. A bundle contains only one
- * version.
+ * cluster runs, which is the old version until the first control-plane node is upgraded. An offline bundle contains
+ * only the new version, so such a join would fail.
  */
 export function checkNewNodes(present: Member[], listed: Member[], version: string, path: string): GuardResult {
   const newcomers = listed.filter(

@@ -3,14 +3,14 @@
 # configured. Sourced, never run.
 #
 # The record is a ConfigMap in kube-system. Node annotations cannot be trusted for this, because a kubelet can write
-# them. It could then make reconcile.sh remove taints and labels that the kubelet itself is not allowed to remove.
+# them. A compromised kubelet could then make reconcile.sh remove taints and labels that the kubelet may not remove.
 # shellcheck disable=SC2034  # the script that loads this library reads these variables
 load shell/kube/api
 
 MANAGED_CONFIGMAP=kubeadm-ha-settled
 # The taints and labels from the previous update, by Node name, comma-separated.
 declare -gA MANAGED_TAINTS=() MANAGED_LABELS=()
-# The record for the current update, one line "NODE|TAINTS|LABELS" per Node.
+# A file with the taints and labels that the current update manages, one line "NODE|TAINTS|LABELS" per Node.
 MANAGED_NOW=$INPUT/settled-now
 
 managed_read() {
@@ -22,13 +22,12 @@ managed_read() {
   done <"$INPUT/settled"
 }
 
-# managed_add NODE TAINTS LABELS
 managed_add() {
   echo "$1|$2|$3" >>"$MANAGED_NOW"
 }
 
-# managed_write DIRECTORY: writes the ConfigMap's manifest into DIRECTORY, so that it is applied together with the
-# Nodes.
+# managed_write DIRECTORY: writes the manifest of the ConfigMap that lists the managed taints and labels. It goes into
+# DIRECTORY, so that it is applied together with the Node manifests.
 managed_write() {
   [ -f "$MANAGED_NOW" ] || return 0
   {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Marks this machine for the teardown of the cluster. For the next 15 minutes, its removal skips the drain and the
-# quorum check.
+# Marks this machine before the whole cluster is destroyed. For the next 15 minutes, the machine can be removed without
+# a drain or an etcd quorum check.
 #
 #   mark-teardown.sh
 #

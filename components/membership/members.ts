@@ -2,22 +2,25 @@ import { z } from "zod";
 
 const memberSchema = z.object({
   name: z.string(),
-  /** The SSH address. `giveUp` identifies a machine by its name and this address. */
+  /** The SSH address. The `giveUp` option identifies a lost machine by its name and this address. */
   address: z.string().optional(),
   /** Whether the address is a secret, which no message may contain. */
   secretAddress: z.boolean().optional(),
   /** The machine's instance ID. A different value means a different machine. */
   instance: z.string().optional(),
-  /** Properties whose change stops or replaces a cloud instance. */
+  /** The EC2 instance type, zone and subnet. Changing any of them stops or replaces the instance. */
   kind: z.string().optional(),
 });
 
-/** A control-plane node or an etcd member. A missing field is unknown, and is not compared. */
+/**
+ * A control-plane node or an etcd member. A field is absent if its value is unknown. Absent fields are ignored when two
+ * members are compared.
+ */
 export type Member = z.infer<typeof memberSchema>;
 
 /** The stored form of {@link Members}. Stacks keep it in their state, so fields may only be added. */
 export const membersSchema = z.object({
-  /** A different generation is a new cluster, which has no members yet. */
+  /** The value of `cluster.generation`. If it changes, the cluster is created again and the old members are ignored. */
   generation: z.string(),
   controlPlanes: z.array(memberSchema),
   /** Empty with stacked etcd. */

@@ -13,17 +13,17 @@ import { prefixPaths } from "../util/shell-words";
 import { controlPlaneTaint, nodeManifest } from "./node";
 
 export interface MembershipArgs {
-  /** The control-plane nodes. The reconciliation runs on any available node. */
+  /** The control-plane nodes. Any available node can run reconcile.sh. */
   controlPlanes: MachineArgs[];
   pools: WorkerPool[];
   /** Whether workloads may run on control-plane nodes. */
   schedulable: boolean;
   stackedEtcd: boolean;
-  /** The step that removes a control-plane node from the cluster. */
+  /** The script that removes a control-plane node from the cluster, with its arguments and input files. */
   leave: BundledStep;
   /**
-   * Changes each time the allowlist is written. It reruns the reconciliation, because an interrupted update may have
-   * joined a node that is in neither the previous list nor the current list.
+   * Changes each time the node allowlist is written, which reruns reconcile.sh. The rerun is needed because an
+   * interrupted update may have joined a node that is in neither the Pulumi state nor the current configuration.
    */
   allowlistRevision: pulumi.Input<string>;
 }
@@ -32,14 +32,15 @@ export interface MembershipArgs {
 const drainLimit = 300;
 
 /**
- * In seconds. This is only a backstop: the number of nodes to remove is unknown here, and each drain has its own limit.
+ * The time limit in seconds for removing all nodes. It is very long because the number of nodes to remove is unknown
+ * here. Each drain has its own shorter limit.
  */
 const deadline = 4 * 3600;
 
 /**
- * Reconciles the cluster's Nodes with the lists: sets labels, taints and provider IDs, and removes the nodes that are
- * no longer listed. It runs after new nodes have joined, so that evicted pods can move there, and before Pulumi deletes
- * any machine. docs/architecture.md has a diagram.
+ * Reconciles the cluster's Nodes with the configuration: sets labels, taints and provider IDs, and removes the nodes
+ * that are no longer configured. It runs after new nodes have joined, so that evicted pods can move there, and before
+ * Pulumi deletes any machine. docs/architecture.md has a diagram.
  */
 export class Membership extends pulumi.ComponentResource {
   constructor(name: string, args: MembershipArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -60,7 +61,8 @@ export class Membership extends pulumi.ComponentResource {
     const files = nodeFiles(controlPlanes, pools, schedulable);
     const departed = removeControlPlanes(name, args, childOptions(this, opts));
     const nodes = files.apply((all) => fingerprint(workers.join(","), ...Object.entries(all).flat()));
-    // A failed update may have removed a node or added a taint, so reverting that update must also rerun the step.
+    // Reruns reconcile.sh even when a failed update is reverted, because that update may have removed or tainted a
+    // node.
     const listed = changeToken("nodeList", name, [...controlPlanes.map(instanceOf), nodes], { parent: this });
     runOnAny(
       "reconcileNodes",
@@ -79,8 +81,8 @@ export class Membership extends pulumi.ComponentResource {
 }
 
 /**
- * Runs the removal on each control-plane node that is no longer listed. This is a delete command, because only the
- * state has the address and the host key of such a node.
+ * Removes each control-plane node that was dropped from `controlPlanes`. This runs as the `delete` command of a
+ * resource, because only the Pulumi state still has the address and the SSH host key of such a node.
  */
 function removeControlPlanes(
   name: string,

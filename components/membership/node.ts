@@ -28,7 +28,7 @@ export function nodeManifest({ node, pool, labels, taints }: DesiredNode): strin
     ...labels,
     ...(pool === undefined ? {} : { [poolLabel]: pool }),
   };
-  // kubeadm sets this label only at the join. A Node that was deleted registers again without it.
+  // Set the control-plane role label, because kubeadm sets it only at the join. A deleted Node registers without it.
   const role = pool === undefined ? { "node-role.kubernetes.io/control-plane": "" } : {};
   const list = taints.map(({ key, value = "", effect }) => `${key}=${value}:${effect}`).sort();
   return stringify(

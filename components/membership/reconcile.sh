@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Reconciles the cluster's Nodes with the configuration: sets labels, taints and provider IDs, and removes the nodes
-# that are no longer listed.
+# that are no longer configured.
 #
 #   reconcile.sh WORKERS DRAIN
 #
@@ -27,14 +27,15 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api shell/kube/drain shell/membership/removal membership/managed-labels
 
-# The Nodes at the start of the script, one per line. The fields are separated by "|": the name; "=" for each annotation
-# in NOTES that is present; the taints; "=" followed by the pool; the Ready status; the provider ID.
+# A file with one line per Node, read at the start of the script. The fields are separated by "|": the name; one field
+# per annotation in NOTES ("=" if present); the taints; "=" and the worker pool; the Ready status; the provider ID.
 NODES=$INPUT/nodes
 NOTES=(kubeadm-ha/taints "$DRAIN_MARK")
 # kubeadm adds this taint to every control-plane node.
 CONTROL_PLANE_TAINT='node-role.kubernetes.io/control-plane=:NoSchedule'
 
-# The status and the provider ID are escaped, because a kubelet controls them and could inject lines about other Nodes.
+# Writes all Nodes to $NODES. The Ready status and the provider ID are escaped, because a kubelet controls these values
+# and could use them to inject lines about other Nodes.
 list_nodes() {
   local template='{{range .items}}{{.metadata.name}}|' note
   for note in "${NOTES[@]}"; do
@@ -47,7 +48,7 @@ list_nodes() {
   kube_query get nodes -o "go-template=$template" | sed 's/|"\(.*\)"$/|\1/' >"$NODES"
 }
 
-# wanted NOTE FILE: prints the annotation kubeadm-ha/NOTE from the Node manifest FILE.
+# wanted NAME FILE: prints the annotation kubeadm-ha/NAME from the Node manifest FILE.
 wanted() {
   sed -n "s|^ *kubeadm-ha/$1: \"\(.*\)\"$|\1|p" "$2"
 }
@@ -57,8 +58,8 @@ node_line() {
   awk -F'|' -v node="$1" '$1 == node' "$NODES"
 }
 
-# reconcile_node FILE: updates the taints of one Node, removes its obsolete labels, and queues its manifest for the
-# apply. Removals must come before the apply, because the apply overwrites the record of managed taints and labels.
+# reconcile_node FILE: updates the taints of one Node, removes its obsolete labels, and queues its manifest FILE for
+# `kubectl apply`. The apply must come last, because it overwrites the stored list of managed taints and labels.
 reconcile_node() {
   local file=$1 node line settled taints labels leaving there new_taints new_labels
   node=$(basename "$file" .yaml)
@@ -66,7 +67,7 @@ reconcile_node() {
   taints=${MANAGED_TAINTS[$node]:-} labels=${MANAGED_LABELS[$node]:-}
   [ -n "$line" ] || {
     say "note: the Node $node does not exist; reboot the machine to register it again"
-    # Keep the record, because the Node may register again with its old taints and labels.
+    # Keep this Node's list of managed taints and labels, because the Node may register again with them.
     managed_add "$node" "$taints" "$labels"
     return
   }
@@ -105,7 +106,7 @@ has_taint() {
   return 1
 }
 
-# untaint NODE KEY:EFFECT: checks first, because kubectl fails if the taint has already been removed.
+# untaint NODE KEY:EFFECT: removes the taint if the Node has it. kubectl would fail if the taint is already gone.
 untaint() {
   local there
   there=$(kube get node "$1" -o 'jsonpath={range .spec.taints[*]}{.key}:{.effect}{"\n"}{end}') || return 1
@@ -163,9 +164,9 @@ remove_others() {
 remove_control_planes() {
   local node found
   if [ -s "$ALLOWLIST_FORMER" ] && [ -n "$NODE_ETCD_DATA" ]; then
-    # If the local etcd member is unhealthy, pass the step to the next control-plane node.
+    # If the local etcd member is unhealthy, exit so that the script is retried on the next control-plane node.
     etcd_ctl endpoint health >/dev/null 2>&1 || exit "$TRY_NEXT_MACHINE"
-    # A learner that never started has no name, so removal_stragglers would not find it.
+    # Wait for etcd learners first. A learner that never started has no name, so removal_stragglers would not find it.
     poll 300 "the existing etcd learner to be promoted or removed" etcd_quorum_settled
   fi
   found=$(removal_stragglers)
@@ -186,10 +187,9 @@ serves() {
   return 1
 }
 
-# Fails if a listed control-plane node has left the cluster, although the Pulumi state says that it has joined. This
-# happens after a manual removal, or if a failed update removed the node and the configuration was then reverted.
-# A node whose API server is ready is not missing, because its kubelet registers the Node again. A partly removed node
-# still has a Node, marked as leaving, but may have no API server.
+# Fails if a configured control-plane node is no longer in the cluster. This happens after a manual removal, or if a
+# failed update removed the node and the configuration was then reverted. A node counts as missing if its API server is
+# not ready and its Node is deleted or annotated as being drained.
 refuse_missing() {
   local file node there leaving missing=()
   for file in "$INPUT"/control-planes/*.yaml; do
@@ -216,7 +216,7 @@ warn_missing_workers() {
       "$(node_again "${away%% *}")"
 }
 
-# The joins do not wait for CoreDNS, so this does. If CoreDNS does not become ready, it only prints a note.
+# Waits for the CoreDNS pods, because the join scripts do not. Only prints a note if they do not become ready.
 await_dns() {
   local dns=(--namespace kube-system --selector k8s-app=kube-dns --field-selector 'spec.nodeName!=') pods
   ! kube_await_ready pod "${dns[@]}" >/dev/null || return 0

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# Removes the control-plane nodes that are no longer listed, one at a time. Runs on the machine that runs Pulumi
-# whenever the list changes. Its input comes from the state, so it has the SSH settings of the previously listed
-# machines.
+# Removes the control-plane nodes that were dropped from `controlPlanes`, one at a time. Runs on the machine that runs
+# Pulumi, whenever `controlPlanes` changes. This is a delete command, so its input comes from the Pulumi state and has
+# the SSH settings of the previous machines.
 #
 #   remove-control-planes.sh NAMES
 #
 # NAMES: the previous list, comma-separated. Not used by the script; it shows the names in previews.
-# Input: see remote/ssh-bundle.ts, with the steps `admitted` (prints the currently listed names) and `leave`.
+# Input: see remote/ssh-bundle.ts. It has two remote scripts: `admitted` prints the node allowlist, and `leave` removes
+# a node.
 # Guarantees:
 # - If the removal fails on a reachable node, the script fails and removes no further node.
 # - An unreachable node is skipped after about 10 s. reconcile.sh removes it later from a remaining node.
@@ -16,14 +17,14 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load remote/ssh
 
-# on_machine NAME STEP SECONDS: runs STEP on the machine NAME, with a time limit.
+# on_machine NAME SCRIPT SECONDS: runs SCRIPT (`admitted` or `leave`) over SSH on the machine NAME, with a time limit.
 on_machine() {
   cd "$INPUT/$1"
   ssh_step "$3" "$INPUT/$2.step" "$(cat "$2")"
 }
 
-# Reads the current allowlist from the first machine that can provide it. An empty allowlist is treated as missing,
-# because it would cause every node to be removed.
+# Reads the node allowlist (the names of all configured nodes) from the first machine that returns it. An empty
+# allowlist is treated as missing, because it would cause every node to be removed.
 read_allowlist() {
   local name
   while read -r name; do

@@ -4,15 +4,18 @@ import { isDeferred } from "../machines/plain-values";
 import { knownValue } from "../util/sdk-internals";
 import type { Member } from "./members";
 
-/** Differs from every instance ID. Pulumi plans to replace whatever depends on a value that a preview does not know. */
+/**
+ * Stands for an instance ID that is unknown in a preview. It differs from every real ID, so the machine counts as
+ * replaced. Pulumi also plans a replacement in that case.
+ */
 const unknownInstance = "";
 
-/** The members with only the fields that are known without resolving an output. */
+/** Converts machines to `Member` objects that have only the fields that are never Pulumi outputs. */
 export function plainMembers(machines: MachineArgs[]): Member[] {
   return machines.map((machine) => ({ name: machine.name, kind: kindOf(machine) }));
 }
 
-/** The members, once their addresses and instance IDs are resolved. */
+/** Converts machines to `Member` objects, and waits until their addresses and instance IDs are resolved. */
 export function resolvedMembers(machines: MachineArgs[]): Promise<Member[]> {
   return Promise.all(
     machines.map(async (machine) => ({
@@ -26,8 +29,9 @@ export function resolvedMembers(machines: MachineArgs[]): Promise<Member[]> {
 }
 
 /**
- * Whether an update learns a machine's instance ID only after its provider has replaced the machine. A preview can
- * still refuse that. In the update, a refusal would only keep the new machine from joining.
+ * Whether the cloud provider may already have replaced the machine by the time `pulumi up` knows its instance ID. It is
+ * then too late to reject the replacement: an error would only stop the new machine from joining. Always false in a
+ * preview, where the replacement can still be rejected.
  */
 export function isReplacedAlready(machine: MachineArgs): boolean {
   return !pulumi.runtime.isDryRun() && machine.disposable === true && isDeferred(instanceOf(machine));

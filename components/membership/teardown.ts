@@ -8,20 +8,22 @@ import { stepName } from "../remote/step-kinds";
 export interface TeardownArgs {
   /** The machines to mark for teardown. */
   machines: MachineArgs[];
-  /** The resources that a destroy deletes only after this one. */
+  /** The resources that `pulumi destroy` must delete after the teardown resource has marked the machines. */
   before: pulumi.Input<pulumi.Resource>[];
   /** The cluster CA's certificate, if it is available when this resource is created. */
   caCertificate?: pulumi.Input<string>;
 }
 
-/** Do not change these values: delete commands in existing states look for keys that are derived from them. */
+/** Do not change these values. Delete commands that are stored in existing Pulumi states contain hashes of them. */
 const listingRoles = { teardown: "dissolve", teardownEtcd: "dissolve-etcd", teardownUnlisted: "dissolve-roster" };
 
 /**
- * In a destroy, this resource is deleted before the removals of the machines. It marks the machines, which then skip
- * the drain and the quorum check. It is created before they join, so it also exists after a failed creation. With
- * `caCertificate`, machines of a different cluster are left alone. While it is protected, Pulumi also refuses to
- * destroy the whole cluster as a dependent of one machine (`--target-dependents`).
+ * Creates a resource that `pulumi destroy` deletes before it removes any machine from the cluster. Its delete command
+ * marks the machines, so that they are removed without a drain or an etcd quorum check. With `caCertificate`, machines
+ * of a different cluster are not marked.
+ *
+ * The resource is created before the machines join, so it also exists if cluster creation fails. While it is protected,
+ * `--target-dependents` on one machine cannot destroy the whole cluster.
  */
 export function teardown(
   kind: keyof typeof listingRoles,

@@ -15,7 +15,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/membership/allowlist
 
-# approve.sh reads the key `nodes` of this ConfigMap.
+# Writes the allowlist ConfigMap. Keep the key name `nodes`, because approve.sh reads it.
 admit() {
   allowlist_read || return 1
   { allowlist_names && cat "$ALLOWLIST_FORMER"; } | sort -u | grep -vxF -f <(cut -d' ' -f1 "$INPUT/nodes") \

@@ -22,8 +22,8 @@ local_images() {
   esac
 }
 
-# use_local_image: if the nodes have a different flannel version than the default, puts that version into the manifest.
-# The nodes may have no registry to pull the default from.
+# use_local_image: if the nodes have a flannel image, but not the default version, puts their version into the manifest.
+# Air-gapped nodes could not pull the default version.
 use_local_image() {
   local wanted found fix
   wanted=$(cat "$INPUT/image")

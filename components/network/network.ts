@@ -16,14 +16,16 @@ export type Cni = (typeof Cni)[keyof typeof Cni];
 export interface NetworkArgs {
   /** The control-plane nodes. The first node that is available applies the manifest. */
   machines: MachineArgs[];
-  /** The cluster CA's certificate in PEM. The step uses it to check that a machine belongs to this cluster. */
+  /** The cluster CA's certificate in PEM. apply.sh uses it to check that a machine belongs to this cluster. */
   caCertificate: pulumi.Input<string>;
   podCidr: string;
   /** The flannel image, with its tag. */
   image: string;
-  /** The image with flannel's CNI plugin. It is used in the mode `packages`, because no package has the plugin. */
+  /**
+   * The image with flannel's CNI plugin. Used only if `install.mode` is `packages`, because no package has the plugin.
+   */
   pluginImage: string;
-  /** A subset of `InstallOptions`, which this folder may not import. */
+  /** The needed fields of `InstallOptions`. They are repeated here because this folder must not import that module. */
   install: { mode: string; sha256?: string };
   /** The result of `softwareFiles` in host/software-files.ts. */
   softwareFiles: pulumi.Input<Record<string, string>>;
@@ -31,7 +33,7 @@ export interface NetworkArgs {
   software: pulumi.Resource[];
   /** The API endpoint, as `host:port`. */
   endpoint: pulumi.Input<string>;
-  /** A new generation is a new, empty cluster, so the manifest is applied again. */
+  /** A new `generation` creates an empty cluster, so the manifest is applied again. */
   generation?: string;
 }
 
@@ -41,7 +43,10 @@ export interface NetworkArgs {
  */
 export const namespacesOf: Record<Cni, string[]> = { flannel: ["kube-system", "kube-flannel"], none: [] };
 
-/** The files that apply.sh needs to find the flannel image of a bundle. The others may hold registry passwords. */
+/**
+ * The input files that apply.sh needs to find the flannel image in an offline bundle. The other software files are left
+ * out, because they may contain registry passwords.
+ */
 const neededSoftwareFiles = ["software/way", "software/bundle.env", "proxy.env"];
 
 /** Installs the pod network: flannel with the VXLAN backend. */
@@ -56,7 +61,8 @@ export class Network extends pulumi.ComponentResource {
     const manifest = pulumi
       .output(args.endpoint)
       .apply((endpoint) => flannelManifest({ podCidr, image, pluginImage, endpoint }));
-    // A bundle decides which flannel runs, so every node imports a new bundle before the manifest names its image.
+    // An offline bundle contains the flannel image. So a new bundle applies the manifest again, after every node has
+    // imported the bundle.
     const bundle = install.mode === "bundle" ? [install.sha256 ?? ""] : [];
     this.revision = manifest.apply((text) => fingerprint(text, podCidr, ...bundle));
     runOnAny(

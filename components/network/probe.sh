@@ -6,11 +6,11 @@ load shell/kube/api
 PROBE_NAMESPACE=kube-flannel
 PROBE_SELECTOR=app=kubeadm-ha-network-check
 PROBE_PORT=8080
-# The exit code of a probe whose image lacks the tools.
+# The exit code of a test pod whose image lacks nc or nslookup.
 PROBE_NO_TOOLS=127
 
-# probe_manifest NODE IMAGE: a pod that answers each connection with the name of its node. It has no priority class,
-# because a full node would evict a workload for it.
+# probe_manifest NODE IMAGE: prints a test pod that answers each connection with the name of its node. The pod has no
+# priority class, so that it never preempts a workload on a full node.
 probe_manifest() {
   cat <<POD
 ---
@@ -41,7 +41,7 @@ spec:
 POD
 }
 
-# probe_create NODE…: prints the API server's error if it fails.
+# probe_create NODE…: creates a test pod on each NODE. Prints the API server's error if that fails.
 probe_create() {
   local node image
   image=$(kube -n "$PROBE_NAMESPACE" get daemonset flannel -o 'jsonpath={.spec.template.spec.containers[0].image}') ||
@@ -53,8 +53,8 @@ probe_delete_all() {
   kube -n "$PROBE_NAMESPACE" delete pods --selector "$PROBE_SELECTOR" --wait=false >/dev/null
 }
 
-# probe_list: one line per probe, "NODE PHASE EXIT_CODE ADDRESS…"; the exit code is - for a container that has not
-# exited. A kubelet writes these fields, so the template escapes them.
+# probe_list: prints one line per test pod: "NODE PHASE EXIT_CODE ADDRESS…". EXIT_CODE is "-" if the container has not
+# exited. The template escapes the status fields, because a kubelet could write any text into them.
 # shellcheck disable=SC2016  # a variable of the template
 probe_list() {
   local template='{{range .items}}{{.spec.nodeName}} {{urlquery .status.phase}} {{$code := "-"}}'
@@ -63,14 +63,14 @@ probe_list() {
   kube -n "$PROBE_NAMESPACE" get pods --selector "$PROBE_SELECTOR" -o "go-template=$template" | sed 's/%3A/:/g'
 }
 
-# probe_last_event NODE: prints the last warning event of the node's probe, which explains why the pod does not start.
+# probe_last_event NODE: prints the last warning event of the test pod on NODE, to explain why the pod does not start.
 probe_last_event() {
   kube -n "$PROBE_NAMESPACE" get events --field-selector "involvedObject.name=network-check-$1,type=Warning" \
     -o 'go-template={{range .items}}{{printf "%q\n" .message}}{{end}}' | tail -n 1 | cut -c1-400
 }
 
-# probe_run NODE COMMAND…: runs COMMAND in the node's probe, for at most 4 s. Prints its output, then "exit STATUS". If
-# that line is missing, the command could not be started.
+# probe_run NODE COMMAND…: runs COMMAND in the test pod on NODE, for at most 4 s. Prints its output, and then the line
+# "exit STATUS". If that line is missing, the command could not be started.
 probe_run() {
   # shellcheck disable=SC2016  # for the shell in the pod
   timeout 20 kubectl --kubeconfig "$KUBE_CONFIG" -n "$PROBE_NAMESPACE" exec "network-check-$1" -- \

@@ -13,11 +13,13 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api shell/kube/addons network/probe
 
-# The listed nodes, one per line: "NAME READY", followed by "uninitialized" until a cloud controller has initialized it.
+# A file with one line per configured node: "NAME READY". The word "uninitialized" follows if the node still waits for
+# the cloud controller manager.
 NODES=$INPUT/node-states
-# The probes on Ready nodes, as probe_list prints them.
+# A file with the test pods on Ready nodes, in the format of probe_list.
 PROBES=$INPUT/probes
-# One file per check: NAME.passed, or NAME.failed with the problem and the likely cause on a line each.
+# A directory with one file per check: NAME.passed or NAME.failed. A failed check's file has two lines: the problem and
+# its likely cause.
 RESULTS=$INPUT/results
 # Seconds for which a failed check is repeated. Routes and Service rules reach a new node within seconds, but a node
 # that has just failed stays Ready for 50 s.
@@ -47,10 +49,10 @@ list_probes() {
   probe_list >"$INPUT/all-probes"
 }
 
-# start_probes: returns 1, without failing the step, if an admission policy rejects the pods.
+# start_probes: starts a test pod on each Ready node. Warns and returns 1 if an admission policy rejects the pods.
 start_probes() {
   local error pending end=$((SECONDS + 60))
-  # An interrupted run may have left probes behind.
+  # An interrupted run may have left test pods behind.
   poll 120 "the API server to delete the pods of an earlier network check" probe_delete_all
   trap 'probe_delete_all || true' EXIT
   # shellcheck disable=SC2046  # one argument per node
@@ -73,7 +75,7 @@ start_probes() {
   done
 }
 
-# check_exec NODE OUTPUT: prints the problem and fails if the command did not run in the probe.
+# check_exec NODE OUTPUT: prints the problem and fails if OUTPUT shows that `kubectl exec` into the test pod failed.
 check_exec() {
   [[ $'\n'$2 != *$'\n'"exit "* ]] || return 0
   echo "the API server cannot run a command in a pod on $1: $(tail -n 1 <<<"$2" | cut -c1-300)"
@@ -81,7 +83,7 @@ check_exec() {
   return 1
 }
 
-# check_traffic FROM TO ADDRESS
+# check_traffic FROM TO ADDRESS: succeeds if the test pod on node FROM reaches the test pod on node TO at ADDRESS.
 check_traffic() {
   local output
   output=$(probe_run "$1" nc "$3" "$PROBE_PORT")
@@ -97,7 +99,7 @@ check_traffic() {
   return 1
 }
 
-# check_dns NODE SERVER ADDRESS: the name of the Service `kubernetes` has to resolve to ADDRESS.
+# check_dns NODE SERVER ADDRESS: succeeds if the test pod on NODE resolves the Service `kubernetes` to ADDRESS.
 check_dns() {
   local output
   output=$(probe_run "$1" nslookup "kubernetes.default.svc.$(cat "$INPUT/dns-domain")." "$2")
@@ -125,14 +127,13 @@ start_check() {
 
 start_traffic_checks() {
   local from to address addresses
-  # Pair each running probe with the next probe, and the last with the first.
+  # Form a ring: each running test pod connects to the next pod, and the last pod connects to the first.
   while read -r from to _ _ addresses; do
     for address in $addresses; do start_check "$from-$address" check_traffic "$from" "$to" "$address"; done
   done < <(awk '$2 == "Running" { node[++n] = $1; line[n] = $0 }
     END { for (i = 1; n > 1 && i <= n; i++) print node[i], line[i % n + 1] }' "$PROBES")
 }
 
-# start_dns_checks SERVER ADDRESS
 start_dns_checks() {
   local node
   for node in $(names '$2 == "Running"' "$PROBES"); do start_check "$node-dns" check_dns "$node" "$@"; done
@@ -158,7 +159,7 @@ await_checks() {
   fail "$problems" "pods that reach each other and cluster DNS" "$(sed -n 2p "${failed[0]}"); then run 'pulumi up'"
 }
 
-# service_address NAMESPACE NAME: prints nothing if there is no such Service.
+# service_address NAMESPACE NAME: prints the cluster IP of a Service, or nothing if the Service does not exist.
 service_address() {
   kube_query -n "$1" get service "$2" --ignore-not-found -o 'jsonpath={.spec.clusterIP}'
 }

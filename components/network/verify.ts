@@ -18,7 +18,7 @@ export interface NetworkCheckArgs {
   repeatOn: pulumi.Input<string>[];
 }
 
-/** Verifies pod traffic between nodes and cluster DNS, or warns about what the user still has to install. */
+/** Verifies pod traffic between nodes and cluster DNS. Warns if a CNI plugin or cloud controller manager is missing. */
 export class NetworkCheck extends pulumi.ComponentResource {
   /** Whether the check ran during this update. Resolves when the check has finished. */
   readonly ran: pulumi.Output<boolean>;

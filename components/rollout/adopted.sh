@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# The first rollout of an adopted node (cli/adopt/mark.sh). It changes no running component, and only reports how the
-# node differs from the configuration. Sourced, never run.
+# Handles the first update of a node that was adopted from an existing cluster (cli/adopt/mark.sh). It changes no
+# running component, and only reports how the node differs from the configuration. Sourced, never run.
 load shell/kube/node shell/kube/applied-config rollout/rollout
 
-# adopted_reconcile NODE ADDRESS PART…: reports the differences, and records the node as up to date despite them.
+# adopted_reconcile NODE ADDRESS PART…: reports how each PART of the node (such as `kubelet`) differs from the
+# configuration. Then records the node as up to date, so that this update does not change it.
 adopted_reconcile() {
   local node=$1 address=$2 part what found=""
   shift 2

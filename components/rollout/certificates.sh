@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The rollout part for the API server's certificates. The API server reloads them without a restart. Sourced, never run.
+# Updates the API server's certificates, with the functions that rollout.sh calls. The API server reloads certificates
+# without a restart. Sourced, never run.
 load shell/kube/node shell/host/rollback
 
 # The API server's serving certificate, and its client certificate for an external etcd.
@@ -55,7 +56,6 @@ certificates_renew() {
       "see $LOGS/rollout.log on that machine; nothing was changed"
 }
 
-# certificates_await NODE ADDRESS
 certificates_await() {
   poll 150 "the API server on $1 to serve the installed certificate" certificates_served "$2"
 }
@@ -74,7 +74,6 @@ certificates_names() {
   openssl x509 -noout -ext subjectAltName -in "$1" | tr ',' '\n' | sed 's/^ *//' | sort
 }
 
-# certificates_served ADDRESS
 certificates_served() {
   local served
   served=$(openssl s_client -connect "$(url_host "$1"):6443" </dev/null 2>/dev/null |

@@ -7,13 +7,13 @@
 # Input: address, kubeadm.yaml, pki/ca.crt, and either etcd-data-dir or etcd-endpoints. Optional: software/, patches/,
 # security/, approver/, snapshots/.
 #
-# The script renders the desired files, compares them with the node's files, and applies only the parts that differ
+# The script renders the desired files, compares them with the node's files, and updates only the components that differ
 # (rollout.sh). The caller must update one node at a time.
 #
 # Guarantees:
 # - Nothing is restarted unless all other API servers are ready. The etcd member is restarted only if etcd keeps quorum
 #   without it.
-# - If a component does not become healthy, the node is rolled back and the step fails.
+# - If a component does not become healthy, the node is rolled back and the script fails.
 # - An interrupted update is resumed.
 set -euo pipefail
 
@@ -24,7 +24,7 @@ load rollout/runtime rollout/certificates rollout/static-pods rollout/kubelet ro
 load rollout/upgrade-checks shell/kube/addons rollout/adopted shell/backup/schedule shell/etcd/quota
 load shell/membership/teardown
 
-# others_are_ready NODE: succeeds if the API server is ready on every listed control-plane node except NODE.
+# others_are_ready NODE: succeeds if the API server is ready on every configured control-plane node except NODE.
 others_are_ready() {
   local known node address
   known=$(allowlist_control_planes) || return 1
@@ -70,9 +70,9 @@ guard() {
   upgrade_drain "$1"
 }
 
-# Publishes the configuration for nodes that join later, and updates kube-proxy and CoreDNS. The first node that runs
-# with the new configuration publishes it. The add-ons are updated only when all API servers run the new version,
-# because no component may be newer than an API server.
+# Uploads the new configuration to the kubeadm-config ConfigMap, unless a different node has already done so. Then
+# updates kube-proxy and CoreDNS, but only when all API servers run the new version, because no component may be newer
+# than an API server.
 publish() {
   local through=yes
   poll 120 "the cluster's configuration" applied_read
@@ -84,9 +84,8 @@ publish() {
   applied_mark_current
 }
 
-# api_servers_read: writes one line "NODE IMAGE" for each API server on a listed control-plane node. Any kubelet can
-# create a mirror pod with the same label and an arbitrary image string, so other nodes are ignored and the image is
-# quoted.
+# api_servers_read: writes one line "NODE IMAGE" per API server pod to $INPUT/api-servers. Any kubelet could fake such a
+# pod, so only pods on configured control-plane nodes are used, and the image name is escaped.
 api_servers_read() {
   local each='{{.spec.nodeName}} {{printf "%q" (index .spec.containers 0).image}}{{"\n"}}' nodes
   nodes=$(allowlist_control_planes) || return 1
@@ -110,9 +109,9 @@ begin_upgrade() {
   running=$(applied_version)
   [ "$running" = "$(node_version)" ] || upgrade_refuse "$running"
   software_use_kubeadm "$(node_version)"
-  # An earlier step downloaded the images, but the kubelet may have deleted some of them since, if the disk filled up.
+  # The images were downloaded earlier in this update, but the kubelet may have deleted some if the disk filled up.
   software_prefetch "$(node_version)"
-  # A user who installs the binaries may have left it to kubeadm to pull the images.
+  # With preinstalled binaries, the images may not be preinstalled, so pull any that are missing.
   if [ "$INSTALL_MODE" = preinstalled ] && needs_images; then
     images_pull_missing "$(node_version)" "$INPUT/kubeadm.yaml"
   fi
@@ -131,13 +130,13 @@ reconcile() {
   node_place_security
   node_place_patches
   running=$(upgrade_kubelet "$node")
-  # In an upgrade, the static pods come first. The kubelet uses only the local API server, and must not be newer than
-  # it.
+  # In an upgrade, update the static pods before the kubelet. The kubelet connects to the local API server, and must not
+  # be newer than that server.
   [ "$running" = "$(node_version)" ] || parts=(certificates static_pods runtime kubelet)
   ! upgrade_is_minor "$running" || parts=(certificates minor_version)
   rollout_run "$node" "$address" "${parts[@]}"
-  # The etcd tools come from the image in the etcd manifest. An interrupted update may have written that manifest after
-  # it installed the packages.
+  # With package installation, extract etcdctl from the image that the etcd manifest names now. An interrupted update
+  # may have changed that manifest after it installed the packages.
   [ "$INSTALL_MODE" != packages ] || [ -z "$NODE_ETCD_DATA" ] || images_extract_etcdctl "$(images_of_member)"
   pods=$(static_pods_changed)
   pods=${pods//$'\n'/, }
@@ -171,7 +170,7 @@ main() {
     adopted_reconcile "$node" "$address" certificates static_pods kubelet
   fi
   encryption_write_first
-  # Restarts nothing, so it needs no guard.
+  # Configuring backups restarts nothing, so it does not need to wait for the other API servers.
   [ -z "$NODE_ETCD_DATA" ] || backup_configure "$node"
   if applied_own_is_current && ! rollback_is_unverified; then
     upgrade_revert "$node"

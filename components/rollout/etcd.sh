@@ -9,7 +9,7 @@
 # - New certificates need no restart, because etcd reads them at each TLS handshake.
 # - etcd is restarted only if its unit or its binary has changed.
 # - Only one member restarts at a time (under the etcd lock), and only if etcd keeps quorum without it.
-# - If the member does not become healthy, it is rolled back and the step fails.
+# - If the member does not become healthy, it is rolled back and the script fails.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -35,15 +35,15 @@ install_binaries() {
   [ "$attempted" = 0 ] || give_back
 }
 
-# Restores the old binaries and fails. Otherwise etcd would start with the new binaries after a crash, without any
-# checks.
+# Restores the old etcd binaries and exits with an error. If the new binaries stayed, etcd would start with them after
+# its next crash, without any checks.
 give_back() {
   rollback_restore_all
   exit 1
 }
 
-# mind_version NAME WAY: backs up etcd before the first member is upgraded. Also prevents a downgrade: once all members
-# run a newer minor version, an older version cannot start, so the member keeps its current binaries.
+# mind_version NAME INSTALL_MODE: backs up etcd before the first member is upgraded. If the new binaries have an older
+# minor version than all members, restores the current binaries, because etcd cannot be downgraded.
 mind_version() {
   local file version versions oldest former=(/usr/local/bin/etcd{,ctl,utl} "$STATE/etcd-archive")
   version=$(etcd_software_check)
@@ -116,8 +116,8 @@ main() {
     return
   fi
   systemctl is-active --quiet etcd || systemctl start --no-block etcd
-  # Skip the checks if an interrupted update left this member down. Restarting it cannot affect quorum, and it cannot
-  # list the members.
+  # Skip the quota and quorum checks if an interrupted update left this etcd member down. The checks need a running
+  # member, and restarting a member that is down cannot break quorum.
   if ! rollback_is_unverified || etcd_comes_up 60; then
     poll 180 "etcd on $name to list its members" etcd_members
     attempt quota_refuse_small "$MEMBER_UNIT" "$INPUT/etcd.service"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The rollout part for the kubelet's configuration file and flags. Pods keep running while the kubelet restarts.
-# Sourced, never run.
+# Updates the kubelet's configuration file and flags, with the functions that rollout.sh calls. Pods keep running while
+# the kubelet restarts. Sourced, never run.
 load shell/host/rollback shell/software/files
 
 KUBELET_HOME=/var/lib/kubelet
@@ -11,7 +11,7 @@ kubelet_name() {
   echo "the kubelet"
 }
 
-# The order of the flags is ignored.
+# Succeeds if the kubelet's configuration file, flags or binary have changed. The order of the flags is ignored.
 kubelet_differs() {
   local file differs=()
   for file in config.yaml kubeadm-flags.env; do
@@ -26,9 +26,8 @@ kubelet_differs() {
   [ "${#differs[@]}" != 0 ]
 }
 
-# kubelet_render: renders the kubelet's files with kubeadm. A worker has the CA certificate but not its key, so kubeadm
-# would assume an external CA. To avoid that, kubeadm gets a different certificate directory, and that path is corrected
-# in the output.
+# kubelet_render: renders the kubelet's files with kubeadm. A worker has ca.crt but no ca.key, so kubeadm would assume
+# an external CA. On a worker, kubeadm therefore gets a dummy certificatesDir, and the real path is put back afterwards.
 kubelet_render() {
   local config=$INPUT/kubeadm.yaml elsewhere=$ROLLOUT_WANTED/none
   if [ ! -f "$PKI/ca.key" ]; then
@@ -40,8 +39,8 @@ kubelet_render() {
   kubelet_keep_registration "$ROLLOUT_WANTED/kubeadm-flags.env" "$KUBELET_HOME/kubeadm-flags.env"
 }
 
-# kubelet_keep_registration WANTED CURRENT: replaces the registration flags in WANTED with those in CURRENT, so that
-# they never cause a restart.
+# kubelet_keep_registration WANTED CURRENT: copies --node-labels, --register-with-taints and --provider-id from the
+# flags file CURRENT to the flags file WANTED, so that a change to these flags does not restart the kubelet.
 kubelet_keep_registration() {
   local flags
   flags=$(
@@ -64,7 +63,7 @@ kubelet_apply() {
   kubelet_await "$1"
 }
 
-# The files take effect at the kubelet's next start.
+# Installs the kubelet's new configuration file and flags. They take effect at the kubelet's next start.
 kubelet_place() {
   local file
   for file in config.yaml kubeadm-flags.env; do
@@ -88,9 +87,9 @@ kubelet_undo() {
   kubelet_await "$1"
 }
 
-# Resets the restart counter first, so that the crashes of a failed kubelet do not count against the restored kubelet.
+# Restarts the kubelet. systemd's restart counter is reset first, so that kubelet_has_settled ignores earlier crashes.
 kubelet_restart() {
-  # This fails if systemd has not loaded the unit. Such a unit has no counter.
+  # reset-failed fails if systemd has not loaded the unit. In that case there is no restart counter to reset.
   systemctl reset-failed kubelet 2>/dev/null || true
   systemctl restart kubelet
 }

@@ -12,9 +12,9 @@ manifests_words() {
   sed -n 's/^ *- \(--.*\)/\1/p' "$1" | sort
 }
 
-# Copies the --initial-cluster flags from the current etcd manifest, because they record how the member joined and are
-# not configuration. etcd reads them only if its data is missing. With the flags from `kubeadm init`, the first member
-# would then create a new cluster. So if the manifest changes anyway, this adds --initial-cluster-state=existing.
+# Copies the --initial-cluster flags from the current etcd manifest to the new manifest, so that they cause no restart.
+# If the manifest changes for a different reason, also adds --initial-cluster-state=existing. Without that flag, the
+# member from `kubeadm init` would create a new etcd cluster if it lost its data.
 manifests_keep_initial_cluster() {
   local wanted=$ROLLOUT_WANTED/etcd.yaml living=$MANIFESTS/etcd.yaml
   awk 'NR == FNR { if (/--initial-cluster(-state)?=/) kept = kept $0 "\n"; next }

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# The rollout part for a control-plane node whose kubelet gets a new minor version. Sourced, never run.
+# Upgrades a control-plane node to a new minor version, with the functions that rollout.sh calls. Sourced, never run.
 #
 # The kubelet identifies a static pod by a hash that includes the defaults of its own version. So the new kubelet treats
-# every static pod as changed, and would stop all of them at once, including etcd. This part instead stops the pods
+# every static pod as changed, and would stop all of them at once, including etcd. This script instead stops the pods
 # gracefully before the new kubelet starts, and then starts them once, with the new configuration. See applyDefaults in
 # https://github.com/kubernetes/kubernetes/blob/v1.37.2/pkg/kubelet/config/common.go
 load rollout/runtime rollout/kubelet rollout/static-pods
@@ -44,7 +44,7 @@ minor_version_apply() {
   done
 }
 
-# minor_version_pods: lists etcd first, because the API server needs etcd to start.
+# minor_version_pods: prints the static pods of this node. etcd comes first, because the API server needs etcd to start.
 minor_version_pods() {
   local pod
   for pod in "${KUBE_PODS[@]}"; do
@@ -52,7 +52,8 @@ minor_version_pods() {
   done
 }
 
-# minor_version_replace NODE: if this fails or is interrupted, the trap restores any missing manifest from its backup.
+# minor_version_replace NODE: stops the static pods, starts the new kubelet, and writes the new manifests. If this fails
+# or is interrupted, a trap restores any missing manifest from its backup.
 minor_version_replace() (
   minor_version_trap
   minor_version_end
@@ -62,7 +63,7 @@ minor_version_replace() (
   kubelet_await "$1"
 )
 
-# SIGPIPE is trapped because the SSH connection may be lost, and the manifests must be restored in that case too.
+# Restores missing static pod manifests when the shell exits. This includes SIGPIPE from a lost SSH connection.
 minor_version_trap() {
   trap static_pods_repair EXIT
   trap 'exit 141' PIPE

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Updates a running node: compare, guard, back up, apply, and then verify or roll back. Sourced, never run.
+# Updates a running node: compares its files with the configuration, backs them up, and installs the new files. Rolls
+# back if a component does not become healthy. Sourced, never run.
 #
-# An update consists of parts. Each part is a library in this folder that defines these functions:
+# The work is split into parts, such as `kubelet` and `static_pods`. Each part is a script in this folder that defines:
 #   PART_render NODE             renders the desired files; fails if the configuration is invalid
 #   PART_differs NODE ADDRESS    succeeds if the node differs from the desired state; prints the difference
 #   PART_apply NODE ADDRESS      backs up the current files (shell/host/rollback.sh) and installs the new files;
@@ -14,15 +15,15 @@
 # shellcheck disable=SC2154  # load.sh sets `attempted`
 load shell/host/rollback shell/kube/api rollout/upgrade
 
-# The directory into which the parts render the desired files.
+# The directory into which the desired manifests, certificates and kubelet files are rendered.
 # shellcheck disable=SC2034
 ROLLOUT_WANTED=$INPUT/wanted
-# This file exists while a part waits for other etcd members. A failure during that wait is not caused by the new
-# settings.
+# This file exists while the update waits for the other etcd members. If it exists after a failure, the error message
+# does not blame the new settings.
 ROLLOUT_WAITS=$INPUT/waits
 
-# rollout_kubeadm WORD…: runs a phase of `kubeadm init` that writes into ROLLOUT_WANTED. If kubeadm rejects the
-# configuration, the step fails before anything is changed.
+# rollout_kubeadm ARGUMENT…: runs a phase of `kubeadm init` that writes into ROLLOUT_WANTED. If kubeadm rejects the
+# configuration, the script fails before anything is changed.
 rollout_kubeadm() {
   KUBEADM_INIT_DRYRUN_DIR=$ROLLOUT_WANTED logged rollout kubeadm init phase "$@" ||
     fail "kubeadm rejected the new settings on $(hostname)" "" \
@@ -34,8 +35,8 @@ rollout_certificates_in() {
   sed "s|^kind: ClusterConfiguration|&\ncertificatesDir: $1|" "$INPUT/kubeadm.yaml"
 }
 
-# rollout_run NODE ADDRESS PART…: applies the parts that differ, in the given order. A part that an interrupted update
-# has changed also counts as different.
+# rollout_run NODE ADDRESS PART…: updates each PART of the node (such as `kubelet` or `static_pods`) that differs from
+# the configuration, in the given order. A PART that an interrupted update has changed is also updated again.
 rollout_run() {
   local node=$1 address=$2 part what changed=()
   shift 2
@@ -56,7 +57,8 @@ rollout_run() {
   done
 }
 
-# rollout_back PART NODE ADDRESS PARTS…: rolls back all PARTS, and fails with the last log line of the failed PART.
+# rollout_back FAILED NODE ADDRESS PART…: rolls back every PART of the node (such as `kubelet` or `static_pods`). Then
+# exits with an error that shows the last log line of the part FAILED.
 rollout_back() {
   local culprit=$1 node=$2 address=$3 part words waits=""
   shift 3
@@ -68,7 +70,7 @@ rollout_back() {
     say "${words:-none}"
   fi
   begin "rolling back $node to its previous settings"
-  # Undo the failed part first, because the health checks of the other parts may depend on it.
+  # Roll back the failed component first, because the other components may not become healthy without it.
   "${culprit}_undo" "$node" "$address"
   for part; do
     [ "$part" = "$culprit" ] || "${part}_undo" "$node" "$address"

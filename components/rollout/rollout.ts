@@ -7,7 +7,7 @@ import type { ResourceKind, StepKind } from "../remote/step-kinds";
 import { secretFingerprint } from "../util/fingerprint";
 import { prefixPaths } from "../util/shell-words";
 
-/** Input files: their text, by path. */
+/** The input files of a script: a map from each file's path to its content. */
 type Files = pulumi.Input<{ [path: string]: string }>;
 type Options = pulumi.CustomResourceOptions;
 
@@ -17,11 +17,11 @@ interface RolloutMachine {
   files: Files;
 }
 
-/** The machines of one role. */
+/** The machines of one role: etcd members, control-plane nodes or workers. */
 export interface RolloutRole {
-  /** In the order in which they are updated. */
+  /** The machines, in the order in which they are updated. */
   machines: RolloutMachine[];
-  /** The part of their input files that is the same for all of them. */
+  /** The content of the input files that is the same for all of these machines. */
   shared: Files;
 }
 
@@ -30,7 +30,7 @@ export interface RolloutArgs {
   etcd?: RolloutRole;
   controlPlanes?: RolloutRole;
   workers?: RolloutRole;
-  /** Absent for an etcd without a cluster. */
+  /** Absent if only an etcd cluster is deployed, without Kubernetes. */
   kubernetesVersion?: string;
   /** The shared CAs and keys in PEM, by path below `/etc/kubernetes/pki`. */
   pki: Files;
@@ -45,7 +45,7 @@ export interface RolloutArgs {
   maxUnavailable?: number;
 }
 
-/** In seconds. Each wait has its own shorter limit, but copying an etcd backup may take an hour. */
+/** The time limit of one rollout script, in seconds. It is long because copying an etcd backup may take an hour. */
 const stepDeadline = 7200;
 
 /** The files that describe how a control-plane node reaches etcd. */
@@ -53,19 +53,21 @@ const etcdAccess = ["etcd-endpoints", "etcd-data-dir"];
 
 /**
  * Applies the configuration to running machines: etcd members and control-plane nodes one at a time, then workers in
- * batches. The resource graph enforces the order, so nothing follows a step that failed. On a new machine the step
- * finds nothing to do.
+ * batches. Each batch depends on the previous batch, so Pulumi stops at the first failure. A machine that has just
+ * joined is already up to date, and is not changed.
  */
 export class Rollout extends pulumi.ComponentResource {
   /**
-   * The final steps that update machines. The step that re-encrypts Secrets disrupts nothing, so it is not included.
+   * The resources that update the last batch of machines. The resource that re-encrypts Secrets is not included,
+   * because it disrupts nothing and no other resource needs to wait for it.
    */
   readonly lastSteps: pulumi.ResourceOptions["dependsOn"];
 
   constructor(name: string, args: RolloutArgs, opts?: pulumi.ComponentResourceOptions) {
     const { etcd, controlPlanes, workers, encryptionKeys } = args;
     super("kubeadm-ha:index:Rollout", name, { encryptionKeys }, opts);
-    // This trigger records each node's version in the state, even if the update then fails on a different node.
+    // `also` adds the Kubernetes version to each node's triggers. The Pulumi state then shows the version of each node,
+    // even if an upgrade fails halfway.
     const node = { args: [args.namespaces.join(",")], also: [`Kubernetes ${args.kubernetesVersion}`] };
     let after = childOptions(this, opts);
     if (etcd && controlPlanes) after = checkUpgrade(name, { ...args, etcd, controlPlanes }, after);
@@ -83,7 +85,7 @@ export class Rollout extends pulumi.ComponentResource {
   }
 }
 
-/** Updates machines in batches of `size`. Like the functions below, returns the resource options for the next step. */
+/** Updates machines in batches of `size`. Returns resource options whose `dependsOn` is the last batch. */
 function update(
   kind: StepKind,
   settingsKind: ResourceKind,
@@ -103,7 +105,10 @@ function update(
   }, after);
 }
 
-/** An external etcd is upgraded before the nodes, so the upgrade checks and the etcd backup must come before it. */
+/**
+ * Runs the Kubernetes upgrade checks, and then backs up the external etcd. Both must finish before etcd is upgraded,
+ * which happens before any node is upgraded.
+ */
 function checkUpgrade(
   name: string,
   { etcd, controlPlanes, kubernetesVersion = "", pki }: RolloutArgs & Record<"etcd" | "controlPlanes", RolloutRole>,
@@ -131,7 +136,7 @@ function readNewKey(name: string, { machines }: RolloutRole, keys: string[], aft
   return { parent: after.parent, dependsOn: steps };
 }
 
-/** Re-encrypts the Secrets after all API servers have switched to the first key. */
+/** Re-encrypts the Secrets after all API servers encrypt with the first key in `encryptionKeys`. */
 function rewriteSecrets(name: string, role: RolloutRole, { encryptionKeys, pki }: RolloutArgs, after: Options): void {
   const keys = [encryptionKeys.join(",")];
   const input = clusterFiles(role, pki, etcdAccess);
@@ -139,7 +144,10 @@ function rewriteSecrets(name: string, role: RolloutRole, { encryptionKeys, pki }
   runOnAny("rewriteSecrets", name, args, after);
 }
 
-/** Adds the CA certificate, which identifies the cluster, and the etcd client certificate, which gets renewed. */
+/**
+ * Adds certificates to each node's input files: the CA certificate, which identifies the cluster, and the API server's
+ * etcd client certificate and key, so that a renewed certificate reaches the node.
+ */
 function withCertificates({ machines, shared }: RolloutRole, pki: Files): RolloutRole {
   const paths = ["ca.crt", "apiserver-etcd-client.crt", "apiserver-etcd-client.key"];
   const add = (files: Files): Files =>
@@ -147,7 +155,10 @@ function withCertificates({ machines, shared }: RolloutRole, pki: Files): Rollou
   return { shared, machines: machines.map(({ machine, files }) => ({ machine, files: add(files) })) };
 }
 
-/** The input for a step that runs on any control-plane node: `paths` from the first node, and the CA certificate. */
+/**
+ * Returns the input files for a script that may run on any control-plane node: the CA certificate, and the first node's
+ * files that are named in `paths`.
+ */
 function clusterFiles({ machines }: RolloutRole, pki: Files, paths: string[]): Files {
   return pulumi
     .all([machines[0].files, pki])

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# The rollout part for the container runtime and the Kubernetes binaries. Pods keep running while containerd and the
-# kubelet restart. Sourced, never run.
+# Updates the container runtime and the Kubernetes binaries, with the functions that rollout.sh calls. Pods keep running
+# while containerd and the kubelet restart. Sourced, never run.
 load shell/kube/node shell/software/install rollout/kubelet
 
 runtime_name() {
   echo "the container runtime"
 }
 
-# There is nothing to render. This only prepares the installation source.
+# The runtime has no files to render. This only prepares the source from which the software is installed.
 runtime_render() {
   software_use
 }
@@ -16,7 +16,8 @@ runtime_differs() {
   software_differs "$(node_version)" || [ -n "$(runtime_replaced)" ] || [ -f "$SOFTWARE_VERSIONS" ]
 }
 
-# Prints the files of this part that the rollout has replaced.
+# Prints the files that this update has replaced, except static pod manifests, certificates and files in
+# /var/lib/kubelet.
 runtime_replaced() {
   rollback_targets | grep -vE "^($MANIFESTS|$PKI|/var/lib/kubelet)/" || true
 }

@@ -5,7 +5,7 @@
 #
 # VERSION: the target Kubernetes version.
 # Input: etcd-software (see etcd.sh), and proxy.env if there is a proxy. Runs on any etcd member.
-# Guarantees: nothing else is changed. The step fails if the backup fails.
+# Guarantees: nothing else is changed. The script fails if the backup fails.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

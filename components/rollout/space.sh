@@ -19,7 +19,6 @@ space_refuse_full() {
   [ "$INSTALL_MODE" != bundle ] || space_need /usr/local/bin $SPACE_PROGRAMS
 }
 
-# space_need DIRECTORY MIB
 space_need() {
   local free
   free=$(df --block-size=1M --output=avail "$1" | tail -n 1 | tr -d ' ')

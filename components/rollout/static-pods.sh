@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# The rollout part for the static pods of a control-plane node. The pods are replaced one at a time, and etcd is
-# restarted only if it keeps quorum. Sourced, never run.
+# Updates the static pods of a control-plane node, with the functions that rollout.sh calls. The pods are replaced one
+# at a time. The etcd pod is restarted only if etcd keeps quorum without it. Sourced, never run.
 load shell/kube/node shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/host/rollback
 load rollout/manifests
 
-# The state of this part: `changed` lists the pods to update, `last` names the most recently updated pod, and
-# `POD.before` holds the pod's log directory from before the update. A new manifest gives a pod a new log directory.
+# A directory with progress files: `changed` lists the static pods to update, `last` names the most recently updated
+# pod, and `POD.before` holds the path of the pod's log directory from before the update.
 STATIC_PODS=$INPUT/static-pods
 
 static_pods_name() {
@@ -60,15 +60,14 @@ static_pods_changed() {
   [ ! -f "$STATIC_PODS/changed" ] || cat "$STATIC_PODS/changed"
 }
 
-# static_pods_change POD NODE ADDRESS
 static_pods_change() {
   local pod=$1 node=$2 before="" pods=("$1")
   begin "updating $pod on $node"
   if ! cmp -s "$ROLLOUT_WANTED/$pod.yaml" "$MANIFESTS/$pod.yaml"; then
     if [ "$pod" = etcd ]; then
       static_pods_spare_etcd "$node"
-      # Stop the API server too. Without its etcd member it would leave requests hanging, including those of the kubelet
-      # that must start etcd.
+      # Stop the API server together with etcd. Without its etcd member, the API server would leave requests hanging,
+      # and that would block the kubelet that must start etcd again.
       pods=(kube-apiserver etcd)
     fi
     before=$(static_pods_logs "$pod")
@@ -86,11 +85,11 @@ static_pods_await() {
   # A pod whose manifest was already in place may have restarted before, so count only new restarts.
   [ -n "$4" ] || starts=$(static_pods_starts "$1")
   poll 360 "$1 on $2 to be healthy with its new manifest" static_pods_has_settled "$1" "$3" "$4" "$starts"
-  # If this fails, the etcd lock is released when the subshell exits, and the caller rolls back.
+  # If the pod is unhealthy, the subshell exits here. That releases the etcd lock, and the caller rolls back.
   static_pods_is_healthy "$1" "$3" "$4" >/dev/null
   [ "$1" = etcd ] || return 0
-  # Never roll back a healthy member to its old etcd version or tools. Once all members run a newer minor version, an
-  # older version cannot start.
+  # If the etcd image has changed, delete the rollback copies of the etcd manifest and tools. An older etcd cannot start
+  # once all members run a newer minor version, so a healthy member is never rolled back.
   static_pods_image_is_same etcd || for file in "$MANIFESTS/etcd.yaml" /usr/local/bin/etcd{ctl,utl} "$STATE/etcdctl"; do
     rollback_forget "$file"
   done
@@ -104,22 +103,21 @@ static_pods_replace() {
   for ((i = $#; i > 0; i--)); do write_atomic "$ROLLOUT_WANTED/${!i}.yaml" "$MANIFESTS/${!i}.yaml" 0600; done
 }
 
-# static_pods_end POD: stops POD gracefully, and waits until it is gone. A new manifest with the same name starts
-# immediately only after that. While the kubelet still knows the old pod, it retries only every 10 to 15 s
-# (allowPodStart in pod_workers.go).
-# This function must not print anything. If the SSH connection is lost, a write would terminate the step and leave the
-# node without the pod until the next update.
+# static_pods_end POD: removes the manifest of POD, and waits until the pod is gone. If the new manifest were written
+# earlier, the kubelet would delay the new pod by 10 to 15 s (allowPodStart in pod_workers.go).
+# This function must not print anything. If the SSH connection is lost, printing would terminate the script, and the
+# node would be without the pod until the next update.
 static_pods_end() {
   local uid end=$((SECONDS + 60))
   uid=$(static_pods_logs "$1") uid=${uid%/*}
   rollback_keep "$MANIFESTS/$1.yaml"
   rm -f "$MANIFESTS/$1.yaml"
   until static_pods_has_ended "${uid##*_}" || [ "$SECONDS" -ge "$end" ]; do sleep 0.2; done
-  # The kubelet finishes its own cleanup 0.1 to 0.4 s later, and that cannot be observed.
+  # The kubelet needs another 0.1 to 0.4 s to clean up the pod. There is no way to check for that, so wait.
   sleep 1
 }
 
-# static_pods_has_ended UID: checks the pod's cgroup, which is the last thing that the kubelet removes.
+# static_pods_has_ended UID: succeeds if the pod's cgroup is gone. The kubelet removes the cgroup last.
 static_pods_has_ended() {
   [ -z "$(find /sys/fs/cgroup -maxdepth 5 -type d -name "*pod${1:-none}*" -print -quit 2>/dev/null)" ]
 }
@@ -146,9 +144,8 @@ static_pods_is_another() {
   [ -n "$logs" ] && [ "$logs" != "$2" ]
 }
 
-# static_pods_spare_etcd NODE: takes the etcd lock, and waits until etcd keeps quorum without this member. This is
-# skipped if an interrupted update left the member down: restarting it cannot affect quorum, and it cannot list the
-# members.
+# static_pods_spare_etcd NODE: takes the etcd lock, and waits until etcd would keep quorum without this node's member.
+# Does nothing if an interrupted update left the member down, because restarting it then cannot break quorum.
 static_pods_spare_etcd() {
   local id own=$ETCD_URLS
   ! rollback_has "$MANIFESTS/etcd.yaml" || etcd_comes_up 60 || return 0
@@ -160,8 +157,8 @@ static_pods_spare_etcd() {
   etcd_use "$own"
 }
 
-# static_pods_spare_again NODE: the same check before a rollback restarts the member. An unhealthy member needs no
-# check.
+# static_pods_spare_again NODE: takes the etcd lock and checks quorum before a rollback restarts this node's etcd
+# member. Does nothing if the member is unhealthy.
 static_pods_spare_again() {
   [ -z "$NODE_ETCD_DATA" ] || ! etcd_is_healthy "$(etcd_own_url)" >/dev/null || static_pods_spare_etcd "$1"
 }
@@ -172,7 +169,8 @@ static_pods_log() {
   static_pods_last_lines "$pod" "$(cat "$STATIC_PODS/$pod.before" 2>/dev/null)"
 }
 
-# Restarts only the pods whose manifest has changed. If etcd is restarted, the API server is restarted too.
+# Restores the previous static pod manifests. Only pods whose manifest has changed are restarted. If etcd is restarted,
+# the API server is restarted too.
 static_pods_undo() {
   local pod
   local -A logs=()
@@ -196,8 +194,8 @@ static_pods_logs() {
   ls -td /var/log/pods/kube-system_"$1"-*/"$1" 2>/dev/null | head -n 1 || true
 }
 
-# static_pods_is_healthy POD ADDRESS LOGS: succeeds if the pod's log directory is no longer LOGS and its health check
-# passes.
+# static_pods_is_healthy POD ADDRESS LOGS: succeeds if a new pod has started and passes its health check. LOGS is the
+# log directory of the old pod; a new pod has a different log directory.
 static_pods_is_healthy() {
   static_pods_is_another "$1" "$3" || { echo "the kubelet has not started the pod" && return 1; }
   case $1 in
@@ -208,8 +206,8 @@ static_pods_is_healthy() {
   esac
 }
 
-# static_pods_has_settled POD ADDRESS LOGS STARTS: succeeds when the pod is healthy, or when its restart count has
-# reached STARTS + 2.
+# static_pods_has_settled POD ADDRESS LOGS STARTS: succeeds when the new pod is healthy or keeps crashing. It counts as
+# crashing after two more restarts than STARTS, its earlier restart count.
 static_pods_has_settled() {
   static_pods_is_healthy "$1" "$2" "$3" && return
   static_pods_is_another "$1" "$3" && [ "$(static_pods_starts "$1")" -ge $(($4 + 2)) ]
@@ -247,7 +245,7 @@ static_pods_are_shown() {
   done
 }
 
-# static_pods_last_lines POD LOGS
+# static_pods_last_lines POD LOGS: prints the new pod's last log lines. LOGS is the log directory of the old pod.
 static_pods_last_lines() {
   local logs
   logs=$(static_pods_logs "$1")

@@ -18,8 +18,8 @@ upgrade_refuse() {
 further minor version"
 }
 
-# upgrade_is_begun: succeeds if an interrupted upgrade has already changed this node. The checks passed before that
-# change, and the node's API server may be down until the upgrade completes.
+# upgrade_is_begun: succeeds if an interrupted upgrade has already changed this node. Callers then skip the upgrade
+# checks: they have passed before, and the node's API server may be down until the upgrade completes.
 upgrade_is_begun() {
   rollback_is_unverified || return 1
   grep -qs "^ *image: .*:v$(node_version)$" "$MANIFESTS"/kube-*.yaml ||
@@ -35,7 +35,7 @@ upgrade_begin() {
   begin "checking whether the cluster can be upgraded from Kubernetes $running to $wanted"
   poll 120 "every Node to be Ready before the upgrade" upgrade_nodes_ready
   upgrade_refuse_skew "$running" "$wanted"
-  # Remove lost members first, because they cannot report their version.
+  # First remove unreachable etcd members that are no longer configured, because they cannot report their version.
   [ -z "$NODE_ETCD_DATA" ] || { etcd_lost_remove && etcd_refuse_leap "$(upgrade_etcd)"; }
   space_refuse_full
   upgrade_refuse_expiring
@@ -45,7 +45,7 @@ upgrade_begin() {
   [ -z "$NODE_ETCD_DATA" ] || backup_now "$2" "$INSTALL_MODE"
 }
 
-# Succeeds if all listed Nodes are Ready. Prints the Nodes that are not Ready.
+# Succeeds if all Nodes in the node allowlist are Ready. Prints the Nodes that are not Ready.
 upgrade_nodes_ready() {
   local list ready='{.status.conditions[?(@.type=="Ready")].status}'
   list=$(kube get nodes -o "jsonpath={range .items[*]}{.metadata.name} $ready{\"\\n\"}{end}") || return 1
@@ -127,8 +127,8 @@ upgrade_run_kubeadm_plan() {
       "see $LOGS/upgrade.log on $(hostname); to ignore a failed check, add it to cluster.ignorePreflightErrors"
 }
 
-# upgrade_plan WORD…: retries after connection errors. `kubeadm upgrade plan` sends about twenty requests, each with a
-# 10 s timeout and no retry, and a timeout does not mean that a check has failed.
+# upgrade_plan ARGUMENT…: runs `kubeadm upgrade plan`, and retries after a connection error. kubeadm sends about twenty
+# requests with a 10 s timeout and never retries them, so it can fail although the cluster can be upgraded.
 upgrade_plan() {
   local try
   for try in 1 2 3; do

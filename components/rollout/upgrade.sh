@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# The additional rollout steps for a Kubernetes upgrade of a running node. If the kubelet gets a new minor version, the
-# node is drained first and uncordoned afterwards. Sourced, never run.
+# Drains and uncordons a node during a Kubernetes upgrade. A node is drained only if its kubelet gets a new minor
+# version. Sourced, never run.
 # shellcheck disable=SC2154  # load.sh sets `attempted`
 load shell/kube/node shell/kube/api shell/kube/drain shell/kube/evict
 
 # Seconds to wait for the drain.
 UPGRADE_DRAIN=300
-# This file exists from before the first eviction until the node is uncordoned.
+# This file is created before an upgrade drains the node, and is deleted when the node is uncordoned.
 UPGRADE_EMPTIED=$STATE/emptied
 # This file exists if the current update changes the node's Kubernetes version.
 UPGRADE_HERE=$INPUT/upgrade
@@ -32,7 +32,7 @@ upgrade_is_minor() {
 }
 
 # upgrade_drain NODE: drains the node if its kubelet gets a new minor version. If the drain fails, the node is
-# uncordoned and the step fails. A node that was already cordoned stays cordoned.
+# uncordoned and the script fails. A node that was already cordoned stays cordoned.
 upgrade_drain() {
   local running
   running=$(upgrade_kubelet "$1")
@@ -55,21 +55,20 @@ upgrade_uncordon() {
   rm -f "$UPGRADE_EMPTIED"
 }
 
-# upgrade_revert NODE: uncordons a node whose upgrade was interrupted before any change, and has since been reverted in
-# the configuration.
+# upgrade_revert NODE: uncordons a node that an interrupted upgrade left drained. This is needed if the user then
+# restores the previous kubernetesVersion, so that the upgrade never finishes.
 upgrade_revert() {
   [ ! -f "$UPGRADE_EMPTIED" ] || upgrade_uncordon "$1"
 }
 
-# upgrade_end NODE: waits until the Node reports the installed kubelet version, and uncordons it. After an upgrade it
-# also waits until the Node is Ready, even if the user installs the CNI.
+# upgrade_end NODE: waits until the Node reports the installed kubelet version, and uncordons it. If the version has
+# changed, it also waits until the Node is Ready, even with `cni: none`.
 upgrade_end() {
   poll 120 "the Node $1 to report the installed kubelet version" upgrade_is_known "$1"
   [ ! -f "$UPGRADE_HERE" ] || poll 300 "node $1 to be Ready" kube_node_ready "$1"
   upgrade_uncordon "$1"
 }
 
-# upgrade_is_known NODE
 upgrade_is_known() {
   local known installed
   known=$(kube get node "$1" -o 'jsonpath={.status.nodeInfo.kubeletVersion}') || return 1

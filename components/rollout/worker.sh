@@ -8,7 +8,7 @@
 # Guarantees:
 # - Pods keep running, unless the kubelet gets a new minor version. In that case the node is drained, respecting
 #   disruption budgets.
-# - If a component does not become healthy, the node is rolled back and the step fails.
+# - If a component does not become healthy, the node is rolled back and the script fails.
 # - An interrupted update is resumed.
 set -euo pipefail
 
@@ -17,7 +17,8 @@ set -euo pipefail
 load shell/kube/node shell/kube/api shell/kube/applied-config rollout/rollout rollout/runtime rollout/kubelet
 load rollout/upgrade rollout/adopted rollout/space
 
-# Only an upgrade needs preparation, because restarting containerd or the kubelet does not stop any pod.
+# Runs before the worker is changed. Only an upgrade needs a disk space check or a drain, because restarting containerd
+# or the kubelet does not stop any pod.
 guard() {
   [ "$(upgrade_kubelet "$1")" = "$(node_version)" ] || space_refuse_full
   upgrade_drain "$1"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Deletes the Node of a replaced worker before the new machine joins. The new kubelet would reuse the Node with its
-# name, and a Node's provider ID cannot be changed.
+# Deletes the Node of a replaced worker before the new machine joins. Otherwise the new kubelet would reuse that Node,
+# which has the same name, but a Node's provider ID cannot be changed.
 #
 #   forget.sh NODE
 #
@@ -13,7 +13,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api shell/kube/drain
 
-# has_left NODE: succeeds if the Node is marked as leaving, is not Ready, or does not exist.
+# has_left NODE: succeeds if the Node is annotated as being drained, is not Ready, or does not exist.
 has_left() {
   local told
   told=$(kube get node "$1" --ignore-not-found \

@@ -35,9 +35,9 @@ refuse_control_plane() {
       "remove the machine from controlPlanes and run 'pulumi up', which resets it; then add it to a worker pool"
 }
 
-# kubeadm refuses to join while a Node with this name is Ready, and the Node of a replaced machine stays Ready for 40 s.
-# The worker must never reuse the Node of a control-plane node: the cluster would treat the worker as a control-plane
-# node, and the old etcd member would not be removed.
+# stale_node_down NODE: succeeds if no existing Node with this name blocks the join. kubeadm refuses to join while such
+# a Node is Ready, which lasts 40 s after its machine is replaced. A control-plane Node always blocks the join: the
+# worker would inherit its role, and the old etcd member would not be removed.
 stale_node_down() {
   local found
   found=$(kube get node "$1" --ignore-not-found \
@@ -64,7 +64,7 @@ join_cluster() {
     fail "$node cannot read the kubeadm-config ConfigMap; its join credentials may have expired" "" \
       "if the cluster is healthy and reachable, run: pulumi up --replace '**-upload' --replace '**-$node-join'"
   if is_older "$(uname -r)" 5.13; then
-    # In a cluster without kube-proxy, this request is forbidden.
+    # Ignore errors, because reading this ConfigMap is forbidden in a cluster without kube-proxy.
     kube get configmap kube-proxy -n kube-system -o 'jsonpath={.data.config\.conf}' >"$INPUT/kube-proxy" 2>/dev/null ||
       true
     node_refuse_old_kernel "$INPUT/kube-proxy"
@@ -98,7 +98,7 @@ main() {
   kube_use "$KUBELET"
   begin "waiting for $node to be ready"
   kube_await_node "$node" "$namespaces"
-  # This machine may have reused the Node of the previous machine, which cordoned the Node when it left.
+  # Uncordon the Node. It may be the Node of a replaced machine with the same name, which was cordoned for its removal.
   [ "$joined" = 0 ] || drain_revert "$node"
   say "$node is ready after $SECONDS s"
 }

@@ -25,7 +25,7 @@ KUBELET=/etc/kubernetes/kubelet.conf
 # Seconds to wait for the evictions.
 LIMIT=300
 
-# Seconds to wait for the API. The same update may be changing the load balancer.
+# Seconds to wait for the Kubernetes API. It may be briefly unreachable if this update also changes the load balancer.
 PATIENCE=20
 
 # find_node NODE: prints the Node's name, or nothing if the Node does not exist. Fails if the API is unreachable.

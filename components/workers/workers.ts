@@ -16,7 +16,7 @@ import { prefixPaths } from "../util/shell-words";
 export interface WorkerArgs {
   machine: MachineArgs;
   pool: WorkerPool;
-  /** Any of these nodes can delete the Node of the machine that this worker replaces. */
+  /** The control-plane nodes. If this worker replaces a machine, one of them deletes the old machine's Node. */
   controlPlanes: MachineArgs[];
   /** A short-lived kubeconfig with which the kubelet requests its certificate. A secret. */
   discovery: pulumi.Input<string>;
@@ -64,7 +64,8 @@ export class Worker extends pulumi.ComponentResource {
       { parent: this },
     );
     const { providerId } = machine;
-    // The new kubelet would reuse the Node with its name, and a Node's provider ID cannot be changed.
+    // Delete the Node of a replaced machine first. The new kubelet would reuse that Node, which has the same name, but
+    // a Node's provider ID cannot be changed.
     const oldNodeDeleted =
       providerId === undefined
         ? removal
@@ -107,7 +108,10 @@ export class Worker extends pulumi.ComponentResource {
   }
 }
 
-/** The input files of a worker's scripts. Without a machine: the part that all workers share. */
+/**
+ * Returns the input files for the scripts on a worker. If `machine` is omitted, returns only the content that is the
+ * same for all workers.
+ */
 export function workerFiles(
   args: Pick<WorkerArgs, "endpoint" | "caCertificate" | "software" | "options">,
   machine?: MachineArgs,
@@ -127,7 +131,10 @@ export function workerFiles(
 
 const patchesOf = memoize(({ patches }: ControlPlaneOptions) => resolveOptions(patches));
 
-/** Without patches this is the same object, for which the renderers have cached what all workers share. */
+/**
+ * Returns `options` with the resolved patches. If there are no patches, returns `options` itself instead of a copy,
+ * because the rendered kubelet configuration is cached by object identity.
+ */
 function withPatches(options: ControlPlaneOptions, patches?: ResolvedPatch[]): WorkerOptions {
   return options.patches === undefined ? (options as WorkerOptions) : { ...options, patches };
 }

@@ -13,7 +13,7 @@ export interface ClusterCaArgs {
   /** The API endpoint, as `host:port`. */
   endpoint: pulumi.Input<string>;
   options: ControlPlaneOptions;
-  /** A new value reruns the step that creates the CA, as it reruns `kubeadm init`. */
+  /** A new value reruns the script that creates the CA. It also reruns `kubeadm init`. */
   generation: string;
 }
 

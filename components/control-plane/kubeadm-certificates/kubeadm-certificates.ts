@@ -13,7 +13,7 @@ import { resolvedOptions } from "../resolve-options";
 import { type ClusterCaArgs, configuration } from "./cluster-ca";
 
 export interface KubeadmCertificatesArgs extends ClusterCaArgs {
-  /** The step that prepares each control-plane node, in the order of `machines`. */
+  /** The resource that prepares each control-plane machine, in the order of `machines`. */
   hosts: pulumi.Resource[];
   /** Workers join with the same bootstrap token as the control-plane nodes. */
   workers: MachineArgs[];
@@ -21,7 +21,7 @@ export interface KubeadmCertificatesArgs extends ClusterCaArgs {
   caCertificate: pulumi.Input<string>;
   /** The cluster's name in a kubeconfig. */
   clusterName: string;
-  /** The client URLs of an external etcd. Absent with stacked etcd, whose CA is then shared too. */
+  /** The client URLs of an external etcd. Absent with stacked etcd, in which case kubeadm also shares the etcd CA. */
   etcdEndpoints?: pulumi.Input<string[]>;
 }
 
@@ -32,13 +32,13 @@ export interface KubeadmCertificatesArgs extends ClusterCaArgs {
 export class KubeadmCertificates extends pulumi.ComponentResource {
   /** A kubeconfig for a user of the group `kubeadm:cluster-admins`. A secret. */
   readonly kubeconfig: pulumi.Output<string>;
-  /** The step that creates the bootstrap token. Worker joins depend on it. */
+  /** The resource that creates the bootstrap token. Worker joins depend on it. */
   readonly uploaded: pulumi.Resource;
-  /** The download step of each control-plane node, in the order of `machines`. The node's join depends on it. */
+  /** One resource per control-plane node, in the order of `machines`. It downloads the CAs before the node joins. */
   readonly downloads: pulumi.Resource[];
   /** The bootstrap token and the certificate key for the current set of machines. A secret. */
   readonly credentials: pulumi.Output<JoinCredentials>;
-  /** Identifies the current set of machines. A different set gets new credentials. */
+  /** Identifies the current set of machines. When this value changes, new join credentials are created. */
   readonly batch: pulumi.Output<string>;
   /** The cluster CA's certificate in PEM. */
   readonly caCertificate: pulumi.Output<string>;
@@ -66,7 +66,8 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
         machines,
         args: [],
         input: {
-          // Any node can use the first node's file, because the upload phases ignore node-specific settings.
+          // upload.yaml is rendered for the first node, but works on any node: kubeadm ignores node-specific settings
+          // when it creates the token and uploads the certificates.
           "upload.yaml": pulumi
             .all([nodeOf(first), endpoint, resolvedOptions(options), args.etcdEndpoints, this.credentials])
             .apply(([node, at, resolved, etcd, credentials]) =>
@@ -133,7 +134,7 @@ export function discoveryFor(
 }
 
 export interface RevokeCredentialsArgs {
-  /** The control-plane nodes. The step runs on any available node. */
+  /** The control-plane nodes. Any available node can revoke the credentials. */
   machines: MachineArgs[];
   shared: KubeadmCertificates;
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Revokes the join credentials: deletes the bootstrap token, the uploaded certificates, and the tokens that own them.
+# Revokes the join credentials. Deletes the bootstrap token, the kubeadm-certs Secret, and the tokens that kubeadm
+# created to expire that Secret.
 #
 #   revoke.sh
 #
@@ -11,8 +12,8 @@ set -euo pipefail
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/api
 
-# For each upload, kubeadm creates a token whose only purpose is to expire the upload. These tokens have this
-# description.
+# Each `kubeadm init phase upload-certs` creates a token with this description. The only purpose of that token is to
+# expire the kubeadm-certs Secret.
 UPLOAD='Proxy for managing TTL for the kubeadm-certs secret'
 
 uploads() {

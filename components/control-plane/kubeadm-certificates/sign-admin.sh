@@ -17,7 +17,7 @@ main() {
   [ -f "$PKI/ca.key" ] || exit "$TRY_NEXT_MACHINE"
   kube_require_here
   begin "signing the administrator's certificate"
-  # `kubeadm init` binds this group to the cluster-admin role for its own admin.conf.
+  # `kubeadm init` binds the group kubeadm:cluster-admins to the cluster-admin role.
   kubeadm kubeconfig user --config "$INPUT/kubeadm.yaml" --client-name kubeadm-ha-admin --org kubeadm:cluster-admins \
     --validity-period "$1" 2>"$INPUT/log" ||
     fail "kubeadm could not sign the administrator's certificate: $(tail -n 1 "$INPUT/log")"

@@ -16,8 +16,8 @@ main() {
   node_is_member || exit "$TRY_NEXT_MACHINE"
   kube_require_here
   begin "creating the join credentials"
-  # Use a copy of admin.conf. With the default path, kubeadm would connect to the address in upload.yaml, which may
-  # belong to a different machine.
+  # Use a copy of admin.conf. Given the default path of admin.conf, kubeadm would connect to the address in upload.yaml,
+  # which may belong to a different machine.
   install -m 0600 "$KUBE_CONFIG" "$INPUT/admin.conf"
   logged upload kubeadm init phase bootstrap-token --config "$INPUT/upload.yaml" --kubeconfig "$INPUT/admin.conf" \
     --skip-token-print ||

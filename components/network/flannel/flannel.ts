@@ -15,7 +15,10 @@ export interface FlannelValues {
 }
 
 const namespace = "kube-flannel";
-/** Upstream sets only `enforce`. The cluster's defaults would otherwise audit and warn about every flannel pod. */
+/**
+ * Pod Security labels for flannel's namespace. The upstream manifest sets only `enforce`, but without the other two,
+ * the cluster's defaults would audit and warn about every flannel pod.
+ */
 const podSecurity = Object.fromEntries(
   ["enforce", "audit", "warn"].map((mode) => [`pod-security.kubernetes.io/${mode}`, "privileged"]),
 );
@@ -27,7 +30,7 @@ const onLinux = {
 
 const cniConfig = {
   name: "cbr0",
-  // Upstream has 1.0.0, which the older flannel plugin in existing bundles does not support.
+  // The upstream manifest uses 1.0.0, but the older flannel plugin in existing offline bundles does not support it.
   cniVersion: "0.3.1",
   plugins: [
     { type: "flannel", delegate: { hairpinMode: true, isDefaultGateway: true } },
@@ -36,18 +39,19 @@ const cniConfig = {
 };
 
 /**
- * Upstream installs the CNI configuration with an init container. That makes the node Ready before flanneld has written
- * the subnet, so each pod of a new node fails to start once and waits about 12 s. Here the main container copies it
- * afterwards: a hook or a startup probe would be lost if the kubelet restarted meanwhile. `sh`, `cp` and `sleep` are
- * BusyBox's in upstream's Alpine image.
+ * Shell code that installs the CNI configuration after flanneld has written its subnet file. The upstream manifest uses
+ * an init container, which makes the node Ready too early: each pod on a new node fails once and waits about 12 s. This
+ * code runs in the main container, because a hook or a startup probe would be lost in a kubelet restart. It needs `sh`,
+ * `cp` and `sleep`, which the upstream Alpine image has.
  */
 const configurePlugin = `{ until test -f /run/flannel/subnet.env &&
   cp -f /etc/kube-flannel/cni-conf.json /etc/cni/net.d/10-flannel.conflist
 do sleep 0.2; done; } &`;
 
 /**
- * flannel with the VXLAN backend. It follows Documentation/kube-flannel.yml of flannel-io/flannel, and each difference
- * has its reason next to it. The objects' names and labels differ only because existing clusters have them.
+ * Renders the manifest of flannel with the VXLAN backend. It follows Documentation/kube-flannel.yml of
+ * flannel-io/flannel, and comments explain each difference. Object names and labels differ from upstream only to stay
+ * compatible with existing clusters.
  */
 export function flannelManifest(values: FlannelValues): string {
   const metadata = { name: "flannel", namespace, labels };
@@ -106,8 +110,8 @@ function networksOf(podCidr: string): object {
 }
 
 /**
- * Upstream lets flanneld use the interface of the default route. `--iface` selects the interface with the node's
- * address instead, which may be a private one. On a dual-stack node, that interface needs both addresses.
+ * Returns the flanneld command line. By default, flanneld uses the interface of the default route. `--iface` selects
+ * the interface with the node's IP address instead. On a dual-stack node, that interface needs both addresses.
  */
 function flanneld(podCidr: string): { line: string; name: string; fieldPath: string } {
   const flanneld = "exec /opt/bin/flanneld --ip-masq --kube-subnet-mgr";
@@ -142,7 +146,7 @@ function daemonSet({ podCidr, image, endpoint, pluginImage }: FlannelValues, con
   return {
     selector: { matchLabels: { app: "flannel" } },
     template: {
-      // Not upstream: the annotation restarts the pods for a new configuration, which they read only at start.
+      // This annotation is not in the upstream manifest. It is a hash of the ConfigMap, so a change restarts the pods.
       metadata: { labels, annotations: { "kubeadm-ha/config": config } },
       spec: {
         affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: onLinux } },
@@ -151,7 +155,8 @@ function daemonSet({ podCidr, image, endpoint, pluginImage }: FlannelValues, con
         serviceAccountName: "flannel",
         // Upstream tolerates only NoSchedule, but a worker pool with a NoExecute taint needs a pod network too.
         tolerations: [{ operator: "Exists" }],
-        // Upstream always installs the plugin. A bundle or a preinstalled node has it, and may have no registry.
+        // The upstream manifest always installs the CNI plugin from an image. Nodes with an offline bundle or
+        // preinstalled software already have the plugin, and may be unable to pull that image.
         initContainers: pluginImage ? [installPlugin] : undefined,
         containers: [
           {
@@ -162,21 +167,21 @@ function daemonSet({ podCidr, image, endpoint, pluginImage }: FlannelValues, con
               env(addresses.name, addresses.fieldPath),
               env("POD_NAME", "metadata.name"),
               env("POD_NAMESPACE", "metadata.namespace"),
-              // Upstream uses the Service's address, with which flanneld crashes until kube-proxy runs.
+              // Use the API endpoint directly. With the `kubernetes` Service, flanneld crashes until kube-proxy runs.
               { name: "KUBERNETES_SERVICE_HOST", value: host },
               { name: "KUBERNETES_SERVICE_PORT", value: port },
               { name: "EVENT_QUEUE_DEPTH", value: "5000" },
               { name: "CONT_WHEN_CACHE_NOT_READY", value: "false" },
             ],
-            // Upstream's probes are left out. They need port 8081 on every node, which may be taken, and /readyz, which
-            // the flannel 0.26 in existing bundles lacks. network/verify.sh tests real traffic instead.
+            // The upstream health probes are left out. They need port 8081, which may be in use on a node, and /readyz,
+            // which flannel 0.26 in existing offline bundles lacks. network/verify.sh tests real traffic instead.
             resources: { requests: { cpu: "100m", memory: "50Mi" } },
             // Keep the root file system writable: the image's iptables is a wrapper that rewrites links in /usr/sbin.
             securityContext: { privileged: false, capabilities: { add: ["NET_ADMIN", "NET_RAW"] } },
             volumeMounts: [mounts.run, mounts.config, mounts.cni, mounts.lock],
           },
         ],
-        // Upstream leaves it to the container runtime to create missing directories.
+        // Unlike the upstream manifest, set `type`, so that the kubelet creates missing directories.
         volumes: [
           { name: "run", hostPath: { path: "/run/flannel", type: "DirectoryOrCreate" } },
           { name: "cni", hostPath: { path: "/etc/cni/net.d", type: "DirectoryOrCreate" } },

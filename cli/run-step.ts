@@ -24,7 +24,10 @@ export interface Reached {
   ssh: SshRoute | OwnLogin;
 }
 
-/** Runs a script on machines in the same way as a Pulumi step. Returns the results in the order of `machines`. */
+/**
+ * Runs a script on machines over SSH, with the same wrapper and shell libraries that `pulumi up` uses. Returns the
+ * results in the order of `machines`.
+ */
 export function runStep(machines: Reached[], { kind, args = [], deadline }: MachineStep): Promise<CommandResult[]> {
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);
@@ -39,7 +42,7 @@ export function membersOf({ machines, etcdEndpoints }: Pick<ListedCluster, "mach
   return machines.filter((machine) => hasMember({ listed: machines, etcdEndpoints }, machine));
 }
 
-/** Like `membersOf`, but throws if the stack does not manage etcd. For commands that operate on the members. */
+/** Returns the machines that run an etcd member. Unlike `membersOf`, throws if the stack does not manage etcd. */
 export function ownMembersOf(cluster: ListedCluster): ListedMachine[] {
   const { name, etcdEndpoints } = cluster;
   if (etcdEndpoints !== undefined)

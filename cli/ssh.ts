@@ -34,7 +34,10 @@ export interface MachineScript {
 
 /** The maximum number of parallel connections. Each connection needs a local process. */
 const concurrency = 50;
-/** The maximum through a bastion host. By default, sshd starts to drop logins above ten at once (`MaxStartups`). */
+/**
+ * The maximum number of parallel connections through a bastion host. By default, sshd starts to drop connections when
+ * more than ten logins are in progress (`MaxStartups`).
+ */
 const bastionConcurrency = 10;
 
 /** Calls `act` for each machine, with limited concurrency. Returns the results in the order of `machines`. */
@@ -99,7 +102,10 @@ export function onMachine(login: SshRoute | OwnLogin, { text, limit, content }: 
   });
 }
 
-/** Logs in with the same library as Pulumi steps. It decrypts protected keys and writes its errors to ssh.log. */
+/**
+ * A bash command that connects with components/remote/ssh.sh, the SSH library that `pulumi up` also uses. The library
+ * decrypts passphrase-protected keys and writes its errors to ssh.log.
+ */
 const stepLogin = '. "$0"; ssh_limited "$@" || { status=$?; [ ! -f ssh.log ] || cat ssh.log >&2; exit "$status"; }';
 const library = join(__dirname, "../components/remote/ssh.sh");
 

@@ -32,8 +32,8 @@ collect_software() {
   [ ! -e /var/lib/kubeadm-ha/member ] || [ -e /var/lib/kubeadm-ha/adopted ] || echo ours
 }
 
-# Prints "host-key TYPE KEY" for one of sshd's host keys, preferably Ed25519. RSA comes last, because
-# Pulumi's provider can use it only with SHA-1.
+# Prints "host-key TYPE KEY" for one of sshd's host keys, preferably Ed25519. RSA is the last choice, because Pulumi's
+# command provider can verify an RSA host key only with SHA-1.
 collect_host_key() {
   local file type keys=""
   for file in $(sshd -T 2>/dev/null | awk '$1 == "hostkey" { print $2 }'); do
@@ -47,9 +47,9 @@ collect_host_key() {
   done
 }
 
-# Prints "flag NAME VALUE" for each kube-apiserver flag, "keyless FILE" for each shared key or certificate that is
-# missing, and "etcd" if the node runs an etcd member. With an external etcd, etcdctl must be installed, because the
-# node has no etcd image to extract it from.
+# Prints "flag NAME VALUE" for each kube-apiserver flag, and "etcd" if the node runs an etcd member. Prints
+# "keyless FILE" for each missing key or certificate that all control-plane nodes must have. With an external etcd,
+# etcdctl must be installed, because the node has no etcd image that contains etcdctl.
 collect_control_plane() {
   local file shared=(ca.key front-proxy-ca.key sa.key)
   [ -f "$MANIFESTS/kube-apiserver.yaml" ] || return 0

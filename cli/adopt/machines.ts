@@ -16,7 +16,10 @@ export interface Machine {
   region?: string;
 }
 
-/** The kubelet flags that adoption accepts: those that any kubeadm version writes, and those with a stack option. */
+/**
+ * The kubelet flags that `kubeadm-ha adopt` accepts on an existing node. Either kubeadm writes the flag itself, or the
+ * stack configuration has an option for it.
+ */
 const kubeletFlags = [
   ...["cgroup-driver", "cloud-provider", "container-runtime", "container-runtime-endpoint", "hostname-override"],
   ...["network-plugin", "node-ip", "node-labels", "pod-infra-container-image", "provider-id", "register-with-taints"],

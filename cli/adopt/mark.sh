@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Marks an existing node as a member of this cluster, so that later steps do not treat it as a half-finished join.
+# Marks an existing node as a member of this cluster, so that `pulumi up` does not treat it as a half-finished join.
 #
 #   mark.sh control-plane|worker
 #
-# Guarantees: no running process and no cluster file is changed. The first rollout changes nothing either
-# (rollout/adopted.sh). The script is idempotent.
+# Guarantees: no running process and no cluster file is changed. The first `pulumi up` afterwards changes nothing
+# either (see components/rollout/adopted.sh). The script is idempotent.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -22,7 +22,7 @@ main() {
       use_work
       images_extract_etcdctl "$(images_of_member)"
     fi
-    # kubeadm created the CAs, and their keys stay on the control-plane nodes.
+    # This empty file records that kubeadm created the CAs, so the CA keys exist only on the control-plane nodes.
     : >"$NODE_AUTHORITY"
   fi
   : >"$CONTAINERD_OWN"

@@ -42,7 +42,7 @@ export function stackFile(
 /** kubeadm's default Service CIDR. */
 const serviceCidr = "10.96.0.0/12";
 
-/** Builds `kubeadm-ha:cluster` from the settings in which the cluster differs from the kubeadm-ha defaults. */
+/** Builds the `kubeadm-ha:cluster` section of the stack configuration. Settings with default values are omitted. */
 function clusterOf({ configuration, kubelet, kubeProxy }: ClusterFacts, controlPlanes: Machine[]): object {
   const { networking = {}, apiServer = {}, etcd = {}, imageRepository, encryptionAlgorithm } = configuration;
   const unlessDefault = (value: string | undefined, usual: string) => (value === usual ? undefined : value);
@@ -87,8 +87,8 @@ function component({ extraArgs = [], extraVolumes, extraEnvs = [] }: Json = {}):
 }
 
 /**
- * What to leave out of the stack configuration. `fields` are set by kubeadm or have their own stack option. `unsaid`
- * are the values that appear in a field that was never set.
+ * The kubelet and kube-proxy settings that are not copied to the stack configuration. `fields` lists the settings that
+ * kubeadm sets or that have their own stack option. `unsaid` lists the values that mean "not set".
  */
 const omitted = {
   kubelet: {

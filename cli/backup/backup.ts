@@ -27,10 +27,11 @@ export const backup: Command = {
     const machines = ownMembersOf(await clusterOfStack(values));
     // If the last scheduled backup failed, systemd would otherwise report the unit as failed until the next run.
     const resetFailed = "systemctl reset-failed kubeadm-ha-backup 2>/dev/null || true";
-    // Use a clean environment, as the timer does, so that the session's proxy variables do not affect the backup.
+    // Run the backup with a clean environment, as the systemd timer does. Proxy variables of the SSH session must not
+    // affect the backup.
     const run = `env -i HOME=/root PATH=${searchPath} LC_ALL=C ${program}`;
     const now = values.list ? "" : `${run} || exit\n${resetFailed}\n`;
-    // Use the same PATH as Pulumi steps, because sudo sets a different PATH on some systems.
+    // Use the same PATH as the scripts that `pulumi up` runs, because sudo sets a different PATH on some systems.
     const script = `export PATH=${searchPath}
 if ! [ -x ${program} ]; then
   echo "error: no backups are configured; set cluster.backup, then run 'pulumi up'" >&2
@@ -47,7 +48,7 @@ ${now}${program} list`;
   },
 };
 
-/** Merges the machines' backup lists into one table, with at most `most` of the newest backups per machine. */
+/** Merges the backup lists of all machines into one table. `most` limits the rows per machine, newest first. */
 export function table(machines: Pick<ListedMachine, "name">[], answers: CommandResult[], most: number): string {
   const wide = Math.max(...machines.map(({ name }) => name.length), 7) + 1;
   const rows = answers.flatMap(({ status, stdout }, i) => {

@@ -8,8 +8,8 @@
 # machine.
 #
 # Guarantees: a member does not serve requests while it is defragmented, so the script holds the etcd lock and waits
-# until the other members have quorum without it. During a NOSPACE alarm it skips both. It clears the alarm only if
-# the database has free space.
+# until the other members have quorum without it. During a NOSPACE alarm it skips the lock and the wait. It clears the
+# alarm only if the database has free space.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -25,7 +25,7 @@ mib() {
   echo "$(($1 >> 20)) MiB"
 }
 
-# defragment ID NAME URL FULL
+# defragment ID NAME URL FULL: defragments one etcd member. FULL is not empty if etcd has a NOSPACE alarm.
 defragment() {
   local before
   etcd_is_healthy "$3" >/dev/null || {
@@ -44,7 +44,8 @@ defragment() {
   echo "$2: $(mib "$before") before, now $(mib "$(status_of "$3" dbSize)")"
 }
 
-# Old revisions usually take most of the space. After the compaction, clients must restart their watches.
+# Compacts the etcd history, because old revisions usually take most of the space. Afterwards, clients must restart
+# their watches.
 cut_history() {
   local revision
   say "etcd rejects writes because its database is full ($(mib "$(status_of "$(etcd_own_url)" dbSize)"))"
@@ -66,7 +67,8 @@ take_writes() {
   # This clears all alarms. NOSPACE is the only alarm here, because main stops on a CORRUPT alarm.
   etcd_ctl alarm disarm >/dev/null
   echo "etcd accepts writes again"
-  # The quota cannot be raised earlier, because a rollout takes a lock in etcd, which is a write.
+  # Suggest a higher quota only now. To change the quota, `pulumi up` must write a lock to etcd, which fails while the
+  # database is full.
   [ "$used" -lt $((quota * 9 / 10)) ] ||
     echo "$(mib "$used") of $(mib "$quota") are in use; increase etcd.quotaBackendBytes and run 'pulumi up' now"
 }
@@ -76,7 +78,7 @@ main() {
   attempt poll 20 "the etcd member list" etcd_members
   [ "$attempted" = 0 ] || exit "$TRY_NEXT_MACHINE"
   list=$(etcd_members)
-  # Use all members as endpoints, so that the lock survives while one member is being defragmented.
+  # Give etcdctl all members as endpoints, so that it keeps the etcd lock while one member is being defragmented.
   etcd_use_members <<<"$list"
   leader=$(printf %x "$(status_of "$(etcd_own_url)" leader)")
   alarms=$(etcd_ctl alarm list)
@@ -84,7 +86,7 @@ main() {
     fail "the data of an etcd member differs from the other members: $(grep CORRUPT <<<"$alarms")" \
       "no CORRUPT alarm" "replace the machine of that member, then run this command again"
   full=$(grep NOSPACE <<<"$alarms") || true
-  # Taking the lock is a write, so it is impossible while the database is full.
+  # Acquiring the etcd lock is a write, so it is impossible while the database is full.
   if [ -n "$full" ]; then cut_history; else etcd_hold 600; fi
   order=$(sort --stable --key=1,1 <(sed "/^$leader|/!s/^/0 /; t; s/^/1 /" <<<"$list") | cut -d' ' -f2-)
   while IFS='|' read -r id _ name _ client _; do

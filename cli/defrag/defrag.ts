@@ -22,7 +22,8 @@ export const defrag: Command = {
     const { values } = parseArgs({ args, options: clusterOptions });
     const step = { kind: "defragment", deadline: 3000 } as const;
     let errors: string[] = [];
-    // Any working member can defragment all members. Try the next machine after TRY_NEXT_MACHINE or an SSH failure.
+    // defrag.sh can defragment all etcd members from any one machine. Try the next machine if the local etcd member
+    // does not respond (exit status 75) or SSH fails (255).
     for (const machine of ownMembersOf(await clusterOfStack(values))) {
       const answers = await runStep([machine], step);
       process.stdout.write(answers[0].stdout);

@@ -29,7 +29,10 @@ ${chosen()
 Exit status: 0 if all guarantees were met, 1 if a guarantee was not met, 2 on an error or if every fault was skipped.
 `;
 
-/** Prints each result immediately, because a fault takes about a minute and an interrupted drill prints no table. */
+/**
+ * Prints the result of one fault immediately. Each fault takes about a minute, and an interrupted drill never prints
+ * the final table.
+ */
 function progress(run: Run): void {
   const { what, leftOut, reads, writes } = faultReport(run);
   const found =

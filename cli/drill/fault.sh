@@ -23,10 +23,10 @@ UNIT=kubeadm-ha-drill
 COPY=/run/kubeadm-ha/drill.sh
 # All systemd services that a cluster machine may run.
 SERVICES=(kubelet containerd etcd haproxy nginx keepalived)
-# The changes that set_right must revert: stopped services, and the file that fills the disk.
+# The services that this script stopped, and the file that it created to fill the disk. set_right reverts both.
 stopped=() ballast=""
 
-# processes: prints the PIDs of all pods and of SERVICES.
+# processes: prints the PIDs of all pod processes and of the systemd services in SERVICES.
 processes() {
   local names
   names=$(IFS='|' && echo "${SERVICES[*]}")
@@ -78,7 +78,7 @@ has_begun() {
   systemd-notify --ready
 }
 
-# stay SECONDS: sleeps until SECONDS have passed since the script started.
+# stay DURATION: sleeps until DURATION seconds have passed since the script started.
 stay() {
   sleep "$(($1 > SECONDS ? $1 - SECONDS : 0))"
 }
@@ -185,7 +185,7 @@ main() {
     kubelet) ;;
     *) command -v nft >/dev/null || refuse "nftables is not installed" ;;
   esac
-  # Run a copy, because this file is deleted when the step exits.
+  # The systemd unit runs a copy of this script, because the original file is deleted when the SSH command exits.
   install -D -m 0700 "$0" "$COPY"
   systemd-run --quiet --collect --unit="$UNIT" --service-type=notify --property=NotifyAccess=all bash "$COPY" now "$@"
 }

@@ -2,7 +2,7 @@ import type { ListedCluster, ListedMachine } from "../../components/remote/inven
 import { membersOf } from "../run-step";
 import type { Report } from "../status/report";
 
-/** The longest allowed time without a successful response, in seconds. */
+/** The longest time that the API may be unavailable for reads and for writes during a fault, in seconds. */
 export interface Guarantee {
   read: number;
   write: number;
@@ -12,7 +12,7 @@ export interface Guarantee {
 export interface Fault {
   /** The name that `--only` accepts. */
   name: string;
-  /** The description in reports. Keep it under 30 characters, so that it fits in the picture. */
+  /** The description in reports. Keep it under 30 characters, so that it fits in the SVG timeline (`--picture`). */
   what: string;
   /** The FAULT argument of `cli/drill/fault.sh`. */
   does: "killed" | "frozen" | "stopped" | "process" | "kubelet" | "link" | "full";
@@ -20,11 +20,11 @@ export interface Fault {
   to: keyof typeof selectors;
   /** The process to kill, as a pkill(1) pattern. */
   program?: string;
-  /** Overrides the default {@link guarantees}. */
+  /** The longest API outage that this fault may cause. Defaults to {@link guarantees}. */
   promise?: Guarantee;
 }
 
-/** The limits for every fault that does not set its own. */
+/** The longest API outage that a fault may cause, in seconds, unless the fault sets its own limits in `promise`. */
 export const guarantees: Guarantee = { read: 1, write: 1.5 };
 
 /** etcd detects a lost leader after 1 to 2 s, and serves no requests until it has elected a new leader. */
@@ -33,7 +33,7 @@ const election: Guarantee = { read: 2.5, write: 2.5 };
 /** The standby load balancer detects the failure of the active load balancer after 1.2 to 1.7 s. */
 const takeover: Guarantee = { read: 2, write: 2 };
 
-/** Ordered from least to most disruptive. */
+/** All faults that a drill can inject, from the least to the most disruptive. */
 export const faults: Fault[] = [
   { name: "kubelet", what: "kubelet stopped", does: "kubelet", to: "controlPlane" },
   { name: "api-server", what: "API server killed", does: "process", to: "controlPlane", program: "kube-apiserver" },
@@ -58,7 +58,10 @@ export const faults: Fault[] = [
   { name: "address", what: "virtual IP holder power loss", does: "killed", to: "holder", promise: takeover },
 ];
 
-/** The faults named in a comma-separated list, in drill order, or all faults by default. Throws on an unknown name. */
+/**
+ * Returns the faults named in the comma-separated list `only`, or all faults if there is no list. The result has the
+ * order of `faults`. Throws on an unknown name.
+ */
 export function chosen(only?: string): Fault[] {
   const names = only?.split(",") ?? [];
   const known = faults.map(({ name }) => name);

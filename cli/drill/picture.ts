@@ -2,13 +2,16 @@ import { type Figures, faultReport, gaps, inSeconds } from "./report";
 import type { Run, Tried } from "./run";
 import type { RequestRecord } from "./traffic";
 
-/** In pixels: the picture's width, the edges of the timeline, and the heights of one fault and of one bar. */
+/** In pixels: the image width, three edges of the timeline, and the heights of a fault's row and of one bar in it. */
 const [width, left, right, top, lane, strip] = [1000, 250, 855, 62, 44, 13];
 
-/** Milliseconds of traffic that are shown before a fault starts. */
+/** The timeline starts this many milliseconds before the fault. */
 const before = 1_000;
 
-/** The shortest time without a response that is drawn as a gap, in milliseconds. The normal interval is 100 ms. */
+/**
+ * A time without an API response is drawn as an outage if it lasts at least this many milliseconds. Responses normally
+ * arrive every 100 ms.
+ */
 const minGap = 400;
 
 const title = "API availability during each fault, at 10 reads and 10 writes per second";
@@ -23,8 +26,8 @@ const colours = {
 };
 
 /**
- * Draws the results of a drill as SVG. Each fault has one lane, with reads above writes. The picture has its own
- * background, so it is readable on any page.
+ * Draws the results of a drill as an SVG timeline. Each fault has one row, with reads above writes. The image has its
+ * own background, so it is readable on any page.
  */
 export function picture(runs: Run[]): string {
   const tried = runs.flatMap((run) => ("leftOut" in run ? [] : [run]));

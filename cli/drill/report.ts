@@ -11,7 +11,7 @@ export interface DrillReport {
   version: 1;
   /** The cluster's name. */
   cluster: string;
-  /** Whether all guarantees were met for every fault. */
+  /** Whether the cluster passed the test for every fault. See {@link FaultReport.kept}. */
   kept: boolean;
   faults: FaultReport[];
 }
@@ -22,7 +22,10 @@ export interface FaultReport {
   name: string;
   /** A short description of the fault. */
   what: string;
-  /** Whether the gaps stayed within their limits, no write was lost, and the cluster recovered. True if skipped. */
+  /**
+   * Whether the cluster passed the test: API outages stayed within their limits, no write was lost, and the cluster
+   * recovered. Also true if the fault was skipped.
+   */
   kept: boolean;
   /** The reason why the fault was skipped. If set, the fields below are absent. */
   leftOut?: string;
@@ -32,7 +35,7 @@ export interface FaultReport {
   writes?: Figures;
   /** The number of acknowledged writes that were missing after the fault. */
   lost?: number;
-  /** The longest allowed gaps, in seconds. */
+  /** The longest allowed time without a successful API response, in seconds. */
   promised?: Guarantee;
   /** Seconds from the end of the fault until the cluster was healthy. Absent if it did not recover in 5 minutes. */
   wholeAfter?: number;
@@ -40,7 +43,7 @@ export interface FaultReport {
   findings?: string;
 }
 
-/** The statistics of either the reads or the writes. */
+/** The statistics of either the read requests or the write requests during one fault. */
 export interface Figures {
   /** The number of requests sent. */
   sent: number;

@@ -66,7 +66,10 @@ export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promis
 
 type Outcome = Pick<Tried, "begun" | "over"> | Pick<LeftOut, "leftOut">;
 
-/** Milliseconds for which traffic continues after a fault, because a recovering machine can also disrupt requests. */
+/**
+ * The drill keeps sending API requests for this many milliseconds after a fault ends, because a recovering machine can
+ * also disrupt requests.
+ */
 const recoveryTime = 10_000;
 
 /** Injects one fault while sending API requests, then waits until the cluster is healthy again. */
@@ -91,8 +94,8 @@ async function injectFault(
     return { begun, over };
   });
   if ("leftOut" in outcome) return { fault, leftOut: outcome.leftOut };
-  // Check the health only after the traffic has stopped. The check adds load to every machine and would skew the
-  // results.
+  // Check the cluster's health only after the test requests have stopped. The check adds load to every machine and
+  // would distort the measurements.
   return { fault, machine: machine.name, ...traffic, ...outcome, after: await waitUntilHealthy(cluster, 300) };
 }
 

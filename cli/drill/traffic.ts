@@ -14,7 +14,7 @@ export interface RequestRecord {
 }
 
 export interface Traffic {
-  /** In the order of completion. */
+  /** All API requests, in the order in which they completed. */
   requests: RequestRecord[];
   /** The names of objects that were missing afterwards, although the API had acknowledged their creation. */
   lost: string[];
@@ -27,8 +27,8 @@ const requestInterval = 50;
 const requestTimeout = 2_000;
 
 /**
- * The number of persistent connections, which the load balancer spreads over the API servers. They carry three quarters
- * of the requests. Each other request opens a new connection.
+ * The number of persistent connections to the API endpoint. The load balancer spreads them over the API servers. Three
+ * of four requests use these connections, and the fourth request opens a new connection.
  */
 const persistentConnections = 3;
 
@@ -55,7 +55,7 @@ export async function trafficDuring<Outcome>(
     const existing = new Set(items.map((item: Json) => item.metadata.name));
     return { requests, lost: written.filter((name) => !existing.has(name)), outcome };
   } finally {
-    // A failed deletion is harmless: the name of the namespace shows that a drill created it.
+    // Ignore a failure to delete the test namespace. It is harmless, and its name shows that a drill created it.
     await once(client, { method: "DELETE", path: namespace }).catch(() => {});
   }
 }
@@ -101,7 +101,10 @@ async function send<Outcome>(client: Client, action: () => Promise<Outcome>, req
   }
 }
 
-/** Lists the written objects, with retries. An API server that has just started rejects requests for a few seconds. */
+/**
+ * Lists the ConfigMaps that the drill wrote to the API. Retries for 60 s, because an API server that has just started
+ * rejects requests for a few seconds.
+ */
 async function listWithRetry(client: Client, path: string): Promise<Json> {
   const end = Date.now() + 60_000;
   for (;;) {

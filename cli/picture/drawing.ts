@@ -52,7 +52,9 @@ type Point = [x: number, y: number];
 const topOf = ({ x, y, width }: Area): Point => [x + width / 2, y];
 const middleOf = ({ x, y, width, height }: Area): Point => [x + width / 2, y + height / 2];
 
-/** The box width that fits the texts of these boxes, limited so that `count` boxes fit in a row. */
+/**
+ * Returns a box width that fits the longest text in `boxes`. The width is limited so that `count` boxes fit in a row.
+ */
 function boxWidth(boxes: Box[], count: number): number {
   const needed = boxes.map(({ name, note = "", badge = "" }) =>
     Math.max(name.length * letter.name, note.length * letter.note, badge.length * letter.note),
@@ -66,7 +68,7 @@ function areasOf({ boxes }: Row, width: number, y: number, centre: number): Area
   return boxes.map((_, i) => ({ x: Math.round(left + i * (width + gap)), y, width, height: 16 + line * lines }));
 }
 
-/** Connects the boxes above to the boxes below through one shared horizontal line. */
+/** Draws the lines that connect one row of boxes to the next row, through one shared horizontal line. */
 function wires(above: Point[], below: Point[]): Shape[] {
   if (above.length === 0) return [];
   const bus = below[0][1] - between / 2 - 4;

@@ -5,10 +5,13 @@ import type { Preview } from "../plan/preview";
 import { type Slot, slotsOf } from "../plan/slots";
 import { classOf, parseUrn } from "../plan/urn";
 
-/** How a machine or load balancer changes. An unchanged item has no mark. */
+/** How the update changes a machine or load balancer in the picture. An unchanged item has no `Mark`. */
 export type Mark = "new" | "gone" | "replaced" | "changed" | "unknown";
 
-/** A machine, or a load balancer or etcd cluster whose machines this stack does not manage. */
+/**
+ * One item in the picture. It is a machine, or a whole load balancer or etcd cluster if this stack does not manage the
+ * machines behind it.
+ */
 export interface Drawn {
   name: string;
   /** The zone of a machine, or the scheme of an AWS load balancer. */
@@ -31,7 +34,7 @@ export interface DrawnCluster {
   pools: { name: string; machines: Drawn[] }[];
 }
 
-/** The clusters in a preview. A stack's state is treated as a preview without changes. */
+/** Returns the clusters in a Pulumi preview. To draw a stack's state, convert it with `readState` first. */
 export function clustersOf(preview: Preview): DrawnCluster[] {
   const { steps, components } = partsOf(preview);
   return components
@@ -79,7 +82,7 @@ function drawnCluster(cluster: Component, parts: Component[], slots: Slot[], eve
   };
 }
 
-/** The state lists resources in the order of completion, which varies. Sorting keeps the picture stable. */
+/** Sorting by name keeps the picture stable. The order of resources in the Pulumi state varies between runs. */
 const byName = (a: { name: string }, b: { name: string }) => a.name.localeCompare(b.name, "en", { numeric: true });
 
 function markOf({ machine, before, after, joins, uncertain }: Slot, events: Event[]): Mark | undefined {
@@ -99,7 +102,10 @@ const userManaged: Drawn = { name: "user-managed" };
 
 const kinds: Record<string, string> = { haproxy: "HAProxy", nginx: "NGINX" };
 
-/** The load balancers of the API: managed by the cluster, an AWS NLB, or managed by the user. */
+/**
+ * Describes the load balancers in front of the API servers: HAProxy or NGINX machines of this stack, an AWS NLB, or a
+ * load balancer that the user manages.
+ */
 function frontOf(cluster: Component, parts: Component[], slots: Slot[], events: Event[]): DrawnCluster["front"] {
   const { endpointName, controlPlaneEndpoint } = inputsOf(cluster);
   const own = parts.filter(({ urn }) => classOf(urn) === "LoadBalancer");
@@ -126,7 +132,10 @@ function frontOf(cluster: Component, parts: Component[], slots: Slot[], events: 
   return { ...front, members: [external] };
 }
 
-/** Whether the preview shows the real value. A secret is an object or `[secret]`, and an unknown value is a UUID. */
+/**
+ * Whether the Pulumi preview shows the real value. It shows a secret as an object or as `[secret]`, and an unknown
+ * value as a UUID.
+ */
 function isInPreview(value: unknown): value is string {
   return typeof value === "string" && !/^(\[secret\]|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$/.test(value);
 }

@@ -1,6 +1,6 @@
 import type { Mark } from "./drawn";
 
-/** The sign, badge word and legend text of each mark, so that the picture does not depend on colour. */
+/** The symbol, label and legend text for each kind of change, so that the picture is readable without colour. */
 export const marks: Record<Mark, { sign: string; word: string; legend: string }> = {
   new: { sign: "+", word: "new", legend: "new" },
   gone: { sign: "−", word: "removed", legend: "removed" },
@@ -9,5 +9,5 @@ export const marks: Record<Mark, { sign: string; word: string; legend: string }>
   unknown: { sign: "?", word: "unknown", legend: "may be replaced" },
 };
 
-/** The style class of a mark. A machine that may be replaced has the colour of a replaced machine. */
+/** The CSS class for a kind of change. `unknown` (the machine may be replaced) has the same colour as `replaced`. */
 export const styleOf = (mark: Mark): string => (mark === "unknown" ? "replaced" : mark);

@@ -7,13 +7,13 @@ export interface Box {
   /** A second line, below the name. */
   note?: string;
   mark?: Mark;
-  /** A short text that explains the mark, such as `+ new`. */
+  /** A short label that names the change, such as `+ new`. */
   badge?: string;
 }
 
 export interface Row {
   boxes: Box[];
-  /** The lines left of the row: a heading, then details. */
+  /** The text to the left of the row, one string per line: a heading, then details. */
   label: string[];
   /** Whether the boxes are etcd members. A line connects them to each other. */
   peers?: boolean;
@@ -25,7 +25,7 @@ export interface Page {
   rows: Row[];
 }
 
-/** The maximum number of pool boxes. If there are more pools, the last box combines the remaining pools. */
+/** The maximum number of boxes for worker pools. If there are more pools, the last box combines the remaining pools. */
 const maxPools = 5;
 
 /** Arranges a cluster in rows. The machines in each row are clients of the row below. */
@@ -64,13 +64,13 @@ const withoutSuffix = (text: string, end: string) =>
 function boxOf({ name, zone, mark }: Drawn): Box {
   return {
     name,
-    // A long name is usually a cloud zone, such as `eu-west-1a`, which is clear without the prefix.
+    // Add the word "zone" only to a short zone name. A long name, such as `eu-west-1a`, is clear without it.
     ...(zone === undefined ? {} : { note: zone.length < 8 ? `zone ${zone}` : zone }),
     ...(mark === undefined ? {} : { mark, badge: `${marks[mark].sign} ${marks[mark].word}` }),
   };
 }
 
-/** Each pool is drawn as one box, regardless of its number of machines. */
+/** Each worker pool is drawn as one box, regardless of its number of machines. */
 function poolBox({ name, machines }: DrawnCluster["pools"][number]): Box {
   const counted = (Object.keys(marks) as Mark[]).flatMap((mark) => {
     const count = machines.filter((machine) => machine.mark === mark).length;
@@ -85,8 +85,8 @@ function poolBox({ name, machines }: DrawnCluster["pools"][number]): Box {
 }
 
 /**
- * The label lines for etcd: voters, quorum and tolerated failures. If etcd is created or destroyed, they show only the
- * counts while it exists.
+ * Returns the label text for etcd: the number of voters, the quorum and the tolerated failures. If the update creates
+ * or destroys etcd, the text shows `3` instead of `0 → 3` or `3 → 0`.
  */
 function votersText([before, after]: [number, number]): string[] {
   const counts = (count: (voters: number) => number) =>

@@ -8,7 +8,7 @@ const exported = z.object({
       .array(
         z.object({
           urn: z.string(),
-          // True for a resource that a failed update replaced but has not deleted yet.
+          // True for the old copy of a replaced resource, which a failed update has not deleted yet.
           delete: z.boolean().default(false),
           parent: z.string().default(""),
           dependencies: z.array(z.string()).default([]),

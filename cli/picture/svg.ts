@@ -50,7 +50,7 @@ function rulesOf({ text: [strong, soft], ...filled }: typeof light): string {
   ].join("");
 }
 
-/** Follows the viewer's light or dark mode. The picture has its own background, so it is readable on any page. */
+/** The CSS follows the viewer's light or dark mode. The SVG has its own background, so it is readable on any page. */
 const style = [
   "text{font:13px system-ui,-apple-system,'Segoe UI','DejaVu Sans',sans-serif;text-anchor:middle}",
   ".title{font-size:16px;font-weight:600}.title,.start{text-anchor:start}",

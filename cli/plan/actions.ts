@@ -1,21 +1,24 @@
 /** An operation on a cluster, described in Kubernetes terms instead of Pulumi resources. */
 interface Action {
-  /** The text of the plan's row. The next column lists the affected machines. */
+  /** The description of the action in the table that `kubeadm-ha plan` prints. */
   says: string;
   /** The effect on the etcd member of each affected machine, if the machine has a member. */
   member?: "joins" | "leaves" | "restarts";
-  /** Set if the action starts a new etcd cluster, provided that etcd runs on machines with this role. */
+  /** Set if the action creates a new etcd cluster. It applies only if etcd runs on the machines that have this role. */
   begins?: "ControlPlane" | "EtcdCluster";
   /** Whether the node is drained. A drain respects PodDisruptionBudgets. */
   drains?: boolean;
   /** The effect on API clients, as complete sentences. */
   clients?: string;
   /**
-   * An action that runs after this action, although the preview's dependencies show the opposite order. For example, a
-   * machine is destroyed only after it has left the cluster.
+   * The name of an action that must come after this action, although the dependencies in the Pulumi preview show the
+   * opposite order. For example, a machine is destroyed only after it has left the cluster.
    */
   precedes?: string;
-  /** Whether its steps are spread over the run. The order ignores them, because they would form cycles. */
+  /**
+   * True if the action can happen at many points during the update. Its dependencies are ignored when the actions are
+   * sorted, because they would form cycles.
+   */
   spread?: boolean;
 }
 
@@ -27,7 +30,10 @@ const balancerStops =
   "When a load balancer stops, its connections are closed. If a second load balancer shares the virtual IP, " +
   "failover takes about 2 s.";
 
-/** All actions, in the order of a cluster's lifecycle. The plan uses this order if the dependencies give no order. */
+/**
+ * All actions, in the order of a cluster's lifecycle. `kubeadm-ha plan` prints actions in this order unless Pulumi's
+ * dependencies require a different order.
+ */
 const all = {
   "unknown-generation": {
     says: "Unknown: if the generation is different, a new, empty cluster is created",

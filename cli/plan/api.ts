@@ -19,22 +19,22 @@ interface Findings {
   steps: Step[];
   events: Event[];
   slots: Slot[];
-  /** The etcd member counts at each event. Empty if they are unknown. */
+  /** The etcd member counts for each entry of `events`. Empty if the counts are unknown. */
   etcd: Voters[];
-  /** Whether the preview succeeded and the effect of every step is known. */
+  /** Whether the preview succeeded and the effect of every resource change is known. */
   understood: boolean;
   /** Whether the preview includes unchanged resources. */
   complete: boolean;
 }
 
-/** Determines the availability of the API from the planned events. */
+/** Determines whether the Kubernetes API stays available during the planned update. */
 export function apiOf({ steps, events, slots, etcd, understood, complete }: Findings): Api {
   const init = steps.find(({ kind }) => kind === "initCluster");
   if (init?.op === "create") return { state: "comes", clients: [] };
   if (init?.op === "delete" || init?.cause === "different") return { state: "goes", clients: [] };
   const has = (action: ActionName) => events.some((event) => event.action === action);
   const machines = (action: ActionName) => events.find((event) => event.action === action)?.machines ?? [];
-  /** How many machines of this role stop. */
+  /** Counts the machines with this role that are stopped to change their instance type. */
   const stopping = (role: Slot["role"]) =>
     slots.filter((slot) => slot.role === role && machines("machine-stops").includes(slot.machine)).length;
   const noticed = events.filter(({ action }) => action !== "machine-stops" || stopping("ControlPlane") > 0);
@@ -46,7 +46,8 @@ export function apiOf({ steps, events, slots, etcd, understood, complete }: Find
   const overQuorum = events.filter((event, i) => i < etcd.length && stoppedBy(event, members) > etcd[i].mayFail[0]);
   if (moved > spare || (spare === 0 && has("end-balancer")) || overQuorum.some(isStop))
     return { state: "interrupted", clients };
-  // A rollout restarts only what differs on the machine, and a preview does not inspect machines.
+  // The update restarts an etcd member only if its files on the machine differ. A preview does not inspect machines, so
+  // it cannot show whether etcd loses quorum.
   if (overQuorum.length > 0) return { state: "unknown", clients: [...clients, noSpareVoter] };
   const workers = slots.filter(({ role }) => role === "Worker").map(({ machine }) => machine);
   const unknown =

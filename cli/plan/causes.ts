@@ -12,7 +12,7 @@ const hooks: Step["kind"][] = [
 ];
 const settings: Step["kind"][] = ["balancerSettings", "etcdSettings", "controlPlaneSettings", "workerSettings"];
 
-/** Sets the cause of every replaced step of one cluster. */
+/** For each resource of one cluster that Pulumi replaces, records in `cause` and `settings` what really changes. */
 export function withCauses(steps: Step[]): Step[] {
   const byMachine = new Map<string, Step[]>();
   for (const step of steps) {
@@ -30,8 +30,10 @@ export function withCauses(steps: Step[]): Step[] {
 }
 
 /**
- * Whether the arguments or files of a remote step change. A rollout or a load balancer also has the ID of a `-settings`
- * resource as a trigger. Every replacement gives that resource a new ID, which counts only if the settings differ.
+ * Whether the script arguments or input files of a replaced remote Command change.
+ *
+ * Commands that update a node or a load balancer also have the ID of a `-settings` resource as a trigger. That ID
+ * changes whenever the `-settings` resource is replaced, so a new ID is ignored unless the settings really differ.
  */
 function settingsCause(step: Step, settingsResources: Step[]): Comparison {
   const isRollout = ({ component }: Step) => component.name === "Rollout";
@@ -46,18 +48,24 @@ function settingsCause(step: Step, settingsResources: Step[]): Comparison {
   return overall(parts);
 }
 
-/** The trigger that identifies the step's machine, for steps whose meaning depends on it. */
+/**
+ * Returns the index in `triggers` of the machine's instance ID, for a Command that joins or removes a machine or
+ * configures a load balancer. Returns undefined for other resources.
+ */
 function identityPosition({ kind }: Step): number | undefined {
   if (kind === "configureBalancer") return position.machine;
   return (kind !== undefined && kind in joinRoles) || hooks.includes(kind) ? 0 : undefined;
 }
 
-/** Whether the resource is a machine itself, as opposed to a step that runs on it. */
+/** Whether the resource is a machine itself (an EC2 instance or a lab container), not a Command that runs on it. */
 function isMachine({ component, type }: Step): boolean {
   return component.name === "LabMachines" || (component.name === "AwsInstance" && type === "Instance");
 }
 
-/** Compares the machine of a step. If the step hides the identity, uses the other resources of the same machine. */
+/**
+ * Determines whether a replaced Command now runs on a different machine. If the preview hides the instance ID in the
+ * Command's triggers, checks `related`, the other resources for the same machine name.
+ */
 function machineCause(step: Step, related: Step[]): Cause {
   if (related.some((other) => isMachine(other) && other.op === "replace")) return "different";
   const own = ownMachineCause(step);
@@ -65,13 +73,14 @@ function machineCause(step: Step, related: Step[]): Cause {
   if (related.some((other) => isMachine(other) && other.op === "create")) return "different";
   const hook = related.find((other) => other !== step && isHook(other) && other.op === "replace");
   if (hook === undefined) return own;
-  // After a failed run, the hook and the step can refer to different machines.
+  // After a failed update, `hook` and `step` can have different instance IDs in the state. `hook` then gives no
+  // information about the machine of `step`.
   const [former, hooked] = [step, hook].map((each) => triggerOf(each.before, identityPosition(each) ?? 0));
   if (own === "unknown" && compare(former, hooked) === "different") return own;
   return ownMachineCause(hook);
 }
 
-/** Whether the step runs a command when its machine is removed. */
+/** Whether the resource is a removal hook: a Command that runs a script only when its machine is removed. */
 const isHook = ({ kind }: Step): boolean => hooks.includes(kind);
 
 function ownMachineCause(step: Step): Cause {
@@ -79,9 +88,11 @@ function ownMachineCause(step: Step): Cause {
   const index = identityPosition(step) ?? 0;
   const result = compareTrigger(step, index);
   if (result !== "unknown" || isComputed(triggerOf(step.after, index))) return result;
-  // The standard input of a hook contains the machine's identity, and is secret on both sides.
+  // The `stdin` of a removal Command contains the instance ID. The preview hides `stdin`, but if the provider reports
+  // no change to it, the machine is the same.
   if (isHook(step) && step.diff.length > 0 && !step.diff.includes("stdin")) return "same";
-  // The `owner` file of a load balancer contains the identity too, and its fingerprint is not secret.
+  // A load balancer's input file `owner` also contains the instance ID. The fingerprint of that file is not secret, so
+  // compare the old and new fingerprints.
   const [former, present] = [step.before, step.after].map(
     (state) => (triggerOf(state, position.files) as { owner?: unknown } | undefined)?.owner,
   );

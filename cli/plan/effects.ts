@@ -10,13 +10,13 @@ interface Effect {
   machines: string[];
 }
 
-/** The effects of a step. Returns undefined if they cannot be determined. */
+/** Returns the cluster actions that the planned change to one resource causes, or undefined if they are unknown. */
 export function effectsOf(step: Step, slots: Slot[]): Effect[] | undefined {
   if (["same", "read", "refresh"].includes(step.op)) return [];
   const found = catalogEntries(step);
   if (found === undefined) return runsNothing(step) ? [] : undefined;
   const { machine } = step;
-  // A machine that changes its role has two slots.
+  // A machine that changes its role has two entries in `slots`: one for the old role and one for the new role.
   const own = slots.filter((each) => each.machine === machine);
   const slot = own.find(({ after }) => after === (step.op !== "delete")) ?? own[0];
   const all = found.flatMap((entry) => {
@@ -31,7 +31,7 @@ export function effectsOf(step: Step, slots: Slot[]): Effect[] | undefined {
   return all.every((each): each is Effect => each.action !== "unknown") ? all : undefined;
 }
 
-/** Whether Pulumi only removes the step from the state, because the step has no delete command. */
+/** Whether the resource is a deleted Command that has no delete script. Pulumi then only removes it from the state. */
 function runsNothing({ op, urn, before }: Step): boolean {
   return op === "delete" && parseUrn(urn).type.startsWith("command:") && before?.inputs.delete === undefined;
 }
@@ -45,12 +45,13 @@ function outcomesOf(entry: CatalogEntry, step: Step): Outcome[] {
   return step.op === "replace" ? whenReplaced(entry, step) : ["unknown"];
 }
 
-/** Whether creating the step runs a script. Creating a removal hook does not. */
+/** Whether creating the resource runs a script. It does not for a Command that has only a delete script. */
 const runsScript = ({ done, again }: CatalogEntry) => done !== undefined || again !== undefined;
 
 /**
- * An update keeps the triggers, and the provider reruns the script. Steps ignore changes to their script and its input,
- * so a change to either comes from a different version of the components.
+ * Returns the action for a resource that Pulumi updates in place. An updated Command reruns its script. Our Commands
+ * ignore changes to `create` and `stdin`. If either input differs anyway, a different kubeadm-ha version produced the
+ * preview, and the effect is unknown.
  */
 function whenUpdated(entry: CatalogEntry, { diff }: Step): Outcome {
   if (entry.subject === "resource") return entry.updated;
@@ -65,7 +66,7 @@ function whenReplaced(entry: CatalogEntry, { cause }: Step): Outcome[] {
   if (cause === "same") return runsScript(entry) ? ["rerun"] : [];
   if (cause === "unrecorded") return ["record-machine"];
   if (subject === "machine") return ["unknown-machine"];
-  // Any other step does its work whichever trigger changed.
+  // For all other Commands, the action is the same no matter which trigger changed.
   return [subject === "generation" ? "unknown-generation" : again];
 }
 
@@ -76,7 +77,10 @@ export interface Loss {
   name: string;
 }
 
-/** What deleting or replacing the step destroys permanently. `cluster` is the name of the step's cluster. */
+/**
+ * Returns what is permanently destroyed if Pulumi deletes or replaces the resource, such as a machine or a CA.
+ * `cluster` is the name of the cluster that the resource belongs to.
+ */
 export function lossesOf(step: Step, cluster: string): Loss[] {
   if (step.op !== "replace" && step.op !== "delete") return [];
   const found = catalogEntries(step);

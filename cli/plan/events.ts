@@ -4,15 +4,15 @@ import type { Slot } from "./slots";
 import type { Step } from "./step";
 import { changedFiles } from "./triggers";
 
-/** One action and all the machines that it affects. Each event is one row of the plan. */
+/** One action and all the machines that it affects. `kubeadm-ha plan` prints each event as one table row. */
 export interface Event {
   action: ActionName;
   machines: string[];
-  /** The changed input files. Only listed for actions that can restart an etcd member. */
+  /** The changed input files of the action's scripts. Only listed for actions that can restart an etcd member. */
   files: string[];
 }
 
-/** The events of a cluster in execution order, and the steps whose effects are unknown. */
+/** Returns the planned actions of a cluster in execution order, and the resources whose effects are unknown. */
 export function eventsOf(steps: Step[], slots: Slot[]): { events: Event[]; unknown: Step[] } {
   const found = steps.map((step) => ({ step, happens: effectsOf(step, slots) }));
   const actionsBy = new Map(found.map(({ step, happens = [] }) => [step.urn, happens.map(({ action }) => action)]));
@@ -35,8 +35,8 @@ export function eventsOf(steps: Step[], slots: Slot[]): { events: Event[]; unkno
 }
 
 /**
- * The actions that directly precede each step, by URN. A dependency without actions is replaced by the actions that
- * precede it.
+ * Maps each resource's URN to the actions of its dependencies. If a dependency has no actions, the actions of its own
+ * dependencies are used instead.
  */
 function actionsBefore(steps: Step[], actionsBy: Map<string, ActionName[]>): Map<string, Set<ActionName>> {
   const before = new Map<string, Set<ActionName>>();
@@ -54,7 +54,7 @@ function actionsBefore(steps: Step[], actionsBy: Map<string, ActionName[]>): Map
   return before;
 }
 
-/** Converts the dependencies between steps into dependencies between actions. */
+/** Converts the dependencies between Pulumi resources into dependencies between actions. */
 function waitsOf(actionsBy: Map<string, ActionName[]>, before: Map<string, Set<ActionName>>): Waits<ActionName> {
   const waits: Waits<ActionName> = new Map();
   for (const [urn, names] of actionsBy)
@@ -72,8 +72,8 @@ function waitsOf(actionsBy: Map<string, ActionName[]>, before: Map<string, Set<A
 type Waits<Name> = Map<Name, Set<Name>>;
 
 /**
- * Sorts the names that are keys of `waits` topologically. The order of `names` breaks ties. It also breaks cycles,
- * which the steps of a rollout can form.
+ * Sorts the keys of `waits` topologically. The order of `names` decides between names that do not depend on each other.
+ * That order also resolves dependency cycles, which can occur in a rolling update.
  */
 function inOrder<Name>(names: Name[], waits: Waits<Name>): Name[] {
   const left = names.filter((name) => waits.has(name));

@@ -2,7 +2,10 @@ import { actions } from "./actions";
 import type { ClusterPlan, Plan } from "./plan-of";
 import type { Voters } from "./voters";
 
-/** A part of the plan's text, independent of the output format. Names are in backticks. */
+/**
+ * A heading, paragraph or table in the output of `kubeadm-ha plan`, before it is formatted as Markdown or plain text.
+ * Names are in backticks.
+ */
 export type Block = { heading: string } | { bold: string } | { text: string } | { rows: string[][] };
 
 /** Converts a plan to text blocks. Permanent losses come before the details, so that the reader cannot miss them. */
@@ -103,20 +106,20 @@ function rowsOf(events: ClusterPlan["events"]): string[][] {
   ];
 }
 
-/** Shortens long lists. The JSON output has all names. */
+/** Formats machine names, and shortens a list of more than 20 names. The JSON output has all names. */
 function machinesText(names: string[]): string {
   const shown = names.length > 20 ? names.slice(0, 18) : names;
   const more = names.length - shown.length;
   return `${shown.map(code).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
-/** The cells are empty while etcd does not exist yet. */
+/** Returns the table cells for etcd voters, quorum and tolerated failures. They are empty until etcd exists. */
 function countsOf({ voters, quorum, mayFail }: Voters): string[] {
   if (Math.max(...voters) === 0) return ["", "", ""];
   return [voters, quorum, mayFail].map((counts) => (new Set(counts).size === 1 ? `${counts[0]}` : counts.join(" → ")));
 }
 
-/** Lists deleted and replaced resources by name, and only counts the resources of other operations. */
+/** Summarizes the resources outside kubeadm-ha. Lists deleted and replaced resources by name, and counts the rest. */
 function otherBlocks(others: Plan["others"]): Block[] {
   const { delete: deleted = [], replace: replaced = [], ...rest } = others;
   const parts = [

@@ -21,7 +21,7 @@ const perMachineComponents = [
 /** Components that create the machines of a cluster. */
 const machineProviders = ["AwsMachines", "LabMachines"];
 
-/** One of our components, with the URN of the outermost of our components that contains it. */
+/** A kubeadm-ha component resource. `owner` is the URN of the top-level kubeadm-ha component, usually the cluster. */
 export type Component = Resource & Pick<Step, "owner">;
 
 interface Parts {
@@ -31,7 +31,7 @@ interface Parts {
   others: Resource[];
 }
 
-/** Splits the resources of a preview into our components, their steps, and all other resources. */
+/** Splits the resources of a preview into kubeadm-ha components, their child resources (`steps`), and all others. */
 export function partsOf(read: Preview): Parts {
   const preview = withCurrentTypes(read);
   const parentOf = parentsIn(preview);
@@ -73,7 +73,10 @@ function stepOf(resource: Resource, owner: string, parent: string, resources: Ma
   };
 }
 
-/** Assigns each component that creates machines to the cluster whose steps depend on those machines. */
+/**
+ * Sets the `owner` of each `AwsMachines` or `LabMachines` component and its children to the cluster that uses those
+ * machines. The cluster is found through the dependencies of its resources.
+ */
 function withMachines({ steps, components, others }: Parts): Parts {
   const owners = new Map(steps.map(({ urn, owner }) => [urn, owner]));
   const clusters = new Map<string, string>();

@@ -31,20 +31,23 @@ export interface ClusterPlan {
   configured: string[];
   /** The events in execution order. `etcd` is only set if the preview shows all etcd members. */
   events: (Event & { etcd?: Voters })[];
-  /** Changed resources whose effect this version cannot determine. */
+  /** Changed resources whose effect this version of kubeadm-ha cannot determine. */
   unknown: string[];
 }
 
 /** The planned changes of a whole preview. `kubeadm-ha plan --output json` prints this object. */
 export interface Plan {
   clusters: ClusterPlan[];
-  /** The type and name of every other changed resource, grouped by Pulumi operation. */
+  /** The type and name of every changed resource outside kubeadm-ha's components, grouped by Pulumi operation. */
   others: Record<string, string[]>;
   /** The number of unchanged resources that the preview omits. They may include etcd members. */
   leftOut: number;
   /** Whether the preview failed. The plan may then be incomplete. */
   failed: boolean;
-  /** Whether the order of events comes from the preview's dependencies. If not, it is only the usual order. */
+  /**
+   * True if the events are sorted by the dependencies in the preview. False if the preview has no dependencies, and the
+   * events are in a default order.
+   */
   ordered: boolean;
 }
 
@@ -99,7 +102,10 @@ function clusterPlan(owner: string, steps: Step[], components: Component[], prev
   };
 }
 
-/** Whether the number of voters depends on an event that is unknown. */
+/**
+ * Whether the etcd voters cannot be counted, because the preview does not show whether the cluster or the machine of an
+ * etcd member is replaced.
+ */
 function hidesVoters(events: Event[], slots: Slot[]): boolean {
   const members = membersOf(slots).map(({ machine }) => machine);
   return events.some(
@@ -109,7 +115,10 @@ function hidesVoters(events: Event[], slots: Slot[]): boolean {
   );
 }
 
-/** The paths of changed cluster inputs, and of changed labels and taints of pools that exist before and after. */
+/**
+ * Returns the paths of the cluster inputs that change, and of the labels and taints that change in existing worker
+ * pools.
+ */
 function changedSettings(cluster: Component | undefined, components: Component[]): string[] {
   if (!cluster?.before || !cluster.after) return [];
   const roster = components.find(({ urn }) => classOf(urn) === "Roster");
@@ -133,10 +142,10 @@ interface Pool {
 const versionKey = "kubernetesVersion";
 
 /**
- * The old and new Kubernetes versions, if they differ. These are the only input values that a plan ever shows.
+ * Returns the old and new Kubernetes versions, if they differ. These are the only input values that a plan ever shows.
  *
- * The old version comes from the rollout steps if possible. The state records the cluster's new version as soon as an
- * update starts, but records a machine's new version only when the rollout on that machine has finished.
+ * If possible, the old version comes from the Commands that update each machine. The cluster component is less
+ * reliable: its state has the new version as soon as an upgrade starts, even if the upgrade then fails.
  */
 function versionsOf(component: Component | undefined, steps: Step[]): ClusterPlan["version"] {
   const [configured, after] = [component?.before, component?.after].map(
@@ -147,13 +156,16 @@ function versionsOf(component: Component | undefined, steps: Step[]): ClusterPla
   return before && after && before !== after ? { before, after } : undefined;
 }
 
-/** The action that replaces a rollout action if the Kubernetes version changes. */
+/** For a minor or patch upgrade of Kubernetes, maps each rolling update action to the matching upgrade action. */
 const upgrades: Partial<Record<VersionStep, Partial<Record<ActionName, ActionName>>>> = {
   minor: { rollout: "upgrade", "rollout-pool": "upgrade-pool" },
   patch: { rollout: "patch", "rollout-pool": "patch-pool" },
 };
 
-/** Turns a rollout event into an upgrade event. The file list is dropped, because an upgrade changes most files. */
+/**
+ * If the Kubernetes version changes, reports a rolling update as an upgrade. The list of changed files is dropped,
+ * because an upgrade changes most files.
+ */
 function upgraded(event: Event, version: ClusterPlan["version"]): Event {
   const action = version && upgrades[versionStep(version.before, version.after)]?.[event.action];
   return action === undefined ? event : { ...event, action, files: [] };
@@ -165,7 +177,10 @@ const refusedSteps: Partial<Record<VersionStep, string>> = {
   back: "Kubernetes cannot be downgraded after a control-plane node has completed the upgrade to the newer version",
 };
 
-/** Predicts the checks that the scripts enforce. Keep it consistent with `REMOVAL_VOTERS` and `upgrade_refuse`. */
+/**
+ * Predicts which safety checks on the machines will fail the update. Keep this consistent with `REMOVAL_VOTERS` in
+ * components/shell/membership/removal.sh and `upgrade_refuse` in components/rollout/upgrade-checks.sh.
+ */
 function refusals(events: Event[], etcd: Voters[], version: ClusterPlan["version"]): string[] {
   const belowMinimum = events.filter(
     ({ action }, i) => actions[action].member === "leaves" && Math.min(...(etcd[i]?.voters ?? [2])) < 2,

@@ -28,13 +28,13 @@ export interface Resource {
 
 /** A parsed Pulumi preview. */
 export interface Preview {
-  /** In the order in which Pulumi processed them. */
+  /** The resources, in the order in which Pulumi processed them. */
   resources: Resource[];
   /** The number of unchanged resources that the preview omits. */
   leftOut: number;
   /** The number of errors that the preview reported. */
   errors: number;
-  /** Whether the preview records dependencies. An event log does not. */
+  /** Whether the preview includes resource dependencies. Pulumi's streaming JSON output (an event log) does not. */
   hasDependencies: boolean;
 }
 
@@ -59,7 +59,7 @@ const digest = z.object({
   diagnostics: z.array(diagnostic).nullish(),
 });
 
-/** One line of that output if PULUMI_ENABLE_STREAMING_JSON_PREVIEW is set. This format is called an event log. */
+/** One line of `pulumi preview --json` if PULUMI_ENABLE_STREAMING_JSON_PREVIEW is set. This format is an event log. */
 const event = z.object({
   sequence: z.number(),
   resourcePreEvent: z
@@ -131,7 +131,8 @@ function preview(
   diagnostics: z.infer<typeof diagnostic>[] | null = [],
 ) {
   const byUrn = new Map<string, Resource[]>();
-  // Skip old copies of replaced steps that a failed update left in the state. Deleting them runs nothing on a machine.
+  // A failed update can leave the old copy of a replaced resource in the state. Skip the deletion of such a copy,
+  // because it runs nothing on a machine.
   for (const step of steps.filter(({ op }) => op !== "delete-replaced"))
     byUrn.set(step.urn, [...(byUrn.get(step.urn) ?? []), step]);
   const resources = [...byUrn.values()].map(mergeOperations);
@@ -143,8 +144,9 @@ function preview(
 }
 
 /**
- * Merges the operations on one resource. A replacement has up to three. With `--refresh`, the result of the refresh
- * comes first, as `refresh`, `update` or `delete`. That has already happened, so the last operation counts.
+ * Merges all Pulumi operations on one resource into one operation. A replacement consists of up to three operations.
+ * With `--refresh`, the preview first lists the result of the refresh as `refresh`, `update` or `delete`. That result
+ * is not a planned change, so the last operation is used.
  */
 function mergeOperations(all: Resource[]): Resource {
   const replacement = all.filter(({ op }) => op.includes("replace"));

@@ -1,7 +1,10 @@
 import type { ResourceKind } from "../../components/remote/step-kinds";
 import type { Step } from "./step";
 
-/** One role of a machine: node, etcd member or load balancer. A machine that changes its role has two slots. */
+/**
+ * A machine and one of its roles: node, etcd member or load balancer. A machine that changes its role has one `Slot`
+ * for the old role and one for the new role.
+ */
 export interface Slot {
   machine: string;
   role: "ControlPlane" | "EtcdCluster" | "Worker" | "LoadBalancer";
@@ -15,7 +18,7 @@ export interface Slot {
   uncertain: boolean;
 }
 
-/** The role that each kind of join step gives to its machine. */
+/** The role that a machine gets from each kind of join Command. */
 export const joinRoles: Partial<Record<ResourceKind, Slot["role"]>> = {
   joinControlPlane: "ControlPlane",
   joinEtcd: "EtcdCluster",
@@ -24,7 +27,10 @@ export const joinRoles: Partial<Record<ResourceKind, Slot["role"]>> = {
 
 const roles: typeof joinRoles = { ...joinRoles, configureBalancer: "LoadBalancer" };
 
-/** The slots before and after the update. A machine gets its slot by joining, or by running a load balancer. */
+/**
+ * Lists the roles of all machines before and after the update. The roles come from the Commands that join a machine or
+ * configure a load balancer.
+ */
 export function slotsOf(steps: Step[]): Slot[] {
   return steps.flatMap(({ kind, machine, op, cause, before, after }) => {
     const role = kind && roles[kind];

@@ -5,35 +5,42 @@ import type { Step } from "./step";
 import { position, triggerOf } from "./triggers";
 import { compare, isHidden } from "./values";
 
-/** The actions of a step, for each Pulumi operation. An omitted field without a default means no action. */
+/**
+ * Describes one kind of resource: which action `kubeadm-ha plan` reports for each Pulumi operation on it. If a field is
+ * omitted and has no default, no action is reported.
+ */
 export interface CatalogEntry {
-  /** The action when the step is created. */
+  /** The action to report when Pulumi creates the resource. */
   done?: ActionName | Choice;
   /**
-   * What a replacement depends on: the `machine` or the `generation` in the step's triggers. If the preview does not
-   * show whether that value changes, the event is unknown. `resource` is for a key, a machine or a cloud resource,
-   * which every replacement creates again. If omitted, a change to any trigger counts.
+   * Decides whether a replacement of the resource is a real change:
+   * - `machine` or `generation`: only if the instance ID or the cluster's `generation` changes in the triggers. If the
+   *   preview hides that value, the action is reported as unknown.
+   * - `resource`: always. This is for keys, machines and cloud resources.
+   * - Omitted: if any trigger changes.
    */
   subject?: "machine" | "generation" | "resource";
-  /** The action when a `resource` is updated in place. An updated step only reruns its script. */
+  /** The action to report for an in-place update, if `subject` is `resource`. An updated Command reruns its script. */
   updated?: ActionName | Choice;
-  /** The action when the step is replaced because its subject changes. Defaults to `done`. */
+  /**
+   * The action to report when the resource is replaced because of a real change (see `subject`). Defaults to `done`.
+   */
   again?: ActionName | Choice;
-  /** The action when the step is replaced for any cause. Takes precedence over `again`. */
+  /** The action to report when the resource is replaced for any reason. Takes precedence over `again`. */
   replaced?: Choice;
   /** The action on the old machine, before a new machine replaces it. */
   left?: ActionName;
-  /** The action when the step is deleted, because its machine or the whole cluster is removed. */
+  /** The action to report when the resource is deleted, because its machine or the whole cluster is removed. */
   gone?: ActionName | Choice;
-  /** What is permanently lost when the step is deleted, or replaced because its subject changes. */
-  lost?: string;
   /**
-   * Set for a step that removes all machines that are no longer configured. The value is the role of those machines.
+   * Names what is permanently lost, such as "the CA", when the resource is deleted or really changes (see `subject`).
    */
+  lost?: string;
+  /** Set for a Command that removes machines that are no longer configured. The value is the role of those machines. */
   leavers?: Slot["role"];
 }
 
-/** Chooses an action by the inputs of a step. Returns `unknown` if the preview does not show them. */
+/** Chooses an action from the inputs of a resource. Returns `unknown` if the preview hides those inputs. */
 type Choice = (step: Step, slot?: Slot) => ActionName | "unknown" | undefined;
 
 const nothing: CatalogEntry = {};
@@ -59,7 +66,7 @@ const join = (done: ActionName): CatalogEntry => ({ subject: "machine", done });
 const leave = (left: ActionName): CatalogEntry => ({ subject: "machine", left, gone: "reset" });
 const init = (done: ActionName): CatalogEntry => ({ subject: "generation", done, lost: "all data in" });
 
-/** The effects of each kind of step. */
+/** The actions to report for each kind of Command resource that kubeadm-ha creates. */
 const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   prepareHost: { done: "prepare" },
   installNode: { done: "prepare" },
@@ -102,7 +109,7 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   updateControlPlane: { done: rolledOut },
   updateWorker: { done: rolledOut },
 
-  // The allowlist follows from the joins and removals.
+  // The list of allowed Nodes changes only when nodes join or leave, and those actions are already reported.
   writeAllowlist: nothing,
   nodeList: nothing,
   removeUnlisted: { left: "leave", leavers: "ControlPlane" },
@@ -113,7 +120,10 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   retiredWorkerPools: nothing,
 };
 
-/** The effects of other resources: by component, then by `<type> <name>`, by type, or `*` for the rest. */
+/**
+ * The actions to report for resources that are not in `steps`, such as keys and cloud resources. The outer key is the
+ * parent component. The inner key is `<type> <name>`, `<type>`, or `*` for all other resources.
+ */
 const resources: Partial<Record<string, Partial<Record<string, CatalogEntry>>>> = {
   AwsMachines: { "*": infrastructure },
   AwsNetwork: { "*": infrastructure },
@@ -142,21 +152,21 @@ const resources: Partial<Record<string, Partial<Record<string, CatalogEntry>>>> 
   VirtualAddress: { "PrivateKey password": nothing },
 };
 
-/** Undefined for a resource that this version does not know. */
+/** Looks up the actions to report for a resource. Returns undefined if this kubeadm-ha version does not know it. */
 export function catalogEntries({ kind, component, type, key }: Step): CatalogEntry[] | undefined {
   const own = resources[component.name];
   const found = kind ? steps[kind] : (own?.[`${type} ${key}`] ?? own?.[type] ?? own?.["*"]);
   return found && [found].flat();
 }
 
-/** EC2 stops an instance to change its type. Tags change while the instance keeps running. */
+/** EC2 stops an instance to change its instance type. Other updates, such as new tags, leave the instance running. */
 function machineUpdated({ before, after, diff }: Step): ActionName | "unknown" {
   const type = compare(before?.inputs.instanceType, after?.inputs.instanceType);
   if (type === "different") return "machine-stops";
   return type === "same" || (diff.length > 0 && !diff.includes("instanceType")) ? "surroundings" : "unknown";
 }
 
-/** A new machine or a different kind starts a new load balancer. Any other change is a reload. */
+/** A load balancer is replaced if its machine or its kind (HAProxy or NGINX) changes. Other changes only reload it. */
 function balancedAgain(step: Step): ActionName | "unknown" {
   if (step.cause === "different") return "balance-anew";
   if (step.cause === "unknown") return "unknown-machine";
@@ -166,7 +176,10 @@ function balancedAgain(step: Step): ActionName | "unknown" {
   return before === after ? "reload" : "balance-anew";
 }
 
-/** The step's own arguments come first, because a failed run may have updated the component but not the step. */
+/**
+ * Returns the kind of a load balancer (`haproxy` or `nginx`). Prefers the arguments of the Command to the inputs of its
+ * parent component, because a failed update may have changed only the component.
+ */
 function kindOf(step: Step, side: "before" | "after"): unknown {
   const args = triggerOf(step[side], position.args);
   if (typeof args === "string" && !isHidden(args)) return args.split(" ")[0];
@@ -174,12 +187,18 @@ function kindOf(step: Step, side: "before" | "after"): unknown {
   return isHidden(kind) ? undefined : kind;
 }
 
-/** The hook is also deleted when a virtual IP is added or removed. The load balancer keeps running then. */
+/**
+ * Reports that a load balancer stops only if its machine is no longer a load balancer. Its removal Command is also
+ * deleted when a virtual IP is added or removed, but the load balancer then keeps running.
+ */
 function endedBalancer(_step: Step, slot?: Slot): ActionName | undefined {
   return slot === undefined || slot.after ? undefined : "end-balancer";
 }
 
-/** Without `--show-sames`, only the name of the step's script shows the role of the machine. */
+/**
+ * Chooses the action for a Command that updates a node or an etcd member. Without `--show-sames`, the preview omits the
+ * machine's role, so the role is inferred from the name of the Command's script.
+ */
 function rolledOut({ after, settings }: Step, slot?: Slot): ActionName | "unknown" {
   if (slot?.joins) return "look";
   if (settings === "same") return "rerun";

@@ -3,11 +3,13 @@ import type { Resource } from "./preview";
 import type { Comparison } from "./values";
 
 /**
- * Whether the subject of a replaced step changes. The subject is the machine for a join, a removal hook or a load
- * balancer, the generation for a step that runs once per cluster, and the settings for any other step.
+ * Whether something really changes when Pulumi replaces a Command. The compared value depends on the Command:
+ * - The machine's instance ID, if the Command joins or removes a machine or configures a load balancer.
+ * - The cluster's `generation`, if the Command runs once per cluster.
+ * - All triggers, for any other Command.
  *
- * A replacement alone proves nothing: Pulumi also replaces a step for `--replace`, for a new provider, and for a value
- * that becomes secret or plain. `unrecorded` means that version 0.1 created the step and stored no machine identity.
+ * Pulumi also replaces a Command without a real change: for `--replace`, for a new provider, or if a value becomes
+ * secret or plain. `unrecorded` means that kubeadm-ha 0.1 created the Command and stored no instance ID.
  */
 export type Cause = Comparison | "unrecorded";
 
@@ -15,20 +17,20 @@ type Inputs = Record<string, unknown>;
 
 /** A child resource of one of our components, with its kind and its machine. */
 export interface Step extends Resource {
-  /** The URN of the outermost of our components that contains the step, such as a cluster. */
+  /** The URN of the top-level kubeadm-ha component that contains this resource, usually the cluster. */
   owner: string;
-  /** The class and the inputs of the step's direct parent. */
+  /** The class name and the old and new inputs of the parent component. */
   component: { name: string; before?: Inputs; after?: Inputs };
-  /** The last part of its type, such as `Command` or `PrivateKey`. */
+  /** The last part of the Pulumi resource type, such as `Command` or `PrivateKey`. */
   type: string;
-  /** The step's name without the prefix that is the parent's name. */
+  /** The resource name, without the name of the parent component at its start. */
   key: string;
-  /** Undefined for a key, a certificate, a machine, a cloud resource, or a step of a different version. */
+  /** The kind of Command. Undefined for other resource types, and for a Command that this version does not know. */
   kind?: ResourceKind;
-  /** Undefined if the step does not belong to one specific machine. */
+  /** The name of the machine that the resource belongs to. Undefined if it does not belong to one specific machine. */
   machine?: string;
-  /** For a replaced step: whether its subject changes. */
+  /** For a replaced resource: whether its machine, generation or triggers really change. See {@link Cause}. */
   cause?: Cause;
-  /** For a replaced remote step: whether its arguments or files change. */
+  /** For a replaced remote Command: whether its script arguments or input files change. */
   settings?: Comparison;
 }

@@ -2,20 +2,20 @@ import { versionIn } from "../../components/util/versions";
 import type { Resource, State } from "./preview";
 import { type Comparison, compare, isHidden, isObject, isSecret } from "./values";
 
-/** The positions of the default triggers of a remote step, as `runOn` in components/remote/ sets them. */
+/** The indexes in the `triggers` array of a remote Command. They must match `runOn` in components/remote/run-on.ts. */
 export const position = { args: 0, machine: 1, files: 2 };
 
-/** One trigger of a step. If the preview hides the whole list, this is the placeholder of the list. */
+/** Returns one element of a Command's `triggers`. If the preview hides the whole array, returns its placeholder. */
 export function triggerOf(state: State | undefined, index: number): unknown {
   const triggers = state?.inputs.triggers;
   return Array.isArray(triggers) ? triggers[index] : triggers;
 }
 
 /**
- * Compares one trigger of a replaced step.
+ * Compares the old and new value of one trigger of a replaced Command.
  *
- * The provider also reports a difference if an unchanged value becomes secret or plain. Its diff therefore proves a new
- * value only if the trigger is secret on both sides.
+ * If the preview hides a value, the provider's diff is used. The provider also reports a change if an unchanged value
+ * becomes secret or plain. Its diff therefore proves a change only if the old and new values are both secret.
  */
 export function compareTrigger({ before, after, diff }: Resource, index: number): Comparison {
   const [former, present] = [before, after].map((state) => triggerOf(state, index));
@@ -28,20 +28,21 @@ export function compareTrigger({ before, after, diff }: Resource, index: number)
   return isSecret(former) && isSecret(present) ? "different" : "unknown";
 }
 
-/** Compares each trigger of a replaced step. */
+/** Compares the old and new value of each trigger of a replaced Command. */
 export function compareTriggers(step: Resource): Comparison[] {
   const count = Math.max(1, listOf(step.before).length, listOf(step.after).length);
   return Array.from({ length: count }, (_, index) => compareTrigger(step, index));
 }
 
-/** The Kubernetes version that a rollout step installs on its machine, read from the step's triggers. */
+/** Reads the Kubernetes version from the triggers of a Command that updates a node. */
 export function versionOf(state?: State): string | undefined {
   return versionIn(`${listOf(state).find((each) => `${each}`.startsWith("Kubernetes "))}`);
 }
 
-/** The input files whose fingerprints differ. Empty unless the preview shows the fingerprints before and after. */
+/** Returns the names of a Command's input files that change. Empty if the preview hides the files' fingerprints. */
 export function changedFiles(before?: State, after?: State): string[] {
-  // A file that contains a secret gets a slower fingerprint, so fingerprints differ when an address becomes secret.
+  // Files that contain secrets are hashed with a different, slower algorithm. If the machine's address becomes secret
+  // or plain, the fingerprints therefore differ even for unchanged files.
   if (isSecret(triggerOf(before, position.machine)) !== isSecret(triggerOf(after, position.machine))) return [];
   const [former, present] = [before, after].map((state) => triggerOf(state, position.files));
   if (!isObject(former) || !isObject(present) || isHidden(former) || isHidden(present)) return [];
@@ -50,7 +51,7 @@ export function changedFiles(before?: State, after?: State): string[] {
     .sort();
 }
 
-/** Empty if the step has no triggers or the preview hides the list. */
+/** Returns the `triggers` of a Command. Empty if it has no triggers or the preview hides them. */
 function listOf(state?: State): unknown[] {
   const triggers = state?.inputs.triggers;
   return Array.isArray(triggers) ? triggers : [];

@@ -1,7 +1,7 @@
 import type { Preview, State } from "./preview";
 
 interface Urn {
-  /** The part before the types, which names the stack and the project. */
+  /** The start of the URN: `urn:pulumi:<stack>::<project>`. */
   stack: string;
   /** The types of the resource's ancestors, outermost first. */
   within: string[];
@@ -26,8 +26,8 @@ export function classOf(urn: string): string | undefined {
 }
 
 /**
- * Gives our components their current types. Version 0.1 had one module per folder, and a resource that is deleted
- * during the upgrade still names its parents by those types.
+ * Rewrites the component types in all URNs to `kubeadm-ha:index:*`. Version 0.1 used other module names than `index`. A
+ * resource that is deleted during the upgrade from 0.1 still has those old types in its URN.
  */
 export function withCurrentTypes(preview: Preview): Preview {
   const current = (urn: string) => urn.replaceAll(/(::|\$)kubeadm-ha:[\w-]+:(?=\w+(::|\$))/g, "$1kubeadm-ha:index:");
@@ -67,7 +67,9 @@ export function parentsIn({ resources }: Preview): (urn: string) => string {
   };
 }
 
-/** The outermost of our components among a resource and its ancestors. Undefined if there is no such component. */
+/**
+ * Returns the URN of the top-level kubeadm-ha component that is or contains the resource. Undefined if there is none.
+ */
 export function ownerOf(urn: string, parentOf: (urn: string) => string): string | undefined {
   let owner: string | undefined;
   for (let at = urn; at !== ""; at = parentOf(at)) if (classOf(at) !== undefined) owner = at;

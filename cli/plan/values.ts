@@ -20,7 +20,7 @@ export function isSecret(value: unknown): boolean {
   return value === "[secret]" || (isObject(value) && secretKey in value);
 }
 
-/** Whether the value is only known during the run. */
+/** Whether the value is unknown in the preview, because Pulumi computes it during the update. */
 export function isComputed(value: unknown): boolean {
   return typeof value === "string" && computed.includes(value);
 }
@@ -35,14 +35,14 @@ export function isObject(value: unknown): value is Record<string, unknown> {
   return value !== null && typeof value === "object";
 }
 
-/** Compares two values. A visible difference in one part is enough, even if other parts are hidden. */
+/** Compares two values from a preview. One visible difference gives `different`, even if other fields are hidden. */
 export function compare(before: unknown, after: unknown): Comparison {
   if (isHidden(before) || isHidden(after)) return "unknown";
   if (!isObject(before) || !isObject(after)) return isDeepStrictEqual(before, after) ? "same" : "different";
   return overall(Object.keys({ ...before, ...after }).map((key) => compare(before[key], after[key])));
 }
 
-/** Combines the comparisons of the parts of a value. */
+/** Combines several comparisons: `different` if any is different, otherwise `unknown` if any is unknown. */
 export function overall(parts: Comparison[]): Comparison {
   if (parts.includes("different")) return "different";
   return parts.includes("unknown") ? "unknown" : "same";

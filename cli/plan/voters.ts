@@ -3,7 +3,7 @@ import { actions } from "./actions";
 import type { Event } from "./events";
 import type { Slot } from "./slots";
 
-/** The etcd member counts during one event: at its start, and after each change. */
+/** The etcd member counts during one planned action. Each array has the count at the start and after each change. */
 export interface Voters {
   /** The number of voting members. */
   voters: number[];
@@ -13,17 +13,19 @@ export interface Voters {
   mayFail: number[];
 }
 
-/** The slots of etcd's members: on dedicated machines if there are any, otherwise on the control-plane nodes. */
+/**
+ * Returns the machines that run etcd: the dedicated etcd machines if there are any, otherwise the control-plane nodes.
+ */
 export function membersOf(slots: Slot[]): Slot[] {
   const role = slots.some((slot) => slot.role === "EtcdCluster") ? "EtcdCluster" : "ControlPlane";
   return slots.filter((slot) => slot.role === role);
 }
 
-/** How many members of etcd an event stops at the same time. */
+/** Returns how many etcd members a planned action stops at the same time. */
 export function stoppedBy({ action, machines }: Event, members: Slot[]): number {
   if (actions[action].member !== "restarts") return 0;
   const count = members.filter(({ machine }) => machines.includes(machine)).length;
-  // Instance type changes are not serialized, so EC2 may stop all affected instances at once.
+  // Pulumi changes instance types in parallel, so EC2 may stop all affected instances at once.
   return action === "machine-stops" ? count : Math.min(1, count);
 }
 
@@ -33,7 +35,8 @@ export function votersAt(events: Event[], slots: Slot[]): Voters[] {
   const leaving = new Set(
     events.flatMap(({ action, machines }) => (actions[action].member === "leaves" ? machines : [])),
   );
-  // If a machine is removed or joins again but has no removal event, it already left etcd in an earlier, failed update.
+  // Find the etcd members at the start of the update. Exclude a machine that is removed or joins again although no
+  // action removes its member. That machine already left etcd in an earlier, failed update.
   const current = new Set(
     members
       .filter(({ machine, before, after, joins }) => before && (leaving.has(machine) || (after && !joins)))
@@ -46,7 +49,8 @@ export function votersAt(events: Event[], slots: Slot[]): Voters[] {
     const counts = [current.size];
     if (begins !== undefined && begins === members[0]?.role) {
       current.clear();
-      // The first member also runs a join step, like every other member. A placeholder counts for it until then.
+      // The name of the first etcd member is known only from its join action, which comes later. Until then, count a
+      // placeholder instead.
       current.add(firstMember);
       counts.push(current.size);
     }

@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Preserves the Nodes, the cluster configuration and the add-on images across a restore. They must describe the current
-# machines, not the machines at the time of the backup.
+# Saves the Nodes, the cluster configuration and the add-on images before an etcd restore, and reapplies them
+# afterwards. These objects must describe the current machines, not the machines at the time of the backup.
 # Sourced, never run. The caller sets RESTORE to the directory for the saved state.
 load shell/kube/api
 
 # The ConfigMaps to preserve, as "NAMESPACE NAME".
 NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "kube-system kube-proxy"
   "kube-system kubeadm-ha-nodes" "kube-system kubeadm-ha-settled" "kube-public cluster-info")
-# The add-ons that keep their current image, because the machines may no longer have the image in the backup.
+# These add-ons keep their current image after a restore. The older image that the backup refers to may no longer be on
+# the machines.
 NODE_STATE_ADDONS=(daemonset/kube-proxy deployment/coredns)
 
 node_state_save() {
@@ -43,8 +44,8 @@ node_state_restore() {
   for file in "$RESTORE"/nodes/*.yaml "$RESTORE"/kube-*.yaml; do
     [ ! -s "$file" ] || poll 60 "the API to accept $(basename "$file")" node_state_restore_one "$file"
   done
-  # Kubelets may have started kube-proxy with the backup's ConfigMap, and it never rereads its API endpoint. Its rules
-  # stay in the kernel until the new pods run.
+  # Restart kube-proxy. It may have started with the ConfigMap from the backup, and it never rereads the API endpoint.
+  # Its forwarding rules stay in the kernel until the new pods run.
   kube_retry delete pods -n kube-system -l k8s-app=kube-proxy --ignore-not-found --wait=false
   while read -r addon image; do
     [ -z "$image" ] || [ -z "$(kube_query get "$addon" -n kube-system --ignore-not-found -o name)" ] ||

@@ -1,7 +1,7 @@
 import type { ListedMachine } from "../../components/remote/inventory";
 import { failures, type MachineStep, runStep } from "../run-step";
 
-/** The time limit for one phase on one machine, in seconds. */
+/** The time limit for one phase of restore.sh on one machine, in seconds. */
 const deadline = 900;
 
 export const say = (text: string) => process.stderr.write(`${text}\n`);
@@ -23,7 +23,7 @@ export function phase(machines: ListedMachine[], ...args: string[]): Promise<str
   return all(machines, { kind: "restore", args, deadline });
 }
 
-/** Runs a step and returns each machine's output. Throws with all errors if any machine fails. */
+/** Runs a script on the machines and returns each machine's output. Throws with all errors if any machine fails. */
 export async function all(machines: ListedMachine[], step: MachineStep): Promise<string[]> {
   const answers = await runStep(machines, step);
   const errors = failures(machines, answers);
@@ -31,7 +31,7 @@ export async function all(machines: ListedMachine[], step: MachineStep): Promise
   return answers.map(({ stdout }) => stdout);
 }
 
-/** Runs a phase and returns the machines on which it succeeded. Failures are passed to `log`, if it is given. */
+/** Runs a phase of restore.sh and returns the machines on which it succeeded. Passes failures to `log`, if given. */
 export async function succeed(machines: ListedMachine[], name: string, log?: typeof say): Promise<ListedMachine[]> {
   const answers = await tryPhase(machines, name);
   for (const each of failures(machines, answers)) log?.(`note: ${each}`);
@@ -44,7 +44,7 @@ export async function rollBackMachines({
   controlPlanes,
 }: ReturnType<typeof affectedMachines>): Promise<number> {
   let left = 0;
-  // API servers need etcd.
+  // Roll back the external etcd machines first, because the API servers need etcd.
   for (const group of [external, controlPlanes])
     for (const each of failures(group, await tryPhase(group, "undo"))) {
       say(`error: ${each}`);

@@ -34,10 +34,10 @@ set -euo pipefail
 load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member cli/restore/node-state
 
 RESTORE=$STATE/restore
-# This file exists from the time the local API server is ready with restored data until the next restore begins.
+# This file is created when the local API server becomes ready with restored data. The next restore deletes it.
 ANSWERED=$STATE/restored
 
-# refuse_other WHAT FOUND WANTED
+# refuse_other WHAT FOUND WANTED: rejects the backup if its value FOUND differs from the cluster's value WANTED.
 refuse_other() {
   [ "$2" = "$3" ] ||
     fail "the backup has a different $1: $2" "$3 (checked on $(hostname))" \
@@ -48,7 +48,8 @@ about() {
   backup_value "$1" <"$RESTORE/backup/about"
 }
 
-# about_number KEY: prints only the digits and dots of the value, because untrusted text is unsafe in shell arithmetic.
+# about_number KEY: prints a value from the backup's metadata file. Keeps only digits and dots, because untrusted text
+# is unsafe in shell arithmetic.
 about_number() {
   about "$1" | tr -cd 0-9.
 }
@@ -96,11 +97,12 @@ refuse_damaged() {
     "an archive created by kubeadm-ha-backup" "choose a different backup; nothing was changed"
 }
 
-# Runs before the other checks, because a newer format may give the other keys a different meaning.
+# Checks the format version of the backup archive. This check runs first, because a newer format may change the meaning
+# of the other metadata.
 check_format() {
   local format
   format=$(about format)
-  # Archives of version 0.2 have format 1 and do not record it.
+  # Backups created by kubeadm-ha 0.2 have format 1, but contain no "format" value.
   [[ ${format:=1} =~ ^[1-9][0-9]{0,8}$ && $format -le $BACKUP_FORMAT ]] ||
     fail "the backup has archive format ${format:0:20}, which this version of kubeadm-ha cannot read" \
       "format $BACKUP_FORMAT or older" \
@@ -112,7 +114,8 @@ check_snapshot() {
   require_programs etcdutl
   status=$(backup_check "$RESTORE/backup/snapshot.db")
   [ -z "$(about hash)" ] || refuse_other "snapshot hash" "$(backup_value hash <<<"$status")" "$(about hash)"
-  # Also accept the previous minor version: a rolled-back upgrade leaves the newer etcd, which can read older data.
+  # Also accept a snapshot from the previous etcd minor version. After an upgrade is rolled back, the machine keeps the
+  # newer etcd, which can read older data.
   written=$(about_number version) own=$(etcdctl version | sed -n 's/^etcdctl version: //p')
   written=$(minor "${written:-$(about_number etcd)}")
   case $(($(minor "$own" | cut -d. -f2) - ${written#*.})) in
@@ -132,7 +135,8 @@ refuse_full() {
 
 phase_remember() {
   if [ -f "$PODS_STOPPED/kube-controller-manager.yaml" ]; then
-    # An earlier attempt stopped this node's pods. The API may already serve the backup's data, so keep the saved state.
+    # An earlier restore attempt stopped this node's pods, so the API may already serve the backup's data. Do not
+    # overwrite the Nodes that were saved before that attempt.
     [ -s "$RESTORE/nodes.yaml" ]
     return
   fi
@@ -142,8 +146,8 @@ phase_remember() {
 
 phase_answered() { [ ! -e "$ANSWERED" ] || echo answered; }
 
-# If an earlier attempt started the API server but not the controller manager, it may not have reapplied the saved
-# Nodes. The file "owed" makes "undo" reapply them.
+# An earlier restore attempt may have started the API server, but stopped before it reapplied the saved Nodes. In that
+# case, create the file "owed", which makes the "undo" phase reapply the Nodes.
 phase_begin() {
   [ ! -e "$ANSWERED" ] || [ ! -f "$PODS_STOPPED/kube-controller-manager.yaml" ] || : >"$RESTORE/owed"
   rm -f "$ANSWERED"
@@ -155,8 +159,8 @@ phase_stop() {
   pods_stop_etcd
 }
 
-# Raises the revision above every revision that clients may have seen, even after an earlier restore, so that clients
-# do not treat their cached data as current: https://etcd.io/docs/v3.6/op-guide/recovery/
+# Replaces the etcd member's data with the backup. The new etcd revision is higher than any revision that clients have
+# seen, so that clients discard their cached data. See https://etcd.io/docs/v3.6/op-guide/recovery/
 phase_put() {
   local data name url bump
   data=$(pods_data)
@@ -167,7 +171,8 @@ phase_put() {
   logged restore etcdutl snapshot restore "$RESTORE/backup/snapshot.db" --data-dir "$data/restored" --name "$name" \
     --initial-cluster "$1" --initial-cluster-token "$2" --initial-advertise-peer-urls "$url" \
     --bump-revision "$bump" --mark-compacted || fail "etcdutl could not restore the snapshot on $name"
-  # Only the first attempt sees the original data, so later attempts must not overwrite "former".
+  # Keep the original etcd data in "former" for a rollback. A repeated restore must not overwrite that directory,
+  # because "member" then already contains restored data.
   if [ -e "$data/member" ] && [ ! -e "$data/former" ]; then mv "$data/member" "$data/former"; fi
   rm -rf "$data/member"
   mv "$data/restored/member" "$data/member"
@@ -188,9 +193,9 @@ phase_answer() {
   : >"$ANSWERED"
 }
 
-# The restore cannot be undone after this point. Clients have seen revisions far above those of the previous data, so
-# their watches would never receive events (https://github.com/kubernetes/kubernetes/issues/107457). A later attempt
-# can only roll back to the restored data.
+# Deletes the etcd data from before the restore, so the restore can no longer be undone. Clients have now seen much
+# higher revisions, and with the old data their watches would never receive events. See
+# https://github.com/kubernetes/kubernetes/issues/107457. A later attempt can roll back only to the restored data.
 phase_seen() {
   [ -z "$(pods_data)" ] || rm -rf "$(pods_data)/former"
 }

@@ -104,11 +104,13 @@ async function restoreBackup(
     say("the backup is intact and belongs to this cluster; nothing was changed; add --yes to restore it");
     return 0;
   }
-  // Save the node state on every control-plane node, because any of them may fail before the state is reapplied.
+  // Save the current Nodes and kubeadm configuration on every control-plane node, because any node may fail before
+  // these objects are reapplied.
   const saved = await succeed(controlPlanes, "remember");
   if (saved.length === 0)
     say("note: the API does not respond, so the Nodes and the kubeadm configuration will also come from the backup");
-  // If clients have seen the data of an earlier restore, that data becomes the new rollback point.
+  // If an API server has already served the data of an earlier restore, a rollback must return to that data. Delete the
+  // older data.
   if ((await phase(controlPlanes, "answered")).some((output) => output.trim() === "answered")) {
     await phase(members, "seen");
     await phase(controlPlanes, "begin");
@@ -117,7 +119,8 @@ async function restoreBackup(
     say("stopping the API servers and etcd");
     await phase(affected, "stop");
     say("restoring the etcd data from the backup");
-    // The new revision is the time in microseconds. No cluster writes that often, so it exceeds all earlier revisions.
+    // Use the current time in microseconds as the new etcd revision. It is higher than all earlier revisions, because
+    // no cluster writes once per microsecond.
     await phase(members, "put", initial.join(","), randomUUID(), `${Date.now() * 1000}`);
     await phase(members, "serve");
   } catch (error) {
@@ -163,7 +166,7 @@ async function restoreBackup(
 
 async function send(machines: ListedMachine[], path: string): Promise<void> {
   const folder = "/var/lib/kubeadm-ha/restore";
-  // The backup follows this script on standard input.
+  // The backup file is sent on standard input after this script, and `cat` writes it to disk.
   const text = `umask 077 && mkdir -p ${folder} && exec cat >${folder}/backup.tar.gz || exit\n`;
   const answers = await withEach(machines, (machine) =>
     onMachine(machine.ssh, { text, limit: 24 * 3600, content: createReadStream(path) }),

@@ -36,8 +36,8 @@ keep_data() {
   mv "$data/former.new" "$data/former"
 }
 
-# Runs etcd once with --force-new-cluster, which makes it the only member. Later starts must not use this flag, so for a
-# systemd unit it is set in a drop-in under /run, which is removed when this script exits or the machine reboots.
+# Runs etcd once with --force-new-cluster, which removes all other members. Later starts must not use this flag. For a
+# systemd unit, the flag is therefore in a drop-in under /run, which is removed when this script exits or on a reboot.
 start_alone() {
   if [ -f "$MEMBER_UNIT" ]; then
     trap allow_others EXIT

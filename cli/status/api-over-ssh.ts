@@ -23,7 +23,10 @@ export async function queryApiOverSsh(controlPlanes: Reached[]): Promise<Omit<Ap
   return Promise.any(attempts).catch(() => undefined);
 }
 
-/** Authenticates with kubeadm's admin.conf. The custom user agent stops the API from pretty-printing JSON for curl. */
+/**
+ * Returns a bash script that requests `paths` from the API with curl, using the credentials in kubeadm's admin.conf. It
+ * sets a custom user agent, because the API server pretty-prints JSON for curl's default user agent.
+ */
 function script(paths: string[]): string {
   return `conf=/etc/kubernetes/admin.conf
 umask 077
@@ -38,7 +41,10 @@ curl -sS -A kubeadm-ha --noproxy '*' --fail-early --max-time 2 --cacert /etc/kub
 `;
 }
 
-/** Parses the script's output: a timestamp, then each response body followed by a line with its status and duration. */
+/**
+ * Parses the output of the curl script above. The first line is a timestamp. Each response body is followed by a line
+ * with its HTTP status and duration.
+ */
 function answersOf(text: string): { status: number; seconds: number; body: string; date: number }[] {
   const [date, ...lines] = text.split("\n");
   const found: ReturnType<typeof answersOf> = [];

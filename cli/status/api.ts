@@ -16,7 +16,7 @@ const loops = ["kube-controller-manager", "kube-scheduler"];
 // biome-ignore lint/suspicious/noExplicitAny: untyped Kubernetes objects
 type Json = any;
 
-/** Records stored in the cluster. They replace the machine list when `status` runs without a stack. */
+/** Data from the cluster's ConfigMaps. `kubeadm-ha status --kubeconfig` builds the list of machines from this data. */
 export interface ApiRecords {
   /** The expected Node names, which the last `pulumi up` wrote to the kubeadm-ha-nodes ConfigMap. */
   admitted?: string[];
@@ -49,7 +49,10 @@ export async function queryApi(client: Client, controlPlanes: string[]): Promise
 
 const nothing = { leaders: {} };
 
-/** The paths to read. `resourceVersion=0` uses the API server's cache, which also works while etcd has no quorum. */
+/**
+ * The API paths that `kubeadm-ha status` reads. With `resourceVersion=0`, the API server responds from its cache, which
+ * also works while etcd has no quorum.
+ */
 export const stored = [
   "/api/v1/nodes",
   "/api/v1/namespaces/kube-system/configmaps/kubeadm-ha-nodes",
@@ -58,7 +61,9 @@ export const stored = [
   ...loops.map((name) => `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`),
 ].map((path) => `${path}?resourceVersion=0`);
 
-/** Reads the `stored` paths with the given request function, and extracts the facts. */
+/**
+ * Requests every API path in `stored`, and extracts the Nodes, the leaders, the CoreDNS state and the ConfigMap data.
+ */
 export async function tell(
   request: (path: string) => Promise<Pick<ApiResponse, "status" | "body" | "date">>,
 ): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns"> & ApiRecords> {
@@ -76,7 +81,10 @@ export async function tell(
   };
 }
 
-/** A lease that was not renewed in time has no holder. The API server's clock is used, because ours may differ. */
+/**
+ * Returns the component and the node that holds its Lease, or nothing if the Lease has expired. The expiry is checked
+ * against the API server's clock, because the local clock may differ.
+ */
 function leaderOf(name: string, lease: Json): [string, string][] {
   const { holderIdentity, renewTime, leaseDurationSeconds } = lease?.spec ?? {};
   const alive = holderIdentity && Date.parse(renewTime) + leaseDurationSeconds * 1000 > lease.date;

@@ -5,8 +5,8 @@ import { ending, type Found, machineFindings, nodeFindings, renewWithKubeadm } f
 import { virtualAddress } from "./virtual-address";
 
 /**
- * Returns all findings, the most severe first. Obvious consequences are omitted: for a machine that is down, there is
- * no finding that its Node is not ready or that the load balancers mark it as down.
+ * Returns all problems of the cluster, the most severe first. Obvious consequences are omitted. For example, if a
+ * machine is down, its Node is not also reported as not ready.
  */
 export function findProblems(facts: Facts): Finding[] {
   const all = [
@@ -50,7 +50,7 @@ function apiFindings(facts: Facts): Finding[] {
         "use an admin kubeconfig; 'pulumi up' renews the kubeconfig of the stack",
       ]),
     );
-  // A missing leader is certain only if the API works, because the leases are read from it.
+  // Report a missing leader only if the API works, because the leader election Leases are read from the API.
   for (const loop of api.nodes === undefined || api.failure !== undefined ? [] : ["controller-manager", "scheduler"])
     if (api.leaders[loop] === undefined)
       found.push(
@@ -71,7 +71,7 @@ function apiFindings(facts: Facts): Finding[] {
   return found;
 }
 
-/** Explains a failed request to the API endpoint. The advice depends on what else responds. */
+/** Explains a failed request to the API endpoint. The advice depends on whether machines and API servers respond. */
 function endpointFinding({ api, machines }: Facts): Finding {
   const reachable = Object.values(machines).filter(isReachable);
   const ready = reachable.filter(({ apiServer }) => apiServer?.status === 200).length;
@@ -100,7 +100,10 @@ function endpointFinding({ api, machines }: Facts): Finding {
   ]);
 }
 
-/** Exactly one load balancer must hold the virtual IP. If none seems to, an unreachable load balancer may hold it. */
+/**
+ * Checks that exactly one load balancer holds the virtual IP. A missing holder is not reported while a load balancer is
+ * unreachable, because that load balancer may hold the IP.
+ */
 function virtualIpFindings(facts: Facts): Finding[] {
   const shared = virtualAddress(facts);
   const all = facts.listed.every(({ name, role }) => role !== "load-balancer" || isReachable(facts.machines[name]));

@@ -65,7 +65,8 @@ collect_api_server() {
     "https://$address:6443/readyz?verbose" | sed -n 's/^\[-\]\([^ ]*\).*/failed \1/p; /^apiserver /p'
 }
 
-# collect_loop COMPONENT PORT: prints "loop COMPONENT STATUS". /healthz also covers a replica that is not the leader.
+# collect_loop COMPONENT PORT: prints "loop COMPONENT STATUS" for the controller manager or the scheduler. STATUS is the
+# HTTP status of /healthz, which also responds on a replica that is not the leader.
 collect_loop() {
   [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] ||
     in_time curl -sSk --noproxy '*' -o /dev/null --max-time 2 -w "loop $1 %{http_code}\n" "https://127.0.0.1:$2/healthz"
@@ -83,7 +84,7 @@ collect_etcd() {
     <(query_etcd members "$url/v3/cluster/member/list" -d '{}') <(query_etcd health "$url/health")
 }
 
-# query_etcd WORD URL OPTION…
+# query_etcd WORD URL CURL_OPTION…: requests URL from etcd and prints the response as "etcd-WORD JSON".
 query_etcd() {
   in_time curl -sS --noproxy '*' --max-time 2 --cacert "$PKI/etcd/ca.crt" --cert "$PKI/etcd/healthcheck-client.crt" \
     --key "$PKI/etcd/healthcheck-client.key" -w '\n' "${@:2}" | sed -n "s/^{/etcd-$1 {/p"

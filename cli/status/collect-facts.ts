@@ -5,7 +5,7 @@ import type { SshRoute } from "../../components/remote/ssh-files";
 import { isProxied, type OwnLogin, onMachine, withEach } from "../ssh";
 import type { BackupFacts, EtcdFacts, MachineFacts, Unreachable } from "./facts";
 
-/** The timeout for one machine, in seconds. The script's own checks time out earlier. */
+/** The timeout for one machine, in seconds. The checks in collect-facts.sh have shorter timeouts. */
 const limit = 10;
 
 /** Inspects the machines in parallel, so that a slow machine does not delay the others. */
@@ -15,7 +15,8 @@ export async function collectFacts(
   const text = readFileSync(join(__dirname, "collect-facts.sh"), "utf8");
   const found = await withEach(machines, async ({ name, ssh }): Promise<[string, MachineFacts | Unreachable]> => {
     const { stdout, stderr } = await onMachine(ssh, { text, limit });
-    // Use partial output, whatever the exit status. Look for known lines, because a login shell may also print text.
+    // Accept partial output, even if the script failed. Search for lines that collect-facts.sh prints, because a login
+    // shell may also print text.
     const hasFacts = /^(disk|unit|end)\b/m.test(stdout);
     return [name, hasFacts ? factsOf(stdout) : { unreachable: reasonOf(stderr, isProxied(ssh)) }];
   });
@@ -23,9 +24,9 @@ export async function collectFacts(
 }
 
 /**
- * Extracts the reason for a failed connection from the stderr of ssh. The reason is the last line, except that an error
- * from a bastion host comes earlier. A timeout behind a bastion host gets its own text, because it does not show that
- * the machine accepted the connection. `unreachable` in checks.ts matches on the result.
+ * Extracts the reason for a failed connection from the stderr of ssh. This is the last line, unless a bastion host
+ * reported an error earlier. `unreachable` in checks.ts chooses its advice from the returned text. A timeout through a
+ * bastion host gets a different text, because the machine may never have accepted the connection.
  */
 export function reasonOf(stderr: string, proxied: boolean): string {
   const [last = ""] = stderr.trim().split("\n").slice(-1);
@@ -70,7 +71,7 @@ export function factsOf(text: string): MachineFacts {
   };
 }
 
-/** Parses the KEY=VALUE lines of the last-backup file. */
+/** Parses the KEY=VALUE lines of /var/lib/kubeadm-ha/last-backup, which records the result of the last backup. */
 function backupOf(lines: string[]): BackupFacts | undefined {
   if (lines.length === 0) return undefined;
   const value = (key: string) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1) ?? "";

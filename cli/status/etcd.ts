@@ -17,7 +17,7 @@ export interface EtcdReport {
   bytes: number;
   /** The database size at which etcd starts to reject writes. */
   quotaBytes?: number;
-  /** Members whose peer address is not in the machine list. */
+  /** The etcd members whose peer address does not belong to any machine that the cluster should have. */
   unlisted: { name: string; id: string; peer: string }[];
   /** The names of the members that cannot vote yet. */
   learners: string[];
@@ -26,8 +26,8 @@ export interface EtcdReport {
 }
 
 /**
- * Picks the member whose member list is trusted. A healthy member is preferred, because a removed or disconnected
- * member has an outdated list.
+ * Selects the etcd member from which to take the member list. A healthy member is preferred, because a removed or
+ * disconnected member has an outdated list.
  */
 export function reportingMember(facts: Pick<Facts, "machines">): EtcdFacts | undefined {
   const found = answering(facts);

@@ -1,6 +1,6 @@
 import type { ListedMachine } from "../../components/remote/inventory";
 
-/** An entry of the machine list, without its SSH credentials. */
+/** A machine that the cluster should have, without its SSH credentials. */
 export type Listed = Pick<ListedMachine, "name" | "role" | "address">;
 
 /** The observed and the expected state of a cluster. Values that could not be determined are omitted. */
@@ -10,7 +10,10 @@ export interface Facts {
   kubernetesVersion?: string;
   /** The machines that the cluster should have. */
   listed: Listed[];
-  /** True with `--kubeconfig`. Another tool may have created the cluster, so some checks are relaxed. */
+  /**
+   * True if `status` runs with `--kubeconfig` instead of a Pulumi stack. Some checks are then relaxed, because a
+   * different tool may have created the cluster.
+   */
   stackless?: boolean;
   /** The client URLs of an existing etcd cluster that the stack does not manage. */
   etcdEndpoints?: string[];
@@ -72,7 +75,7 @@ export interface NodeFacts {
   /** The kubelet's version, without "v". */
   version: string;
   ready: boolean;
-  /** If the Node is not Ready, the reason. Then the other conditions that are true, such as DiskPressure. */
+  /** The reason why the Node is not Ready, if any, followed by its other true conditions, such as DiskPressure. */
   conditions: string[];
   schedulable: boolean;
 }
@@ -83,7 +86,7 @@ export interface MachineFacts {
   /** Images of static pods by component. */
   images: Record<string, string>;
   apiServer?: { status: number; seconds: number; failed: string[] };
-  /** The HTTP status of `/healthz` for the controller manager and the scheduler, leader or not. 0 means no response. */
+  /** The HTTP status of `/healthz` for this machine's controller manager and scheduler. 0 means no response. */
   loops: Record<string, number>;
   etcd?: EtcdFacts;
   certificates: { file: string; expires: number; begins: number }[];
@@ -97,11 +100,11 @@ export interface MachineFacts {
   interrupted: boolean;
   /** Whether an unfinished restore has stopped the control-plane pods. */
   stopped: boolean;
-  /** Whether the inspection ran to completion. */
+  /** Whether collect-facts.sh ran to its end. If not, some facts may be missing. */
   whole: boolean;
 }
 
-/** The content of a machine's last-backup file. */
+/** The result of a machine's last etcd backup, from /var/lib/kubeadm-ha/last-backup. */
 export interface BackupFacts {
   /** The error of the last attempt. Empty if the attempt succeeded. */
   error: string;

@@ -7,17 +7,17 @@ export interface Finding {
   severity: "degraded" | "broken" | "unknown";
   /** The name of the affected machine, or `API` or `etcd`. A finding about the virtual IP names the load balancers. */
   on: string;
-  /** The type of problem. Scripts should match this field, because the sentences can change. */
+  /** The type of problem. Scripts should match this field, because the text of `found` and `fix` can change. */
   kind: FindingKind;
   /** A description of the problem. */
   found: string;
-  /** What to do about it. */
+  /** How to fix the problem. */
   fix: string;
   /** For a certificate on a machine: its path, and the days until it expires (negative if it has expired). */
   certificate?: { file: string; days: number };
 }
 
-/** Later versions may add values. */
+/** The type of a problem that `kubeadm-ha status` reports. Later versions may add values. */
 export type FindingKind =
   // The API
   | "cluster-unreachable"

@@ -1,15 +1,17 @@
 import type { Finding, FindingKind } from "./finding";
 import type { MachineReport, Report } from "./report";
 
-/** One entry on the screen. */
+/** One problem in the text output of `kubeadm-ha status`: a root cause and its likely consequences. */
 export interface Problem {
   /** Findings of the same kind and with the same fix, on one or more machines or certificates. */
   findings: Finding[];
-  /** The findings that these probably caused, directly or indirectly. */
+  /** Other findings that this problem probably caused, directly or indirectly. */
   consequences: Finding[];
 }
 
-/** Root causes, in the order in which to fix them. They are listed before all other kinds. */
+/**
+ * The kinds of findings that are root causes, in the order in which to fix them. They are printed before other kinds.
+ */
 const rootCauses: FindingKind[] = [
   "cluster-unreachable",
   "restore-interrupted",
@@ -28,7 +30,7 @@ const rootCauses: FindingKind[] = [
   "etcd-full",
 ];
 
-/** Where a cause must be in order to explain an effect. `machine` is the machine of the cause, if it has one. */
+/** Whether a problem on `machine` can be the cause of `effect`. `machine` is undefined for a cluster-wide problem. */
 type Scope = (machine: MachineReport | undefined, effect: Finding, report: Report) => boolean;
 
 const anywhere: Scope = () => true;
@@ -36,13 +38,19 @@ const sameMachine: Scope = (machine, effect) => machine?.name === effect.on;
 const controlPlaneNode: Scope = (machine) => machine?.role === "control-plane";
 const loadBalancer: Scope = (machine) => machine?.role === "load-balancer";
 const etcdMachine: Scope = (machine) => machine?.etcd !== undefined;
-/** If no member responds, there is no finding about the quorum that could explain the effect. */
+/**
+ * Matches an etcd machine only if no etcd member responds. In that case, `etcd-quorum-lost` is not reported, so the
+ * failed machine must be the direct cause.
+ */
 const etcdMachineIfAllDown: Scope = (machine, _, { etcd }) => machine?.etcd !== undefined && etcd === undefined;
 
 const expired: FindingKind[] = ["ca-expired", "certificate-expired"];
 const serviceDown: FindingKind[] = ["service-stopped", "service-failed"];
 
-/** For each finding, the first rule that finds a cause applies. The rules must not form a cycle. */
+/**
+ * Which kinds of findings can cause which other kinds. For each finding, the first rule with a matching cause is used.
+ * The rules must not form a cycle.
+ */
 const rules: { effects: FindingKind[]; causes: FindingKind[]; scope: Scope }[] = [
   { effects: ["machine-down"], causes: ["cluster-unreachable"], scope: anywhere },
   {
@@ -87,8 +95,8 @@ const rules: { effects: FindingKind[]; causes: FindingKind[]; scope: Scope }[] =
 ];
 
 /**
- * Groups the findings of a report by root cause. Every finding appears exactly once. Problems that are or cause an
- * outage come first, so that an unrelated fault on a worker does not push them down. Root causes come next.
+ * Groups the findings of a report by root cause. Every finding appears exactly once. Groups that include an outage come
+ * first, so that they appear above unrelated faults on workers. The order of `rootCauses` decides the rest.
  */
 export function groupFindings(report: Report): Problem[] {
   const machines = new Map(report.machines.map((machine) => [machine.name, machine]));
@@ -119,7 +127,10 @@ function likeliest(roots: Finding[]): Finding {
   return best[0];
 }
 
-/** Findings with the same key are one problem. Their fixes differ only in the name of the machine. */
+/**
+ * Returns a key for grouping. Findings are one problem if they have the same kind and, apart from the machine name, the
+ * same fix.
+ */
 function keyOf({ kind, on, fix }: Finding): string {
   return `${kind} ${fix.replaceAll(on, "")}`;
 }

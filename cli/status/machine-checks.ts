@@ -12,7 +12,9 @@ const versionedPods = ["kube-apiserver", "kube-controller-manager", "kube-schedu
 /** A file system with less free space than this is reported as nearly full. */
 const minFreeBytes = 1024 ** 3;
 
-/** A plain `pulumi up` does not repeat a join that the state records as done. */
+/**
+ * The advice includes `--replace`, because `pulumi up` does not repeat a join that the Pulumi state records as done.
+ */
 const rejoin = "if it had joined before, run 'pulumi up --replace' with the URN of its …-join resource";
 
 const reconfigure = "run 'pulumi up --replace' with the URN of this machine's …-configure resource";
@@ -54,7 +56,10 @@ function hasJoined({ certificates }: MachineFacts): boolean {
   return certificates.some(({ file }) => file.endsWith("/kubelet-client-current.pem"));
 }
 
-/** Whether a finding on the machine already explains why its Node is missing or not ready. */
+/**
+ * Whether the machine has not joined, or its kubelet or containerd is not running. That problem is reported already,
+ * and explains why the Node is missing or not ready.
+ */
 export function explainsNode(machine: MachineFacts): boolean {
   if (!machine.whole) return false;
   const fails = (service: string) =>
@@ -72,7 +77,8 @@ function units({ stackless = false }: Facts, { role }: Listed, machine: MachineF
     const { name, loaded, active, enabled } = unit;
     const enable = `'systemctl enable --now ${name}'`;
     const journal = `'journalctl -u ${name}'`;
-    // The cluster runs without the kubeadm-ha-* units, so they are never the cause of another finding.
+    // The cluster does not depend on the kubeadm-ha-* units, so their failure is never the root cause of another
+    // problem.
     const isHelper = name.startsWith("kubeadm-ha");
     const stopped = isHelper ? "helper-service-down" : "service-stopped";
     const failed = isHelper ? "helper-service-down" : "service-failed";
@@ -109,7 +115,8 @@ function controlPlane(facts: Facts, listed: Listed, machine: MachineFacts): Foun
       [
         "restore-interrupted",
         "an interrupted restore left the control-plane pods stopped",
-        // A restore starts the controller managers last, so a leader means that it finished on the other nodes.
+        // A restore starts the controller managers last. If they have a leader, the restore finished on the other
+        // nodes.
         facts.api.leaders["controller-manager"] !== undefined
           ? "replace this machine (see docs/nodes.md); the other nodes are running again, so a second restore " +
             "would lose their recent writes"
@@ -130,14 +137,16 @@ function controlPlane(facts: Facts, listed: Listed, machine: MachineFacts): Foun
       "kube-apiserver does not respond",
       "run 'crictl ps -a' and 'crictl logs' on the machine to find the reason",
     ]);
-  // An API server is not ready while its local etcd member is unhealthy, and that has its own finding.
+  // Skip this report if the local etcd member is unhealthy. That failure is reported separately, and it also makes the
+  // API server not ready.
   else if (apiServer.status !== 200 && !(hasMember(facts, listed) && etcd?.healthy !== true))
     found.push([
       "api-server-down",
       `kube-apiserver is not ready: ${apiServer.failed.join(", ") || `HTTP status ${apiServer.status}`}`,
       `run 'kubectl -n kube-system logs kube-apiserver-${listed.name}' to find the reason`,
     ]);
-  // The controller manager and the scheduler exit without an API server, so the cases above do not check them.
+  // Check the controller manager and the scheduler only if no API server failure was reported, because they exit
+  // without an API server.
   else
     for (const [loop, status] of Object.entries(loops))
       if (status !== 200)
@@ -260,7 +269,10 @@ function certificates(facts: Facts, { certificates }: MachineFacts): Found[] {
   });
 }
 
-/** Describes the expiry of a certificate that is due for renewal, which it is in the last twelfth of its lifetime. */
+/**
+ * Returns a text such as "expires in 3 days" if a certificate has expired or is in the last twelfth of its lifetime.
+ * Otherwise returns undefined.
+ */
 export function ending(now: number, { begins, expires }: { begins: number; expires: number }): string | undefined {
   return expires - now >= (expires - begins) / 12 ? undefined : describeExpiry(daysUntil(now, expires));
 }

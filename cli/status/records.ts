@@ -3,8 +3,9 @@ import type { ApiRecords } from "./api";
 import type { ApiFacts, Listed } from "./facts";
 
 /**
- * Builds the machine list without a stack. It contains the Nodes (only the admitted Nodes, if the cluster records
- * them), the members of an external etcd, and `hosts`, which are the load balancers.
+ * Builds the list of machines from the API, for `status --kubeconfig`. The list contains the Nodes, the members of an
+ * external etcd, and the load balancers in `hosts`. If the kubeadm-ha-nodes ConfigMap exists, Nodes that it does not
+ * name are omitted.
  */
 export function machinesOf({ nodes = [], admitted, configuration }: ApiFacts & ApiRecords, hosts: string[]): Listed[] {
   const known = nodes.filter(({ name }) => admitted?.includes(name) ?? true);

@@ -19,7 +19,7 @@ const styleOf: Record<State, Style> = { whole: "green", degraded: "yellow", brok
 /** With more workers than this, the table lists only the workers that have findings, and counts the rest. */
 const fewWorkers = 10;
 
-/** The longest list of machines, files or lines within one problem. The JSON output has all findings. */
+/** The maximum number of machines, files or lines that are printed for one problem. The JSON output has no limit. */
 const maxListed = 5;
 
 /** Renders a report: the overall state, the problems with their fixes, a summary, and a table of machines. */
@@ -43,7 +43,10 @@ export function screen(report: Report, paint: Paint): string {
   ].join("\n");
 }
 
-/** The sentences that follow the headline, each with a leading space. */
+/**
+ * Returns the sentences that follow the first sentence of the output, such as "lab is degraded.". The result starts
+ * with a space.
+ */
 function verdict({ state, etcd, machines }: Report, problems: number): string {
   const unit = machines.some(({ role }) => role === "etcd") ? "etcd member" : "control-plane node";
   const margin = etcd === undefined ? "" : ` ${tolerance(etcd.mayFail, unit)}`;
@@ -65,7 +68,7 @@ function tolerance(mayFail: number, unit: string): string {
 function problemLines({ findings, consequences }: Problem, paint: Paint): string[] {
   const [{ fix }] = findings;
   const isSevere = [...findings, ...consequences].some(({ severity }) => severity !== "degraded");
-  // The fixes of one problem differ only if they contain the name of the machine.
+  // Print only the fix for the first machine. The fixes for the other machines differ only in the machine name.
   const repeat = findings.some((each) => each.fix !== fix) ? "; do the same for the other machines" : "";
   const files = findings.flatMap(
     ({ certificate }) => certificate?.file.replace(/^\/etc\/kubernetes\/(pki\/)?/, "") ?? [],
@@ -80,7 +83,7 @@ function problemLines({ findings, consequences }: Problem, paint: Paint): string
   ];
 }
 
-/** Describes findings of one kind. Machines with the same description share a line, and so do all certificates. */
+/** Formats findings of one kind. Machines with the same description share one line. All certificates share one line. */
 function findingLines(findings: Finding[], highlight: (on: string) => string): string[] {
   const lines = groupBy(findings, ({ certificate, found }) => (certificate ? "" : found)).map((same) => {
     const text = same.every(({ found }) => found === same[0].found) ? same[0].found : certificatesLine(same);
@@ -150,7 +153,7 @@ function etcdLine({ voters, healthy, quorum, mayFail, leader, bytes, quotaBytes 
   return `${members}; ${leader === undefined ? "no leader" : `leader ${leader}`}; ${size}`;
 }
 
-/** Uses minutes below two hours, hours below two days, and days after that. */
+/** Formats the time between two dates: in minutes below two hours, in hours below two days, and otherwise in days. */
 function age(from: string, to: string): string {
   const minutes = Math.round((Date.parse(to) - Date.parse(from)) / 60_000);
   if (minutes >= 2880) return `${Math.floor(minutes / 1440)} days`;

@@ -10,7 +10,7 @@ import { unpackedJson } from "../support/shell/unpacked";
 
 const key = { sshPrivateKey: sshKey };
 
-/** Returns the sorted components of a plan, and asserts that the plan only creates resources. */
+/** Returns the sorted component resources of a Pulumi preview, and asserts that the preview only creates resources. */
 function components(planned: Planned[]): string[] {
   expect(planned.filter(({ op }) => op !== "create")).toEqual([]);
   return planned
@@ -19,7 +19,7 @@ function components(planned: Planned[]): string[] {
     .sort();
 }
 
-/** The sorted names of the command resources in a plan. */
+/** Returns the sorted names of the Command resources in a Pulumi preview. */
 const steps = (planned: Planned[]) =>
   planned
     .filter(({ type }) => type.startsWith("command:"))

@@ -18,10 +18,13 @@ beforeAll(async () => {
 beforeEach(() => machines.forget());
 afterAll(() => machines.stop());
 
-/** The machines m-1 to m-3, on the hosts with these numbers. */
+/** Returns one machine per host number. The machines are named m-1, m-2 and so on, whichever hosts they use. */
 const on = (...hosts: number[]) => hosts.map((host, i) => ({ ...all[`m-${host}`], name: `m-${i + 1}` }));
 
-/** Returns the preview's error. Asserts that an update without a preview also fails, before any SSH connection. */
+/**
+ * Returns the error from `pulumi preview` for this edit. Also asserts that `pulumi up` without a preview fails before
+ * it opens any SSH connection.
+ */
 async function refusal(edit: Edit): Promise<string> {
   const failure = (run: Promise<string>) => run.then(() => expect.fail("the edit was accepted")).catch(String);
   const preview = await failure(library.preview(edit));

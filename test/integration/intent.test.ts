@@ -12,7 +12,7 @@ const key = newSshKey();
 const all = {};
 let library: Library;
 
-/** The scripts that stop, drain or reset a machine, or that disable its quorum checks. */
+/** Returns the scripts that the test machines were asked to run to remove a node or to start a cluster teardown. */
 const removals = () => machines.scripts.filter((script) => /(leave|mark-teardown)\.sh$/.test(script)).sort();
 const times = (count: number, script: string) => Array(count).fill(script);
 /** A delete command prints this after the machine's name when it skips the removal. */
@@ -58,7 +58,7 @@ describe("an unprotected cluster with machines of every role", () => {
     ["--target-replace selects a worker's leave step", () => cluster(), "--target-replace=**::prod-w-1-leave"],
     ["the component gets a new name and parent", () => ({ ...cluster(), name: "renamed", parent: "site" })],
   ])("no machine is removed when %s", async (_, edit, ...flags) => {
-    // The message shows that a delete command did run.
+    // The "is still in the configuration" message proves that a delete command ran and skipped the node removal.
     expect(await library.up(edit(), ...flags)).toContain(skipped);
     expect(removals()).toEqual([]);
   });

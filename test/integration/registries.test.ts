@@ -76,7 +76,7 @@ async function started(tokens = false): Promise<Registry> {
   return registry;
 }
 
-/** Builds one small image, and lists it under the name and tag of every reference. */
+/** Builds one small container image, and returns registry content that serves it under each of these image names. */
 async function fakeImages(references: string[]): Promise<Images> {
   const blobs = join(directory, "blobs");
   mkdirSync(blobs);

@@ -24,12 +24,12 @@ async function open(version: string, name: string): Promise<FrozenStack> {
   return stack;
 }
 
-/** Keys, CAs, `kubeadm init`, and every command whose deletion runs a script on a machine. */
+/** Whether an update must keep this resource: a key, a CA, `kubeadm init`, or a Command that has a delete command. */
 function mustSurvive({ urn, type, inputs }: Any): boolean {
   return /^tls:.*:(PrivateKey|SelfSignedCert)$/.test(type) || urn.endsWith("-init") || inputs?.delete !== undefined;
 }
 
-/** The steps that delete or replace a resource that must survive. Updates and new resources are allowed. */
+/** Returns the preview operations that delete or replace a resource for which `mustSurvive` is true. */
 function destructiveSteps({ steps }: Plan): string[] {
   return steps
     .filter(({ op, oldState }) => ["delete", "replace"].includes(op) && mustSurvive(oldState))
@@ -39,19 +39,22 @@ function destructiveSteps({ steps }: Plan): string[] {
 async function expectHarmlessPreview(stack: FrozenStack): Promise<Plan> {
   const plan = await stack.preview("--show-secrets");
   expect(destructiveSteps(plan)).toEqual([]);
-  // An import that lost resources would also delete nothing.
+  // Count the kept resources too. If `pulumi stack import` had lost resources, the check above would still pass.
   const kept = plan.steps.filter(({ op, oldState }) => ["same", "update"].includes(op) && mustSurvive(oldState));
   expect(kept).toHaveLength(stack.fixture.state.deployment.resources.filter(mustSurvive).length);
   return plan;
 }
 
-/** The triggers that have changed on purpose since a release. Each entry reruns a step on every existing cluster. */
+/**
+ * The Command triggers that were changed on purpose since each release. Each entry makes Pulumi rerun that Command on
+ * every existing cluster.
+ */
 const intendedChanges: Record<string, Record<"stack" | "library", string[]> | undefined> = {
   "0.2": {
     stack: ["test-network-flannel: trigger 0"],
     library: [
       "prod-network-flannel: trigger 0",
-      // The installed backup script is an input file, and is part of the settings that all machines share.
+      // backup.sh has changed. Its content is part of the settings of every control-plane node and etcd member.
       "prod-rollout-control-plane-settings: trigger 0",
       "prod-rollout-etcd-settings: trigger 0",
       ...["cp-1", "cp-2", "cp-3", "etcd-1", "etcd-2", "etcd-3"].flatMap((name) => [
@@ -62,7 +65,7 @@ const intendedChanges: Record<string, Record<"stack" | "library", string[]> | un
   },
 };
 
-/** 0.1 had different steps, so only later releases can be compared. */
+/** Asserts that only the intended Command triggers changed. Skips version 0.1, which had different Commands. */
 function expectSameTriggers(plan: Plan, version: string, name: "stack" | "library"): void {
   if (version !== "0.1") expect(changedTriggers(plan)).toEqual([...(intendedChanges[version]?.[name] ?? [])].sort());
 }
@@ -131,7 +134,7 @@ test("a 0.1 program's update removes no machine, and its `incarnation` still ide
   await expectHarmlessUpdate(stack);
   expect(stack.machines.scripts).toContain("rollout/control-plane.sh");
 
-  // This also shows that destructiveSteps finds a replacement.
+  // Changing the disk must replace a resource. This also proves that `destructiveSteps` can detect a replacement.
   stack.config["lb-1-disk"] = "disk-2";
   expect(destructiveSteps(await stack.preview())).toEqual(["replace prod-virtual-address-lb-1-farewell"]);
 });

@@ -132,7 +132,8 @@ describe("secrets in the stack configuration", () => {
     renameSync(file, elsewhere);
     const printed = await mustRun("preview", "--diff", `--config-file=${elsewhere}`);
     expectHidden(printed);
-    // The program cannot find this file, so it does not know which values are secret and masks addresses too.
+    // The Pulumi program cannot find a file passed with --config-file, so it cannot check which values are encrypted.
+    // It therefore masks the addresses too.
     expect(printed).toMatch(/address: \[secret\]\n *[+~]? *name *: "cp-3"/);
   });
 });

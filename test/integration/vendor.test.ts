@@ -39,7 +39,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-/** Rewrites a node's paths in `text` to paths in the scratch directory. */
+/** Replaces the file paths of a real node in `text` with paths in the test's temporary directory. */
 const relocate = (text: string) =>
   text
     .replaceAll(discoveryKubeconfig, join(scratch, "discovery.conf"))
@@ -159,7 +159,7 @@ describe("the manifests and configuration files that kubeadm writes", () => {
     return running.output;
   }
 
-  // The defaults need no variant here, because the clusters of the other suites use them.
+  // The default options are not listed here, because other test suites already run clusters with the defaults.
   const variants = (): [string, ResolvedOptions][] => [
     ["all options", all[all.length - 1]],
     [

@@ -37,13 +37,13 @@ const leafArgs = (request: Resource): Values => ({
 });
 const cert = (resource: Resource) => new X509Certificate(text(resource.state.certPem));
 
-/** SHA-1 of a P-256 key's point, the last 65 bytes of its encoding: RFC 5280, 4.2.1.2, method 1. */
+/** Computes the key ID of a P-256 key (RFC 5280, 4.2.1.2, method 1): the SHA-1 of the public key's last 65 bytes. */
 const digest = (of: Resource) =>
   createHash("sha1")
     .update(Buffer.from(text(of.state.publicKeyPem).replace(/-----.*-----|\n/g, ""), "base64").subarray(-65))
     .digest("hex");
 
-/** The subject's and the authority's key id, read from the encoding: OIDs 2.5.29.14 and 2.5.29.35. */
+/** Returns a certificate's subject key ID (OID 2.5.29.14) and authority key ID (OID 2.5.29.35) from its DER bytes. */
 function keyIds(resource: Resource): (string | undefined)[] {
   const der = cert(resource).raw.toString("hex");
   return [/0603551d0e04160414(.{40})/, /0603551d23041830168014(.{40})/].map((id) => id.exec(der)?.[1]);

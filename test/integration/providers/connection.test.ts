@@ -85,7 +85,8 @@ describe("connecting", () => {
   test("offers only the pinned host key's algorithm, so Ed25519 and ECDSA connect and RSA does not", async () => {
     const server = await Sshd.start("ecdsa");
     const { ecdsa } = server.otherHostKeys;
-    // ssh2 offers ssh-rsa for any RSA key, unlike OpenSSH. So the server has none, and the error shows the offer.
+    // Unlike OpenSSH, the ssh2 test server would accept the ssh-rsa algorithm for any RSA host key. The server
+    // therefore has no RSA key, and the test reads the client's algorithms from the handshake error.
     const rsa = newSshKey("", "rsa");
     const pinned = (hostKey: unknown) =>
       provider.create(COMMAND, on({ create: "true" }, { ...server.connection, hostKey, dialErrorLimit: 1 }));

@@ -16,7 +16,7 @@ export class Sshd {
   private readonly userKey = newSshKey();
   private readonly open = new Set<Connection>();
 
-  /** The number of connections, the commands and the forwarding destinations since the server started. */
+  /** The connection count, the commands run and the port-forwarding destinations since the server started. */
   connections = 0;
   readonly commands: string[] = [];
   readonly forwarded: string[] = [];
@@ -48,7 +48,7 @@ export class Sshd {
         socket.once("error", () => reject());
       });
     });
-    // Nagle's algorithm and delayed acknowledgements would delay every handshake several times for 40 ms.
+    // Without `noDelay`, Nagle's algorithm and delayed TCP ACKs would add several 40 ms pauses to every SSH handshake.
     this.server = createServer({ noDelay: true }, (socket) => protocol.injectSocket(socket));
   }
 

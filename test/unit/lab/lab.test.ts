@@ -41,7 +41,10 @@ test("keeps every bundle that is less than a day old", () => {
   expect(readdirSync(join(cache, "bundle"))).toEqual(["a", "b", "c", "d"]);
 });
 
-/** Returns the container engine that the setup selects from `usable`, if the previous setup used `before`. */
+/**
+ * Returns the container engine that the lab setup selects. `usable` lists the working engines, and `before` is the
+ * engine that the previous setup used.
+ */
 function engine(usable: string, before = "", env: Record<string, string> = {}): string {
   mkdirSync(cache, { recursive: true });
   if (before) writeFileSync(join(cache, "engine"), `${before}\n`);
@@ -84,7 +87,7 @@ describe("lab/down", () => {
     const lock = join(home.state, ".pulumi/locks/organization/kubeadm-ha/x/crashed-run.json");
     mkdirSync(dirname(lock), { recursive: true });
     writeFileSync(lock, "");
-    // The cache was set up by a clone with different versions.
+    // Simulate a cache that another clone of this repository created with different tool versions.
     writeFileSync(join(cache, "lab-0123456789ab.json"), "{}");
     mkdirSync(join(cache, "pulumi/3.200.0"), { recursive: true });
     home.program("podman", "exit 1");

@@ -16,7 +16,7 @@ beforeEach(() => {
 const script = "lab/machines/container.sh";
 const sources = shellSources(script);
 
-/** Runs container.sh as a step with a deadline in seconds, against the test's fake container engine. */
+/** Runs container.sh against a fake container engine, as its Command resource would. `deadline` is in seconds. */
 function machinesWithin(deadline: number, engine: string, [verb, action, ...words]: string[]) {
   const { status, stderr } = spawnSync("bash", ["-s", "--", verb, action, engine, "x", ...words], {
     input: renderStep({ script, sources, input: {}, deadline }),

@@ -12,7 +12,7 @@ import { listed, now, whole } from "../../../support/healthy-cluster";
 
 const machines = listed.map((each) => ({ ...each, ssh: { login: { port: 22 } } }) as ListedMachine);
 
-/** For each fault, the target machine and the script's arguments, or the reason why the fault is skipped. */
+/** Maps each `kubeadm-ha drill` fault to its target machine and script arguments, or to the reason it is skipped. */
 function aims(target: Target): Record<string, string> {
   const format = (found: ReturnType<typeof aim>) =>
     typeof found === "string" ? found : `${found.machine.name}: ${found.args.join(" ")}`;
@@ -63,8 +63,8 @@ test("--only selects faults in the drill's order and rejects unknown names", () 
 });
 
 /**
- * Ten requests per second. The API does not respond between `from` and `to`, in milliseconds after the fault starts.
- * The first `failed` requests fail.
+ * Returns fake records of API requests, ten per second. The API does not respond between `from` and `to`, in
+ * milliseconds after the fault starts. The first `failed` requests fail.
  */
 function requestsOf(write: boolean, [from, to]: [number, number], failed = 0): RequestRecord[] {
   return Array.from({ length: 60 }, (_, i) => {
@@ -125,7 +125,7 @@ test("renders a drill as a table and as a picture", () => {
 
 describe("traffic", () => {
   let server: Http2Server;
-  /** Resolves after 12 stored writes, so that the tests do not depend on the speed of the machine. */
+  /** Resolves when the fake API server has stored 12 writes. Tests wait for this instead of for a fixed time. */
   let enough: Promise<void>;
   afterEach(() => server.close());
 

@@ -29,7 +29,7 @@ const programs = {
   sleep: "echo sleep >>$there/events",
 };
 
-/** Runs a complete fault in a sandbox, without affecting the test machine. Returns its actions in order. */
+/** Runs the drill's fault.sh in a sandbox, with fake binaries. Returns the actions that it took, in order. */
 function fault(words: string[], more: Record<string, string> = {}) {
   const sandbox = new Sandbox({ ...programs, ...more });
   const { there } = sandbox;
@@ -92,8 +92,8 @@ test.each<[string, string[], string[]]>([
 });
 
 /**
- * A findmnt(8) stand-in. Each mount is a device and a mount point. `--target` lists the mounts at /var/lib/etcd, in
- * order.
+ * Returns a fake findmnt(8). Each entry of `mounts` is "DEVICE MOUNT_POINT". With `--target`, the fake lists only the
+ * mounts at /var/lib/etcd.
  */
 const findmnt = (...mounts: string[]) => `
   all='${mounts.join("\n")}'
@@ -101,7 +101,7 @@ const findmnt = (...mounts: string[]) => `
   case "$*" in *TARGET*) echo "$all" ;; *) cut -d' ' -f1 <<<"$all" ;; esac`;
 
 test("a disk fault fills a disk that is dedicated to etcd, and cleans up afterwards", () => {
-  // The disk is mounted on top of an earlier mount.
+  // Two devices are mounted at /var/lib/etcd. The later mount (8:1) hides the earlier mount.
   const full = {
     findmnt: findmnt("8:2 /var/lib/etcd", "8:1 /var/lib/etcd"),
     fallocate: 'echo "fallocate $2" >>$there/events',

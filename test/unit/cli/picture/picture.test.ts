@@ -15,7 +15,7 @@ const marksOf = (machines: Drawn[]) => machines.map(({ name, mark }) => `${name}
 describe("the picture of a stack", () => {
   let creation: PlannedCreation[];
   beforeAll(async () => {
-    // The program loads its AWS part with `require`, which bypasses vitest.
+    // The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
     register({ transpileOnly: true });
     creation = await recordCreation("Pulumi.lab-external-etcd.yaml");
   });
@@ -102,7 +102,7 @@ describe("a drawing", () => {
     const svg = drawing(cluster(many));
     const [{ width, height }] = [numbers(/<svg .*/.exec(svg)?.[0] ?? "")];
     const boxes = boxesIn(svg);
-    // A wider picture is scaled down on a page until it is unreadable.
+    // A documentation page scales a wider picture down so much that its text is unreadable.
     expect(width).toBeLessThan(1150);
     for (const [i, box] of boxes.entries()) {
       expect(box.x + box.width).toBeLessThan(width);

@@ -6,7 +6,8 @@ import { readPreview } from "../../../../cli/plan/preview";
 import { digestOf } from "../../../support/pulumi/previews";
 import { type PlannedCreation, recordCreation } from "../../../support/pulumi/urns";
 
-// The previews have the program's real resources and dependencies. The operations and triggers are generated.
+// These tests build Pulumi previews from the stack program's real resources and dependencies. fast-check generates the
+// operation and the triggers of each resource.
 
 /** What an update does to one etcd member. */
 const fates = ["absent", "stays", "added", "removed", "replaced", "forced", "secret", "updated", "changed"] as const;
@@ -15,7 +16,7 @@ type Fate = (typeof fates)[number];
 const isListedBefore = (fate: Fate) => fate !== "absent" && fate !== "added";
 const isListedAfter = (fate: Fate) => fate !== "absent" && fate !== "removed";
 
-/** Seven member slots, about a third of them empty. At least one member remains after the update. */
+/** Generates an update for up to seven etcd members. About a third are absent, and at least one member remains. */
 const edits = fc
   .array(fc.oneof({ arbitrary: fc.constantFrom(...fates), weight: 2 }, fc.constant<Fate>("absent")), {
     minLength: 7,
@@ -23,7 +24,7 @@ const edits = fc
   })
   .filter((all) => all.some(isListedAfter));
 
-/** The operation on one resource of a member, and its triggers before and after. */
+/** Returns the Pulumi operation on one resource of an etcd member, and that resource's old and new triggers. */
 function operationOf(fate: Fate, name: string, creation: boolean): [op: string, before?: unknown[], after?: unknown[]] {
   const rollout = name.includes("-rollout-");
   const triggers = (machine: string, file = "old") => (rollout ? ["args", machine, { file }] : [machine]);
@@ -46,7 +47,7 @@ function previewFor(resources: PlannedCreation[], prefix: string, edit: Fate[]):
     const fate = number === undefined ? shared : edit[Number(number) - 1];
     if (fate === "absent") return [];
     const isCommand = urn.includes("$command:");
-    // The lab's container is the machine itself.
+    // A Command under LabMachines creates the machine (a container). All other Commands run scripts on machines.
     const isStep = isCommand && !urn.includes(":LabMachines$");
     const affected = isStep || fate === "added" || fate === "removed";
     const [op, before, after] = operationOf(affected ? fate : "stays", name, creation);
@@ -63,7 +64,7 @@ describe.each([
 ])("with %s", (_title, file, list, prefix) => {
   let resources: PlannedCreation[];
   beforeAll(async () => {
-    // The program loads its AWS part with `require`, which bypasses vitest.
+    // The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
     register({ transpileOnly: true });
     resources = await recordCreation(file, (config) => {
       const copy = structuredClone(config) as { machines: Record<string, { name: string; address: string }[]> };

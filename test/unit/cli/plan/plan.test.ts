@@ -17,7 +17,7 @@ import { type PlannedCreation, recordCreation } from "../../../support/pulumi/ur
 
 const plan = (preview: string) => planOf(readPreview(preview));
 const page = (preview: string) => markdown(pageOf(plan(preview)));
-/** Each event as its action followed by its machines. */
+/** Returns one string for each event in a `kubeadm-ha plan` result: the action, followed by the machine names. */
 const events = ({ clusters }: Plan) =>
   clusters.flatMap((cluster) => cluster.events.map(({ action, machines }) => [action, ...machines].join(" ")));
 
@@ -28,7 +28,7 @@ const change = (changes: { [name: string]: string }) =>
   previewOf(creation, Object.fromEntries(Object.entries(changes).map(([step, op]) => [`${name}-${step}`, op])));
 
 beforeAll(async () => {
-  // The program loads its AWS part with `require`, which bypasses vitest.
+  // The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
   register({ transpileOnly: true });
   creation = await recordCreation(`Pulumi.${name}.yaml`);
 });
@@ -59,7 +59,7 @@ describe("the step catalog", () => {
     expect(rest).toEqual([]);
   });
 
-  // The AWS provider is not available in tests, so this golden plan comes from mocks.
+  // The AWS provider is not available in tests, so this test builds the preview from Pulumi mocks.
   test("covers every resource of a new cluster on AWS", async () => {
     const aws = await recordCreation("Pulumi.aws.example.yaml");
     knowsAll(aws);

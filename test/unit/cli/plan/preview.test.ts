@@ -9,7 +9,7 @@ test("a refresh step is not a change and does not hide the planned operation", (
   expect(ops("refresh")).toEqual(["same"]);
   expect(ops("refresh", "update")).toEqual(["update"]);
   expect(ops("refresh", "create-replacement", "replace")).toEqual(["replace"]);
-  // A pending deletion, left by a replacement in an update that failed later.
+  // Pulumi reports "delete-replaced" alone if an earlier update replaced the resource but failed before the deletion.
   expect(ops("same", "delete-replaced")).toEqual(["same"]);
 });
 

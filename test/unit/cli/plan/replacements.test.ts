@@ -32,14 +32,14 @@ function clusterOf(preview: string): ClusterPlan {
   return clusters[0];
 }
 
-/** The marks of the picture, for machines that have one. */
+/** Returns how `kubeadm-ha picture` highlights each machine, for example as "replaced". Omits unchanged machines. */
 function marksOf(preview: string): Record<string, string> {
   const [{ controlPlanes, front, pools }] = clustersOf(readPreview(preview));
   const machines = [...controlPlanes, ...front.members, ...pools.flatMap((pool) => pool.machines)];
   return Object.fromEntries(machines.flatMap(({ name, mark }) => (mark === undefined ? [] : [[name, mark]])));
 }
 
-/** The recorded cluster without changes, except for the named resources. */
+/** Returns a recorded preview in which every resource is unchanged, except for the resources named in `changes`. */
 function edited(changes: Record<string, (step: RecordedStep) => Partial<RecordedStep>>): RecordedStep[] {
   return stepsOf("connection").map((step) => {
     const same = { ...step, op: "same", detailedDiff: null };

@@ -11,12 +11,12 @@ let creation: PlannedCreation[];
 const name = "lab";
 
 beforeAll(async () => {
-  // The program loads its AWS part with `require`, which bypasses vitest.
+  // The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
   register({ transpileOnly: true });
   creation = await recordCreation(`Pulumi.${name}.yaml`);
 });
 
-/** The plan for a Kubernetes version change. `reached` is the version that earlier updates left on cp-1. */
+/** Returns the `kubeadm-ha plan` output for a Kubernetes version change. `reached` is the version that cp-1 runs. */
 const versionPage = (before: string, after: string, reached = before) => {
   const { steps, ...digest } = JSON.parse(previewOf(creation, { [`${name}-rollout-cp-1`]: "replace" }));
   const cluster = steps.find(({ urn }: PlannedCreation) => urn.includes(`:KubeadmCluster::${name}`));

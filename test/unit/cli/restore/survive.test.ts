@@ -11,7 +11,7 @@ ${more}    - --data-dir=${data}
 
 test("removes the --force-new-cluster flag that an interrupted attempt left in the etcd manifest", () => {
   const machine = new Elsewhere({
-    // The interrupted attempt already made cp-2 the only member.
+    // The interrupted attempt has already made cp-2 the only etcd member.
     etcdctl:
       'case $* in *" member list "*) echo "b2, started, cp-2, https://10.0.0.12:2380, https://10.0.0.12:2379, false" ;; esac',
     curl: "true",

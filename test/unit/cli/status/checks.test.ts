@@ -4,7 +4,7 @@ import type { Facts } from "../../../../cli/status/facts";
 import type { FindingKind } from "../../../../cli/status/finding";
 import { day, found, kill, listed, now, unit, type Whole } from "../../../support/healthy-cluster";
 
-/** The location and kind of a finding, and a value that its description must contain. */
+/** An expected `kubeadm-ha status` finding: where it occurs, its kind, and text that its description must contain. */
 type Expected = [on: string, kind: FindingKind, value?: string];
 
 test("a healthy cluster has no findings, even if another tool created it", () => {

@@ -17,7 +17,10 @@ const reportOf = (...changes: Change[]) =>
 
 const labels = (findings: Finding[]) => [...new Set(findings.map(({ on, kind }) => `${on} ${kind}`))];
 
-/** Returns each problem as its causes and its consequences, and checks that no finding is lost or repeated. */
+/**
+ * Groups status findings into problems, and returns the causes and consequences of each problem. Asserts that every
+ * finding appears exactly once.
+ */
 function problemsOf(...changes: Change[]): [causes: string[], consequences: string[]][] {
   const result = reportOf(...changes);
   const problems = groupFindings(result);

@@ -3,7 +3,7 @@ import { textOf } from "../../../support/docs";
 import { runStep } from "../../../support/shell/run-step";
 import { shell } from "../../../support/shell/shell";
 
-/** Runs the check phase of a restore on an archive whose `about` file has these extra lines. */
+/** Runs `restore.sh check` on a backup archive whose metadata file, `about`, has these extra lines. */
 function check(lines: string): { status: number | null; stderr: string } {
   return runStep("cli/restore/restore.sh", {
     args: ["check"],

@@ -39,7 +39,7 @@ test("every step depends on exactly the resources that it needs", () => {
     "lab-cp-3-stage": ["lab-cp-3-prepare", "lab-machines-cp-3"],
     "lab-lb-1-configure": [...machines, balancer],
     "lab-init": ["lab-cp-1-stage", "lab-dissolve", "lab-lb-1-configure", ...machines, balancer],
-    // flannel depends on the software steps, because the bundle determines the flannel image.
+    // flannel waits for the `-stage` resources, which install the software, because that determines the flannel image.
     "lab-network-flannel": ["lab-cp-1-stage", "lab-cp-2-stage", "lab-cp-3-stage", "lab-init", ...machines, balancer],
     "lab-network-check-verify": [...machines, balancer, "lab-roster-depart", "lab-roster-settle"],
     "lab-admission-admit": ["lab-init", ...machines],
@@ -54,10 +54,11 @@ test("every step depends on exactly the resources that it needs", () => {
     "lab-rollout-cp-2": ["lab-machines-cp-2", balancer, "lab-rollout-cp-1"],
     "lab-rollout-cp-3": ["lab-machines-cp-3", balancer, "lab-rollout-cp-2"],
     "lab-rollout-secrets": [...machines, balancer, "lab-rollout-cp-3"],
-    // Node removal waits for the last node update. It does not wait for the re-encryption of Secrets.
+    // `roster-depart` removes nodes. It waits for the last node update, but not for the re-encryption of Secrets.
     "lab-roster-depart": [...machines, "lab-rollout-cp-3"],
     "lab-roster-settle": ["lab-admission-admit", ...machines, "lab-roster-depart"],
-    // The teardown marker is created before the cluster, and deleted before any machine is removed.
+    // Deleting `lab-dissolve` notifies the machines that the whole cluster is being destroyed. Pulumi must create it
+    // before the cluster, and delete it before any machine is removed.
     "lab-dissolve": ["lab-cp-1-leave", "lab-cp-2-leave", "lab-cp-3-leave", "lab-lb-1-configure", ...machines],
     "lab-roster-dissolve": [...machines, "lab-roster-depart", "lab-roster-settle"],
   });
@@ -96,7 +97,7 @@ test("reruns init only for a new generation, and a join only for a replaced mach
   const generation = "localhost/kubeadm-ha-machine:0123";
   expect(init.ignoreChanges).toEqual(["connection", "create", "stdin"]);
   expect(init.inputs.triggers).toEqual([generation]);
-  // A new generation is an empty cluster, so these steps must run again.
+  // Changing `generation` creates a new, empty cluster, so these Commands must run again.
   for (const name of ["lab-network-flannel", "lab-admission-admit"])
     expect(named(name).inputs.triggers, name).toContain(generation);
   for (const machine of ["cp-1", "cp-2", "cp-3"])
@@ -110,7 +111,8 @@ test("reruns a step when its configuration changes, but not when the SSH key or 
   expect(ignoreChanges).toEqual(["connection", "create", "stdin"]);
   const [args, machine, files, ...more] = inputs.triggers as [string, string, object];
   expect([args, machine]).toEqual(["cp-2 kube-system,kube-flannel", "stdout of lab-machines-cp-2"]);
-  // The settings revision, which detects an interrupted run with different settings, and the Kubernetes version.
+  // The last two triggers are a hash of the settings and the Kubernetes version. The hash detects an interrupted update
+  // that used different settings.
   expect(more).toEqual([expect.stringMatching(/^[0-9a-f]{12}$/), "Kubernetes 1.36.3"]);
   expect(files).toMatchObject({ "kubeadm.yaml": expect.stringMatching(/^[0-9a-f]{12}$/) });
 });
@@ -124,7 +126,8 @@ test("sets deleteBeforeReplace only on steps that have a delete command", () => 
   for (const { name, type, inputs, deleteBeforeReplace } of graph)
     if (type === "command:local:Command" && !name.endsWith("-settings"))
       expect(deleteBeforeReplace, name).toBe(inputs.delete !== undefined);
-  // Remote steps have no delete command. deleteBeforeReplace would also replace the resources that use their outputs.
+  // Remote Commands have no delete command, so they do not need deleteBeforeReplace. Setting it would also replace the
+  // resources that use their outputs.
   for (const { name, inputs, deleteBeforeReplace } of steps())
     expect([name, inputs.delete, deleteBeforeReplace]).toEqual([name, undefined, false]);
 });

@@ -47,7 +47,7 @@ test("the custom CA's private key appears only in secret inputs", () => {
   expect(JSON.stringify(graph.map((r) => ({ ...r, clear: undefined })))).not.toContain("PRIVATE KEY");
 });
 
-/** Extracts an input file from a step's stdin. */
+/** Extracts an input file from the stdin of a Command resource, where it is embedded as a here-document. */
 function fileIn(text: string, file: string): string | undefined {
   const [, content] = new RegExp(`/input/${file} <<'(?:\\w+)'\\n([\\s\\S]*?)\\nend_`).exec(text) ?? [];
   return content && `${content}\n`;

@@ -17,7 +17,7 @@ beforeAll(async () => {
   graph = await recordGraph({ config, stack: "lab" });
 });
 
-/** Extracts an input file from a step's stdin. */
+/** Extracts an input file from the stdin of a Command resource, where it is embedded as a here-document. */
 function input(step: string, file: string): string | undefined {
   const { clear } = graph.find(({ name, type }) => name === step && type.startsWith("command:")) as Registration;
   const [, end] = new RegExp(`>"\\$dir"/input/${file} <<'(end_\\w+)'`).exec(`${clear.stdin}`) ?? [];

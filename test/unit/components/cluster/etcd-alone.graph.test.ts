@@ -92,7 +92,7 @@ test("protects the CA by default, rejects retainOnDelete, and accepts a custom C
   const record = (args: Partial<ExternalEtcdArgs>) =>
     recordProgram(async () => void new ExternalEtcd("store", { machines, ...args }), { config: {} });
   expect(protectedNames(await record({ protect: false }))).toEqual([]);
-  // The `protect` resource option must not reach the steps, because a step reruns by being replaced.
+  // Command resources must not inherit the `protect` option, because Pulumi reruns a Command by replacing it.
   const withProtect = () => new ExternalEtcd("store", { machines }, { protect: true });
   expect(protectedNames(await recordProgram(withProtect, { config: {} }))).toEqual(protectedNames(graph));
   const withRetain = () => new ExternalEtcd("store", { machines }, { retainOnDelete: true });

@@ -32,7 +32,7 @@ test("every step depends on exactly the steps that it needs", () => {
   const waits = (name: string) => named(name).dependencies.filter((d) => !/-key$|-pki-|machines|-settings$/.test(d));
   for (const member of members) {
     expect(waits(`x-${member}-prepare`)).toEqual([]);
-    // The members do not depend on each other, because they must start at the same time.
+    // The etcd members do not depend on each other, because they must start at the same time.
     expect(waits(`x-${member}-stage`)).toEqual([`x-${member}-prepare`]);
     expect(waits(`x-${member}-join`)).toEqual(["x-etcd-init", `x-${member}-leave`, `x-${member}-stage`].sort());
   }

@@ -80,7 +80,7 @@ test("does not log the stdout of steps that return their result on stdout", () =
   const read = steps().filter(({ inputs }) => inputs.logging !== undefined);
   expect(read.map(({ name, inputs }) => [name, inputs.logging]).sort()).toEqual([
     ["lab-authority-make", "stderr"],
-    // The lab's steps return container and network IDs.
+    // The Commands that create the lab's containers and network return their IDs on stdout.
     ...["cp-1", "cp-2", "cp-3", "lb-1", "network", "worker-1"].map((name) => [`lab-machines-${name}`, "stderr"]),
     ["lab-sharing-sign-admin", "stderr"],
   ]);

@@ -4,7 +4,10 @@ import { register } from "ts-node";
 import { beforeAll, expect, test } from "vitest";
 import { type Known, recordUrns } from "../../../support/pulumi/urns";
 
-/** One file per stack, with the version 0.1 URNs that are unsafe to delete. Steps without `delete` are omitted. */
+/**
+ * Holds one file per stack, which lists the URNs from version 0.1 that are unsafe to delete. Commands without a delete
+ * command are not listed.
+ */
 const oldUrnsDirectory = join(__dirname, "../../../fixtures/urns-0.1");
 
 /** Settings that the version 0.1 stacks had and that the current files in stacks/ lack. */

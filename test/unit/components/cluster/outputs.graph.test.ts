@@ -8,7 +8,7 @@ import { hostKey, sshKey } from "../../../support/fixtures";
 import { recordProgram } from "../../../support/pulumi/graph";
 import { problem } from "./validation/expected";
 
-// Addresses, keys and names may be Outputs of other resources. The resulting cluster must be the same.
+// Addresses, keys and names may be Outputs of other resources. The cluster must be the same as with plain values.
 
 const ssh = { privateKey: sshKey, hostKey };
 const machine = (name: string, host: number) => ({ name, address: `10.0.0.${host}`, ssh });
@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 type Given = <T>(value: T) => pulumi.Input<T>;
 
-/** Sets options that accept Outputs. `given` wraps each single value, and `wrapList` wraps each list. */
+/** Returns cluster arguments. `given` can turn each single value into an Output, and `wrapList` each list. */
 function args(given: Given, place: "s3" | "sftp", wrapList: Given = (value) => value): KubeadmClusterArgs {
   const copyTo = {
     s3: {
@@ -48,7 +48,7 @@ function args(given: Given, place: "s3" | "sftp", wrapList: Given = (value) => v
   };
 }
 
-/** Returns the stdin of every step. */
+/** Returns the stdin of every Command resource in the cluster. */
 async function stepInputs(args: KubeadmClusterArgs, preview = false): Promise<{ [name: string]: unknown }> {
   const graph = await recordProgram(() => new KubeadmCluster("prod", args), { config: {}, preview });
   const steps = graph.filter(({ type }) => type.startsWith("command:"));

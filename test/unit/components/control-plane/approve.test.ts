@@ -22,17 +22,17 @@ function request(names: string, subject = "/O=system:nodes/CN=system:node:cp-1")
   return execFileSync("openssl", ["req", "-new", "-key", key, "-subj", subject, ...san], { encoding: "utf8" });
 }
 
-/** Shell code that stands in for the API's two watches. `$here` is the test's temporary directory. */
+/** Shell code that fakes the two Kubernetes API watches of approve.sh. `$here` is the test's temporary directory. */
 interface Api {
-  /** The watch on the allowlist. It prints one line per change. */
+  /** Fakes the watch on the ConfigMap that lists the allowed nodes. Prints one line per change. */
   listChanges: string;
-  /** The watch on certificate signing requests. The script exits when this watch ends. */
+  /** Fakes the watch on certificate signing requests. approve.sh exits when this watch ends. */
   requests: string;
 }
 
 const unchangedList: Api = { listChanges: "exec sleep 60", requests: "cat $here/line" };
 
-/** Runs approve.sh on one request. Returns whether the request was approved, and what the script logged. */
+/** Runs approve.sh on one certificate signing request. Returns whether it was approved, and the script's log. */
 function review(
   pem: string,
   { name = "csr-1", user = "system:node:cp-1", asked = usages, decided = "", list = nodes, api = unchangedList } = {},
@@ -167,8 +167,8 @@ test("a request from a user that is not a listed node stays pending, and a decid
 describe("a pending request", () => {
   const why = "csr-1 stays pending: system:node:cp-1 is not a node of this cluster";
   /**
-   * The request arrives and the script reads the allowlist. The allowlist then changes to `text`, and the watch ends
-   * once the script has read it again.
+   * Fakes a change of the node allowlist while a certificate request is pending. After approve.sh has read the
+   * allowlist once, its content changes to `text`. The request watch ends after the second read.
    */
   const changes = (text: string): Api => ({
     listChanges: `until [ -s $here/read ]; do sleep 0.05; done; printf '${text}' >$here/nodes; echo '{}'; exec sleep 60`,

@@ -7,7 +7,8 @@ const five = [...members, { id: "e5", name: "cp-5", host: "10.0.0.15" }, { id: "
 const unstarted = { id: "d4", host: "10.0.0.14", learner: true };
 
 /**
- * Runs etcd_join_prepare for cp-4. `list` is the allowlist, `of` the etcd members, and `dead` the unreachable members.
+ * Runs etcd_join_prepare for the new node cp-4. `list` has the allowed node names, `of` the current etcd members, and
+ * `dead` the unreachable members.
  */
 function preflight(
   list: string[],

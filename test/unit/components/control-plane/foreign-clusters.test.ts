@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { Elsewhere } from "../../../support/shell/elsewhere";
 
-// A user who configures the CAs of a running cluster as custom CAs wants to keep that cluster. Without this check, its
-// nodes would look like incomplete joins and would be wiped, including the etcd data.
+// A user may configure the CAs of a running cluster as custom CAs. The scripts must detect that cluster. Otherwise they
+// would mistake its nodes for incomplete joins and wipe them, including the etcd data.
 
 /** A control-plane node that was created by running kubeadm manually, in a cluster with other running nodes. */
 function controlPlane(): Elsewhere {

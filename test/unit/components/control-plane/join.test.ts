@@ -16,7 +16,7 @@ const manifest = `spec:
       path: /var/lib/etcd
 `;
 
-/** Runs bash with the handover library on cp-2, with the etcd manifest above and this etcd member list. */
+/** Runs bash `lines` with control-plane/handover.sh loaded, as the joining node cp-2. `members` lists etcd members. */
 function joining(lines: string, members: string[], programs: Record<string, string> = {}) {
   const before = `LEARNER=$INPUT NODE_ETCD_DATA=$there/data MANIFESTS=$there
     sed -i "s|path: .*|path: $NODE_ETCD_DATA|" $INPUT/etcd.yaml`;
@@ -42,7 +42,7 @@ describe("the etcd member of a joining control-plane node", () => {
   });
 
   const fakeEtcd = `printf '#!/bin/sh\\necho "$@" >%s/flags; exec sleep 60' "$there" >$WORK/etcd; chmod +x $WORK/etcd`;
-  // The metrics show no applied data until the third request.
+  // A fake curl for etcd's metrics. It reports 0 applied proposals until the third request.
   const curl = `echo asked >>$there/asked
     echo "etcd_server_proposals_applied_total $([ "$(wc -l <$there/asked)" -lt 3 ] && echo 0 || echo 435)"`;
 
@@ -56,7 +56,7 @@ describe("the etcd member of a joining control-plane node", () => {
     );
     expect(result.stdout, result.stderr).toBe("ended\n700\n");
     expect(result.read("asked")).toBe("asked\n".repeat(3));
-    // A flag that is quoted in the YAML is skipped. The metrics URL is the one that the script polls.
+    // etcd starts without the flag that is quoted in the manifest, and with a metrics URL that the script can poll.
     expect(result.read("flags").trim().split(" ")).toEqual([
       "--data-dir=/var/lib/etcd",
       "--initial-cluster=cp-2=https://10.0.0.12:2380",

@@ -63,7 +63,7 @@ describe("the removal of a control-plane node", () => {
     expect(status).toBe(0);
     const during = machine.read("during").trimEnd().split("\n");
     expect(during[0]).toContain("kube-apiserver.yaml");
-    // ls prints the lock directory only while the lock is held.
+    // The `ls` output contains "/lock:" only while the script holds the etcd lock.
     expect(during.at(-1)).toContain("/lock:");
   });
 
@@ -210,7 +210,7 @@ test.each(inOrder.filter((event) => !event.startsWith("left") && event !== "lock
     expect(controlPlaneFiles(machine)).toEqual([]);
     expect(machine.read("members")).toMatch(/^a1.*\nc3.*\n$/);
     expect(machine.read("nodes")).toBe("cp-1 10.0.0.11\ncp-3 10.0.0.13\n");
-    // The killed script's lock was released too.
+    // Every etcd lock that was acquired was also released, including the lock of the interrupted run.
     expect(events.filter((event) => event === "lock is free").length).toBe(
       events.filter((event) => event.startsWith("lock is held")).length,
     );

@@ -7,7 +7,7 @@ const script = "etcd/leave.sh";
 const own = `${createHash("sha256").update(ca).digest("hex")}  -\n`;
 const others = "[https://10.0.0.11:2379,https://10.0.0.13:2379]";
 
-/** A machine of an external etcd. The members reuse the names and addresses of the control-plane tests. */
+/** Creates a fake machine that runs an external etcd member. It is named cp-2, as in the control-plane tests. */
 function member(around: Around = {}, owner = own) {
   const leaver = new Leaver({ ...around, programs: { curl: "exit 7", ...around.programs } });
   const { machine } = leaver;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { runStep } from "../../../support/shell/run-step";
 
-/** Runs the install step on an etcd member. `status` is the exit status of `systemctl is-active etcd`. */
+/** Runs install-etcd.sh. `status` is the exit status of the fake `systemctl is-active etcd`. */
 const stage = (status: number) =>
   runStep("host/install-etcd.sh", {
     args: ["archive", "http://packages.test/etcd.tar.gz", "0".repeat(64)],

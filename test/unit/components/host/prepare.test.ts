@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { shell } from "../../../support/shell/shell";
 
 /**
- * Runs bash lines with the libraries that prepare a machine. Files are written to `$there` under their base name, and
- * systemctl only records its calls. `programs` has more fake binaries, as bash code by name.
+ * Runs bash `lines` with the host preparation libraries loaded. Files are written to the temporary directory `$there`,
+ * and systemctl only records its calls. `programs` maps the names of more fake binaries to bash code.
  */
 function bash(lines: string, programs: Record<string, string> = {}, env: Record<string, string> = {}) {
   return shell(lines, {
@@ -168,7 +168,7 @@ describe.each([
   ["dnf", "dnf", "echo 'Failed to obtain the metadata lock: held by process 7'; exit 200"],
   ["dnf", "dnf", "echo 'Transaction failed: Failed to obtain rpm transaction lock.'; exit 1"],
 ])("an installation with %s", (manager, program, locked) => {
-  // Each pause counts as two minutes and takes no time.
+  // The fake `sleep` returns immediately and advances bash's clock by two minutes.
   const install = `PACKAGES=${manager}; sleep() { SECONDS=$((SECONDS + 120)); }; ${manager}_run install x`;
 
   test("waits while another process holds the package manager's lock", () => {

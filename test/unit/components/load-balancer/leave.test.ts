@@ -4,7 +4,10 @@ import { Elsewhere } from "../../../support/shell/elsewhere";
 const instance = "192.0.2.8 ssh-ed25519 AAAA\n";
 const dropIn = (service: string) => `/etc/systemd/system/${service}.service.d/kubeadm-ha.conf`;
 
-/** Creates a machine with the distribution's HAProxy files, records them as `before`, and then runs `lines` on it. */
+/**
+ * Creates a fake machine with the HAProxy package's files, and runs bash `lines` on it. Returns the machine and its
+ * original file list (`before`).
+ */
 function machine(lines: string) {
   const there = new Elsewhere();
   there.write("/etc/haproxy/haproxy.cfg", "of the package\n", 0o640);

@@ -22,13 +22,14 @@ test("HAProxy tolerates an API server that waits for etcd, and detects an unreac
     return Number(number) / (unit === "ms" ? 1000 : 1);
   };
   const fall = Number(/\bfall (\d+)/.exec(config)?.[1]);
-  // A check gets the shorter of these two times to connect with TLS, and then `timeout check` for the response.
+  // HAProxy's health check must connect within `timeout connect` or `inter`, whichever is shorter. It then waits up to
+  // `timeout check` for the response.
   const connection = Math.min(seconds("timeout connect"), seconds("inter"));
   const between = (fall - 1) * seconds("inter");
   expect(seconds("inter") + fall * connection + between).toBeLessThanOrEqual(6);
-  // The sum of kube-apiserver's --etcd-healthcheck-timeout and --etcd-readycheck-timeout.
+  // HAProxy must wait longer than kube-apiserver's --etcd-healthcheck-timeout plus --etcd-readycheck-timeout.
   expect(seconds("timeout check")).toBeGreaterThan(2 + 2);
-  // kube-apiserver reuses the result of its last etcd check for half of that timeout.
+  // kube-apiserver caches the result of its etcd check for 1 s, so HAProxy's failed checks must span more than 1 s.
   expect(between).toBeGreaterThan(1);
   expect(seconds("inter") + fall * seconds("timeout check") + between).toBeLessThanOrEqual(18);
 });

@@ -8,7 +8,7 @@ import { recordProgram } from "../../../support/pulumi/graph";
 const seed = 39;
 const paths = { controlPlanes: "controlPlanes", etcd: "etcd" };
 
-/** A list of 3, 5 or 7 machines. It uses few names and instances, so that successive lists overlap. */
+/** Generates a list of 3, 5 or 7 machines. Names and instance IDs come from small sets, so that lists overlap. */
 const list = fc
   .constantFrom(3, 5, 7)
   .chain((size) =>
@@ -23,7 +23,7 @@ const members = (controlPlanes) => ({ generation: "1", controlPlanes, etcd: [] }
 const accepts = (before, after) => checkMembers(members(before), members(after), [], paths).problems.length === 0;
 const has = (machines, { instance }) => machines.some((each) => each.instance === instance);
 
-/** The edits that the guard accepts, as pairs of lists. A refused edit leaves the list as it was. */
+/** Applies the machine lists in order, and returns each accepted change as [before, after]. Skips refused changes. */
 function acceptedEdits([first, ...lists]) {
   const edits = [];
   let before = first;
@@ -41,7 +41,7 @@ test("accepted edits keep quorum, even if every outgoing machine stops at once",
     for (const [before, after] of acceptedEdits(lists)) {
       const running = before.filter((machine) => has(after, machine));
       expect(2 * running.length).toBeGreaterThan(before.length);
-      // A replaced machine is removed before its successor joins, so only one may be missing at that point.
+      // An old machine is removed before its replacement joins, so an update may replace at most one machine.
       const replaced = before.filter((old) => !has(after, old) && after.some(({ name }) => name === old.name));
       expect(replaced.length).toBeLessThanOrEqual(1);
       checked++;
@@ -51,7 +51,7 @@ test("accepted edits keep quorum, even if every outgoing machine stops at once",
   expect(checked).toBeGreaterThan(200);
 });
 
-/** The keys by which each machine's stored delete command finds out whether the machine is still listed. */
+/** Returns the lookup keys that each machine's delete command uses to check if the machine is still configured. */
 async function listingKeys(machines, name: string, hostKey: string): Promise<Map<string, string[]>> {
   const controlPlanes = machines.map(({ name, instance }) => ({
     name,

@@ -172,7 +172,7 @@ describe("the Kubernetes version guard", () => {
   });
 });
 
-// Only this test pins the exact wording.
+// Only this test checks the exact wording of the error messages.
 test("the change guards' messages match the snapshot", () => {
   const secret = (names: string) => members(list(names).map((member) => ({ ...member, secretAddress: true })));
   const endpoint = (secret: boolean) =>

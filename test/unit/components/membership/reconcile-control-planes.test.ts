@@ -3,7 +3,7 @@ import { type Member, memberLine, members } from "../../../support/shell/leaver"
 import { type Run, settle } from "../../../support/shell/membership";
 import { runStep } from "../../../support/shell/run-step";
 
-/** A cluster whose allowlist has cp-1 and cp-3, and previously had cp-2. `list` is the etcd member list. */
+/** Fakes a cluster in which cp-2 was removed from the node allowlist (cp-1, cp-3). `list` has the etcd members. */
 function cluster({ former = "cp-2", nodes = "cp-1 cp-2 cp-3", list = members, ...more }: Partial<Straggling>): Run {
   return {
     kubectl: `case $words in
@@ -109,7 +109,10 @@ describe("no control-plane node is removed", () => {
 
 describe("write-allowlist.sh", () => {
   const nodes = (names: string[]) => names.map((name) => `${name} 10.0.0.1 DNS:${name}.example.com\n`).join("");
-  /** Writes `names` to the allowlist. `old` is the existing allowlist, if any, and `former` its former machines. */
+  /**
+   * Runs write-allowlist.sh for the nodes `names`. `old` has the nodes in the existing allowlist ConfigMap, if any, and
+   * `former` has the nodes that the ConfigMap lists as removed.
+   */
   function writeAllowlist(names: string[], old?: string[], former: string[] = []) {
     const answer = old ? `${nodes(old)}\n--\n${former.map((name) => `${name}\n`).join("")}` : "";
     const { read, ...ended } = runStep("membership/write-allowlist.sh", {

@@ -72,7 +72,7 @@ describe("reconciling labels and taints", () => {
     });
     const [node] = Object.values(worker("w-1", { labels: { disk: "ssd", rack: "7" }, taints: [gpu] }));
     expect(applied).toContain(node);
-    // The next update reads the managed taints and labels from this record.
+    // The next update reads this ConfigMap to find out which taints and labels kubeadm-ha manages.
     const { data } = parse(applied.replace(node, ""));
     expect(data).toEqual({ nodes: "w-1|gpu=yes:NoSchedule|disk,kubeadm-ha/pool,rack\n" });
   });

@@ -52,8 +52,8 @@ describe.each([
 
   test("a machine is deleted after its removal step, and its replacement joins after that step", () => {
     for (const name of [...controlPlanes, "worker-1"]) {
-      // A new control-plane node is prepared first, so an unreachable machine cannot replace a working node. Workers do
-      // not have this dependency.
+      // An old control-plane node is removed only after its replacement is prepared. An unreachable replacement
+      // therefore cannot cause the removal of a working node. Workers do not have this dependency.
       const first = controlPlanes.includes(name) ? [`${name}-prepare`] : [];
       expect(needs(`${name}-leave`), name).toEqual([...first, ...machine(name)]);
       expect(needs(`${name}-join`), name).toContain(`${name}-leave`);
@@ -86,7 +86,7 @@ describe.each([
   test("unlisted control-plane nodes are removed after the rollout, and before the Nodes are reconciled", () => {
     expect(needs("roster-depart")).toEqual([...controlPlanes.flatMap(machine), "rollout-worker-1"]);
     expect(needs("rollout-worker-1")).toContain("rollout-cp-3");
-    // On destroy, the teardown is marked before any removal checks quorum.
+    // On destroy, Pulumi deletes `roster-dissolve` first. That disables the etcd quorum checks for node removal.
     expect(neededBy("roster-depart")).toEqual(["network-check-verify", "roster-dissolve", "roster-settle"]);
     const { inputs, deleteBeforeReplace } = named("roster-depart");
     expect(inputs).toMatchObject({ create: "true # until it is deleted", triggers: ["cp-1,cp-2,cp-3"] });
@@ -98,7 +98,7 @@ describe.each([
 
   test("the teardown step is created before the cluster, is deleted before any removal, and has no triggers", () => {
     const leaves = controlPlanes.map((name) => `${name}-leave`);
-    // If the teardown step fails, the load balancers are still running.
+    // On destroy, Pulumi deletes `dissolve` first. If that deletion fails, the load balancers are still running.
     const farewells = ["lb-1", "lb-2"].map((name) => `virtual-address-${name}-farewell`);
     expect(needs("dissolve")).toEqual(expect.arrayContaining([...leaves, ...farewells]));
     expect(neededBy("dissolve")).toEqual(["init"]);

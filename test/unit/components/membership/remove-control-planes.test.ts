@@ -5,7 +5,10 @@ import { Sandbox } from "../../../support/shell/sandbox";
 
 const names = ["cp-1", "cp-2", "cp-3", "cp-4"];
 
-/** Runs a script with `lines` as a stand-in for ssh. In them, `$machine` is the target and `$step` the step's name. */
+/**
+ * Runs `script` with a fake ssh that runs the bash code `lines`. In that code, `$machine` is the target machine and
+ * `$step` is the name of the remote command.
+ */
 function run(script: string, lines: string, steps: string[]) {
   const sandbox = new Sandbox({
     ssh: `machine=$(basename "$PWD") step=\${*: -1}

@@ -9,7 +9,7 @@ const record = `0123\n${kubeadm.split("---\n")[1]}`;
 const image = "ghcr.io/flannel-io/flannel:v0.28.11";
 const manifest = `image: ${image}\n`;
 
-/** Runs the step against a cluster that was created with 10.244.0.0/16 and `endpoint`. */
+/** Runs network/apply.sh against a fake cluster that was created with the pod CIDR 10.244.0.0/16 and `endpoint`. */
 function apply(podCidr: string, at: string, { curl = "exit 0", way = "packages", images = "" } = {}) {
   const { read, ...result } = runStep("network/apply.sh", {
     args: ["flannel", podCidr],
@@ -61,7 +61,7 @@ describe("the manifest of the pod network", () => {
     expect(stderr).toContain("curl: (7) refused");
   });
 
-  // test/e2e/first-run.test.ts covers mode bundle.
+  // test/e2e/first-run.test.ts covers the install mode `bundle`.
   test.each([
     ["preinstalled", ["v0.26.7", "v0.9.1"], "v0.26.7"],
     ["preinstalled", ["v0.26.7", "v0.28.11", "v0.29.0"], "v0.28.11"],

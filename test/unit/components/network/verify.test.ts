@@ -30,14 +30,14 @@ function verify({ cni = "flannel", nodes = ready, probes = running, faults = "" 
     files: { nodes, probes, faults },
     programs: { kubectl },
     deadline: 1800,
-    // Each pause counts as 40 s and takes no time.
+    // The fake `sleep` returns immediately and advances bash's clock by 40 s.
     prelude: "sleep() { SECONDS=$((SECONDS + 40)); }",
   });
   const calls = read("calls").trim().split("\n");
   return { status, reports: stdout.replaceAll(/^\[\S+\] /gm, ""), stderr, calls, applied: read("applied") };
 }
 
-/** A fault that runs `answer` for the kubectl calls that match a shell pattern. */
+/** Returns shell code that makes the fake kubectl run `answer` if its arguments match the shell pattern. */
 const when = (pattern: string, answer: string) => `case "$*" in ${pattern}) ${answer}; exit ;; esac`;
 
 test("each node's pod connects to the next node's pod and queries DNS, with the image that flannel runs", () => {

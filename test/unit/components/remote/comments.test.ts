@@ -10,8 +10,8 @@ const scripts = execFileSync("git", ["ls-files", "components/*.sh", "cli/*.sh"],
   .split("\n");
 
 /**
- * Returns bash's own rendering of each text as a function body. Comments inside awk programs are removed separately,
- * because bash treats them as part of a string.
+ * Wraps each script in a function and returns the functions as bash prints them, which is without comments. Comments
+ * inside awk programs are removed separately, because bash treats them as part of a string.
  */
 function parsed(texts: string[]): string {
   const functions = texts.map((text, i) => `f${i}() {\n${text}\n}\n`);

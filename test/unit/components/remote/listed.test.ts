@@ -18,7 +18,10 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-/** Whether the delete command of the resource "mine", for the machine "key", connects to the machine. */
+/**
+ * Runs the delete command that removes a machine, and returns whether it opens an SSH connection. `line` is what the
+ * Pulumi program wrote to a temporary file about the resource that now manages the machine `key`.
+ */
 function connects(operation: string, key: string, line: string): boolean {
   const script = "remote/run-on-delete.sh";
   const sandbox = new Sandbox({ ssh: "cat >$there/step" });

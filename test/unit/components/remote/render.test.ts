@@ -139,7 +139,7 @@ describe("a rendered step", () => {
       timeout: 20_000,
     });
     const [first, ...rest] = out.trimEnd().split("\n");
-    // The deadline starts when bash begins to read the step.
+    // The 30 s deadline starts when bash begins to read the script, so fewer than 30 s may remain.
     expect(first).toMatch(/^one\|two words\|(30|2\d)\|a$/);
     expect(rest.slice(0, -1)).toEqual(["b", `$HOME 'x' "y" \`z\` \\`, "600"]);
     expect(readdirSync(tmpdir())).not.toContain(rest.at(-1)?.split("/")[2]);
@@ -150,7 +150,7 @@ describe("a rendered step", () => {
   });
 });
 
-/** A step for a machine, with a temporary folder in place of /run. */
+/** Renders `script` as the stdin of a remote Command, with a temporary folder in place of /run/kubeadm-ha. */
 function machineStep(script: string, deadline = 30) {
   const run = mkdtempSync(join(tmpdir(), "run-"));
   const sources = { "test/moved.sh": script };
@@ -159,7 +159,7 @@ function machineStep(script: string, deadline = 30) {
   return { text: text.replaceAll("/run/kubeadm-ha", run), folder: join(run, "test-step") };
 }
 
-/** Runs bash while another process holds a step's lock. */
+/** Runs `command` while its parent shell holds the lock file `<folder>.lock`. */
 function whileLocked(folder: string, command: string, input = "") {
   const script = `exec 8>${folder}.lock; flock 8; ${command} 8>&-`;
   return spawnSync("bash", ["-c", script], { input, encoding: "utf8", timeout: 20_000 });

@@ -6,8 +6,8 @@ import { Sandbox, wallClock } from "../../../support/shell/sandbox";
 const names = ["cp-1", "cp-2", "cp-3"];
 
 /**
- * Runs the script with `lines` as a stand-in for ssh, in which `$machine` is the target. `limit` is the time limit on
- * one machine, and `begun` the time that has already passed on the test clock, both in seconds.
+ * Runs run-on-any.sh with a fake ssh that runs the bash code `lines`, in which `$machine` is the target machine.
+ * `limit` is the timeout per machine, and `begun` is the time already elapsed, both in seconds.
  */
 function runOnAny(lines: string, { limit = 30, begun = 0, clock = {} } = {}) {
   const sandbox = new Sandbox({ ssh: `machine=$(basename "$PWD"); echo "$machine" >>$there/asked\n${lines}` });

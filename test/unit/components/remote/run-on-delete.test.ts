@@ -5,19 +5,19 @@ import { Sandbox, wallClock } from "../../../support/shell/sandbox";
 
 const script = "remote/run-on-delete.sh";
 
-/** Runs the script with `lines` as a stand-in for ssh. */
+/** Runs run-on-delete.sh with a fake ssh that runs the bash code `lines`. */
 const remove = (lines: string, ...more: string[]) => run(shellSources(script), lines, ...more);
 
 const hanging = "exec sleep 60";
 
-/** Matches the progress line, followed by the note with the exit status and the manual cleanup. */
+/** Matches the output of a failed removal of lb-2: a note with the exit status and the manual cleanup instruction. */
 const cleanupNote = (status: number) =>
   expect.stringMatching(
     new RegExp(`^removing lb-2\nnote: could not clean up lb-2 .*status ${status}\\).*: reset it\n$`),
   );
 
 function run(sources: Readonly<Record<string, string>>, lines: string, ...more: string[]) {
-  // Only the hanging case needs a short deadline. The other cases get enough time for a busy test machine.
+  // Only the test in which ssh hangs needs a short deadline. The others get enough time for a busy test machine.
   const [deadline, env] = lines === hanging ? [2, wallClock] : [15, {}];
   const input = renderStep({
     script,

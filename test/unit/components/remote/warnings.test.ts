@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => printed.mockRestore());
 
-/** The warnings of a program that runs two steps on each machine. The first step of each prints `stdout`. */
+/** Returns the warnings of a Pulumi program with two Commands per machine. The first Command prints `stdout`. */
 async function warnings(logins: () => Partial<MachineArgs["ssh"]>[], { stdout = "", preview = false } = {}) {
   const program = () => {
     for (const [i, ssh] of logins().entries()) {

@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import { own } from "../../../support/shell/own";
 import { shell } from "../../../support/shell/shell";
 
-/** Returns --etcd-servers after the repair. `present` is its current value, and the configured members are b and c. */
+/**
+ * Runs repair_etcd_servers and returns kube-apiserver's resulting --etcd-servers. `present` is the flag's value before
+ * the call. The configured etcd members are b and c.
+ */
 function repaired(present: string, ready = false): string {
   const { stdout, stderr } = shell(
     `MANIFESTS=$there; echo '    - --etcd-servers=${present}' >"$there/kube-apiserver.yaml"

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { shell } from "../../../support/shell/shell";
 
-/** Runs a rollout of two parts that print each call. */
+/** Runs a node update with two fake components, `one` and `two`, whose functions only print that they were called. */
 const rollOut = (lines: string) =>
   shell(
     `guard() { echo guard; }

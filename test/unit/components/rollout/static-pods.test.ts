@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { shell } from "../../../support/shell/shell";
 
-/** Runs static_pods_show. The mirror pod becomes up to date once the event `trigger` has happened. */
+/** Runs static_pods_show. The fake API returns the old mirror pod until the script has done the action `trigger`. */
 const show = (trigger: string) =>
   shell(
     `mkdir -p "$STATIC_PODS"; echo etcd >"$STATIC_PODS/changed"
@@ -23,7 +23,7 @@ test("restarts a kubelet that could not update the mirror pod while its API serv
 
 describe("a change to only the etcd manifest", () => {
   const pods = ["etcd", "kube-apiserver", "kube-scheduler"];
-  /** Runs `lines` on a control-plane node with that change, and prints which pods stop and start. */
+  /** Runs bash `lines` on a node where only the etcd manifest has changed, and prints which pods stop and start. */
   const change = (lines: string) =>
     shell(
       `MANIFESTS=$there/manifests ROLLBACK=$there/backup

@@ -83,7 +83,7 @@ describe("an interrupted upgrade", () => {
   test("counts as started on a node that it has already changed, because that node may not be Ready", () => {
     expect(begun("1.37.2", "kept")).toBe("begun\n");
     expect(begun("1.36.5", "kept")).toBe("no\n");
-    // The new kubelet may not start with the previous settings.
+    // Only the kubelet was upgraded. That counts too, because the new kubelet may fail to start with the old settings.
     expect(begun("1.36.5", "kept", "1.37.2")).toBe("begun\n");
     expect(begun("1.37.2", "")).toBe("no\n");
   });

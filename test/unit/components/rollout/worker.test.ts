@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { runStep } from "../../../support/shell/run-step";
 
-// The Pulumi state already records the join, so a plain `pulumi up` would not run it again.
+// The Pulumi state records the worker's join as complete, so a plain `pulumi up` would not repeat the join.
 test("the rollout fails on a worker that has not joined, and prints the command that rejoins it", () => {
   const recordCall = 'echo "$0 $*" >>$there/calls';
   const { status, stderr, read } = runStep("rollout/worker.sh", {

@@ -7,7 +7,10 @@ import { type ShellRun, shell } from "../../../support/shell/shell";
 // The snapshot of this file is the only place that pins the exact wording of script errors. Other tests assert only the
 // values and the kind of problem. This file also covers errors in docs/troubleshooting.md that no other test causes.
 
-/** Runs bash lines with a fixed host name. `error` is standard error from "error:" on, without the temporary path. */
+/**
+ * Runs bash `lines` with a fixed host name. The result's `error` is the stderr text that starts at "error:", with the
+ * temporary directory's path masked.
+ */
 function run(lines: string, options: ShellRun) {
   const result = shell(lines, { ...options, programs: { hostname: "echo machine-1", ...options.programs } });
   const [error = ""] = /^error: [\s\S]*/m.exec(result.stderr) ?? [];

@@ -1,4 +1,5 @@
-// Matchers that check a problem's path and key words. Only messages.test.ts checks the exact wording.
+// Matchers for validation errors. They check the option's path and key words. Only messages.test.ts checks the exact
+// wording.
 
 import { expect } from "vitest";
 

@@ -8,7 +8,10 @@ const [{ hostKey }] = staticConfig.machines.controlPlanes;
 const ipv6Ranges = { podCidr: "fd00:10:244::/56", serviceCidr: "fd00:10:96::/112" };
 const bothRanges = { podCidr: "10.244.0.0/16,fd00:10:244::/56", serviceCidr: "10.96.0.0/12,fd00:10:96::/112" };
 
-/** Three control-plane nodes, a load balancer and a worker. `fields` receives each machine's host number. */
+/**
+ * Returns a configuration with three control-plane nodes, a load balancer and a worker. `fields` returns a machine's
+ * settings, given the last number of its IP address.
+ */
 function cluster(fields: (host: number) => object, options: object, changes: Record<string, object> = {}): Any {
   const machine = (name: string, host: number) => ({ name, hostKey, ...fields(host), ...changes[name] });
   return {

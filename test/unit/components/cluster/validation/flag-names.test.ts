@@ -3,7 +3,8 @@ import { labConfig } from "../../../../support/fixtures";
 import { only, problems } from "../../../../support/problems";
 import { problem } from "./expected";
 
-// Names that the configured Kubernetes version does not have, and values that its components would misread or reject.
+// Tests the validation of flag and field names that the configured Kubernetes version does not have, and of values that
+// Kubernetes would misread or reject.
 
 const withCluster = (cluster: object) => ({ ...labConfig, cluster: { ...labConfig.cluster, ...cluster } });
 
@@ -37,7 +38,7 @@ test.each([
   };
   const found = only(withCluster(cluster));
   expect(found).toMatch(problem(`cluster.${path(cluster).join(".")}`, ...keywords));
-  // A name is suggested only if a similar name exists.
+  // The error contains "did you mean" only if a similar valid name exists.
   expect(found.includes("did you mean"), found).toBe(keywords.join().includes("did you mean"));
 });
 

@@ -15,7 +15,7 @@ const machine = (name: string, host: number, fields: object = {}) => ({
   hostKey,
   ...fields,
 });
-/** One machine for each entry, with the entry's fields. */
+/** Returns one machine for each object in `fields`, named `<role>-1`, `<role>-2` and so on. */
 const machineList = (role: string, firstHost: number, ...fields: object[]) =>
   fields.map((each, i) => machine(`${role}-${i + 1}`, firstHost + i, each));
 const controlPlanes = (...fields: object[]) => ({ controlPlanes: machineList("cp", 11, ...fields) });

@@ -56,7 +56,7 @@ function partsOf(types: string, name: string, machines: string[]): Part[] {
   );
 }
 
-/** Returns the machine name that would turn this part into the resource name `name`, if there is one. */
+/** Returns the machine name for which `before + machine + after` equals the resource name `name`, if any. */
 function collidingName({ before, after }: Part, name: string): string | undefined {
   const fits = name.startsWith(before) && name.endsWith(after) && name.length > before.length + after.length;
   return fits ? name.slice(before.length, name.length - after.length) : undefined;
@@ -94,8 +94,8 @@ test.each(stacks)(
     );
     expect([...new Set(found)].sort()).toEqual(expectedOf(stack));
 
-    // Conflict detection uses the derived names. Each derived name must be a prefix of a real resource name, and each
-    // resource name that contains a machine name must be covered by a derived name.
+    // Validation detects name conflicts from its own list of expected resource names (`derived`). Each entry must be a
+    // prefix of a real resource name. Each real name that contains a machine name must have an entry.
     const { workerPools, ...others } = machines;
     const onAws = { ...others, workers: workerPools.flatMap((pool) => pool.machines) } as unknown;
     const derived: [string, DerivedName[]][] = [

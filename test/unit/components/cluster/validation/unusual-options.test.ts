@@ -3,7 +3,8 @@ import { labConfig } from "../../../../support/fixtures";
 import { only, problems } from "../../../../support/problems";
 import { problem } from "./expected";
 
-// Plausible settings that the components would reject. Without validation, `pulumi up` would fail on the machines.
+// Tests settings that look valid but that kubeadm or Kubernetes would reject. Without validation, `pulumi up` would
+// fail later, on the machines.
 
 const withCluster = (cluster: object) => ({ ...labConfig, cluster: { ...labConfig.cluster, ...cluster } });
 const setByKubeadm = ["set by kubeadm", "remove"];

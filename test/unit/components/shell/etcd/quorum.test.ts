@@ -99,7 +99,8 @@ describe("a learner", () => {
     expect(listed("10.0.0.14").events).toBe("");
   });
 
-  // Otherwise two machines with interrupted joins could deadlock: the lock holder may be waiting for this removal.
+  // Waiting for the etcd lock could deadlock: another joining node may hold it while it waits for this learner's
+  // removal.
   test("is removed without the etcd lock when its interrupted join is repeated", () => {
     const { status, stderr, events } = run(withLearner, "etcd_prune cp-4 https://10.0.0.14:2380", { alive: "" });
     expect(stderr).toMatch(/^removing .*cp-4 \(d4\).*\n$/);

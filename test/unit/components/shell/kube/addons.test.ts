@@ -4,7 +4,7 @@ import { shell } from "../../../../support/shell/shell";
 /** One "NAME IMAGE" line per installed add-on. An empty image means that the add-on is not installed. */
 const images = (proxy: string, dns: string) => `${proxy && `kube-proxy ${proxy}\n`}${dns && `coredns ${dns}\n`}`;
 
-/** Returns the actions that update add-ons with these images to Kubernetes 1.37.2 and CoreDNS 1.14.6. */
+/** Returns the actions taken to upgrade kube-proxy to 1.37.2 and CoreDNS to 1.14.6, given their current images. */
 function published(proxy: string, dns: string, { settings = "2026-12-17T03:00:00Z", ignored = "" } = {}) {
   const { status, stdout, stderr } = shell(
     `kube_query() {

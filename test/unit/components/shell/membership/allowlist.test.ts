@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
 import { shell } from "../../../../support/shell/shell";
 
-/** Prints the control-plane nodes that steps wait for, given the cluster's Nodes and its allowlist. */
+/**
+ * Runs allowlist_control_planes, which prints the control-plane nodes that scripts must wait for. `nodes` has the
+ * cluster's Nodes, and `list` has the allowed nodes.
+ */
 const awaited = (nodes: string[], list: string[], after = "") =>
   shell(
     `kube() { case "$*" in *configmap*) printf '%s\\n' ${list.map((line) => `'${line}'`).join(" ")} --${after} ;; esac; }

@@ -21,7 +21,7 @@ function checkRemoval(id: string, list: Member[], dead: string[] = []) {
   return { status, stdout };
 }
 
-/** Matches the summary for two remaining voting members. `states` is a pattern for the states of the members. */
+/** Matches the quorum check's output when two voting etcd members remain. `states` is a regex for their health. */
 const summary = (healthy: number, learners: number, states: string) =>
   expect.stringMatching(new RegExp(`^${healthy} of the 2 .* needs 2, learners: ${learners} \\(${states}\\)\n$`));
 

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { shell } from "../../../../support/shell/shell";
 
 /**
- * Runs `lines`, then installs containerd's registry files. Prints whether the files differ from the configuration
- * before and after that, followed by the installed files.
+ * Runs bash `lines`, then installs `files` as containerd's registry configuration. Prints "differs" or "same" before
+ * and after the installation, and then lists the installed files.
  */
 const place = (files: Record<string, string>, lines = "") =>
   shell(
@@ -25,7 +25,7 @@ const place = (files: Record<string, string>, lines = "") =>
 
 const file = (path: string, text = "old") =>
   `mkdir -p "$(dirname "$there/hosts/${path}")"; echo ${text} >"$there/hosts/${path}"`;
-/** Creates a mirror in the format of version 0.1, which recorded only the registry name. */
+/** Returns bash code that creates a registry mirror as version 0.1 did. Its state file listed names, not paths. */
 const former = (name: string) => `${file(`${name}/hosts.toml`)}; echo ${name} >>"$STATE/mirrors"`;
 const recorded = (path: string) => `${file(path)}; echo ${path} >>"$STATE/mirrors"`;
 

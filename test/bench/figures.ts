@@ -18,7 +18,10 @@ export interface First extends Used {
   memory: number;
 }
 
-/** Tabulates previews without changes: the median and range for each program, and for the ratio within each pair. */
+/**
+ * Formats a table of previews that found no changes. It shows the median and range of the times for the cluster's stack
+ * and for the empty program, and of the ratio between them.
+ */
 export function unchangedTable(pairs: Pair[]): string[] {
   const row = (name: string, digits: number, value: (pair: Pair, column: keyof Used) => number) => {
     const values = (column: keyof Used) => pairs.map((pair) => value(pair, column));

@@ -23,7 +23,8 @@ const endpoint = `${prefix}.10:6443`;
 const podSubnet = "10.244.0.0/16";
 const controlPlanes = [1, 2, 3].map((n) => ({ name: `cp-${n}`, address: `${prefix}.1${n}` }));
 
-// Both methods get the settings that the lab's containers need. The other settings keep kubeadm's defaults.
+// Both benchmark clusters (plain kubeadm and Pulumi) get the settings that Kubernetes needs to run in containers. All
+// other settings keep kubeadm's defaults.
 const { kubelet, kubeProxy } = labOptions(facts);
 const kubeadm = [
   {
@@ -41,7 +42,7 @@ const kubeadm = [
     networking: { podSubnet },
   },
   { apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration", cgroupDriver: "systemd", ...kubelet },
-  // Use the components' default mode instead of kubeadm's, so that kube-proxy costs the same in both methods.
+  // Use the same kube-proxy mode as kubeadm-ha, so that kube-proxy uses the same CPU time in both benchmark clusters.
   {
     apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
     kind: "KubeProxyConfiguration",

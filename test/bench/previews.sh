@@ -49,14 +49,15 @@ empty_up() {
 
 preview_empty() { pulumi_temporary preview --cwd "$files/empty" --stack empty --expect-no-changes; }
 
-# Bypasses lab/pulumi, whose checks of machines and stacks would add time. `lab/pulumi up` wrote the configuration file.
+# Calls Pulumi directly, because the wrapper lab/pulumi runs extra checks that would add to the measured time. An
+# earlier `lab/pulumi up` wrote the configuration file.
 preview_pulumi() {
   pulumi_here preview --cwd "$ROOT" --stack bench-pulumi --config-file "$STATE/config/Pulumi.bench-pulumi.yaml" \
     --expect-no-changes
 }
 
-# unchanged: measures previews without changes, of an empty program and of the running cluster's stack, in alternating
-# order. Records one line per pair.
+# unchanged: times `pulumi preview` for an empty program and for the running cluster's stack, which has no changes.
+# Repeats this $PAIRS times in alternating order, and appends one line per repetition to $files/unchanged.
 unchanged() {
   local pair order program
   local -A used

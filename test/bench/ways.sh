@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Shared by the benchmarks: creates the machines, and a cluster on them with either method. Sourced, never run. Sets the
-# variables engine and files. The machines have the lab label `bench`, and the stack is bench-pulumi. Both are removed
-# on exit, even after a failure. The logs are in the lab's cache, in bench/.
+# Functions shared by the benchmarks. They create the machines, and then a cluster with either plain kubeadm or Pulumi.
+# Sourced, never run. Sets the variables `engine` and `files`. The machines (label `bench`) and the stack bench-pulumi
+# are removed on exit, even after a failure. The logs are in the lab's cache, in bench/.
 # shellcheck disable=SC2154  # here: this file's directory, set by the script that sources it
 
 # shellcheck source=lab/lib.sh
@@ -12,12 +12,12 @@ LOGS=$CACHE/bench
 STACK_FILE=$ROOT/stacks/Pulumi.bench-pulumi.yaml
 machines=(lb-1 cp-1 cp-2 cp-3)
 
-# bounded SECONDS COMMAND...: each timeout in the benchmarks is several times what a slow machine needs.
+# bounded SECONDS COMMAND...: runs COMMAND with a timeout. Callers pass several times what a slow machine needs.
 bounded() { timeout --kill-after=30 "$@"; }
 
 fact() { node -p "require('$KUBEADM_HA_LAB').$1"; }
 
-# Writes the SSH keys and the configuration, and copies the lab's container script next to its input files.
+# Writes the SSH keys and the cluster configuration to $files. Also copies container.sh, which creates the machines.
 prepare() {
   mkdir -p "$files/lab/machines" "$files/shell" "$files/input"
   cp "$LAB/machines/container.sh" "$files/lab/machines"
@@ -29,7 +29,7 @@ prepare() {
   (cd "$ROOT" && node -r ts-node/register/transpile-only "$here/files.ts" "$files" "$PREFIX" "$KUBERNETES")
 }
 
-# Creates the empty stack, as a user has it before the first `pulumi up`.
+# Creates an empty stack in advance, because a user also has one before the first `pulumi up`.
 stack_up() {
   cp "$files/stack.yaml" "$STACK_FILE"
   STACK=bench-pulumi bounded 120 "$LAB/pulumi" config >/dev/null 2>"$LOGS/stack.log" ||
@@ -76,7 +76,8 @@ begin() {
   trap 'exit 130' HUP INT TERM
 }
 
-# setup: call this first. It removes the leftovers of a killed run, because that stack would be updated, not created.
+# setup: call this first. It removes any stack left by a killed benchmark. Otherwise `pulumi up` would update that stack
+# instead of creating a cluster.
 setup() {
   begin remove
   engine=$(fact engine)

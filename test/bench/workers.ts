@@ -25,7 +25,8 @@ const machines = {
   ],
 };
 const config = {
-  // The stack configuration can hold only a few hundred machines. Use a machines file for every size, to be comparable.
+  // A stack configuration can hold only a few hundred machines. Every benchmark size uses a separate machines file, so
+  // that the results are comparable.
   "kubeadm-ha:machines": { file: resolve(directory, "machines.yaml") },
   "kubeadm-ha:sshPrivateKey": newSshKey().private,
   // The default pod CIDR is large enough for only 256 Nodes.

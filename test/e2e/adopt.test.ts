@@ -85,7 +85,8 @@ describe.each([
   test("gets the configured settings with the first change after adoption", async () => {
     const { ignorePreflightErrors } = labOptions(lab.facts);
     lab.configure({ cluster: { install: labInstall(lab.facts), ignorePreflightErrors } });
-    // With kubeadm's default flags, an API server stops without a delay, and HAProxy routes to it for 2 s more.
+    // With kubeadm's default flags, an API server stops without a delay, and HAProxy keeps sending it requests for 2 s.
+    // The client therefore retries a failed request after 3 s.
     const traffic = await trafficDuring(lab, () => lab.up(), { again: true, after: 3 });
     expect(traffic.failed).toEqual([]);
     expect(traffic.lost).toEqual([]);

@@ -46,7 +46,7 @@ async function works(deployment: string): Promise<void> {
   await lab.kubectl(["wait", "--for=condition=Available", "--timeout=180s", `deployment/${deployment}`], {
     deadline: 200,
   });
-  // Each API server updates its endpoint every 10 s.
+  // Each API server refreshes its address in the `kubernetes` Service only every 10 s, so poll.
   await poll("the API servers to be the endpoints of the Service", 60, async () => {
     const { items } = await lab.get("endpointslices", "-l=kubernetes.io/service-name=kubernetes");
     const addresses = items.flatMap(({ endpoints }: Any) => endpoints.flatMap((each: Any) => each.addresses));
@@ -202,7 +202,7 @@ describe("backup and restore", () => {
     const { status, output } = await command("restore", "--survivor", "cp-2");
     expect(status, output).toBe(0);
     await poll("the API", 60, async () => expect(await names("configmaps")).toContain("latest"));
-    // A lost machine that comes back must not rejoin, because its member was removed.
+    // If a lost machine starts again, it must not rejoin etcd, because its etcd member was removed.
     await lab.engine("container", "start", lab.container("cp-3"));
     await poll("the removed member to exit", 90, async () => {
       expect(await lab.on("cp-3", "cat /var/log/pods/kube-system_etcd-*/etcd/*.log | tail -n 200")).toMatch(

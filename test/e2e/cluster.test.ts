@@ -6,11 +6,13 @@ import { aCluster } from "./cluster/suite";
 
 describe("a cluster", () => {
   aCluster(new Lab("cluster"), {
-    // Every node runs four steps: prepare, software, join and rollout. The first node also runs init, the network, the
-    // allowlist, the encryption keys, the membership reconciliation and the network check. lb-1 configures HAProxy.
+    // The expected SSH logins per machine, one for each Command resource. Every node has four: prepare, software, join
+    // and rollout. cp-1 has six more: init, pod network, allowlist, encryption keys, membership and network check. lb-1
+    // has one, which configures HAProxy.
     dials: { "cp-1": 10, "cp-2": 4, "cp-3": 4, "lb-1": 1 },
     keys: 9,
-    // kubeadm-certs.test.ts kills every control-plane node in turn. This suite also tests the loss of the first node.
+    // One node is enough here: kubeadm-certs.test.ts kills every control-plane node in turn, and a separate test in
+    // this suite covers the loss of cp-1.
     victims: ["cp-2"],
     // kubeadm-certs.test.ts covers scaling, and resume.test.ts covers replacing a control-plane node.
     grows: false,

@@ -15,8 +15,9 @@ function command(...args: string[]): Promise<Ended> {
 }
 
 /**
- * Gives etcd a dedicated disk, as in production; the lab's machines share one disk. This also stops the API server.
- * Otherwise the restarted kubelet would wait a minute for an API server without etcd before it starts any pod.
+ * Moves etcd's data to a tmpfs, to simulate a dedicated disk. The lab's machines otherwise share one disk. The API
+ * server is stopped together with etcd. If it kept running without etcd, the restarted kubelet would wait a minute for
+ * it before starting any pod.
  */
 async function mountDisk(machine: string): Promise<void> {
   await lab.on(
@@ -34,7 +35,7 @@ describe("kubeadm-ha drill", () => {
   beforeAll(async () => {
     await lab.begin();
     const { controlPlanes, loadBalancers } = lab.configured;
-    // Two load balancers share the address of the stack's single load balancer as a virtual IP.
+    // Replace the single load balancer with two. Its address becomes their virtual IP.
     const virtualAddress = loadBalancers[0].address;
     const pair = [lab.another("lb-1", 8), lab.another("lb-2", 9)];
     lab.configure({ machines: { controlPlanes, loadBalancers: pair }, cluster: { loadBalancer: { virtualAddress } } });
@@ -63,7 +64,7 @@ describe("kubeadm-ha drill", () => {
     ).toEqual(faults.map(({ name }) => name));
     for (const { name, reads, writes, lost, findings, leftOut } of report.faults) {
       expect({ leftOut, lost, findings }, name).toEqual({ leftOut: undefined, lost: 0, findings: undefined });
-      // The drill's own limits assume dedicated machines, so this test uses a limit of 5 s.
+      // The outage limits built into `kubeadm-ha drill` assume dedicated machines. This test allows 5 s instead.
       expect(Math.max(reads?.gap ?? 99, writes?.gap ?? 99), name).toBeLessThan(5);
     }
   });

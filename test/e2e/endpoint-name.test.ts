@@ -42,7 +42,8 @@ test("refuses to change the endpointName of an existing cluster", async () => {
   undo();
   expect(status).not.toBe(0);
   expect(output).toContain("api.cluster.test");
-  // The state recorded the refused input, so the next run updates the state, but it runs no command.
+  // The failed run stored the rejected endpointName in the Pulumi state. The next run corrects the state, but runs no
+  // command on any machine.
   expect(await lab.up()).not.toContain("command:");
   await lab.up("--expect-no-changes");
 });

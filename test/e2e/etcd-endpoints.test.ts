@@ -17,7 +17,7 @@ beforeAll(async () => {
   await Promise.all(etcd.map(provided));
   lab.etcdMachines.push(...etcd.map(({ name }) => name));
   const etcdEndpoints = await makeEtcd(lab, etcd, await labEnvironment(lab.stack));
-  // The owner of that etcd cluster is responsible for its backups.
+  // Disable backups, because the stack does not manage this etcd cluster.
   lab.configure({ cluster: { etcdEndpoints, backup: undefined, certificates: { mode: "kubeadm" } } });
   await lab.up();
 });

@@ -7,7 +7,7 @@ import { shareAnAddress } from "./external-etcd/balancers";
 import { changesEtcd } from "./external-etcd/etcd";
 import { sparesWorkers } from "./external-etcd/workers";
 
-// The slow tests that do not fit into external-etcd.test.ts.
+// More tests of an external etcd. They are separate from external-etcd.test.ts because they are slow.
 describe("a cluster with an external etcd (extended tests)", () => {
   const lab = new Lab("etcd-members", "lab-external-etcd");
 

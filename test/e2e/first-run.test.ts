@@ -11,8 +11,8 @@ import { firewallCommands, refusedUp } from "./first-run/refusal";
 import { Mirror } from "./packages/mirror";
 import { provideMachines } from "./static-up/machines";
 
-// One cluster on the machines of a typical new user: nothing is installed, firewalls are on, and the public addresses
-// use NAT. The first bundle contains an older flannel.
+// Creates one cluster on the machines of a typical new user: nothing is installed, firewalls are on, and the public
+// addresses use NAT. The first offline bundle that the test supplies contains an outdated flannel image.
 
 const lab = new Lab("first-run");
 const publicAddresses: Record<string, string> = {};
@@ -24,7 +24,7 @@ let gateway: string;
 async function translate({ name, address }: Any): Promise<void> {
   publicAddresses[name] = address.replace(/\d+$/, (host: string) => `2${host}`);
   await lab.on(name, `iptables -t nat -A PREROUTING -d ${publicAddresses[name]} -j DNAT --to-destination ${address}`);
-  // The route disappears with the lab's bridge.
+  // This route needs no cleanup. The kernel removes it when the lab's bridge is deleted.
   await output(["ip", "route", "replace", publicAddresses[name], "via", address]);
 }
 
@@ -69,8 +69,8 @@ afterAll(async () => {
 });
 
 /**
- * Runs `up` and fixes what it reports, until it succeeds. Pulumi stops at the first failure, so which run reports which
- * problem varies. Returns the errors of the refused runs and the output of the last run.
+ * Runs `pulumi up` and fixes the reported problems, until it succeeds. Pulumi stops at the first failure, so the order
+ * of the problems varies. Returns the errors of the failed runs and the output of the last run.
  */
 async function followInstructions(privateAddress: string): Promise<{ errors: string; created: string }> {
   let errors = "";

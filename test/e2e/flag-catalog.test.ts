@@ -6,8 +6,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { controlPlanePrograms, labBundle } from "../support/cluster/programs";
 import { output, poll, Running, run } from "../support/process";
 
-// Queries the binaries of the lab's Kubernetes version for the flags, feature gates and fields that they accept. This
-// test's snapshot is the catalog that configuration validation uses. For a new minor version, `-u` writes the catalog.
+// Queries the Kubernetes binaries for the flags, feature gates and fields that they accept. The result is this test's
+// snapshot file, which kubeadm-ha also uses to validate configurations. To generate the file for a new minor version,
+// run vitest with `-u`.
 const there = mkdtempSync(join(tmpdir(), "kubeadm-ha-known-"));
 let bundle: string;
 let programs: string;
@@ -51,8 +52,9 @@ function flagsIn(help: string, more: Record<string, string> = {}, typed = true):
 }
 
 /**
- * Returns the top-level fields of a configuration kind. The kubeadm binary contains the JSON names of all fields of all
- * kinds. kubeadm decodes strictly, so it reports which of those names do not belong to this kind.
+ * Returns the top-level fields of a kubeadm configuration kind. It extracts all JSON field names from the kubeadm
+ * binary, and puts them in a configuration of this kind. `kubeadm config validate` then reports which names are
+ * unknown.
  */
 async function fieldsOf(apiVersion: string, kind: string): Promise<string[]> {
   const kubeadm = join(bundle, "bin/kubeadm");
@@ -65,7 +67,8 @@ async function fieldsOf(apiVersion: string, kind: string): Promise<string[]> {
     const { output: printed } = await run([kubeadm, "config", "validate", "--config", file]);
     const unknown = [...printed.matchAll(/unknown field "(\w+)"/g)].map(([, name]) => name);
     if (unknown.length > 0) return names.filter((name) => !unknown.includes(name));
-    // A null duration is a parse error that hides all other errors, so bisect the list.
+    // kubeadm fails to parse a duration field that is null, and then reports no unknown fields. Split the list of names
+    // in half and try each half.
     const half = Math.ceil(names.length / 2);
     return names.length < 2 ? names : [...(await among(names.slice(0, half))), ...(await among(names.slice(half)))];
   };

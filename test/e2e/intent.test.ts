@@ -5,7 +5,8 @@ import { type Edit, Library, libraryMachine, withSecrets } from "../support/pulu
 import { hasVoters } from "./cluster/members";
 import { provideMachines } from "./static-up/machines";
 
-// Edits to a user's program on static machines that replace or delete Pulumi resources, but do not remove any machine.
+// Tests program edits that make Pulumi replace or delete resources, although all machines stay in the configuration.
+// Such edits must not change the cluster.
 
 const lab = new Lab("intent");
 let library: Library;
@@ -62,7 +63,8 @@ test.each([
   ["--replace selects the removal resources", () => cluster(), "--replace=**-leave", "--replace=**-dissolve"],
   ["every command is replaced, as for an incompatible provider", () => cluster(), "--replace=**:Command::**"],
 ])("the cluster is not changed when %s", async (_, edit, ...flags) => {
-  // A skipped removal prints the first message, and a skipped teardown prints the second.
+  // The delete commands must do nothing. A skipped node removal prints the first message, and a skipped cluster
+  // teardown prints the second.
   const skipped = /is still in the configuration|are still listed/;
   await leavesEverythingUntouched(async () => expect(await library.up(edit(), ...flags)).toMatch(skipped));
 });
@@ -71,7 +73,8 @@ test("the cluster is not changed when the component is renamed without an alias,
   await leavesEverythingUntouched(async () => {
     // The new component has a new CA, which the machines refuse.
     await expect(library.up({ ...cluster(), name: "renamed" })).rejects.toThrow(/different (cluster|CA)/);
-    // The refusal may come before the new component has registered any removal.
+    // Check only that the new CA is deleted. The failed run may have stopped before it created any resource with a
+    // delete command.
     expect(await library.up(cluster())).toContain("renamed-pki-ca deleted");
   });
 });

@@ -5,9 +5,9 @@ import { aCluster } from "./cluster/suite";
 
 describe("a cluster with certificates.mode: kubeadm", () => {
   aCluster(new Lab("kubeadm-certs", "lab-kubeadm-certs"), {
-    // In addition to the steps of mode pulumi, every control-plane node downloads the certificates. The first node also
-    // creates the CA, uploads the certificates, signs the admin certificate and revokes the upload. The worker runs
-    // prepare, software, join and rollout.
+    // The expected SSH logins per machine, one for each Command resource. Compared with cluster.test.ts, every
+    // control-plane node also downloads the certificates. cp-1 also creates the CA, uploads the certificates, signs the
+    // admin certificate and revokes the upload. The worker runs prepare, software, join and rollout.
     dials: { "cp-1": 15, "cp-2": 5, "cp-3": 5, "lb-1": 1, "worker-1": 4 },
     keys: 6,
     besides: keepsAuthorities,
@@ -66,7 +66,7 @@ function keepsAuthorities(lab: Lab): void {
     lab.configure({ cluster: { generation: "2" } });
     const targets = urns.flatMap((urn) => ["--target-replace", urn]);
     const replaced = await lab.pulumi("up", "--yes", "--skip-preview", ...targets);
-    // The later steps of this run fail, because the new machines do not form a cluster yet.
+    // This run replaces the machines and then fails as expected, because the new machines do not form a cluster yet.
     expect(replaced.output).toContain("no machine could run this step");
     const shared = "/var/lib/kubeadm-ha/shared";
     await lab.on("cp-1", `umask 077; mkdir -p ${shared}; base64 -d | tar -C ${shared} -x`, { input: backup });
@@ -75,7 +75,7 @@ function keepsAuthorities(lab: Lab): void {
   });
 }
 
-/** Returns two fragments that identify a PEM file: one from its text, and one from its base64 encoding. */
+/** Returns two substrings for finding a leaked PEM file: one from its text, and one from its base64 encoding. */
 function marks(pem: string): string[] {
   const lines = pem.split("\n").filter((line) => line.length >= 40);
   return [lines[lines.length - 1], Buffer.from(pem).toString("base64").slice(100, 180)];

@@ -34,7 +34,7 @@ describe("adding, removing and replacing machines", () => {
     list([1, 4, 5], [1, 2]);
     const { failed, lost } = await trafficDuring(lab, () => lab.up());
     expect(lost).toEqual([]);
-    // Requests that were sent to the dead node fail.
+    // Allow some failures, because the load balancer sends requests to the dead node until it detects the failure.
     expect(failed.length, failed.join("\n")).toBeLessThan(40);
     await consistsOf([1, 4, 5], [1, 2]);
   });
@@ -49,7 +49,7 @@ describe("adding, removing and replacing machines", () => {
     await lab.kubectl(["create", "deployment", "pause", "--image=registry.k8s.io/pause:3.10.2", "--replicas=4"]);
     await lab.kubectl(["wait", "--for=condition=Available", "--timeout=60s", "deployment/pause"], { deadline: 70 });
     const output = await lab.up("--replace", await lab.urn("machines-worker-2"));
-    // The note about a skipped eviction says "continuing without evicting the pods on worker-2".
+    // The lookbehind excludes the message "continuing without evicting the pods on worker-2".
     expect(output).toMatch(/(?<!without )evicting the pods on worker-2/);
     await lab.kubectl(["wait", "--for=condition=Available", "--timeout=60s", "deployment/pause"], { deadline: 70 });
     await lab.kubectl(["delete", "deployment", "pause"]);

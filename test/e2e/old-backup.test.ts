@@ -34,7 +34,7 @@ describe.each(releases.filter((version) => hasFixture(version, "backup-keys")))(
   }
 
   async function importKeys({ stack, resources }: BackupKeys): Promise<void> {
-    // This creates an empty state with the lab's own secrets provider.
+    // The refresh creates an empty Pulumi state that uses the lab's secrets provider.
     await pulumi("refresh", "--yes", "--skip-preview");
     const state = JSON.parse(await pulumi("stack", "export"));
     state.deployment.resources = JSON.parse(JSON.stringify(resources).replaceAll(stack, lab.stack));
@@ -90,7 +90,7 @@ describe.each(releases.filter((version) => hasFixture(version, "backup-keys")))(
       console.error(await lab.kubectl(["get", "pods,endpointslices", "--all-namespaces", "--output=wide"]));
       console.error(await lab.kubectl(["describe", "pods", "--namespace=kube-system", "--selector=k8s-app=kube-dns"]));
     }, 120_000);
-    // flannel's manifest in the backup has the old cluster's endpoint.
+    // Apply flannel again, because the restored flannel manifest contains the old cluster's API endpoint.
     await lab.up("--replace", "**-network-flannel");
     await lab.kubectl(["create", "deployment", "restored", "--image=registry.k8s.io/pause:3.10.2", "--replicas=3"]);
     for (const workload of [

@@ -31,7 +31,7 @@ describe.each(["22", "24"])("on Node %s", (version) => {
 
 test("cluster creation, the membership checks and the component package work with the newest Pulumi SDK", async () => {
   const env = await labEnvironment("package");
-  // The newest SDK no longer supports Node 20.
+  // Use Node 24, because the newest Pulumi SDK no longer supports Node 20.
   const node = await output(["npm", "exec", "--yes", "--package=node@24", "--", "which", "node"], {
     cwd: tmpdir(),
     deadline: 300,
@@ -121,7 +121,8 @@ test("a Python program previews a cluster with an SDK generated from the install
   try {
     await installed.install();
     project.copy(join(root, "examples/python"), ".");
-    // These are the steps of `pulumi package add`. An older host cannot add the SDK to the program's requirements.
+    // Do manually what `pulumi package add` does. With an older Python language host, that command cannot
+    // add the generated SDK to the program's requirements.
     await project.does("package", "gen-sdk", join(programs, "pulumi-resource-kubeadm-ha"), "--language=python");
     await project.run(["python3", "-m", "venv", "venv"]);
     await project.run(["venv/bin/pip", "install", "--quiet", "--requirement=requirements.txt", "./sdk/python"]);

@@ -164,7 +164,7 @@ describe("installing etcd from its release archive", () =>
   installsEtcd(lab, "lb-1", root, () => ({ mirror, proxy: address })));
 describe("installing with dnf", () => installsByDnf(lab, "lb-1", () => address));
 
-// Adds a CIDR to noProxy, and removes one registry mirror.
+// Returns changed `install` settings: one more CIDR in noProxy, and one registry mirror fewer.
 const changed = () => ({
   ...install,
   proxy: { http: address, noProxy: [lab.config.machines.subnet, "192.0.2.0/24"] },

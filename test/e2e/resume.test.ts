@@ -13,7 +13,7 @@ const lab = new Lab("resume");
 beforeAll(() => lab.begin());
 afterAll(() => lab.end());
 
-/** Starts `up`, interrupts it when it reaches `at`, and checks that it fails. */
+/** Starts `pulumi up`, interrupts it with `how` when the condition `at` matches, and checks that it fails. */
 async function interrupt(at: Moment, how: (up: Running) => unknown): Promise<void> {
   const { status, output } = await interrupted(lab, [], at, how);
   expect(status, output).not.toBe(0);
@@ -21,7 +21,7 @@ async function interrupt(at: Moment, how: (up: Running) => unknown): Promise<voi
 
 /** Simulates a crash of the computer that runs Pulumi. */
 const crash = (up: Running) => up.crash();
-/** The second Ctrl-C makes Pulumi exit without waiting for the running steps. */
+/** The second Ctrl-C makes Pulumi exit without waiting for the running commands. */
 const pressCtrlCTwice = async (up: Running) => {
   up.signal("SIGINT");
   await poll("Pulumi to react to the first Ctrl-C", 20, () => expect(up.output).toContain("cancelling"));
@@ -85,7 +85,7 @@ describe("cluster creation with repeated interruptions", () => {
   isWhole(lab);
 });
 
-// The interruptions suites cover the other faults.
+// interruptions-create.test.ts and interruptions-remove.test.ts cover more faults.
 test("completes the replacement of a control-plane node after a full disk, a lost connection and a crash", async () => {
   const { machines } = lab.config;
   const belongings = new Belongings();
@@ -94,7 +94,8 @@ test("completes the replacement of a control-plane node after a full disk, a los
   lab.configure({ machines });
 });
 
-// Every suite tests `lab/down` when it ends. static-up.test.ts creates a new cluster on machines that a destroy reset.
+// This test covers `pulumi destroy`. Every suite already tests `lab/down` when it ends, and static-up.test.ts tests
+// that machines can be reused after a destroy.
 test("destroy leaves no containers, volumes, networks or mounts", async () => {
   const mounts = await mountsOf((...args) => lab.engine(...args), lab.stack);
   if (lab.facts.engine.endsWith("podman")) expect(mounts).toHaveLength(4);

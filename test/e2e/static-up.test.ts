@@ -79,7 +79,7 @@ describe("a cluster on existing machines", () => {
       "journalctl --unit=ssh --output=cat | sed -n 's/^Accepted publickey for \\([^ ]*\\) .*/\\1/p' | sort -u";
     expect(await lab.on("cp-2", accepted)).toBe(`${admin}\n`);
     expect(await lab.on(full, accepted)).toBe("root\n");
-    // As on the other machines, keys and kubeconfigs belong to root, and only root can read them.
+    // Although cp-2 was set up through sudo, its keys and kubeconfigs must belong to root and be readable only by root.
     const keys = "find /etc/kubernetes -name '*.key' -o -name '*.conf' | xargs stat -c '%U %a' | sort -u";
     expect(await lab.on("cp-2", keys)).toBe("root 600\n");
   });

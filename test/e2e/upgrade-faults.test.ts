@@ -6,7 +6,8 @@ import { hasVoters } from "./cluster/members";
 import { Belongings } from "./interruptions/settled";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
-// Upgrades that fail without an injected fault. The cluster has an external etcd and uses certificates.mode: kubeadm.
+// Tests upgrades that fail because of the cluster's configuration or workloads. The cluster has an external etcd and
+// uses certificates.mode: kubeadm.
 
 const before = "1.36.5";
 const lab = new Lab("upgrade-faults", "lab-external-etcd");

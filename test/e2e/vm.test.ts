@@ -19,7 +19,7 @@ useClusterWithVm(lab, (started) => {
   vm = started;
 });
 
-// Apply the fixes that the errors in vm-preflight.test.ts suggest.
+// Fix the VM's preflight errors as their messages suggest. vm-preflight.test.ts tests those messages.
 beforeAll(async () => {
   expect(await swap()).toBe("/swapfile\n");
   await vm.on(

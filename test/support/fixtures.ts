@@ -47,7 +47,7 @@ export const staticConfig = {
   sshPrivateKey: sshKey,
 };
 
-/** Writes a facts file like the lab's, and points `KUBEADM_HA_LAB` to it. */
+/** Writes a fake lab.json, the file in which `make lab` describes the lab, and points `KUBEADM_HA_LAB` to it. */
 export function labFacts(facts: object = {}): void {
   const path = join(mkdtempSync(join(tmpdir(), "kubeadm-ha-")), "lab.json");
   const all = {

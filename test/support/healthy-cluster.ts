@@ -72,7 +72,10 @@ const controlPlane = (i: number): MachineFacts => ({
   ],
 });
 
-/** The facts of a healthy cluster. Each call returns a new object for the test to modify. */
+/**
+ * Returns the data that `kubeadm-ha status` would collect from a healthy cluster. Each call returns a new object for
+ * the test to modify.
+ */
 export function whole() {
   const machines: Record<string, MachineFacts> = {
     ...Object.fromEntries(controlPlanes.map((name, i) => [name, controlPlane(i)])),
@@ -109,7 +112,7 @@ export function whole() {
 
 export type Whole = ReturnType<typeof whole>;
 
-/** Applies `change` to a healthy cluster and returns the resulting state and findings. */
+/** Applies `change` to the data of a healthy cluster, and returns what `kubeadm-ha status` would report. */
 export function found(change: (cluster: Whole) => void): { state: string; findings: string[]; facts: Facts } {
   const facts = structuredClone(whole());
   change(facts);

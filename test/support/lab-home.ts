@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root } from "./place";
 
-/** A temporary home directory that gives the lab's scripts their own cache and state, and stand-ins for binaries. */
+/** A temporary home directory for testing the scripts in lab/. It has its own cache, state and fake binaries. */
 export class LabHome {
   readonly path = mkdtempSync(join(tmpdir(), "kubeadm-ha-home-"));
   readonly cache = join(this.path, "kubeadm-ha");
@@ -15,7 +15,7 @@ export class LabHome {
       mkdirSync(directory, { recursive: true });
   }
 
-  /** Creates a stand-in sh script, which takes precedence over the real binary in PATH. */
+  /** Creates a fake binary: a sh script that comes before the real binary in PATH. */
   program(name: string, lines: string): void {
     writeFileSync(join(this.path, "bin", name), `#!/bin/sh\n${lines}\n`, { mode: 0o755 });
   }

@@ -9,7 +9,7 @@ export interface Ended {
   output: string;
 }
 
-/** By default, a command has no input, the current environment and a deadline of 60 s. */
+/** Options for running a command. The defaults are no input, the current environment and a deadline of 60 s. */
 export interface RunOptions {
   input?: string;
   env?: NodeJS.ProcessEnv;

@@ -88,7 +88,7 @@ export const samples = (ca: string): Sample[] => [
   { certificates: { keyAlgorithm: "RSA-3072", validityDays: 30, authorityValidityDays: 700 } },
 ];
 
-/** Options without a sample, each with its consumer or the reason why it needs no sample. */
+/** The cluster options that `samples` does not set. Each value names what uses the option, or gives a reason. */
 export const elsewhere: Record<string, string> = {
   loadBalancer: "HAProxy, NGINX and keepalived",
   controlPlaneEndpoint: "every configuration sets an endpoint",

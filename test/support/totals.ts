@@ -11,8 +11,9 @@ function failure(name: string, errors: Errors = []): string {
 }
 
 /**
- * Ends the output with skipped tests, failures and the line `N passed, N failed`. Under test/run, which adds up several
- * tiers, failures and totals go to the folder `KUBEADM_HA_RESULTS` instead.
+ * A vitest reporter that prints skipped tests, failures and the line `N passed, N failed`. The script test/run adds up
+ * several vitest runs. When that script sets `KUBEADM_HA_RESULTS`, the failures and totals are written to that folder
+ * instead.
  */
 export default class Totals implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], errors: Errors): void {
@@ -27,7 +28,7 @@ export default class Totals implements Reporter {
         if (result.state === "failed") failures.push(failure(`${file} > ${test.fullName}`, result.errors));
         if (result.state === "skipped" && result.note) skipped.push(`skipped: ${test.fullName} (${result.note})`);
       }
-      // An import or a hook that fails belongs to no test.
+      // Also report failed imports and hooks, which vitest does not attribute to any test.
       const hookErrors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
       if (hookErrors.length > 0) failures.push(failure(file, hookErrors));
     }

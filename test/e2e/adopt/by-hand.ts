@@ -15,7 +15,7 @@ import { provideMachines } from "../static-up/machines";
 export class MadeByHand {
   private readonly files = mkdtempSync(join(tmpdir(), "kubeadm-ha-adopt-"));
   private env: NodeJS.ProcessEnv = {};
-  /** Creates an additional machine. Available after `make`. */
+  /** Creates an additional machine. Call `make()` before using this function. */
   provided: (machine: Any) => Promise<Any> = () => Promise.reject(new Error("call make() before provided()"));
 
   constructor(private readonly lab: Lab) {}

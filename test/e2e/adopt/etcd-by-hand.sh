@@ -36,7 +36,7 @@ CONFIG
     tar -C / -c --exclude=ca.key "${3#/}"' "$bin" "$1" "$2" "$PKI"
 }
 
-# run_member NAME ADDRESS CLUSTER
+# run_member NAME ADDRESS CLUSTER: installs etcd on the machine NAME, and starts it as a systemd unit.
 run_member() {
   # shellcheck disable=SC2016  # the shell in the container expands these variables
   on "$1" bash -euc '
@@ -60,8 +60,8 @@ main() {
     cluster+=",etcd-$i=https://$address:2380"
     sign "etcd-$i" "$address" >"$work/etcd-$i.tar"
   done
-  # etcd-1 holds the CA and signs for every member, which overwrites its own certificates. So the archives are unpacked
-  # only after all of them are signed.
+  # etcd-1 holds the CA and issues the certificates of every member. Each time, it overwrites its own certificates.
+  # Unpack the certificate archives only now, after all certificates are issued.
   on cp-1 tar -C / -x --exclude='server.*' --exclude='peer.*' --exclude='healthcheck-client.*' <"$work/etcd-1.tar"
   i=0
   for address; do

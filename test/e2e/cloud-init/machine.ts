@@ -43,8 +43,8 @@ export class CloudMachine {
   }
 
   /**
-   * Adds a udev rule that gives `device` the link of an EBS volume. On EC2, udev derives that link from the serial
-   * number of the NVMe disk. Without `volumeId`, removes the rule.
+   * Adds a udev rule that gives `device` the /dev/disk/by-id symlink of an EBS volume. On EC2, udev derives that
+   * symlink from the serial number of the NVMe disk. Without `volumeId`, removes the rule.
    */
   names(device: string, volumeId?: string): void {
     const link = `disk/by-id/nvme-Amazon_Elastic_Block_Store_${volumeId?.replace("-", "")}`;

@@ -7,7 +7,7 @@ export function isDoneOnce(lab: Lab, dials: Record<string, number>): void {
     expect(await logins(lab)).toEqual(dials);
   });
 
-  // etcd keeps connecting to a rejected learner after every restart.
+  // A rejected join has a lasting effect: after every restart, etcd tries to connect to the rejected learner again.
   test("etcd adds every member without rejecting a learner first", async () => {
     const logs = "cat /var/log/pods/kube-system_etcd-*/etcd/*.log";
     for (const name of lab.controlPlanes) {

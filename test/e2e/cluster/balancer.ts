@@ -5,7 +5,7 @@ import type { EchoPod } from "./echo";
 import { isObserved, journal } from "./journal";
 import { streamsLiveThrough } from "./streams";
 
-/** Tests HAProxy through its own state and through its clients. `pods` returns the echo servers. */
+/** Tests HAProxy by checking its backend states and by sending requests. `pods` returns the echo server pods. */
 export function balances(lab: Lab, pods: () => EchoPod[]): void {
   test("treats a backend as down until its first health check passes", async () => {
     const since = await journal(lab, "lb-1", "haproxy");
@@ -48,7 +48,7 @@ export function balances(lab: Lab, pods: () => EchoPod[]): void {
         expect(now).toEqual(all(lab.controlPlanes, UP));
       }
       await everyBackEndIsUp(lab, lab.controlPlanes);
-      // Stay idle for longer than the 30 s timeout that HAProxy applies until a connection becomes a tunnel.
+      // Stay idle for more than 30 s. HAProxy would close the connections by then if `timeout tunnel` did not apply.
       await pause(idleSince + 36_000 - Date.now());
     });
   });
@@ -59,7 +59,7 @@ export async function oneBackEndIsDown(lab: Lab): Promise<void> {
   expect(Object.values(await states(lab)).filter((state) => state === DOWN)).toHaveLength(1);
 }
 
-// srv_op_state of https://docs.haproxy.org/2.6/management.html#9.3-show%20servers%20state
+// Values of HAProxy's srv_op_state: https://docs.haproxy.org/2.6/management.html#9.3-show%20servers%20state
 const UP = 2;
 const DOWN = 0;
 

@@ -6,7 +6,7 @@ export interface EchoPod {
   node: string;
   name: string;
   address: string;
-  /** `address`, and in a dual-stack cluster also the address in the other IP family. */
+  /** All IP addresses of the pod: one, or two in a dual-stack cluster. */
   addresses: string[];
 }
 
@@ -30,8 +30,8 @@ export async function deployEcho(lab: Lab, families = ["IPv4"]): Promise<EchoPod
 const system = ["usr", "bin", "lib", "lib64"];
 
 /**
- * Returns the pod spec of an echo server. The bundle has no image with network tools, so the pod uses flannel's image
- * and mounts the node's binaries and libraries. This works whichever distribution that image is based on.
+ * Returns the pod spec of an echo server. No image with network tools is available offline, so the pod uses flannel's
+ * image and mounts the node's binaries and libraries. This works with any base distribution of the flannel image.
  */
 export function echoPod(families = ["IPv4"]) {
   const listen = families.includes("IPv6") ? "TCP6-LISTEN:8080,ipv6only=0" : "TCP-LISTEN:8080";
@@ -42,8 +42,8 @@ export function echoPod(families = ["IPv4"]) {
     imagePullPolicy: "Never",
     command: ["bash", "-c", `echo "$NODE listens"; exec socat ${listen},fork,reuseaddr SYSTEM:'${answer}'`],
     env: [{ name: "NODE", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }],
-    // A TCP probe would add lines to the log. A readiness probe would start a process every second on every node,
-    // which uses a quarter of two CPU cores.
+    // Use a startup probe that runs a command. A TCP probe would add lines to the pod's log. A readiness probe would
+    // start a process every second on every node, which uses a quarter of two CPU cores.
     startupProbe: {
       exec: { command: ["grep", "-q", ":1F90 .* 0A", "/proc/net/tcp", "/proc/net/tcp6"] },
       periodSeconds: 1,

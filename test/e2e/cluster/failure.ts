@@ -47,7 +47,7 @@ export function survivesItsFirst(lab: Lab): void {
   });
 }
 
-/** Returns values that only a second `kubeadm init` would change. */
+/** Returns values that identify the cluster. They change only if `kubeadm init` runs again. */
 async function identity(lab: Lab): Promise<object> {
   const { metadata } = await lab.get("namespace", "kube-system");
   const { header } = await lab.etcd(lab.members[2], "member", "list");

@@ -20,7 +20,8 @@ export function isWhole(lab: Lab): void {
   });
 
   test("every system pod is ready, and the two CoreDNS replicas are on different nodes", async () => {
-    // Poll, because CoreDNS is scheduled only after the pod network is up, and no step waits for a specific replica.
+    // Poll, because CoreDNS is scheduled only after the pod network is up, and `pulumi up` does not wait for every
+    // CoreDNS replica.
     const each = (apps: string[], machines: string[]) => apps.flatMap((app) => machines.map(() => app));
     await poll("all pods to be ready", 60, async () => {
       const items = (

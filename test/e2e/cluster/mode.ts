@@ -8,7 +8,7 @@ export function refusesMode(lab: Lab, other: string): void {
     const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
     undo();
     expect(status).not.toBe(0);
-    // A node (foreign.sh) or the load balancer (haproxy.sh) detects the new CA, whichever step runs first.
+    // The new mode creates a new CA. Either a node or the load balancer rejects it first, each with its own error.
     expect(output).toMatch(/CAs are immutable|certificate authorities.* cannot be changed/);
     expect(await lab.request("/api/v1/namespaces/kube-system", 5_000)).toBe(200);
     await lab.up();

@@ -8,7 +8,7 @@ import { logins } from "./again";
  * `keys` is the minimum number of private keys in the state.
  */
 export function keepsSecrets(lab: Lab, firstUp: () => string, keys: number): void {
-  // The rollout rejects this change, because dnsDomain is immutable.
+  // A change that makes `pulumi up` fail, because dnsDomain is immutable.
   const newDnsDomain = { cluster: { dnsDomain: "elsewhere.test" } };
   let leaks: (text: string) => string[];
 
@@ -84,7 +84,7 @@ export function keepsSecrets(lab: Lab, firstUp: () => string, keys: number): voi
     expect(leaks(output)).toEqual([]);
     expect(meanwhile).toEqual(before);
 
-    // The failed replacement left the state unchanged, so only --replace runs the step again.
+    // The failed run left the Pulumi state unchanged, so the join command runs again only with --replace.
     await lab.up("--replace", join);
     await poll("a new SSH login on cp-3", 10, async () =>
       expect(await logins(lab)).toEqual({ ...before, "cp-3": before["cp-3"] + 1 }),
@@ -93,8 +93,9 @@ export function keepsSecrets(lab: Lab, firstUp: () => string, keys: number): voi
 }
 
 /**
- * Returns the process IDs of kube-apiserver and etcd, and a checksum of all manifests, for each control-plane node. The
- * IDs of the other components are omitted, because they restart if they lose their lease on a busy computer.
+ * Returns the process IDs of kube-apiserver and etcd, and a checksum of all manifests, for each control-plane node.
+ * kube-controller-manager and kube-scheduler are omitted, because they restart if they lose their leader lease on a
+ * busy computer.
  */
 async function processes(lab: Lab): Promise<string[]> {
   const ids = "pgrep -f '^(kube-apiserver|etcd) ' | sort -n; cat /etc/kubernetes/manifests/*.yaml | sha256sum";
@@ -108,7 +109,8 @@ async function processes(lab: Lab): Promise<string[]> {
 function search(keys: string[]): (text: string) => string[] {
   const marks = new Map<string, string>();
   const inBase64 = (name: string, text: string) => {
-    // Base64 has three possible alignments. Drop the first and last group, which depend on the surrounding bytes.
+    // The base64 form of a substring depends on its offset modulo 3, so search for all three forms. Drop the first and
+    // last characters of each form, because they depend on the surrounding bytes.
     for (const shift of [0, 1, 2])
       marks.set(
         Buffer.from(" ".repeat(shift) + text)
@@ -121,7 +123,8 @@ function search(keys: string[]): (text: string) => string[] {
   inBase64("a private key in base64", "PRIVATE KEY-----");
   keys.forEach((pem, i) => {
     const lines = pem.split("\n").filter((line) => line.length >= 40);
-    // The last full line is random in every key format. The first line can be the same for all keys of one type.
+    // Search for the last full line of the PEM key, which is random in every key format. The first line can be the same
+    // for all keys of one type.
     const line = lines[lines.length - 1];
     marks.set(line, `key ${i}`);
     inBase64(`key ${i} in base64`, line);

@@ -112,7 +112,8 @@ export function isSecure(lab: Lab): void {
       "of-another-name": `IP:${own.address}, DNS:${other.name}`,
     };
     for (const [name, names] of Object.entries(requests)) await requestAsKubelet(lab, own.name, name, names);
-    // Kubernetes accepts any name for a CSR. This name injects a line that attributes an earlier CSR to the other node.
+    // Kubernetes accepts any name for a CSR, even one with newlines. This name adds a forged line to the list of CSRs
+    // that the approver script reads. The line claims that the other node requested the CSR `of-another-name`.
     const { spec } = await lab.get("csr", "of-another-name");
     const line = `of-another-name|system:node:${other.name}|server+auth,||${spec.request}`;
     await requestAsKubelet(lab, own.name, `more\n${line}\n`, `DNS:${own.name}`);
@@ -142,7 +143,7 @@ async function stored(lab: Lab, path: string): Promise<string> {
 /** The ports of the TLS servers on a control-plane node. */
 const servers = { kubernetes: 6443, etcd: 2379, peers: 2380, kubelet: 10250, manager: 10257, scheduler: 10259 };
 
-/** The flags for `openssl s_client`, each with the outcome under the default settings. */
+/** Maps flags of `openssl s_client` to the expected TLS version or alert, for a cluster with default settings. */
 const handshakes = {
   "-tls1_1 -cipher DEFAULT@SECLEVEL=0": "protocol version",
   // Go servers accept these ciphers by default.
@@ -151,7 +152,7 @@ const handshakes = {
   "-tls1_3": "TLSv1.3",
 };
 
-/** Asserts that every server gives these outcomes, in the order of `handshakes`. */
+/** Asserts the TLS handshake results of every server on cp-1. `outcomes` has one entry per key of `handshakes`. */
 export async function speak(lab: Lab, outcomes: string[]): Promise<void> {
   for (const [server, port] of Object.entries(servers))
     expect(await tryHandshakes(lab, port), server).toEqual(outcomes);

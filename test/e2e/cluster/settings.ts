@@ -155,7 +155,7 @@ async function readsSecret(lab: Lab, name: string, secret: string, word: string)
   expect((await lab.get(server, "secret", secret)).data.word, name).toBe(Buffer.from(word).toString("base64"));
 }
 
-/** Asserts that this node's API server audits only the requests that `policy` selects. */
+/** Asserts that this node's API server logs only the requests that the test's audit policy selects. */
 async function audits(lab: Lab, name: string): Promise<void> {
   const log = "/var/log/kubernetes/audit/audit.log";
   const length = Number(await lab.on(name, `wc -l <${log}`));

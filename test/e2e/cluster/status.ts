@@ -13,7 +13,7 @@ export async function statusOf(lab: Lab): Promise<{ status: number | null; repor
   return { status, report: JSON.parse(stdout), seconds };
 }
 
-/** Formats each finding as one line. */
+/** Formats each problem in a `kubeadm-ha status` report as one line. */
 export const findingsOf = ({ findings }: Report) => findings.map(({ on, found }) => `${on}: ${found}`);
 
 /** Tests `kubeadm-ha status` on a healthy cluster and with faults. Each test repairs the faults that it causes. */

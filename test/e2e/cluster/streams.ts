@@ -13,7 +13,7 @@ export async function beginWatch(lab: Lab): Promise<Running> {
   return watch;
 }
 
-/** The time limit for a stream, in seconds. It is longer than the limit for an update. */
+/** Seconds until a kubectl watch or log stream is killed. This is longer than the timeout of `pulumi up`. */
 const STREAM = 1500;
 
 /**

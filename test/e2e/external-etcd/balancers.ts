@@ -8,7 +8,7 @@ import { beginWatch, streamsLiveThrough } from "../cluster/streams";
 
 const file = "/etc/keepalived/keepalived.conf";
 
-/** Tests two load balancers that share a virtual IP. `pods` returns the echo servers. Both are running at the end. */
+/** Tests two load balancers that share a virtual IP, and leaves both running. `pods` returns the echo server pods. */
 export function shareAnAddress(lab: Lab, pods: () => EchoPod[]): void {
   let first: string;
   let watch: Running;
@@ -81,7 +81,8 @@ export function shareAnAddress(lab: Lab, pods: () => EchoPod[]): void {
   test("a decommissioned load balancer releases the virtual IP, and is the standby once reconfigured", async () => {
     const [active] = await holders(lab);
     const others = lab.loadBalancers.filter((name) => name !== active);
-    // Removing it from the list would delete its container too, so this runs the stored delete command directly.
+    // Removing the load balancer from the configuration would also delete its container. To keep the container, read
+    // the delete command from the Pulumi state and run it directly.
     const urn = await lab.urn(`virtual-address-${active}-farewell`);
     const { deployment } = JSON.parse((await lab.pulumi("stack", "export", "--show-secrets")).stdout);
     const { inputs } = deployment.resources.find((resource: Any) => resource.urn === urn);

@@ -6,7 +6,7 @@ import { output } from "../../support/process";
 /** The flannel image in the bundles of version 0.2. */
 export const oldFlannel = "ghcr.io/flannel-io/flannel:v0.26.7";
 
-/** Creates a copy next to the lab's bundle, in which the flannel image has the old tag. The caller removes `path`. */
+/** Copies the lab's offline bundle, and gives the flannel image in the copy an old tag. The caller deletes `path`. */
 export async function oldBundle(facts: LabFacts) {
   const path = mkdtempSync(join(dirname(facts.bundle.path), "old-flannel-"));
   const script = `chmod 755 .; cp -al "$0"/{bin,cni,images} .

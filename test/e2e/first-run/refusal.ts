@@ -8,7 +8,7 @@ export async function refusedUp(lab: Lab, ...args: string[]): Promise<string> {
   return output;
 }
 
-/** Extracts the commands that the firewall error for a machine tells the user to run. */
+/** Returns the `firewall-cmd` or `ufw` commands that the error in `output` suggests for this machine. */
 export function firewallCommands(output: string, machine: string): string[] {
   const [, rest = ""] = output.slice(output.indexOf("Diagnostics:")).split(` on ${machine} blocks `);
   return (/(?:\n +(?:firewall-cmd|ufw) .*)+/.exec(rest)?.[0] ?? "").trim().split(/\n +/);

@@ -7,7 +7,10 @@ import { shows } from "../interruptions/interrupt";
 import { type Belongings, isSettled } from "../interruptions/settled";
 
 const step = "'^bash /run/kubeadm-ha/control-plane-join/'";
-/** In seconds: the dead machine's etcd lock expires, its learner is removed, and the next machine joins. */
+/**
+ * The longest time, in seconds, for which a dead machine may delay the next join: its etcd lock expires (30), its
+ * learner is removed (10), and the next machine joins (45).
+ */
 const longestDelay = 30 + 10 + 45;
 
 /** Two machines join, and one dies while it is an etcd learner. The tests restore the original set of nodes. */
@@ -61,14 +64,14 @@ export function guardsLearners(lab: Lab, belongings: Belongings): void {
   });
 }
 
-/** Waits until etcd has started, then pauses the join step that would promote the member, so it stays a learner. */
+/** Waits until etcd has started, then pauses the join script. The new member is not promoted and stays a learner. */
 const pauseAsLearner = `until test -d /var/lib/etcd/member; do sleep 0.05; done; pkill -STOP -f ${step}`;
 
-/** Runs the removal script manually, and cancels it when it reports that it is waiting for etcd. Returns its output. */
+/** Runs leave.sh without Pulumi, and cancels the script when it starts waiting for etcd quorum. Returns its output. */
 async function leaveByHand(lab: Lab, machine: string): Promise<string> {
   const ca = await lab.on(machine, "cat /etc/kubernetes/pki/ca.crt");
   const input = stepText("control-plane/leave.sh", { "pki/ca.crt": ca, "etcd-data-dir": "/var/lib/etcd\n" });
-  // `timeout` forwards a signal to every process that the step has started.
+  // `timeout` forwards a signal to every process that leave.sh has started.
   const byHand = ["timeout", "200", "bash", "-s", "--", machine, "keep"];
   const exec = [lab.facts.engine, "exec", "-i", lab.container(machine)];
   const leave = new Running([...exec, ...byHand], { input, deadline: 240 });

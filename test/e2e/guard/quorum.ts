@@ -9,11 +9,14 @@ import { type Belongings, isSettled } from "../interruptions/settled";
 const pki = "/etc/kubernetes/pki/etcd";
 const etcdctl = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert=${pki}/healthcheck-client.crt --key=${pki}/healthcheck-client.key`;
 
-/** Tests a node removal while another etcd member is unhealthy, and while other clients hold a lock. */
+/** Tests a node removal while another etcd member is unhealthy, and while a user holds the etcd lock. */
 export function guardsQuorum(lab: Lab, belongings: Belongings): void {
   const all = lab.controlPlanes;
 
-  /** Replaces a machine. Calls `repair` when the quorum check reports `why` it waits. The run must then succeed. */
+  /**
+   * Replaces a machine while etcd is unhealthy. Waits until the output of `pulumi up` matches `why`, then calls
+   * `repair`. The update must then succeed.
+   */
   async function replaced(machine: string, why: RegExp, repair: (up: Running) => Promise<unknown>): Promise<void> {
     const up = lab.start("up", "--yes", "--skip-preview", "--replace", await lab.urn(`machines-${machine}`));
     onTestFinished(() => up.crash());
@@ -22,7 +25,8 @@ export function guardsQuorum(lab: Lab, belongings: Belongings): void {
         expect(up.over, up.output).toBe(false);
         expect(up.output, up.output).toMatch(why);
       });
-      // Requests to the API server of a member without a leader fail, so wait until it gets no more requests.
+      // An API server fails all requests while its etcd member has no leader. Wait until the load balancer stops using
+      // that API server.
       await poll("the load balancer to mark one API server as down", 20, () => oneBackEndIsDown(lab));
       await lab.kubectl(["create", "configmap", `written-before-${machine}-left`]);
       const { members } = await lab.etcd(machine, "member", "list");
@@ -54,7 +58,8 @@ export function guardsQuorum(lab: Lab, belongings: Belongings): void {
   });
 
   test("blocks a removal while a member's disk is full, and then while a user holds the etcd lock", async () => {
-    // Pause etcd first. Otherwise it would lose the writes that it acknowledges after the copy, a different fault.
+    // Pause etcd before `diskFull` copies its data directory. Otherwise etcd would lose the writes that it acknowledges
+    // after the copy, and this test is not about data loss.
     await lab.on("cp-1", "pkill -STOP -x etcd");
     const repair = await diskFull("/var/lib/etcd").strike(lab, "cp-1", undefined as never);
     await lab.on("cp-1", "pkill -KILL -x etcd");

@@ -25,10 +25,10 @@ const replace = "in-place replacement";
 const leave = "control-plane node removal";
 const leaveOfWorker = "worker removal";
 
-/** The node is drained, its API server is completing its last requests, and its etcd member is removed next. */
+/** Matches the point in a node removal after the drain and before the etcd member is removed. */
 const apiServerStopping = (machine: string) => shows(new RegExp(`shutting down the API server on ${machine}`));
 
-/** The first machine does not wait for the other machines, so the early faults target that machine. */
+/** Interrupts cluster creation. The early faults target cp-1, because cp-1 does not wait for the other machines. */
 const creation: Interrupted = {
   name: "creating a cluster",
   interruptions: [
@@ -42,7 +42,7 @@ const creation: Interrupted = {
   ],
 };
 
-/** The final `up` does not repeat the `--replace` flag of the interrupted run. */
+/** Interrupts `pulumi up --replace` for cp-3. The next `pulumi up` runs without `--replace`. */
 const abandonedReplacement: Interrupted = {
   name: "abandoning the replacement of cp-3",
   args: async (lab) => ["--replace", await lab.urn("machines-cp-3")],
@@ -95,14 +95,14 @@ const exchanged: Interrupted = {
   ],
 };
 
-/** The other steps of the update wait for the new worker. */
+/** Interrupts the join of a new worker. The rest of the update waits for that join. */
 const grown: Interrupted = {
   name: "adding a worker",
   edit: (lab) => setWorkers(lab, [lab.another("worker-1", 31)]),
   interruptions: [at(joinOfWorker, "middle", shows(/kubeadm join on worker-1/), machineKilled, "worker-1")],
 };
 
-/** A label change needs only one step, which can run on any control-plane node. */
+/** Interrupts a label change. The change runs only one command, which can use any control-plane node. */
 const labelled: Interrupted = {
   name: "adding a label to a worker",
   edit: (lab) => setWorkers(lab, [{ ...lab.another("worker-1", 31), labels: { "example.com/colour": "blue" } }]),
@@ -129,12 +129,12 @@ const exchange = (removed: string, added: typeof cp4, ...interruptions: Interrup
 });
 
 /**
- * The changes of interruptions-create.test.ts. If a run can succeed despite its fault, that interruption must be the
- * last of its change, because nothing would be left to interrupt.
+ * The scenarios of interruptions-create.test.ts. If `pulumi up` can succeed despite a fault, list that fault last in
+ * its scenario. After a successful run, nothing is left to interrupt.
  */
 export const creations: Interrupted[] = [creation, abandonedReplacement, replacedInPlace, changedSettings, exchanged];
 
-/** The changes of interruptions-remove.test.ts. They start with the control-plane nodes cp-1, cp-2 and cp-4. */
+/** The scenarios of interruptions-remove.test.ts. They start with the control-plane nodes cp-1, cp-2 and cp-4. */
 export const removals: Interrupted[] = [
   grown,
   labelled,
@@ -158,7 +158,7 @@ export const removals: Interrupted[] = [
   },
 ];
 
-/** A short selection, for resume.test.ts. */
+/** A short scenario for resume.test.ts: replaces cp-3 with cp-4, with three interruptions. */
 export const few = exchange(
   "cp-3",
   cp4,

@@ -1,11 +1,11 @@
 import type { Lab } from "../../support/cluster/lab";
 import { pause, type Running } from "../../support/process";
 
-/** A failure that a test injects during a run. */
+/** A failure that a test injects during `pulumi up`. */
 export interface Fault {
-  /** The name in the result table. */
+  /** The name of the fault in the table of results that the test prints. */
   name: string;
-  /** Injects the fault into a machine or the run. Returns a function that repairs it before the next run. */
+  /** Injects the fault into a machine or the Pulumi process. Returns a function that repairs the fault. */
   strike: (lab: Lab, machine: string, up: Running) => Promise<Repair>;
 }
 
@@ -31,14 +31,14 @@ export const connectionCut: Fault = {
   },
 };
 
-/** Drops SSH packets until the run has exited, so neither side is notified that the connection is lost. */
+/** Drops SSH packets until `pulumi up` has exited, so neither side is notified that the connection is lost. */
 export const packetsDropped: Fault = {
   name: "SSH packets dropped",
   strike: async (lab, machine) => {
     const rules = (verb: string) =>
       `iptables -w -${verb} INPUT -p tcp --dport 22 -j DROP; iptables -w -${verb} OUTPUT -p tcp --sport 22 -j DROP`;
     await lab.on(machine, rules("I"));
-    // A reset of the machine may have removed the rules already.
+    // Ignore errors, because a reset of the machine may have removed the iptables rules already.
     return () => lab.on(machine, rules("D")).catch(() => {});
   },
 };
@@ -55,9 +55,9 @@ export const machineKilled: Fault = {
 };
 
 /**
- * Makes the file system of a directory full until the run has exited. Lab machines share the host's disk, so this
- * mounts a small tmpfs with a copy of the directory. The copy is sparse, which drops preallocated space. With its
- * preallocated write-ahead log, etcd would keep running for as long as its database has free pages.
+ * Simulates a full disk for one directory until `pulumi up` has exited. Lab machines share the host's disk, so this
+ * mounts a full tmpfs that holds a copy of the directory. The copy is sparse, so that etcd loses the space that it
+ * preallocated for its write-ahead log. Otherwise etcd could keep writing.
  */
 export function diskFull(directory: string): Fault {
   const away = "/mnt/full";
@@ -81,7 +81,7 @@ export function diskFull(directory: string): Fault {
   };
 }
 
-/** Fills /run, into which steps are unpacked. It is already a tmpfs, so shrinking it is enough. */
+/** Fills /run, where kubeadm-ha unpacks its scripts. /run is a tmpfs, so it is enough to shrink it. */
 export const memoryFull: Fault = {
   name: "`/run` full",
   strike: async (lab, machine) => {

@@ -2,25 +2,28 @@ import { expect } from "vitest";
 import type { Lab } from "../../support/cluster/lab";
 import { type Ended, poll, type Running } from "../../support/process";
 
-/** A point in a run. The function throws until the run has reached that point. */
+/** Detects a point in the progress of `pulumi up`. The function throws until that point is reached. */
 export type Moment = (lab: Lab, up: Running) => unknown;
 
-/** The run has printed this text. */
+/** Matches once `pulumi up` has printed this text. */
 export const shows =
   (text: RegExp): Moment =>
   (_, up) =>
     expect(up.output).toMatch(text);
 
-/** This shell command succeeds on the machine. */
+/** Matches once this shell command succeeds on the machine. */
 export const holds =
   (machine: string, condition: string): Moment =>
   (lab) =>
     lab.on(machine, condition);
 
-/** A new machine has just booted, and Pulumi has not connected to it yet. */
+/** Matches when a new machine has just booted, before Pulumi connects to it. */
 export const begun = (machine: string): Moment => holds(machine, "test -d /run/sshd");
 
-/** Requires two conditions, because a step that lost its connection may continue before the next run reaches it. */
+/**
+ * Matches when both conditions are true. The state of a machine alone is not enough: a script from the previous
+ * `pulumi up` may have kept running after it lost its SSH connection.
+ */
 export const both =
   (first: Moment, second: Moment): Moment =>
   async (lab, up) => {
@@ -28,20 +31,23 @@ export const both =
     await second(lab, up);
   };
 
-/** kubeadm has started etcd on the machine, but has not finished. */
+/** Matches when kubeadm has started etcd on the machine, but has not finished. */
 export const halfDone = (machine: string): Moment =>
   holds(machine, "test -d /var/lib/etcd/member && test ! -e /var/lib/kubeadm-ha/member");
 
-/** kubeadm has finished, and the step is waiting for the node to be ready. `step` is the end of the resource name. */
+/**
+ * Matches when kubeadm has finished, and the script is waiting for the node to be ready. `step` is the suffix of the
+ * Pulumi resource's name.
+ */
 export const joined = (machine: string, step = `${machine}-join`): Moment =>
   both(shows(new RegExp(`${step} creating`)), holds(machine, "test -s /var/lib/kubeadm-ha/member"));
 
-/** Seconds that a run may take to exit after a fault. */
+/** Seconds that `pulumi up` may take to exit after a fault. */
 const END = 900;
 
 /**
- * Starts `up`, calls `how` when the run reaches `at`, and waits for the run to exit. Fails if the run exits before that
- * point, or does not exit in time.
+ * Starts `pulumi up`, calls `how` when the condition `at` matches, and waits for Pulumi to exit. Fails if Pulumi exits
+ * before `at` matches, or does not exit in time.
  */
 export async function interrupted(
   lab: Lab,
@@ -58,7 +64,7 @@ export async function interrupted(
     await poll("the run to exit", END, () => expect(up.over).toBe(true));
     return { ...(await up.ended), seconds: Math.round((Date.now() - begun) / 1000) };
   } finally {
-    // This run must not overlap with the next run.
+    // Kill Pulumi if it is still running, so that it cannot overlap with the next `pulumi up`.
     up.crash();
   }
 }

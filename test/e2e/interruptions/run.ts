@@ -6,11 +6,11 @@ import { interrupted, type Moment } from "./interrupt";
 import { type Belongings, isSettled } from "./settled";
 import { type Row, table } from "./table";
 
-/** One fault, injected at one point of a run. */
+/** One fault, injected at one point during `pulumi up`. */
 export interface Interruption {
-  /** The name of the running step, for the result table. */
+  /** The operation that is interrupted, such as a join. Shown in the table of results. */
   step: string;
-  /** How far the step has progressed, for the result table. */
+  /** How far the interrupted operation has progressed. Shown in the table of results. */
   when: "beginning" | "middle" | "end";
   /** Detects when to inject the fault. */
   at: Moment;
@@ -33,7 +33,7 @@ export interface Interrupted {
    * @default No extra flags.
    */
   args?: (lab: Lab) => Promise<string[]>;
-  /** Each interruption gets its own run. */
+  /** The faults to inject. The test starts a separate `pulumi up` for each fault. */
   interruptions: Interruption[];
 }
 
@@ -49,7 +49,7 @@ export function resumesEach(lab: Lab, changes: Interrupted[], belongings: Belong
   });
 }
 
-/** Runs the change with its interruptions. Then checks that the cluster is healthy and has kept its data. */
+/** Runs `pulumi up` with each interruption, then checks that the cluster is healthy and has kept its data. */
 export async function endsWell(lab: Lab, change: Interrupted, belongings: Belongings): Promise<Row[]> {
   const rows: Row[] = [];
   change.edit?.(lab);
@@ -82,7 +82,7 @@ export async function endsWell(lab: Lab, change: Interrupted, belongings: Belong
   return rows;
 }
 
-/** Describes how a run ended, and checks that a failed run printed its reason. */
+/** Describes how an interrupted `pulumi up` ended, and checks that it printed a reason if it failed. */
 function summary({ status, output, seconds }: Ended & { seconds: number }): string {
   if (status === 0) return `succeeded after ${seconds} s`;
   if (status === null || /signal: killed/.test(output)) return "killed";

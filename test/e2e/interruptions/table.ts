@@ -1,15 +1,15 @@
-/** The result of one interruption. */
+/** The result of interrupting `pulumi up` with one fault. */
 export interface Row {
-  /** The step that was running. */
+  /** The operation that was interrupted, such as a join. */
   step: string;
-  /** How far the step had progressed. */
+  /** How far the interrupted operation had progressed. */
   when: string;
   fault: string;
-  /** How the interrupted run ended. */
+  /** How the interrupted `pulumi up` ended. */
   run: string;
-  /** The result of the next run. */
+  /** The result of the next `pulumi up`. */
   outcome: string;
-  /** The duration of the next run. */
+  /** The duration of the next `pulumi up`. */
   seconds: string;
 }
 

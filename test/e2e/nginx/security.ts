@@ -25,7 +25,7 @@ export function chosen(issuer: Issuer): object {
   };
 }
 
-/** Tests a cluster that has the settings from `chosen`. */
+/** Tests a cluster that uses the non-default security settings returned by `chosen()`. */
 export function heedsSettings(lab: Lab, issuer: Issuer): void {
   const anna = { aud: "kubernetes", sub: "anna", groups: ["operators"], hd: "example.com" };
 
@@ -78,7 +78,8 @@ export function heedsSettings(lab: Lab, issuer: Issuer): void {
   });
 
   test("rotates the audit log at maxSize and keeps maxBackups old files", async () => {
-    // An audit event contains the full URL, so three events fill a file. Each API server receives sixteen requests.
+    // An audit event contains the full URL, so three requests with this long URL fill one log file. Each of the three
+    // API servers receives 16 of the 48 requests.
     const path = `/api/v1/namespaces/default?${"x".repeat(350_000)}`;
     const directory = "/var/log/kubernetes/audit";
     await poll("two rotated audit logs on each control-plane node", 60, async () => {

@@ -11,7 +11,7 @@ import { stepText } from "../../support/shell/step";
 const components = join(__dirname, "../../../components");
 const folder = `/srv/kubernetes/v${minor}/rpm`;
 
-/** Tests installation with the real dnf and rpm, on a machine without a role. The packages contain stub binaries. */
+/** Tests installation with the real dnf and rpm, on a spare machine. The packages contain stub binaries. */
 export function installsByDnf(lab: Lab, machine: string, proxy: () => string): void {
   let fingerprint: string;
 
@@ -23,7 +23,7 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
     ).trim();
   });
 
-  /** Runs the install step, and returns its output and whether it succeeded. */
+  /** Runs the installation script, and returns its output and whether it succeeded. */
   const runInstall = async (keyFingerprint: string) => {
     const install = {
       mode: InstallMode.Packages,

@@ -54,8 +54,8 @@ export function imagesIn(dir: string): Unpacked[] {
 }
 
 /**
- * Converts the images of a bundle to registry content. Images that the lab builds differ from upstream in two ways, so
- * this adds etcdctl to the etcd image, and creates an image for flannel's CNI plugin.
+ * Converts the images of an offline bundle to registry content. To match the upstream images, it adds etcdctl to the
+ * etcd image, and creates an image for flannel's CNI plugin.
  */
 export async function readImages(root: string, bundle: string): Promise<Images> {
   const blobs = join(root, "blobs");

@@ -119,7 +119,8 @@ export async function makeRepositories(root: string, bundles: { [version: string
   for (const [version, bundle] of Object.entries(bundles)) {
     const minor = minorOf(version);
     await publish(`k8s/v${minor}/deb`, "", "amd64", kubernetesPackages(bundle, `${version}-1.10`), [
-      // An older package revision, a newer patch release, and a version that starts with the requested version.
+      // Versions that must not be installed: an older package revision, a newer patch release, and a version that only
+      // starts with the requested version.
       ...names.flatMap((name) => [
         fake(name, `${version}-1.9`),
         fake(name, `${minor}.99-1.1`),

@@ -19,8 +19,8 @@ export function rename(lab: Lab, machine: string, name: string): void {
 
 /**
  * Creates the stack's machines without Pulumi, and configures them as static machines. The machines in `administered`
- * refuse root logins, and accept the user `admin`, who has sudo. All machines have the stack's labels, so `lab.end()`
- * removes them. Returns a function that creates one more machine.
+ * reject root logins, and accept the user `admin` with sudo. `lab.end()` removes all of the machines. Returns a
+ * function that creates one more machine.
  */
 export async function provideMachines(
   lab: Lab,

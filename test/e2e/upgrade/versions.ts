@@ -12,7 +12,7 @@ export async function provideVersions(...versions: string[]): Promise<void> {
     await output([join(root, "lab/setup")], { env: { ...process.env, KUBERNETES }, deadline: 3_600 });
 }
 
-/** Checks that the kubelets, static pods, kube-proxy, CoreDNS and etcd all run the versions of this release. */
+/** Checks that the kubelets, static pods, kube-proxy, CoreDNS and etcd all match this Kubernetes version. */
 export async function isOfVersion(lab: Lab, version: string): Promise<void> {
   const { etcd, coredns } = (releases as Any)[minorOf(version)];
   const { items: nodes } = await lab.get("nodes");

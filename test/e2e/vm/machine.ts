@@ -36,12 +36,13 @@ export class VirtualMachine {
     const image = (await output([join(__dirname, "image.sh")], { deadline: 1200 })).trim();
     const disk = await this.createDisk(image);
     const [, bridge] = (await output(["ip", "-o", "address", "show", "to", this.gateway])).split(/\s+/);
-    // The device is not persistent: it disappears with QEMU, however that exits.
+    // QEMU runs this script to attach its tap device to the bridge. The device needs no cleanup, because the kernel
+    // removes it when QEMU exits.
     const attach = join(this.directory, "attach");
     writeFileSync(attach, `#!/bin/sh\nexec ip link set "$1" master ${bridge} up\n`, { mode: 0o755 });
     const options = {
-      // Under emulation, vector instructions are slower than plain code, and Nehalem has no AVX. With two emulated CPUs,
-      // the kernel can panic with "Oops: int3" while it patches its own code.
+      // Without KVM, emulate one Nehalem CPU. Nehalem has no AVX instructions, which are slow to emulate. With two
+      // emulated CPUs, the kernel can panic with "Oops: int3" while it patches its own code.
       ...(hasKvm() ? { accel: "kvm", cpu: "host", smp: "2" } : { accel: "tcg", cpu: "Nehalem", smp: "1" }),
       m: "3072",
       kernel: join(image, "vmlinuz"),
@@ -64,12 +65,12 @@ export class VirtualMachine {
 
   async reboot(): Promise<void> {
     const before = await this.on("cat /proc/sys/kernel/random/boot_id");
-    // The connection may end before the command does.
+    // Ignore the exit status, because the reboot may close the SSH connection first.
     await run(this.ssh("systemctl reboot"), { cwd: this.directory });
     await this.awaitBoot(before);
   }
 
-  /** Saves the VM's logs for test/run, and removes the VM. */
+  /** Saves the VM's logs with the test results, and removes the VM. */
   async end(): Promise<void> {
     const folder = logFolder(`${this.lab.stack}-${this.name}`);
     if (folder && this.qemu) {
@@ -83,7 +84,7 @@ export class VirtualMachine {
   }
 
   private ssh(command: string): string[] {
-    // An emulated CPU can be busy for longer than the 15 s that the product's SSH configuration allows.
+    // Use longer SSH timeouts than kubeadm-ha's 15 s, because an emulated CPU can be unresponsive for longer.
     return ["ssh", "-F", "ssh_config", "-o", "ConnectTimeout=60", "-o", "ServerAliveCountMax=12", "machine", command];
   }
 

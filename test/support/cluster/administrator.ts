@@ -3,8 +3,9 @@ import { isIP } from "node:net";
 import { parse, stringify } from "yaml";
 
 /**
- * Converts a kubeconfig into a file for kubectl and options for HTTPS requests. An endpoint name resolves only on the
- * lab's machines, so the client connects to the load balancer's address and verifies the certificate against the name.
+ * Converts a kubeconfig into a file for kubectl and options for HTTPS requests. If the API endpoint is a DNS name, it
+ * resolves only on the lab's machines. The client therefore connects to the load balancer's IP address, and verifies
+ * the certificate against the DNS name.
  */
 export function administrator(kubeconfig: string, loadBalancer: () => string) {
   const config = parse(kubeconfig);

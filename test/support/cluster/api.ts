@@ -8,7 +8,7 @@ export class Api {
     readonly url: string,
   ) {}
 
-  /** `lists` maps the path of each list, such as `api/v1/nodes`, to its objects. */
+  /** Starts the server. `lists` maps an API path, such as `api/v1/nodes`, to the objects returned at that path. */
   static async start(lists: Record<string, object[]>): Promise<Api> {
     const worker = new Worker(serve, { eval: true, workerData: lists });
     const [port] = await once(worker, "message");

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { poll } from "../process";
 
-/** A container engine, called with arguments; returns its standard output. */
+/** Runs Docker or Podman with these arguments, and returns the standard output. */
 type Engine = (...args: string[]) => Promise<string>;
 
 /** Kills containers to simulate a power failure, and waits until their processes have exited. */

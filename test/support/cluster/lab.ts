@@ -71,7 +71,7 @@ export class Lab {
     return { name, address: this.configured.subnet.replace(/\d+\/\d+$/, String(host)) };
   }
 
-  /** The address of the test machine on the stack's network. */
+  /** The address of the computer that runs the tests, on the stack's container network. */
   get gateway(): string {
     return this.config.machines.subnet.replace(/\.0\/24$/, ".1");
   }
@@ -94,7 +94,7 @@ export class Lab {
     rmSync(this.secrets, { recursive: true, force: true });
   }
 
-  /** Saves the machines' logs for test/run, which keeps them if the run fails. */
+  /** Saves the machines' logs with the test results. The script test/run keeps them if a test fails. */
   saveLogs(): Promise<void> {
     return saveMachineLogs((...args) => this.engine(...args), this.stack);
   }
@@ -194,7 +194,7 @@ export class Lab {
     return output([this.facts.engine, ...bash], { ...options, env: this.env });
   }
 
-  /** Runs kubectl on the test machine, through the load balancer. The command must succeed. */
+  /** Runs kubectl locally, through the load balancer. The command must succeed. */
   async kubectl(args: string[], options?: RunOptions): Promise<string> {
     return output(this.kubectlCommand(args), options);
   }
@@ -240,7 +240,7 @@ export class Lab {
     return remainsOf((...args) => this.engine(...args), this.stack, mounts);
   }
 
-  /** The facts that `make lab` recorded. */
+  /** The lab's setup as `make lab` recorded it, such as the container engine, the machine image and the bundle. */
   get facts(): LabFacts {
     return JSON.parse(readFileSync(this.env.KUBEADM_HA_LAB ?? "", "utf8"));
   }

@@ -1,6 +1,6 @@
 /**
- * The first three octets of a /24 that does not occur in `taken`. `seed` selects the first candidate. It differs per
- * stack, because other test runs may be choosing a network at the same time.
+ * Returns the first three octets of a /24 network that does not occur in `taken`. `seed` selects the first candidate.
+ * Use a different seed for each stack, because other test runs may be choosing a network at the same time.
  */
 export function freeNetwork(taken: string, seed: number): string {
   const isTaken = (beginning: string) => taken.includes(beginning);

@@ -6,7 +6,7 @@ import { output, run } from "../process";
 
 const inImages = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
 
-/** The path of the lab's bundle. */
+/** Returns the path of the lab's offline bundle, which holds the Kubernetes binaries and images. */
 export async function labBundle(): Promise<string> {
   const { KUBEADM_HA_LAB = "" } = await labEnvironment("lab");
   return JSON.parse(readFileSync(KUBEADM_HA_LAB, "utf8")).bundle.path;

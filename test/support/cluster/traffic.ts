@@ -17,8 +17,9 @@ export interface Traffic {
 
 /**
  * Asserts that clients were barely affected: no write was lost, no request failed twice, and at most two requests were
- * retried. Retries cannot be avoided completely. etcd drops a write that arrives during any leader change. Also,
- * HTTP/1.1 cannot announce that a connection is about to close, unlike HTTP/2, which client-go uses.
+ * retried. A few retries are unavoidable, because etcd drops a write that arrives during a leader change. Also, this
+ * client uses HTTP/1.1, so a server cannot warn it before closing a connection. client-go uses HTTP/2, which has such a
+ * warning.
  */
 export function expectUnnoticed({ failed, repeated, lost }: Traffic): void {
   expect({ failed, lost }).toEqual({ failed: [], lost: [] });

@@ -30,7 +30,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
   let aws: Entry[];
 
   beforeAll(async () => {
-    // The program loads its AWS part with `require`, which bypasses vitest.
+    // The stack program loads its AWS modules with `require`, which vitest does not compile, so register ts-node.
     register({ transpileOnly: true });
     const config = stackConfig(join(__dirname, `../../../stacks/Pulumi.${stack}.example.yaml`));
     const cluster = { ...(config.cluster as object), ...expected.options };
@@ -125,7 +125,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
     const allowed = [...of("RolePolicy"), ...of("RolePolicyAttachment")].map(({ name }) => short(name));
     const ours = ["profiles-control-plane-cloud-controller", "profiles-control-plane-ebs-csi"];
     expect(allowed).toEqual(expected.cloudProvider ? ours : []);
-    // The policy without the V2 suffix would let pods detach the etcd volumes.
+    // AmazonEBSCSIDriverPolicy, without the V2 suffix, would let pods detach the etcd volumes.
     for (const { inputs } of of("RolePolicyAttachment"))
       expect(inputs.policyArn).toBe("arn:aws:iam::aws:policy/AmazonEBSCSIDriverPolicyV2");
   });

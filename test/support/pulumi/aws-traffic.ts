@@ -18,7 +18,7 @@ interface Rule {
   name: string;
 }
 
-/** The combined effect of the rules that a program registered. */
+/** The combined effect of all security group rules that a Pulumi program registered. */
 export interface Talk {
   /** The connections that both the source's egress rules and the destination's ingress rules allow. */
   rows: Row[];
@@ -89,8 +89,8 @@ function row({ from, to, protocol, first, last, name }: Rule): Row {
 
 const group = (reference: string) => /-security-([a-z-]+)\|id\}\}$/.exec(reference)?.[1] ?? reference;
 /**
- * Maps a CIDR to its name in the table. The example stacks configure only one CIDR. Any other CIDR is a public address
- * that the stack creates, or 0.0.0.0/0.
+ * Maps a CIDR to its name in the table in docs/reference/aws-security-groups.md. The example stacks configure only one
+ * CIDR. Any other CIDR is a public address that the stack creates, or 0.0.0.0/0.
  */
 const named = (cidr: string) => {
   if (cidr.startsWith("203.0.113.")) return yours;

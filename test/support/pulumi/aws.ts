@@ -18,7 +18,10 @@ export interface Entry {
   options: { protect: boolean; ignoreChanges: string[]; deleteBeforeReplace: boolean; deletedWith: string };
 }
 
-/** The outputs that the program reads. Any other output is undefined, which the tests detect. */
+/**
+ * The outputs that the mocks return for each resource type. If the program reads any other output, it gets undefined,
+ * and the tests detect that.
+ */
 const outputs: Record<string, string[]> = {
   "aws:ec2/eip:Eip": ["publicIp"],
   "aws:ec2/instance:Instance": ["privateDns", "privateIp"],

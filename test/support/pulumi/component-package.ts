@@ -7,9 +7,9 @@ import { output, Running } from "../process";
 import { Consumer, provideYamlHost } from "./consumer";
 
 /**
- * Previews examples/yaml with the component package in `folder`, and returns the change summary. The lab's Node
- * language host may be too old to start a package, so this function does what the host would do: it runs `npm install`
- * in the folder, and loads the package with the plugin runner of the SDK in `project`.
+ * Previews examples/yaml with the component package in `folder`, and returns the change summary. The lab's Pulumi
+ * language host for Node may be too old to start a package. This function therefore starts the package itself: it runs
+ * `npm install` in `folder`, and then the plugin runner of the Pulumi SDK in `project`.
  */
 export async function plannedBy(
   folder: string,
@@ -24,7 +24,7 @@ export async function plannedBy(
   });
   expect(existsSync(join(folder, "node_modules"))).toBe(true);
   const runner = join(project, "node_modules/@pulumi/pulumi/cmd/run-plugin");
-  // A dummy address for Pulumi. The plugin does not connect to it before it constructs a resource.
+  // The last argument is a dummy address of the Pulumi engine. The plugin does not use it during startup.
   const host = new Running([node, runner, folder, "127.0.0.1:9"], { cwd: folder, deadline: 120 });
   try {
     const port = await vi.waitFor(

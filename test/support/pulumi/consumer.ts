@@ -6,7 +6,7 @@ import { hostKey, sshKey } from "../fixtures";
 import { root } from "../place";
 import { type Ended, output, Running } from "../process";
 
-/** The Pulumi SDK that a consumer installs: the last release line for Node 20, which the tests may run on. */
+/** The Pulumi SDK that test projects install. Later releases do not support Node 20, which may run these tests. */
 export const sdk = "@pulumi/pulumi@3.248.0";
 
 /** The packages that a TypeScript program needs. */
@@ -18,8 +18,8 @@ export class Consumer {
   private readonly backend: string;
 
   /**
-   * `env` is the lab's environment, which provides Pulumi and its plugins. The project has its own backend, or shares
-   * the backend of `of`.
+   * `env` is the lab's environment, which provides Pulumi and its plugins. If `of` is given, the new project shares
+   * that project's Pulumi backend. Otherwise it has its own backend.
    */
   constructor(
     readonly name: string,

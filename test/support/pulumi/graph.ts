@@ -13,7 +13,7 @@ export interface Registration {
   dependencies: string[];
   /** The inputs, with each secret shown as `[secret]`. */
   inputs: Record<string, unknown>;
-  /** The inputs, with secrets in plain text and a step's input files decompressed. */
+  /** The inputs, with secrets in plain text and the files embedded in a command's stdin decompressed. */
   clear: Record<string, unknown>;
   protect: boolean;
   deleteBeforeReplace: boolean;

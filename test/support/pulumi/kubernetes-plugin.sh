@@ -10,7 +10,7 @@ source "$LAB/sources.sh"
 MODULE=github.com/pulumi/pulumi-kubernetes
 COMMIT=v4.0.0-20260115033456-f47bc2d6f199 # the day before 4.25.0; no release is available as a Go module
 RELEASE=4.25.0
-SDK=v4.22.2 # later versions need newer Pulumi modules than the provider compiles with
+SDK=v4.22.2 # later SDK versions need newer Pulumi modules, with which the provider does not compile
 
 build() {
   local source=$CACHE/tmp/pulumi-kubernetes folder=cmd/pulumi-resource-kubernetes
@@ -18,7 +18,7 @@ build() {
   logged plain_go mod download "$MODULE/provider/v4@$COMMIT"
   cp -r "$(plain_go env GOMODCACHE)/$MODULE/provider/v4@$COMMIT" "$source"
   chmod -R u+w "$source"
-  # Upstream, the SDK is in a sibling directory, which the downloaded module lacks.
+  # The provider's go.mod expects the SDK in a sibling directory, which the downloaded module does not include.
   logged plain_go -C "$source" mod edit -replace "$MODULE/sdk/v4=$MODULE/sdk/v4@$SDK"
   logged plain_go -C "$source" mod tidy
   VERSION=$RELEASE logged plain_go -C "$source/$folder" generate

@@ -4,19 +4,22 @@ import { stringify } from "yaml";
 import { labEnvironment, root } from "../place";
 import { Consumer } from "./consumer";
 
-/** How the program in test/fixtures/library is written. */
+/** Describes one variant of the Pulumi program in test/fixtures/library, to simulate a user's edits. */
 export interface Edit {
   /** The component's class. The default is KubeadmCluster. */
   type?: string;
   /** The component's name. The default is "prod". */
   name?: string;
-  /** Its arguments. `{ secret: x }` is a secret, and `{ created: x }` an output. Without them there is no component. */
+  /**
+   * The component's arguments. `{ secret: x }` becomes a secret, and `{ created: x }` becomes an output. If `args` is
+   * omitted, the program creates no component.
+   */
   args?: object;
-  /** The name of a component around it. */
+  /** The name of a parent component. */
   parent?: string;
   /** The name of an explicit command provider. */
   provider?: string;
-  /** Its former name. */
+  /** The component's former name, which is passed as a Pulumi alias. */
   alias?: string;
 }
 
@@ -35,7 +38,7 @@ export class Library {
   private constructor(readonly project: Consumer) {}
 
   static async begin(): Promise<Library> {
-    // Writing the state after every step would take most of an update's time.
+    // Skip checkpoints, because writing the state after every resource would take most of an update's time.
     const quick = { PULUMI_EXPERIMENTAL: "true", PULUMI_SKIP_CHECKPOINTS: "true" };
     const project = new Consumer("library", { ...(await labEnvironment("library")), ...quick });
     project.copy(join(root, "test/fixtures/library"), ".");

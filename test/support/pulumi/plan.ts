@@ -93,7 +93,7 @@ function step(path: string, key: string): string {
   return path === "" ? key : `${path}.${key}`;
 }
 
-/** Returns `: old => new`, or "" if the values are not worth showing. */
+/** Returns `: old => new`. Returns "" if the values are equal, or if either is long, secret or a hash. */
 function values(before: unknown, after: unknown): string {
   const [old, now] = [before, after].map(valueText);
   return old === undefined || now === undefined || old === now ? "" : `: ${old} => ${now}`;
@@ -106,7 +106,7 @@ function valueText(value: unknown): string | undefined {
   const stable = text
     .replaceAll(/\b(ssh|ecdsa)-\S+ AAAA[\w+/=]+/g, "<host key>")
     .replaceAll("\n", "; ")
-    // The fingerprint of a command's scripts.
+    // Remove the trailing shell comment that holds the hash of the command's scripts.
     .replace(/ # \S+ [0-9a-f]{12}$/, "");
   const readable = stable.length <= 160 && value !== "[secret]" && !/\b[0-9a-f]{12}\b/.test(stable);
   return readable ? stable : undefined;

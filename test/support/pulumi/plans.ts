@@ -6,7 +6,7 @@ import type { Ended } from "../process";
 import { Consumer } from "./consumer";
 import { planText } from "./plan";
 
-/** A resource in a state. */
+/** A resource in an exported Pulumi state. */
 export interface StateOf {
   urn: string;
   parent: string;
@@ -22,7 +22,7 @@ export class Plans {
   ) {}
 
   static async begin(): Promise<Plans> {
-    // Only the final state matters. Writing the state after each step would take most of the time of an update.
+    // Skip checkpoints, because writing the state after every resource would take most of an update's time.
     const quick = { PULUMI_EXPERIMENTAL: "true", PULUMI_SKIP_CHECKPOINTS: "true" };
     const project = new Consumer("kubeadm-ha", { ...(await labEnvironment("golden")), ...quick });
     cpSync(join(root, "dist"), join(project.directory, "dist"), { recursive: true });
@@ -67,8 +67,8 @@ export class Plans {
   }
 
   /**
-   * Appends a line to each step script, to simulate a new release. Skips the scripts that are installed permanently on
-   * machines, because those count as configuration.
+   * Appends a line to each shell script in dist/components, to simulate a new release. Skips approve.sh and check.sh,
+   * because they stay installed on the machines, so editing them counts as a configuration change.
    */
   editScripts(): void {
     const scripts = join(this.project.directory, "dist/components");

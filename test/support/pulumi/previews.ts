@@ -21,19 +21,25 @@ export function previewOf(creation: PlannedCreation[], changes: { [name: string]
   return digestOf(steps);
 }
 
-/** The triggers of a step. `value` is the file fingerprint of a step that has files, or else the only trigger. */
+/**
+ * Returns fake `triggers` for a Command resource. For a `configure` or `rollout` command, `value` is the hash of an
+ * input file. For any other command, `value` is the only trigger.
+ */
 function triggersOf(urn: string, value: string): unknown[] {
   return /-(configure|rollout-.+)$/.test(urn) ? ["haproxy", "machine", { file: value }] : [value];
 }
 
-/** Wraps steps in a JSON preview, with a change summary. */
+/** Builds the output of `pulumi preview --json` from its `steps`, and adds the change summary. */
 export function digestOf(steps: { op: string }[]): string {
   const changeSummary: Record<string, number> = {};
   for (const { op } of steps) changeSummary[op] = (changeSummary[op] ?? 0) + 1;
   return JSON.stringify({ steps, changeSummary });
 }
 
-/** Builds the event log that Pulumi prints if PULUMI_ENABLE_STREAMING_JSON_PREVIEW is set. It has no dependencies. */
+/**
+ * Builds the event log that Pulumi prints if PULUMI_ENABLE_STREAMING_JSON_PREVIEW is set. That format omits the
+ * dependencies of resources.
+ */
 export function streamOf(steps: { op: string; urn: string; oldState?: object; newState?: object }[]): string {
   const state = (each?: object) => each && { ...each, dependencies: undefined };
   const events = steps.map(({ op, urn, oldState, newState }) => ({

@@ -34,7 +34,7 @@ export interface Operation {
   timeout?: number;
 }
 
-// pulumi/pulumi sdk/go/common/resource/{properties,sig}.go
+// Pulumi's markers for secrets, from sdk/go/common/resource/{properties,sig}.go in pulumi/pulumi.
 const SIGNATURE = "4dabf18193072939515e22adb298388d";
 const SECRET = "1b47061264138c4ac30d75fd1eb44270";
 
@@ -119,7 +119,7 @@ export class Provider {
     const response = await this.call<rpc.CheckResponse>("check", request);
     const failures = response.getFailuresList().map((f) => {
       const name = f.getProperty();
-      // pulumi/pulumi pkg/resource/deploy/step_generator.go prints the value of the property that a failure names
+      // Include the invalid property's value, as Pulumi does in pkg/resource/deploy/step_generator.go.
       const where = name === "" ? "" : `property ${name} value {${JSON.stringify(args[name])}} `;
       return `${where}has a problem: ${f.getReason()}`;
     });
@@ -202,7 +202,10 @@ export class Provider {
   };
 }
 
-/** The path at which Pulumi also finds the plugin. The tests must pass for both the real provider and the stand-in. */
+/**
+ * Returns the path of an installed provider plugin. The plugin is either the real provider or its substitute from
+ * lab/doubles, and the tests must pass with both.
+ */
 function plugin(name: keyof typeof VERSIONS): string {
   const { PULUMI_HOME, XDG_CACHE_HOME } = process.env;
   const home = PULUMI_HOME ?? join(XDG_CACHE_HOME ?? join(homedir(), ".cache"), "kubeadm-ha", "pulumi-home");
@@ -211,7 +214,7 @@ function plugin(name: keyof typeof VERSIONS): string {
   return path;
 }
 
-/** A plugin's first line is the port it listens on. */
+/** Reads the first line of a plugin's output, which is the port that the plugin listens on. */
 function firstLine(child: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
     let stderr = "";

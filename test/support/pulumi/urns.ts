@@ -87,7 +87,7 @@ export async function recordCreation(file: string, change = (config: object) => 
   }));
 }
 
-/** A `create` step of a preview. Only components keep their inputs. */
+/** A `create` entry in the `steps` of a JSON preview. `inputs` is empty unless the resource is a component. */
 export interface PlannedCreation {
   op: "create";
   urn: string;
@@ -112,7 +112,7 @@ function mockUrn(request: RegisterResourceRequest, stack: string): string {
 }
 
 /**
- * Follows Pulumi's generateAliases:
+ * Computes a resource's URN and aliases in the same way as Pulumi's generateAliases:
  * https://github.com/pulumi/pulumi/blob/master/pkg/resource/deploy/step_generator.go
  */
 function knownAs(request: RegisterResourceRequest, known: Map<string, Known>): Known {

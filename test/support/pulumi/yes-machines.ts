@@ -12,11 +12,11 @@ export interface YesMachine {
 }
 
 /**
- * Fake machines for tests of previews. Each is an SSH server on its own loopback address that accepts any key and
- * reports success for every command without running it. They do not test what a step does.
+ * Fake machines for tests of previews. Each is an SSH server on its own loopback address. It accepts any key, and
+ * reports success for every command without running the command.
  */
 export class YesMachines {
-  /** The names of the step scripts that clients requested, in order. */
+  /** The names of the scripts that Pulumi tried to run on these machines, in order. */
   readonly scripts: string[] = [];
   /** The public keys that clients logged in with, in authorized_keys format. */
   readonly logins = new Set<string>();
@@ -28,7 +28,7 @@ export class YesMachines {
     this.protocol = new ssh2.Server({ hostKeys: [key.private] }, (client) => this.serve(client));
   }
 
-  /** Starts a machine. The cluster uses its private address, at which nothing listens. */
+  /** Starts the SSH server of one fake machine. Nothing listens on the machine's private address. */
   async start(name: string, number: number, port = 0): Promise<YesMachine> {
     const address = `127.0.1.${number}`;
     // Nagle's algorithm and delayed acknowledgements would hold up every handshake several times for 40 ms.
@@ -61,7 +61,7 @@ export class YesMachines {
       accept().on("exec", (accept, _reject, { command }) => {
         this.scripts.push(command.split(" # ")[1]?.split(" ")[0] ?? command);
         const channel = accept();
-        // The client reports a failure unless its input is read completely.
+        // Read all of stdin before exiting. Otherwise the SSH client reports a failure.
         channel.on("end", () => {
           channel.exit(0);
           channel.end();

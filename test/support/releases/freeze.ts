@@ -13,13 +13,14 @@ import { fixturePath, type ProgramKind, ReleaseProject, releases, type StackFixt
 
 const [version, checkout] = [process.argv[2], resolve(process.argv[3])];
 
-/** Fails if the fixture exists, because a frozen fixture is never rewritten. */
+/** Writes a fixture file. Fails if the file exists, because the fixtures of a release must never change. */
 function write(name: string, content: string | Buffer): void {
   writeFileSync(fixturePath(version, name), content, { flag: "wx" });
 }
 
 function writeJson(name: string, value: unknown): void {
-  // A state repeats the same scripts for each machine. gzip's window is too small to find them.
+  // A Pulumi state repeats the same scripts for each machine. Use Brotli, because gzip's window is too small to find
+  // these repetitions.
   const params = { [constants.BROTLI_PARAM_LGWIN]: 24, [constants.BROTLI_PARAM_QUALITY]: 9 };
   write(`${name}.json.br`, brotliCompressSync(JSON.stringify(value), { params }));
 }
@@ -55,7 +56,7 @@ async function freezeStack(name: string, program: ProgramKind, port: number, key
     await project.pulumi("stack", "init");
     await project.pulumi("up", "--yes", "--skip-preview");
     const state = JSON.parse(await project.pulumi("stack", "export", "--show-secrets"));
-    // Source positions hold paths of the machine that ran Pulumi. Pulumi uses them only in messages.
+    // Remove the source positions, because they contain local file paths. Pulumi uses them only in messages.
     for (const resource of state.deployment.resources) {
       delete resource.sourcePosition;
       delete resource.stackTrace;
@@ -67,7 +68,10 @@ async function freezeStack(name: string, program: ProgramKind, port: number, key
   }
 }
 
-/** Keeps the CAs and keys of the exported lab state on standard input. The rest describes this machine's containers. */
+/**
+ * Reads an exported Pulumi state from standard input, and saves its CAs and keys as a fixture. The other resources are
+ * dropped, because they describe local containers.
+ */
 function freezeBackupKeys(): void {
   const all: Any[] = JSON.parse(readFileSync(0, "utf8")).deployment.resources;
   const cluster = all.find(({ type }) => type === "kubeadm-ha:index:KubeadmCluster");

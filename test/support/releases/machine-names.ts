@@ -20,7 +20,7 @@ export function machineNames(checkout: string): string[] {
   return [...new Set(found.map((name) => name.replace("$STATE", "/var/lib/kubeadm-ha")))].sort();
 }
 
-/** The IDs of the current steps. */
+/** Returns the IDs of all kinds of steps in `stepKinds`. A step is a script that a Command resource runs. */
 export function stepIds(): string[] {
   return [...new Set(Object.values(stepKinds).flatMap((kind) => ("id" in kind ? [kind.id] : [])))].sort();
 }

@@ -20,7 +20,8 @@ export async function publicNames(checkout: string): Promise<string[]> {
 function exportsOf(file: string): string[] {
   const options: ts.CompilerOptions = { noLib: true, types: [], module: ts.ModuleKind.CommonJS };
   const host = ts.createCompilerHost(options);
-  // Other packages stay unresolved: they are large, and inherited members are not part of this package.
+  // Resolve only relative imports. Other packages are large, and members inherited from them are not part of this
+  // package's API.
   host.resolveModuleNameLiterals = (literals, from) =>
     literals.map(({ text }) =>
       text.startsWith(".") ? ts.resolveModuleName(text, from, options, host) : { resolvedModule: undefined },

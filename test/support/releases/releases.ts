@@ -39,7 +39,7 @@ export function hasFixture(version: string, name: string): boolean {
 /** `clone` is the repository's stack program; `library` is the release's sample program. */
 export type ProgramKind = "clone" | "library";
 
-/** A stack as a release left it. */
+/** The saved configuration and state of a stack that an earlier release created. */
 export interface StackFixture {
   program: ProgramKind;
   /** The stack configuration, without the project prefix. */
@@ -59,9 +59,9 @@ export class ReleaseProject {
   static async create(version: string, program: ProgramKind, checkout: string = root): Promise<ReleaseProject> {
     const consumer = new Consumer("kubeadm-ha", {
       ...(await labEnvironment("test")),
-      // Frozen states hold a salt for this passphrase.
+      // The states in the fixtures were encrypted with this passphrase.
       PULUMI_CONFIG_PASSPHRASE: "frozen",
-      // Writing the state after each step would take most of the time of an update.
+      // Skip checkpoints, because writing the state after every resource would take most of an update's time.
       PULUMI_EXPERIMENTAL: "true",
       PULUMI_SKIP_CHECKPOINTS: "true",
     });
@@ -110,7 +110,7 @@ async function compileSamples(consumer: Consumer, version: string, checkout: str
 export class FrozenStack {
   /** The stack configuration. Changes apply to the next Pulumi command. */
   readonly config: Any;
-  /** Records the scripts that updates run. The machines listen from the first `up` or `startMachines` until `end`. */
+  /** Fake SSH servers that record which scripts run. They listen from the first `up` or `startMachines` until `end`. */
   readonly machines: YesMachines;
   private started = false;
 
@@ -153,7 +153,10 @@ export class FrozenStack {
     return this.pulumi("up", "--yes", "--skip-preview", ...flags);
   }
 
-  /** The state fixes the addresses and ports, so this waits while another test uses the same fixture's machines. */
+  /**
+   * Starts the fake SSH servers at the addresses and ports stored in the fixture. Waits if another test is using the
+   * same ports.
+   */
   async startMachines(): Promise<void> {
     if (this.started) return;
     for (const { name, address, port } of this.fixture.machines)

@@ -17,7 +17,7 @@ export function changedTriggers({ steps }: Plan): string[] {
     .sort();
 }
 
-/** The trigger that holds the fingerprint of each input file. */
+/** Whether this entry of a Command's `triggers` is the object that maps each input file to its hash. */
 function isFileList(trigger: unknown): boolean {
   return typeof trigger === "object" && trigger !== null;
 }

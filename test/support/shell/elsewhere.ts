@@ -7,7 +7,7 @@ import { Sandbox } from "./sandbox";
 const paths = /(?<![\w$}.*\])])\/(?=(?:etc|opt|proc|run|sys|usr\/local|var)\/)/g;
 
 const filters = ["iptables", "ip6tables"].flatMap((name) => [name, `${name}-nft`, `${name}-legacy`]);
-/** Binaries that would inspect or change the test machine. Their stand-ins log each call to the file `calls`. */
+/** Binaries that would inspect or change the real computer. Fakes replace them, and log each call to `calls`. */
 const systemBinaries = [
   ...["systemctl", "ctr", "ip", "nft", "umount", "ipset", "ipvsadm", "apt-get", "apt-mark", "dpkg", "sysctl"],
   ...filters.flatMap((name) => [`${name}-save`, `${name}-restore`]),
@@ -24,8 +24,8 @@ export class Elsewhere {
   private readonly sandbox: Sandbox;
 
   /**
-   * `programs` maps binary names to bash stand-ins. In them, `$there` is the sandbox and `$there/root` is the fake
-   * machine.
+   * `programs` maps a binary's name to bash code that runs instead of the binary. In that code, `$there` is the sandbox
+   * directory, and `$there/root` is the root directory of the fake machine.
    */
   constructor(programs: Record<string, string> = {}) {
     const all = Object.fromEntries(systemBinaries.map((name) => [name, standIn(name)]));
@@ -46,12 +46,12 @@ export class Elsewhere {
     rmSync(join(this.root, path), { recursive: true, force: true });
   }
 
-  /** Writes an input file of the step. */
+  /** Writes an input file for the script under test. */
   input(path: string, text: string): void {
     this.sandbox.write(join("step/input", path), text);
   }
 
-  /** Writes a file in the sandbox for the stand-ins to read. */
+  /** Writes a file in the sandbox for the fake binaries to read. */
   note(path: string, text: string): void {
     this.sandbox.write(path, text);
   }
@@ -88,7 +88,7 @@ export class Elsewhere {
     return this.sandbox.run(["-c", `${script}${this.moved(lines)}\n`], { timeout: 60_000 });
   }
 
-  /** Runs a step's script. */
+  /** Runs a script from components/ on the fake machine. */
   step(script: string, args: string[], env: Record<string, string> = {}) {
     for (const [path, text] of Object.entries({ ...shellSources("shell/load.sh"), ...shellSources(script) }))
       this.sandbox.write(join("step", path), this.moved(text));

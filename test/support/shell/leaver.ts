@@ -9,7 +9,7 @@ export interface Member {
   learner?: boolean;
 }
 
-/** The cluster state that the stand-ins report to the machine being removed. */
+/** The cluster state that fake binaries, such as kubectl and etcdctl, report to the node removal script. */
 export interface Around {
   /** The address of each control-plane node, by Node name. */
   nodes?: Record<string, string>;
@@ -22,9 +22,9 @@ export interface Around {
   leader?: string;
   /** The Node name in the machine's kubelet certificate, or "" if there is no certificate. */
   own?: string;
-  /** The event after which the script, with all of its shells, is killed. */
+  /** Simulates a crash: the script and its subshells are killed when a fake binary logs this event. */
   crash?: string;
-  /** Additional stand-ins. If a built-in stand-in has the same name, this code runs before it. */
+  /** Bash code for more fake binaries, by name. If a default fake has the same name, this code runs before it. */
   programs?: Record<string, string>;
 }
 
@@ -41,7 +41,10 @@ export const members: Member[] = [
 export const memberLine = ({ id, name = "", host, learner = false }: Member) =>
   `${id}, ${name ? "started" : "unstarted"}, ${name}, https://${host}:2380, ${name ? `https://${host}:2379` : ""}, ${learner}\n`;
 
-/** Logs any change of the static pod manifests, then an event. Kills the script if this is the `crash` event. */
+/**
+ * A bash function with which the fake binaries log an event to the file `events`. It first logs any change to the
+ * static pod manifests. If the event equals the `crash` option, it kills the script under test.
+ */
 const note = `note() {
   local now pid
   now=$(cd $there/root/etc/kubernetes/manifests 2>/dev/null && echo *.yaml)

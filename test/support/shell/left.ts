@@ -29,7 +29,7 @@ export const theirs: [string, string, number?][] = [
   ["/var/log/syslog", "theirs\n"],
 ];
 
-/** Installs the files that a join installs, with the product's own functions. */
+/** Bash code that installs the same files as a node join, using kubeadm-ha's own shell functions. */
 export const joining = `
   mkdir -p "$STATE"; for f in config sysctl program unit fstab; do echo "ours $f" >"$INPUT/$f"; done
   sed -E 's/^([^ ]+ none swap)/# kubeadm-ha: \\1/' /etc/fstab >"$INPUT/fstab"
@@ -74,7 +74,7 @@ export const running: [string, string, number?][] = [
   ["/sys/fs/cgroup/kubepods.slice/cgroup.procs", "4194305\n4194306\n"],
 ];
 
-/** A fake machine with the given files, and with the CA in the step's input. */
+/** Creates a fake machine with the given files. The script under test gets the cluster's CA as an input file. */
 export function machineWith(files: [string, string, number?][], programs: Record<string, string> = {}) {
   const machine = new Elsewhere(programs);
   for (const [path, text, mode] of files) machine.write(path, text.replace("=/var", `=${machine.root}/var`), mode);
@@ -92,7 +92,7 @@ export function controlPlane(programs: Record<string, string> = {}) {
   return { machine, before };
 }
 
-/** False for the files that a reset check ignores: /proc, /sys and the step logs. */
+/** Whether to compare this file after a reset. Files in /proc, /sys and /var/log/kubeadm-ha are ignored. */
 export const stays = (file: string) => !/^\/(proc|sys)\/|^\/var\/log\/kubeadm-ha\//.test(file);
-/** The files on the machine, without those that {@link stays} ignores. */
+/** Lists the files on the machine, except those in /proc, /sys and /var/log/kubeadm-ha. */
 export const left = (machine: Elsewhere) => machine.files().filter(stays);

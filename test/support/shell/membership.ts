@@ -1,6 +1,6 @@
 import { runStep } from "./run-step";
 
-/** A Node before the script runs. */
+/** The state of a Node before reconcile.sh runs. */
 export interface Found {
   /** The taints that kubeadm-ha manages. Undefined if the Node has never been reconciled. */
   taints?: string;
@@ -20,25 +20,27 @@ export interface Run {
   ids?: string;
   /** The names of all configured workers. */
   workers?: string;
-  /** The Nodes that belong to a worker pool. A Node that is missing from `found` has no other properties. */
+  /** The names of the Nodes that belong to a worker pool, separated by spaces. They need not be in `found`. */
   inPools?: string;
   /** The cluster DNS pods, one per line: the name and the status of the Ready condition. */
   dns?: string;
-  /** Bash code that runs first in the kubectl stand-in. `$words` holds the arguments, and `$there` is the sandbox. */
+  /**
+   * Bash code that the fake kubectl runs first. `$words` holds the arguments, and `$there` is the sandbox directory.
+   */
   kubectl?: string;
-  /** Bash code for the curl stand-in, which responds for each API server's own address. */
+  /** Bash code for the fake curl, which answers the requests that go directly to an API server. */
   curl?: string;
   /**
    * Whether the API responds at the cluster endpoint.
    * @default true
    */
   answers?: boolean;
-  /** Bash code for the etcdctl stand-in. Without it, the control-plane nodes run no etcd members. */
+  /** Bash code for the fake etcdctl. If it is omitted, the control-plane nodes run no etcd members. */
   etcdctl?: string;
   deadline?: number;
 }
 
-/** Runs reconcile.sh with stand-ins, and returns the kubectl commands that would change the cluster. */
+/** Runs reconcile.sh with fake binaries, and returns the kubectl commands that would change the cluster. */
 export function settle(run: Run) {
   const {
     found = {},

@@ -8,13 +8,13 @@ export interface StepRun {
   args?: string[];
   /** The content of each input file, by name. */
   input?: Record<string, string>;
-  /** Bash stand-ins, by binary name. In them, `$there` is the sandbox directory. */
+  /** Maps a binary's name to bash code that runs instead of it. In that code, `$there` is the sandbox directory. */
   programs?: Record<string, string>;
-  /** Files that exist before the step runs, by path relative to the sandbox. */
+  /** Files that exist before the script runs, by path relative to the sandbox directory. */
   files?: Record<string, string>;
-  /** Bash code that runs after the loader and before the step. */
+  /** Bash code that runs after shell/load.sh and before the script under test. */
   prelude?: string;
-  /** Seconds. */
+  /** The script's time limit, in seconds. */
   deadline?: number;
   /**
    * Whether the machine belongs to the step's cluster.
@@ -23,19 +23,19 @@ export interface StepRun {
   belongs?: boolean;
 }
 
-/** The directories that the loader defines. Each is redirected into the sandbox. */
+/** The directory variables that shell/load.sh defines. `runStep` points each of them into the sandbox. */
 const directories = { PKI: "/etc/kubernetes/pki", STATE: "/var/lib/kubeadm-ha", LOGS: "/var/log/kubeadm-ha" };
 
-/** The CA certificate identifies the cluster. */
+/** A fake CA certificate. Scripts compare it with the machine's CA to check that the machine is in this cluster. */
 const ca = { "pki/ca.crt": "the cluster's CA\n" };
 
-/** The API endpoint. It is ready unless the test provides its own curl stand-in. */
+/** A kubeconfig with the API endpoint. The endpoint is ready unless the test provides its own fake curl. */
 const admin = { "admin.conf": "    server: https://10.0.0.10:6443\n" };
 const ready = { curl: "exit 0" };
 
 /**
- * Runs a complete step locally, using only the binaries of the test machine. Certificates, logs and machine state are
- * in the sandbox directories `pki`, `logs` and `state`.
+ * Runs a script locally, in the form in which Pulumi sends it to a machine. Certificates, logs and machine state are in
+ * the sandbox directories `pki`, `logs` and `state`.
  */
 export function runStep(script: string, run: StepRun) {
   const { args = [], input = {}, programs = {}, files = {}, deadline = 60, belongs = true } = run;

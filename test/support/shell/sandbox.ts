@@ -3,17 +3,17 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
-/** Environment in which only `sleep` advances the clock of bash. */
+/** Environment variables that give bash a fake clock: only `sleep` advances $SECONDS. */
 const sleepClock = { BASH_ENV: join(__dirname, "clock.sh") };
-/** Environment for a script that measures a command under timeout(1), which uses real time. */
+/** Environment variables that keep the real clock. Use them if the script relies on timeout(1). */
 export const wallClock = { BASH_ENV: "" };
 
-/** A temporary directory for running bash, with stand-ins that take precedence over the real binaries. */
+/** A temporary directory for running bash, with fake binaries that come before the real binaries in PATH. */
 export class Sandbox {
   /** The path of the sandbox directory. */
   readonly there = mkdtempSync(join(tmpdir(), "sandbox-"));
 
-  /** `programs` maps binary names to bash stand-ins. In them, `$there` is the sandbox directory. */
+  /** `programs` maps a binary's name to the bash code that replaces it. In that code, `$there` is the sandbox. */
   constructor(programs: Record<string, string>) {
     for (const [name, lines] of Object.entries(programs))
       this.write(`bin/${name}`, `#!/bin/bash\nthere=${this.there}\n${lines}\n`, 0o755);

@@ -12,7 +12,7 @@ export interface ShellRun {
   input?: Record<string, string>;
   /** Bash code that runs before the libraries are loaded. */
   before?: string;
-  /** Bash stand-ins, by binary name. In them, `$there` is the sandbox directory. */
+  /** Maps a binary's name to bash code that runs instead of it. In that code, `$there` is the sandbox directory. */
   programs?: Record<string, string>;
   /** Additional environment variables. */
   env?: Record<string, string>;

@@ -3,7 +3,7 @@ import { gunzipSync } from "node:zlib";
 const packed = /^files=\$\(base64 -d <<'end_of_files' \| gzip -dc\n([\s\S]*?)\nend_of_files\n\)\neval "\$files"$/gm;
 const file = /^printf '%s\\n' ('[^']*(?:'\\''[^']*)*'|[^\s']+) >"\$dir"\/(\S+)$/gm;
 
-/** A step's script with its input files decompressed, each as a here-document. */
+/** Makes the stdin of a Command resource readable: replaces its compressed input files with here-documents. */
 export function unpacked(text: string): string {
   const files = text.replace(packed, (whole, words: string) => {
     const content = gunzipSync(Buffer.from(words, "base64")).toString();
@@ -16,7 +16,7 @@ export function unpacked(text: string): string {
   });
 }
 
-/** A step's inputs as JSON, with {@link unpacked} applied to every string. */
+/** Returns the inputs of a Command resource as JSON, with {@link unpacked} applied to every string. */
 export function unpackedJson(inputs: unknown): string {
   return JSON.stringify(inputs, (_, value) => (typeof value === "string" ? unpacked(value) : value));
 }

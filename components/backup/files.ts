@@ -12,7 +12,7 @@ import type { BackupOptions } from "./options";
 export type Backup = pulumi.Unwrap<BackupOptions>;
 
 export interface BackupValues {
-  /** Whether backups include the CA keys. They must if the keys exist only on the machines. */
+  /** Whether backups include the CA keys. This must be true if the keys exist only on the machines. */
   withPki: boolean;
   /** The install mode: `bundle SOURCE SHA256`, `packages` or `preinstalled`. */
   way: string[];
@@ -21,8 +21,8 @@ export interface BackupValues {
 const settingsDirectory = "/etc/kubeadm-ha/backup";
 
 /**
- * The input files of shell/backup/schedule.sh, by path. Any change to their content, even to a comment in backup.sh or
- * in a unit, reruns the step on existing machines.
+ * Returns the input files of shell/backup/schedule.sh, by path. Any change to their content makes Pulumi set up backups
+ * again on existing machines. This includes a changed comment in backup.sh or in a systemd unit.
  */
 export function renderBackupFiles(options: Backup, { withPki, way }: BackupValues): Record<string, string> {
   const { copyTo, recipients = [] } = options;
@@ -75,7 +75,7 @@ export interface Target {
   /** The name of the rclone backend. */
   kind: "local" | "sftp" | "s3";
   path: string;
-  /** Only for SFTP. */
+  /** The SSH user, host and port. Set only for an SFTP destination. */
   login?: { user: string; host: string; port: number };
 }
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Checks the addresses that this machine binds and advertises. Sourced, never run. Input: addresses, one per line.
 
-# address_require_local: fails if one of the addresses is not on a network interface. Clouds translate a public address
-# outside of the machine, so etcd cannot bind it, and kubeadm would only report a timeout.
+# address_require_local: fails if an address in $INPUT/addresses is not on a network interface of this machine. A
+# cloud's public address is usually translated by NAT, so etcd cannot bind it, and kubeadm would only report a timeout.
 address_require_local() {
   local address found name
   [ -f "$INPUT/addresses" ] && command -v ip >/dev/null || return 0

@@ -3,7 +3,7 @@ import { registryDirectory } from "./registries";
 export interface ContainerdValues {
   /** The pod sandbox (pause) image. It must be the image that this version of kubeadm expects. */
   sandboxImage: string;
-  /** For a machine without CAP_SYS_RESOURCE, which may not lower the OOM score of a process. */
+  /** Set this if the machine lacks CAP_SYS_RESOURCE, so that containerd does not try to lower OOM scores. */
   restrictOomScoreAdj: boolean;
 }
 

@@ -38,11 +38,11 @@ export interface HostArgs {
   network?: HostNetwork;
 }
 
-/** The traffic that a machine's firewall must allow before the machine joins. Its addresses are checked too. */
+/** The traffic that a machine's firewall must allow. It is checked before the machine joins the cluster. */
 export interface HostNetwork {
   /** The ports that must be open, such as `6443/tcp`. */
   ports: string[];
-  /** The pod CIDRs, if flannel runs on the machine. flannel needs br_netfilter and a firewall that forwards them. */
+  /** The pod CIDRs that the firewall must forward. Set only for flannel, which also requires br_netfilter. */
   flannelCidrs?: string;
 }
 
@@ -72,7 +72,10 @@ export class Host extends pulumi.ComponentResource {
   }
 }
 
-/** A node forwards IPv6 only if it has an IPv6 address inside the cluster. An address only for SSH does not count. */
+/**
+ * Returns the input files of host/prepare.sh. The file `ipv6` enables IPv6 forwarding. It is added only if the node
+ * uses an IPv6 address for cluster traffic, and not just for SSH.
+ */
 function hostInput(args: HostArgs, role: HostRole): pulumi.Input<Record<string, string>> {
   const { machine, looksUp } = args;
   if (role !== HostRole.Node) return hostFiles(args);

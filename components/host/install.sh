@@ -3,8 +3,8 @@
 #
 #   install.sh VERSION WAY…
 #
-# VERSION is the Kubernetes version. WAY is the install mode with its arguments; it is only passed so that previews show
-# it.
+# VERSION is the Kubernetes version. WAY is the install mode with its arguments. The script ignores WAY, which is passed
+# only so that `pulumi preview` shows it.
 # Input: see shell/software/install.sh; proxy.env, if a proxy is configured; leave-nodes, if a different tool creates
 # and updates the nodes (KubeadmHosts).
 # Guarantees: only software that matches its checksum or is signed by the pinned key is installed, in the exact version.
@@ -16,11 +16,11 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/software/install shell/etcd/client shell/etcd/lock
 
-# Exists if this script installed the software, but a different tool turns the machine into a node.
+# This file exists if this script installed the software, but a different tool joins the machine to a cluster.
 FOR_OTHERS=$STATE/for-others
 
-# Fails on a node of a cluster that kubeadm-ha did not create. A machine whose join was interrupted passes, because this
-# script's earlier run left $CONTAINERD_STARTED.
+# Fails if the machine is a node of a cluster that kubeadm-ha did not create. A machine whose join by kubeadm-ha was
+# interrupted is accepted. It is recognized by the file $CONTAINERD_STARTED, which an earlier run of this script wrote.
 refuse_others() {
   [ -f "${PKI%/*}/kubelet.conf" ] && [ "$INSTALL_MODE" != preinstalled ] || return 0
   [ ! -f "$CONTAINERD_STARTED" ] || [ -f "$FOR_OTHERS" ] || return 0
@@ -28,10 +28,10 @@ refuse_others() {
     "run 'kubeadm-ha adopt' to manage that cluster, or run 'kubeadm reset' on the machine to remove it from the cluster"
 }
 
-# prefetch VERSION: downloads new software, on one etcd member at a time. Pulling images keeps a disk busy for about 30
-# s, and clients are not affected as long as a majority of the members can write their log without delay. If the local
-# member is down, for example after an interrupted run, the lock is skipped: that member cannot hold a lock, and is not
-# part of the majority.
+# prefetch VERSION: downloads new software. Pulling images keeps the disk busy for about 30 s, which slows down etcd.
+# Nodes with an etcd member therefore take a cluster-wide lock, so that the majority of members stays fast. If this
+# node's member is down, for example after an interrupted run, the node downloads without the lock. Such a member cannot
+# hold a lock, and is not part of the majority.
 prefetch() {
   software_has_changed "$1" || return 0
   [ ! -f "$MANIFESTS/etcd.yaml" ] || ! etcd_comes_up 20 || etcd_hold 6000

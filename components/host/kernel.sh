@@ -33,8 +33,8 @@ update the kernel and reboot; in a container, run 'modprobe br_netfilter' on its
 }
 
 # kernel_forward_ipv6: prints the sysctls that enable IPv6 forwarding. With forwarding enabled, the kernel ignores
-# router advertisements, so a default route that came from them would expire. An interface with such a route gets
-# accept_ra = 2, which keeps accepting them.
+# router advertisements, so a default route learned from them would expire. An interface with such a route therefore
+# gets accept_ra = 2, which accepts router advertisements even with forwarding.
 # https://docs.kernel.org/networking/ip-sysctl.html
 kernel_forward_ipv6() {
   local link

@@ -10,8 +10,9 @@
 # enforcing, `permit` sets it to permissive); looks-up (a DNS name that the machine must resolve); ipv6 (the node has an
 # IPv6 address). For the checks of a new machine: addresses, ports, flannel-cidrs.
 # Guarantees: settings that are already correct are not changed. The script does not depend on the Kubernetes version,
-# and restarts no Kubernetes component. Its last action records the machine's instance ID. That happens before a
-# replaced machine is removed, so the removal can detect that the same host is now a new instance.
+# and restarts no Kubernetes component. Its last action writes the machine's instance ID to disk. If this host replaces
+# its own earlier configuration entry, the script that later removes the old entry sees the new ID and leaves the host
+# unchanged.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -19,7 +20,8 @@ set -euo pipefail
 load shell/host/boot shell/host/clock shell/kube/node shell/host/packages shell/host/firewall host/address host/swap
 load host/kernel host/selinux host/resolver
 
-# Fails if the machine already has a different role or name. This runs before the machine that it replaces is removed.
+# Fails if the machine is already in use with a different role or node name. If this machine replaces another machine,
+# the check fails before Pulumi removes the other machine.
 refuse_taken() {
   if [ "$1" = node ]; then
     instance_refuse_other_role "a node" etcd "a member of an external etcd" load-balancer "a load balancer"
@@ -32,8 +34,8 @@ refuse_taken() {
   fi
 }
 
-# Only new machines are checked. The network of an existing member evidently works, so a firewall rule that the check
-# misreads must not block its update.
+# Checks the addresses and the firewall, but only on a machine that has not joined yet. The network of a running node or
+# etcd member already works, so a misinterpreted firewall rule must not block its update.
 check_network() {
   [ -f "$INPUT/ports" ] && [ ! -e "$NODE_MARKER" ] && [ ! -e "$STATE/etcd" ] || return 0
   address_require_local

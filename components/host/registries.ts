@@ -56,7 +56,8 @@ function access(registry: Registry | undefined, table: string): string {
   return [
     ...(ca === undefined ? [] : [`${indent}ca = '${registryDirectory}/${host}/ca.crt'`]),
     ...(skipVerify ? [`${indent}skip_verify = true`] : []),
-    // Keep this capitalization: containerd's bearer token then replaces the header instead of being sent next to it.
+    // Keep the capital A in `Authorization`. Otherwise containerd sends its bearer token as a second header, instead of
+    // replacing this header.
     ...(login === undefined ? [] : [`[${table === "" ? "" : `${table}.`}header]`, `  Authorization = '${login}'`]),
   ]
     .map((line) => `${line}\n`)

@@ -13,8 +13,8 @@ export interface SoftwareValues {
   /** @default "registry.k8s.io" */
   imageRepository?: string;
   /**
-   * The images of a control-plane node are pulled before kubeadm runs. On a worker, the kubelet pulls the few images
-   * that it needs.
+   * Whether the machine is a control-plane node, whose images are pulled before kubeadm runs. On a worker, the kubelet
+   * pulls the few images that it needs.
    */
   controlPlane: boolean;
 }
@@ -68,8 +68,8 @@ function unitFiles(...names: string[]): Record<string, string> {
 }
 
 /**
- * The package repositories and their signing keys, as shell variables. The machine chooses a default for an empty
- * value.
+ * Returns the package repositories and their signing keys, as shell variable assignments. If a value is empty, the
+ * install script chooses a default on the machine.
  */
 export function packageSources(install: SoftwareValues["install"]): string {
   const values = {
@@ -80,7 +80,7 @@ export function packageSources(install: SoftwareValues["install"]): string {
     DOCKER_REPOSITORY: trimmed(install.containerdRepository ?? "https://download.docker.com/linux"),
     DOCKER_KEY_APT: fingerprint(install.containerdKeyFingerprint ?? "9DC858229FC7DD38854AE2D88D81803C0EBFCD88"),
     DOCKER_KEY_DNF: fingerprint(install.containerdKeyFingerprint ?? "060A61C51B558A7F742B77AAC52FEB6B621E9F35"),
-    // Only if set: a new line in this file would repeat the steps on every existing node.
+    // Omit these variables if unset. An added line in sources.env would make Pulumi update every existing node.
     ...(install.keyUrl && { KUBERNETES_KEY_URL: install.keyUrl }),
     ...(install.containerdKeyUrl && { DOCKER_KEY_URL: install.containerdKeyUrl }),
   };

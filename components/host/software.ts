@@ -8,19 +8,19 @@ import { withoutPasswords } from "./registries";
 
 export interface SoftwareArgs {
   machine: MachineArgs;
-  /** Without a leading `v`, such as `1.36.3`. */
+  /** The Kubernetes version without a leading `v`, such as `1.36.3`. */
   kubernetesVersion: string;
   install: InstallOptions;
-  /** The result of `softwareFiles`. */
+  /** The input files of the install script, as returned by `softwareFiles`. */
   files: pulumi.Input<{ [path: string]: string }>;
 }
 
 /**
  * Installs the node software on a machine that is not yet a node. On an existing node, it only downloads the new
- * software, because only the rollout changes a running node.
+ * software. The rolling update of the cluster installs it later.
  */
 export class Software extends pulumi.ComponentResource {
-  /** Resolves after the install step has finished. The value is also known in a preview. */
+  /** The URN of the Command that installs the software. Resolves after the installation, and is known in a preview. */
   readonly staged: pulumi.Output<string>;
 
   constructor(name: string, args: SoftwareArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -38,7 +38,7 @@ export class Software extends pulumi.ComponentResource {
         machine,
         args: [kubernetesVersion, ...installArgs(install)],
         input: files,
-        // Long, because nodes with an etcd member pull their images one at a time.
+        // The timeout is long, because nodes with an etcd member pull their images one at a time.
         deadline: 7200,
       },
       childOptions(this, opts),

@@ -48,7 +48,7 @@ swap_off() {
     write_if_changed "$INPUT/fstab" /etc/fstab || true
   fi
   while read -r unit _; do
-    # Masking creates a symbolic link at this path, and fails if a file is already there.
+    # `systemctl mask` creates a symbolic link at this path, and fails if a file is already there.
     save_original "/etc/systemd/system/$unit"
     rm -f "/etc/systemd/system/$unit"
     systemctl mask --quiet "$unit"

@@ -1,43 +1,45 @@
 #!/usr/bin/env bash
-# Loads shell libraries, and defines the helpers that every step uses. Sourced, never run:
+# Loads shell libraries, and defines the helpers that all scripts on the machines use. Sourced, never run:
 #
 #   . "$(dirname "$0")/../shell/load.sh"
 #   load LIBRARY…
 #
 # LIBRARY is a path below components/ without `.sh`, such as shell/etcd/lock. Each library loads its own dependencies.
-# remote/sources.ts reads these lines to find the files that a step needs.
+# remote/sources.ts parses the `load` lines to find the files to upload with a script.
 #
-# A step reads its input files from $INPUT. It is idempotent, and exits with 0 only when its work is done. It writes
-# progress and errors to standard error, as short lines without secrets. Standard output is stored in the Pulumi state.
-# It contains only the lines of `report`, unless the step's header says otherwise.
+# A step is a script that Pulumi runs on a machine over SSH. It reads its input files from $INPUT, is idempotent, and
+# exits with 0 only when its work is done. It writes progress and errors to standard error, as short lines without
+# secrets. Standard output is stored in the Pulumi state. It contains only the lines that `report` prints, unless the
+# script's header says otherwise.
 #
-# The functions of a library start with the first word of its file name, or with the name of its folder.
+# The function names in a library start with the first word of its file name, or with the name of its folder.
 # shellcheck disable=SC2034  # the scripts that source this file use these variables
 
-# Seconds that the whole step may take, counted from its start.
+# The time limit for the whole script, in seconds.
 DEADLINE=${DEADLINE:-900}
-# The step starts with umask 077. Installed files must be readable by all users, so code that writes a secret sets a
-# stricter mode itself.
+# The script starts with umask 077, but installed files must be readable by all users. Code that writes a secret must
+# set a stricter mode itself.
 umask 022
-# Otherwise every ctr call repeats containerd's deprecation warnings, such as the one for cgroup v1.
+# Stops every `ctr` call from printing containerd's deprecation warnings, such as the warning about cgroup v1.
 export CONTAINERD_SUPPRESS_DEPRECATION_WARNINGS=1
-# The folder into which this step was unpacked.
+# The directory on the machine into which the script, its libraries and its input files were unpacked.
 SCRIPT_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 INPUT=$SCRIPT_ROOT/input PKI=/etc/kubernetes/pki MANIFESTS=/etc/kubernetes/manifests
-# State that persists on this machine between steps.
+# The directory for state that must persist on this machine between script runs.
 STATE=/var/lib/kubeadm-ha
 LOGS=/var/log/kubeadm-ha
-# The exit status with which a runOnAny step passes its work to the next machine (EX_TEMPFAIL).
+# A script exits with this status (EX_TEMPFAIL) if it cannot do its work on this machine. run-on-any.sh then runs the
+# script on the next machine.
 TRY_NEXT_MACHINE=75
 # The names of the loaded libraries, each with a space before and after it.
 loaded=" "
 doing="starting"
-# The output of the last failed try of `poll`.
+# The output of the command that `poll` is retrying, from its last failure. Timeout errors show it.
 seen=""
-# The exit status of the last `attempt`.
+# The exit status of the command that the function `attempt` ran last.
 attempted=0
-# An optional command that succeeds when further waiting is pointless. `poll` then aborts the step, or the enclosing
-# `attempt`.
+# An optional command that `poll` runs while it waits. If the command succeeds, `poll` stops waiting and exits with
+# status 1. Inside `attempt`, only the subshell exits.
 abort_check=""
 # The temporary directory that use_work creates.
 WORK=""
@@ -110,12 +112,13 @@ poll() {
   seen=""
 }
 
-# is_orphaned: succeeds if the step that started this background process has exited. Meant for `abort_check`.
+# is_orphaned: succeeds if the script that started this background process has exited. Set `abort_check` to this
+# function to stop `poll` in that case.
 is_orphaned() {
   ! kill -0 $$ 2>/dev/null
 }
 
-# last_seen LINES: prints the last LINES lines of `seen`.
+# last_seen LINES: prints the last LINES lines of output from the command that `poll` is retrying.
 last_seen() {
   tail -n "$1" <<<"$seen" | cut -c1-300
 }
@@ -143,10 +146,10 @@ attempt() {
   set -e
 }
 
-# save_original PATH: call this before the first change to PATH, so that a reset can restore it (original-files.sh).
-# Copies the file to the same path under $STATE/before. If PATH does not exist, creates the marker PATH.absent there
-# instead, and a marker for each missing parent directory. Paths that a reset always deletes are skipped. This function
-# runs hundreds of times, so it starts no process unless there is something new to record.
+# save_original PATH: call this before the first change to PATH, so that resetting the machine can restore the file
+# (original-files.sh). Copies the file to the same path under $STATE/before. If PATH does not exist, creates the empty
+# file PATH.absent there instead, and does the same for each missing parent directory. Skips paths that a reset always
+# deletes. This function runs hundreds of times, so it starts a process only if there is something new to save.
 save_original() {
   local kept=$STATE/before$1 directory=${1%/*}
   [ -d "$STATE/before" ] || init_originals
@@ -163,7 +166,8 @@ save_original() {
     "check with df whether the file system of $STATE is full; $1 was not changed"
 }
 
-# save_missing DIRECTORY: marks DIRECTORY and each of its parents as absent if it does not exist.
+# save_missing DIRECTORY: if DIRECTORY does not exist, creates the empty file $STATE/before/DIRECTORY.absent, so that
+# resetting the machine deletes the directory. Does the same for each missing parent directory.
 save_missing() {
   local directory=$1
   while [ -n "$directory" ] && [ ! -e "$directory" ]; do
@@ -172,12 +176,13 @@ save_missing() {
   done
 }
 
-# Creates $STATE/before. Earlier versions saved no originals, so a machine that they set up is marked before-unknown:
-# its existing files may come from that version.
+# Creates $STATE/before, the directory for copies of the machine's original files. Earlier versions of kubeadm-ha saved
+# no copies. If such a version set up this machine, the file $STATE/before-unknown records that the originals are
+# unknown.
 init_originals() {
   mkdir -p "$STATE"
   if [ -e /etc/sysctl.d/90-kubeadm-ha.conf ] || [ -e "$STATE/etcd" ] || [ -e "$STATE/load-balancer" ]; then
-    # A concurrent step of the current version may have created those files in the meantime.
+    # If $STATE/before exists by now, a concurrent script of the current version created the files checked above.
     [ -d "$STATE/before" ] || : >"$STATE/before-unknown"
   fi
   (umask 077 && mkdir -p "$STATE/before") ||
@@ -194,7 +199,7 @@ write_atomic() {
   new=$directory/.${2##*/}.new
   # Check each command explicitly: callers use this function in conditions, where bash ignores `set -e`.
   { { [ -d "$directory" ] || mkdir -p "$directory"; } && install -m "$3" "$1" "$new" && mv -f "$new" "$2"; } || {
-    # Free the disk space, which a rollback needs.
+    # Delete the partial file, because the disk may be full and a rollback needs free space.
     rm -f "$new"
     fail "cannot write $2 on $(hostname)" "" "check with df and mount whether the file system is full or read-only"
   }
@@ -227,8 +232,8 @@ proxied() {
   )
 }
 
-# use_work: creates the temporary directory $WORK, which is removed when the step exits. It is in /var/tmp because many
-# systems keep /tmp in memory, which is too small for large files.
+# use_work: creates the temporary directory $WORK, which is removed when the script exits. It is in /var/tmp because
+# many systems keep /tmp in memory, which is too small for large files.
 use_work() {
   [ -z "$WORK" ] || return 0
   WORK=$(mktemp -d -p /var/tmp)
@@ -246,7 +251,7 @@ difference() {
   comm -23 "$1" "$2" | paste -sd, | sed 's/,/, /g'
 }
 
-# [FIX=TEXT] require_programs PROGRAM…: fails with a list of all the binaries that are missing.
+# [FIX=TEXT] require_programs PROGRAM…: fails with a list of all missing binaries. FIX is the advice in the error.
 require_programs() {
   local program missing=""
   for program; do

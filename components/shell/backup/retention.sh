@@ -3,13 +3,14 @@
 # Uses these variables from the machine's settings file: DIRECTORY, KEEP, KEEP_DAYS, COPY_TO, MOUNT, METRICS, NAME.
 load shell/kube/api
 
-# Contains settings (shell variable assignments), recipients, rclone.conf, key, known_hosts and proxy.env.
+# The backup configuration directory. Its files are `settings` (shell variables), `recipients`, `rclone.conf`, `key`,
+# `known_hosts` and `proxy.env`.
 BACKUP_SETTINGS=/etc/kubeadm-ha/backup
 # The backup status, as KEY=VALUE lines. `tried` (UTC) and `error` (empty on success) describe the last attempt. `saved`
 # (UTC), `file`, `revision` and `size` (bytes) describe the last backup that was saved on this machine.
 BACKUP_REPORT=$STATE/last-backup
 BACKUP_CONDITION=EtcdBackupFailed
-# The names of the backups that this machine has copied to COPY_TO.
+# A file that lists the backups that this machine has copied to the remote destination, COPY_TO.
 BACKUP_COPIED=$STATE/copied-backups
 
 # backup_value KEY: prints the value of KEY from the KEY=VALUE lines on standard input.
@@ -17,14 +18,14 @@ backup_value() {
   sed -n "s/^$1=//p"
 }
 
-# backup_own: filters the file names on standard input to this machine's backups, newest first.
+# backup_own: reads file names from standard input, and prints the names of this machine's backups, newest first.
 backup_own() {
   awk -v name="$NAME-" 'index($0, name) == 1 &&
     substr($0, length(name) + 1) ~ /^[0-9]+T[0-9]+Z-r[0-9]+\.tar\.gz(\.age)?$/' | LC_ALL=C sort -r
 }
 
-# backup_stale: like backup_own, but prints only the backups to delete: those beyond the newest KEEP, and those older
-# than KEEP_DAYS. The newest backup is always kept.
+# backup_stale: reads file names from standard input, and prints this machine's backups that should be deleted. A backup
+# is deleted if it is older than KEEP_DAYS, or is not among the newest KEEP backups. The newest backup is always kept.
 backup_stale() {
   local oldest
   oldest=$NAME-$(date -u -d "-$KEEP_DAYS days" +%Y%m%dT%H%M%SZ)
@@ -46,7 +47,8 @@ backup_copy() {
     fail "nothing is mounted at $MOUNT on $NAME; the backup exists only on this machine" \
       "a file system other than those of / and $DIRECTORY" "mount the file system at $MOUNT"
   begin "copying the backup to $COPY_TO"
-  # Free space first, in case KEEP was lowered. Do not delete by age until the new copy exists.
+  # Delete the copies beyond KEEP first, to free space if KEEP was lowered. The huge KEEP_DAYS prevents deletion by age
+  # until the new copy exists.
   KEEP_DAYS=36500 backup_keep_there
   backup_rclone copyto "$1" "$COPY_TO/${1##*/}" ||
     fail "the backup exists only on $NAME, because the copy to $COPY_TO failed: $(backup_rclone_error)" "" \
@@ -61,12 +63,13 @@ backup_keep_there() {
   there=$(backup_rclone lsf "$COPY_TO" | grep -xF -f "$BACKUP_COPIED") || return 0
   echo "$there" >"$BACKUP_COPIED"
   for name in $(backup_stale <<<"$there"); do
-    # Not an error, because the credentials may allow writing but not deleting.
+    # A failed deletion is not an error, because the credentials may allow writing but not deleting.
     backup_rclone deletefile "$COPY_TO/$name" || say "note: cannot delete $COPY_TO/$name: $(backup_rclone_error)"
   done
 }
 
-# If nothing is mounted, the copies would go to the root file system or to the disk that already holds the backups.
+# Succeeds if $MOUNT, the destination for backup copies, is on a separate file system. If nothing is mounted there, the
+# copies would go to the root file system or to the disk that already holds the backups.
 backup_is_mounted() {
   local place=$MOUNT
   # Check the nearest existing parent, because rclone creates missing directories.
@@ -74,7 +77,7 @@ backup_is_mounted() {
   ! stat -c %d "$DIRECTORY" / | grep -qx "$(stat -c %d "$place/")"
 }
 
-# Retries only briefly, because the next scheduled backup tries again.
+# Runs rclone with few retries and short timeouts, because the next scheduled backup tries again.
 backup_rclone() {
   proxied rclone --config "$BACKUP_SETTINGS/rclone.conf" --contimeout 20s --timeout 2m --retries 2 \
     --low-level-retries 2 "$@" 2>"$DIRECTORY/.rclone.log"
@@ -86,15 +89,15 @@ backup_rclone_error() {
     sed -E 's/^ [0-9/]+ [0-9:]+ //' | tr -s '\t ' ' ' | cut -c1-300
 }
 
-# backup_note_saved FILE
+# backup_note_saved FILE: saves the time, path, etcd revision and size of the new backup FILE for the status report.
 backup_note_saved() {
   local revision=${1##*-r}
   printf 'saved=%s\nfile=%s\nrevision=%s\nsize=%s\n' "$(date -u +%FT%TZ)" "$1" "${revision%%.*}" \
     "$(stat -c %s "$1")" >"$BACKUP_REPORT.saved"
 }
 
-# backup_note ERROR: records the result of a backup in BACKUP_REPORT, in a file for the node exporter's textfile
-# collector, and in a Node condition. ERROR is empty on success.
+# backup_note ERROR: writes the result of a backup to the status file $BACKUP_REPORT, to a metrics file for the
+# Prometheus node exporter, and to a Node condition. ERROR is empty on success.
 backup_note() {
   local saved=0 failed=0 status=False reason=Saved
   [ -z "$1" ] || failed=1 status=True reason=Failed
@@ -117,7 +120,7 @@ METRICS
     say "note: cannot update the Node condition $BACKUP_CONDITION"
 }
 
-# backup_report STATUS REASON MESSAGE: sets the Node condition, which `kubectl describe node` and monitoring tools show.
+# backup_report STATUS REASON MESSAGE: sets the Node condition EtcdBackupFailed, for kubectl and monitoring tools.
 # Best effort: it returns 1 if no API server responds.
 backup_report() {
   local now before changed=""

@@ -8,17 +8,19 @@
 #   pki/           the shared CAs and keys, if this is a control-plane node and only the nodes have the CA keys
 load shell/etcd/client shell/kube/api shell/backup/retention
 
-# The archive format, recorded as `format` in `about`. Increase it when an earlier release would restore a new archive
-# incorrectly. Every earlier format must stay restorable (docs/integrations.md).
+# The version of the backup format, stored in the metadata file `about` in each backup. Increase it if an earlier
+# release would restore a new backup incorrectly. Every earlier format must stay restorable (docs/integrations.md).
 BACKUP_FORMAT=1
 
-# backup_save: saves a backup, copies it, and deletes old backups. The saved file is recorded even if the copy fails.
+# backup_save: saves a backup, copies it to the remote destination, and deletes old backups. The backup status shows the
+# local file even if the copy fails.
 backup_save() {
   local work=$DIRECTORY/.new about file began
   began=$(date -u +%Y%m%dT%H%M%SZ)
   (umask 077 && mkdir -p "$DIRECTORY")
   backup_clear
-  # Free space first, in case KEEP was lowered. Do not delete by age until the new backup exists.
+  # Delete the backups beyond KEEP first, to free space if KEEP was lowered. The huge KEEP_DAYS prevents deletion by age
+  # until the new backup exists.
   KEEP_DAYS=36500 backup_keep_here
   backup_refuse_full
   (umask 077 && mkdir "$work")
@@ -88,7 +90,8 @@ backup_check() {
   done
 }
 
-# backup_about LINES: prints the `about` file, which a restore validates: LINES, and facts that identify the cluster.
+# backup_about LINES: prints the backup's metadata file, `about`, which is validated before a restore. It contains LINES
+# (the snapshot status) and values that identify the cluster.
 backup_about() {
   echo "format=$BACKUP_FORMAT"
   echo "$1"
@@ -104,7 +107,7 @@ backup_about() {
 backup_add_configuration() {
   local file
   [ -f "$KUBE_CONFIG" ] || return 0
-  # Optional: a restore does not need it, and an API outage may be the reason for this backup.
+  # The kubeadm configuration is optional. A restore does not need it, and a backup must work while the API is down.
   kube -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' >"$1/kubeadm.yaml" ||
     { say "note: the backup omits the kubeadm configuration, because the API does not respond on $NAME" &&
       rm -f "$1/kubeadm.yaml"; }

@@ -6,7 +6,7 @@ load shell/software/bundle shell/host/packages shell/software/images shell/backu
 
 BACKUP_UNITS=/etc/systemd/system
 BACKUP_TIMER=kubeadm-ha-backup.timer
-# Holds the backup script and the libraries it loads, in the same layout as in a step.
+# The directory for the backup script and its shell libraries. It keeps their relative paths, so that `load` works.
 BACKUP_HOME=/usr/local/lib/kubeadm-ha
 BACKUP_PROGRAM=$BACKUP_HOME/snapshots/backup.sh
 
@@ -37,14 +37,14 @@ backup_configure() {
   systemctl restart "$BACKUP_TIMER"
 }
 
-# Installs the script with this step's copy of the libraries that it loads.
+# Installs the backup script and the shell libraries that it needs.
 backup_install_script() {
   local library
   for library in $(loaded=" " && load shell/backup/save >/dev/null && echo "$loaded") shell/load; do
     write_if_changed "$SCRIPT_ROOT/$library.sh" "$BACKUP_HOME/$library.sh" || true
   done
   write_if_changed "$INPUT/snapshots/backup.sh" "$BACKUP_PROGRAM" 0755 || true
-  # The libraries of version 0.2.
+  # Delete the libraries that kubeadm-ha 0.2 installed under different names.
   rm -f "$BACKUP_HOME"/shell/{etcd,kube,snapshots-keep,snapshots-save}.sh
 }
 
@@ -61,7 +61,7 @@ backup_install_tools() {
   require_programs "${programs[@]}"
 }
 
-# backup_install WAY PROGRAM…: installs the missing binaries in the install mode WAY. No service is restarted.
+# backup_install WAY PROGRAM…: installs each missing PROGRAM. WAY is the install mode. No service is restarted.
 # shellcheck disable=SC2034  # used by software/files.sh
 backup_install() {
   local program software_keeps=""

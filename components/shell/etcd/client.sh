@@ -24,8 +24,8 @@ etcd_use() {
   ETCD_URLS=$1
 }
 
-# etcd_use_members [ID]: sends later queries to the members on standard input, in the format of etcd_members. Skips
-# member ID and members that never started.
+# etcd_use_members [ID]: reads the output of etcd_members from standard input, and sends later etcdctl calls to those
+# members. Skips member ID and members that never started.
 etcd_use_members() {
   etcd_use "$(awk -F'|' -v id="${1:-}" '$1 != id && $5 != "" { printf "%s%s", sep, $5; sep = "," }')"
 }
@@ -111,8 +111,9 @@ etcd_members() {
   etcd_ctl member list --write-out=simple | sed 's/, /|/g'
 }
 
-# etcd_initial_cluster NAME PEER_URL: prints the value of --initial-cluster for the first start of a new member. Until
-# then the member has no name in the member list. All other members have names, because they join one at a time.
+# etcd_initial_cluster NAME PEER_URL: prints the value of --initial-cluster for the first start of a new member. etcd
+# lists a member without a name until it has started, so NAME is filled in for PEER_URL. All other members have names,
+# because members join one at a time.
 etcd_initial_cluster() {
   etcd_members | awk -F'|' -v name="$1" -v url="$2" '{ print ($4 == url ? name : $3) "=" $4 }' | sort | paste -sd,
 }
@@ -132,7 +133,7 @@ etcd_blame_unreachable() {
     "recover them, or remove them from the configuration"
 }
 
-# etcd_member NAME PEER_URL: prints the etcd_members line with this name or peer URL, or nothing if there is no match.
+# etcd_member NAME PEER_URL: prints the line of the etcd member list that has this name or peer URL, if there is one.
 etcd_member() {
   etcd_members | awk -F'|' -v name="$1" -v url="$2" '($3 == name || $4 == url) && !n++'
 }
@@ -144,7 +145,6 @@ etcd_member_id() {
   etcd_member "$1" "${2:-}" | cut -d'|' -f1
 }
 
-# etcd_is_learner ID
 etcd_is_learner() {
   grep -q "^$1|.*|true$" < <(etcd_members 2>/dev/null)
 }
@@ -157,8 +157,9 @@ etcd_encryption_keys() {
     sed -nE 's/^"Value" : "k8s(:enc:[a-z]+:v[0-9]+:([^:\\]+):|\\x00).*/\2/p' | sed 's/^$/identity/' | sort -u
 }
 
-# etcd_yield_leadership ID: if member ID is the leader, moves leadership to a healthy voting member, so that clients do
-# not have to wait for an election later. Fails if the transfer fails. Records the transfer for etcd_quorum_await.
+# etcd_yield_leadership ID: if member ID is the leader, moves leadership to a healthy voting member, so that stopping
+# member ID causes no election. Fails if the transfer fails. Creates the file $INPUT/led-ID, so that etcd_quorum_await
+# can move leadership back.
 etcd_yield_leadership() {
   local list id client learner leader transferee=
   # etcdctl fails if any member is unreachable, but still prints the status of the other members.

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# The cluster-wide etcd lock, and the operations that it serializes: restarting or removing a member when quorum allows.
+# Uses a cluster-wide lock in etcd to restart or remove only one etcd member at a time, and only if quorum is kept.
 # Sourced, never run.
 load shell/etcd/client shell/etcd/quorum
 
-# etcd_hold SECONDS: acquires the lock, waiting up to SECONDS. The lock ensures that only one machine at a time restarts
-# or removes a voting member. It is held until etcd_release, or until this shell exits for any reason. If the machine
-# fails, the lock expires after 30 s. The lock is held through the members selected by etcd_use.
+# etcd_hold SECONDS: acquires the cluster-wide etcd lock, waiting up to SECONDS. The lock ensures that only one machine
+# at a time restarts or removes a voting member. It is held until etcd_release, or until this shell exits for any
+# reason. If the machine fails, the lock expires after 30 s. etcdctl connects to the client URLs set by etcd_use.
 etcd_hold() {
   local attempt
   ETCD_HELD=$INPUT/etcd-lock
@@ -22,8 +22,9 @@ etcd_hold() {
     "a healthy majority of etcd members" "check the etcd members, then run 'pulumi up' again"
 }
 
-# etcd_lock NAME ID: returns when it is safe to restart this member: the lock is held (until etcd_release), the other
-# members have quorum, and one of them is the leader. Later queries go to the other members.
+# etcd_lock NAME ID: waits until it is safe to restart the etcd member ID. On return, this machine holds the etcd lock
+# (until etcd_release), and the other members have quorum and include the leader. Later etcdctl calls go to the other
+# members.
 etcd_lock() {
   etcd_use_members "$2" <<<"$(etcd_members)"
   # Wait for quorum before taking the lock, because another machine may need the lock to restore that quorum.
@@ -51,8 +52,9 @@ etcd_refuse_lost_lock() {
       "the lock to be held while this machine changes etcd members" "run 'pulumi up' again to resume"
 }
 
-# etcd_try_remove ID: removes the member, and also succeeds if it is already gone. Fails while another machine's learner
-# is joining: the learner gets the member list before its first start, and does not start if that list has changed.
+# etcd_try_remove ID: removes the etcd member, and also succeeds if it is already gone. Fails while another machine is
+# joining as a learner. A learner is configured with the member list before its first start, and cannot start if that
+# list has changed.
 etcd_try_remove() {
   local list
   etcd_quorum_settled "$1" || return 1
@@ -64,15 +66,15 @@ etcd_try_remove() {
 # etcd_remove ID WHAT: removes the member as soon as quorum allows. WHAT describes the member in messages.
 etcd_remove() {
   begin "removing $2 ($1) from etcd"
-  # This also waits for another machine's learner, which is normally promoted within seconds.
+  # The quorum check also waits until no other member is a learner. A learner is normally promoted within seconds.
   etcd_quorum_await 120 "etcd to have quorum without $2" etcd_quorum_after_removal "$1"
   etcd_refuse_lost_lock
   # Retry, because etcd's own safety check requires 5 s of stable connections to every member.
   poll 120 "etcd to remove $2" etcd_try_remove "$1"
 }
 
-# etcd_hold_for ID SECONDS: calls etcd_hold before the removal of member ID, unless the member is a learner. A learner
-# does not affect quorum, and the current lock holder may be waiting for its removal.
+# etcd_hold_for ID SECONDS: acquires the etcd lock for the removal of member ID, unless the member is a learner. A
+# learner does not affect quorum, and the machine that holds the lock may be waiting for the learner to be removed.
 etcd_hold_for() {
   etcd_is_learner "$1" || etcd_hold "$2"
 }

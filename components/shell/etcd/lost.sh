@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Removes lost etcd members: voting members that are unreachable and no longer on the allowlist. They still count
-# towards the quorum size, so they can block the restart of a healthy member. Sourced, never run.
+# Removes lost etcd members: voting members that are unreachable and were removed from the configuration. They still
+# count towards the quorum size, so they can block the restart of a healthy member. Sourced, never run.
 load shell/etcd/client shell/etcd/lock shell/membership/allowlist
 
-# etcd_lost_remove [ID]: removes the lost members one at a time, except member ID. A member that was never on the
-# allowlist is kept, because the allowlist may come from a backup or from a partly adopted cluster.
+# etcd_lost_remove [ID]: removes each unreachable etcd member, except ID, that was removed from the allowlist (the
+# ConfigMap of configured machines). A member that was never on the allowlist is kept, because the allowlist may be
+# incomplete after a restore or during the adoption of a cluster.
 etcd_lost_remove() {
   local away
   if allowlist_read 2>/dev/null && [ -s "$ALLOWLIST_FORMER" ] && away=$(etcd_unreachable 2>/dev/null); then
@@ -13,7 +14,8 @@ etcd_lost_remove() {
   fi
 }
 
-# etcd_lost_remove_of: reads members in the format of etcd_unreachable, and removes those that are not on the allowlist.
+# etcd_lost_remove_of: reads "ID NAME" lines of unreachable etcd members from standard input, and removes the members
+# that are no longer configured.
 etcd_lost_remove_of() {
   local id name
   while read -r id name; do

@@ -1,18 +1,19 @@
 #!/usr/bin/env bash
-# Manages a member of an external etcd cluster: the ownership check, its files and its startup. Sourced, never run.
+# Installs the files of an external etcd member, starts it, and checks which cluster it belongs to. Sourced, never run.
 # Input: members (one "NAME ADDRESS" line per member), data-dir, etcd.service, pki/.
 load shell/etcd/client shell/host/original-files
 
 MEMBER_UNIT=/etc/systemd/system/etcd.service
 MEMBER_KEEPS=$MEMBER_UNIT.d/kubeadm-ha-data.conf
-# The --initial-cluster settings. etcd uses them only when it starts with an empty data directory.
+# The file with etcd's --initial-cluster settings. etcd uses them only when it starts with an empty data directory.
 MEMBER_INITIAL=$STATE/etcd-initial.env
-# Records the fingerprint of the cluster's etcd CA and the data directory. Written before etcd first starts.
+# A file with two lines: the checksum of the cluster's etcd CA, and the data directory. Written before etcd first
+# starts.
 MEMBER_OWNER=$STATE/etcd
-# The checksum of the unit and the binary that the running etcd started with. The unit writes it at each start.
+# A file with the checksum of etcd.service and the etcd binary. etcd.service writes it each time etcd starts.
 MEMBER_STARTED=/run/kubeadm-ha/etcd.started
 
-# Empty in steps that only inspect the machine, which have no data-dir input.
+# etcd's data directory. Empty in scripts that only inspect the machine, because they have no input file `data-dir`.
 MEMBER_DATA=$(cat "$INPUT/data-dir" 2>/dev/null || true)
 
 member_owner() {
@@ -88,7 +89,7 @@ member_place_files() {
   install -d -m 0700 -o root -g root "$MEMBER_DATA"
 }
 
-# member_place_unit FILE
+# member_place_unit FILE: installs FILE as etcd.service, and enables the service.
 member_place_unit() {
   if write_if_changed "$1" "$MEMBER_UNIT"; then systemctl daemon-reload; fi
   original_save_enabled etcd
@@ -119,9 +120,9 @@ member_first_start() {
   systemctl restart --no-block etcd
 }
 
-# member_list_at_peer NAME: prints the member list from that member's peer port, which works without quorum. Each line
-# is "PEER_URL NAME STATE". STATE is "unstarted" until the member has started once, and "started" afterwards. The peer
-# port advertises HTTP/2 but does not support it.
+# member_list_at_peer NAME: prints the etcd member list from the peer port of member NAME, which responds even without
+# quorum. Each line is "PEER_URL NAME STATE". STATE is "unstarted" until the member has started once, and "started"
+# afterwards. Forces HTTP/1.1, because the peer port advertises HTTP/2 but does not support it.
 member_list_at_peer() {
   local list line url name state
   list=$(curl -q -sS --fail --http1.1 --max-time 3 --cacert "$ETCD_PKI/ca.crt" --cert "$ETCD_PKI/peer.crt" \
@@ -133,8 +134,8 @@ member_list_at_peer() {
   done <<<"${list//'},{'/$'\n'}"
 }
 
-# member_is_voter NAME: succeeds if this machine's member is a healthy voting member. If it is still a learner, tries to
-# promote it. The caller must select the other members with etcd_use.
+# member_is_voter NAME: succeeds if this machine's etcd member is a healthy voting member. If it is still a learner,
+# tries to promote it. First call etcd_use with the client URLs of the other members.
 member_is_voter() {
   local line
   line=$(etcd_member "$1" "$(member_peer_url "$1")") || return 1

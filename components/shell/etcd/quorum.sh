@@ -2,8 +2,8 @@
 # Checks whether a stacked or external etcd keeps quorum if a member is removed or restarted. Sourced, never run.
 load shell/etcd/client shell/membership/allowlist
 
-# Set by a joining machine while it holds the etcd lock. No other join can be in progress then, so any existing learner
-# is abandoned, even if it responds.
+# Non-empty while this machine holds the etcd lock in order to join. No other join can be in progress then, so any
+# existing etcd learner is left over from an abandoned join, even if it responds.
 ETCD_QUORUM_LOCK=
 
 # etcd_quorum_count ID AWAY: counts the members other than ID, and sets these variables:
@@ -12,9 +12,9 @@ ETCD_QUORUM_LOCK=
 #   healthy    the other voting members that are healthy
 #   learners   the other members that are learners
 #   answers    a description of each member's state
-# Each member is queried directly, because one member's view of the others can be seconds old. Leadership moves away
-# from ID first: with ID as the leader, the others would look healthy even if they cannot reach each other. Fails if
-# that transfer fails, or if the members cannot be listed, which requires quorum.
+# Each member is queried directly, because one member's view of the others can be seconds old. Leadership is first moved
+# away from member ID. With ID as the leader, the others would look healthy even if they cannot reach each other. Fails
+# if that transfer fails, or if the members cannot be listed, which requires quorum.
 etcd_quorum_count() {
   local list id name url client learner said
   list=$(etcd_members) || return 1
@@ -33,8 +33,9 @@ etcd_quorum_count() {
   needed=$((voters / 2 + 1))
 }
 
-# etcd_quorum_await LIMIT WHAT CHECK ID: polls CHECK until the cluster has quorum without member ID. CHECK moves
-# leadership away from ID. On timeout, leadership moves back, because some member may be unable to reach the new leader.
+# etcd_quorum_await LIMIT WHAT CHECK ID: retries the function CHECK for LIMIT seconds, until etcd has quorum without
+# member ID. If ID is the leader, CHECK moves leadership to another member. On timeout, this function moves leadership
+# back and exits, because some member may be unable to reach the new leader.
 etcd_quorum_await() {
   attempt poll "$@"
   # shellcheck disable=SC2154  # set in load.sh
@@ -43,14 +44,14 @@ etcd_quorum_await() {
   exit "$attempted"
 }
 
-# etcd_quorum_learner ID URL: prints the state of a learner, and removes the learner if it has been abandoned for a
-# minute. etcd allows one learner at a time, and no member is removed while it exists, so an abandoned join would block
-# all membership changes. A learner is abandoned if its peer port does not respond (etcd starts within seconds), or if
-# its machine is no longer on the allowlist. The removal needs no lock, because a learner does not vote. If the machine
+# etcd_quorum_learner ID URL: prints the state of an etcd learner, and removes the learner if it has been abandoned for
+# a minute. A learner is abandoned if its peer port does not respond (etcd starts within seconds), or if its machine is
+# no longer configured. Such a learner would block all membership changes: etcd allows only one learner, and kubeadm-ha
+# removes no member while a learner exists. The removal needs no lock, because a learner does not vote. If the machine
 # is still running, it can join again.
 etcd_quorum_learner() {
   local since=$INPUT/learner-$1 how="has not responded" seconds limit=60
-  # The lock holder knows that no other join is in progress, so it can wait less.
+  # If this machine holds the etcd lock, no other join is in progress, so the learner is removed after only 10 s.
   [ -z "$ETCD_QUORUM_LOCK" ] || limit=10
   if ! etcd_quorum_is_listed "${2%%,*}"; then
     how="has been missing from the configuration"
@@ -64,8 +65,8 @@ etcd_quorum_learner() {
   [ "$seconds" -lt "$limit" ] || etcd_ctl member remove "$1" >/dev/null 2>&1 || true
 }
 
-# etcd_quorum_is_listed PEER_URL: succeeds if the URL belongs to a machine on the allowlist, or if the allowlist is
-# empty or cannot be read.
+# etcd_quorum_is_listed PEER_URL: succeeds if the URL belongs to a machine on the allowlist, the ConfigMap of configured
+# machines. Also succeeds if the allowlist is empty or cannot be read.
 etcd_quorum_is_listed() {
   local host=${1#https://}
   host=${host%:*} host=${host#[} host=${host%]}
@@ -96,8 +97,8 @@ etcd_quorum_after_removal() {
   [ "$healthy" -ge "$needed" ] && [ "$learners" = 0 ]
 }
 
-# etcd_quorum_during_restart ID: like etcd_quorum_after_removal, but for a restart. Member ID is down and still counts
-# towards the quorum size.
+# etcd_quorum_during_restart ID: succeeds if etcd keeps quorum while member ID restarts, and no other member is a
+# learner. Unlike a removed member, a restarting member still counts towards the quorum size.
 etcd_quorum_during_restart() {
   local voters needed healthy learners answers
   etcd_quorum_count "$1" 1 || return 1

@@ -2,8 +2,9 @@
 # Validates changes to etcd's database size quota. Sourced, never run.
 load shell/etcd/client
 
-# quota_refuse_small PRESENT NEXT: fails if the new quota is too small for the database. Both arguments are files that
-# contain etcd's flags. Such a quota blocks all writes in the cluster, and its alarm stays after the flag is reverted.
+# quota_refuse_small PRESENT NEXT: fails if the new etcd quota is smaller than the database. PRESENT and NEXT are files
+# with etcd's current and new flags. A quota that is too small raises the NOSPACE alarm, which blocks all writes even
+# after the flag is reverted.
 quota_refuse_small() {
   local next size
   next=$(quota_in "$2")

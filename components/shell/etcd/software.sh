@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs etcd and etcdctl on an external etcd machine. Sourced, never run. Only the install step and the rollout
-# install them.
+# Installs etcd and etcdctl on an external etcd machine, for host/install-etcd.sh and rollout/etcd.sh.
+# Sourced, never run.
 load shell/software/bundle
 
 ETCD_PROGRAMS=(etcd etcdctl)
@@ -53,7 +53,8 @@ etcd_software_from_archive() {
   software_put "$WORK/etcd-archive" "$marker" 0644
 }
 
-# etcd_software_install WAY [SOURCE SHA256]: installs the binaries. A running etcd is not restarted.
+# etcd_software_install WAY [SOURCE SHA256]: installs the etcd binaries if the install mode WAY is `bundle` or
+# `archive`. A running etcd is not restarted.
 etcd_software_install() {
   use_work
   case $1 in

@@ -3,8 +3,8 @@
 
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l LC_ALL=C
 
-# apt_lock_is_held STATUS OUTPUT: succeeds if a command failed because another process holds a lock. apt's own
-# DPkg::Lock::Timeout covers only one of its locks.
+# apt_lock_is_held STATUS OUTPUT: succeeds if the file OUTPUT shows that apt failed because another process holds a
+# lock. The apt option DPkg::Lock::Timeout is not enough, because it waits for only one of apt's locks.
 apt_lock_is_held() {
   grep -qE 'Could not get lock|Unable to (acquire|lock)|lock (is|was) locked by' "$2"
 }
@@ -19,8 +19,8 @@ apt_version() {
   dpkg-query -W -f '${db:Status-Status} ${Version}\n' "$1" 2>/dev/null | sed -n 's/^installed //p' || true
 }
 
-# The package lists may be as old as the machine image, so they are updated once per step. A failure is not fatal,
-# because it may come from an unrelated repository on the machine.
+# apt_update_all runs `apt-get update` once per script, because the package lists may be as old as the machine image. A
+# failed update is not fatal, because an unrelated repository on the machine may be the cause.
 apt_updated=
 apt_update_all() {
   [ -z "$apt_updated" ] || return 0

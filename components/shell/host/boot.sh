@@ -8,7 +8,7 @@ boot_await() {
   case $(systemctl is-enabled cloud-final.service 2>/dev/null) in disabled | masked) return 0 ;; esac
   begin "waiting for cloud-init"
   poll 600 "cloud-init to finish" boot_cloud_init_ended
-  # Exit status 2 means "done, with recoverable errors".
+  # `cloud-init status` exits with 2 if cloud-init finished with recoverable errors.
   cloud-init status >/dev/null || status=$?
   [ "$status" = 0 ] || [ "$status" = 2 ] ||
     fail "cloud-init on $(hostname) failed: $(boot_cloud_init_error)" "the cloud-init status 'done'" \
@@ -27,7 +27,7 @@ boot_cloud_init_error() {
     tr '\n' ' ' | cut -c1-300
 }
 
-# A container shares the clock, swap and kernel modules of its host.
+# Succeeds if the machine is a container. A container shares the clock, swap and kernel modules of its host.
 boot_in_container() {
   systemd-detect-virt --quiet --container
 }

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Checks firewalld and ufw, and never changes them: the firewall is the machine owner's policy. Sourced, never run.
-# A configuration that is too complex to evaluate here passes; network/verify.sh tests real pod traffic afterwards.
+# Checks that firewalld and ufw allow the cluster's traffic, and never changes their rules. Sourced, never run.
+# If the rules are too complex to evaluate, the check passes. network/verify.sh tests real pod traffic afterwards.
 
-# firewall_require PORTS [POD_CIDRS]: fails with the commands to run if a firewall closes one of the PORTS, such as
-# "6443/tcp 8472/udp", or does not forward the traffic of the comma-separated POD_CIDRS.
+# firewall_require PORTS [POD_CIDRS]: fails if a firewall closes one of the PORTS, such as "6443/tcp 8472/udp", or does
+# not forward the traffic of the comma-separated POD_CIDRS. The error lists the commands that allow the traffic.
 firewall_require() {
   local ports=$1 cidrs=${2:-}
   if command -v firewall-cmd >/dev/null && firewall-cmd --state >/dev/null 2>&1; then
@@ -14,7 +14,7 @@ firewall_require() {
   fi
 }
 
-# firewall_refuse FIREWALL BLOCKED COMMAND…
+# firewall_refuse FIREWALL BLOCKED COMMAND…: fails with the BLOCKED traffic and the commands that would allow it.
 firewall_refuse() {
   fail "$1 on $(hostname) blocks ${2%, }" "a firewall that allows the cluster's traffic" \
     "run these commands as root on that machine, then run 'pulumi up'. They open the ports to every source. If the \
@@ -31,7 +31,7 @@ firewall_check_firewalld() {
     blocked+="port $port, " commands+=("firewall-cmd --permanent --zone=$zone --add-port=$port")
   done
   for cidr in $2; do
-    # The permanent configuration is the one in force after a reboot.
+    # Check firewalld's permanent configuration too, because it applies after a reboot.
     ! { firewall_firewalld_may_forward "$cidr" && firewall_firewalld_may_forward "$cidr" --permanent; } || continue
     blocked+="pod traffic ($cidr), " commands+=("firewall-cmd --permanent --zone=trusted --add-source=$cidr")
   done
@@ -55,10 +55,12 @@ firewall_zone() {
 firewall_firewalld_may_open() {
   local zones word
   ! firewall-cmd --quiet --zone="$1" --query-port="$2" || return 0
-  # A service, such as kube-control-plane, shows its ports only in the kernel's rules.
+  # Search the kernel's rules too, because --query-port misses ports that a firewalld service opens, such as
+  # kube-control-plane.
   [[ ! $({ nft list table inet firewalld || iptables-save; } 2>/dev/null) =~ [^0-9.]${2%/*}[^0-9.] ]] || return 0
   [ -z "$(firewall-cmd --zone="$1" --list-rich-rules)" ] || return 0
-  # Other machines may belong to another zone, by their source address or by another interface.
+  # Traffic from other machines may match a different firewalld zone, by source address or by interface. If such a zone
+  # is active, assume that it opens the port.
   zones=$(firewall-cmd --get-active-zones |
     awk -v zone="$1" '/^[^ ]/ { other = $1 != zone; next } other { $1 = ""; print }')
   for word in $zones; do
@@ -67,8 +69,8 @@ firewall_firewalld_may_open() {
   return 1
 }
 
-# firewall_firewalld_may_forward CIDR [--permanent]: firewalld rejects traffic from flannel.1 to cni0 unless a zone or
-# a policy accepts it.
+# firewall_firewalld_may_forward CIDR [--permanent]: succeeds if a firewalld zone or policy may accept the pod traffic
+# of CIDR. Without such a zone or policy, firewalld rejects traffic from flannel.1 to cni0.
 firewall_firewalld_may_forward() {
   local zones policies sources
   zones=$(firewall-cmd "${@:2}" --list-all-zones)
@@ -92,8 +94,9 @@ sys.exit(not any(covers(source, ipaddress.ip_network(sys.argv[1])) for source in
 PYTHON
 }
 
-# firewall_check_ufw PORTS CIDRS: flannel appends its own rules that accept pod traffic. They take effect before ufw's
-# default forward policy "deny", but after the rule that implements "reject".
+# firewall_check_ufw PORTS CIDRS: fails if ufw blocks one of the PORTS or the pod traffic of the CIDRS. The forward
+# policy "deny" is harmless, because flannel's own iptables rules accept pod traffic first. The policy "reject" blocks
+# pod traffic, because its rule comes before flannel's rules.
 firewall_check_ufw() {
   local rules port cidr blocked="" commands=()
   rules=$(iptables -S && { ip6tables -S 2>/dev/null || true; })

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Tracks the identity and role of this machine in the stack. The same host with a different address is a different
-# instance. Sourced, never run.
-# Input: instance-id, the instance that the step is meant for. It is absent if the step applies to any instance.
+# Tracks the role and the instance ID of this machine. The instance ID changes if the same host is configured with a
+# different address. Sourced, never run.
+# Input: instance-id, the ID of the machine that the script is meant for. It is absent if any instance ID is accepted.
 
 INSTANCE=$STATE/instance
 
-# Records the instance ID when the machine is prepared, so that the removal of an earlier instance of the same host does
-# not reset it.
+# Writes the machine's instance ID to disk. If the host is configured again with a new address, it gets a new ID. The
+# script that removes the old configuration entry then sees the new ID, and does not reset the host.
 instance_note() {
   mkdir -p "$STATE"
   write_atomic "$INPUT/instance-id" "$INSTANCE" 0644
@@ -22,9 +22,9 @@ instance_refuse_other_name() {
     "remove $1 from the configuration and run 'pulumi up', which resets the machine; then add it as $2$otherwise"
 }
 
-# instance_refuse_other_role ROLE NOTE WHAT…: fails if the machine still has a different role, because the later removal
-# of that role would destroy the new ROLE. Each NOTE is a marker file in $STATE, and the WHAT after it describes its
-# role.
+# instance_refuse_other_role ROLE NOTE WHAT…: fails if the machine still has a role other than ROLE, because removing
+# the old role later would reset the machine. The remaining arguments are pairs. NOTE is a file in $STATE that exists if
+# the machine has some other role, and WHAT describes that role in the error.
 instance_refuse_other_role() {
   local role=$1
   shift
@@ -36,7 +36,8 @@ as $role. If no stack manages the machine and the old role's services are stoppe
   done
 }
 
-# instance_has_another_role NOTE…: succeeds, with a message, if one of these marker files of other roles is in $STATE.
+# instance_has_another_role NOTE…: succeeds, with a message, if the machine now has a different role. Each NOTE is a
+# file in $STATE that exists if the machine has such a role.
 instance_has_another_role() {
   local note
   for note; do
@@ -47,7 +48,8 @@ instance_has_another_role() {
   return 1
 }
 
-# Succeeds, with a message, if the machine is now a different instance from the one that this step is meant for.
+# Succeeds, with a message, if the instance ID stored on the machine differs from the ID in the script's input. This
+# happens if the host was added to the configuration again, for example with a new address.
 instance_is_another() {
   [ -f "$INPUT/instance-id" ] && [ -f "$INSTANCE" ] && ! cmp -s "$INPUT/instance-id" "$INSTANCE" || return 1
   say "$(hostname) is now registered as $(cat "$INSTANCE"); leaving it unchanged"

@@ -9,19 +9,19 @@ original_save_enabled() {
   save_original "$ORIGINAL_WANTED/$1.service"
 }
 
-# original_was_absent PATH: succeeds if PATH is recorded as originally absent.
+# original_was_absent PATH: succeeds if PATH did not exist before kubeadm-ha changed the machine.
 original_was_absent() {
   [ -e "$STATE/before$1.absent" ]
 }
 
-# Succeeds if the records cover every change that kubeadm-ha made. Earlier versions saved no originals.
+# Succeeds if kubeadm-ha has saved the original of every file that it changed. Earlier versions saved no originals.
 original_is_known() {
   [ -d "$STATE/before" ] && [ ! -e "$STATE/before-unknown" ]
 }
 
-# original_restore [PATH…]: restores the originals at and under these paths, or all originals, with owner and mode.
-# Paths that were originally absent are deleted, except directories that contain other files. Each record is deleted
-# after use, so a second run does not undo later changes.
+# original_restore [PATH…]: restores the original files at and under these paths, with owner and mode. Without
+# arguments, restores all files. Deletes paths that did not exist originally, except directories that contain other
+# files. Each saved copy is deleted after use, so a second run does not undo later changes.
 original_restore() {
   local path below
   [ -d "$STATE/before" ] || return 0
@@ -36,7 +36,8 @@ original_restore() {
   done < <(find "$STATE/before" -mindepth 1 ! -type d ! -name '*.new' -printf '/%P\0' | LC_ALL=C sort -rz)
 }
 
-# original_restore_one NOTE: NOTE is the path of a record, relative to $STATE/before.
+# original_restore_one NOTE: restores one file. NOTE is the path of its saved copy, relative to $STATE/before. If NOTE
+# ends in `.absent`, the file did not exist originally, and is deleted.
 original_restore_one() {
   local note=$STATE/before$1 target=${1%.absent} new
   if [[ $1 != *.absent ]]; then

@@ -5,8 +5,8 @@
 
 ROLLBACK=$STATE/backup
 
-# rollback_keep TARGET: saves a copy of TARGET, or records that it is absent. Never overwrites the copy from an
-# interrupted rollout.
+# rollback_keep TARGET: saves a copy of TARGET for a rollback, or records that TARGET does not exist. If an interrupted
+# update already saved a copy, that older copy is kept.
 rollback_keep() {
   local kept=$ROLLBACK$1
   ! rollback_has "$1" || return 0
@@ -19,7 +19,7 @@ rollback_keep() {
     "check with df whether the file system of $ROLLBACK is full; $1 was not changed"
 }
 
-# rollback_has TARGET: succeeds if an unverified rollout replaced TARGET.
+# rollback_has TARGET: succeeds if the previous state of TARGET is saved for a rollback.
 rollback_has() {
   [ -e "$ROLLBACK$1" ] || [ -e "$ROLLBACK$1.absent" ]
 }
@@ -35,18 +35,20 @@ rollback_forget() {
   rm -f "$ROLLBACK$1" "$ROLLBACK$1.absent"
 }
 
-# rollback_targets: prints the paths that an unverified rollout replaced.
+# rollback_targets: prints the paths of all files whose previous state is saved for a rollback.
 rollback_targets() {
   [ ! -d "$ROLLBACK" ] ||
     find "$ROLLBACK" -mindepth 2 -type f ! -name '*.new' -printf '/%P\n' | sed 's/\.absent$//' | sort
 }
 
-# Succeeds if a rollout started but was not verified.
+# Succeeds if rollback copies exist. This means that an update changed this machine, but has not verified its health
+# yet.
 rollback_is_unverified() {
   [ -d "$ROLLBACK" ] && [ -n "$(find "$ROLLBACK" -type f -print -quit)" ]
 }
 
-# rollback_restore TARGET…: restores the saved copies. The copies are kept until the machine is verified again.
+# rollback_restore TARGET…: restores each file from its rollback copy. The copies are kept until the machine passes its
+# health checks again.
 rollback_restore() {
   local target
   for target; do
@@ -64,12 +66,13 @@ rollback_restore_all() {
   [ "${#targets[@]}" = 0 ] || rollback_restore "${targets[@]}"
 }
 
-# Deletes all saved copies. Call it after the current files are verified.
+# Deletes all rollback copies. Call it after the machine has passed its health checks with the current files.
 rollback_drop() {
   rm -rf "$ROLLBACK"
 }
 
-# Migrates the copies of an unfinished version 0.1 rollout, which saved files by name without their directory.
+# Moves the rollback copies from an unfinished update by kubeadm-ha 0.1 to their current location. That version saved
+# all files in one directory, without their paths.
 rollback_adopt() {
   local former=$STATE/former name
   [ -d "$former" ] || return 0

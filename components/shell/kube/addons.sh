@@ -3,7 +3,7 @@
 # replaces it, is not reinstalled. Sourced, never run.
 load shell/kube/api shell/kube/node
 
-# One "NAME IMAGE" line per installed add-on.
+# A file with one "NAME IMAGE" line for each installed add-on (kube-proxy and CoreDNS).
 ADDONS=$INPUT/addons
 
 addons_read() {
@@ -28,8 +28,9 @@ addons_proxy_is_current() {
   [ -z "$image" ] || [ "${image##*:v}" = "$(node_version)" ]
 }
 
-# A CoreDNS that is newer than kubeadm's version is kept. CoreDNS is also kept if the user ignores the preflight checks
-# which report that kubeadm cannot migrate its configuration.
+# Succeeds if CoreDNS needs no upgrade: it is not installed, or is at least as new as the version that kubeadm installs.
+# Also succeeds if the user ignores the preflight errors CoreDNSMigration or CoreDNSUnsupportedPlugins, because kubeadm
+# may then be unable to migrate the Corefile.
 addons_dns_is_current() {
   local image wanted
   image=$(addons_image coredns)
@@ -38,8 +39,9 @@ addons_dns_is_current() {
     grep -qiE '^ *- (CoreDNSMigration|CoreDNSUnsupportedPlugins)$' "$INPUT/kubeadm.yaml"
 }
 
-# Creates a PodDisruptionBudget for CoreDNS, which kubeadm does not do, so that parallel drains cannot evict all
-# replicas. A pod that matches two budgets cannot be evicted at all, so ours is deleted if another budget may match.
+# Creates a PodDisruptionBudget for CoreDNS, so that parallel drains cannot evict all replicas. kubeadm creates no such
+# budget. If another budget may match CoreDNS, deletes kubeadm-ha's budget instead, because a pod that matches two
+# budgets cannot be evicted at all.
 addons_guard_dns() {
   local budgets own=kubeadm-ha-coredns
   budgets=$(kube_query -n kube-system get poddisruptionbudgets \
@@ -60,7 +62,7 @@ addons_create_budget() {
 BUDGET
 }
 
-# Applies the kube-proxy configuration, and upgrades both add-ons.
+# Applies the kube-proxy configuration, and upgrades kube-proxy and CoreDNS.
 addons_publish() {
   addons_read
   [ -z "$(addons_image coredns)" ] || addons_guard_dns
@@ -71,8 +73,9 @@ addons_publish() {
   }
 }
 
-# kube-proxy reads its configuration only at startup. A new version restarts all pods anyway. Otherwise, restart them if
-# the ConfigMap is newer than the oldest pod, which also covers a change made by an interrupted run.
+# Updates kube-proxy, which reads its configuration only at startup. A new version restarts all pods anyway. If the
+# version is unchanged, restarts the pods if the ConfigMap is newer than the oldest pod. This also applies a change that
+# an interrupted run made.
 addons_publish_proxy() {
   local same="" settings
   ! addons_proxy_is_current || same=yes
@@ -85,9 +88,9 @@ addons_publish_proxy() {
   poll 300 "kube-proxy to run on every node" addons_rolled_out kube-system kube-proxy
 }
 
-# addons_rolled_out NAMESPACE DAEMONSET: succeeds if the new pods run on every node, or on enough nodes to show that
-# they work. Also succeeds if a node is not Ready. Kubernetes continues the rollout one node at a time, but stops at an
-# unreachable node until that node is removed.
+# addons_rolled_out NAMESPACE DAEMONSET: succeeds if the updated pods run on every node, or on more than 10 nodes, which
+# shows that they work. Kubernetes updates the remaining nodes in the background. Also succeeds if any node is not
+# Ready, because the DaemonSet rollout stops at an unreachable node until that node is removed.
 addons_rolled_out() {
   local told generation seen updated nodes ready='{.status.conditions[?(@.type=="Ready")].status}'
   kube -n "$1" rollout status "daemonset/$2" --timeout=5s && return
@@ -98,7 +101,6 @@ addons_rolled_out() {
   { [ "$seen" = "$generation" ] && [ "${updated:-0}" -gt 10 ]; } || grep -qv ' True$' <<<"$nodes"
 }
 
-# addons_phase NAME
 addons_phase() {
   logged rollout kubeadm init phase addon "$1" --config "$INPUT/kubeadm.yaml" ||
     fail "kubeadm could not update $1" "" "see $LOGS/rollout.log on $(hostname)"

@@ -3,9 +3,9 @@
 
 # kubeadm's static pods.
 KUBE_PODS=(etcd kube-apiserver kube-controller-manager kube-scheduler)
-# A template that prints "UID NAMESPACE NAME" per pod, with a leading dash for DaemonSet pods and static pods. Templates
-# must never print unvalidated fields (owner kinds, annotations, addresses, versions, request names) unquoted: such a
-# field may contain a line break, and the extra line would be parsed as a separate object.
+# A Go template that prints "UID NAMESPACE NAME" per pod, with a leading dash for DaemonSet pods and static pods. Never
+# print an unvalidated field (owner kind, annotation, address, version, request name) without quotes in a template. Such
+# a field may contain a line break, and the extra line would be parsed as a separate object.
 KUBE_PODS_MOVED='{{range .items}}{{range .metadata.ownerReferences}}{{if or (eq .kind "DaemonSet") (eq .kind "Node")}}-'
 KUBE_PODS_MOVED+='{{end}}{{end}}{{with .metadata}}{{.uid}} {{.namespace}} {{.name}}{{"\n"}}{{end}}{{end}}'
 # The kubeconfig for API requests, set by kube_use.
@@ -27,8 +27,8 @@ kube_apply() {
   kube apply --server-side --force-conflicts --validate=false "$@"
 }
 
-# kube_retry ARG…: retries an idempotent kubectl command, because the API may be briefly unavailable. Fails the step
-# after 120 s.
+# kube_retry ARG…: retries an idempotent kubectl command, because the API may be briefly unavailable. Exits with an
+# error after 120 s.
 kube_retry() {
   poll 120 "the API server to accept 'kubectl $1 $2 ${3:-}'" kube "$@"
 }
@@ -68,8 +68,9 @@ kube_curl() {
   curl -q -sS --max-time 10 --cacert "$PKI/ca.crt" --cert "$own" "${@:2}" "$server$1"
 }
 
-# kube_require_here: exits with status 75 unless this machine has the CA in the input and can reach a ready API server.
-# run-on-any.sh then tries the next machine. The CA is checked because the machine may now be in a different cluster.
+# kube_require_here: exits with status 75 if this machine cannot reach a ready API server. run-on-any.sh then runs the
+# script on the next machine. Also exits if the machine's CA differs from the CA in the input, because the machine is
+# then in a different cluster.
 kube_require_here() {
   local error end=$((SECONDS + 5))
   cmp -s "$INPUT/pki/ca.crt" "$PKI/ca.crt" && [ -f "$KUBE_CONFIG" ] || exit "$TRY_NEXT_MACHINE"
@@ -100,9 +101,9 @@ kube_server_at() {
   printf '%s' 's|^( *)server: .*|\1server: https://' "$(url_host "$1")" ':6443\n\1tls-server-name: kubernetes|'
 }
 
-# kube_await_ready WHAT…: waits until all the objects are Ready, and prints one "KIND/NAME" line for each. Fails
-# silently after 20 s or if nothing matches; the caller finds the reason. A watch starts kubectl once, whereas polling
-# would start it a hundred times and take CPU from nodes that are starting.
+# kube_await_ready WHAT…: waits until the Kubernetes objects WHAT are Ready, and prints one "KIND/NAME" line for each.
+# Fails without a message after 20 s, or if no object matches. Uses `kubectl wait`, because polling would start kubectl
+# a hundred times and take CPU from nodes that are starting.
 kube_await_ready() {
   timeout 30 kubectl --kubeconfig "$KUBE_CONFIG" wait --for=condition=Ready --timeout=20s -o name "$@" 2>/dev/null
 }

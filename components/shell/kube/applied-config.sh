@@ -4,12 +4,12 @@
 # Input: kubeadm.yaml, and optionally patches/, software/ and approver/.
 load shell/kube/node shell/kube/api
 
-# An annotation on kubeadm-config. Its value is the fingerprint of the configuration that was uploaded, or "unverified"
-# if no node has run with that configuration yet.
+# An annotation on the kubeadm-config ConfigMap. Its value is a hash of the uploaded configuration, or "unverified" if
+# no node has run with that configuration yet.
 APPLIED_ANNOTATION=kubeadm-ha/applied
 APPLIED_UNVERIFIED=unverified
 APPLIED=$INPUT/record
-# The fingerprint of the configuration that this machine runs with.
+# A file with the hash of the configuration that this machine runs with.
 APPLIED_OWN=$STATE/applied
 
 # applied_fingerprint FILE PATH…: prints one hash of FILE and of the given files and folders in $INPUT that exist.
@@ -21,8 +21,8 @@ applied_fingerprint() {
     sha256sum | cut -d' ' -f1
 }
 
-# Covers this machine's entire configuration. The files that the API server reads are covered through their names, which
-# contain a hash of their content. Encryption keys are not covered.
+# Prints a hash of this machine's entire desired configuration, except the encryption keys. The API server's
+# configuration files are included indirectly: kubeadm.yaml has their names, and each name contains a content hash.
 applied_own_fingerprint() {
   applied_fingerprint "$INPUT/kubeadm.yaml" patches software approver pki/apiserver-etcd-client.crt
 }
@@ -32,24 +32,27 @@ applied_own_is_current() {
   [ "$(cat "$APPLIED_OWN" 2>/dev/null)" = "$(applied_own_fingerprint)" ]
 }
 
-# Records that this machine runs with the desired configuration. Only root may read the fingerprint, because it covers
-# registry passwords and could be used to guess them.
+# Saves the hash of the desired configuration, to record that this machine runs with it. Only root may read the hash,
+# because it includes registry passwords and could be used to guess them.
 applied_save_own() {
   (umask 077 && applied_own_fingerprint >"$APPLIED_OWN.new" && mv -f "$APPLIED_OWN.new" "$APPLIED_OWN")
 }
 
-# Call this before a change, so that the old fingerprint is not trusted if the run is interrupted.
+# Deletes the saved hash of this machine's configuration. Call it before changing the machine, so that the machine does
+# not look up to date after an interrupted run.
 applied_clear_own() {
   rm -f "$APPLIED_OWN"
 }
 
-# Covers the configuration that all machines share. The first YAML document is specific to the machine, and is skipped.
+# Prints a hash of the configuration that all machines share. Skips the first YAML document in kubeadm.yaml, which is
+# specific to this machine.
 applied_shared_fingerprint() {
   sed '1,/^---$/d' "$INPUT/kubeadm.yaml" >"$INPUT/shared.yaml"
   applied_fingerprint "$INPUT/shared.yaml" patches
 }
 
-# Copies kubeadm-config to $APPLIED: the annotation on the first line (empty if unset), then the ClusterConfiguration.
+# Reads the kubeadm-config ConfigMap into the file $APPLIED. The first line is the annotation kubeadm-ha/applied (empty
+# if unset), and the rest is the ClusterConfiguration.
 applied_read() {
   kube -n kube-system get configmap kubeadm-config \
     -o "jsonpath={.metadata.annotations.$APPLIED_ANNOTATION}{\"\n\"}{.data.ClusterConfiguration}" >"$APPLIED"
@@ -77,16 +80,17 @@ applied_version() {
   sed -n 's/^kubernetesVersion: v//p' "$APPLIED"
 }
 
-# applied_upload LOG PHASE: uploads the desired configuration. It is marked unverified until a node runs with it. A node
-# that joins before then, for example after an interrupted run, uploads its own desired configuration again.
+# applied_upload LOG PHASE: uploads the desired configuration to the kubeadm-config ConfigMap. The ConfigMap is
+# annotated as "unverified" until a node runs with it. A node that finds this annotation when it joins, for example
+# after an interrupted run, uploads its own desired configuration again.
 applied_upload() {
   poll 60 "the API server to annotate the kubeadm-config ConfigMap" applied_mark_unverified
   logged "$1" kubeadm init phase upload-config "$2" --config "$INPUT/kubeadm.yaml" --kubeconfig "$KUBE_CONFIG" ||
     fail "kubeadm could not upload the changed configuration" "" "see $LOGS/$1.log on $(hostname)"
 }
 
-# Succeeds if a node cannot join with the current kubeadm-config, because it is unverified or refers to files that this
-# machine does not have.
+# Succeeds if this machine cannot join with the current kubeadm-config ConfigMap. That is the case if no node has run
+# with that configuration yet, or if it refers to files that this machine does not have.
 applied_is_unusable() {
   local name
   # Without the annotation, kubeadm-ha did not upload the configuration, so it may refer to any file.

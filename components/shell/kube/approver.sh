@@ -7,7 +7,8 @@ APPROVER=kubeadm-ha-approve.service
 APPROVER_SCRIPT=/usr/local/lib/kubeadm-ha/approve.sh
 APPROVER_UNIT=/etc/systemd/system/$APPROVER
 
-# Succeeds if the service runs with the files in the input, or if it is neither configured nor installed.
+# Succeeds if the certificate approver service needs no change: it runs with the configured script and unit, or it is
+# neither configured nor installed.
 approver_is_current() {
   if [ ! -d "$INPUT/approver" ]; then
     [ ! -f "$APPROVER_UNIT" ]
@@ -17,7 +18,7 @@ approver_is_current() {
     systemctl is-active --quiet "$APPROVER"
 }
 
-# Installs and starts the service, or removes it if it is not configured.
+# Installs and starts the service that approves kubelet serving certificates, or removes it if it is not configured.
 approver_run() {
   if [ ! -d "$INPUT/approver" ]; then
     [ ! -f "$APPROVER_UNIT" ] || approver_remove

@@ -78,10 +78,11 @@ drain_node() {
   done
 }
 
-# drain_if_alive NODE SECONDS
+# drain_if_alive NODE SECONDS: drains the node if it is Ready. SECONDS is the timeout.
 drain_if_alive() {
   local ready
-  # A separate assignment, so that an API failure stops the step and is not mistaken for a node that is not Ready.
+  # Assign the status before testing it, so that an API failure stops the script. Inside the `if`, the failure would
+  # look like a node that is not Ready.
   ready=$(drain_readiness "$1")
   if [ "$ready" = True ]; then
     drain_node "$1" "$2"
@@ -90,7 +91,7 @@ drain_if_alive() {
   fi
 }
 
-# drain_and_delete NODE SECONDS
+# drain_and_delete NODE SECONDS: drains the node if it is Ready, then deletes the Node. SECONDS is the drain timeout.
 drain_and_delete() {
   drain_if_alive "$1" "$2"
   kube_retry delete node "$1" --ignore-not-found --wait=false

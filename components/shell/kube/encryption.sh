@@ -3,14 +3,15 @@
 # Input: security/, and etcd-endpoints if etcd is external.
 #
 # Key rotation has two rules. Every API server must load a key before any API server encrypts with it. No API server may
-# lose a key that still encrypts a Secret. The order of steps helps to ensure this: joins, then the rollout, then the
-# rewrite of all Secrets (rollout.ts). These functions also check which file each API server has loaded, and which keys
-# the data in etcd uses. API servers reload a changed file within a minute, so no restart is needed.
+# lose a key that still encrypts a Secret. To keep these rules, new nodes join first, existing nodes are updated next,
+# and all Secrets are rewritten last (rollout.ts). These functions also check which file each API server has loaded, and
+# which keys the data in etcd uses. API servers reload a changed file within a minute, so no restart is needed.
 load shell/kube/node shell/etcd/client shell/kube/api shell/membership/allowlist
 
 ENCRYPTION_FILE=$NODE_SECURITY/encryption.yaml
-# ENCRYPTION_TARGET is the configured file. If there are several keys, ENCRYPTION_BEFORE is the same file with the
-# second key first. With that file, an API server can decrypt with the new key but does not encrypt with it yet.
+# ENCRYPTION_TARGET is the desired EncryptionConfiguration. If it has several keys, ENCRYPTION_BEFORE is the same file
+# with the second key first. With that file, an API server can decrypt with the new key but does not encrypt with it
+# yet.
 ENCRYPTION_TARGET=$INPUT/security/encryption.yaml
 ENCRYPTION_BEFORE=$INPUT/security/encryption-before.yaml
 ENCRYPTION_IN_USE=$INPUT/keys-in-use
@@ -63,7 +64,8 @@ encryption_loaded() {
   esac
 }
 
-# encryption_loaded_everywhere SUM…: checks encryption_loaded for every control-plane node that is not being removed.
+# encryption_loaded_everywhere SUM…: succeeds if every API server has loaded an encryption configuration with one of
+# these hashes. Skips nodes that are being removed.
 encryption_loaded_everywhere() {
   local known address
   known=$(allowlist_control_planes) || return 1
@@ -93,8 +95,8 @@ encryption_refuse() {
     "$3; no key was changed"
 }
 
-# encryption_begin: writes the first encryption configuration of an adopted cluster. Only identity is allowed, because
-# the other API servers could not read Secrets that this API server encrypts.
+# encryption_begin: writes the first encryption configuration of an adopted cluster. Only the provider `identity` (no
+# encryption) is allowed, because the other API servers could not read Secrets that this API server encrypts.
 encryption_begin() {
   [ "$(encryption_keys "$ENCRYPTION_TARGET")" = identity ] ||
     encryption_refuse "this cluster was created without encryption keys" "only identity in the first update" \
@@ -104,7 +106,8 @@ encryption_begin() {
 }
 
 # Writes the encryption configuration of a joining node. The node must encrypt with a key that all other API servers
-# have, and must have all keys that they use. The keys of the stored Secrets show which keys those are.
+# have, and must have every key that they encrypt with. To find those keys, reads the key names from the Secrets in
+# etcd.
 encryption_place() {
   local in_use first file=$ENCRYPTION_TARGET missing
   poll 60 "etcd to return the key names of the stored Secrets" encryption_read_in_use
@@ -126,15 +129,15 @@ encryption_place() {
   write_if_changed "$file" "$ENCRYPTION_FILE" 0600 || true
 }
 
-# Succeeds if this node's API server uses an encryption configuration. An adopted API server has none until its first
-# rollout.
+# Succeeds if this node's API server uses an encryption configuration. On an adopted node, the API server has no such
+# configuration until kubeadm-ha first updates the node.
 encryption_is_read() {
   [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] ||
     grep -q -- '--encryption-provider-config=' "$MANIFESTS/kube-apiserver.yaml"
 }
 
-# encryption_read_new NODE ADDRESS: adds the new write key for decryption only, and waits until this node's API server
-# has loaded it.
+# encryption_read_new NODE ADDRESS: the first phase of a key rotation. Adds the new key for decryption only, and waits
+# until this node's API server has loaded it.
 encryption_read_new() {
   local now wanted first dropped
   encryption_refuse_others
@@ -160,9 +163,9 @@ encryption_read_new() {
     "$(encryption_sum "$ENCRYPTION_BEFORE")"
 }
 
-# Writes the configured file. First waits until every API server has loaded the new write key, and checks that no Secret
-# uses a key that is being removed. The other API servers may have loaded this node's current file, the configured file
-# or the intermediate file.
+# The second phase of a key rotation: writes the desired encryption configuration, so that this API server encrypts with
+# the new key. First waits until every API server has loaded the new key, and checks that no Secret uses a key that is
+# being removed. Each API server may have loaded this node's current file, ENCRYPTION_TARGET or ENCRYPTION_BEFORE.
 encryption_write_first() {
   local now dropped left first file loaded=()
   ! cmp -s "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" || return 0

@@ -15,13 +15,13 @@ evict_pod() {
     kube create --raw "/api/v1/namespaces/$1/pods/$2/eviction" -f - >/dev/null
 }
 
-# evict_list NODE: records the pods to evict.
+# evict_list NODE: writes the list of pods to evict to a file, for evict_all.
 evict_list() {
   evict_movable "$1" >"$INPUT/to-go"
 }
 
-# evict_all NODE: requests the eviction of each recorded pod that still exists, and succeeds when none remain. A
-# PodDisruptionBudget may reject a request temporarily.
+# evict_all NODE: requests the eviction of the pods that evict_list found, and succeeds when all of them are gone. A
+# PodDisruptionBudget may reject a request temporarily, so call this function repeatedly.
 evict_all() {
   local list namespace name
   list=$(evict_movable "$1") || return 1

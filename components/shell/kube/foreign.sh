@@ -24,9 +24,9 @@ foreign_fix() {
     "'kubeadm reset --force && rm -rf /etc/kubernetes /var/lib/kubeadm-ha' on $(hostname), then run 'pulumi up' again"
 }
 
-# Fails if the machine is a control-plane node with this cluster's CA that kubeadm-ha did not create, or if it runs an
-# unrelated etcd. Both look like an incomplete join, and would be wiped. kubeadm-ha recognizes its own nodes by
-# NODE_SECURITY, which it creates before kubeadm runs.
+# Fails if the machine runs an unrelated etcd, or is a control-plane node of this cluster that kubeadm-ha did not
+# create. Both cases look like an incomplete join, so the cleanup before a join would delete their data. kubeadm-ha
+# recognizes its own nodes by the directory $NODE_SECURITY, which it creates before kubeadm runs.
 foreign_refuse_control_plane() {
   [ ! -d "$NODE_SECURITY" ] || return 0
   if [ -e "$MANIFESTS/kube-apiserver.yaml" ] && cmp -s "$INPUT/pki/ca.crt" "$PKI/ca.crt"; then

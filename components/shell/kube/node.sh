@@ -7,12 +7,12 @@ NODE_SECURITY=/etc/kubernetes/security
 NODE_PATCHES=/etc/kubernetes/patches
 # The data directory of the stacked etcd member. Empty if etcd is external; the node then manages no etcd members.
 NODE_ETCD_DATA=$(cat "$INPUT/etcd-data-dir" 2>/dev/null || true)
-# Contains the fingerprint of the cluster CA. Written when init or join has finished.
+# A file with the checksum of the cluster's CA certificate. Written when `kubeadm init` or `kubeadm join` has finished.
 NODE_MARKER=$STATE/member
-# Marker files for clusters whose CA keys exist only on the nodes. The first means that kubeadm generated the CAs on
-# this node. The second means that this node downloaded them from another node.
+# These files are used only if the CA keys are on the nodes and not in the Pulumi state. NODE_AUTHORITY exists if
+# kubeadm generated the CAs on this node. NODE_DOWNLOADED exists if this node downloaded them from another node.
 NODE_AUTHORITY=$STATE/authority NODE_DOWNLOADED=$STATE/downloaded
-# A marker file that exists from the adoption of a node until its first rollout.
+# This file exists from the adoption of an existing node until kubeadm-ha first updates the node.
 # shellcheck disable=SC2034
 NODE_ADOPTED=$STATE/adopted
 # A find(1) expression for kubeadm's static pod manifests. The user may have others, such as a load balancer.
@@ -71,7 +71,8 @@ node_refuse_reset() {
       "$(node_again "$1")"
 }
 
-# node_again NODE: prints the command that rejoins a machine which the Pulumi state already records as joined.
+# node_again NODE: prints the `pulumi up` command that joins the machine again, although the Pulumi state shows that it
+# has already joined.
 node_again() {
   local step steps=("$1-prepare" "$1-stage" "$1-join" "rollout-$1")
   ! node_has_authority || steps+=(upload "$1-download")
@@ -79,15 +80,15 @@ node_again() {
   for step in "${steps[@]}"; do printf " --replace '**-%s'" "$step"; done
 }
 
-# Succeeds if kubeadm distributes the CA keys: this control-plane node generated or downloaded them, or is joining
-# without a CA key in its input.
+# Succeeds if the CA keys come from kubeadm and not from Pulumi. That is the case if this control-plane node generated
+# or downloaded the keys, or is joining without a CA key in its input files.
 node_has_authority() {
   [ -f "$NODE_AUTHORITY" ] || [ -f "$NODE_DOWNLOADED" ] ||
     { [ -f "$INPUT/join.yaml" ] && [ -f "$INPUT/kubeadm.yaml" ] && [ ! -f "$INPUT/pki/ca.key" ]; }
 }
 
-# Succeeds if kubeadm has started an init or a join here, whether or not it finished. The first file that kubeadm writes
-# on a control-plane node is the API server key. If a full disk truncated that key, kubeadm would reject it on every
+# Succeeds if `kubeadm init` or `kubeadm join` has started on this machine, whether or not it finished. The API server
+# key counts too, because kubeadm writes it first. If a full disk truncated that key, kubeadm would reject it on every
 # retry.
 node_has_traces() {
   [ -e /etc/kubernetes/kubelet.conf ] || [ -e /etc/kubernetes/bootstrap-kubelet.conf ] ||
@@ -115,7 +116,7 @@ node_place_security() {
   done
 }
 
-# Deletes the files that are no longer configured.
+# Deletes the API server's configuration files in $NODE_SECURITY that are no longer configured.
 node_tidy_security() {
   local file
   for file in "$NODE_SECURITY"/*; do
@@ -157,7 +158,7 @@ node_keyless_fix() {
   fi
 }
 
-# Replaces the entire directory, because kubeadm applies every patch in it.
+# Installs the kubeadm patches. Deletes the old directory first, because kubeadm applies every patch in it.
 node_place_patches() {
   local file
   rm -rf "$NODE_PATCHES"
@@ -182,8 +183,8 @@ node_clear() {
   node_restore_shared
 }
 
-# Saves the shared PKI files, because `kubeadm reset` deletes them. If only the nodes have the CA keys, no step sends
-# them again, and the first node may have the only copy. The copy is on disk so that it survives a crash.
+# Copies the shared CAs and keys to $NODE_KEPT, because `kubeadm reset` deletes them. If the CA keys are not in the
+# Pulumi state, this node may have the only copy. The copy is on disk so that it survives a crash.
 node_keep_shared() {
   local file
   [ -f "$PKI/ca.key" ] && [ ! -d "$NODE_KEPT" ] || return 0
@@ -192,7 +193,7 @@ node_keep_shared() {
   for file in "${NODE_SHARED[@]}"; do
     [ ! -f "$PKI/$file" ] || cp -p "$PKI/$file" "$NODE_KEPT.new/$file"
   done
-  # Sync the file contents as well as the directory, because in certificate mode kubeadm there may be no other copy.
+  # Sync to disk before and after the rename, because these files may be the only copy of the CA keys.
   sync -f "$NODE_KEPT.new" && mv "$NODE_KEPT.new" "$NODE_KEPT" && sync -f "$STATE"
 }
 
@@ -204,8 +205,9 @@ node_restore_shared() {
   rm -rf "$NODE_KEPT"
 }
 
-# node_refuse_other_network NAMESPACES: fails if a different CNI configuration sorts before flannel's. containerd uses
-# the first file by name, so this node's pods could not reach other pods although the Node is Ready.
+# node_refuse_other_network NAMESPACES: if NAMESPACES includes kube-flannel, fails if a file in /etc/cni/net.d sorts
+# before flannel's file. containerd uses the first file by name, so this node's pods could not reach other pods although
+# the Node is Ready.
 node_refuse_other_network() {
   local first
   [[ ,$1, == *,kube-flannel,* ]] || return 0

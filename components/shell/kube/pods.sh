@@ -51,7 +51,7 @@ pods_stop() {
   done
 }
 
-# pods_ended POD
+# pods_ended POD: succeeds if no process listens on the static pod's port.
 pods_ended() {
   local listening
   listening=$(ss -Hltn "sport = :$(pods_port "$1")") || return 1

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Checks that the pod and Service CIDRs do not overlap the machine's networks. Sourced, never run.
 
-# ranges_refuse_taken FILE [FIX]: fails if a network of this machine, such as Docker's, is inside a CIDR in the kubeadm
-# configuration FILE. Routing to those addresses would be ambiguous. The default FIX is for a cluster that does not
-# exist yet.
+# ranges_refuse_taken FILE [FIX]: fails if a network of this machine, such as Docker's, is inside the pod or Service
+# CIDR in the kubeadm configuration FILE. Routing to those addresses would be ambiguous. FIX is the advice in the error.
+# The default advice is to choose a different CIDR, which is possible only for a new cluster.
 ranges_refuse_taken() {
   local option range taken fix=${2:-}
   while read -r option range; do
@@ -14,8 +14,8 @@ ranges_refuse_taken() {
   done < <(sed -nE 's/^ *(pod|service)Subnet: "?([^" ]+)"?$/\1Cidr \2/p' "$1")
 }
 
-# ranges_refuse_taken_here NAMESPACES: runs the same check on a joining machine, but only with flannel. With other CNIs,
-# the machine may already have legitimate routes to the cluster's CIDRs.
+# ranges_refuse_taken_here NAMESPACES: fails if a joining machine has a network inside the pod or Service CIDR. Checks
+# only if NAMESPACES includes kube-flannel. With other CNIs, the machine may already have valid routes to those CIDRs.
 ranges_refuse_taken_here() {
   [[ ,$1, != *,kube-flannel,* ]] ||
     ranges_refuse_taken "$INPUT/kubeadm.yaml" \

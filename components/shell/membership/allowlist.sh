@@ -4,12 +4,13 @@
 load shell/kube/api
 
 ALLOWLIST_CONFIGMAP=kubeadm-ha-nodes
-# Local copies. ALLOWLIST has one line per machine, starting with its name. ALLOWLIST_FORMER has the names of the
-# machines that were removed from the allowlist.
+# Local copies of the ConfigMap's data. The file ALLOWLIST has one line per configured machine, starting with its name.
+# The file ALLOWLIST_FORMER has the names of the machines that were removed from the configuration.
 ALLOWLIST=$INPUT/admitted
 ALLOWLIST_FORMER=$INPUT/admitted-former
 
-# allowlist_read: writes both local copies, which are empty if no allowlist exists yet. Fails if the API request fails.
+# allowlist_read: copies the allowlist ConfigMap to the files $ALLOWLIST and $ALLOWLIST_FORMER. Both are empty if the
+# ConfigMap does not exist yet. Fails if the API request fails.
 allowlist_read() {
   local list
   list=$(kube -n kube-system get configmap "$ALLOWLIST_CONFIGMAP" --ignore-not-found \
@@ -22,7 +23,8 @@ allowlist_names() {
   cut -d' ' -f1 "$ALLOWLIST"
 }
 
-# allowlist_has NAME: avoids a pipe, which would fail with SIGPIPE if grep finds the name early in a long list.
+# allowlist_has NAME: succeeds if the machine NAME is on the allowlist. Uses no pipe, because a pipe would fail with
+# SIGPIPE if grep finds the name early in a long list.
 allowlist_has() {
   grep -qxF -- "$1" < <(allowlist_names)
 }
@@ -34,8 +36,8 @@ allowlist_only() {
   if [ -s "$ALLOWLIST" ]; then awk 'NR == FNR { listed[$1]; next } $1 in listed' "$ALLOWLIST" -; else cat; fi
 }
 
-# allowlist_control_planes: like kube_control_planes, but omits the nodes that are being removed. No step may wait for
-# such a node, because it may be down, and reconcile.sh removes it only at the end of the update.
+# allowlist_control_planes: prints "NAME ADDRESS" for each control-plane node, except nodes that are being removed. No
+# script may wait for such a node, because it may be down, and reconcile.sh removes it only at the end of the update.
 allowlist_control_planes() {
   local known
   known=$(kube_control_planes) || return 1

@@ -10,9 +10,9 @@ REMOVAL_DRAIN=300
 # nodes, so this limit prevents two of three nodes from being replaced at the same time.
 REMOVAL_VOTERS=2
 
-# removal_run NODE [STOP_API STOP_ETCD PEER_URL HOSTNAME]: every removal of a control-plane node goes through this
-# function. A node that removes itself also passes the functions that stop its API server and its etcd, its etcd peer
-# URL, and the hostname that labels its API server lease.
+# removal_run NODE [STOP_API STOP_ETCD PEER_URL HOSTNAME]: drains a control-plane node, removes its etcd member, and
+# deletes its Node. The optional arguments are for a node that removes itself. STOP_API and STOP_ETCD are functions that
+# stop its API server and its etcd. PEER_URL is its etcd peer URL, and HOSTNAME is the label on its API server's Lease.
 removal_run() {
   local node=$1 stop_api=${2:-:} stop_etcd=${3:-:} id=""
   [ -z "$NODE_ETCD_DATA" ] || removal_check_quorum "$node"
@@ -44,8 +44,8 @@ removal_keeps_quorum() {
   fi
 }
 
-# removal_check_quorum NODE: fails before any pod is evicted if etcd would lose quorum without the node. Other nodes may
-# be leaving at the same time, so the check is repeated later under the lock.
+# removal_check_quorum NODE: fails if etcd would lose quorum without the node. Call it before evicting any pod. Other
+# nodes may be leaving at the same time, so the check is repeated later while the etcd lock is held.
 removal_check_quorum() {
   local id
   id=$(etcd_member_id "$1")
@@ -81,9 +81,10 @@ removal_delete_node() {
     -l "apiserver.kubernetes.io/identity=kube-apiserver,kubernetes.io/hostname in ($1${2:+,$2})"
 }
 
-# removal_stragglers: prints the control-plane nodes that were removed from the allowlist but still have a Node or an
-# etcd member. Fails if the API or etcd cannot be queried. A node that failed during its join has no control-plane label
-# yet, so unlabelled Nodes count too, unless they are Ready: kubeadm-ha does not manage those.
+# removal_stragglers: prints the control-plane nodes that were removed from the configuration but still have a Node or
+# an etcd member. Fails if the API or etcd cannot be queried. Includes Nodes without the control-plane label if they are
+# not Ready, because a failed join leaves such a Node. Skips Ready Nodes without the label, which kubeadm-ha does not
+# manage.
 removal_stragglers() {
   local nodes members="" ready='{.status.conditions[?(@.type=="Ready")].status}'
   [ -s "$ALLOWLIST_FORMER" ] || return 0

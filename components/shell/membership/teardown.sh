@@ -1,15 +1,17 @@
 #!/usr/bin/env bash
-# Marks and detects a teardown of the entire cluster, during which machines leave without draining or checking quorum.
+# Records and detects that the entire cluster is being destroyed. Machines then leave without a drain or a quorum check.
 # Sourced, never run.
 load shell/kube/api shell/etcd/client
 
-# The mark is a Unix timestamp. It is stored in a file on the machine, in a Node annotation (for workers, which can read
-# little else), and in etcd (for members that are no longer configured, and so are not notified). It expires after 15
-# minutes, so that an aborted destroy does not disable the safety checks permanently.
+# The start of a cluster teardown is recorded as a Unix timestamp in three places: a file on the machine, a Node
+# annotation, and an etcd key. Workers read the annotation, because they can read little else. etcd members that are no
+# longer configured read the key, because they get no file. The timestamp expires after 15 minutes, so that an aborted
+# `pulumi destroy` does not disable the safety checks permanently.
 TEARDOWN_FILE=$STATE/dissolving
 TEARDOWN_MARK=kubeadm-ha/dissolving
 
-# Sets the mark. The Node annotations and the etcd key are best effort.
+# Records that the cluster is being destroyed: writes the current time to a local file, to an annotation on every Node,
+# and to an etcd key. Only the local file is required to succeed.
 teardown_mark() {
   mkdir -p "$STATE"
   date +%s >"$TEARDOWN_FILE"
@@ -18,7 +20,8 @@ teardown_mark() {
   ! teardown_has_member || etcd_ctl put "$TEARDOWN_MARK" "$(cat "$TEARDOWN_FILE")" >/dev/null 2>&1 || true
 }
 
-# teardown_unmark: clears the mark. Called when a machine joins or is updated, which shows that the destroy was aborted.
+# teardown_unmark: deletes the file, the annotations and the etcd key which show that the cluster is being destroyed.
+# Called when a machine joins or is updated, because that means that `pulumi destroy` was aborted.
 teardown_unmark() {
   [ -f "$TEARDOWN_FILE" ] || return 0
   [ ! -f "$KUBE_CONFIG" ] || kube annotate nodes --all "$TEARDOWN_MARK-" >/dev/null 2>&1 || true
@@ -30,8 +33,9 @@ teardown_is_marked() {
   teardown_is_recent "$(cat "$TEARDOWN_FILE" 2>/dev/null)"
 }
 
-# teardown_or COMMAND…: runs COMMAND unless the cluster is being torn down. A machine that an interrupted update dropped
-# from the configuration is not notified. It finds the mark in etcd while it waits for members that are already gone.
+# teardown_or COMMAND…: runs COMMAND unless the entire cluster is being destroyed. A machine that an interrupted update
+# dropped from the configuration has no $TEARDOWN_FILE, so COMMAND would wait for etcd members that are already gone.
+# While COMMAND waits, this function therefore also looks for the teardown timestamp in etcd.
 # shellcheck disable=SC2034,SC2154  # variables of load.sh
 teardown_or() {
   ! teardown_is_marked || return 0
@@ -45,7 +49,8 @@ teardown_or() {
   exit "$attempted"
 }
 
-# Reads the mark from this machine's member with a serializable read, which works without quorum.
+# Succeeds if etcd has a recent timestamp which shows that the cluster is being destroyed. Uses a serializable read from
+# this machine's member, which works without quorum.
 teardown_in_etcd() {
   local said
   teardown_has_member || return 1
@@ -57,7 +62,7 @@ teardown_has_member() {
   [ -f "$MANIFESTS/etcd.yaml" ] || [ -f "$STATE/etcd" ]
 }
 
-# teardown_node NODE: succeeds if the Node has a teardown mark that has not expired.
+# teardown_node NODE: succeeds if the Node's annotation shows that a cluster teardown started in the last 15 minutes.
 teardown_node() {
   teardown_is_recent "$(kube get node "$1" -o "jsonpath={.metadata.annotations.kubeadm-ha/dissolving}" 2>/dev/null)"
 }

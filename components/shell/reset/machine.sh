@@ -9,8 +9,8 @@
 load shell/host/original-files shell/kube/node shell/etcd/member shell/kube/approver shell/backup/schedule
 load shell/reset/pods shell/reset/network shell/reset/software
 
-# The entries of /etc/kubernetes to delete. RESET_SIGNS are deleted last, because they show that the machine is a node
-# and which cluster it belongs to.
+# The files and directories in /etc/kubernetes that a reset deletes. The entries in RESET_SIGNS are deleted last,
+# because a retry after an interrupted reset needs them to recognize the node and its cluster.
 RESET_CONFIGURATION=(patches tmp admin.conf super-admin.conf controller-manager.conf scheduler.conf)
 RESET_SIGNS=(discovery.conf manifests security bootstrap-kubelet.conf kubelet.conf pki)
 RESET_HOME=${PKI%/*}
@@ -69,8 +69,9 @@ reset_is_node() {
   return 1
 }
 
-# reset_refuse_foreign FINGERPRINT FILE: fails if the recorded FINGERPRINT or the CA in FILE exists and does not match
-# the CA in the input. If the input has no CA, ownership cannot be verified, so a machine of any cluster is refused.
+# reset_refuse_foreign FINGERPRINT FILE: fails if the machine belongs to a different cluster. Compares the CA in the
+# input with FINGERPRINT, the CA checksum stored on the machine, and with the CA certificate FILE. An empty FINGERPRINT
+# or a missing FILE is skipped. If the input has no CA, a machine of any cluster is refused.
 reset_refuse_foreign() {
   local found wanted=none
   [ ! -f "$INPUT/pki/ca.crt" ] || wanted=$(node_fingerprint "$INPUT/pki/ca.crt")
@@ -85,7 +86,8 @@ reset_refuse_foreign() {
   done
 }
 
-# Deletes the data of a stacked etcd member. The data directory in the manifest takes precedence over the input.
+# Deletes the data of a stacked etcd member. Reads the data directory from the etcd manifest, or from the script's input
+# if the manifest is gone.
 reset_etcd_data() {
   local data
   data=$(sed -n 's/^ *- --data-dir=//p' "$MANIFESTS/etcd.yaml" 2>/dev/null || true)
@@ -99,7 +101,8 @@ reset_data() {
   reset_remove_empty "$1"
 }
 
-# The logs contain user data, especially the audit log. Users who need them must ship them elsewhere before the reset.
+# Deletes the pod logs and the audit log, because they contain user data. Users who need these logs must copy them
+# before the machine is reset.
 reset_logs() {
   rm -rf /var/log/pods /var/log/containers /var/log/kubernetes/audit
   reset_remove_empty /var/log/kubernetes
@@ -119,13 +122,14 @@ reset_configuration() {
   reset_remove_empty "$RESET_HOME"
 }
 
-# reset_remove_empty DIRECTORY…: keeps mount points and directories that are not empty.
+# reset_remove_empty DIRECTORY…: deletes each directory, unless it is a mount point or is not empty.
 reset_remove_empty() {
   rmdir "$@" 2>/dev/null || true
 }
 
-# Reverts only our own edits to system files, because the user may have changed the rest since. This takes effect at the
-# next boot, because running processes may depend on the current kernel settings.
+# Reverts kubeadm-ha's edits to /etc/fstab and the SELinux configuration. Only those lines are reverted, because the
+# user may have changed other lines. The change applies at the next boot, because running processes may depend on the
+# current kernel settings.
 reset_host() {
   reset_edit /etc/fstab 's/^# kubeadm-ha: //'
   if grep -qs '^SELINUX=enforcing' "$STATE/before$RESET_SELINUX"; then
@@ -142,8 +146,8 @@ reset_edit() {
   rm -f "$STATE/before$1" "$STATE/before$1.absent"
 }
 
-# Deletes the files of failed steps, which include keys, and the machine's state. The ownership markers are deleted
-# last.
+# Deletes kubeadm-ha's state on the machine, and the input files that failed scripts left behind, which include keys.
+# The files that identify the machine's cluster are deleted last.
 reset_state() {
   local entry
   for entry in /run/kubeadm-ha/*; do

@@ -2,8 +2,8 @@
 # Removes the network interfaces and packet filter rules of pods and Services from a machine. Sourced, never run.
 load shell/kube/node
 
-# The chains of kube-proxy, the kubelet and flannel. CNI plugins add a comment with the network name to each rule, and
-# flannel's network is named "cbr0".
+# Patterns that match the cluster's iptables rules. The first matches the chains of kube-proxy, the kubelet and flannel.
+# The second matches the comment that CNI plugins add to each rule of flannel's network, which is named "cbr0".
 RESET_NETWORK_CHAINS='^(KUBE|FLANNEL)-'
 RESET_NETWORK_NOTE='name: \\"cbr0\\"'
 # A machine may have used either iptables backend, with IPv4 or IPv6.
@@ -23,7 +23,8 @@ reset_network() {
   node_clear_network
 }
 
-# reset_network_filter PROGRAM: deletes the cluster's rules in one transaction per table, and keeps all other rules.
+# reset_network_filter PROGRAM: deletes the cluster's iptables rules in one transaction per table, and keeps all other
+# rules. PROGRAM is an iptables variant, such as iptables-nft.
 reset_network_filter() {
   timeout 20 "$1-save" 2>/dev/null >"$INPUT/filter" || return 0
   reset_network_removal "$INPUT/filter" >"$INPUT/removal"

@@ -5,8 +5,8 @@
 # containerd's runtime state for pods.
 RESET_PODS_RUNTIME=/run/containerd
 
-# Kills the processes directly, because containerd would wait for each container. Then deletes containerd's records of
-# them, if containerd responds.
+# Kills all pod processes directly, because containerd would wait for each container to stop. Then deletes their tasks
+# and containers from containerd, if containerd responds.
 reset_pods() {
   begin "stopping the pods on $(hostname)"
   poll 30 "the pod processes on $(hostname) to exit" reset_pods_kill
@@ -37,9 +37,9 @@ reset_pods_kill() {
   return 1
 }
 
-# Prints the PIDs in the kubepods cgroups (one per controller with cgroup v1), and the PIDs of their containerd shims. A
-# container on this machine may itself be a Kubernetes node. Its pods are skipped, because their cgroups are nested
-# deeper and their shims are in a different PID namespace.
+# Prints the PIDs of all pod processes (in the kubepods cgroups) and of their containerd shims. With cgroup v1, each
+# controller has its own kubepods cgroup. If a container on this machine is itself a Kubernetes node, its pods are
+# skipped: their cgroups are nested deeper, and their shims are in a different PID namespace.
 reset_pods_processes() {
   local root file own
   for root in /sys/fs/cgroup/kubepods* /sys/fs/cgroup/*/kubepods*; do

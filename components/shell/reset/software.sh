@@ -5,11 +5,12 @@ load shell/kube/approver shell/etcd/member
 
 RESET_SOFTWARE_PROGRAMS=/usr/local/bin
 RESET_SOFTWARE_UNITS=/etc/systemd/system
-# Records that an earlier version installed a bundle, because the reset deletes that evidence together with the images.
+# This file records that a bundle was installed. For earlier versions of kubeadm-ha, the only other sign of a bundle is
+# in containerd's data directory, which the reset deletes.
 RESET_SOFTWARE_BUNDLE=$STATE/had-bundle
 
+# Removes the software, package holds and repositories that kubeadm-ha added, and disables the services that it enabled.
 # Packages stay installed, because removing them runs third-party scripts and removes the packages that depend on them.
-# Only their holds and repositories are removed, and the services that kubeadm-ha enabled are disabled.
 reset_software() {
   if reset_software_is_ours containerd; then
     reset_software_stop containerd
@@ -25,7 +26,7 @@ reset_software() {
   original_is_known || reset_software_former
   reset_software_by_name
   timeout 60 systemctl daemon-reload || true
-  # A containerd that was installed before kubeadm-ha still runs with our configuration, so restart it.
+  # If containerd was installed before kubeadm-ha, restart it so that it loads its restored original configuration.
   if { [ -f "$CONTAINERD_STARTED" ] || [ -f "$NODE_MARKER" ]; } && systemctl cat containerd >/dev/null 2>&1; then
     timeout 100 systemctl try-restart containerd ||
       fail "containerd on $(hostname) does not start with its original configuration" "" \
@@ -33,8 +34,9 @@ reset_software() {
   fi
 }
 
-# reset_software_is_ours SERVICE: succeeds if kubeadm-ha enabled the service. A containerd that already had data is not
-# ours even if it was disabled, because another service, such as Docker, may start it.
+# reset_software_is_ours SERVICE: succeeds if kubeadm-ha enabled the service. Fails for a containerd that had data
+# before kubeadm-ha used it, even if the service was disabled then. Another service, such as Docker, may start that
+# containerd.
 reset_software_is_ours() {
   [ "$1" != containerd ] || ! original_is_known || original_was_absent "$CONTAINERD_DATABASE" ||
     [ ! -x /usr/bin/containerd ] || return 1
@@ -47,7 +49,8 @@ reset_software_is_ours() {
   esac
 }
 
-# Succeeds if a bundle was installed. For earlier versions, the only evidence is the record of imported images.
+# Succeeds if the software was installed from a bundle. Detects this by the list of imported images, because earlier
+# versions of kubeadm-ha left no other sign.
 reset_software_has_bundle() {
   if [ -d "$BUNDLE_IMPORTED" ] && [ -d "$STATE" ]; then : >"$RESET_SOFTWARE_BUNDLE"; fi
   [ -f "$RESET_SOFTWARE_BUNDLE" ]
@@ -79,7 +82,7 @@ reset_software_containerd_data() {
   reset_remove_empty "$CONTAINERD_DATA"
 }
 
-# Deletes the files that are named after kubeadm-ha, even if save_original has no record of them.
+# Deletes the files with "kubeadm-ha" in their path, even if save_original did not record that kubeadm-ha created them.
 reset_software_by_name() {
   rm -f /etc/sysctl.d/90-kubeadm-ha.conf /etc/modules-load.d/kubeadm-ha.conf "$CONTAINERD_DROP_IN" \
     $RESET_SOFTWARE_UNITS/kubelet.service.d/{05-kubeadm-ha,20-kubeadm-ha-etcd}.conf "$APPROVER_SCRIPT" \
@@ -88,8 +91,8 @@ reset_software_by_name() {
   reset_remove_empty "${CONTAINERD_DROP_IN%/*}" $RESET_SOFTWARE_UNITS/kubelet.service.d "${APPROVER_SCRIPT%/*}"
 }
 
-# Cleans up a machine that an earlier version set up, using the marker files of that version. Those versions saved no
-# originals, so the files that they replaced cannot be restored.
+# Deletes the files that an earlier version of kubeadm-ha installed. Such a version saved no copies of the files that it
+# replaced, so the originals cannot be restored.
 reset_software_former() {
   local name
   for name in $(containerd_hosts_stale); do

@@ -59,9 +59,9 @@ software_apt_others() {
   done
 }
 
-# software_apt_keyring URL FINGERPRINT KEY: prints the keyring to use for the repository. This is KEY, unless an
-# existing source for URL has a keyring with the same key. If two sources for one repository name different keyrings,
-# apt refuses to read any source.
+# software_apt_keyring URL FINGERPRINT KEY: prints the path of the keyring for the repository at URL. The default is the
+# file KEY. If another apt source for URL already has a keyring with the same key, prints that keyring instead. apt
+# refuses to read any source if two sources for one repository name different keyrings.
 software_apt_keyring() {
   local file keyring
   read -r file keyring < <(software_apt_others "$1") || true
@@ -77,7 +77,8 @@ software_apt_keyring() {
   fi
 }
 
-# software_apt_refresh_keyring KEYRING KEY: replaces an expired copy of KEY. apt infers the format from the file name.
+# software_apt_refresh_keyring KEYRING KEY: overwrites the expired KEYRING with the key file KEY. Converts the key to
+# binary unless KEYRING ends in .asc, because apt infers the format from the file name.
 software_apt_refresh_keyring() {
   say "refreshing the expired key $1"
   if [[ $1 == *.asc ]]; then cat "$2"; else software_keys_gpg --dearmor <"$2"; fi >"$WORK/keyring" ||

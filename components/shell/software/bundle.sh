@@ -14,7 +14,8 @@ BUNDLE_INSTALLED=$STATE/bundle
 BUNDLE_FILES=
 declare -gA BUNDLE_SUMS=()
 
-# bundle_name SOURCE SHA256: selects the bundle in steps that have no bundle.env in their input.
+# bundle_name SOURCE SHA256: writes the bundle's location and checksum to bundle.env, for scripts whose input does not
+# include that file.
 bundle_name() {
   mkdir -p "$INPUT/software"
   printf 'SOURCE=%q SHA256=%q\n' "$1" "$2" >"$INPUT/software/bundle.env"
@@ -71,7 +72,6 @@ bundle_fetch() {
   [ "$(bundle_sums "${@/#/$BUNDLE_FILES/}")" = "${wanted%$'\n'}" ] || bundle_blame "$@"
 }
 
-# bundle_has FILE
 bundle_has() {
   [ -n "${BUNDLE_SUMS[$1]:-}" ]
 }
@@ -124,8 +124,8 @@ bundle_install_node() {
   software_put "$BUNDLE_FILES/SHA256SUMS" "$BUNDLE_INSTALLED" 0644
 }
 
-# bundle_is_installed: succeeds if this bundle is the last installed bundle. Call bundle_use first. bundle_runtime
-# cannot show this, because it omits binaries that are not services, such as runc.
+# bundle_is_installed: succeeds if the configured bundle is the bundle that was installed last. Call bundle_use first.
+# Compares the whole SHA256SUMS file, because bundle_runtime omits binaries that are not services, such as runc.
 bundle_is_installed() {
   cmp -s "$BUNDLE_FILES/SHA256SUMS" "$BUNDLE_INSTALLED"
 }
@@ -138,7 +138,7 @@ bundle_runtime() {
   [ ! -f "$INPUT/software/proxy.conf" ] || cat "$INPUT/software/proxy.conf"
 }
 
-# Contains one file per imported image archive, which lists the names of the archive's images.
+# A directory with one file per imported image archive. Each file lists the names of the images in that archive.
 BUNDLE_IMPORTED=$CONTAINERD_DATA/kubeadm-ha
 
 # bundle_missing_archives: prints "SUM FILE" for each archive with an image that containerd does not have. Call

@@ -6,19 +6,20 @@ load shell/host/original-files shell/software/files
 
 CONTAINERD_DROP_IN=/etc/systemd/system/containerd.service.d/kubeadm-ha-proxy.conf
 CONTAINERD_DATA=/var/lib/containerd
-# Exists as soon as containerd has run once.
+# containerd's metadata database. It exists if containerd has ever run on this machine.
 CONTAINERD_DATABASE=$CONTAINERD_DATA/io.containerd.metadata.v1.bolt/meta.db
-# The fingerprint of the binaries and configuration that the services were last started with.
+# A file with a hash of the binaries and configuration that containerd and the kubelet were last started with.
 CONTAINERD_STARTED=$STATE/started
-# Marks an adopted node, whose containerd configuration is kept because it may contain other runtimes and passwords.
+# This file exists on an adopted node. kubeadm-ha then keeps the node's containerd configuration, because it may contain
+# other runtimes and passwords.
 CONTAINERD_OWN=$STATE/own-containerd
 # The registry configuration. containerd reads it for each pull, so a change needs no restart.
 CONTAINERD_CERTS=/etc/containerd/certs.d
 # Lists the files that kubeadm-ha wrote to CONTAINERD_CERTS, one per line.
 CONTAINERD_MIRRORS=$STATE/mirrors
 
-# Records the state that installing a package changes: whether the services are enabled, and whether containerd has
-# data.
+# Records whether containerd and the kubelet are enabled, and whether containerd has data. Installing their packages
+# changes both, and resetting the machine restores the original state.
 containerd_save_original() {
   original_save_enabled containerd
   original_save_enabled kubelet
@@ -29,7 +30,7 @@ containerd_save_original() {
 containerd_place() {
   local file
   [ -e "$CONTAINERD_OWN" ] || software_put "$1" /etc/containerd/config.toml 0644
-  # A CA file is written before the hosts.toml that refers to it, and deleted after it.
+  # Write each ca.crt before the hosts.toml that refers to it, and delete each ca.crt after its hosts.toml.
   for file in $(containerd_hosts_wanted); do
     software_put "$INPUT/software/certs.d/$file" "$CONTAINERD_CERTS/$file" "$(containerd_hosts_mode "$file")"
   done
@@ -59,8 +60,8 @@ containerd_hosts_mode() {
   if grep -q '^ *Authorization = ' "$INPUT/software/certs.d/$1"; then echo 0600; else echo 0644; fi
 }
 
-# containerd_hosts_stale: prints the files that kubeadm-ha wrote and that are no longer configured, CA files last.
-# Version 0.1 recorded only the registry name, which stands for that registry's hosts.toml.
+# containerd_hosts_stale: prints the registry files that kubeadm-ha wrote and that are no longer configured, CA files
+# last. kubeadm-ha 0.1 listed only the registry name, so a line without a slash means that registry's hosts.toml.
 containerd_hosts_stale() {
   local file
   [ -f "$CONTAINERD_MIRRORS" ] || return 0
@@ -79,13 +80,15 @@ containerd_hosts_differ() {
   [ -n "$(containerd_hosts_stale)" ]
 }
 
-# containerd_runs_with FINGERPRINT: succeeds if the services were started with this fingerprint. It is stored on disk,
-# because an interrupted run may have changed the files without restarting the services.
+# containerd_runs_with FINGERPRINT: succeeds if containerd is running and was started with the binaries and
+# configuration that have this hash. Checking the installed files is not enough, because an interrupted run may have
+# changed them without a restart.
 containerd_runs_with() {
   systemctl is-active --quiet containerd && [ "$(cat "$CONTAINERD_STARTED" 2>/dev/null)" = "$1" ]
 }
 
-# containerd_start FINGERPRINT: restarts both services with the installed files. Pods keep running.
+# containerd_start FINGERPRINT: restarts containerd and the kubelet, and saves FINGERPRINT, the hash of their binaries
+# and configuration. Pods keep running.
 containerd_start() {
   begin "starting containerd"
   mkdir -p "$MANIFESTS"
@@ -96,8 +99,8 @@ containerd_start() {
 }
 
 containerd_restart() {
-  # Without this, a control-plane node would not recover from a reboot, although its Node would look Ready for a while.
-  # Enabling also makes systemd reload changed units.
+  # Enable the services, or a control-plane node would not recover from a reboot, although its Node would look Ready for
+  # a while. `systemctl enable` also makes systemd reload changed units.
   systemctl enable --quiet containerd kubelet
   systemctl restart containerd
   # Resets the kubelet's restart counter. This fails harmlessly if systemd has not loaded the unit.

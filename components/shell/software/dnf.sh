@@ -33,7 +33,7 @@ software_dnf_default_containerd() {
 software_dnf_repository() {
   local file=$INPUT/$1.repo
   # metadata_expire makes a new patch release visible at once, instead of after dnf's default of two days.
-  # skip_if_unavailable keeps dnf working for other users of the machine, because only steps have the proxy settings.
+  # skip_if_unavailable keeps dnf working for other users, who may lack the proxy settings to reach this repository.
   printf '%s\n' "[$1]" "name=$1" "baseurl=$2" enabled=1 gpgcheck=1 "gpgkey=file://$3" "excludepkgs=$4" \
     metadata_expire=60 skip_if_unavailable=1 >"$file"
   write_if_changed "$file" "$DNF_REPOSITORIES/$1.repo" || true
@@ -44,10 +44,11 @@ software_dnf_key_file() {
   echo "$DNF_KEYS/kubeadm-ha-$1"
 }
 
-# software_dnf_refresh_imported FINGERPRINT KEY: rpm keeps its own copy of a key, and dnf does not update that copy.
+# software_dnf_refresh_imported FINGERPRINT KEY: replaces an expired signing key in the rpm database with the file KEY.
+# rpm keeps its own copy of each key, and dnf does not update that copy.
 software_dnf_refresh_imported() {
   local id=${1,,} imported
-  # rpm names a key by the last eight digits of its fingerprint, and from version 6 on by all of them.
+  # rpm before version 6 names a key by the last eight digits of its fingerprint. Later versions use all digits.
   for imported in "gpg-pubkey-${id: -8}" "gpg-pubkey-$id"; do
     rpm -q --qf '%{DESCRIPTION}\n' "$imported" >"$WORK/imported" || continue
     [[ -n $(software_keys_expired "$WORK/imported") && -z $(software_keys_expired "$2") ]] || continue
@@ -109,7 +110,8 @@ software_dnf_install_version_locked() {
     fail "cannot lock the version of $1 on $(hostname)" "" "see $LOGS/packages.log on that machine"
 }
 
-# Removes only version locks. The exclusions disappear when the .repo file is deleted.
+# Removes the version locks of the given packages. Packages held by `excludepkgs` are released when kubeadm-ha's .repo
+# file is deleted.
 software_dnf_release() {
   local package
   for package; do

@@ -5,7 +5,8 @@ load shell/host/rollback
 # Non-empty if replaced files are saved for a rollback.
 software_keeps=
 
-# software_begin_keeping: saves replaced files from now on. Call it before changing a running node.
+# software_begin_keeping: from now on, saves a rollback copy of each file that software_put replaces. Call it before
+# changing a running node.
 software_begin_keeping() {
   software_keeps=yes
 }

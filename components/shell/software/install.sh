@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
 # Installs a node's container runtime, binaries and images in the configured install mode. Sourced, never run. Only the
-# install step, the joins and the rollout use it.
-# Input: software/way (the install mode: bundle, packages or preinstalled), and the input that the mode's library lists.
+# scripts that install, join or update a node use it.
+# Input: software/way (the install mode: bundle, packages or preinstalled), and the files listed in the header of
+# bundle.sh or packages.sh.
 load shell/software/bundle shell/software/packages shell/software/images
 
 INSTALL_MODE=$(cat "$INPUT/software/way")
-# The package versions from before the change, for a rollback.
+# A file with the package versions from before the current update, for a rollback.
 SOFTWARE_VERSIONS=$ROLLBACK/packages
 # Holds the kubeadm binary of the target version during an upgrade, separate from the installed kubeadm.
 SOFTWARE_NEXT=$STATE/next
 
-# Saves everything that later installations replace, so that it can be rolled back (software_restore).
+# Prepares a rollback: saves the current package versions, and makes later installations save each file that they
+# replace.
 software_keep_replaced() {
   software_begin_keeping
   [ "$INSTALL_MODE" = packages ] && [ ! -f "$SOFTWARE_VERSIONS" ] || return 0
@@ -32,12 +34,13 @@ software_install() {
   esac
 }
 
-# software_use_kubeadm VERSION: makes the rest of this step use kubeadm VERSION. The installed kubeadm is not changed.
+# software_use_kubeadm VERSION: puts kubeadm VERSION first in PATH for the rest of this script. The installed kubeadm is
+# not changed.
 software_use_kubeadm() {
   local found
   software_refuse_kubelet "$1"
   [ "$(software_version)" != "$1" ] || return 0
-  # The stage step has normally downloaded it already. In preinstalled mode, the user must install it.
+  # host/install.sh has normally downloaded the new kubeadm already. In preinstalled mode, the user must install it.
   [ "$("$SOFTWARE_NEXT/kubeadm" version -o short 2>/dev/null)" = "v$1" ] || case $INSTALL_MODE in
     bundle) bundle_install bin/kubeadm "$SOFTWARE_NEXT/kubeadm" ;;
     packages) software_packages_unpack_kubeadm "$1" "$SOFTWARE_NEXT" ;;
@@ -68,7 +71,7 @@ software_is_to_come() {
   [ "$INSTALL_MODE" != preinstalled ] && [ "$(software_version) $(software_kubelet_version)" != "$1 $1" ]
 }
 
-# software_has_changed VERSION: succeeds if software_prefetch has work to do.
+# software_has_changed VERSION: succeeds if VERSION is not installed yet, or if containerd lacks images from the bundle.
 software_has_changed() {
   ! software_is_to_come "$1" || return 0
   [ "$INSTALL_MODE" = bundle ] || return 1
@@ -84,8 +87,8 @@ software_prefetch() {
   software_images "$1"
 }
 
-# software_runtime: prints the fingerprint of the binaries and configuration that the services must run with. Call it
-# after the installation.
+# software_runtime: prints a hash of the binaries and configuration that containerd and the kubelet must run with. Call
+# it after the installation.
 software_runtime() {
   case $INSTALL_MODE in
     bundle) bundle_runtime ;;
@@ -93,7 +96,8 @@ software_runtime() {
   esac | sha256sum
 }
 
-# software_use: loads the settings of the software source. Fails if the source is unavailable.
+# software_use: loads the settings of the bundle or the package repositories. Fails if the bundle or the package manager
+# is unavailable.
 software_use() {
   case $INSTALL_MODE in
     bundle) bundle_use ;;
@@ -111,7 +115,7 @@ software_differs() {
   ! containerd_runs_with "$(software_runtime)" || containerd_hosts_differ
 }
 
-# software_start: restarts the services, unless they already run with the installed software.
+# software_start: restarts containerd and the kubelet, unless they already run with the installed software.
 software_start() {
   local wanted
   [ "$INSTALL_MODE" != preinstalled ] || return 0

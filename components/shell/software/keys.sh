@@ -13,17 +13,20 @@ software_keys_fetch() {
     fail "the signing key of $1 at $2 has an unexpected fingerprint: ${found:-no key found}; nothing was installed" \
       "$3" \
       "verify who owns this key; if the repository has changed its key, set the new fingerprint in the configuration"
-  # gpg merges the copies, so a repository that serves an outdated copy cannot undo an extension of the expiry date.
+  # Import both the installed key and the downloaded key. gpg merges them and keeps the later expiry date, even if the
+  # repository serves an outdated copy.
   [ ! -f "$4" ] || software_keys_gpg --import "$4" || true
   software_keys_gpg --import "$WORK/key" || true
-  # Export only the checked key, because apt accepts data that gpg ignores.
+  # Export only the key whose fingerprint was checked. The download may contain other data that gpg ignores but apt
+  # would accept.
   software_keys_gpg --armor --export "$3" >"$WORK/key.asc" || true
   [ -s "$WORK/key.asc" ] || fail "gpg on $(hostname) cannot import the signing key of $1: $(tail -n 1 "$WORK/gpg")"
   software_keys_check_expiry "$1" "$2" "$WORK/key.asc"
   write_if_changed "$WORK/key.asc" "$4" || true
 }
 
-# software_keys_check_expiry NAME URL FILE: apt rejects an expired key. Whether rpm does depends on its version.
+# software_keys_check_expiry NAME URL FILE: checks whether the signing key in FILE has expired. With apt, an expired key
+# is an error. With dnf it is only a warning, because some versions of rpm accept expired keys.
 software_keys_check_expiry() {
   local date found fix setting=install.keyUrl example=", such as Release.key in the newest minor version's repository"
   date=$(software_keys_expired "$3")
@@ -35,7 +38,7 @@ software_keys_check_expiry() {
   warn "$found. If dnf rejects the packages, $fix."
 }
 
-# software_keys_gpg ARG…: runs gpg with a temporary keyring that is removed when the step exits.
+# software_keys_gpg ARG…: runs gpg with a temporary keyring that is removed when the script exits.
 software_keys_gpg() {
   GNUPGHOME=$WORK gpg --batch --quiet --no-autostart "$@" 2>"$WORK/gpg"
 }

@@ -22,8 +22,8 @@ software_packages_add() {
   esac
 }
 
-# software_packages_refresh_keys VERSION: downloads a key again if the machine's copy has expired. Nothing has to be
-# installed now, so a failure is only a warning.
+# software_packages_refresh_keys VERSION: downloads a repository's signing key again if the machine's copy has expired.
+# A failure is only a warning, because no package has to be installed now.
 software_packages_refresh_keys() {
   local repository key
   software_packages_use
@@ -182,8 +182,8 @@ software_packages_held() {
   done
 }
 
-# Records the existing holds. Skipped on a machine that an earlier version set up, because the holds may be that
-# version's.
+# Records which packages were held before kubeadm-ha added its own holds. Skipped on a machine that an earlier version
+# of kubeadm-ha set up, because that version may have added the holds.
 software_packages_note_held() {
   if [ -f "$SOFTWARE_PACKAGES_HELD" ] || [ -e "$STATE/before-unknown" ]; then return; fi
   software_packages_held >"$INPUT/held"

@@ -10,7 +10,10 @@ import { refuseProblems } from "../util/errors";
 import { backupProblems } from "./validation/backup";
 import { argumentPaths } from "./validation/plan";
 
-/** Renders the backup input files for machines that run etcd, as content by path. Empty if backups are disabled. */
+/**
+ * Renders the backup files for the machines that run etcd, as a map from file path to content. The map is empty if
+ * backups are disabled.
+ */
 export function backupFiles(
   options: BackupOptions | undefined,
   { mode, source = "", sha256 = "" }: InstallOptions,
@@ -28,8 +31,8 @@ export function backupFiles(
 }
 
 /**
- * Validates the backup options again after their Outputs resolve, and before they reach a machine. If `recipients`
- * resolved to nothing, the backups would not be encrypted.
+ * Validates the backup options again after their Outputs resolve, before they are sent to a machine. It rejects a
+ * `recipients` Output that resolves to undefined, because the backups would then not be encrypted.
  */
 export function validateResolvedBackup(options: BackupOptions, resolved: Backup): void {
   const problems = backupProblems({ options: { backup: plainValues(resolved) } }, argumentPaths);

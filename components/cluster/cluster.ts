@@ -52,8 +52,8 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     this.endpoint = endpoint;
     this.caCertificate = pki.trusted;
     this.kubeconfig = kubeconfig;
-    // `checked` has no value. As an output, it keeps the component provider's process running until the warning about
-    // an unreachable API server has been logged.
+    // `checked` has no value. It resolves after the test connection to the API server. Registering it as an output
+    // keeps the component provider's process running until a failed connection has been logged as a warning.
     this.registerOutputs({ endpoint, caCertificate: pki.trusted, kubeconfig, checked });
   }
 }

@@ -14,7 +14,7 @@ export interface Endpoint {
   alsoAt: pulumi.Input<string>[];
 }
 
-/** Returns the path of the argument that determines the cluster's endpoint. */
+/** Returns the name of the option that determines the cluster's API endpoint, for use in error messages. */
 export function endpointPath(
   { controlPlaneEndpoint, endpointName, loadBalancer }: KubeadmClusterArgs,
   paths: Paths,

@@ -22,20 +22,20 @@ export interface EtcdOnMachinesArgs extends Pick<EtcdClusterArgs, "machines" | "
   /** The etcd CA. If it is omitted, a new CA is created. */
   authority?: Authority;
   protect?: boolean;
-  /** The input files for backups. */
+  /** The backup files for each etcd machine, as a map from file path to content. */
   backup: pulumi.Input<{ [path: string]: string }>;
-  /** The URNs that the certificates component had in version 0.1, for use as aliases. */
+  /** The URNs that the `EtcdCertificates` component had in kubeadm-ha 0.1, for use as Pulumi aliases. */
   former?: pulumi.Input<string>[];
 }
 
 /** The resources of an etcd cluster on dedicated machines. */
 export interface EtcdOnMachines {
   cluster: EtcdCluster;
-  /** The certificates of the members and of their clients. */
+  /** The TLS certificates of the etcd members and of their clients. */
   certificates: EtcdCertificates;
   /** Removes etcd members that are not in the list of machines. */
   members: EtcdMembers;
-  /** The desired configuration of each member. The caller passes it to a `Rollout`, which updates running members. */
+  /** The desired configuration of each etcd member. The `Rollout` component applies it to the running members. */
   rollout: RolloutRole;
 }
 

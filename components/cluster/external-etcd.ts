@@ -159,7 +159,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
 
 const preinstalled: InstallOptions = { mode: InstallMode.Preinstalled };
 
-/** The argument paths that may hold Outputs. Machines have their own validation. */
+/** Patterns for the arguments that may be Pulumi Outputs. The fields of each machine are validated separately. */
 const inputs = [/^machines\[/, ...deferredOptions, /^authority\.(certificate|privateKey)$/];
 
 const optionsSchema = clusterSchema
@@ -200,7 +200,7 @@ function argumentProblems(args: WithPlainOptions<ExternalEtcdArgs>, component: (
     ...sshProblems(list),
     ...placeProblems(list),
     ...reachProblems(list),
-    // `etcdProblems` reports the machine list as `etcd`, but this component calls it `machines`.
+    // Errors from `etcdProblems` call the machine list `etcd`. Rename it to this component's argument, `machines`.
     ...etcdErrors.map(({ path, message }) => ({ path: path === "etcd" ? "machines" : path, message })),
     ...flagProblems({ options: { etcd } }, argumentPaths),
     ...(machines.length === 0 ? [none] : []),

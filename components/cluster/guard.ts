@@ -24,24 +24,32 @@ import { argumentPaths, type Paths } from "./validation/plan";
 
 const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optional() });
 
-/** Stacks keep this in their state, so fields may only be added. */
+/**
+ * The schema of the cluster data that is saved in the Pulumi state. Existing stacks already contain this data, so add
+ * new fields but never rename or remove a field.
+ */
 const recordSchema = membersSchema.extend({
   version: z.string().regex(versionPattern).optional(),
   endpoint: endpointSchema.optional(),
 });
 
-/** The state of a cluster or an external etcd after the last update in which all of its members joined. */
+/**
+ * The data about a cluster or an external etcd that is saved in the Pulumi state: its members, version and endpoint. It
+ * describes the last update in which all members joined.
+ */
 export type ClusterRecord = z.infer<typeof recordSchema>;
 
-/** Extra context that this repository's stack program attaches to a cluster's arguments. */
+/** Extra information that the Pulumi program in stacks/ passes to `KubeadmCluster`, outside the public arguments. */
 export interface StackContext {
-  /** Where the arguments are in the stack configuration. */
+  /** The prefixes that turn an argument name into its key in the stack configuration, for error messages. */
   paths: Paths;
-  /** Reads the record from the stack outputs, where version 0.2 stored it. */
+  /** Reads the data about the previous update from the stack outputs, where kubeadm-ha 0.2 saved it. */
   formerRecord(): Promise<ClusterRecord | undefined>;
 }
 
-/** Keyed by the arguments object, so that the context stays out of the public argument type. */
+/**
+ * Maps a cluster's arguments object to its `StackContext`, so that the context does not have to be a public argument.
+ */
 export const stackContexts = new WeakMap<object, StackContext>();
 
 /** The desired state of a cluster or an external etcd. */
@@ -52,23 +60,29 @@ export interface GuardArgs {
   controlPlanes: MachineArgs[];
   etcd: MachineArgs[];
   giveUp?: string[];
-  /** The argument paths of the two machine lists, for error messages. */
+  /** The names that error messages use for the list of control-plane nodes and for the list of etcd machines. */
   paths: Record<"controlPlanes" | "etcd", string>;
-  /** The Kubernetes version. `anyAvailable` is true if a new node can still install the cluster's previous version. */
+  /**
+   * The desired Kubernetes version. `anyAvailable` is true if nodes install from package repositories. A new node can
+   * then still install the version that the cluster runs before an upgrade.
+   */
   version?: { path: string; value: string; anyAvailable: boolean };
   /** The cluster's endpoint, as `host:port`. */
   endpoint?: { path: string; value: pulumi.Output<string> };
-  /** Rejects if an option that is given as an Output resolves to an invalid value. */
+  /** This promise is rejected if an option that is a Pulumi Output resolves to an invalid value. */
   validated: Promise<void>;
-  /** The fallback if the state contains no record yet. */
+  /** Reads the data that kubeadm-ha 0.2 saved about the last update. Used if the state has no `StateRecord` value. */
   formerRecord?: StackContext["formerRecord"];
 }
 
-/** Compares a component's arguments with the record of its last update, and rejects unsafe changes. */
+/**
+ * Compares a component's arguments with the values that its last update saved in the Pulumi state, and rejects unsafe
+ * changes.
+ */
 export class Guard {
-  /** Resolves if the change is accepted. The first step on every machine depends on it. */
+  /** Resolves if the new arguments are safe to apply. The first command on every machine waits for this promise. */
   readonly passed: Promise<pulumi.Resource[]>;
-  /** Registers the removal of the component's machines. */
+  /** Registers the resources that clean up a machine when the machine is removed from the stack. */
   readonly removals: Removals;
   private readonly record: StateRecord<ClusterRecord>;
 
@@ -82,7 +96,10 @@ export class Guard {
     this.passed = Promise.all([args.validated, this.check()]).then(() => []);
   }
 
-  /** Updates the record after the members have joined. An update that fails earlier leaves the old record. */
+  /**
+   * Saves the new members, version and endpoint in the Pulumi state after all members have joined. If the update fails
+   * before that, the state keeps the old values.
+   */
   recordAfter(joined: pulumi.Input<unknown>[]): void {
     this.record.write(this.resolved(), [this.passed, ...joined, ...this.removals.updated()]);
   }
@@ -90,7 +107,8 @@ export class Guard {
   private async check(): Promise<void> {
     const { generation, controlPlanes, etcd, formerRecord } = this.args;
     const previous = (await this.record.previous) ?? (await formerRecord?.());
-    // Check the plain values first. By the time an instance ID resolves, the cloud may have replaced the instance.
+    // First check the values that are not Outputs, such as machine names. By the time an instance ID Output resolves,
+    // the cloud provider may already have replaced the instance.
     const plain = { generation, controlPlanes: plainMembers(controlPlanes), etcd: plainMembers(etcd) };
     this.refuse(this.compare(previous, plain));
     const results = this.compare(previous, previous === undefined ? plain : this.preventable(await this.resolved()));
@@ -98,7 +116,10 @@ export class Guard {
     for (const note of results.flatMap(({ notes }) => notes)) await pulumi.log.warn(note);
   }
 
-  /** Omits the instance IDs of machines that are already replaced, because rejecting that change would be too late. */
+  /**
+   * Excludes a machine's instance ID from the checks if the ID resolves only after the cloud provider has replaced the
+   * machine. It is then too late to reject the replacement.
+   */
   private preventable(wanted: ClusterRecord): ClusterRecord {
     const members = (list: "controlPlanes" | "etcd") =>
       wanted[list].map((each, i) => (isReplacedAlready(this.args[list][i]) ? { ...each, instance: undefined } : each));

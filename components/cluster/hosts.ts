@@ -20,10 +20,10 @@ export interface PrepareArgs {
 
 type Role = "controlPlane" | "worker";
 
-/** The input files of a step: content by path. */
+/** The files that are sent to a machine with a script, as a map from file path to content. */
 type Files = pulumi.Input<{ [path: string]: string }>;
 
-/** Renders the input files of the install step, for control-plane nodes and for workers. */
+/** Renders the files that the software installation script reads: one set for control-plane nodes, one for workers. */
 export function nodeSoftware({ release, install, imageRepository }: PrepareArgs): Record<Role, Files> {
   const { registries, ...plain } = install;
   const files = (controlPlane: boolean): Files => {
@@ -53,7 +53,7 @@ export function nodeNetworks(stackedEtcd: boolean, flannelCidrs?: string): Recor
 
 /** The resources that prepare one machine. */
 export interface Prepared<Installer> {
-  /** Prepares the operating system. This is the first step that connects to the machine. */
+  /** Prepares the operating system. This is the first resource that connects to the machine. */
   host: Host;
   /** Installs the software after `host` is ready. */
   software: Installer;

@@ -15,8 +15,9 @@ export function exportedKubeconfig(
 }
 
 /**
- * If `due` is true, warns when the machine that runs Pulumi cannot reach the API server in the kubeconfig. This is not
- * an error, because a cluster behind a bastion is often meant to be private. Does nothing in a preview.
+ * Logs a warning if the machine that runs Pulumi cannot reach the API server in the kubeconfig. This is not an error,
+ * because a cluster behind a bastion is often meant to be private. The check is skipped in a preview, and if `due` is
+ * false.
  */
 export function warnIfUnreachable(
   kubeconfig: pulumi.Output<string>,
@@ -32,7 +33,7 @@ export function warnIfUnreachable(
 async function check(kubeconfig: string, cluster: pulumi.Resource): Promise<void> {
   const problem = await connectionProblem(kubeconfig);
   if (problem === undefined) return;
-  // The addresses are left out, because they may be secrets.
+  // The warning does not include the server's address, because the address may be a secret.
   await pulumi.log.warn(
     `the exported kubeconfig does not work from this machine: connecting to its server failed (${problem}). If the ` +
       "load balancer has an address that this machine can reach, such as a public one, set kubeconfigEndpoint to it " +

@@ -4,12 +4,13 @@ import type { Removals } from "../remote/run-on-delete";
 import { stepName } from "../remote/step-kinds";
 import { refuseInPreview, replacedMark, retiredStep } from "../remote/unguarded";
 
-/** The resource type of KubeadmCluster in version 0.1. */
+/** The Pulumi resource type that `KubeadmCluster` had in kubeadm-ha 0.1. */
 export const oldClusterType = "kubeadm-ha:cluster:KubeadmCluster";
 
 /**
- * Returns the possible URNs of a resource that had a different parent in version 0.1. There are two: one under the
- * cluster's old type, and one under its current type. A failed update can leave the resource at the second URN.
+ * Returns alias URNs for a resource that had a different parent in kubeadm-ha 0.1. One URN contains the old resource
+ * type of `KubeadmCluster`, and the other contains the current type. The state can contain the second URN after a
+ * failed update.
  */
 function oldUrns(
   path: [name: string, type: string][],
@@ -21,7 +22,7 @@ function oldUrns(
   return parents.map((parent) => path.reduce((urn, [name, type]) => pulumi.createUrn(name, type, urn), parent));
 }
 
-/** Returns the URNs of an external etcd's certificates in version 0.1, where they were children of EtcdCluster. */
+/** Returns alias URNs for the certificates of an external etcd. In kubeadm-ha 0.1, their parent was `EtcdCluster`. */
 export function oldEtcdPkiUrns(name: string, cluster: pulumi.Resource, opts?: pulumi.ComponentResourceOptions) {
   const certificates: [string, string] = [`${name}-etcd-pki`, "kubeadm-ha:pki:EtcdCertificates"];
   return ["kubeadm-ha:etcd:EtcdCluster", "kubeadm-ha:index:EtcdCluster"].flatMap((type) =>
@@ -30,9 +31,9 @@ export function oldEtcdPkiUrns(name: string, cluster: pulumi.Resource, opts?: pu
 }
 
 /**
- * Retires the step that labelled, tainted and drained workers in earlier versions, without running its `delete`
- * command, which removes every worker. A rollout step cannot take over that resource, because Pulumi would replace the
- * resource and run the `delete` command.
+ * Earlier kubeadm-ha versions managed workers with a Command resource whose `delete` command removes every worker. This
+ * function updates that resource to a Command that does nothing, so the `delete` command never runs. The `Rollout`
+ * component cannot reuse the old resource, because Pulumi would replace it and run the `delete` command.
  */
 export async function retireWorkerPools(
   name: string,

@@ -10,10 +10,10 @@ const pki = "/etc/kubernetes/pki";
 const etcdClient = { certFile: `${pki}/apiserver-etcd-client.crt`, keyFile: `${pki}/apiserver-etcd-client.key` };
 
 /**
- * With these flags, a stopping API server fails `/readyz`, keeps serving until the load balancers notice (the slowest
- * needs two checks, 5 s apart), and then closes its watches. Without them, it refuses connections immediately, and open
- * watches keep it running until the kubelet kills it after 30 s.
- * https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/
+ * Flags for a graceful shutdown of kube-apiserver. A stopping API server fails `/readyz` but keeps serving until the
+ * load balancers detect the failure, which takes up to two health checks, 5 s apart. It then closes its watches.
+ * Without these flags, it refuses connections immediately, and open watches keep it running until the kubelet kills it
+ * after 30 s. https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/
  */
 const gracefulShutdown = {
   "shutdown-delay-duration": "10s",
@@ -148,7 +148,7 @@ function podOptions({ extraVolumes = [], extraEnvs }: ResolvedComponent = {}, ou
   return { extraVolumes: volumes.length > 0 ? volumes : undefined, extraEnvs: named(extraEnvs) };
 }
 
-/** Converts a map to the name/value list of v1beta4. The list is sorted, so reordering a map causes no diff. */
+/** Converts a map to kubeadm's list of `{ name, value }`. The list is sorted, so reordering the map causes no diff. */
 function named(values: Record<string, string> = {}): object[] | undefined {
   const sorted = Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
   return sorted.length > 0 ? sorted.map(([name, value]) => ({ name, value })) : undefined;

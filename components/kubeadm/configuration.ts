@@ -13,7 +13,7 @@ export interface JoinContext {
   etcd?: string[];
   /** Overrides the etcd image tag that kubeadm would choose. */
   etcdTag?: string;
-  /** If unset, kubeadm creates a bootstrap token that expires after one second. */
+  /** The bootstrap token and certificate key for joining nodes. If unset, kubeadm's token expires after one second. */
   credentials?: JoinCredentials;
   /** The CA bundle that pods use to verify API servers, relative to `/etc/kubernetes/pki`. Defaults to `ca.crt`. */
   rootCa?: string;
@@ -24,12 +24,12 @@ export interface JoinContext {
 const criSocket = "unix:///run/containerd/containerd.sock";
 /** The kubeconfig that a joining node uses to discover the cluster. */
 export const discoveryKubeconfig = "/etc/kubernetes/discovery.conf";
-/** This preflight check is ignored, because join.sh signs the kubelet's kubeconfig before it runs `kubeadm join`. */
+/** `kubeadm join` must ignore this preflight check, because control-plane/join.sh creates kubelet.conf before it. */
 const kubeletConfExistsCheck = "FileAvailable--etc-kubernetes-kubelet.conf";
 
 /**
  * Longer timeouts for kubeadm, because its defaults (such as kubernetesAPICall 1m, etcdAPICall 2m and discovery 5m)
- * assume idle machines. The deadline of each step also applies.
+ * assume idle machines. The script that runs kubeadm also has its own time limit.
  * https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/#kubeadm-k8s-io-v1beta4-Timeouts
  */
 export const timeouts = {
@@ -42,15 +42,15 @@ export const timeouts = {
 };
 
 /**
- * The etcd member of a joining control-plane node may have to receive gigabytes of data before the node's API server
- * works and its Node can register.
+ * Longer timeouts for a joining control-plane node. Its new etcd member may have to receive gigabytes of data first.
+ * Until then, the node's API server does not work and the Node cannot register.
  */
 const controlPlaneJoinTimeouts = { controlPlaneComponentHealthCheck: "20m0s", kubernetesAPICall: "20m0s" };
 
 /**
- * Makes the kubelet register its Node with the control-plane taint. kubeadm adds the taint only after the join, so pods
- * could be scheduled on the node before that. The flag overrides `registerWithTaints` in the KubeletConfiguration, so
- * it repeats those taints.
+ * Returns the kubelet flag that registers the Node with the control-plane taint. kubeadm adds that taint only after the
+ * join, so pods could otherwise be scheduled on the node first. The flag overrides `registerWithTaints` in the
+ * KubeletConfiguration, so the flag also includes the taints from that field.
  */
 function registrationTaintFlags({ schedulable, kubelet = {} }: ControlPlaneOptions): { name: string; value: string }[] {
   const key = "node-role.kubernetes.io/control-plane";
@@ -64,7 +64,10 @@ function registrationTaintFlags({ schedulable, kubelet = {} }: ControlPlaneOptio
   return schedulable ? [] : [{ name: "register-with-taints", value }];
 }
 
-/** The configuration file for `kubeadm init`: the node's InitConfiguration, followed by the shared documents. */
+/**
+ * The configuration file for `kubeadm init`: the node's InitConfiguration, followed by the cluster, kubelet and
+ * kube-proxy configuration.
+ */
 export function initConfiguration(
   node: Node,
   endpoint: string,
@@ -77,8 +80,8 @@ export function initConfiguration(
       kind: "InitConfiguration",
       localAPIEndpoint: { advertiseAddress: node.address, bindPort: apiPort },
       nodeRegistration: nodeRegistration(node, options),
-      // The bootstrap-token phase also creates the RBAC rules that joins need. It therefore runs even if no token is
-      // needed, with a token that expires immediately.
+      // kubeadm's bootstrap-token phase cannot be skipped, because it also creates the RBAC rules for joining nodes. If
+      // no token is needed, the phase creates a token that expires after one second.
       bootstrapTokens: [credentials ? { token: credentials.token, ttl: "2h0m0s" } : { ttl: "1s" }],
       certificateKey: credentials?.certificateKey,
       patches: { directory: patchesDirectory },
@@ -118,7 +121,7 @@ export function downloadConfiguration(node: Node, certificateKey: string, option
   });
 }
 
-/** The `nodeRegistration` section for any node. `taints` is set for a control-plane node, so workers override it. */
+/** kubeadm's `nodeRegistration` section. Its `taints` are for a control-plane node, so workers must override them. */
 export function nodeRegistration(node: Node, options: ControlPlaneOptions) {
   return {
     name: node.name,
@@ -132,7 +135,7 @@ export function nodeRegistration(node: Node, options: ControlPlaneOptions) {
   };
 }
 
-/** kubeadm rejects `all` (in upper or lower case) if the list also names other checks. */
+/** Returns the value of `ignorePreflightErrors`. kubeadm rejects a list that has both `all` and other check names. */
 function ignored(checks: string[]): string[] {
   return checks.some((check) => check.toLowerCase() === "all") ? ["all"] : checks;
 }

@@ -2,7 +2,7 @@ import type { ResolvedEtcd } from "./resolved-options";
 
 export const defaultDataDir = "/var/lib/etcd";
 
-/** The etcd flags for the tuning options, overridden by `extraArgs`. An unset option produces no flag. */
+/** Converts the etcd options that are set to etcd flags, and adds `extraArgs`, which take precedence. */
 export function tuningFlags(options: ResolvedEtcd = {}): Record<string, string> {
   const flags = {
     "heartbeat-interval": options.heartbeatInterval,

@@ -1,8 +1,8 @@
 import { createHash, createHmac } from "node:crypto";
 
 /**
- * The join credentials for certificate mode `kubeadm`. They are valid for two hours and belong to one batch of machines
- * (see `batchOf`).
+ * The credentials that nodes use to join if `certificates.mode` is `kubeadm`. They are valid for two hours. New
+ * credentials are created whenever a machine is added, removed or replaced.
  */
 export interface JoinCredentials {
   /** The bootstrap token, in the format `[a-z0-9]{6}.[a-z0-9]{16}`. */
@@ -11,7 +11,7 @@ export interface JoinCredentials {
   certificateKey: string;
 }
 
-/** Identifies a set of machines. Adding, removing or replacing a machine gives a new batch ID. */
+/** Returns a short hash of the machines' instance IDs. It changes if a machine is added, removed or replaced. */
 export function batchOf(instanceIds: string[]): string {
   return createHash("sha256")
     .update(JSON.stringify([...instanceIds].sort()))
@@ -19,7 +19,10 @@ export function batchOf(instanceIds: string[]): string {
     .slice(0, 12);
 }
 
-/** Derives the credentials of a batch from a secret seed, so they are stable across runs but cannot be guessed. */
+/**
+ * Derives the join credentials from a secret seed and `batch`, a hash of the machines' instance IDs. The credentials
+ * are therefore the same in every Pulumi run with the same machines, but cannot be guessed.
+ */
 export function credentialsOf(seed: string, batch: string): JoinCredentials {
   const digits = (purpose: string) => createHmac("sha256", seed).update(`${purpose} ${batch}`).digest("hex");
   const token = digits("token");

@@ -4,15 +4,16 @@ import type { ResolvedInputs, ResolvedPatch } from "./resolved-options";
 
 export const patchesDirectory = "/etc/kubernetes/patches";
 
-/** The patches for a control-plane node: ours, for settings that kubeadm does not expose, followed by the user's. */
+/** The kubeadm patches for a control-plane node: the built-in startup probe patches, followed by the user's patches. */
 export function controlPlanePatches({ patches = [] }: ResolvedInputs, stacked: boolean): ResolvedPatch[] {
   const pods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", ...(stacked ? ["etcd"] : [])];
   return [...pods.map(fastStartupProbe), ...patches];
 }
 
 /**
- * kubeadm's startup probe first runs after 10 s and then every 10 s, which reports a pod as ready 20 s late on every
- * start. This patch probes more often. It keeps the 10-minute limit of `timeouts.controlPlaneComponentHealthCheck`.
+ * Returns a patch that runs a static pod's startup probe every 2 s. kubeadm's probe first runs after 10 s and then
+ * every 10 s, so a pod is reported as ready up to 20 s late. The patched probe still allows 10 minutes for the start,
+ * the same as `timeouts.controlPlaneComponentHealthCheck`.
  */
 function fastStartupProbe(name: string): ResolvedPatch {
   const startupProbe = { initialDelaySeconds: 1, periodSeconds: 2, failureThreshold: 300 };

@@ -9,7 +9,7 @@ import { PodSecurityLevel, type SecurityOptions, TlsVersion } from "./security-o
 /** The directory on control-plane nodes for the files that this module renders. Only root can read it. */
 const securityDirectory = "/etc/kubernetes/security";
 const auditDirectory = "/var/log/kubernetes/audit";
-/** The reserved key name that means no encryption. */
+/** The reserved name in `security.encryption.keys` that means no encryption. */
 export const identity = "identity";
 
 /** TLS 1.2 cipher suites with forward secrecy and authenticated encryption. TLS 1.3 suites are not configurable. */
@@ -90,11 +90,12 @@ export function apiServerVolumes({ audit }: Pick<SecurityOptions, "audit"> = {})
 }
 
 /**
- * The files for {@link securityDirectory}, keyed by file name. `keys` maps each key name to 32 bytes in base64.
+ * Renders the API server's files in {@link securityDirectory}, keyed by file name. `keys` maps each encryption key name
+ * to 32 bytes in base64.
  *
- * API servers reload encryption.yaml automatically. The admission, authentication and audit files have a fingerprint of
- * their content in their names. New content therefore changes a flag, which restarts the API server, and the previous
- * file remains available for a rollback.
+ * API servers reload encryption.yaml automatically. The names of the admission, authentication and audit files contain
+ * a hash of their content. New content therefore changes an API server flag, which restarts the API server. The
+ * previous file remains available for a rollback.
  */
 export function securityFiles(
   security: ResolvedSecurity | undefined,
@@ -104,13 +105,16 @@ export function securityFiles(
   return {
     ...Object.fromEntries(contentFiles(security ?? {}).map(({ name, text }) => [name, text])),
     "encryption.yaml": encryption([first, ...(second ? [second] : []), ...rest], keys),
-    // The intermediate step of a key rotation: every API server must be able to decrypt with the new key before any API
-    // server encrypts with it.
+    // A key rotation applies this file first. It lists the new key second, so that every API server can decrypt with
+    // the new key before any API server encrypts with it.
     ...(second ? { "encryption-before.yaml": encryption([second, first, ...rest], keys) } : {}),
   };
 }
 
-/** Each key gets its own provider, so that `identity` can be at any position in the list. */
+/**
+ * Renders the EncryptionConfiguration. Each key gets its own provider entry, so that the `identity` provider (no
+ * encryption) can be at any position in the list.
+ */
 function encryption(names: string[], keys: Record<string, string>): string {
   return yaml({
     apiVersion: "apiserver.config.k8s.io/v1",

@@ -18,7 +18,7 @@ export interface WorkerNode {
   taints: Taint[];
 }
 
-/** The cluster options with their patches resolved. */
+/** The cluster options, with the Pulumi inputs in `patches` resolved to plain values. */
 export type WorkerOptions = ControlPlaneOptions & Pick<ResolvedInputs, "patches">;
 
 /**
@@ -37,8 +37,8 @@ export function workerConfiguration(worker: WorkerNode, options: WorkerOptions):
 }
 
 /**
- * The kubeadm configuration for a worker's rollout. It contains only the settings that affect the kubelet. Without
- * `node`, it returns the part that all workers share.
+ * The kubeadm configuration that is used to update a running worker. It contains only the settings that affect the
+ * kubelet. If `node` is undefined, it contains only the settings that all workers share.
  */
 export function workerKubeadm(node: Node | undefined, endpoint: string, options: WorkerOptions): string {
   const own = node && {
@@ -59,7 +59,7 @@ export function workerKubeadm(node: Node | undefined, endpoint: string, options:
   return joined(own ? documents(own, cluster) : documents(cluster), kubeletPart(options));
 }
 
-/** Memoized, because this document is the same for all workers and is the largest part of their configuration. */
+/** Renders the KubeletConfiguration. The result is cached, because it is large and is the same for all workers. */
 const kubeletPart = memoize((options: ControlPlaneOptions) => documents(kubeletConfiguration(options)));
 
 /** The patch files for a worker. Only `kubeletconfiguration` patches apply to workers. */

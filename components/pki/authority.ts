@@ -61,7 +61,10 @@ export function newAuthority(
   return { certPem, chainPem: certPem, privateKeyPem };
 }
 
-/** Wraps a user-provided CA. It is validated here too, because an Output cannot be validated until it resolves. */
+/**
+ * Converts a user-provided CA to an `Authority`. It validates the certificate and key when they resolve, because the
+ * earlier validation of the arguments skips Outputs.
+ */
 export function customCa({ certificate, privateKey }: CustomCa): Authority {
   const chain = pulumi.output(certificate).apply((text) => {
     refuse(caProblems(text));

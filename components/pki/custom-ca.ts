@@ -35,11 +35,14 @@ function certificateMessages(text: string, now: Date): string[] {
   const chain = readCertificates(text);
   if (chain === undefined) return [noCertificate(text)];
   const links = chain.flatMap((certificate, position) => linkMessages(certificate, position, now));
-  // Check the issuers only if every certificate is a valid CA. Otherwise they would cause follow-up errors.
+  // Check who issued each certificate only if all of them are valid CAs. Otherwise one mistake causes several errors.
   return links.length > 0 ? links : chain.flatMap((link, position) => issuerMessages(link, chain[position + 1]));
 }
 
-/** Validates one certificate of the chain. `position` is the number of CAs between it and the leaf certificates. */
+/**
+ * Validates one certificate of a CA chain. `position` is its index in the chain, which is also the number of
+ * intermediate CAs below it.
+ */
 function linkMessages(certificate: X509Certificate, position: number, now: Date): string[] {
   const x509 = loadX509();
   const parsed = new x509.X509Certificate(certificate.raw);

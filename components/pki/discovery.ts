@@ -7,8 +7,9 @@ import { signClient } from "./sign";
  * Returns a function that creates the bootstrap kubeconfig of a machine. The kubelet uses that kubeconfig to request
  * its own certificate: https://kubernetes.io/docs/reference/access-authn-authz/kubelet-tls-bootstrapping/
  *
- * The kubeconfig is a secret and is different in every run. Its client certificate is valid for four hours and has the
- * same group as kubeadm's bootstrap tokens. All machines share one `authority` object, so the CA is parsed only once.
+ * The kubeconfig is a secret and is different in every Pulumi run. Its client certificate is valid for four hours and
+ * has the same group as kubeadm's bootstrap tokens. All machines share one `authority` object, because `signClient`
+ * caches the parsed CA for each object.
  */
 export function discovery(
   pki: Pki,

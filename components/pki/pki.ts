@@ -116,8 +116,8 @@ export class Pki extends pulumi.ComponentResource {
     );
 
     const adminKey = newKey(`${name}-admin`, keyAlgorithm, leaf);
-    // `kubeadm init` binds this group to cluster-admin for its own admin.conf. That binding can be revoked, unlike
-    // system:masters, which bypasses authorization.
+    // `kubeadm init` binds the group `kubeadm:cluster-admins` to the role cluster-admin. That binding can be revoked.
+    // The group `system:masters` is not used, because it bypasses authorization and cannot be revoked.
     const request = new tls.CertRequest(
       `${name}-admin`,
       {
@@ -161,7 +161,7 @@ export class Pki extends pulumi.ComponentResource {
   }
 }
 
-/** The suffix that each CA's resources add to the component name. */
+/** The resources of each CA are named `<component name>-<suffix>`. */
 const suffixes = { cluster: "ca", frontProxy: "front-proxy-ca", etcd: "etcd-ca" };
 
 function named(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {

@@ -3,7 +3,10 @@ import { KeyAlgorithm } from "../kubeadm/certificate-options";
 
 const text = z.string();
 
-/** An unresolved Output appears as a key with an undefined value, so this schema requires only that the keys exist. */
+/**
+ * The schema of a user-provided CA. A field that is an unresolved Pulumi Output has the value undefined during
+ * validation, so the schema requires only that both keys exist.
+ */
 export const customCaSchema = z
   .strictObject({ certificate: text.optional(), privateKey: text.optional() })
   .refine((ca) => "certificate" in ca, {

@@ -12,8 +12,9 @@ export interface Identity {
 const backdate = 5 * 60_000;
 
 /**
- * Signs a short-lived client certificate in this process. Only the current run needs it. `@pulumi/tls` would store it
- * in the state, and its expiry would then appear as a change in every later run.
+ * Signs a short-lived client certificate that only the current Pulumi run needs. It does not use `@pulumi/tls`, because
+ * that provider stores the certificate in the state. The expired certificate would then appear as a change in every
+ * later run.
  */
 export async function signClient(
   authority: Identity,

@@ -22,7 +22,7 @@ import { backupFiles } from "../backup";
 import type { EtcdOnMachines } from "../etcd";
 import type { Cluster, ClusterPki, Hosts } from "./prepare";
 
-/** The results of the phases. Each phase picks the results that it depends on. */
+/** The resources that each phase of the cluster's creation returns. Later phases take the fields that they need. */
 export interface Created {
   hosts: Hosts;
   pki: ClusterPki;
@@ -47,7 +47,10 @@ export interface Created {
   };
 }
 
-/** Runs `kubeadm init`. Registers each node's removal first, so that a destroy also cleans up a failed creation. */
+/**
+ * Runs `kubeadm init`. The resources that reset each control-plane node on deletion are created first, so that `pulumi
+ * destroy` also cleans up after a failed creation.
+ */
 export function initControlPlane(
   cluster: Cluster,
   { hosts, pki, etcd, balancers }: Pick<Created, "hosts" | "pki" | "etcd" | "balancers">,
@@ -68,13 +71,14 @@ export function initControlPlane(
     return new ControlPlane(`${name}-${machine.name}`, { ...args, machine, namespaces, host, removals }, opts);
   });
   const { loadBalancers, shared, leaves } = balancers;
-  // Pulumi deletes the teardown marker before these resources. If `protect` blocks a destroy at the marker, the load
-  // balancers are therefore still running.
+  // The `teardown` resource below depends on these resources, so `pulumi destroy` deletes it first. If `protect` blocks
+  // that deletion, the destroy stops while the nodes and load balancers are still running.
   const before = [...members.map(({ leave }) => leave), ...loadBalancers, ...(shared ? [shared] : []), ...leaves];
-  // If kubeadm creates the CA, its certificate is not known yet.
+  // `caCertificate` is omitted if kubeadm creates the CA, because the certificate is not known yet.
   const marked = { machines, before, caCertificate: pki.signer && pki.caCertificate };
   const marker = teardown("teardown", name, marked, { ...opts, protect: options.protect });
-  // Wait only for the first node's software. The other nodes can install theirs in parallel.
+  // `kubeadm init` waits only until the first control-plane node has its software. The other nodes install their
+  // software in parallel.
   const dependsOn = [hosts.controlPlanes[0].software, ...loadBalancers, ...(etcd ? [etcd.cluster] : []), marker];
   const init = new Init(name, { ...args, machines, namespaces, generation }, { ...opts, dependsOn });
   return { args, members, init };
@@ -109,8 +113,8 @@ export function joinNodes(
   const { init, members } = controlPlane;
   const listed = { caCertificate, generation: options.generation, controlPlanes, nodes };
   const allowlist = new NodeAllowlist(`${name}-admission`, listed, { ...opts, dependsOn: init });
-  // Wait through dependencies, not in the join scripts. Pulumi runs a limited number of steps in parallel, and join
-  // scripts that wait on the machines could occupy every slot.
+  // A joining node waits for these resources through `dependsOn`, not inside its join script. Pulumi runs a limited
+  // number of commands in parallel, so waiting join scripts could block the commands that they are waiting for.
   const joinable = [init, allowlist, ...network];
   const { kubeconfig, discoveryOf, shared } = joinCredentials(cluster, { hosts, pki, controlPlane });
   recordInventory(cluster, kubeconfig);
@@ -176,7 +180,7 @@ function joinCredentials(
   };
 }
 
-/** Stores the machines in the state, where the `kubeadm-ha` command finds them. */
+/** Saves the list of machines in the Pulumi state, so that the `kubeadm-ha` CLI can read it. */
 function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>): void {
   const { name, controlPlanes, workers, loadBalancers, etcdMachines } = cluster;
   const { kubernetesVersion, etcdEndpoints } = cluster.options;

@@ -1,4 +1,4 @@
-// The phases that need no API server.
+// The phases that run before `kubeadm init`: they set up the machines, the CAs, external etcd and the load balancers.
 
 import type * as pulumi from "@pulumi/pulumi";
 import { ClusterCa } from "../../control-plane/kubeadm-certificates/cluster-ca";
@@ -15,15 +15,15 @@ import { type EtcdOnMachines, etcdOnMachines } from "../etcd";
 import { nodeNetworks, nodeSoftware, type Prepared, prepareNodes } from "../hosts";
 import type { ClusterSpec } from "../validation/cluster-spec";
 
-/** The context that every phase receives. */
+/** The validated cluster settings and shared objects that are passed to every function in phases/. */
 export interface Cluster extends ClusterSpec, Endpoint {
   removals: Removals;
-  /** Resource options for the cluster's children. They make each child wait until the guard has accepted the change. */
+  /** Options for the cluster's child resources. Each child waits until `Guard` has checked that the update is safe. */
   opts: pulumi.ComponentResourceOptions;
 }
 
 export interface Hosts {
-  /** The input files from which each role installs its software. */
+  /** The files that the software installation script reads, for control-plane nodes and for workers. */
   files: ReturnType<typeof nodeSoftware>;
   controlPlanes: Prepared<Software>[];
   workers: Prepared<Software>[];
@@ -75,7 +75,10 @@ export function createPki(cluster: Cluster, hosts: Hosts): ClusterPki {
   return { caCertificate, trusted, files, etcd, signer };
 }
 
-/** Creates an external etcd if `etcdMachines` is set. `former` lists the URNs of its certificates in version 0.1. */
+/**
+ * Creates an external etcd if `etcdMachines` is set. `former` lists the URNs that the etcd certificates had in
+ * kubeadm-ha 0.1, for use as aliases.
+ */
 export function createEtcd(
   cluster: Cluster,
   pki: ClusterPki,

@@ -1,4 +1,5 @@
-// The phases that follow the joins: update the running nodes, remove the unlisted ones, and verify the result.
+// The phases that run after all nodes have joined. They update the running nodes, remove the nodes that are no longer
+// in the configuration, and verify the cluster.
 
 import * as pulumi from "@pulumi/pulumi";
 import { controlPlaneFiles, removalStep } from "../../control-plane/control-plane";
@@ -33,7 +34,7 @@ export function rollOut(
   );
 }
 
-/** Sets labels and taints, and removes the nodes that are no longer listed. */
+/** Sets the labels and taints of Nodes, and removes the nodes that are no longer in the configuration. */
 export function reconcileMembership(
   { name, options, controlPlanes, workerPools: pools, schedulable, stackedEtcd, opts }: Cluster,
   { pki, controlPlane, joined, rollout }: Pick<Created, "pki" | "controlPlane" | "joined"> & { rollout: Rollout },
@@ -45,14 +46,14 @@ export function reconcileMembership(
     args,
     pulumi.mergeOptions(opts, { dependsOn: rollout.lastSteps }),
   );
-  // After a failed update, the cluster may still contain nodes that are no longer listed. A destroy must mark those
-  // nodes for teardown too.
+  // After a failed update, the cluster may still contain nodes that were removed from the configuration. `pulumi
+  // destroy` must also mark those nodes as being destroyed, so that they skip the drain and the etcd quorum check.
   const marked = { machines: controlPlanes, before: [membership], caCertificate: pki.caCertificate };
   teardown("teardownUnlisted", name, marked, { ...opts, protect: options.protect });
   return membership;
 }
 
-/** Checks pod traffic, cluster DNS and the exported kubeconfig. Returns that kubeconfig. */
+/** Checks pod traffic, cluster DNS and the connection to the API server. Returns the administrator's kubeconfig. */
 export function verify(
   { name, options: { kubeconfigEndpoint }, controlPlanes, nodes, cni, dnsDomain, generation, opts }: Cluster,
   created: Pick<Created, "pki" | "controlPlane" | "network" | "joined"> & { membership: Membership },

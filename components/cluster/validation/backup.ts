@@ -9,7 +9,6 @@ import type { Paths } from "./plan";
 
 const absolutePath = /^(\/[\w.-]+)+$/;
 
-/** Validates the backup options. */
 export function backupProblems(plan: { options: { backup?: PlainValues<BackupOptions> } }, paths: Paths): Problem[] {
   const { backup } = plan.options;
   const { problems, check } = checks(`${paths.options}backup.`);
@@ -51,7 +50,10 @@ export function backupProblems(plan: { options: { backup?: PlainValues<BackupOpt
   return problems;
 }
 
-/** An Output appears as a key with an undefined value, so `in` is used to check whether an option is set. */
+/**
+ * Validates `backup.copyTo`. An option that is an unresolved Pulumi Output has the value undefined here, so the `in`
+ * operator is used to check whether an option is set.
+ */
 function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): void {
   const { url, endpoint, hostKey, privateKey } = copyTo;
   if (url === undefined) return;

@@ -41,10 +41,13 @@ const checks = [
   awsFitProblems,
 ];
 
-/** Runs all semantic checks. The caller must have validated the input against the schema. Has no side effects. */
+/**
+ * Runs all checks of the cluster's argument values and returns the errors, without side effects. The caller must first
+ * validate the argument types against the schema.
+ */
 export function validate(plan: ClusterPlan, paths: Paths): Problem[] {
   const problems = checks.flatMap((check) => check(plan, paths));
-  // Do not report a name as unknown if its path already has a different problem.
+  // Report an unknown flag, feature gate or field only if no other check has reported an error for the same option.
   const isReported = (at: string) => problems.some(({ path }) => at === path || at.startsWith(`${path}.`));
   return [...problems, ...unknownNameProblems(plan, paths).filter(({ path }) => !isReported(path))];
 }

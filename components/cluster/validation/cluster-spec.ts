@@ -28,7 +28,10 @@ type Defaulted = "loadBalancers" | "etcdMachines" | "workerPools" | "cni" | "ins
 /** A cluster's validated arguments, with defaults applied and derived values added. */
 export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, "controlPlanes" | "dnsDomain" | Defaulted>> {
   name: string;
-  /** The original arguments. Renderers read these, so that unset options keep kubeadm's defaults. */
+  /**
+   * The arguments without defaults. kubeadm's configuration is built from them, so unset options keep kubeadm's
+   * defaults.
+   */
   options: KubeadmClusterArgs;
   /** The machines of all worker pools. */
   workers: MachineArgs[];
@@ -42,7 +45,7 @@ export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, "controlP
   /** The names of the keys that encrypt Secrets. The first key encrypts new writes. */
   encryptionKeys: string[];
   release: Release;
-  /** Rejects if an option that is given as an Output resolves to an invalid value. */
+  /** This promise is rejected if an option that is a Pulumi Output resolves to an invalid value. */
   validated: Promise<void>;
 }
 
@@ -70,18 +73,21 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
   };
 }
 
-/** The argument paths that may hold Outputs. */
+/** Patterns for the arguments that may be Pulumi Outputs. */
 const inputs = [
   /^(controlPlaneEndpoint|etcdEndpoints)$/,
   ...deferredOptions,
   /^authorities\.\w+\.(certificate|privateKey)$/,
-  // Machines have their own validation.
+  // The fields of each machine are validated separately.
   /^(controlPlanes|loadBalancers|etcdMachines|workerPools)\[/,
 ];
 
 const optionsSchema = clusterSchema.extend({ authorities: customCasSchema, giveUp: giveUpSchema.optional() });
 
-/** Returns every problem in the arguments. If there are no problems, it reserves the cluster's resource names. */
+/**
+ * Returns every validation error in the arguments. If there are no errors, it also reserves the cluster's resource
+ * names, so that a second component cannot use the same names.
+ */
 function clusterProblems(
   name: string,
   args: WithPlainOptions<KubeadmClusterArgs>,
@@ -106,8 +112,8 @@ function clusterProblems(
   const options = { ...plain, authorities, controlPlaneEndpoint };
   const plan = { controlPlanes, loadBalancers, etcd, workerPools, options };
   const machines = machinesWithPaths(plan, "");
-  // Check the types at run time, because the semantic checks rely on them. Some programs are not type-checked, and
-  // configuration values that a program passes through never are.
+  // Check the argument types at run time, because the later checks assume correct types. Some Pulumi programs are not
+  // type-checked, and values from the stack configuration are never type-checked.
   const machineShape = machineShapeProblems(machines, workerPools);
   const shape = [...shapeProblems(optionsSchema, { ...plain, authorities }, inputs), ...machineShape];
   const names = shape.length > 0 ? [] : clusterNames(name, plan, argumentPaths);
@@ -123,12 +129,13 @@ function clusterProblems(
   const problems = [
     ...(machineShape.length > 0 ? [] : sshProblems(machines)),
     ...deferred,
-    // A disallowed Output also looks like a missing value. Report it only once.
+    // If an option is an Output where a plain value is required, other checks also report it as missing. Drop those
+    // duplicate errors.
     ...found.filter(({ path }) => !deferred.some((each) => each.path === path)),
     ...agentProblems(),
   ].map(({ path, message }) => ({
-    // The checks call the list of etcd machines `etcd`, as the stack configuration does. The component's argument is
-    // `etcdMachines`, because `etcd` holds the etcd options.
+    // Error messages call the list of etcd machines `etcd`, which is its name in the stack configuration. Rename it to
+    // `etcdMachines`, which is its name in the arguments of `KubeadmCluster`.
     path: path.replace(/^etcd(?=\[|$)/, "etcdMachines"),
     message: message.replace(/\betcd(?=\[)/g, "etcdMachines"),
   }));

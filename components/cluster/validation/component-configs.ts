@@ -91,7 +91,7 @@ const stringMaps = [
   "systemReserved",
 ];
 
-/** Fields with a fixed set of values. The values are case-sensitive. */
+/** KubeletConfiguration fields that accept only a fixed set of values. The values are case-sensitive. */
 const choices: Record<string, string[]> = {
   cpuManagerPolicy: ["none", "static"],
   hairpinMode: ["promiscuous-bridge", "hairpin-veth", "none"],
@@ -100,13 +100,13 @@ const choices: Record<string, string[]> = {
   topologyManagerScope: ["container", "pod"],
 };
 
-/** Fields that hold a quantity or a map of quantities. The eviction fields also accept percentages. */
+/** KubeletConfiguration fields that hold quantities, such as `200Mi`. The eviction fields also accept percentages. */
 const quantities = ["containerLogMaxSize", "kubeReserved", "systemReserved"];
 const evictions = ["evictionHard", "evictionMinimumReclaim", "evictionSoft"];
 
 const proxyModes = ["nftables", "iptables", "ipvs"];
 
-/** Validates the kubelet and kube-proxy configuration. It covers only the values that are known to be rejected. */
+/** Validates the kubelet and kube-proxy configuration. The check is not complete: it finds only known mistakes. */
 export function componentConfigProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
   const [kubelet, kubeProxy] = [checks(`${paths.options}kubelet.`), checks(`${paths.options}kubeProxy.`)];
   kubeletChecks(options.kubelet ?? {}, kubelet.check);

@@ -27,7 +27,7 @@ export function endpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   ];
 }
 
-/** Validates the number of load balancers, and the options that this number requires. */
+/** Validates the number of load balancer machines, and the related options. For example, two need a virtual IP. */
 function countProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const { loadBalancers, options } = plan;
   const { controlPlaneEndpoint } = options;
@@ -61,8 +61,8 @@ function ownEndpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
 }
 
 /**
- * The endpoint is in every kubeconfig and API server certificate, so an endpoint that points to a single machine could
- * not be corrected later.
+ * Validates `controlPlaneEndpoint`. It must not point to a single machine. That mistake could not be corrected later,
+ * because the endpoint is written into every kubeconfig and API server certificate.
  */
 function ownHostProblems(endpoint: string, plan: ClusterPlan, paths: Paths): Problem[] {
   // AWS load balancer names can contain uppercase letters. The endpoint is converted to lowercase before use.
@@ -83,7 +83,10 @@ function ownHostProblems(endpoint: string, plan: ClusterPlan, paths: Paths): Pro
   return form === undefined ? [] : problem(`"${host}" ${form}`);
 }
 
-/** Rejects Service names and pod or Service addresses, because nodes need the endpoint before any pod runs. */
+/**
+ * Rejects an API endpoint that is a Service name, a pod IP or a Service IP. Nodes must reach the endpoint before any
+ * pod runs.
+ */
 function insideProblem(host: string, { options }: ClusterPlan): string | undefined {
   const { dnsDomain = defaultDnsDomain } = options;
   if (!isIp(host))

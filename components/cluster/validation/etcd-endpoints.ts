@@ -5,7 +5,7 @@ import type { ClusterPlan, Paths } from "./plan";
 /** Validates `etcdEndpoints`, and rejects the options that apply only to an etcd that kubeadm-ha manages. */
 export function etcdEndpointProblems({ etcd, options }: ClusterPlan, paths: Paths): Problem[] {
   const { etcdEndpoints, certificates } = options;
-  // An Output appears as a key with an undefined value, and still counts as set.
+  // Use `in`, because `etcdEndpoints` has the value undefined here if the user set it to a Pulumi Output.
   if (!("etcdEndpoints" in options)) return [];
   const misplaced = (["etcd", "backup"] as const).filter((key) => options[key] !== undefined);
   const etcdPatches = (options.patches ?? []).flatMap(({ target }, i) => (target === "etcd" ? [`patches[${i}]`] : []));

@@ -13,11 +13,11 @@ const optionOf: Record<string, string> = {
   "auto-compaction-retention": "autoCompactionRetention",
   "snapshot-count": "snapshotCount",
   "data-dir": "dataDir",
-  // The WAL must stay in the data directory. Elsewhere, the cleanup after an incomplete join would miss it, and the
-  // etcd pod would not mount it.
+  // etcd's write-ahead log (WAL) must stay in the data directory. The etcd pod would not mount a different directory,
+  // and the cleanup after a failed join would not delete it.
   "wal-dir": "dataDir",
 };
-/** Flags that define a member's identity, addresses and certificates. Overriding them would break its membership. */
+/** etcd flags that set a member's name, addresses and certificates. Overriding them would break its membership. */
 const identity = new RegExp(
   "^(name|(listen|advertise|initial|experimental-initial)-(?!metrics).*|" +
     "(peer-)?(cert|key|trusted-ca)-file|(peer-)?client-cert-auth|(peer-)?auto-tls|config-file|force-new-cluster.*|" +
@@ -30,11 +30,12 @@ const identity = new RegExp(
  */
 const protectedPaths = /^\/(usr|boot|efi|etc|home|root|run\/user)(\/|$)/;
 
-/** Even an empty cluster stores several MiB. */
+/** The smallest allowed `quotaBackendBytes`. Even an empty Kubernetes cluster stores several MiB in etcd. */
 const minQuota = 64 * 2 ** 20;
 
 /**
- * Directories whose contents kubeadm, kubeadm-ha, the kubelet or containerd manage, and those that are not persistent.
+ * Directories that cannot be etcd's data directory. They are either managed by kubeadm, kubeadm-ha, the kubelet or
+ * containerd, or they do not survive a reboot.
  */
 const reservedPaths = /^\/(etc\/kubernetes|var\/lib\/(kubelet|containerd|kubeadm-ha)|dev|proc|run|sys|tmp)(\/|$)/;
 
@@ -71,7 +72,8 @@ export function etcdProblems({ etcd: machines, options }: EtcdPlan, paths: Paths
 }
 
 /**
- * These rules come from etcd: https://etcd.io/docs/v3.6/tuning/ and https://etcd.io/docs/v3.6/op-guide/configuration/
+ * Validates the etcd settings against etcd's own rules: https://etcd.io/docs/v3.6/tuning/ and
+ * https://etcd.io/docs/v3.6/op-guide/configuration/
  */
 function tuningProblems(etcd: ResolvedEtcd, prefix: string): Problem[] {
   const { problems, check } = checks(prefix);

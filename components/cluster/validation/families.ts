@@ -6,14 +6,14 @@ import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 /**
- * Checks that the CIDRs, the machines and the endpoint use the same IP families. kube-apiserver does not start unless
- * its address is in the first family of the Service CIDR, and a node can run pods only in the families for which it has
- * an address: https://kubernetes.io/docs/concepts/services-networking/dual-stack/
+ * Checks that the CIDRs, the machines and the endpoint use the same IP families (IPv4, IPv6). kube-apiserver starts
+ * only if its address has the family of the first Service CIDR. A node needs an address in each family that its pods
+ * use: https://kubernetes.io/docs/concepts/services-networking/dual-stack/
  */
 export function familyProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const { podCidr, serviceCidr } = clusterRanges(plan.options);
   const families = familiesOf(podCidr);
-  // `networkProblems` reports invalid CIDRs and repeated families.
+  // Stop if `podCidr` has an invalid CIDR, or two CIDRs of one IP family. `networkProblems` reports those errors.
   if (families.length === 0 || new Set(families).size !== podCidr.split(",").length) return [];
   return [
     ...rangeProblems(plan, paths, familiesOf(podCidr), familiesOf(serviceCidr)),
@@ -89,8 +89,8 @@ function secondProblems(plan: ClusterPlan, paths: Paths, [primary, second]: Fami
         `address, or set two CIDRs in both podCidr and serviceCidr, for example podCidr ${example}`;
       return [at(path, message)];
     }
-    // An Output appears as a key with an undefined value. A machine that a provider has yet to create may have no
-    // `address` key at all.
+    // Use `in`, because an address that is a Pulumi Output has the value undefined here. Skip a machine without an
+    // `address` key, because its provider has not created it yet.
     if (second !== undefined && "address" in machine && !("secondAddress" in machine))
       return [at(path, `missing; podCidr ${podCidr} is dual-stack, so set the machine's ${second} address`)];
     return [];

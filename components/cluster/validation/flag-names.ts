@@ -63,7 +63,7 @@ function flagProblem(
   flag: string,
   value: string,
 ): string | undefined {
-  // `flagProblems` reports malformed flag names.
+  // Skip a malformed flag name, because `flagProblems` in flags.ts already reports it.
   if (!/^[a-z][a-z0-9-]*$/.test(flag)) return undefined;
   const flags = known[component];
   if (!Object.hasOwn(flags, flag))

@@ -3,7 +3,7 @@ import type { ClusterPlan, Paths } from "./plan";
 
 const managed = "is set by kubeadm, and the cluster depends on its value; remove it";
 const kubeconfigs = { kubeconfig: managed, "authentication-kubeconfig": managed, "authorization-kubeconfig": managed };
-/** Flags that must stay `true`, each with the effect of turning it off. */
+/** Flags that must stay `true`. Each text is part of an error message, and describes the effect of `false`. */
 const needed: Record<string, Record<string, string>> = {
   apiServer: { "allow-privileged": "make the API server reject the kube-proxy and CNI pods" },
   controllerManager: {
@@ -66,7 +66,10 @@ interface FlagPlan {
   options: Pick<ClusterPlan["options"], "apiServer" | "controllerManager" | "scheduler" | "etcd">;
 }
 
-/** Validates `extraArgs`. `securityProblems` and `etcdProblems` check the flags that their own options control. */
+/**
+ * Validates the `extraArgs` of the control-plane components and etcd. Flags that conflict with a `security` or `etcd`
+ * option are reported by `securityProblems` and `etcdProblems` instead.
+ */
 export function flagProblems({ options }: FlagPlan, paths: Paths): Problem[] {
   return (["apiServer", "controllerManager", "scheduler", "etcd"] as const).flatMap((component) => {
     const reserved: Record<string, string> = owned[component];

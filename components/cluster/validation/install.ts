@@ -7,7 +7,7 @@ import { proxyProblems } from "../../util/proxy";
 import type { Paths } from "./plan";
 import { registryChecks } from "./registries";
 
-/** The options that apply to only one install mode. */
+/** For each install mode, the `install` options that are valid only in that mode. */
 const keysOf: Record<InstallMode, (keyof InstallOptions)[]> = {
   bundle: ["source", "sha256"],
   packages: [
@@ -35,7 +35,6 @@ export interface InstallPlan {
   options: { install?: PlainValues<InstallOptions> };
 }
 
-/** Validates the `install` options. */
 export function installProblems({ etcd, options: { install } }: InstallPlan, paths: Paths): Problem[] {
   if (!install) return [];
   const { problems, check } = checks(`${paths.options}install.`);

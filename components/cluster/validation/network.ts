@@ -25,7 +25,7 @@ export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   for (const { name, text, cidr } of ranges) {
     const bits = cidr[0].kind() === "ipv4" ? 32 : 128;
     const hostBits = bits - cidr[1];
-    // Cluster DNS uses the tenth Service address, and the pod CIDR needs even more addresses.
+    // Require at least 16 addresses. Cluster DNS uses the tenth address of the Service CIDR, and a pod CIDR needs more.
     check(hostBits >= 4, name, `"${text}" is too small; kubeadm requires at least 16 addresses (/${bits - 4})`);
     if (name === "podCidr") problems.push(...podRangeProblems(plan, paths, { text, cidr, dualStack: pods.length > 1 }));
     else
@@ -68,8 +68,8 @@ interface PodRange {
 }
 
 /**
- * Checks that the pod CIDR can be split into one subnet per node, all of the same size. kubeadm reads that size only
- * from the flag for the IP family, while kube-controller-manager also reads `node-cidr-mask-size`:
+ * Checks that the pod CIDR is large enough to give each node a subnet. kubeadm reads the subnet size only from the
+ * flags `node-cidr-mask-size-ipv4` and `-ipv6`. kube-controller-manager also reads `node-cidr-mask-size`:
  * https://kubernetes.io/docs/reference/command-line-tools-reference/kube-controller-manager/
  */
 function podRangeProblems(plan: ClusterPlan, paths: Paths, { text, cidr, dualStack }: PodRange): Problem[] {
@@ -85,7 +85,8 @@ function podRangeProblems(plan: ClusterPlan, paths: Paths, { text, cidr, dualSta
   const mask = Number(flags[flag] ?? defaultMask);
   if (!/^\d+$/.test(flags[flag] ?? `${defaultMask}`) || mask < 1 || mask > bits)
     return [{ path: path(flag), message: `"${flags[flag]}" is not a valid prefix length; allowed: 1 to ${bits}` }];
-  // kube-controller-manager does not start with both kinds of flag, or with the flag for an unused IP family.
+  // kube-controller-manager does not start if `node-cidr-mask-size` is combined with its `-ipv4` or `-ipv6` variant. It
+  // also does not start if the variant is for an IP family that the cluster does not use.
   const conflicting = Object.keys(flags).find((name) =>
     dualStack ? name === both : name.startsWith(both) && name !== flag,
   );

@@ -57,13 +57,14 @@ function labelChecks(labels: Record<string, string>, check: Check): void {
       `a kubelet may not set "${key}"; allowed under kubernetes.io and k8s.io: ${kubeletLabels.join(", ")}, and ` +
         "labels under node.kubernetes.io or kubelet.kubernetes.io",
     );
-    // A Node with this label is treated as a worker, and is removed from the cluster if no pool lists it.
+    // kubeadm-ha treats a Node with the label `kubeadm-ha/pool` as a worker. It removes that Node from the cluster if
+    // the machine is not in a worker pool.
     check(key !== poolLabel, path, "is set automatically to a worker's pool name; remove it");
     check(isLabelValue(value), path, `"${value}" is not a valid label value; ${labelValueRule}`);
   }
 }
 
-/** The rule for label values, as shown in messages. */
+/** The part of an error message that describes a valid label value. */
 export const labelValueRule =
   "allowed: up to 63 letters, digits, '.', '_' and '-', starting and ending with a letter or digit";
 
@@ -72,7 +73,7 @@ export function isLabelValue(value: string): boolean {
   return /^([A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?)?$/.test(value);
 }
 
-/** Examples of label keys, as shown in messages. */
+/** The part of an error message that gives examples of valid label keys. */
 export const labelKeyRule = "examples: disk, example.com/disk";
 
 /** Whether a string is a valid label or taint key. */

@@ -88,8 +88,8 @@ function isRepository(text: string): boolean {
 }
 
 /**
- * Parses the YAML documents of a patch. Returns undefined unless there is at least one document and each is a list (if
- * `list` is true) or a map (otherwise).
+ * Parses the YAML documents of a kubeadm patch. Each document must be a list if `list` is true, and a map otherwise.
+ * Returns undefined if a document is invalid or if there are no documents.
  */
 function patchesIn(text: string, list: boolean): unknown[] | undefined {
   const documents = parseAllDocuments(text);
@@ -99,7 +99,7 @@ function patchesIn(text: string, list: boolean): unknown[] | undefined {
   return valid ? patches.map((patch) => patch.toJS()) : undefined;
 }
 
-/** https://www.rfc-editor.org/rfc/rfc6902#section-4 */
+/** The JSON Patch operations: https://www.rfc-editor.org/rfc/rfc6902#section-4 */
 const operations = ["add", "remove", "replace", "move", "copy", "test"];
 
 function isOperation(value: unknown): boolean {

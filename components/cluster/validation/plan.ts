@@ -18,16 +18,19 @@ export interface ClusterPlan extends MachineLists<KnownMachine> {
     Pick<ResolvedInputs, SecretOption>;
 }
 
-/** Replaces a `controlPlaneEndpoint` that is set, but is unknown until its load balancer has been created. */
+/** Validation uses this value in place of a `controlPlaneEndpoint` that is an unresolved Pulumi Output. */
 export const placeholderEndpoint = `later.invalid:${apiPort}`;
 
 /** kubeadm's default for `dnsDomain`. */
 export const defaultDnsDomain = "cluster.local";
 
-/** A component's own arguments have no prefix. */
+/** Empty prefixes, for error messages that name a component's arguments instead of keys in the stack configuration. */
 export const argumentPaths: Paths = { machines: "", options: "" };
 
-/** Path prefixes for messages. They say where each part of a plan is in the user's input. */
+/**
+ * The prefixes that error messages put before an option's name, such as `cluster.` in `cluster.podCidr`. They show
+ * where the option is in the user's configuration.
+ */
 export interface Paths {
   /** The prefix of `controlPlanes`, `loadBalancers`, `etcd` and `workerPools`. */
   machines: string;

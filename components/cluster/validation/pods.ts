@@ -5,7 +5,10 @@ import { isDnsLabel } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
-/** The certificate volumes that kubeadm mounts, as name and path. It mounts the last five only if they exist. */
+/**
+ * The certificate volumes that kubeadm mounts into control-plane pods, as `[name, path]`. kubeadm mounts the last five
+ * only if the path exists on the node.
+ */
 const certificates = [
   ["k8s-certs", "/etc/kubernetes/pki"],
   ["ca-certs", "/etc/ssl/certs"],

@@ -38,7 +38,10 @@ export function registryChecks(
   });
 }
 
-/** An Output appears as a key with an undefined value, so `in` is used to check whether an option is set. */
+/**
+ * Validates a registry's username and password. An option that is an unresolved Pulumi Output has the value undefined
+ * here, so the `in` operator is used to check whether an option is set.
+ */
 function loginChecks(
   registry: NonNullable<PlainValues<InstallOptions>["registries"]>[number],
   mirrors: string[],

@@ -6,8 +6,9 @@ import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 /**
- * Returns the resource names that are derived from user-chosen names, to detect URN collisions. It lists only the
- * shortest name of each kind: a child resource, or a name with a suffix, collides only if that shortest name does.
+ * Returns the Pulumi resource names that are built from user-chosen names, such as machine names, to detect duplicate
+ * URNs. Child resources and names with an extra suffix are omitted, because they collide only if a returned name
+ * collides too.
  */
 export function clusterNames(cluster: string, plan: ClusterPlan, paths: Paths): DerivedName[] {
   const { controlPlanes, loadBalancers, etcd, workerPools, options } = plan;
@@ -59,7 +60,7 @@ export function nameProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     const { kind, name, given, path } = each;
     const other = first.get(`${kind} ${name}`);
     if (other === undefined) first.set(`${kind} ${name}`, each);
-    // Exact duplicates are reported by other checks.
+    // Skip a name that the user wrote twice, because other checks report that error.
     if (other === undefined || other.given === given) return [];
     const owner = path.replace(/\.name$/, "");
     const message =

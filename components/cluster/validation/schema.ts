@@ -22,7 +22,7 @@ const component = z
   .optional();
 const anyFields = z.record(text, z.any()).optional();
 
-/** The paths in {@link clusterSchema} that may hold Outputs, in every component that has these options. */
+/** Patterns for the options in {@link clusterSchema} that may be Pulumi Outputs. Several components share this list. */
 export const deferredOptions = [
   /^install\.registries\[\d+\]\.(ca|username|password)$/,
   /^backup\.(copyTo\.\w+|recipients(\[\d+\])?)$/,
@@ -32,8 +32,8 @@ export const deferredOptions = [
 ];
 
 /**
- * The plain values of {@link KubeadmClusterArgs}, without machines and CAs. This is also the schema of the `cluster`
- * key in the stack configuration.
+ * The schema of {@link KubeadmClusterArgs}, without the machine lists and the CAs. It also validates the `cluster` key
+ * in the stack configuration.
  */
 export const clusterSchema = z.strictObject({
   kubernetesVersion: text,

@@ -38,8 +38,9 @@ function isPlainObject(value: unknown): value is Record<string, unknown> {
 }
 
 /**
- * Validates the arguments again after these options resolve. A preview skips this if their values are unknown. The
- * messages come from a second validation in which placeholders replace the secrets, so they cannot reveal a secret.
+ * Validates the arguments again after the Outputs in `extraArgs`, `extraEnvs` and `patches` resolve. A preview skips
+ * this check if the values are unknown. To keep secrets out of the error messages, a failed validation is repeated with
+ * placeholders instead of the secrets, and only those messages are shown.
  */
 export async function checkDeferredOptions<Args extends SecretOptions>(
   title: string,

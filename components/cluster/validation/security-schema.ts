@@ -5,7 +5,6 @@ const text = z.string();
 const level = z.enum(PodSecurityLevel).optional();
 const count = z.int().min(0).optional();
 
-/** The schema of the cluster's `security` option. */
 export const securitySchema = z.strictObject({
   encryption: z.strictObject({ keys: z.array(text).optional() }).optional(),
   audit: z

@@ -6,7 +6,8 @@ import known137 from "./flags-1.37.json";
 /** The flags, feature gates and configuration fields that one Kubernetes minor version accepts. */
 export interface FlagCatalog {
   /**
-   * Maps each flag to the type of its value, if the binary reports a type. The next three fields have the same form.
+   * Maps each kube-apiserver flag to the type of its value, such as `duration`, if the binary reports a type.
+   * `controllerManager`, `scheduler` and `etcd` have the same form.
    */
   apiServer: Record<string, string>;
   controllerManager: Record<string, string>;
@@ -23,8 +24,8 @@ export interface FlagCatalog {
 }
 
 /**
- * The catalogs by minor version, oldest first. test/e2e/flag-catalog.test.ts generates them from the real binaries and
- * verifies them.
+ * The known flags of each Kubernetes minor version, oldest first. test/e2e/flag-catalog.test.ts generates these JSON
+ * files from the real binaries and verifies them.
  */
 const tables: { [minor: string]: FlagCatalog | undefined } = {
   "1.35": known135,
@@ -32,14 +33,15 @@ const tables: { [minor: string]: FlagCatalog | undefined } = {
   "1.37": known137,
 };
 
-/** The catalog for a version such as `1.36.3`, or undefined if its minor version is not supported. */
+/** The known flags of a Kubernetes version such as `1.36.3`, or undefined if its minor version is not supported. */
 export function flagCatalogOf(kubernetesVersion: string): FlagCatalog | undefined {
   return tables[minorOf(kubernetesVersion)];
 }
 
 /**
- * Returns a message suffix such as `; it was removed in 1.37` for a name that `kubernetesVersion` does not have. `has`
- * checks whether a catalog contains the name. The suffix is empty if no other minor version has the name.
+ * Returns the end of an error message, such as `; it was removed in 1.37`, for a flag, feature gate or field that
+ * `kubernetesVersion` does not have. `has` checks whether a given minor version has that name. Returns an empty string
+ * if no supported version has it.
  */
 export function historyOf(kubernetesVersion: string, has: (known: FlagCatalog) => boolean): string {
   const minors = Object.keys(tables);

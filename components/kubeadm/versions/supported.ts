@@ -13,18 +13,18 @@ export interface Release {
   etcd: string;
   /** The flannel image that this version was tested with. */
   flannel: string;
-  /** The image that installs flannel's CNI plugin on machines that did not get the plugin from a bundle. */
+  /** The image that installs flannel's CNI plugin, unless the machine got the plugin from an air-gapped bundle. */
   flannelPlugin: string;
 }
 
 /**
- * The versions that were tested together, by Kubernetes minor version. A minor version without a row is rejected,
- * because kubeadm's configuration format, image tags and join phases change between minor versions. The lab builds its
- * images from the same table.
+ * The component versions that were tested together, by Kubernetes minor version. A minor version that is not in
+ * releases.json is rejected, because kubeadm's configuration format, image tags and join phases change between minor
+ * versions. The test environment in lab/ builds its images from the same file.
  */
 const rows: { [minor: string]: (typeof releases)["1.36"] } = releases;
 
-/** The release for a version such as `1.36.3`, or undefined if its minor version is not supported. */
+/** The component versions for a Kubernetes version such as `1.36.3`, or undefined if it is not supported. */
 export function releaseOf(kubernetesVersion: string): Release | undefined {
   const row = rows[minorOf(kubernetesVersion)];
   return (

@@ -52,12 +52,12 @@ export interface BackupOptions {
    */
   schedule?: string;
   /**
-   * The maximum number of backups to keep for each machine. Older backups are deleted, also at `copyTo`.
+   * The maximum number of backups to keep for each machine. Older backups and their copies are deleted.
    * @default 28
    */
   keep?: number;
   /**
-   * The number of days after which a backup is deleted, also at `copyTo`. The newest backup of each machine is always
+   * The number of days after which a backup and its copy are deleted. The newest backup of each machine is always
    * kept.
    * @default 30
    */

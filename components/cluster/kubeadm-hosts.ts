@@ -49,7 +49,7 @@ export interface KubeadmHostsArgs {
  * and images. You run `kubeadm init` and `kubeadm join` yourself.
  *
  * After a machine has joined a cluster, this component no longer changes its software or the software's configuration,
- * even if you change `kubernetesVersion`. An upgrade must follow an order that this component does not know. If you
+ * even if you change `kubernetesVersion`. Upgrade joined nodes yourself, with `kubeadm upgrade`. If you
  * later reset the node, apply the skipped changes with `pulumi up --replace '**-<machine>-stage'`.
  */
 export class KubeadmHosts extends pulumi.ComponentResource {

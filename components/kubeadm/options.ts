@@ -103,7 +103,8 @@ export interface LeaderElection {
    */
   renewDeadline?: string;
   /**
-   * The interval between attempts to acquire or renew the lease. Must be less than `renewDeadline`.
+   * The interval between attempts to acquire or renew the lease. 1.2 times this value must be less than
+   * `renewDeadline`.
    * @default "2s"
    */
   retryPeriod?: string;

@@ -62,7 +62,7 @@ function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): voi
     kind !== undefined,
     "url",
     `"${url}" is not a valid backup destination; examples: /mnt/backups/prod, s3://bucket/prod, ` +
-      "sftp://…@host/path (with the user name before the @)",
+      "or an SFTP URL with a user, a host and a path",
   );
   if (kind === undefined) return;
   const kindByKey = { hostKey: "sftp", privateKey: "sftp", endpoint: "s3", region: "s3", accessKeyId: "s3" } as const;

@@ -10,7 +10,7 @@ config:
       user: admin # a user other than root needs passwordless sudo
     controlPlanes:
       # To get hostKey, run 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine.
-      # If `address` is a public address behind NAT, add `privateAddress` to every machine. See docs/hosts.md.
+      # If `address` is a public address behind NAT, add `privateAddress` to every machine. See docs/networking.md.
       - name: cp-1
         address: 192.0.2.11
         hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBIftmr+6+OK4i4lQ387cJNE5aG64crLTSyctD+1LkRF

@@ -4,7 +4,7 @@ import type { ClusterFacts, Json, NodeFacts } from "./facts";
 import type { Machine } from "./machines";
 
 const heading = (name: string) => ` yaml-language-server: $schema=schema.json
- The cluster ${name} as 'kubeadm-ha adopt' found it. Some settings are immutable; see docs/adopt.md before you edit.`;
+ The cluster ${name} as 'kubeadm-ha adopt' found it. Some settings are immutable; see docs/concepts.md for the list.`;
 
 /** Renders the stack configuration file that describes the existing cluster. */
 export function stackFile(

@@ -70,7 +70,7 @@ test("the stack configuration describes the existing cluster and omits default v
   expect(problemsOf(cluster, machines, inspected)).toEqual([]);
   expect(stackFile("prod", cluster, machines, inspected, { user: "ubuntu" })).toMatchInlineSnapshot(`
     "# yaml-language-server: $schema=schema.json
-    # The cluster prod as 'kubeadm-ha adopt' found it. Some settings are immutable; see docs/adopt.md before you edit.
+    # The cluster prod as 'kubeadm-ha adopt' found it. Some settings are immutable; see docs/concepts.md for the list.
 
     config:
       kubeadm-ha:machines:

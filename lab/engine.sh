@@ -11,10 +11,10 @@ engine_usable() {
   esac >>"$LOG" 2>&1
 }
 
-# engines: lists the container engines to try, in order. If ENGINE is set, it is the only candidate. Otherwise the
-# engine of the last setup comes first, because a different engine would recreate every machine. podman is next, because
-# it needs no daemon. Docker is last, and only with CAP_SYS_RESOURCE: it cannot start a privileged container if a
-# capability is missing.
+# engines: lists the container engines to try, in order. If ENGINE is set, it is the only candidate. Otherwise:
+# 1. The engine that lab/setup last used, because a different engine would recreate every machine.
+# 2. podman, because it needs no daemon.
+# 3. Docker, but only if this host has CAP_SYS_RESOURCE. Without it, Docker cannot start a privileged container.
 engines() {
   if [[ -n ${ENGINE:-} ]]; then
     echo "$ENGINE"
@@ -62,8 +62,8 @@ engine_configure() {
   local file settings='' limit
   file=$(containers_conf)
   if ! has_sys_resource; then
-    # podman's default limit is about a million, which requires CAP_SYS_RESOURCE. nproc needs the same value, because
-    # podman lowers its own nproc limit to its nofile limit before it starts a container.
+    # podman's default open-files limit (nofile) is about a million, which requires CAP_SYS_RESOURCE. Set the process
+    # limit (nproc) too, because podman lowers its own nproc limit to its nofile limit before it starts a container.
     limit=$(ulimit -Hn):$(ulimit -Hn)
     settings+=$'[containers]\n'"default_ulimits = [\"nofile=$limit\", \"nproc=$limit\"]"$'\n'
   fi
@@ -84,7 +84,7 @@ engine_configure() {
 INOTIFY=512
 inotify_instances() { cat /proc/sys/fs/inotify/max_user_instances; }
 
-# inotify_ensure: raises the limit to $INOTIFY until the next reboot.
+# inotify_ensure: raises fs.inotify.max_user_instances to $INOTIFY until the next reboot.
 inotify_ensure() {
   (($(inotify_instances) < INOTIFY)) || return 0
   sysctl -qw "fs.inotify.max_user_instances=$INOTIFY" 2>>"$LOG" ||

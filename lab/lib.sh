@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2034
 # Paths, logging and cache helpers that all scripts of the lab share. Sourced.
 #
-# `make_once` guarantees that a path in the cache exists only when it is complete: it builds in $CACHE/tmp, and then
-# renames the result.
+# Downloads and builds go to $CACHE/tmp first, and are renamed when they are complete. A path in the cache therefore
+# never has partial content.
 
 shopt -s inherit_errexit # `set -e` also applies inside $(…)
 
@@ -43,8 +43,8 @@ logged() {
   die "'$1' failed; the full output is in $LOG"
 }
 
-# make_once PATH MAKER ARG...: if PATH does not exist, runs `MAKER TMP ARG...` with an empty directory TMP, and then
-# renames TMP to PATH.
+# make_once PATH COMMAND ARG...: creates the directory PATH if it does not exist. Runs `COMMAND TMP ARG...` to fill an
+# empty temporary directory TMP, and then renames TMP to PATH.
 make_once() {
   local path=$1 maker=$2 tmp
   [[ -e $path ]] && return
@@ -55,7 +55,7 @@ make_once() {
   mv -T "$tmp" "$path"
 }
 
-# setup_lock: waits for any running setup, then holds the lock until this shell exits or closes file descriptor 9.
+# setup_lock: waits until no other lab/setup runs, then holds its lock until this shell exits or closes descriptor 9.
 setup_lock() {
   mkdir -p "$CACHE"
   exec 9>"$CACHE/setup.lock"
@@ -66,8 +66,8 @@ setup_lock() {
   fi
 }
 
-# make_aside PATH MAKER ARG...: like make_once, for scripts that may run during a setup. It uses a separate lock and
-# work directory, because the setup deletes its own work directory.
+# make_aside PATH COMMAND ARG...: if PATH does not exist, lets COMMAND fill a temporary directory, and renames it to
+# PATH. It is safe while lab/setup runs, because it has its own lock and its own temporary directory.
 make_aside() {
   [[ ! -e $1 ]] || return 0
   local CACHE=$CACHE/aside
@@ -79,11 +79,11 @@ make_aside() {
   exec 9>&-
 }
 
-# at_least MINIMUM VERSION
+# at_least MINIMUM VERSION: succeeds if VERSION is the same as MINIMUM or newer.
 at_least() { [[ -n $2 && $(printf '%s\n' "$1" "$2" | sort -V | head -n 1) == "$1" ]]; }
 
-# go_suits and node_suits succeed if Go or Node is new enough. They set GO_FOUND and NODE_FOUND. Go 1.21 is enough
-# because it downloads any newer toolchain that a module requires.
+# The oldest Go and Node versions that the lab supports. Go 1.21 is enough, because it downloads any newer toolchain
+# that a module requires. The functions below check the installed versions, and store them in GO_FOUND and NODE_FOUND.
 GO_MINIMUM=1.21
 NODE_MINIMUM=20
 go_suits() {
@@ -123,17 +123,17 @@ shell_scripts() {
   } | sort -u
 }
 
-# machine_key and bundle_key print the cache keys of the machine image and the bundle. A key changes when its input
-# files change. A new machine image recreates every machine, so its key depends only on the Debian release and
-# lab/machine/.
+# These functions print the cache keys of the machines' container image and of the offline installation bundle. Each key
+# is a hash of the source files. A new image recreates every machine, so the image's key depends only on the Debian
+# release and lab/machine/.
 machine_key() { echo "$DEBIAN-$(key "$LAB/machine")"; }
 bundle_key() {
   local scripts=("$LAB"/{versions,sources,machine,artifacts,images,packet-filter}.sh)
   echo "$KUBERNETES-$(key "$RELEASES" "$LAB"/{machine,pause,coredns,flannel} "${scripts[@]}")"
 }
 
-# bundle_path: prints the bundle's directory. The directory is named after its checksum, and bundle_key is a symbolic
-# link to it. If a new key produces the same content, the path that machines install from does not change.
+# bundle_path: prints the directory of the offline installation bundle. The directory is named after the checksum of its
+# content, so a rebuild with the same result does not change the path that machines install from.
 bundle_path() { readlink -e "$CACHE/bundle/$(bundle_key)"; }
 
 # lab_json: prints the path of the file in which lab/setup records its results.
@@ -183,11 +183,12 @@ own_engines() {
   done
 }
 
-# owner STACK: prints the label of the containers, volumes and networks that this state directory created for the stack.
+# owner STACK: prints the label on the stack's containers, volumes and networks. It includes the Pulumi backend's URL,
+# because a different user may have a stack with the same name.
 owner() { echo "kubeadm-ha.owner=$1@file://$STATE"; }
 
-# stopped STACK: lists the stack's stopped containers that belong to this state directory, one "ENGINE NAME" per line.
-# Containers do not start automatically after this machine reboots.
+# stopped STACK: lists the stack's stopped containers, one "ENGINE NAME" per line. Containers do not start automatically
+# after the host reboots.
 stopped() {
   local engine
   for engine in $(own_engines); do
@@ -197,7 +198,7 @@ stopped() {
 }
 
 # remains STACK [all]: lists the stack's containers, volumes and networks in removal order, one "ENGINE KIND ID" per
-# line. With 'all', it also lists the objects that other state directories created under the same stack name.
+# line. With 'all', it also lists those of stacks that have the same name in a different Pulumi backend.
 remains() {
   local engine kind all label
   label=$(owner "$1")

@@ -3,7 +3,7 @@
 
 JOBS=()
 
-# job_start COMMAND…: runs it in the background.
+# job_start COMMAND…: runs COMMAND in the background, and records its process ID.
 job_start() {
   "$@" </dev/null &
   JOBS+=($!)

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Removes unused bundles from the cache. Sourced.
+# Removes unused offline installation bundles from the lab's cache. Sourced.
 
-# bundles_prune: removes a bundle if no clone's setup has used it for a week, it is older than a day, and at least two
-# newer bundles exist.
+# bundles_prune: removes each installation bundle that lab/setup has not used for a week, in any clone of this
+# repository. Always keeps the two newest bundles, and bundles that are less than a day old.
 bundles_prune() {
   local bundle old used
   find "$CACHE" -maxdepth 1 -name 'lab-*.json' -mtime +6 -delete

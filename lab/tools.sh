@@ -4,7 +4,7 @@
 PULUMI_RELEASE=https://github.com/pulumi/pulumi/releases/download/v$PULUMI
 PULUMI_ARCHIVE=$PULUMI_RELEASE/pulumi-v$PULUMI-linux-${ARCH/amd64/x64}.tar.gz
 
-# tools_are_there: succeeds if tools_install has nothing to do.
+# tools_are_there: succeeds if the Pulumi CLI and the command and tls plugins are in the cache and up to date.
 tools_are_there() {
   [[ -e $CACHE/pulumi/$PULUMI ]] &&
     plugin_is_current command "$PULUMI_COMMAND" && plugin_is_current tls "$PULUMI_TLS"
@@ -17,7 +17,8 @@ tools_install() {
   plugin_install tls "$PULUMI_TLS"
 }
 
-# pulumi_download DIR PROGRAM...: extracts the binaries from Pulumi's release. Fails if it cannot be downloaded.
+# pulumi_download DIR PROGRAM...: downloads Pulumi's release, and extracts each PROGRAM into DIR. Fails if the download
+# fails.
 pulumi_download() {
   local programs=("${@:2}")
   unpack "$1" "$PULUMI_ARCHIVE" "$PULUMI_RELEASE/pulumi-$PULUMI-checksums.txt" "${programs[@]/#/pulumi/}"
@@ -42,7 +43,8 @@ pulumi_get() {
   cp "$LAB/node-host" "$dir/pulumi-language-nodejs"
 }
 
-# plugin_install NAME VERSION: replaces a test double if its sources have changed. An upstream plugin is never replaced.
+# plugin_install NAME VERSION: installs a Pulumi provider plugin, or the lab's test double of it if the download fails.
+# A test double is rebuilt when its sources change. An installed upstream plugin is never replaced.
 plugin_install() {
   local dir=$CACHE/pulumi-home/plugins/resource-$1-v$2
   ! plugin_is_current "$@" || return 0
@@ -51,7 +53,7 @@ plugin_install() {
   mv -T "$dir.new" "$dir"
 }
 
-# plugin_is_current NAME VERSION
+# plugin_is_current NAME VERSION: succeeds if the upstream plugin, or an up-to-date test double of it, is installed.
 plugin_is_current() {
   local dir=$CACHE/pulumi-home/plugins/resource-$1-v$2 source
   [[ -x $dir/pulumi-resource-$1 ]] || return 1

@@ -4,11 +4,14 @@ interface Action {
   says: string;
   /** The effect on the etcd member of each affected machine, if the machine has a member. */
   member?: "joins" | "leaves" | "restarts";
-  /** Set if the action creates a new etcd cluster. It applies only if etcd runs on the machines that have this role. */
+  /**
+   * Set if the action creates a new etcd cluster. The value is the role of the machines that run the new etcd.
+   * `ControlPlane` is ignored if etcd has dedicated machines, because `kubeadm init` then creates no etcd member.
+   */
   begins?: "ControlPlane" | "EtcdCluster";
   /** Whether the node is drained. A drain respects PodDisruptionBudgets. */
   drains?: boolean;
-  /** The effect on API clients, as complete sentences. */
+  /** How the action affects Kubernetes API clients, as sentences for `kubeadm-ha plan` to print. */
   clients?: string;
   /**
    * The name of an action that must come after this action, although the dependencies in the Pulumi preview show the

@@ -11,7 +11,7 @@ export interface Api {
    * (`interrupted`). The state is `unknown` if the preview does not show enough.
    */
   state: "stays" | "comes" | "goes" | "interrupted" | "unknown";
-  /** The effects on API clients, as complete sentences. */
+  /** How the update affects Kubernetes API clients, as sentences for `kubeadm-ha plan` to print. */
   clients: string[];
 }
 
@@ -19,7 +19,7 @@ interface Findings {
   steps: Step[];
   events: Event[];
   slots: Slot[];
-  /** The etcd member counts for each entry of `events`. Empty if the counts are unknown. */
+  /** The number of etcd members and the quorum during each planned action. Empty if they cannot be counted. */
   etcd: Voters[];
   /** Whether the preview succeeded and the effect of every resource change is known. */
   understood: boolean;

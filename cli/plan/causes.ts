@@ -12,7 +12,10 @@ const hooks: Step["kind"][] = [
 ];
 const settings: Step["kind"][] = ["balancerSettings", "etcdSettings", "controlPlaneSettings", "workerSettings"];
 
-/** For each resource of one cluster that Pulumi replaces, records in `cause` and `settings` what really changes. */
+/**
+ * Compares the old and new `triggers` of each resource that Pulumi replaces, and adds the results to the resource.
+ * Pulumi can also replace a resource whose triggers are unchanged, for example with `--replace`.
+ */
 export function withCauses(steps: Step[]): Step[] {
   const byMachine = new Map<string, Step[]>();
   for (const step of steps) {
@@ -30,10 +33,10 @@ export function withCauses(steps: Step[]): Step[] {
 }
 
 /**
- * Whether the script arguments or input files of a replaced remote Command change.
+ * Compares the old and new script arguments and input files of a remote Command that Pulumi replaces.
  *
- * Commands that update a node or a load balancer also have the ID of a `-settings` resource as a trigger. That ID
- * changes whenever the `-settings` resource is replaced, so a new ID is ignored unless the settings really differ.
+ * A Command that updates a node or a load balancer has one more trigger: the ID of a helper resource, `*-settings`,
+ * that tracks the shared configuration. A new ID counts as a change only if that configuration differs too.
  */
 function settingsCause(step: Step, settingsResources: Step[]): Comparison {
   const isRollout = ({ component }: Step) => component.name === "Rollout";
@@ -64,7 +67,7 @@ function isMachine({ component, type }: Step): boolean {
 
 /**
  * Determines whether a replaced Command now runs on a different machine. If the preview hides the instance ID in the
- * Command's triggers, checks `related`, the other resources for the same machine name.
+ * Command's triggers, the answer comes from the other resources that have the same machine name.
  */
 function machineCause(step: Step, related: Step[]): Cause {
   if (related.some((other) => isMachine(other) && other.op === "replace")) return "different";
@@ -73,14 +76,14 @@ function machineCause(step: Step, related: Step[]): Cause {
   if (related.some((other) => isMachine(other) && other.op === "create")) return "different";
   const hook = related.find((other) => other !== step && isHook(other) && other.op === "replace");
   if (hook === undefined) return own;
-  // After a failed update, `hook` and `step` can have different instance IDs in the state. `hook` then gives no
-  // information about the machine of `step`.
+  // Fall back to the instance ID in the Command that removes this machine. That works only if both Commands have the
+  // same instance ID in the state. After a failed update, their IDs can differ.
   const [former, hooked] = [step, hook].map((each) => triggerOf(each.before, identityPosition(each) ?? 0));
   if (own === "unknown" && compare(former, hooked) === "different") return own;
   return ownMachineCause(hook);
 }
 
-/** Whether the resource is a removal hook: a Command that runs a script only when its machine is removed. */
+/** Whether the resource is a Command that runs a script only when its machine is removed. */
 const isHook = ({ kind }: Step): boolean => hooks.includes(kind);
 
 function ownMachineCause(step: Step): Cause {
@@ -88,11 +91,11 @@ function ownMachineCause(step: Step): Cause {
   const index = identityPosition(step) ?? 0;
   const result = compareTrigger(step, index);
   if (result !== "unknown" || isComputed(triggerOf(step.after, index))) return result;
-  // The `stdin` of a removal Command contains the instance ID. The preview hides `stdin`, but if the provider reports
-  // no change to it, the machine is the same.
+  // A Command that removes a machine also has the instance ID in its `stdin`. The preview hides `stdin`, but if the
+  // provider reports no change to `stdin`, the machine is the same.
   if (isHook(step) && step.diff.length > 0 && !step.diff.includes("stdin")) return "same";
-  // A load balancer's input file `owner` also contains the instance ID. The fingerprint of that file is not secret, so
-  // compare the old and new fingerprints.
+  // The Command that configures a load balancer also sends the instance ID in a file named `owner`. The preview shows
+  // the hash of that file, so compare the old and new hashes.
   const [former, present] = [step.before, step.after].map(
     (state) => (triggerOf(state, position.files) as { owner?: unknown } | undefined)?.owner,
   );

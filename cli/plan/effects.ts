@@ -10,13 +10,16 @@ interface Effect {
   machines: string[];
 }
 
-/** Returns the cluster actions that the planned change to one resource causes, or undefined if they are unknown. */
+/**
+ * Translates Pulumi's planned operation on one resource into cluster actions, such as "join a worker node". Returns
+ * undefined if the effect of the operation is unknown.
+ */
 export function effectsOf(step: Step, slots: Slot[]): Effect[] | undefined {
   if (["same", "read", "refresh"].includes(step.op)) return [];
   const found = catalogEntries(step);
   if (found === undefined) return runsNothing(step) ? [] : undefined;
   const { machine } = step;
-  // A machine that changes its role has two entries in `slots`: one for the old role and one for the new role.
+  // A machine that changes its role is listed twice. Use its old role for a deleted resource, otherwise its new role.
   const own = slots.filter((each) => each.machine === machine);
   const slot = own.find(({ after }) => after === (step.op !== "delete")) ?? own[0];
   const all = found.flatMap((entry) => {
@@ -45,13 +48,14 @@ function outcomesOf(entry: CatalogEntry, step: Step): Outcome[] {
   return step.op === "replace" ? whenReplaced(entry, step) : ["unknown"];
 }
 
-/** Whether creating the resource runs a script. It does not for a Command that has only a delete script. */
+/** Whether a script runs when Pulumi creates or replaces the resource. A delete script does not count. */
 const runsScript = ({ done, again }: CatalogEntry) => done !== undefined || again !== undefined;
 
 /**
- * Returns the action for a resource that Pulumi updates in place. An updated Command reruns its script. Our Commands
- * ignore changes to `create` and `stdin`. If either input differs anyway, a different kubeadm-ha version produced the
- * preview, and the effect is unknown.
+ * Returns the action to report for a resource that Pulumi updates in place. An updated Command reruns its script.
+ *
+ * Our Commands list `create` and `stdin` in `ignoreChanges`. If the preview still shows a change to either input, it
+ * comes from a different kubeadm-ha version, and the effect is unknown.
  */
 function whenUpdated(entry: CatalogEntry, { diff }: Step): Outcome {
   if (entry.subject === "resource") return entry.updated;
@@ -66,13 +70,13 @@ function whenReplaced(entry: CatalogEntry, { cause }: Step): Outcome[] {
   if (cause === "same") return runsScript(entry) ? ["rerun"] : [];
   if (cause === "unrecorded") return ["record-machine"];
   if (subject === "machine") return ["unknown-machine"];
-  // For all other Commands, the action is the same no matter which trigger changed.
+  // The preview hides a trigger. Assume that the trigger changed, unless that would mean a new, empty cluster.
   return [subject === "generation" ? "unknown-generation" : again];
 }
 
 /** Something that the update destroys permanently. */
 export interface Loss {
-  /** The words that precede the name in the plan, such as `the machine`. */
+  /** The words that `kubeadm-ha plan` prints before the name, such as "the machine" in "the machine cp-1". */
   what: string;
   name: string;
 }

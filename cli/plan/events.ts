@@ -4,11 +4,11 @@ import type { Slot } from "./slots";
 import type { Step } from "./step";
 import { changedFiles } from "./triggers";
 
-/** One action and all the machines that it affects. `kubeadm-ha plan` prints each event as one table row. */
+/** One table row of `kubeadm-ha plan`: an action, such as "join a worker node", and the machines that it affects. */
 export interface Event {
   action: ActionName;
   machines: string[];
-  /** The changed input files of the action's scripts. Only listed for actions that can restart an etcd member. */
+  /** The names of the changed files that are sent to the machines. Empty unless the action can restart etcd. */
   files: string[];
 }
 
@@ -35,8 +35,8 @@ export function eventsOf(steps: Step[], slots: Slot[]): { events: Event[]; unkno
 }
 
 /**
- * Maps each resource's URN to the actions of its dependencies. If a dependency has no actions, the actions of its own
- * dependencies are used instead.
+ * Maps each resource's URN to the cluster actions that must finish first: the actions of the resources that it depends
+ * on. If such a resource causes no action, the search continues with that resource's dependencies.
  */
 function actionsBefore(steps: Step[], actionsBy: Map<string, ActionName[]>): Map<string, Set<ActionName>> {
   const before = new Map<string, Set<ActionName>>();
@@ -72,8 +72,8 @@ function waitsOf(actionsBy: Map<string, ActionName[]>, before: Map<string, Set<A
 type Waits<Name> = Map<Name, Set<Name>>;
 
 /**
- * Sorts the keys of `waits` topologically. The order of `names` decides between names that do not depend on each other.
- * That order also resolves dependency cycles, which can occur in a rolling update.
+ * Sorts names topologically, so that each name comes after its dependencies. Names that are independent, or that form a
+ * dependency cycle, keep their given order. A rolling update can cause such a cycle.
  */
 function inOrder<Name>(names: Name[], waits: Waits<Name>): Name[] {
   const left = names.filter((name) => waits.has(name));

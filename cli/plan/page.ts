@@ -8,7 +8,10 @@ import type { Voters } from "./voters";
  */
 export type Block = { heading: string } | { bold: string } | { text: string } | { rows: string[][] };
 
-/** Converts a plan to text blocks. Permanent losses come before the details, so that the reader cannot miss them. */
+/**
+ * Builds the headings, paragraphs and tables that `kubeadm-ha plan` prints. Anything that the update destroys
+ * permanently comes before the details, so that the reader cannot miss it.
+ */
 export function pageOf({ clusters, others, leftOut, failed, ordered }: Plan): Block[] {
   const lost = clusters.flatMap((cluster) => cluster.lost.map(({ what, name }) => `${what} ${code(name)}`));
   const changes = clusters.length > 0 || Object.keys(others).length > 0;

@@ -4,7 +4,7 @@ import type { Preview, Resource } from "./preview";
 import type { Step } from "./step";
 import { classOf, ownerOf, parentsIn, parseUrn, withCurrentTypes } from "./urn";
 
-/** The providers that our components use. Any other child resource was added by the user's program. */
+/** The Pulumi providers that kubeadm-ha uses. A child resource of any other provider comes from the user's program. */
 const stepProviders = /^(command|tls|aws):/;
 
 /** Components that belong to a single machine. */
@@ -31,14 +31,14 @@ interface Parts {
   others: Resource[];
 }
 
-/** Splits the resources of a preview into kubeadm-ha components, their child resources (`steps`), and all others. */
+/** Splits the resources of a preview into kubeadm-ha components, their child resources, and all other resources. */
 export function partsOf(read: Preview): Parts {
   const preview = withCurrentTypes(read);
   const parentOf = parentsIn(preview);
   const resources = new Map(preview.resources.map((resource) => [resource.urn, resource]));
   const parts: Parts = { steps: [], components: [], others: [] };
   for (const resource of preview.resources) {
-    // A StateRecord only stores data in the state for later runs.
+    // Skip this resource type, because it only stores data in the Pulumi state and changes nothing on a machine.
     if (classOf(resource.urn) === "StateRecord") continue;
     const owner = ownerOf(resource.urn, parentOf);
     if (owner !== undefined && classOf(resource.urn) !== undefined) parts.components.push({ ...resource, owner });
@@ -74,8 +74,8 @@ function stepOf(resource: Resource, owner: string, parent: string, resources: Ma
 }
 
 /**
- * Sets the `owner` of each `AwsMachines` or `LabMachines` component and its children to the cluster that uses those
- * machines. The cluster is found through the dependencies of its resources.
+ * Assigns the resources that create machines (EC2 instances or lab containers) to the cluster that uses the machines.
+ * They are not children of the cluster component, so the cluster is found through resource dependencies.
  */
 function withMachines({ steps, components, others }: Parts): Parts {
   const owners = new Map(steps.map(({ urn, owner }) => [urn, owner]));
@@ -86,7 +86,7 @@ function withMachines({ steps, components, others }: Parts): Parts {
       if (other !== undefined && other !== owner && machineProviders.includes(classOf(other) ?? ""))
         clusters.set(other, owner);
     }
-  // A streaming preview has no dependencies. If there is only one cluster, all machines are assigned to it.
+  // Pulumi's streaming JSON output omits dependencies. If the stack has only one cluster, assign all machines to it.
   const all = [...new Set(steps.map(({ owner }) => owner))];
   const [only, ...more] = all.filter((owner) => !machineProviders.includes(classOf(owner) ?? ""));
   if (only !== undefined && more.length === 0) for (const owner of all) clusters.set(owner, only);

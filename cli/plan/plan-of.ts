@@ -19,9 +19,9 @@ export interface ClusterPlan {
   kind: string;
   /** What the update destroys permanently. */
   lost: Loss[];
-  /** The reasons why a safety check on the machines will fail the update. */
+  /** The reasons why the update is expected to fail, such as an upgrade that skips a minor version. */
   refused: string[];
-  /** Only set for a `KubeadmCluster`. */
+  /** Whether the Kubernetes API stays available during the update. Only set for a `KubeadmCluster` component. */
   api?: Api;
   /** The nodes that are drained. */
   drained: string[];
@@ -29,7 +29,7 @@ export interface ClusterPlan {
   version?: { before: string; after: string };
   /** The paths of the changed settings. Values are never included, because they may be secret. */
   configured: string[];
-  /** The events in execution order. `etcd` is only set if the preview shows all etcd members. */
+  /** The planned actions, in execution order. They include etcd member counts if the preview shows all members. */
   events: (Event & { etcd?: Voters })[];
   /** Changed resources whose effect this version of kubeadm-ha cannot determine. */
   unknown: string[];
@@ -45,8 +45,8 @@ export interface Plan {
   /** Whether the preview failed. The plan may then be incomplete. */
   failed: boolean;
   /**
-   * True if the events are sorted by the dependencies in the preview. False if the preview has no dependencies, and the
-   * events are in a default order.
+   * True if the planned actions are sorted by the resource dependencies in the preview. False if the preview has no
+   * dependencies; the actions are then in a default order.
    */
   ordered: boolean;
 }
@@ -103,8 +103,8 @@ function clusterPlan(owner: string, steps: Step[], components: Component[], prev
 }
 
 /**
- * Whether the etcd voters cannot be counted, because the preview does not show whether the cluster or the machine of an
- * etcd member is replaced.
+ * Returns true if the preview does not show whether the cluster, or the machine of an etcd member, is replaced. The
+ * number of voting etcd members cannot be predicted in that case.
  */
 function hidesVoters(events: Event[], slots: Slot[]): boolean {
   const members = membersOf(slots).map(({ machine }) => machine);
@@ -132,7 +132,7 @@ function changedSettings(cluster: Component | undefined, components: Component[]
   return [...differing(cluster.before.inputs, cluster.after.inputs), ...pools];
 }
 
-/** A worker pool in the inputs of the `Roster` component. */
+/** A worker pool, as it appears in the inputs of the component that reconciles Node labels and taints. */
 interface Pool {
   name: string;
   labels?: unknown;
@@ -156,7 +156,7 @@ function versionsOf(component: Component | undefined, steps: Step[]): ClusterPla
   return before && after && before !== after ? { before, after } : undefined;
 }
 
-/** For a minor or patch upgrade of Kubernetes, maps each rolling update action to the matching upgrade action. */
+/** The upgrade actions to report instead of a rolling update if the minor or patch version of Kubernetes changes. */
 const upgrades: Partial<Record<VersionStep, Partial<Record<ActionName, ActionName>>>> = {
   minor: { rollout: "upgrade", "rollout-pool": "upgrade-pool" },
   patch: { rollout: "patch", "rollout-pool": "patch-pool" },
@@ -171,15 +171,16 @@ function upgraded(event: Event, version: ClusterPlan["version"]): Event {
   return action === undefined ? event : { ...event, action, files: [] };
 }
 
-/** The version changes that a cluster rejects, and the reason for each. */
+/** The error texts for the Kubernetes version changes that a cluster rejects: a skipped minor version, a downgrade. */
 const refusedSteps: Partial<Record<VersionStep, string>> = {
   leap: "Kubernetes can only be upgraded one minor version at a time",
   back: "Kubernetes cannot be downgraded after a control-plane node has completed the upgrade to the newer version",
 };
 
 /**
- * Predicts which safety checks on the machines will fail the update. Keep this consistent with `REMOVAL_VOTERS` in
- * components/shell/membership/removal.sh and `upgrade_refuse` in components/rollout/upgrade-checks.sh.
+ * Predicts which safety checks on the machines will fail the update. Keep this consistent with the minimum number of
+ * etcd members in components/shell/membership/removal.sh, and the version checks in
+ * components/rollout/upgrade-checks.sh.
  */
 function refusals(events: Event[], etcd: Voters[], version: ClusterPlan["version"]): string[] {
   const belowMinimum = events.filter(

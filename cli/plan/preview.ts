@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import { z } from "zod";
 import { decoded } from "../../components/util/text";
 
-/** The state of a resource before or after the update, reduced to the fields that the plan needs. */
+/** The Pulumi state of a resource before or after the update. Has only the fields that `kubeadm-ha plan` needs. */
 export interface State {
   /** The URN of the parent. Empty for the stack resource. */
   parent: string;

@@ -1,7 +1,7 @@
 import { columns } from "../printable";
 import type { Block } from "./page";
 
-/** Renders a page as GitHub Flavored Markdown. */
+/** Formats the output of `kubeadm-ha plan` as GitHub Flavored Markdown. */
 export function markdown(page: Block[]): string {
   return `${page.map(markdownOf).join("\n\n")}\n`;
 }
@@ -14,7 +14,7 @@ function markdownOf(block: Block): string {
   return [lines[0], `|${"---|".repeat(block.rows[0].length)}`, ...lines.slice(1)].join("\n");
 }
 
-/** Renders a page as plain text for a terminal. */
+/** Formats the output of `kubeadm-ha plan` as plain text for a terminal. */
 export function table(page: Block[]): string {
   return `${page.map(plainOf).join("\n\n")}\n`;
 }

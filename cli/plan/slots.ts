@@ -2,8 +2,8 @@ import type { ResourceKind } from "../../components/remote/step-kinds";
 import type { Step } from "./step";
 
 /**
- * A machine and one of its roles: node, etcd member or load balancer. A machine that changes its role has one `Slot`
- * for the old role and one for the new role.
+ * A machine and one of its roles: node, etcd member or load balancer. A machine that changes its role is described by
+ * two of these objects: one for the old role and one for the new role.
  */
 export interface Slot {
   machine: string;
@@ -18,7 +18,7 @@ export interface Slot {
   uncertain: boolean;
 }
 
-/** The role that a machine gets from each kind of join Command. */
+/** Maps each kind of Command that joins a machine to the cluster to the role that the machine then has. */
 export const joinRoles: Partial<Record<ResourceKind, Slot["role"]>> = {
   joinControlPlane: "ControlPlane",
   joinEtcd: "EtcdCluster",

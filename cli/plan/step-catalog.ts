@@ -6,41 +6,47 @@ import { position, triggerOf } from "./triggers";
 import { compare, isHidden } from "./values";
 
 /**
- * Describes one kind of resource: which action `kubeadm-ha plan` reports for each Pulumi operation on it. If a field is
- * omitted and has no default, no action is reported.
+ * Defines what `kubeadm-ha plan` reports when Pulumi creates, updates, replaces or deletes one kind of resource. If the
+ * field for an operation is omitted and has no default, nothing is reported.
  */
 export interface CatalogEntry {
   /** The action to report when Pulumi creates the resource. */
   done?: ActionName | Choice;
   /**
-   * Decides whether a replacement of the resource is a real change:
-   * - `machine` or `generation`: only if the instance ID or the cluster's `generation` changes in the triggers. If the
-   *   preview hides that value, the action is reported as unknown.
-   * - `resource`: always. This is for keys, machines and cloud resources.
-   * - Omitted: if any trigger changes.
+   * Pulumi can replace a Command although its inputs are unchanged, which only reruns the script. This field selects
+   * what must differ before a replacement is reported as a change:
+   * - `machine`: the machine's instance ID. If the preview hides the ID, the effect is reported as unknown.
+   * - `generation`: the cluster's `generation` option, whose change creates a new, empty cluster. If the preview hides
+   *   the option, the effect is reported as unknown.
+   * - `resource`: nothing; every replacement is a change. Use this for keys, machines and cloud resources.
+   * - Omitted: any of the Command's `triggers`.
    */
   subject?: "machine" | "generation" | "resource";
-  /** The action to report for an in-place update, if `subject` is `resource`. An updated Command reruns its script. */
+  /** The action to report when Pulumi updates a key, a machine or a cloud resource in place. */
   updated?: ActionName | Choice;
   /**
-   * The action to report when the resource is replaced because of a real change (see `subject`). Defaults to `done`.
+   * The action to report when Pulumi replaces the resource, unless the replacement only reruns an unchanged script.
+   * Defaults to the action that is reported when the resource is created.
    */
   again?: ActionName | Choice;
-  /** The action to report when the resource is replaced for any reason. Takes precedence over `again`. */
+  /** Chooses the action to report for every replacement of the resource. If set, no other field adds an action. */
   replaced?: Choice;
-  /** The action on the old machine, before a new machine replaces it. */
+  /** The action to report for the old machine when a new machine replaces it, such as draining the old node. */
   left?: ActionName;
   /** The action to report when the resource is deleted, because its machine or the whole cluster is removed. */
   gone?: ActionName | Choice;
   /**
-   * Names what is permanently lost, such as "the CA", when the resource is deleted or really changes (see `subject`).
+   * Names what is permanently lost, such as "the CA", when Pulumi deletes the resource or replaces it with a different
+   * one. `kubeadm-ha plan` prints this text as a warning.
    */
   lost?: string;
-  /** Set for a Command that removes machines that are no longer configured. The value is the role of those machines. */
+  /**
+   * Only for a Command that removes the machines that were dropped from the configuration: the role of those machines.
+   */
   leavers?: Slot["role"];
 }
 
-/** Chooses an action from the inputs of a resource. Returns `unknown` if the preview hides those inputs. */
+/** Chooses the action to report, based on a resource's inputs. Returns `unknown` if the preview hides the inputs. */
 type Choice = (step: Step, slot?: Slot) => ActionName | "unknown" | undefined;
 
 const nothing: CatalogEntry = {};
@@ -109,7 +115,8 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   updateControlPlane: { done: rolledOut },
   updateWorker: { done: rolledOut },
 
-  // The list of allowed Nodes changes only when nodes join or leave, and those actions are already reported.
+  // Report nothing for the ConfigMap that lists the cluster's Nodes. It changes only when nodes join or leave, and both
+  // of those are already reported.
   writeAllowlist: nothing,
   nodeList: nothing,
   removeUnlisted: { left: "leave", leavers: "ControlPlane" },
@@ -121,8 +128,8 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
 };
 
 /**
- * The actions to report for resources that are not in `steps`, such as keys and cloud resources. The outer key is the
- * parent component. The inner key is `<type> <name>`, `<type>`, or `*` for all other resources.
+ * The actions to report for keys, certificates, machines and cloud resources. They are looked up by the class of the
+ * parent component, and then by `<type> <name>`, by `<type>`, or by `*`, which matches any resource.
  */
 const resources: Partial<Record<string, Partial<Record<string, CatalogEntry>>>> = {
   AwsMachines: { "*": infrastructure },
@@ -188,8 +195,9 @@ function kindOf(step: Step, side: "before" | "after"): unknown {
 }
 
 /**
- * Reports that a load balancer stops only if its machine is no longer a load balancer. Its removal Command is also
- * deleted when a virtual IP is added or removed, but the load balancer then keeps running.
+ * Handles the deletion of the Command whose delete script stops a load balancer. Reports nothing if the machine is
+ * still a load balancer: adding or removing a virtual IP also deletes that Command, but the load balancer keeps
+ * running.
  */
 function endedBalancer(_step: Step, slot?: Slot): ActionName | undefined {
   return slot === undefined || slot.after ? undefined : "end-balancer";

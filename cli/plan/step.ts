@@ -3,19 +3,19 @@ import type { Resource } from "./preview";
 import type { Comparison } from "./values";
 
 /**
- * Whether something really changes when Pulumi replaces a Command. The compared value depends on the Command:
+ * The result of comparing the old and new `triggers` of a Command that Pulumi replaces. The compared triggers are:
  * - The machine's instance ID, if the Command joins or removes a machine or configures a load balancer.
- * - The cluster's `generation`, if the Command runs once per cluster.
+ * - The cluster's `generation` option, if the Command runs only when the cluster is created.
  * - All triggers, for any other Command.
  *
- * Pulumi also replaces a Command without a real change: for `--replace`, for a new provider, or if a value becomes
- * secret or plain. `unrecorded` means that kubeadm-ha 0.1 created the Command and stored no instance ID.
+ * The result can be `same`, because Pulumi also replaces a Command for `--replace`, for a new provider, or if a value
+ * becomes secret or plain. `unrecorded` means that kubeadm-ha 0.1 created the Command and stored no instance ID.
  */
 export type Cause = Comparison | "unrecorded";
 
 type Inputs = Record<string, unknown>;
 
-/** A child resource of one of our components, with its kind and its machine. */
+/** A child resource of a kubeadm-ha component in a Pulumi preview, such as the Command that joins one node. */
 export interface Step extends Resource {
   /** The URN of the top-level kubeadm-ha component that contains this resource, usually the cluster. */
   owner: string;
@@ -25,11 +25,14 @@ export interface Step extends Resource {
   type: string;
   /** The resource name, without the name of the parent component at its start. */
   key: string;
-  /** The kind of Command. Undefined for other resource types, and for a Command that this version does not know. */
+  /** What the Command does, such as `joinWorker`. Undefined for unrecognized Commands and other resource types. */
   kind?: ResourceKind;
   /** The name of the machine that the resource belongs to. Undefined if it does not belong to one specific machine. */
   machine?: string;
-  /** For a replaced resource: whether its machine, generation or triggers really change. See {@link Cause}. */
+  /**
+   * Only set if Pulumi replaces the resource: whether its old and new `triggers` differ. For a Command that joins or
+   * removes a machine or configures a load balancer, only the machine's instance ID is compared.
+   */
   cause?: Cause;
   /** For a replaced remote Command: whether its script arguments or input files change. */
   settings?: Comparison;

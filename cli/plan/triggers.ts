@@ -2,10 +2,13 @@ import { versionIn } from "../../components/util/versions";
 import type { Resource, State } from "./preview";
 import { type Comparison, compare, isHidden, isObject, isSecret } from "./values";
 
-/** The indexes in the `triggers` array of a remote Command. They must match `runOn` in components/remote/run-on.ts. */
+/**
+ * The indexes of the script arguments, the machine's instance ID and the input file hashes in the `triggers` of a
+ * remote Command. They must match the order in components/remote/run-on.ts.
+ */
 export const position = { args: 0, machine: 1, files: 2 };
 
-/** Returns one element of a Command's `triggers`. If the preview hides the whole array, returns its placeholder. */
+/** Returns one element of a Command's `triggers`, or a placeholder such as `[secret]` if the whole array is hidden. */
 export function triggerOf(state: State | undefined, index: number): unknown {
   const triggers = state?.inputs.triggers;
   return Array.isArray(triggers) ? triggers[index] : triggers;
@@ -39,10 +42,10 @@ export function versionOf(state?: State): string | undefined {
   return versionIn(`${listOf(state).find((each) => `${each}`.startsWith("Kubernetes "))}`);
 }
 
-/** Returns the names of a Command's input files that change. Empty if the preview hides the files' fingerprints. */
+/** Returns the names of the changed files that a Command sends to its machine. Empty if their hashes are hidden. */
 export function changedFiles(before?: State, after?: State): string[] {
-  // Files that contain secrets are hashed with a different, slower algorithm. If the machine's address becomes secret
-  // or plain, the fingerprints therefore differ even for unchanged files.
+  // Files that contain secrets are hashed with a different algorithm. If the machine's address becomes secret or plain,
+  // the hash of an unchanged file can therefore change. Report no files in that case.
   if (isSecret(triggerOf(before, position.machine)) !== isSecret(triggerOf(after, position.machine))) return [];
   const [former, present] = [before, after].map((state) => triggerOf(state, position.files));
   if (!isObject(former) || !isObject(present) || isHidden(former) || isHidden(present)) return [];

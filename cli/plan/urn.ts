@@ -20,7 +20,7 @@ export function parseUrn(urn: string): Urn {
   return { stack: `${stack}::${project}`, type: within.pop() ?? "", within, name: name.join("::") };
 }
 
-/** The class of one of our components, e.g. `ControlPlane`; undefined for anything else. */
+/** Returns the class name in the URN of a kubeadm-ha component, such as `ControlPlane`. Undefined for other URNs. */
 export function classOf(urn: string): string | undefined {
   return /^kubeadm-ha:[\w-]+:(\w+)$/.exec(parseUrn(urn).type)?.[1];
 }
@@ -67,9 +67,7 @@ export function parentsIn({ resources }: Preview): (urn: string) => string {
   };
 }
 
-/**
- * Returns the URN of the top-level kubeadm-ha component that is or contains the resource. Undefined if there is none.
- */
+/** Returns the URN of the outermost kubeadm-ha component among a resource and its ancestors, if there is one. */
 export function ownerOf(urn: string, parentOf: (urn: string) => string): string | undefined {
   let owner: string | undefined;
   for (let at = urn; at !== ""; at = parentOf(at)) if (classOf(at) !== undefined) owner = at;

@@ -12,7 +12,7 @@ const computed = [
   "dd056dcd-154b-4c76-9bd3-c8f88648b5ff",
 ];
 
-/** The key that marks a secret in an event log. `pulumi preview --json` prints `[secret]` instead. */
+/** The object key that marks a secret in Pulumi's event log. `pulumi preview --json` prints `[secret]` instead. */
 const secretKey = "4dabf18193072939515e22adb298388d";
 
 /** Whether the preview masks the value as a secret. */
@@ -48,7 +48,10 @@ export function overall(parts: Comparison[]): Comparison {
   return parts.includes("unknown") ? "unknown" : "same";
 }
 
-/** The paths of the leaf values that differ. An array counts as one value unless it contains objects. */
+/**
+ * Compares two nested objects, and returns the dotted paths of the values that differ. An array is compared as a whole,
+ * unless it contains objects.
+ */
 export function differing(before: unknown, after: unknown, path = ""): string[] {
   if (isDeepStrictEqual(before, after)) return [];
   if (!isTree(before) && !isTree(after)) return [path];

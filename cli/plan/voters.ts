@@ -3,7 +3,10 @@ import { actions } from "./actions";
 import type { Event } from "./events";
 import type { Slot } from "./slots";
 
-/** The etcd member counts during one planned action. Each array has the count at the start and after each change. */
+/**
+ * The size of etcd during one planned action. Each array has the initial value, then the value after each change. For
+ * example, the voters are `[3, 4, 5]` if two members join.
+ */
 export interface Voters {
   /** The number of voting members. */
   voters: number[];
@@ -29,14 +32,15 @@ export function stoppedBy({ action, machines }: Event, members: Slot[]): number 
   return action === "machine-stops" ? count : Math.min(1, count);
 }
 
-/** Computes the etcd member counts at each event, starting from the members that exist before the update. */
+/** Predicts the number of etcd members, the quorum and the tolerated failures during each planned action. */
 export function votersAt(events: Event[], slots: Slot[]): Voters[] {
   const members = membersOf(slots);
   const leaving = new Set(
     events.flatMap(({ action, machines }) => (actions[action].member === "leaves" ? machines : [])),
   );
-  // Find the etcd members at the start of the update. Exclude a machine that is removed or joins again although no
-  // action removes its member. That machine already left etcd in an earlier, failed update.
+  // Find the etcd members at the start of the update. An earlier, failed update may already have removed a member that
+  // is still in the Pulumi state. Therefore, count a machine that is deleted or replaced only if this update removes
+  // its member.
   const current = new Set(
     members
       .filter(({ machine, before, after, joins }) => before && (leaving.has(machine) || (after && !joins)))
@@ -49,8 +53,8 @@ export function votersAt(events: Event[], slots: Slot[]): Voters[] {
     const counts = [current.size];
     if (begins !== undefined && begins === members[0]?.role) {
       current.clear();
-      // The name of the first etcd member is known only from its join action, which comes later. Until then, count a
-      // placeholder instead.
+      // A new etcd cluster starts with one member. Its name is unknown until the first join is processed, so count a
+      // placeholder until then.
       current.add(firstMember);
       counts.push(current.size);
     }

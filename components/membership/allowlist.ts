@@ -12,13 +12,13 @@ export interface NodeAllowlistArgs {
   nodes: MachineArgs[];
   /** The cluster CA's certificate in PEM. It is used to check that a machine belongs to this cluster. */
   caCertificate: pulumi.Input<string>;
-  /** A new `generation` creates an empty cluster, so the allowlist must be written again. */
+  /** Changing this cluster option creates a new, empty cluster, so the allowlist ConfigMap must be written again. */
   generation?: string;
 }
 
 /**
  * The names and addresses for which kubelets may get serving certificates. The list is stored in a ConfigMap, so adding
- * a machine changes nothing on the control-plane nodes that approve the requests.
+ * a machine changes no file on the control-plane nodes, which approve the certificate signing requests.
  */
 export class NodeAllowlist extends pulumi.ComponentResource {
   /** Changes each time the allowlist is written. */
@@ -45,7 +45,7 @@ export class NodeAllowlist extends pulumi.ComponentResource {
   }
 }
 
-/** The allowlist, with one line per machine. */
+/** Returns the text of the allowlist ConfigMap: one line per machine, with its name, addresses and DNS names. */
 function nodeLines(machines: MachineArgs[]): pulumi.Output<string> {
   return pulumi
     .all(

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Marks every machine before the whole cluster is destroyed, so that the machines are removed without a drain or an etcd
-# quorum check. Runs on the machine that runs Pulumi.
+# Runs mark-teardown.sh on every machine before the whole cluster is destroyed. The machines are then removed without a
+# drain or an etcd quorum check. This script runs on the computer that runs Pulumi.
 #
 #   announce-teardown.sh NAMES
 #
 # NAMES: not used by the script. It shows the machine names in previews.
-# Input: see remote/listed.sh and remote/ssh-bundle.ts. The remote script `dissolve` is mark-teardown.sh.
+# Input: the SSH settings and the command line (file `dissolve`) for each machine, as described in remote/ssh-bundle.ts;
+# and the machine hashes that remote/listed.sh needs.
 # An unreachable machine is skipped after about 10 s. If a reachable machine cannot be marked, this script fails.
 set -euo pipefail
 

@@ -11,12 +11,12 @@ export interface GuardResult {
 }
 
 /**
- * Compares the configured machines with the current members. Rejects an update that does not keep a majority of the
- * members, or that replaces more than one member. The scripts check quorum again before each removal, but this check
- * fails before anything is changed.
+ * Compares the configured control-plane nodes and etcd members with those of the previous update. Rejects an update
+ * that does not keep a majority of them, or that replaces more than one. The scripts on the machines also check etcd
+ * quorum, but this check fails before anything is changed.
  *
- * `giveUp` lists permanently lost machines, to which these limits do not apply. Each entry includes the machine's
- * address, so a forgotten entry does not match a later machine with the same name and a different address.
+ * In the `giveUp` option, the user lists permanently lost machines, to which these limits do not apply. Each entry has
+ * a name and an address, so an old entry does not match a later machine that only reuses the name.
  */
 export function checkMembers(
   present: Members | undefined,
@@ -111,11 +111,11 @@ interface List {
   before: readonly Member[];
   after: readonly Member[];
   giveUp: string[];
-  /** Formats an entry of `giveUp` for a message, and hides a secret address. */
+  /** Formats the "NAME ADDRESS" of a permanently lost machine for a message. Hides the address if it is secret. */
   shown(entry: string): string;
 }
 
-/** Whether two members of the same name are different machines. */
+/** Whether a control-plane node or etcd member moves to a different machine, although it keeps its name. */
 function differs(before: Member, after: Member): boolean {
   const changed = (field: "instance" | "address" | "kind") =>
     before[field] !== undefined && after[field] !== undefined && before[field] !== after[field];
@@ -149,7 +149,7 @@ interface ListChange {
   of: number;
 }
 
-/** Describes the membership rule that a change violates, if any. */
+/** Returns an error text if an update keeps no majority of the current machines, or replaces more than one. */
 function violatedRule({ stay, replaced, needed, what, of }: ListChange): string | undefined {
   if (stay.length < needed)
     return (
@@ -164,7 +164,7 @@ function violatedRule({ stay, replaced, needed, what, of }: ListChange): string 
   return undefined;
 }
 
-/** The `giveUp` entry for a machine. */
+/** Returns "NAME ADDRESS", the text that users add to the `giveUp` option to declare a machine permanently lost. */
 function lineOf({ name, address }: Member): string {
   return address === undefined ? name : `${name} ${address}`;
 }

@@ -2,8 +2,8 @@
 # Records which Node taints and labels kubeadm-ha has set, so that only those are removed when they are no longer
 # configured. Sourced, never run.
 #
-# The record is a ConfigMap in kube-system. Node annotations cannot be trusted for this, because a kubelet can write
-# them. A compromised kubelet could then make reconcile.sh remove taints and labels that the kubelet may not remove.
+# The list is stored in a ConfigMap in kube-system. Node annotations are not safe for this, because a kubelet can write
+# them. A compromised kubelet could then trick reconcile.sh into removing any taint or label from its Node.
 # shellcheck disable=SC2034  # the script that loads this library reads these variables
 load shell/kube/api
 

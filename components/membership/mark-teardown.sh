@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Marks this machine before the whole cluster is destroyed. For the next 15 minutes, the machine can be removed without
-# a drain or an etcd quorum check.
+# Records on this machine that the whole cluster is being destroyed. For the next 15 minutes, the machine can be removed
+# without a drain or an etcd quorum check.
 #
 #   mark-teardown.sh
 #

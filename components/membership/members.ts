@@ -18,7 +18,10 @@ const memberSchema = z.object({
  */
 export type Member = z.infer<typeof memberSchema>;
 
-/** The stored form of {@link Members}. Stacks keep it in their state, so fields may only be added. */
+/**
+ * The control-plane nodes and etcd members as stored in the Pulumi state. Existing stacks must stay readable, so never
+ * rename or remove a field.
+ */
 export const membersSchema = z.object({
   /** The value of `cluster.generation`. If it changes, the cluster is created again and the old members are ignored. */
   generation: z.string(),
@@ -30,7 +33,7 @@ export const membersSchema = z.object({
 /** The machines that a cluster's quorum depends on. */
 export type Members = z.infer<typeof membersSchema>;
 
-/** The schema of the argument `giveUp`. */
+/** Validates the `giveUp` option, which lists permanently lost machines as "NAME ADDRESS". */
 export const giveUpSchema = z.array(
   z.string().regex(/^\S+ \S+$/, {
     error: ({ input }) => `"${input}" is not a machine's name and address; example: "cp-2 10.0.0.12"`,

@@ -13,7 +13,7 @@ import { prefixPaths } from "../util/shell-words";
 import { controlPlaneTaint, nodeManifest } from "./node";
 
 export interface MembershipArgs {
-  /** The control-plane nodes. Any available node can run reconcile.sh. */
+  /** The control-plane nodes. The script that reconciles the Node objects runs on the first available node. */
   controlPlanes: MachineArgs[];
   pools: WorkerPool[];
   /** Whether workloads may run on control-plane nodes. */
@@ -22,8 +22,8 @@ export interface MembershipArgs {
   /** The script that removes a control-plane node from the cluster, with its arguments and input files. */
   leave: BundledStep;
   /**
-   * Changes each time the node allowlist is written, which reruns reconcile.sh. The rerun is needed because an
-   * interrupted update may have joined a node that is in neither the Pulumi state nor the current configuration.
+   * Changes each time the ConfigMap that lists the configured nodes is written. The Nodes are then reconciled again,
+   * because an interrupted update may have joined a node that is in neither the Pulumi state nor the configuration.
    */
   allowlistRevision: pulumi.Input<string>;
 }
@@ -61,8 +61,8 @@ export class Membership extends pulumi.ComponentResource {
     const files = nodeFiles(controlPlanes, pools, schedulable);
     const departed = removeControlPlanes(name, args, childOptions(this, opts));
     const nodes = files.apply((all) => fingerprint(workers.join(","), ...Object.entries(all).flat()));
-    // Reruns reconcile.sh even when a failed update is reverted, because that update may have removed or tainted a
-    // node.
+    // This trigger makes Pulumi reconcile the Nodes again if the user reverts the configuration after a failed update.
+    // The failed update may already have removed or tainted a node.
     const listed = changeToken("nodeList", name, [...controlPlanes.map(instanceOf), nodes], { parent: this });
     runOnAny(
       "reconcileNodes",

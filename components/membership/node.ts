@@ -18,9 +18,9 @@ export interface DesiredNode {
 export const controlPlaneTaint: Taint = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" };
 
 /**
- * Renders a Node for a server-side apply. The taints go into an annotation, because other controllers also write
- * `spec.taints`. The label keys go into an annotation too: the kubelet co-owns some labels, so omitting a label from
- * the apply would not remove it.
+ * Renders a Node manifest for a server-side apply. The taints are listed in an annotation instead of `spec.taints`,
+ * because other controllers also write that field. The label keys are also listed in an annotation, so that
+ * reconcile.sh can remove old labels. The apply alone would not remove a label that the kubelet co-owns.
  */
 export function nodeManifest({ node, pool, labels, taints }: DesiredNode): string {
   const all: Record<string, string> = {
@@ -28,7 +28,8 @@ export function nodeManifest({ node, pool, labels, taints }: DesiredNode): strin
     ...labels,
     ...(pool === undefined ? {} : { [poolLabel]: pool }),
   };
-  // Set the control-plane role label, because kubeadm sets it only at the join. A deleted Node registers without it.
+  // kubeadm sets the control-plane role label only during the join. Set it here too, because a Node that is deleted and
+  // registers again does not have the label.
   const role = pool === undefined ? { "node-role.kubernetes.io/control-plane": "" } : {};
   const list = taints.map(({ key, value = "", effect }) => `${key}=${value}:${effect}`).sort();
   return stringify(
@@ -49,7 +50,8 @@ export function nodeManifest({ node, pool, labels, taints }: DesiredNode): strin
 }
 
 /**
- * A machine's line in the allowlist, which approve.sh reads: its name, its addresses, and other names as `DNS:name`.
+ * Formats one line of the ConfigMap that is used to approve kubelet serving certificates: the machine's name, its
+ * addresses, and each additional DNS name as `DNS:name`.
  */
 export function allowlistLine(name: string, addresses: string[], dnsNames: string[]): string {
   // In a VPC without DNS hostnames, an instance's DNS name is an empty string.

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Prints the names of the machines in the cluster's allowlist, one per line. Runs on any control-plane node.
+# Prints the names of all configured nodes, one per line, from the allowlist ConfigMap. Runs on any control-plane node.
 #
 #   read-allowlist.sh
 #
 # Input: pki/ca.crt.
-# Guarantees: a machine that now belongs to a different cluster prints nothing and exits with status 75. The allowlist
-# of that cluster would cause every control-plane node of this cluster to be removed.
+# Guarantees: on a machine that now belongs to a different cluster, the script prints nothing and exits with status 75.
+# The caller removes each control-plane node that is not printed, so it must never get a different cluster's list.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

@@ -4,7 +4,7 @@
 #
 #   reconcile.sh WORKERS DRAIN
 #
-# WORKERS: the names of all listed workers, comma-separated. May be empty.
+# WORKERS: the names of all configured workers, comma-separated. May be empty.
 # DRAIN: the time limit in seconds for draining one worker.
 # Input:
 # - control-planes/<name>.yaml and workers/<name>.yaml: the desired Nodes. Their annotations kubeadm-ha/taints and
@@ -14,28 +14,29 @@
 # Runs on any control-plane node.
 #
 # Guarantees:
-# - Only two kinds of nodes are removed: workers with the label kubeadm-ha/pool, and previously listed control-plane
-#   nodes that could not remove themselves.
+# - Only two kinds of nodes are removed: workers with the label kubeadm-ha/pool, and control-plane nodes that were
+#   dropped from the configuration but could not remove themselves.
 # - Only labels and taints that kubeadm-ha has set are removed.
 # - A node is drained before it is deleted, respecting disruption budgets. If the drain times out, the Node is kept and
 #   the error lists the remaining pods. A node that is not Ready is deleted without a drain.
 # - A voting etcd member is removed only if quorum holds.
-# - If a listed control-plane node is missing from the cluster, the script fails after it has done all other work.
+# - If a configured control-plane node is missing from the cluster, the script fails after it has done all other work.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api shell/kube/drain shell/membership/removal membership/managed-labels
 
-# A file with one line per Node, read at the start of the script. The fields are separated by "|": the name; one field
-# per annotation in NOTES ("=" if present); the taints; "=" and the worker pool; the Ready status; the provider ID.
+# A file with one line per Node, as the Nodes were when this script started. Each line has these fields:
+# NAME|has the annotation kubeadm-ha/taints|is being drained|TAINTS|=POOL|Ready status|provider ID
+# The second and third fields are "=" for yes, and empty for no.
 NODES=$INPUT/nodes
 NOTES=(kubeadm-ha/taints "$DRAIN_MARK")
 # kubeadm adds this taint to every control-plane node.
 CONTROL_PLANE_TAINT='node-role.kubernetes.io/control-plane=:NoSchedule'
 
-# Writes all Nodes to $NODES. The Ready status and the provider ID are escaped, because a kubelet controls these values
-# and could use them to inject lines about other Nodes.
+# Writes one line per Node to the file $NODES. The Ready status and the provider ID are escaped, because a kubelet
+# controls these values and could use them to inject lines about other Nodes.
 list_nodes() {
   local template='{{range .items}}{{.metadata.name}}|' note
   for note in "${NOTES[@]}"; do
@@ -53,13 +54,14 @@ wanted() {
   sed -n "s|^ *kubeadm-ha/$1: \"\(.*\)\"$|\1|p" "$2"
 }
 
-# node_line NODE: prints the Node's line from $NODES. The name may contain dots, so it must not be used as a pattern.
+# node_line NODE: prints the Node's line from the file $NODES. It does not use grep, because a name may contain dots.
 node_line() {
   awk -F'|' -v node="$1" '$1 == node' "$NODES"
 }
 
 # reconcile_node FILE: updates the taints of one Node, removes its obsolete labels, and queues its manifest FILE for
-# `kubectl apply`. The apply must come last, because it overwrites the stored list of managed taints and labels.
+# `kubectl apply`. The apply must come last, because it overwrites the ConfigMap that lists the taints and labels of the
+# previous update.
 reconcile_node() {
   local file=$1 node line settled taints labels leaving there new_taints new_labels
   node=$(basename "$file" .yaml)
@@ -84,8 +86,9 @@ reconcile_node() {
   managed_add "$node" "$new_taints" "$new_labels"
 }
 
-# reconcile_taints NODE PREVIOUS WANTED CURRENT: each argument after NODE is a list of KEY=VALUE:EFFECT. New taints are
-# added before old taints are removed, so that no pod is scheduled in between.
+# reconcile_taints NODE PREVIOUS WANTED CURRENT: updates a Node's taints. The lists of KEY=VALUE:EFFECT are the
+# previously configured, the now configured, and the actual taints. New taints are added before old taints are removed,
+# so that no pod is scheduled in between.
 reconcile_taints() {
   local node=$1 taint
   for taint in ${3//,/ }; do
@@ -97,7 +100,7 @@ reconcile_taints() {
   done
 }
 
-# has_taint LIST TAINT: compares only the key and the effect, because those two identify a taint.
+# has_taint LIST TAINT: succeeds if LIST has a taint with the same key and effect as TAINT. The value is ignored.
 has_taint() {
   local taint
   for taint in ${1//,/ }; do
@@ -148,11 +151,13 @@ set_ids() {
 remove_others() {
   local node pool ready leaving=()
   while IFS='|' read -r node _ _ _ pool _; do
-    # Never remove a listed control-plane node here. Any client that can write a Node's status could add the pool label.
+    # Skip configured control-plane nodes even if they have the worker pool label, because any client that can write a
+    # Node's status could add that label.
     if [ -z "$pool" ] || [[ ",$1," == *",$node,"* ]] || [ -f "$INPUT/control-planes/$node.yaml" ]; then continue; fi
     leaving+=("$node")
   done <"$NODES"
-  # Cordon all of these workers first. Otherwise evicted pods could move to a worker that is removed next.
+  # Cordon all workers that will be removed before draining any. Otherwise evicted pods could move to a worker that is
+  # removed next.
   for node in ${leaving[@]+"${leaving[@]}"}; do
     # A cloud controller manager may have deleted the Node in the meantime.
     ready=$(drain_readiness "$node")
@@ -166,7 +171,7 @@ remove_control_planes() {
   if [ -s "$ALLOWLIST_FORMER" ] && [ -n "$NODE_ETCD_DATA" ]; then
     # If the local etcd member is unhealthy, exit so that the script is retried on the next control-plane node.
     etcd_ctl endpoint health >/dev/null 2>&1 || exit "$TRY_NEXT_MACHINE"
-    # Wait for etcd learners first. A learner that never started has no name, so removal_stragglers would not find it.
+    # Wait until etcd has no learner. Members to remove are found by name, and a learner that never started has no name.
     poll 300 "the existing etcd learner to be promoted or removed" etcd_quorum_settled
   fi
   found=$(removal_stragglers)
@@ -177,7 +182,7 @@ remove_control_planes() {
   done
 }
 
-# serves NODE: succeeds if the node's API server is ready at any of its addresses in the allowlist.
+# serves NODE: succeeds if the node's API server is ready at any of the node's configured IP addresses.
 serves() {
   local line address
   line=$(awk -v node="$1" '$1 == node { $1 = ""; print }' "$ALLOWLIST")
@@ -216,7 +221,7 @@ warn_missing_workers() {
       "$(node_again "${away%% *}")"
 }
 
-# Waits for the CoreDNS pods, because the join scripts do not. Only prints a note if they do not become ready.
+# Waits until the CoreDNS pods are ready, because joining a node does not wait for them. A timeout is not an error.
 await_dns() {
   local dns=(--namespace kube-system --selector k8s-app=kube-dns --field-selector 'spec.nodeName!=') pods
   ! kube_await_ready pod "${dns[@]}" >/dev/null || return 0

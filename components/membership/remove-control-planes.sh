@@ -6,8 +6,8 @@
 #   remove-control-planes.sh NAMES
 #
 # NAMES: the previous list, comma-separated. Not used by the script; it shows the names in previews.
-# Input: see remote/ssh-bundle.ts. It has two remote scripts: `admitted` prints the node allowlist, and `leave` removes
-# a node.
+# Input: the SSH settings for each machine, and two remote scripts (see remote/ssh-bundle.ts). `admitted` prints the
+# names of the nodes that are now configured, and `leave` removes a node.
 # Guarantees:
 # - If the removal fails on a reachable node, the script fails and removes no further node.
 # - An unreachable node is skipped after about 10 s. reconcile.sh removes it later from a remaining node.
@@ -17,7 +17,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load remote/ssh
 
-# on_machine NAME SCRIPT SECONDS: runs SCRIPT (`admitted` or `leave`) over SSH on the machine NAME, with a time limit.
+# on_machine NAME SCRIPT SECONDS: runs SCRIPT over SSH on the machine NAME, and stops it after SECONDS.
 on_machine() {
   cd "$INPUT/$1"
   ssh_step "$3" "$INPUT/$2.step" "$(cat "$2")"

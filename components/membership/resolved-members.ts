@@ -10,12 +10,12 @@ import type { Member } from "./members";
  */
 const unknownInstance = "";
 
-/** Converts machines to `Member` objects that have only the fields that are never Pulumi outputs. */
+/** Returns each machine's name and its EC2 instance type, zone and subnet. These values are never Pulumi outputs. */
 export function plainMembers(machines: MachineArgs[]): Member[] {
   return machines.map((machine) => ({ name: machine.name, kind: kindOf(machine) }));
 }
 
-/** Converts machines to `Member` objects, and waits until their addresses and instance IDs are resolved. */
+/** Returns the values that identify each machine, after Pulumi has resolved its address and instance ID. */
 export function resolvedMembers(machines: MachineArgs[]): Promise<Member[]> {
   return Promise.all(
     machines.map(async (machine) => ({

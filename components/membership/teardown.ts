@@ -6,9 +6,9 @@ import { sshBundle } from "../remote/ssh-bundle";
 import { stepName } from "../remote/step-kinds";
 
 export interface TeardownArgs {
-  /** The machines to mark for teardown. */
+  /** The machines that `pulumi destroy` may remove without a drain or an etcd quorum check. */
   machines: MachineArgs[];
-  /** The resources that `pulumi destroy` must delete after the teardown resource has marked the machines. */
+  /** The resources that `pulumi destroy` may delete only after it has turned off the drain and etcd quorum checks. */
   before: pulumi.Input<pulumi.Resource>[];
   /** The cluster CA's certificate, if it is available when this resource is created. */
   caCertificate?: pulumi.Input<string>;
@@ -19,11 +19,11 @@ const listingRoles = { teardown: "dissolve", teardownEtcd: "dissolve-etcd", tear
 
 /**
  * Creates a resource that `pulumi destroy` deletes before it removes any machine from the cluster. Its delete command
- * marks the machines, so that they are removed without a drain or an etcd quorum check. With `caCertificate`, machines
- * of a different cluster are not marked.
+ * writes a file on each machine that turns off the drain and the etcd quorum check. If a CA certificate is given,
+ * machines that have a different CA are skipped.
  *
- * The resource is created before the machines join, so it also exists if cluster creation fails. While it is protected,
- * `--target-dependents` on one machine cannot destroy the whole cluster.
+ * The resource is created before the machines join, so it also exists if cluster creation fails. It has Pulumi's
+ * `protect` option by default, so that `--target-dependents` on one machine cannot destroy the whole cluster.
  */
 export function teardown(
   kind: keyof typeof listingRoles,

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Writes the allowlist: a ConfigMap with the names and addresses of all machines that should be Nodes. The approver of
-# kubelet serving certificates and the node removal both use it.
+# Writes the allowlist: a ConfigMap with the names and addresses of all machines that should be Nodes. Other scripts
+# read it to approve kubelet serving certificates, and to decide which nodes to remove.
 #
 #   write-allowlist.sh NAMES
 #
@@ -15,7 +15,8 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/membership/allowlist
 
-# Writes the allowlist ConfigMap. Keep the key name `nodes`, because approve.sh reads it.
+# Writes the allowlist ConfigMap. Do not rename its key `nodes`, because the script that approves kubelet serving
+# certificates (approve.sh) reads that key.
 admit() {
   allowlist_read || return 1
   { allowlist_names && cat "$ALLOWLIST_FORMER"; } | sort -u | grep -vxF -f <(cut -d' ' -f1 "$INPUT/nodes") \

@@ -6,9 +6,8 @@ import type { Problem } from "../util/problems";
 const reachable = new Set<string>();
 
 /**
- * Reports an SSH_AUTH_SOCK that points to no running agent. Pulumi's command provider connects to the agent before
- * every SSH connection, even if it has a private key, so every remote Command would fail. `environment` is the
- * environment that the provider inherits.
+ * Reports a problem if SSH_AUTH_SOCK is set but no SSH agent listens there. Every remote Command would then fail,
+ * because Pulumi's command provider connects to the agent even if it has a private key.
  */
 export function agentProblems(environment: NodeJS.ProcessEnv = process.env): Problem[] {
   const { SSH_AUTH_SOCK: socket = "" } = environment;

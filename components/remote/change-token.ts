@@ -4,9 +4,11 @@ import { fingerprint } from "../util/fingerprint";
 import { type ResourceKind, stepName } from "./step-kinds";
 
 /**
- * Returns a token that changes whenever `values` change, even if that `pulumi up` then fails. Use it as a trigger for a
- * Command that runs at the end of an update. With `values` as its triggers, that Command would be skipped if one update
- * fails halfway and the next update reverts the change.
+ * Returns a token that changes whenever `values` change, even if that `pulumi up` later fails. Use it as a trigger for
+ * a Command that runs at the end of an update.
+ *
+ * Using `values` directly as triggers is not enough. If an update fails before the Command runs and the user reverts
+ * the change, the Command sees no difference. It would not run, and so would not undo the partial update.
  */
 export function changeToken(
   kind: ResourceKind,

@@ -5,7 +5,7 @@ import type { SshRoute } from "./ssh-files";
 
 export type Role = "control-plane" | "worker" | "load-balancer" | "etcd";
 
-/** A machine in the inventory. */
+/** A machine and its SSH login, as stored in the Pulumi state for the kubeadm-ha CLI. */
 export interface ListedMachine {
   name: string;
   role: Role;
@@ -14,7 +14,7 @@ export interface ListedMachine {
   ssh: SshRoute;
 }
 
-/** The content of the inventory, which the CLI reads from the stack's state. */
+/** The description of a cluster that the kubeadm-ha CLI reads from the Pulumi state. */
 export interface ListedCluster {
   name: string;
   /** The configured version. The nodes may still run an older version. */

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Lets a delete command check whether its machines are still in the Pulumi program. It reads the temporary files that
-# listed.ts writes. Sourced, never run.
-# Input: listed (hashes that identify the machines, one per line) and owner (identifies the resource being deleted).
+# Lets the delete command of a Pulumi resource check whether its machines are still in the Pulumi program. While the
+# program runs, it writes temporary files for each of its machines (see listed.ts). Sourced, never run.
+# Input files: `listed` has hashes that identify the machines, one per line. `owner` identifies the deleted resource.
 
-# listed_still: succeeds if a machine in $INPUT/listed is still in the running Pulumi program, and so must not be
-# removed. In that case, Pulumi is only replacing the resource, or a different resource now manages the machine.
+# listed_still: succeeds if the running Pulumi program still contains a machine that this delete command would remove.
+# The machine must then stay: Pulumi is only replacing the resource, or a different resource now manages the machine.
 listed_still() {
   local folder key owner state
   for folder in /tmp/kubeadm-ha-listed.* "${TMPDIR:-/tmp}"/kubeadm-ha-listed.*; do
@@ -12,8 +12,8 @@ listed_still() {
     while read -r key; do
       [ -f "$folder/$key" ] || continue
       read -r owner state <"$folder/$key" || continue
-      # If the program registered this same resource and Pulumi still deletes it, the operation is
-      # `pulumi destroy --run-program`. The machine must then be removed, so ignore this file.
+      # Ignore the file if the program registered the same resource that Pulumi is now deleting. That happens in
+      # `pulumi destroy --run-program`, which must remove the machine although it is still in the program.
       [ "$owner $state" != "$(cat "$INPUT/owner") registered" ] || continue
       ! listed_is_running "$folder" || return 0
     done <"$INPUT/listed"
@@ -21,7 +21,8 @@ listed_still() {
   return 1
 }
 
-# listed_is_running FOLDER: succeeds if the Pulumi operation that owns the folder is still running.
+# listed_is_running FOLDER: succeeds if the Pulumi operation that created the temporary FOLDER is still running. The
+# folder's name contains the TCP port on which that Pulumi process listens.
 listed_is_running() {
   local port=${1##*/kubeadm-ha-listed.}
   (exec 3<>"/dev/tcp/127.0.0.1/${port%%.*}") 2>/dev/null

@@ -32,14 +32,20 @@ export function listingKeys(role: string, machine: MachineArgs): pulumi.Output<s
 
 /** Holds what a resource needs so that its delete command can check whether its machines are still in the program. */
 export interface Listing {
-  /** The input files that `listed_still` of listed.sh reads. */
+  /**
+   * Files for the delete command: hashes that identify its machines and its resource. The command uses them to check
+   * whether a machine is still in the Pulumi program, and removes nothing in that case.
+   */
   input: Record<string, pulumi.Input<string>>;
   /**
-   * Resolves when the temporary files that listed.sh reads are written. Use it as the `dependsOn` of the resource that
-   * has the delete command.
+   * Resolves when temporary files show that the machines are still in the Pulumi program. Use it as the `dependsOn` of
+   * the resource that has the delete command, so that the files exist before that command can check them.
    */
   written: Promise<pulumi.Resource[]>;
-  /** Records that Pulumi has registered the resource, and so is not replacing it. */
+  /**
+   * Records in a temporary file when Pulumi has registered the resource. If Pulumi deletes the resource after that, it
+   * is destroying the stack and not replacing the resource, so the delete command must remove the machine.
+   */
   registered(resource: pulumi.Resource): void;
 }
 
@@ -64,8 +70,8 @@ export function listing(name: string, parent: pulumi.Resource | undefined, keys:
 }
 
 /**
- * Writes the temporary files that show listed.sh that a machine is still in the program. Use it for a machine that
- * needs no delete command now, so that a delete command left in the state does not remove the machine.
+ * Writes temporary files that show that a machine is still in the Pulumi program. Use it for a machine that no longer
+ * has a delete command. Its old delete command in the state finds the files, and does not remove the machine.
  */
 export function listWithoutCommand(keys: pulumi.Output<string>[]): Promise<void> {
   return writeKeys(keys, "none registered");
@@ -75,7 +81,7 @@ function ignore(): void {}
 
 async function writeKeys(keys: pulumi.Output<string>[], line: string): Promise<void> {
   const engine = pulumi.runtime.getEngine();
-  // Neither a preview nor mocks run delete commands.
+  // The files are only for delete commands, which never run in a preview or with Pulumi's test mocks.
   if (engine === undefined || pulumi.runtime.isDryRun()) return;
   await Promise.all(
     keys.map(async (key) => {

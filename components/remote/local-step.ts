@@ -8,7 +8,7 @@ import { shellSources, sourcesFingerprint } from "./sources";
 
 /** The settings of a script that runs on the computer that runs Pulumi. */
 export interface LocalStepArgs {
-  /** The script's path, relative to `components/`. See `sourceFile` in sources.ts for the exceptions. */
+  /** The script's path, relative to `components/`. Paths in `cli/` and `lab/` are relative to the repository root. */
   script: string;
   /**
    * The script's arguments when the resource is created. If unset, the script runs only on deletion. Keep them short

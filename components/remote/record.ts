@@ -5,7 +5,7 @@ import { previousOutputs, urnOf } from "../util/sdk-internals";
 
 /**
  * A value that a component stores in the stack's state for the next update. This resource has no inputs, so it never
- * appears in a preview. If an update fails before {@link write} stores a new value, the old value stays.
+ * appears in a preview. If an update fails before it stores a new value, the old value stays.
  */
 export class StateRecord<T> extends pulumi.ComponentResource {
   /**
@@ -26,14 +26,14 @@ export class StateRecord<T> extends pulumi.ComponentResource {
 
   /** Stores `value` in the stack's state as soon as all inputs in `after` are resolved. */
   write(value: pulumi.Input<unknown>, after: pulumi.Input<unknown>[]): void {
-    // Waiting for `previous` keeps the new value from overwriting the old one before it has been read.
+    // Wait until the value of the previous update has been read, so that the new value does not overwrite it first.
     const ready = pulumi.all([this.previous, ...after]);
     this.registerOutputs({ record: pulumi.secret(ready.apply(() => value)) });
   }
 
   /**
-   * Ignores the call without outputs that Pulumi makes after the constructor. That call would erase the value that the
-   * previous update stored.
+   * Pulumi calls this method without outputs after the constructor. Ignore that call, because it would erase the value
+   * that the previous update stored.
    */
   protected override registerOutputs(outputs?: pulumi.Inputs): void {
     if (outputs !== undefined) super.registerOutputs(outputs);

@@ -4,13 +4,13 @@ import { prefixPaths, quote } from "../util/shell-words";
 import type { ShellSources } from "./sources";
 
 export interface StepText {
-  /** The path of the script to run. It is one of the keys of `sources`. */
+  /** The path of the script to run, such as `etcd/join.sh`. */
   script: string;
   /** The script and every shell file that it needs. */
   sources: ShellSources;
   /** The input files: their text, by name. */
   input: Record<string, string>;
-  /** The deadline in seconds. */
+  /** The time limit for the script, in seconds. */
   deadline: number;
   /** Set only if the script runs over SSH. `id` names the script's lock file and folder on the machine. */
   remote?: { id: string; instanceId: string };
@@ -20,10 +20,10 @@ export interface StepText {
  * Returns the stdin for `bash -s`: shell code that unpacks a script, its libraries and its input files into a private
  * folder, and runs the script there.
  *
- * On a remote machine the folder is `/run/kubeadm-ha/<id>`, which is in memory. After a failure the folder stays until
- * the next boot, with a script named `rerun`. Each `id` has its own lock, so a second `pulumi up` waits if an
- * interrupted update left the same script running. Different scripts must not share a lock, because one script may be
- * waiting for the other's result.
+ * On a remote machine the folder is in `/run/kubeadm-ha`, which is in memory. After a failure the folder stays until
+ * the next boot, and its file `rerun` runs the script again. Each script has its own lock file, so a second `pulumi up`
+ * waits if an interrupted update left the same script running. Different scripts must not share a lock, because one
+ * script may be waiting for the other's result.
  */
 export function renderStep({ script, sources, input, deadline, remote }: StepText): string {
   const files = prefixPaths("input", input);
@@ -59,9 +59,11 @@ export function renderStep({ script, sources, input, deadline, remote }: StepTex
 export const searchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
- * Drops the SSH session's environment, for three reasons. PAM sets the proxies from /etc/environment, which kubeadm
- * would copy into its manifests, and which would be used for requests to the API servers. sudo's PATH lacks /usr/local
- * on RHEL. A locale translates output that scripts parse.
+ * A command prefix that clears the environment of the SSH session, for three reasons:
+ * - PAM sets proxy variables from /etc/environment. kubeadm would copy them into its manifests, and requests to the API
+ *   servers would use the proxy.
+ * - sudo's PATH lacks /usr/local on RHEL.
+ * - A locale would translate output that scripts parse.
  *
  * Root's `~/.curlrc` may also set a proxy, so scripts use `curl -q` inside the cluster. GOGC=400 avoids most garbage
  * collection in short-lived Go binaries.
@@ -114,7 +116,7 @@ function stripped(sources: ShellSources): Record<string, string> {
   );
 }
 
-/** Empties comment lines outside of here-documents, so that line numbers still match the repository. */
+/** Replaces shell comment lines with empty lines, so that line numbers do not change. Skips here-documents. */
 export function blankComments(text: string): string {
   let delimiter: string | undefined;
   return text.replaceAll(/^.+$/gm, (line) => {
@@ -142,12 +144,18 @@ function packed(files: Record<string, string>): string[] {
   return ["files=$(base64 -d <<'end_of_files' | gzip -dc", ...words, "end_of_files", ")", 'eval "$files"'];
 }
 
-/** A last-resort timeout. A script normally enforces its own deadline, and reports what it was waiting for. */
+/**
+ * Returns a `timeout` prefix that kills a hung script 15 s after its time limit. Normally the script exits by itself at
+ * the limit, and reports what it was waiting for.
+ */
 function backstop(deadline: number): string {
   return `timeout -k 10 ${deadline + 15}`;
 }
 
-/** The command line that SSH runs for a script and its arguments. `sources` is the fingerprint of the shell files. */
+/**
+ * Returns the command line that runs a script over SSH. It ends with a shell comment that has the script's path and the
+ * hash of its source files, so that a Pulumi diff shows them.
+ */
 export function commandLine(user: string, deadline: number, [script, ...args]: string[], sources: string): string {
   const sudo = user === "root" ? "" : "sudo -n ";
   return `${sudo}${backstop(deadline)} bash -s -- ${args.map(quote).join(" ")} # ${script} ${sources}`;

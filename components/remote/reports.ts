@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 /** Milliseconds by which a machine's clock may be behind the clock of the machine that runs Pulumi. */
 const clockSkew = 60_000;
 
-/** A resource whose script may have called `report` or `warn` of shell/load.sh. */
+/** A Command resource whose script may print timestamped messages and warnings to stdout. */
 type Reporting = pulumi.Resource & { stdout: pulumi.Output<string> };
 
 /**

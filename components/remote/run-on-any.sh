@@ -28,8 +28,8 @@ on_machine() {
   ssh_limited "$LIMIT" -E ssh.log machine "$(cat command)" <"$INPUT/command.step" >"$INPUT/output" || status=$?
 }
 
-# ask_all: tries each machine until the remote script succeeds. If no machine can run the script, returns 1 and sets
-# `refusals` to the reason for each machine.
+# ask_all: tries each machine until the remote script succeeds. If no machine can run the script, returns 1 and stores
+# the reason for each machine in the variable `refusals`.
 ask_all() {
   local name begun
   refusals=""

@@ -23,8 +23,8 @@ export interface RunOnAnyArgs {
 }
 
 /**
- * Runs a script on the first machine that can run it. If the script exits with `TRY_NEXT_MACHINE`, the next machine is
- * tried. This uses the local ssh(1), because a `remote.Command` can connect to only one fixed machine.
+ * Runs a script on the first machine that can run it. If a machine is unreachable or the script exits with status 75,
+ * the next machine is tried. This uses the local ssh(1), because a `remote.Command` connects to only one fixed machine.
  */
 export function runOnAny(
   kind: StepKind,

@@ -6,8 +6,8 @@
 #
 # NAME is the machine's name. FIX describes the manual cleanup, and is printed if COMMAND could not run or failed.
 # COMMAND is the command line to run on the machine. With `insist`, this script fails if COMMAND runs and fails.
-# Input: ssh_config (with the host `machine`) and the files that it refers to; step, the standard input of COMMAND; see
-# also listed.sh.
+# Input: ssh_config (with the host `machine`) and the files that it refers to; step (the standard input of COMMAND); and
+# the hashes with which listed.sh checks whether the machine is still in the Pulumi program.
 # Guarantees: an unreachable machine does not block the update; the script exits with 0 after about 10 s. Otherwise it
 # finishes within COMMAND's own time limit.
 set -euo pipefail

@@ -19,13 +19,13 @@ export interface RunOnDeleteArgs {
   input?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /** The time limit for the script, in seconds. */
   deadline: number;
-  /** Fails the removal if the machine is reachable and the script fails. The next update then retries the removal. */
+  /** If true, the update fails if the script fails on a reachable machine. The next update runs the script again. */
   insists?: boolean;
   /** Instructions for cleaning up the machine manually. They are printed if the script fails or cannot run. */
   fix: string;
 }
 
-/** The arguments of a removal script: the machine's name, and whether to reset the machine. */
+/** Returns the arguments for a script that removes a machine from the cluster: its name, and whether to reset it. */
 export function removalArgs({ name, disposable = false }: MachineArgs): string[] {
   return [name, disposable ? "keep" : "reset"];
 }
@@ -39,12 +39,12 @@ export type Removal = Promise<pulumi.Resource>;
 /** Registers one Command resource per machine of a component. Deleting that resource removes the machine. */
 export class Removals {
   private readonly pending: Promise<unknown>[] = [];
-  /** The delete commands of earlier versions that the state still holds. */
+  /** The delete commands from kubeadm-ha 0.1 and 0.2 in the state. They remove a machine even during a replacement. */
   readonly unguarded: Promise<UnguardedCommand[]>;
 
   /**
-   * @param record The value of the component's `StateRecord`. If it is defined, the state has no delete commands
-   *   from kubeadm-ha 0.1 or 0.2.
+   * @param record The data that the previous update stored for the component. If such data exists, the state has no
+   *   delete commands from kubeadm-ha 0.1 or 0.2.
    * @param giveUp Permanently lost machines, as `name address`. Delete commands from 0.1 or 0.2 may run for them.
    */
   constructor(
@@ -95,8 +95,8 @@ export class Removals {
   }
 
   /**
-   * Use this instead of `runOnDelete` for a machine that stays in the program but no longer needs a delete command. It
-   * prevents the delete command that is still in the state from removing the machine.
+   * Declares that a machine stays in the Pulumi program but no longer needs a delete command. Pulumi then deletes the
+   * machine's old Command resource, and this call prevents that deletion from removing the machine.
    */
   withoutRemoval(kind: StepKind, machine: MachineArgs): void {
     const checked = this.storedCommand(kind, machine).then((stored) => {
@@ -111,7 +111,7 @@ export class Removals {
    * instance ID: that instance has been replaced, so its delete command should run.
    */
   private async storedCommand(kind: StepKind, machine: MachineArgs): Promise<UnguardedCommand | undefined> {
-    // In versions 0.1 and 0.2, the `id` of a script was also its path, so stored commands contain this folder.
+    // A command from version 0.1 or 0.2 contains the script's old path. The script's `id` still has that folder name.
     const folder = dirname(stepKinds[kind].id);
     const candidates = (await this.unguarded).filter(
       ({ command }) => command.startsWith(`bash -s -- ${machine.name} `) && command.includes(`# ${folder}/`),
@@ -122,7 +122,10 @@ export class Removals {
   }
 }
 
-/** Returns the hashes that identify a machine. Do not change `<id>.sh`: delete commands in existing states use it. */
+/**
+ * Returns the hashes with which a delete command checks whether its machine is still in the Pulumi program. Do not
+ * change the hashed text, because existing Pulumi states contain these hashes.
+ */
 function keysOf(kind: StepKind, machine: MachineArgs): pulumi.Output<string>[] {
   return listingKeys(`${stepKinds[kind].id}.sh`, machine);
 }

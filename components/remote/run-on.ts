@@ -28,11 +28,11 @@ export interface RunOnArgs {
   /** Set this if the script prints a secret for the Pulumi program to read. It hides stdout from the log. */
   reads?: boolean;
   /**
-   * Replaces the default triggers, which are `args`, `input` and the machine's instance ID. The script then runs again
-   * only if one of these values changes.
+   * Overrides the Command's `triggers`: the script runs again only if one of these values changes. By default, the
+   * triggers are the script's arguments, its input files and the machine's instance ID.
    */
   replaceOn?: pulumi.Input<string>[];
-  /** More values that rerun the script when they change. Ignored if `replaceOn` is set. */
+  /** Values to add to the Command's default `triggers`. The script runs again when one of them changes. */
   also?: pulumi.Input<string>[];
 }
 
@@ -88,7 +88,7 @@ export function runOn(kind: StepKind, component: string, args: RunOnArgs, opts: 
   return forwardWarnings(command);
 }
 
-/** One fingerprint per file, so that a preview shows which input file changes. */
+/** Hashes each input file separately, so that a preview shows which file changes. */
 function fingerprints(input: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(input).map(([path, text]) => [path, secretFingerprint(text)]));
 }
@@ -139,7 +139,10 @@ export function withDependencies(
   return pulumi.mergeOptions(opts, { dependsOn: more });
 }
 
-/** Machines that share a private key Output also share the converted Output, which keeps large stacks fast. */
+/**
+ * Normalizes an SSH private key. If the key is an Output, the result is cached for all machines that use the same key,
+ * which keeps large stacks fast.
+ */
 function plainKeyOf({ privateKey }: Pick<SshProxyArgs, "privateKey">): pulumi.Input<string> {
   return typeof privateKey === "string" ? plainSshKey(privateKey) : deferredPlainKey(privateKey);
 }

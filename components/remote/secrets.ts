@@ -7,8 +7,8 @@ import { hidden } from "../util/problems";
 import { isConfigSecret, knownValue } from "../util/sdk-internals";
 
 /**
- * Copies a tree, and replaces each string, Output and Promise with the result of `change`. `key` is the property name
- * of the leaf.
+ * Copies nested objects and arrays, and replaces each string, Output and Promise with the result of the callback. The
+ * callback receives the value and its property name.
  */
 function mapLeaves(tree: unknown, change: (leaf: unknown, key: string) => unknown, key = ""): unknown {
   if (typeof tree === "string" || isDeferred(tree)) return change(tree, key);
@@ -25,7 +25,10 @@ function leavesOf(tree: unknown): unknown[] {
 
 let programHidesConfig = false;
 
-/** Turns off `hideConfigSecrets`. Call this if the Pulumi program marks its secret configuration values itself. */
+/**
+ * Stops the components from marking values of secret configuration keys as secrets. Call this if the Pulumi program
+ * marks those values itself.
+ */
 export function leaveConfigSecretsToProgram(): void {
   programHidesConfig = true;
 }
@@ -63,8 +66,8 @@ export function hideConfigSecrets<T>(options: T): T {
 }
 
 /**
- * Resolves all Outputs in `options`, and passes the secret values to `registerGuessableSecret`. A file that contains
- * such a secret is then hashed with scrypt, so that the secret is hard to guess from the hash.
+ * Resolves all Outputs in `options`, and remembers which values are secret. A file that contains such a value is later
+ * hashed with scrypt, so that the secret is hard to guess from the hash.
  */
 export function resolveOptions<T>(options: T): pulumi.Output<pulumi.Unwrap<T>> {
   const registered = leavesOf(hideConfigSecrets(options))

@@ -19,11 +19,13 @@ export interface BundledStep {
 }
 
 /**
- * Returns the input files that a local script needs to run remote scripts through ssh(1). `<step>` is a key of `steps`.
+ * Returns the files that a local script needs to run remote scripts through ssh(1):
  * - `machines`: the machines' names.
  * - `<machine>/`: the ssh(1) configuration and keys for that machine.
- * - `<machine>/<step>`: the command line to run on that machine.
- * - `<step>.step`: the standard input of that command.
+ * - `<machine>/<script>`: the command line that runs a remote script on that machine.
+ * - `<script>.step`: the standard input of that command.
+ *
+ * `<script>` is the key under which the caller passes the remote script.
  */
 export function sshBundle(machines: MachineArgs[], steps: Record<string, BundledStep>): pulumi.Output<Files> {
   const names = Object.keys(steps);

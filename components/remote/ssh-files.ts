@@ -42,7 +42,7 @@ export function sshFiles(machine: SshLogin, proxy?: SshLogin): Record<string, st
   };
 }
 
-/** A passphrase is written next to its key, and `ssh_open_keys` in ssh.sh decrypts the key with it. */
+/** Returns the files for an SSH private key and its passphrase, if any. ssh.sh decrypts the key before it connects. */
 function keyFiles(name: string, { privateKey, privateKeyPassphrase: passphrase }: SshLogin): [string, string][] {
   return [
     [`${name}.key`, plainSshKey(privateKey)],

@@ -37,7 +37,7 @@ ssh_step() {
     begun=$SECONDS status=0
     ssh_limited "$1" machine "$3" <"$2" || status=$?
     lasted=$((SECONDS - begun)) tries=$((tries + 1))
-    # Report a local timeout as status 124, which only GNU timeout(1) does by itself.
+    # If ssh was stopped at the time limit, always report status 124, as GNU timeout(1) does. Other tools differ.
     case $status in 142 | 143 | 255) [ "$lasted" -lt "$1" ] || status=124 ;; esac
     if [ "$status" = 255 ] && [ "$lasted" -gt "$SSH_UNREACHABLE" ] && [ "$tries" = 1 ]; then
       say "the SSH connection was lost; retrying"

@@ -1,14 +1,14 @@
-// The table of steps. A step is a Command resource, a script that runs on a machine, or both. The components create
-// their Commands from this table, and `kubeadm-ha plan` uses the table to recognize them in a preview.
+// The table of all Command resources and remote scripts of kubeadm-ha. The components create their Commands from this
+// table, and `kubeadm-ha plan` uses the table to recognize the Commands in a preview.
 //
 // In an existing entry, only the script's path may change. `name` is part of a URN. `id` names a lock file on the
-// machines, and a new version must wait for a script that an interrupted update of an older version left running.
+// machines. An older version may have left a script running, and a new version must wait for the same lock.
 
 /** A shell script that runs on a machine. */
 export interface Script {
   /** The name of the script's lock file and working folder in `/run/kubeadm-ha` on the machine. */
   id: string;
-  /** The script's path, relative to `components/`. See `sourceFile` in sources.ts for the exceptions. */
+  /** The script's path, relative to `components/`. Paths in `cli/` and `lab/` are relative to the repository root. */
   script: string;
 }
 
@@ -92,23 +92,23 @@ export const stepKinds = {
 type Kinds = typeof stepKinds;
 type KindsWith<Part> = { [Kind in keyof Kinds]: Kinds[Kind] extends Part ? Kind : never }[keyof Kinds];
 
-/** The keys of `stepKinds` whose entry has a script that runs on a machine. */
+/** The name of a script that runs on a machine, such as `joinWorker` or `restore`. */
 export type ScriptKind = KindsWith<Script>;
-/** The keys of `stepKinds` whose entry is a Pulumi resource. */
+/** The name of a kind of Command resource, such as `joinWorker`. Not every kind runs a script on a machine. */
 export type ResourceKind = KindsWith<Resource>;
-/** The keys of `stepKinds` whose entry is a Pulumi resource that runs a script on a machine. */
+/** The name of a kind of Command resource that runs a script on a machine, such as `joinWorker`. */
 export type StepKind = ScriptKind & ResourceKind;
 
 const placeholder = "<machine>";
 
-/** Returns the Pulumi resource name for an entry of `stepKinds`: the component's name, followed by a suffix. */
+/** Returns the Pulumi resource name of a Command: the name of its component and a suffix, as in `prod-cp-1-join`. */
 export function stepName(kind: ResourceKind, component: string, machine = ""): string {
   return `${component}-${stepKinds[kind].name.replace(placeholder, machine)}`;
 }
 
 /**
- * Finds the entry of `stepKinds` for a resource. `component` is the parent's type, and `name` is the resource's name
- * without the parent's name. If several entries match, the first entry is returned.
+ * Determines what a Command in a preview does, such as `joinEtcd`, and for which machine. `component` is the type of
+ * the Command's parent, and `name` is the Command's name without the parent's name. The first match is returned.
  */
 export function identifyStep(component: string, name: string): { kind: ResourceKind; machine?: string } | undefined {
   const kinds = (Object.keys(stepKinds) as ResourceKind[]).filter((kind) =>

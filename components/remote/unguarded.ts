@@ -20,7 +20,7 @@ export interface UnguardedCommand {
   command: string;
   /** The first entry of `triggers`. If the command removes a machine, this is the instance ID in its old format. */
   trigger: string;
-  /** The instance ID in the current format. */
+  /** The machine's instance ID, converted to the format that this kubeadm-ha version uses. */
   instance: string;
 }
 
@@ -49,7 +49,7 @@ function withoutKeyComment(instance: string): string {
   return hostKey.length === 0 ? instance : `${address} ${plainHostKey(hostKey.join(" "))}`;
 }
 
-/** The error for an update that would run an old delete command. */
+/** Returns the error for an update that would remove a machine by running a delete command from version 0.1 or 0.2. */
 export function refusal(resource: string, affected: string): Error {
   return userError(
     `this update would replace "${resource}", and its delete command from an earlier version of kubeadm-ha would ` +
@@ -64,8 +64,8 @@ export function refusal(resource: string, affected: string): Error {
 export const replacedMark = "# replaced";
 
 /**
- * Fails the preview if Pulumi plans to replace a resource. `marked` is an output of that resource, which contains
- * `replacedMark` only in a replacement.
+ * Fails the preview if Pulumi plans to replace a resource, because its old delete command would remove a machine. The
+ * first argument is an output of the resource that contains the text "# replaced" only during a replacement.
  */
 export async function refuseInPreview(marked: pulumi.Output<unknown>, name: string, affected: string): Promise<void> {
   if (pulumi.runtime.isDryRun() && `${await knownValue(marked)}`.includes(replacedMark)) throw refusal(name, affected);
@@ -80,8 +80,8 @@ export function updateOnly(stored: UnguardedCommand, affected: string): pulumi.C
   const create = `echo ${quote(refusal(stored.name, affected).message)} >&2; exit 1 ${replacedMark}`;
   return {
     deleteBeforeReplace: false,
-    // Changing a trigger to the new format replaces the resource. Delay that until the next update, when the old delete
-    // command is gone.
+    // The instance ID in `triggers` may have the format of version 0.1, and converting it would replace the resource.
+    // Ignore that change until the next update, when the old delete command is no longer in the state.
     ignoreChanges: stored.trigger === stored.instance ? ["create"] : ["create", "triggers"],
     transformations: [({ props, opts }) => ({ props: { ...props, create }, opts })],
   };

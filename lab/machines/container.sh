@@ -5,7 +5,7 @@
 #   container.sh machine up|down ENGINE LAB NAME ADDRESS IMAGE BUNDLES
 #
 # SUBNET and ADDRESS are single values, or an IPv4 and an IPv6 value separated by a comma. BUNDLES is the directory that
-# contains the bundles.
+# contains the offline installation bundles.
 # Input of 'machine up': host_key (a private key in OpenSSH format) and authorized_keys. It prints the container's ID on
 # standard output. That ID is the machine's instance ID, so a new ID means a new machine.
 # Guarantees: a container that matches the arguments is kept, and started if it is stopped. Any other container with
@@ -17,12 +17,13 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 
-# Directories in /var/lib that cannot be on the container's overlay file system, or that are deleted with the machine.
+# The directories in /var/lib that get their own volume. Some cannot be on the container's overlay file system. The
+# volumes are deleted with the machine.
 volumes=(containerd etcd kubelet)
 
-# ask ARGUMENT…: runs the container engine with the rest of the step's deadline as its timeout, so that a hung engine
-# cannot block the run. The engine stays in the step's process group, which Pulumi kills on cancellation. The timeout
-# error goes to file descriptor 4, a copy of standard error, because some callers discard standard error.
+# ask ARGUMENT…: runs podman or docker, and stops it when this script's time limit is reached. With --foreground, the
+# command stays in this script's process group, which Pulumi kills on cancellation. The timeout error goes to file
+# descriptor 4, a copy of standard error, because some callers discard standard error.
 exec 4>&2
 ask() {
   local status=0 left=$((DEADLINE - SECONDS))
@@ -119,8 +120,9 @@ resolvers() {
   echo "$file"
 }
 
-# On cgroup v1, podman mounts this computer's entire name=systemd hierarchy over the container's own. Each kubelet would
-# then see the pods of the other machines, and remove their cgroups as orphans.
+# The container's start command. On cgroup v1, podman mounts the host's entire name=systemd hierarchy into the
+# container, so unmount it. Otherwise each kubelet would see the pods of the other machines, and remove their cgroups as
+# orphans.
 init='! mountpoint -q /sys/fs/cgroup/systemd || umount -R /sys/fs/cgroup/systemd; exec /sbin/init'
 
 # hardware_address: derives the MAC address from the IP address. With a new MAC address, a replaced machine would be
@@ -140,7 +142,7 @@ create_machine() {
   ask create --name "$container" --hostname "$name" --network "$lab" --privileged "${flags[@]}" \
     "${labels[@]}" --label "kubeadm-ha.spec=$spec" \
     --volume "$bundles:/opt/kubeadm-ha/bundles:ro" "$image" sh -c "$init" >/dev/null
-  # Copy the keys before sshd starts, so that it never presents a host key that connections do not expect.
+  # Copy the SSH keys before the container starts, so that sshd uses the expected host key from the first connection.
   ask cp "$INPUT/host_key" "$container:/etc/ssh/ssh_host_ed25519_key"
   ask cp "$INPUT/authorized_keys" "$container:/root/.ssh/authorized_keys"
 }

@@ -9,7 +9,7 @@ export interface LabFacts {
   engine: string;
   /** The machine image; its tag changes with its content. */
   image: string;
-  /** The bundle that machines install from: its directory on this machine, and the SHA-256 of its SHA256SUMS file. */
+  /** The offline installation bundle: its directory on the lab's host, and the SHA-256 of its SHA256SUMS file. */
   bundle: { path: string; sha256: string };
   /** Whether this machine uses cgroup v1 or the hybrid layout. */
   cgroupV1: boolean;
@@ -17,7 +17,10 @@ export interface LabFacts {
   capSysResource: boolean;
 }
 
-/** Where lab machines mount the directory of all bundles. An upgrade can then use a new bundle without a new mount. */
+/**
+ * The path in each lab container where the directory of all installation bundles is mounted. An upgrade can then use a
+ * new bundle without a new mount.
+ */
 const bundlesMount = "/opt/kubeadm-ha/bundles";
 
 export function readLabFacts(): LabFacts {

@@ -36,7 +36,7 @@ export interface LabMachinesArgs {
   subnet: string;
   /** The machines to create, of all roles. */
   machines: LabMachine[];
-  /** The results of `make lab`. */
+  /** What `make lab` detected and built: the container engine, the machine image and the installation bundle. */
   facts: LabFacts;
 }
 
@@ -81,7 +81,7 @@ export class LabMachines extends pulumi.ComponentResource {
       const instanceId = containerId(command, words, [hostKey, clientKey]);
       return {
         ...machine,
-        // This dependency makes the machine's steps wait for its container.
+        // Make the address depend on the container's ID, so that every remote Command waits until the container exists.
         address: instanceId.apply(() => machine.address),
         instanceId,
         disposable: true,
@@ -93,8 +93,9 @@ export class LabMachines extends pulumi.ComponentResource {
 }
 
 /**
- * The container's ID. In a preview, the output of an updated command is unknown, which would look like a new machine.
- * If the arguments and keys are unchanged, the container is kept, so this returns the ID from the state.
+ * Returns the container's ID, which a Command prints. If a preview updates that Command, its output is unknown, and the
+ * machine would appear to be replaced. The ID from the Pulumi state is returned instead if the container's arguments
+ * and SSH keys are unchanged, because the container is then kept.
  */
 function containerId(
   command: ReturnType<typeof container>,
@@ -133,7 +134,8 @@ function container(name: string, { verb, words, input, triggers }: ContainerArgs
       reads: true,
       replaceOn: triggers,
     },
-    // The delete command makes Pulumi delete before it replaces. The new container needs the same name and address.
+    // A Command with a delete script gets `deleteBeforeReplace`. That is needed here, because the new container has the
+    // same name and address as the old container.
     opts,
   );
 }

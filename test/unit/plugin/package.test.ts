@@ -22,7 +22,8 @@ const types = (): [string, Any][] => [
   ...Object.entries(schema.types as Any).map(([token, type]: [string, Any]): [string, Any] => [token, type.properties]),
 ];
 
-// These snapshots show additions for review. test/integration/releases.test.ts rejects breaking changes.
+// These snapshots make additions to the public API visible in code review. A different test rejects breaking changes:
+// test/integration/releases.test.ts.
 test("the package schema for other languages matches its snapshot", async () => {
   await expect(`${JSON.stringify(schema, null, 2)}\n`).toMatchFileSnapshot("../../fixtures/public-api/schema.json");
 });

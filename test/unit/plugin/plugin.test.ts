@@ -18,7 +18,7 @@ beforeEach(async () => {
   );
 });
 
-/** An output as Pulumi passes it to the plugin. It depends on `from`, and is unknown if `value` is undefined. */
+/** Creates an Output as Pulumi passes it to the plugin, with dependencies. An undefined value makes it unknown. */
 function output<T>(value: T | undefined, from: pulumi.Resource[] = []): pulumi.Output<T> {
   const Output = pulumi.Output as unknown as new (...parts: unknown[]) => pulumi.Output<T>;
   const known = Promise.resolve(value !== undefined);

@@ -12,7 +12,7 @@ import { recordStack } from "../../support/pulumi/urns";
 // These tests call the policies directly. test/integration/policies.test.ts runs them through Pulumi.
 
 beforeAll(() => {
-  // The program loads its AWS module with Node's `require`, which bypasses vitest and needs ts-node.
+  // The Pulumi program loads its AWS module with Node's `require`. That bypasses vitest, so ts-node must compile it.
   register({ transpileOnly: true });
 });
 afterEach(() => void vi.useRealTimers());

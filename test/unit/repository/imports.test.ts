@@ -22,7 +22,9 @@ function reachable(file: string, found = new Set<string>()): Set<string> {
 
 const subjects = "backup control-plane etcd host load-balancer membership network pki rollout workers".split(" ");
 
-/** From the bottom up. A folder may import from lower layers, but not from another folder of its own layer. */
+/**
+ * The layers of the source folders, lowest first. A folder may import from lower layers, but not from its own layer.
+ */
 const layers = [
   ["components/util/"],
   ["components/machines/"],

@@ -5,7 +5,7 @@ import { stepKinds } from "../../../components/remote/step-kinds";
 import { filesLike, textOf as text } from "../../support/docs";
 import { root } from "../../support/place";
 
-/** A script's path in the form that steps use. */
+/** Returns a script's path relative to `components/`, which is how the TypeScript code refers to scripts. */
 const stepPath = (file: string) => file.replace(/^components\//, "");
 
 /** The binaries that scripts may run: Kubernetes and system tools, and POSIX utilities. */

@@ -12,7 +12,7 @@ import { machinesFileSchema } from "../../../stacks/program/machines-file";
 import { type Config, configSchema } from "../../../stacks/program/schema";
 import { textOf } from "../../support/docs";
 
-/** Arguments without Outputs and Promises, which a configuration file cannot contain. */
+/** Removes Outputs and Promises from a component's argument type, because a configuration file cannot contain them. */
 type Plain<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown>
   ? never
   : T extends object
@@ -50,7 +50,7 @@ test("the configuration schema has the same keys and value types as the componen
   agree<AwsConfig["controlPlanes"], OnAws["controlPlanes"]>("none", "none", "same");
 });
 
-/** Machines have the same keys in every list, so these lists are treated as `machines.controlPlanes`. */
+/** Matches the paths of the other machine lists. They have the same keys as `machines.controlPlanes`. */
 const lists = /^machines\.(loadBalancers|etcd|workerPools\.machines)\./;
 
 /** The path of every key in a schema, with the allowed values if the key is an enumeration. */
@@ -72,7 +72,7 @@ const paths = new Set(schemaKeys.map(({ path }) => path));
 
 const page = "docs/getting-started.md";
 
-/** For each row of the page's key table, the code spans in the first cell (`keys`) and in the second cell (`words`). */
+/** The rows of the table of configuration keys in the docs, with the words in backticks from the first two cells. */
 const rows = [...textOf(page).matchAll(/^\| [Kk]ey.*\n\|[-| ]+\n((?:\|.*\n)+)/gm)].flatMap(([, table]) =>
   table
     .trim()
@@ -87,7 +87,7 @@ const rows = [...textOf(page).matchAll(/^\| [Kk]ey.*\n\|[-| ]+\n((?:\|.*\n)+)/gm
 test(`every key in the table of ${page} exists`, () => {
   expect(rows.length).toBeGreaterThan(10);
   expect(rows.flatMap(({ keys }) => keys).filter((key) => !paths.has(key))).toEqual([]);
-  // If a key has nested keys, each code span in its description must be a known key or an allowed value.
+  // If a configuration key has nested keys, each word in backticks in its description must be a key or a valid value.
   for (const { keys, words } of rows) {
     const below = schemaKeys.filter(({ path }) => keys.some((key) => path.startsWith(`${key}.`)));
     const known = [...paths, ...below.flatMap(({ path, values }) => [...path.split("."), ...values])];

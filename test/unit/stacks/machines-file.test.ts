@@ -15,7 +15,7 @@ mkdirSync(directory);
 const { machines, ...others } = staticConfig;
 const path = join(directory, "machines.prod.yaml");
 
-/** Writes the machines file, and returns a configuration that refers to it. */
+/** Writes the text to machines.prod.yaml, and returns a stack configuration that reads its machines from that file. */
 function withFile(text: string | Buffer): Record<string, unknown> {
   writeFileSync(path, text);
   return { ...others, machines: { file: "machines.prod.yaml" } };
@@ -35,7 +35,7 @@ function problems(raw: Record<string, unknown>): string[] {
   return [];
 }
 
-/** Asserts that a configuration has exactly one problem, and returns it. */
+/** Asserts that a stack configuration has exactly one validation error, and returns that error. */
 function only(raw: Record<string, unknown>): string {
   const [first, problem, ...rest] = problems(raw);
   expect([first, rest]).toEqual([expect.stringContaining("has 1 problem;"), []]);

@@ -26,7 +26,7 @@ function errorFor(config: Record<string, unknown>): string {
 type Base = { machines: object; cluster: object };
 type Changes = { machines?: object; cluster?: object; [key: string]: unknown };
 
-/** Snapshots one error per case. The keys of `machines` and `cluster` in a case replace the same keys in `base`. */
+/** Defines one test per case. Each test merges the case into a base configuration, and snapshots the error message. */
 function snapshotErrors(base: Base, cases: Record<string, Changes>): void {
   test.each(Object.entries(cases))("%s", (_, { machines, cluster, ...top }) => {
     const merged = { machines: { ...base.machines, ...machines }, cluster: { ...base.cluster, ...cluster } };

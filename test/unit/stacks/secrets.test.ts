@@ -33,7 +33,8 @@ describe("finding the secrets below a configuration key", () => {
   test("returns all strings except harmless values if the file does not show which are secret", () => {
     const all = ["https://me:word@example.com", "one: 1\n", "two: 2\n"];
     const [first] = cluster.patches;
-    // No file, two files that do not match the value, a file without secrets, and a key that is encrypted entirely.
+    // The cases for the stack configuration file: it is missing; it differs from the value that the program received
+    // (two cases); it has no secrets; the whole key is encrypted.
     for (const written of [
       undefined,
       { ...cluster, patches: [first] },

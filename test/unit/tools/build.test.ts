@@ -7,7 +7,7 @@ import { root } from "../../support/place";
 
 let clone: string;
 
-// A minimal clone with the real build tools and a tiny program.
+// Create a minimal copy of the repository, with the real build tools and a tiny Pulumi program.
 beforeEach(() => {
   clone = mkdtempSync(join(tmpdir(), "build-"));
   for (const file of ["tools/build", "components/util/stale-build.ts", "tsconfig.json", "tsconfig.build.json"])

@@ -73,7 +73,7 @@ test("without-secrets.mjs removes all encrypted values and leaves a valid config
   expect(problems(stackConfig(join(scratch, "Pulumi.prod.yaml")))).toEqual([]);
 });
 
-/** A fake GitHub server with the parts of the comment and issue API that the action uses. */
+/** A fake GitHub server with the comment and issue endpoints that this repository's GitHub Action calls. */
 class GitHubDouble {
   readonly entries: { number: number; id: number; body: string; title?: string; state: string; user: object }[] = [];
   private readonly server: Server = createServer(async (request, response) => {
@@ -119,7 +119,7 @@ describe("the preview action", () => {
     github.entries.length = 0;
   });
 
-  /** Runs both steps of the action with a fake Pulumi that prints `details`, or `json` for `--json`. */
+  /** Runs the GitHub Action that previews a pull request, with fake `pulumi` and `kubeadm-ha` binaries. */
   async function preview({ details = "diff", json = "{}", plan = "the plan", status = 0, jsonStatus = 0, env = {} }) {
     write("details", details);
     write("json", json);

@@ -11,7 +11,7 @@ const sources = filesLike("components/*.ts", "stacks/program/machine-providers/*
 const declared = declarationsIn(sources.map((file) => join(root, file)));
 const schema = stackSchema(declared);
 
-/** The components that a program may import. */
+/** The names of the component classes that this package exports. */
 const components = ["components/index.ts", "components/aws.ts"]
   .flatMap((file) => textOf(file).match(/\w+(?=Args\b)/g) ?? [])
   .filter((name) => declared[name]);

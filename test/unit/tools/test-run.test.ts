@@ -22,7 +22,7 @@ describe("test/run", () => {
   const write = (file: string, text: string) => writeFileSync(join(clone, file), text, { mode: 0o755 });
   const keptRuns = () => readdirSync(join(home.cache, "runs"));
 
-  // The real runner, reporter and vitest, in a checkout with three tiny suites and no lab.
+  // Create a minimal copy of the repository: the real test/run script and vitest reporter, and three tiny test suites.
   beforeEach(() => {
     home = new LabHome();
     clone = join(home.path, "clone");

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { root } from "../../support/place";
 
 test("the program exits when Pulumi stops reading its standard error", async () => {
-  // Imitates the SDK, which logs an uncaught error to standard error if it cannot reach Pulumi.
+  // This program imitates the Pulumi SDK, which logs an uncaught error to standard error if it cannot reach Pulumi.
   const program = `process.on("uncaughtException", (error) => console.error(error.message));
     require(${JSON.stringify(join(root, "tools/build/workarounds.js"))}).exitWithPulumi();
     setInterval(() => console.error("still here"), 10);`;

@@ -187,7 +187,8 @@ test("detects a shared machine in the plugin, where each cluster has its own res
   const second = () => refusal(() => new KubeadmCluster("test", other));
   await urns(() => new KubeadmCluster("prod", one));
   expect(await second()).toBe("");
-  // This cannot be undone, and test files share modules, so later files must load new copies of the modules.
+  // The call below permanently changes a module-level variable. Reset the modules afterwards, because other test files
+  // share them.
   onTestFinished(() => void vi.resetModules());
   isOneDeployment();
   await urns(() => new KubeadmCluster("prod", one));

@@ -139,7 +139,7 @@ test("reports an invalid key that machines share only once, and skips keys that 
   expect(hosts({ privateKey: legacy })).toThrow(
     "\n  workers[0].ssh.privateKey: is encrypted; set workers[0].ssh.privateKeyPassphrase",
   );
-  // Neither a passphrase that is an Output nor an undefined passphrase adds to the problem of the bastion's key.
+  // The one problem is the bastion's invalid key. A passphrase that is an Output or undefined adds no second problem.
   expect(hosts({ privateKey: legacy, privateKeyPassphrase: pulumi.secret("x") })).toThrow("has 1 problem;");
   expect(hosts({ privateKey: sshKey, privateKeyPassphrase: undefined })).toThrow("has 1 problem;");
   expect(hosts({ privateKey: sshKey, privateKeyPassphrase: "x" })).toThrow(

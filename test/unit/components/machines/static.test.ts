@@ -27,7 +27,10 @@ test("identifies a reinstalled machine by its instanceId if its address and host
   expect(after).toEqual({ ...before, instanceId: "192.0.2.8 ssh-ed25519 AAAA 2" });
 });
 
-/** What happens to the load balancer on a machine with this owner file when lb-1, with host key AAAA, is removed. */
+/**
+ * Runs the check that decides whether removing lb-1 (host key AAAA) stops the load balancer on a machine. `owner` is
+ * the content of the file that records who installed that load balancer. Returns "removed" or "kept".
+ */
 const outcomeFor = (owner: string) => {
   const { status, stdout, stderr, there } = shell(
     `still_owner() { ${/still_owner\(\) \{\n([\s\S]*?)\n\}/.exec(leave)?.[1]}\n}

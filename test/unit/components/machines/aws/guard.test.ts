@@ -22,7 +22,7 @@ describe("the guard of AwsMachines", () => {
     etcd: [],
   };
 
-  /** The guard's error for changed arguments, or "". */
+  /** Checks changed AwsMachines arguments against the stored state. Returns the error, or "" if they are accepted. */
   async function refusal(changes: object, config = {}, opts = () => ({})): Promise<string> {
     let message = "";
     const program = async () => {

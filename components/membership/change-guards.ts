@@ -84,8 +84,8 @@ export function checkEndpoint(present: Endpoint, wanted: Endpoint, path: string)
   const [before, after] = [present, wanted].map(({ address }) => (present.secret || wanted.secret ? hidden : address));
   const message =
     `the API endpoint would change from ${before} to "${after}", but it cannot change after the cluster is created; ` +
-    "restore the previous address or name, even if a different machine now serves it (endpointName can only be " +
-    "chosen for a new cluster)";
+    "restore the previous address or DNS name. A different machine can take over that address, but endpointName " +
+    "cannot be added or changed";
   return { problems: [{ path, message }], notes: [] };
 }
 

@@ -28,8 +28,9 @@ export interface UnguardedCommand {
 export async function unguardedCommands(): Promise<UnguardedCommand[]> {
   const stored = await storedOutputs().catch(async (error: Error) => {
     await pulumi.log.warn(
-      `cannot read the stack's state (${error.message}). If kubeadm-ha 0.2 or earlier last updated this stack, make ` +
-        "no other change in this update: replacing a '-leave' resource would reset its machine",
+      `cannot read the stack's state (${error.message}). If kubeadm-ha 0.2 or earlier last updated this stack, run ` +
+        "'pulumi up' once without changing the configuration. Otherwise, Pulumi may replace a resource whose name " +
+        "ends in '-leave', which resets that machine",
     );
     return [];
   });

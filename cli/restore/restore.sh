@@ -17,6 +17,7 @@
 #   restore.sh seen               delete the previous etcd data, once an API server has served the restored data
 #   restore.sh recall             on one node that ran "remember": reapply the saved Nodes and configuration
 #   restore.sh act                start the controller manager and the scheduler, and restart the kubelet
+#   restore.sh verify             wait until the controller manager and the scheduler are healthy and have a leader
 #
 # Other phases:
 #
@@ -210,6 +211,22 @@ phase_act() {
   pods_start kube-controller-manager kube-scheduler
   ! systemctl is-enabled --quiet kubelet 2>/dev/null || systemctl restart kubelet
   rm -rf "$RESTORE"
+}
+
+phase_verify() {
+  local pod started
+  rm -rf "$RESTORE"
+  started=$(date -u +%FT%T)
+  for pod in kube-controller-manager kube-scheduler; do
+    poll 120 "$pod on $(hostname) to be healthy" \
+      curl -q -fsSk -o /dev/null --max-time 5 "https://127.0.0.1:$(pods_port "$pod")/healthz"
+    poll 120 "$pod to elect a leader" lease_renewed_since "$pod" "$started"
+  done
+}
+
+# lease_renewed_since NAME TIME: a restored Lease still names the old leader, so only a renewal proves a running leader.
+lease_renewed_since() {
+  [[ $(kube -n kube-system get lease "$1" -o 'jsonpath={.spec.renewTime}') > $2 ]]
 }
 
 phase_undoable() {

@@ -160,6 +160,12 @@ async function restoreBackup(
     "act",
     say,
   );
+  say("waiting for kube-controller-manager and kube-scheduler");
+  await succeed(
+    up.filter((machine) => started.includes(machine)),
+    "verify",
+    say,
+  );
   say("the cluster is restored from the backup");
   return 0;
 }

@@ -168,6 +168,8 @@ describe("backup and restore", () => {
     expect(await names("configmaps")).toContain("after");
     const { status, output } = await command("restore", file, "--identity", identity, "--yes");
     expect(status, output).toBe(0);
+    const { findings } = JSON.parse((await command("status", "--output", "json")).stdout);
+    expect(findings.filter(({ kind }: Any) => ["component-down", "no-leader"].includes(kind))).toEqual([]);
     expect(await names("configmaps")).toEqual(expect.arrayContaining(["before"]));
     expect(await names("configmaps")).not.toContain("after");
     await works("rolled-back");

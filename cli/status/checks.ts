@@ -193,7 +193,7 @@ function unreachable(reason: string, isNodeReady = false): Found {
     return [
       "ssh-failed",
       `unreachable over SSH, although the Node is Ready: ${reason}`,
-      "check sshd on the machine; 'pulumi up' needs SSH access",
+      "check that the machine is up, because a Node stays Ready for a minute after a failure; then check sshd",
     ];
   return [
     "machine-down",

@@ -51,8 +51,8 @@ export function etcdProblems({ etcd: machines, options }: EtcdPlan, paths: Paths
   check(
     [0, 3, 5, 7].includes(machines.length),
     `${paths.machines}etcd`,
-    `${machines.length} etcd machines; allowed: 3, 5 or 7, which tolerate 1, 2 or 3 failures, or 0 for stacked etcd ` +
-      "(an even number does not improve fault tolerance)",
+    `${machines.length} etcd machine${machines.length === 1 ? "" : "s"}; allowed: 3, 5 or 7, which tolerate 1, 2 or 3 ` +
+      "failures, or 0 for stacked etcd (an even number does not improve fault tolerance)",
   );
   options.patches?.forEach(({ target }, i) => {
     check(

@@ -14,8 +14,8 @@ export function machineProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     {
       path: `${paths.machines}controlPlanes`,
       message:
-        `${count} control-plane nodes; allowed: 3, 5 or 7, with which etcd tolerates 1, 2 or 3 failures (an even ` +
-        "number does not improve fault tolerance)",
+        `${count} control-plane node${count === 1 ? "" : "s"}; allowed: 3, 5 or 7, with which etcd tolerates 1, 2 or ` +
+        "3 failures (an even number does not improve fault tolerance)",
     },
     ...places,
   ];

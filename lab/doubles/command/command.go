@@ -4,23 +4,18 @@ package command
 
 import (
 	"context"
-
-	p "github.com/pulumi/pulumi-go-provider"
-	"github.com/pulumi/pulumi-go-provider/infer"
-	"github.com/pulumi/pulumi/sdk/v3/go/common/resource"
+	"fmt"
+	"math/rand/v2"
 
 	"kubeadm-ha/lab/doubles/internal/serve"
 )
 
 // Provider returns the provider with the local and the remote Command.
-func Provider() p.Provider {
-	return serve.Provider(
-		[]infer.InferredResource{infer.Resource(&Local{}), infer.Resource(&Remote{})},
-		serve.Unserved{
-			"command:local:Command":  {"assetPaths", "archivePaths"},
-			"command:remote:Command": {"connection.agentSocketPath", "connection.proxy.agentSocketPath"},
-		},
-	)
+func Provider() serve.Provider {
+	return serve.Provider{
+		"command:local:Command":  resource[LocalArgs]("assetPaths", "archivePaths"),
+		"command:remote:Command": resource[RemoteArgs]("connection.agentSocketPath", "connection.proxy.agentSocketPath"),
+	}
 }
 
 // Args are the inputs that both commands share. Changing any input runs the update command, or the create command if
@@ -35,7 +30,7 @@ type Args struct {
 	Stdin                  *string           `pulumi:"stdin,optional"`
 	Logging                *Logging          `pulumi:"logging,optional"`
 	Environment            map[string]string `pulumi:"environment,optional"`
-	AddPreviousOutputInEnv *bool             `pulumi:"addPreviousOutputInEnv,optional"`
+	AddPreviousOutputInEnv *bool             `pulumi:"addPreviousOutputInEnv,optional" default:"true"`
 }
 
 // Outputs are the streams of the last run, without their final newline. The provider never marks them as secret.
@@ -59,36 +54,48 @@ func (a Args) previous(o Outputs) map[string]string {
 	return env
 }
 
-// runner runs one command line. before is the output of the previous run.
-type runner func(ctx context.Context, line string, before Outputs) (Outputs, error)
+// runner is implemented by the inputs of both commands.
+type runner interface {
+	shared() Args
+	// run runs one command line. before is the output of the previous run.
+	run(ctx context.Context, line string, before Outputs) (Outputs, error)
+}
+
+func (a Args) shared() Args { return a }
+
+func resource[R runner](unsupported ...string) serve.Resource[R, Outputs] {
+	return serve.Resource[R, Outputs]{Create: create[R], Update: update[R], Delete: remove[R], Unsupported: unsupported}
+}
 
 // create runs the create command, if there is one. Nothing runs in a preview.
-func (a Args) create(ctx context.Context, name string, dryRun bool, run runner) (string, Outputs, error) {
-	id, err := resource.NewUniqueHex(name, 8, 0)
-	if err != nil || dryRun || a.Create == nil {
-		return id, Outputs{}, err
+func create[R runner](in R, ctx context.Context, name string, preview bool) (string, Outputs, error) {
+	id := fmt.Sprintf("%s%08x", name, rand.Uint32())
+	line := in.shared().Create
+	if preview || line == nil {
+		return id, Outputs{}, nil
 	}
-	out, err := run(ctx, *a.Create, Outputs{})
+	out, err := in.run(ctx, *line, Outputs{})
 	return id, out, err
 }
 
 // update runs the update command, or the create command if there is none. Nothing runs in a preview.
-func (a Args) update(ctx context.Context, before Outputs, dryRun bool, run runner) (Outputs, error) {
-	line := a.Update
+func update[R runner](in R, ctx context.Context, before Outputs, preview bool) (Outputs, error) {
+	line := in.shared().Update
 	if line == nil {
-		line = a.Create
+		line = in.shared().Create
 	}
-	if dryRun || line == nil {
+	if preview || line == nil {
 		return before, nil
 	}
-	return run(ctx, *line, before)
+	return in.run(ctx, *line, before)
 }
 
-// delete runs the delete command that is stored in the state, if there is one.
-func (a Args) delete(ctx context.Context, before Outputs, run runner) error {
-	if a.Delete == nil {
+// remove runs the delete command, if there is one. All inputs come from the state, including the connection.
+func remove[R runner](in R, ctx context.Context, before Outputs) error {
+	line := in.shared().Delete
+	if line == nil {
 		return nil
 	}
-	_, err := run(ctx, *a.Delete, before)
+	_, err := in.run(ctx, *line, before)
 	return err
 }

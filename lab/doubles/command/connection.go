@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"time"
 
-	p "github.com/pulumi/pulumi-go-provider"
-	"github.com/pulumi/pulumi-go-provider/infer"
 	"golang.org/x/crypto/ssh"
+
+	"kubeadm-ha/lab/doubles/internal/serve"
 )
 
 // The first and the longest pause between connection attempts. Each pause is 1.5 times the previous pause.
@@ -22,14 +22,14 @@ const (
 // Hop holds the connection settings for one SSH server.
 type Hop struct {
 	Host               string   `pulumi:"host"`
-	Port               *float64 `pulumi:"port,optional"`
-	User               *string  `pulumi:"user,optional"`
+	Port               *float64 `pulumi:"port,optional" default:"22"`
+	User               *string  `pulumi:"user,optional" default:"root"`
 	Password           *string  `pulumi:"password,optional"`
 	PrivateKey         *string  `pulumi:"privateKey,optional"`
 	PrivateKeyPassword *string  `pulumi:"privateKeyPassword,optional"`
 	HostKey            *string  `pulumi:"hostKey,optional"`
-	DialErrorLimit     *int     `pulumi:"dialErrorLimit,optional"`
-	PerDialTimeout     *int     `pulumi:"perDialTimeout,optional"`
+	DialErrorLimit     *int     `pulumi:"dialErrorLimit,optional" default:"10"`
+	PerDialTimeout     *int     `pulumi:"perDialTimeout,optional" default:"15"`
 }
 
 // Connection holds the settings for the target machine. Changing any field reruns the command, like any other input.
@@ -40,19 +40,6 @@ type Connection struct {
 
 // Proxy is the optional SSH bastion of a connection.
 type Proxy struct{ Hop }
-
-// Annotate sets the default values of the inputs.
-func (c *Connection) Annotate(a infer.Annotator) { c.Hop.annotate(a) }
-
-// Annotate sets the default values of the inputs.
-func (c *Proxy) Annotate(a infer.Annotator) { c.Hop.annotate(a) }
-
-func (c *Hop) annotate(a infer.Annotator) {
-	a.SetDefault(&c.User, "root")
-	a.SetDefault(&c.Port, 22)
-	a.SetDefault(&c.DialErrorLimit, 10)
-	a.SetDefault(&c.PerDialTimeout, 15)
-}
 
 func (c *Hop) address() string {
 	return net.JoinHostPort(c.Host, strconv.Itoa(int(*c.Port)))
@@ -143,7 +130,7 @@ func retry[T any](ctx context.Context, what string, limit int, attempt func() (T
 		if limit >= 0 && failed >= limit {
 			return none, fmt.Errorf("after %d failed attempts: %w", failed, err)
 		}
-		p.GetLogger(ctx).InfoStatusf("%s %d/%s failed: retrying", what, failed+1, of)
+		serve.LogStatus(ctx, fmt.Sprintf("%s %d/%s failed: retrying", what, failed+1, of))
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():

@@ -8,22 +8,11 @@ import (
 	"strings"
 	"sync"
 
-	p "github.com/pulumi/pulumi-go-provider"
-	"github.com/pulumi/pulumi-go-provider/infer"
+	"kubeadm-ha/lab/doubles/internal/serve"
 )
 
 // Logging selects the streams that are logged while a command runs. It does not affect the resource's outputs.
 type Logging string
-
-// Values are the settings that the schema allows.
-func (Logging) Values() []infer.EnumValue[Logging] {
-	return []infer.EnumValue[Logging]{
-		{Name: "stdout", Value: "stdout"},
-		{Name: "stderr", Value: "stderr"},
-		{Name: "stdoutAndStderr", Value: "stdoutAndStderr"},
-		{Name: "none", Value: "none"},
-	}
-}
 
 func (l *Logging) shows(stream Logging) bool {
 	return l == nil || *l == stream || *l == "stdoutAndStderr"
@@ -44,7 +33,7 @@ type transcript struct {
 }
 
 func newTranscript(ctx context.Context) *transcript {
-	return &transcript{show: p.GetLogger(ctx).InfoStatus}
+	return &transcript{show: func(line string) { serve.LogStatus(ctx, line) }}
 }
 
 func (t *transcript) writers(logging *Logging) (stdout, stderr io.Writer) {

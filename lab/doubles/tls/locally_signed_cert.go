@@ -5,13 +5,9 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-
-	"github.com/pulumi/pulumi-go-provider/infer"
 )
 
-// LocallySignedCert is tls:index/locallySignedCert:LocallySignedCert: a certificate that a CA signs.
-type LocallySignedCert struct{}
-
+// LocallySignedCertArgs are the inputs of tls:index/locallySignedCert:LocallySignedCert, which a CA signs.
 type LocallySignedCertArgs struct {
 	Terms
 	CertRequestPem  string `pulumi:"certRequestPem"`
@@ -19,53 +15,29 @@ type LocallySignedCertArgs struct {
 	CAPrivateKeyPem string `pulumi:"caPrivateKeyPem" provider:"secret"`
 }
 
-type LocallySignedCertState struct {
-	LocallySignedCertArgs
+type LocallySignedCertOutputs struct {
 	Issued
 	CAKeyAlgorithm string `pulumi:"caKeyAlgorithm"`
 }
 
-// Annotate sets the resource's type token.
-func (r *LocallySignedCert) Annotate(a infer.Annotator) {
-	a.SetToken("index/locallySignedCert", "LocallySignedCert")
-}
-
-// Annotate sets the default values of the inputs.
-func (r *LocallySignedCertArgs) Annotate(a infer.Annotator) { r.defaults(a) }
-
-// WireDependencies keeps the certificate known in a preview when earlyRenewalHours changes.
-func (*LocallySignedCert) WireDependencies(
-	f infer.FieldSelector, in *LocallySignedCertArgs, out *LocallySignedCertState,
-) {
-	f.OutputField(out).DependsOn(f.InputField(&in.CAPrivateKeyPem).Computed())
-}
-
-func (*LocallySignedCert) Check(
-	ctx context.Context, req infer.CheckRequest,
-) (infer.CheckResponse[LocallySignedCertArgs], error) {
-	return check[LocallySignedCertArgs](ctx, req, checkTerms)
-}
-
-// Create issues a certificate with the request's subject, names and public key, and the Terms from the inputs.
-func (*LocallySignedCert) Create(
-	_ context.Context, req infer.CreateRequest[LocallySignedCertArgs],
-) (resp infer.CreateResponse[LocallySignedCertState], err error) {
-	in, out := req.Inputs, &resp.Output
-	out.LocallySignedCertArgs = in
-	if req.DryRun {
-		return resp, nil
+// create issues a certificate with the request's subject, names and public key, and the Terms from the inputs.
+func (in LocallySignedCertArgs) create(
+	_ context.Context, _ string, preview bool,
+) (id string, out LocallySignedCertOutputs, err error) {
+	if preview {
+		return id, out, nil
 	}
 	request, err := parseRequest(in.CertRequestPem)
 	if err != nil {
-		return resp, err
+		return id, out, err
 	}
 	key, algorithm, err := parseKey("caPrivateKeyPem", in.CAPrivateKeyPem)
 	if err != nil {
-		return resp, err
+		return id, out, err
 	}
 	ca, err := parseCA(in.CACertPem)
 	if err != nil {
-		return resp, err
+		return id, out, err
 	}
 	template := &x509.Certificate{
 		Subject:     request.Subject,
@@ -74,17 +46,8 @@ func (*LocallySignedCert) Create(
 		URIs:        request.URIs,
 	}
 	out.CAKeyAlgorithm = algorithm
-	out.Issued, resp.ID, err = in.issue(template, ca, request.PublicKey, key)
-	return resp, err
-}
-
-// Update stores a new earlyRenewalHours. Changing any other input replaces the resource.
-func (*LocallySignedCert) Update(
-	_ context.Context, req infer.UpdateRequest[LocallySignedCertArgs, LocallySignedCertState],
-) (infer.UpdateResponse[LocallySignedCertState], error) {
-	out := req.State
-	out.LocallySignedCertArgs = req.Inputs
-	return infer.UpdateResponse[LocallySignedCertState]{Output: out}, nil
+	out.Issued, id, err = in.issue(template, ca, request.PublicKey, key)
+	return id, out, err
 }
 
 // parseRequest also verifies the request's signature, which the original does not.

@@ -5,81 +5,82 @@ package tls
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"time"
 
-	p "github.com/pulumi/pulumi-go-provider"
-	"github.com/pulumi/pulumi-go-provider/infer"
-	"github.com/pulumi/pulumi/sdk/v3/go/property"
+	rpc "github.com/pulumi/pulumi/sdk/v3/proto/go"
 
 	"kubeadm-ha/lab/doubles/internal/serve"
 )
 
 // Provider returns the provider with its four resource types.
-func Provider() p.Provider {
-	provider := serve.Provider(
-		[]infer.InferredResource{
-			infer.Resource(&PrivateKey{}),
-			infer.Resource(&CertRequest{}),
-			infer.Resource(&SelfSignedCert{}),
-			infer.Resource(&LocallySignedCert{}),
+func Provider() serve.Provider {
+	unsupported := []string{"privateKeyPemWo", "privateKeyPemWoVersion", "subject.emailAddress"}
+	return serve.Provider{
+		"tls:index/privateKey:PrivateKey": serve.Resource[PrivateKeyArgs, PrivateKeyOutputs]{
+			Create:   PrivateKeyArgs.create,
+			Diff:     diff,
+			Validate: validator(checkKey),
 		},
-		serve.Unserved{
-			"tls:index/certRequest:CertRequest": {
-				"privateKeyPemWo", "privateKeyPemWoVersion", "subject.emailAddress",
-			},
-			"tls:index/selfSignedCert:SelfSignedCert": {
-				"privateKeyPemWo", "privateKeyPemWoVersion", "subject.emailAddress",
-			},
-			"tls:index/locallySignedCert:LocallySignedCert": {"caPrivateKeyPemWo", "caPrivateKeyPemWoVersion"},
+		"tls:index/certRequest:CertRequest": serve.Resource[CertRequestArgs, CertRequestOutputs]{
+			Create:           CertRequestArgs.create,
+			Diff:             diff,
+			Unsupported:      unsupported,
+			KeepUnknownLists: true,
 		},
-	)
-	provider.Check = keepUnknown(provider.Check)
-	provider.Diff = diff
-	return provider
+		"tls:index/selfSignedCert:SelfSignedCert": serve.Resource[SelfSignedCertArgs, SelfSignedCertOutputs]{
+			Create:           SelfSignedCertArgs.create,
+			Diff:             diff,
+			Update:           keepCertificate[SelfSignedCertArgs, SelfSignedCertOutputs],
+			Validate:         validator(checkTerms),
+			Unsupported:      unsupported,
+			OutputsDependOn:  []string{"privateKeyPem"},
+			KeepUnknownLists: true,
+		},
+		"tls:index/locallySignedCert:LocallySignedCert": serve.Resource[LocallySignedCertArgs, LocallySignedCertOutputs]{
+			Create:           LocallySignedCertArgs.create,
+			Diff:             diff,
+			Update:           keepCertificate[LocallySignedCertArgs, LocallySignedCertOutputs],
+			Validate:         validator(checkTerms),
+			Unsupported:      []string{"caPrivateKeyPemWo", "caPrivateKeyPemWoVersion"},
+			OutputsDependOn:  []string{"caPrivateKeyPem"},
+			KeepUnknownLists: true,
+		},
+	}
 }
 
-type checkFunc = func(context.Context, p.CheckRequest) (p.CheckResponse, error)
-
-// keepUnknown restores the inputs that infer drops when it encodes an unknown list. Otherwise a preview would show them
-// as removed.
-func keepUnknown(check checkFunc) checkFunc {
-	return func(ctx context.Context, req p.CheckRequest) (p.CheckResponse, error) {
-		resp, err := check(ctx, req)
-		for name, v := range req.Inputs.All {
-			if _, kept := resp.Inputs.GetOk(name); !kept && v.HasComputed() {
-				resp.Inputs = resp.Inputs.Set(name, v)
-			}
-		}
-		return resp, err
-	}
+// keepCertificate is the update for a new earlyRenewalHours. Changing any other input replaces the resource.
+func keepCertificate[I, O any](_ I, _ context.Context, before O, _ bool) (O, error) {
+	return before, nil
 }
 
 // diff applies to all resource types. Changing any input except earlyRenewalHours replaces the resource. A certificate
 // is also replaced when it enters its renewal window, based on the new earlyRenewalHours.
-func diff(_ context.Context, req p.DiffRequest) (p.DiffResponse, error) {
-	changes := map[string]p.PropertyDiff{}
+func diff(req serve.DiffRequest) (serve.Changes, error) {
+	changes := serve.Changes{}
 	for name := range inputNames(req) {
-		before, had := req.OldInputs.GetOk(name)
-		after, has := req.Inputs.GetOk(name)
-		if had == has && plain(before).Equals(plain(after)) {
+		before, had := req.OldInputs[name]
+		after, has := req.Inputs[name]
+		// Making an input secret must not replace a key.
+		if reflect.DeepEqual(serve.Plain(before), serve.Plain(after)) {
 			continue
 		}
-		changes[name] = p.PropertyDiff{Kind: kind(name, had, has), InputDiff: true}
+		changes[name] = &rpc.PropertyDiff{Kind: kind(name, had, has), InputDiff: true}
 	}
 	due, err := renewalDue(req.State, req.Inputs)
 	if err != nil {
-		return p.DiffResponse{}, err
+		return nil, err
 	}
 	if due {
-		changes["readyForRenewal"] = p.PropertyDiff{Kind: p.UpdateReplace}
+		changes["readyForRenewal"] = &rpc.PropertyDiff{Kind: rpc.PropertyDiff_UPDATE_REPLACE}
 	}
-	return p.DiffResponse{HasChanges: len(changes) > 0, DetailedDiff: changes}, nil
+	return changes, nil
 }
 
-func inputNames(req p.DiffRequest) map[string]bool {
+func inputNames(req serve.DiffRequest) map[string]bool {
 	names := map[string]bool{}
-	for _, inputs := range []property.Map{req.OldInputs, req.Inputs} {
-		for name := range inputs.All {
+	for _, inputs := range []serve.Values{req.OldInputs, req.Inputs} {
+		for name := range inputs {
 			names[name] = true
 		}
 	}
@@ -89,49 +90,30 @@ func inputNames(req p.DiffRequest) map[string]bool {
 	return names
 }
 
-func kind(name string, had, has bool) p.DiffKind {
+func kind(name string, had, has bool) rpc.PropertyDiff_Kind {
 	switch {
 	case name == "earlyRenewalHours":
-		return p.Update
+		return rpc.PropertyDiff_UPDATE
 	case !had:
-		return p.AddReplace
+		return rpc.PropertyDiff_ADD_REPLACE
 	case !has:
-		return p.DeleteReplace
+		return rpc.PropertyDiff_DELETE_REPLACE
 	}
-	return p.UpdateReplace
+	return rpc.PropertyDiff_UPDATE_REPLACE
 }
 
 // renewalDue reports whether the certificate in state has expired, or expires within the earlyRenewalHours in inputs.
-func renewalDue(state, inputs property.Map) (bool, error) {
-	end, ok := state.GetOk("validityEndTime")
-	if !ok || !end.IsString() {
+func renewalDue(state, inputs serve.Values) (bool, error) {
+	end, ok := serve.Plain(state["validityEndTime"]).(string)
+	if !ok {
 		return false, nil
 	}
-	at, err := time.Parse(time.RFC3339, end.AsString())
+	at, err := time.Parse(time.RFC3339, end)
 	if err != nil {
 		return false, fmt.Errorf("validityEndTime in the state is not an RFC 3339 time: %w", err)
 	}
-	if hours := inputs.Get("earlyRenewalHours"); hours.IsNumber() {
-		at = at.Add(-time.Duration(hours.AsNumber()) * time.Hour)
+	if hours, ok := serve.Plain(inputs["earlyRenewalHours"]).(float64); ok {
+		at = at.Add(-time.Duration(hours) * time.Hour)
 	}
 	return !time.Now().Before(at), nil
-}
-
-// plain returns v without secret flags and dependencies, so that making an input secret does not replace a key.
-func plain(v property.Value) property.Value {
-	switch {
-	case v.IsArray():
-		elements := v.AsArray().AsSlice()
-		for i := range elements {
-			elements[i] = plain(elements[i])
-		}
-		return property.New(elements)
-	case v.IsMap():
-		fields := v.AsMap().AsMap()
-		for name := range fields {
-			fields[name] = plain(fields[name])
-		}
-		return property.New(fields)
-	}
-	return v.WithSecret(false).WithDependencies(nil)
 }

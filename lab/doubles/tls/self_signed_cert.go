@@ -4,85 +4,47 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
-
-	"github.com/pulumi/pulumi-go-provider/infer"
 )
 
-// SelfSignedCert is tls:index/selfSignedCert:SelfSignedCert. kubeadm-ha uses it for the cluster's CAs.
-type SelfSignedCert struct{}
-
+// SelfSignedCertArgs are the inputs of tls:index/selfSignedCert:SelfSignedCert. The cluster's CAs use this type.
 type SelfSignedCertArgs struct {
 	Identity
 	Terms
-	SetAuthorityKeyID *bool `pulumi:"setAuthorityKeyId,optional"`
+	SetAuthorityKeyID *bool `pulumi:"setAuthorityKeyId,optional" default:"false"`
 }
 
-type SelfSignedCertState struct {
-	SelfSignedCertArgs
+type SelfSignedCertOutputs struct {
 	Issued
 	KeyAlgorithm string `pulumi:"keyAlgorithm"`
 }
 
-// Annotate sets the resource's type token.
-func (r *SelfSignedCert) Annotate(a infer.Annotator) {
-	a.SetToken("index/selfSignedCert", "SelfSignedCert")
-}
-
-// Annotate sets the default values of the inputs.
-func (r *SelfSignedCertArgs) Annotate(a infer.Annotator) {
-	r.defaults(a)
-	a.SetDefault(&r.SetAuthorityKeyID, false)
-}
-
-// WireDependencies keeps the certificate known in a preview when earlyRenewalHours changes.
-func (*SelfSignedCert) WireDependencies(f infer.FieldSelector, in *SelfSignedCertArgs, out *SelfSignedCertState) {
-	f.OutputField(out).DependsOn(f.InputField(&in.PrivateKeyPem).Computed())
-}
-
-func (*SelfSignedCert) Check(
-	ctx context.Context, req infer.CheckRequest,
-) (infer.CheckResponse[SelfSignedCertArgs], error) {
-	return check[SelfSignedCertArgs](ctx, req, checkTerms)
-}
-
-// Create signs the certificate with its own key.
-func (*SelfSignedCert) Create(
-	_ context.Context, req infer.CreateRequest[SelfSignedCertArgs],
-) (resp infer.CreateResponse[SelfSignedCertState], err error) {
-	in, out := req.Inputs, &resp.Output
-	out.SelfSignedCertArgs = in
-	if req.DryRun {
-		return resp, nil
+// create signs the certificate with its own key.
+func (in SelfSignedCertArgs) create(
+	_ context.Context, _ string, preview bool,
+) (id string, out SelfSignedCertOutputs, err error) {
+	if preview {
+		return id, out, nil
 	}
 	key, algorithm, err := parseKey("privateKeyPem", in.PrivateKeyPem)
 	if err != nil {
-		return resp, err
+		return id, out, err
 	}
 	template := &x509.Certificate{Subject: in.name(), DNSNames: in.DNSNames}
 	if template.IPAddresses, err = in.addresses(); err != nil {
-		return resp, err
+		return id, out, err
 	}
 	if template.URIs, err = in.locators(); err != nil {
-		return resp, err
+		return id, out, err
 	}
 	if value(in.SetAuthorityKeyID) {
 		if !value(in.IsCACertificate) && !value(in.SetSubjectKeyID) {
-			return resp, errors.New("setAuthorityKeyId is set on a certificate with no subject key id: set setSubjectKeyId")
+			return id, out, errors.New("setAuthorityKeyId is set on a certificate with no subject key id: set setSubjectKeyId")
 		}
 		if template.AuthorityKeyId, err = subjectKeyID(key.Public()); err != nil {
-			return resp, err
+			return id, out, err
 		}
 	}
 	out.KeyAlgorithm = algorithm
-	out.Issued, resp.ID, err = in.issue(template, nil, key.Public(), key)
-	return resp, err
-}
-
-// Update stores a new earlyRenewalHours. Changing any other input replaces the resource.
-func (*SelfSignedCert) Update(
-	_ context.Context, req infer.UpdateRequest[SelfSignedCertArgs, SelfSignedCertState],
-) (infer.UpdateResponse[SelfSignedCertState], error) {
-	out := req.State
-	out.SelfSignedCertArgs = req.Inputs
-	return infer.UpdateResponse[SelfSignedCertState]{Output: out}, nil
+	out.Issued, id, err = in.issue(template, nil, key.Public(), key)
+	return id, out, err
 }

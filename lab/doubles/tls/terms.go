@@ -12,18 +12,16 @@ import (
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/pulumi/pulumi-go-provider/infer"
 )
 
 // Terms are the inputs that set a certificate's allowed uses and validity period.
 type Terms struct {
 	AllowedUses         []string `pulumi:"allowedUses"`
 	ValidityPeriodHours int      `pulumi:"validityPeriodHours"`
-	EarlyRenewalHours   *int     `pulumi:"earlyRenewalHours,optional"`
-	IsCACertificate     *bool    `pulumi:"isCaCertificate,optional"`
+	EarlyRenewalHours   *int     `pulumi:"earlyRenewalHours,optional" default:"0"`
+	IsCACertificate     *bool    `pulumi:"isCaCertificate,optional" default:"false"`
 	MaxPathLength       *int     `pulumi:"maxPathLength,optional"`
-	SetSubjectKeyID     *bool    `pulumi:"setSubjectKeyId,optional"`
+	SetSubjectKeyID     *bool    `pulumi:"setSubjectKeyId,optional" default:"false"`
 }
 
 // Issued holds the outputs of every certificate. readyForRenewal is always stored as false, because diff computes it.
@@ -61,13 +59,6 @@ var extendedKeyUsages = map[string]x509.ExtKeyUsage{
 	"netscape_server_gated_crypto":      x509.ExtKeyUsageNetscapeServerGatedCrypto,
 	"microsoft_commercial_code_signing": x509.ExtKeyUsageMicrosoftCommercialCodeSigning,
 	"microsoft_kernel_code_signing":     x509.ExtKeyUsageMicrosoftKernelCodeSigning,
-}
-
-// defaults sets the default values of the inputs.
-func (t *Terms) defaults(a infer.Annotator) {
-	a.SetDefault(&t.EarlyRenewalHours, 0)
-	a.SetDefault(&t.IsCACertificate, false)
-	a.SetDefault(&t.SetSubjectKeyID, false)
 }
 
 // checkTerms validates the allowed uses and the numeric limits. It rejects a maxPathLength of 0, because the original

@@ -1,96 +1,78 @@
 // Package serve runs a test double as a Pulumi provider plugin, and rejects unsupported features with a clear error.
+// In comments, "the original" means Pulumi's command provider, whose handling of the protocol this package reproduces.
 package serve
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net"
 	"os"
-	"strings"
+	"os/signal"
+	"time"
 
-	p "github.com/pulumi/pulumi-go-provider"
-	"github.com/pulumi/pulumi-go-provider/infer"
-	"github.com/pulumi/pulumi/sdk/v3/go/common/tokens"
-	"github.com/pulumi/pulumi/sdk/v3/go/property"
+	rpc "github.com/pulumi/pulumi/sdk/v3/proto/go"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/health"
+	healthpb "google.golang.org/grpc/health/grpc_health_v1"
+	"google.golang.org/grpc/status"
 )
 
-// Unserved lists, for each resource type, the inputs of the original provider that the double does not support. A name
-// can be a nested path, such as "connection.proxy".
-type Unserved map[tokens.Type][]string
+// Both values match the original.
+const (
+	maxMessageBytes = 400 << 20
+	probeInterval   = 5 * time.Minute
+)
 
-func (u Unserved) failures(req p.CheckRequest) (failures []p.CheckFailure) {
-	for _, path := range u[req.Urn.Type()] {
-		if isSet(property.New(req.Inputs), strings.Split(path, ".")) {
-			reason := fmt.Sprintf("%v: remove the input, or use Pulumi's provider", refusal(path))
-			failures = append(failures, p.CheckFailure{Reason: reason})
-		}
-	}
-	return failures
-}
-
-// Provider implements resources. It rejects other resource types, functions, imports and unserved inputs with an error
-// that names them.
-func Provider(resources []infer.InferredResource, unserved Unserved) p.Provider {
-	served := infer.Wrap(refusing(), infer.Options{Resources: resources})
-
-	check := served.Check
-	served.Check = func(ctx context.Context, req p.CheckRequest) (p.CheckResponse, error) {
-		if failures := unserved.failures(req); len(failures) > 0 {
-			return p.CheckResponse{Failures: failures}, nil
-		}
-		resp, err := check(ctx, req)
-		// Name the property only in the reason. Otherwise Pulumi prints its entire value, which can include private
-		// keys.
-		for i, f := range resp.Failures {
-			resp.Failures[i] = p.CheckFailure{Reason: fmt.Sprintf("%s: %s", f.Property, f.Reason)}
-		}
-		return resp, err
-	}
-
-	read := served.Read
-	served.Read = func(ctx context.Context, req p.ReadRequest) (p.ReadResponse, error) {
-		// Pulumi calls Read without state only for an import. A refresh always passes the state.
-		if req.Properties.Len() == 0 {
-			return p.ReadResponse{}, refusal("import of " + string(req.Urn.Type()))
-		}
-		return read(ctx, req)
-	}
-	return served
-}
-
-// Main runs provider as a plugin with the given name and version. It returns when Pulumi shuts the plugin down.
-func Main(name, version string, provider p.Provider) {
-	if err := p.RunProvider(context.Background(), name, version, provider); err != nil {
+// Main runs provider as a plugin. After SIGINT, or when Pulumi is unreachable, it waits for running calls and returns.
+func Main(name, version string, provider Provider) {
+	if err := run(name, version, provider); err != nil {
 		fmt.Fprintf(os.Stderr, "pulumi-resource-%s: %v\n", name, err)
 		os.Exit(1)
 	}
 }
 
-// refusing is the fallback provider for all unknown type tokens. It needs no Create or Update, because Pulumi calls
-// Check first.
-func refusing() p.Provider {
-	return p.Provider{
-		Check: func(_ context.Context, req p.CheckRequest) (p.CheckResponse, error) {
-			return p.CheckResponse{}, refusal(string(req.Urn.Type()))
-		},
-		Read: func(_ context.Context, req p.ReadRequest) (p.ReadResponse, error) {
-			return p.ReadResponse{}, refusal(string(req.Urn.Type()))
-		},
-		Delete: func(_ context.Context, req p.DeleteRequest) error {
-			return refusal(string(req.Urn.Type()))
-		},
-		Invoke: func(_ context.Context, req p.InvokeRequest) (p.InvokeResponse, error) {
-			return p.InvokeResponse{}, refusal(string(req.Token))
-		},
+func run(name, version string, provider Provider) error {
+	if len(os.Args) < 2 {
+		return errors.New("found no arguments, expected the address of Pulumi's gRPC server")
 	}
+	// Pulumi may pass logging and tracing flags before its address. The doubles ignore them.
+	engine, err := grpc.NewClient(os.Args[len(os.Args)-1], grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		return err
+	}
+	defer engine.Close()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	plugin := &server{name: name, version: version, provider: provider, engine: rpc.NewEngineClient(engine)}
+	plugin.operations, plugin.cancelOperations = context.WithCancel(context.Background())
+	service := grpc.NewServer(grpc.MaxRecvMsgSize(maxMessageBytes))
+	rpc.RegisterResourceProviderServer(service, plugin)
+	healthpb.RegisterHealthServer(service, health.NewServer())
+
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	go func() {
+		watch(ctx, healthpb.NewHealthClient(engine))
+		service.GracefulStop()
+	}()
+	fmt.Println(listener.Addr().(*net.TCPAddr).Port)
+	return service.Serve(listener)
 }
 
-func refusal(what string) error {
-	return fmt.Errorf("the lab's test double does not support %s", what)
-}
-
-func isSet(v property.Value, path []string) bool {
-	if len(path) == 0 {
-		return !v.IsNull()
+// watch returns when ctx is canceled or Pulumi is unreachable.
+func watch(ctx context.Context, engine healthpb.HealthClient) {
+	for code := codes.OK; code == codes.OK || code == codes.Unimplemented; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(probeInterval):
+			_, err := engine.Check(ctx, &healthpb.HealthCheckRequest{})
+			code = status.Code(err)
+		}
 	}
-	return v.IsMap() && isSet(v.AsMap().Get(path[0]), path[1:])
 }

@@ -137,15 +137,14 @@ coredns_get() {
   GO_MAIN=$LAB/coredns/main.go go_build "$1" github.com/coredns/coredns "v$COREDNS" coredns=.
 }
 
+# flannel_get DIR: builds flannel with only the VXLAN backend, which kubeadm-ha configures. The other backends need a C
+# compiler, and modules that some Go proxies do not serve.
 flannel_get() {
+  local module=github.com/flannel-io/flannel main
   say "building flannel $FLANNEL"
-  # On amd64, flannel's UDP backend is written in C.
-  apt_install gcc libc6-dev
-  # Some Go proxies lack the release of Tencent's SDK that flannel requires, so the build uses an earlier release. Only
-  # flannel's TencentVPC backend uses the SDK.
-  local sdk=github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/vpc
-  GO_REPLACE="replace $sdk => $sdk v1.0.1136" GO_CGO=1 GO_LDFLAGS='-extldflags "-static"' \
-    go_build "$1" github.com/flannel-io/flannel "v$FLANNEL" flanneld=github.com/flannel-io/flannel
+  main=$(go_source $module "v$FLANNEL")/main.go
+  sed -i '\#_ ".*/pkg/backend/#{/vxlan/!d}' "$main"
+  GO_MAIN=$main go_build "$1" $module "v$FLANNEL" flanneld=.
 }
 
 flannel_plugin_get() {

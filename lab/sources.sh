@@ -55,7 +55,7 @@ unpack() {
 # skips debug information, which the linker would drop, and collects garbage less often. Together these two settings
 # save a seventh of the build time.
 plain_go() {
-  env GOFLAGS=-gcflags=all=-dwarf=false GOGC=300 GOWORK=off GOTOOLCHAIN=auto CGO_ENABLED="${GO_CGO:-0}" go "$@"
+  env GOFLAGS=-gcflags=all=-dwarf=false GOGC=300 GOWORK=off GOTOOLCHAIN=auto CGO_ENABLED=0 go "$@"
 }
 
 # go_compile ARGUMENT...: plain_go for a build. Only one runs at a time, because each uses all CPUs and much memory.
@@ -67,7 +67,7 @@ go_compile() {
 }
 
 # go_build DIR MODULE VERSION NAME=PACKAGE...: builds static binaries into DIR. Optional variables: GO_LDFLAGS,
-# GO_CGO=1, GO_REPLACE (lines for go.mod) and GO_MAIN (a source file that becomes the package "."). The build uses a
+# GO_REPLACE (lines for go.mod) and GO_MAIN (a source file that becomes the package "."). The build uses a
 # temporary module that requires only MODULE, so Go selects exactly the dependency versions of that release.
 go_build() {
   local dir=$1 work target package names=("${@:4}") packages=("${@:4}")
@@ -93,6 +93,15 @@ go_build() {
   done
   printf '%s\n' "${names[@]}" >>"$dir/.built"
   say "built ${names[*]} after $SECONDS s"
+}
+
+# go_source MODULE VERSION: prints the path of a temporary copy of the module's source, which the caller may edit.
+go_source() {
+  local copy
+  copy=$(mktemp -d "$CACHE/tmp/XXXXXX")
+  logged plain_go -C "$copy" mod download "$1@$2"
+  cp -r --no-preserve=mode "$(plain_go -C "$copy" list -m -f '{{.Dir}}' "$1@$2")/." "$copy"
+  echo "$copy"
 }
 
 # built_here DIR...: prints one line for each binary in these directories that go_build built.

@@ -38,9 +38,22 @@ pulumi_get() {
   pulumi_download "$dir" pulumi pulumi-language-nodejs && return
   say "building pulumi $PULUMI and its Node.js language host from Go modules"
   GO_LDFLAGS="-X $variable=v$PULUMI" go_build "$dir" $module/pkg/v3 "v$PULUMI" pulumi=$module/pkg/v3/cmd/pulumi
-  GO_LDFLAGS="-X $variable=$PULUMI_NODEJS" go_build "$dir" $module/sdk/v3 "v$PULUMI_NODEJS" \
-    pulumi-language-nodejs-built=$module/sdk/v3/nodejs/cmd/pulumi-language-nodejs
-  cp "$LAB/node-host" "$dir/pulumi-language-nodejs"
+  GO_LDFLAGS="-X $variable=$PULUMI_NODEJS" node_host_build "$dir"
+}
+
+# node_host_build DIR: builds the Node.js language host from an old release of the SDK. Some Go proxies do not serve
+# three of its dependencies, so the build switches to the successors that later releases of the SDK use.
+node_host_build() {
+  local sdk=github.com/pulumi/pulumi/sdk/v3 source
+  source=$(go_source $sdk "v$PULUMI_NODEJS")
+  sed -i 's#github.com/tweekmonster/luser#os/user#; s#sourcegraph.com/sourcegraph/appdash#github.com/pulumi/appdash#' \
+    "$source"/go/common/{tools/paths,workspace/paths,util/cmdutil/trace}.go
+  logged plain_go -C "$source" mod edit -droprequire=github.com/tweekmonster/luser \
+    -droprequire=sourcegraph.com/sourcegraph/appdash -require=github.com/go-git/go-git/v5@v5.19.4 \
+    -require=github.com/pulumi/appdash@v0.0.0-20231130102222-75f619a67231
+  GO_REPLACE="replace $sdk => $source" go_build "$1" $sdk "v$PULUMI_NODEJS" \
+    pulumi-language-nodejs-built=$sdk/nodejs/cmd/pulumi-language-nodejs
+  cp "$LAB/node-host" "$1/pulumi-language-nodejs"
 }
 
 # plugin_install NAME VERSION: installs a Pulumi provider plugin, or the lab's test double of it if the download fails.

@@ -12,7 +12,7 @@ import { isOfVersion, provideVersions } from "./upgrade/versions";
 // Upgrades a cluster with a worker through two minor versions of Kubernetes. The first upgrade runs under client
 // traffic, and the second is interrupted repeatedly.
 
-const [first, second] = ["1.35.4", "1.36.5"];
+const [first, second] = ["1.35.4", "1.36.8"];
 const lab = new Lab("upgrade");
 const belongings = new Belongings();
 

@@ -9,7 +9,7 @@ import { isOfVersion, provideVersions } from "./upgrade/versions";
 // Tests upgrades that fail because of the cluster's configuration or workloads. The cluster has an external etcd and
 // uses certificates.mode: kubeadm.
 
-const before = "1.36.5";
+const before = "1.36.8";
 const lab = new Lab("upgrade-faults", "lab-external-etcd");
 const belongings = new Belongings();
 

@@ -14,7 +14,7 @@ import { isOfVersion, provideVersions } from "./upgrade/versions";
 
 // Upgrades machines that use the Kubernetes community packages. Each minor version has its own package repository.
 
-const before = "1.36.5";
+const before = "1.36.8";
 const lab = new Lab("upgrade-packages");
 const belongings = new Belongings();
 const root = mkdtempSync(join(tmpdir(), "kubeadm-ha-packages-"));

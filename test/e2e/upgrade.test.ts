@@ -7,7 +7,7 @@ import { isOfVersion, provideVersions } from "./upgrade/versions";
 
 // upgrade-chain.test.ts covers the previous minor version and interruptions. upgrade-faults.test.ts covers an external
 // etcd, and upgrade-packages.test.ts covers packages.
-const before = "1.36.5";
+const before = "1.36.8";
 const lab = new Lab("upgrade");
 const belongings = new Belongings();
 

@@ -133,8 +133,11 @@ kubernetes_images_get() {
 }
 
 coredns_get() {
-  say "building CoreDNS $COREDNS"
-  GO_MAIN=$LAB/coredns/main.go go_build "$1" github.com/coredns/coredns "v$COREDNS" coredns=.
+  local version=$COREDNS
+  # Some Go proxies do not serve the versions of the older Kubernetes releases, so the lab builds their next patch.
+  case $version in 1.13.1) version=1.13.2 ;; 1.14.2) version=1.14.3 ;; esac
+  say "building CoreDNS $version"
+  GO_MAIN=$LAB/coredns/main.go go_build "$1" github.com/coredns/coredns "v$version" coredns=.
 }
 
 # flannel_get DIR: builds flannel with only the VXLAN backend, which kubeadm-ha configures. The other backends need a C

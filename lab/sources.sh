@@ -83,7 +83,8 @@ go_build() {
     printf '%s\n' "${GO_REPLACE:-}"
   } >"$work/go.mod"
   [[ -z ${GO_MAIN:-} ]] || cp "$GO_MAIN" "$work"
-  logged plain_go -C "$work" mod tidy
+  # Download the dependencies while another build compiles. `go mod tidy` would also need those of their tests.
+  logged plain_go -C "$work" list -mod=mod -deps -f '{{""}}' "${packages[@]}"
   # Build all packages in one call, so that Go links one binary while it compiles the next.
   go_compile -C "$work" build -trimpath -ldflags "-s -w ${GO_LDFLAGS:-}" -o "$work/out/" "${packages[@]}"
   for target in "${@:4}"; do

@@ -1,5 +1,6 @@
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { membersOf } from "../run-step";
+import { runsBalancer } from "../status/facts";
 import type { Report } from "../status/report";
 
 /** The longest time that the API may be unavailable for reads and for writes during a fault, in seconds. */
@@ -56,6 +57,13 @@ export const faults: Fault[] = [
   { name: "leader-killed", what: "etcd leader node power loss", does: "killed", to: "leader", promise: election },
   { name: "leader-frozen", what: "etcd leader node frozen", does: "frozen", to: "leader", promise: election },
   { name: "address", what: "virtual IP holder power loss", does: "killed", to: "holder", promise: takeover },
+  {
+    name: "address-leader",
+    what: "IP holder + leader power loss",
+    does: "killed",
+    to: "leadingHolder",
+    promise: election,
+  },
 ];
 
 /**
@@ -76,23 +84,28 @@ export function chosen(only?: string): Fault[] {
 /** The state of a healthy cluster just before a fault. */
 export interface Target {
   report: Pick<Report, "etcd" | "virtualAddress">;
-  cluster: Pick<ListedCluster, "machines" | "etcdEndpoints">;
+  cluster: Pick<ListedCluster, "machines" | "etcdEndpoints" | "colocated">;
 }
 
 const isLeader = ({ report }: Target, { name }: ListedMachine) => name === report.etcd?.leader;
+const isHolder = ({ report }: Target, { name }: ListedMachine) => name === report.virtualAddress?.holders[0];
 
 const selectors = {
   leader: (target: Target) => membersOf(target.cluster).find((each) => isLeader(target, each)),
   follower: (target: Target) => membersOf(target.cluster).find((each) => !isLeader(target, each)),
   controlPlane: (target: Target) =>
-    target.cluster.machines.find((each) => each.role === "control-plane" && !isLeader(target, each)),
+    target.cluster.machines.find(
+      (each) => each.role === "control-plane" && !isLeader(target, each) && !isHolder(target, each),
+    ),
   balancer: (target: Target) =>
     selectors.holder(target) ?? target.cluster.machines.find(({ role }) => role === "load-balancer"),
-  holder: ({ report, cluster }: Target) => {
+  holder: (target: Target) => {
     // A single load balancer has no standby that could take over the virtual IP.
-    const balancers = cluster.machines.filter(({ role }) => role === "load-balancer");
-    return balancers.length < 2 ? undefined : balancers.find(({ name }) => name === report.virtualAddress?.holders[0]);
+    const balancers = target.cluster.machines.filter((each) => runsBalancer(target.cluster, each));
+    return balancers.length < 2 ? undefined : balancers.find((each) => isHolder(target, each));
   },
+  leadingHolder: (target: Target): ListedMachine | undefined =>
+    membersOf(target.cluster).find((each) => each === selectors.holder(target)),
 };
 
 /** The reason for skipping a fault if no machine has the required role. */
@@ -101,6 +114,7 @@ const skipReasons: Partial<Record<Fault["to"], string>> = {
   follower: "etcd is not managed by this stack",
   balancer: "the load balancer is not managed by this stack",
   holder: "the cluster has no virtual IP that two load balancers share",
+  leadingHolder: "the virtual IP is not on a machine that runs etcd",
 };
 
 /** Where and how a fault is injected. */
@@ -108,6 +122,8 @@ export interface Aim {
   machine: ListedMachine;
   /** The arguments of `cli/drill/fault.sh`. */
   args: string[];
+  /** The etcd member that must become the leader before the fault. */
+  newLeader?: ListedMachine;
 }
 
 /** Selects the machine and the script arguments for a fault, or returns the reason for skipping the fault. */
@@ -123,5 +139,12 @@ export function aim(fault: Fault, target: Target, seconds: number): Aim | string
     kubelet: undefined,
     full: undefined,
   }[fault.does];
-  return { machine, args: [fault.does, `${seconds}`, ...(what === undefined ? [] : [what])] };
+  const args = [fault.does, `${seconds}`, ...(what === undefined ? [] : [what])];
+  return { machine, args, newLeader: newLeader(fault, target, machine) };
+}
+
+/** The drill measures the loss of the virtual IP both with and without the loss of the etcd leader. */
+function newLeader({ to }: Fault, target: Target, machine: ListedMachine): ListedMachine | undefined {
+  if (isLeader(target, machine)) return to === "holder" ? selectors.follower(target) : undefined;
+  return to === "leadingHolder" ? machine : undefined;
 }

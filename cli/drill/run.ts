@@ -76,9 +76,16 @@ const recoveryTime = 10_000;
 async function injectFault(
   cluster: ListedCluster,
   fault: Fault,
-  { machine, args }: Aim,
+  { machine, args, newLeader }: Aim,
   seconds: number,
 ): Promise<Run> {
+  if (newLeader !== undefined) {
+    const [failure] = failures(
+      [newLeader],
+      await runStep([newLeader], { kind: "leadEtcd", args: [newLeader.name], deadline: 60 }),
+    );
+    if (failure !== undefined) throw new Error(`cannot prepare the fault "${fault.what}": ${failure}`);
+  }
   const client = clientOf(cluster.kubeconfig);
   const { outcome, ...traffic } = await trafficDuring<Outcome>(client, async () => {
     await pause(1_000);

@@ -2,7 +2,7 @@ import { actions } from "../plan/actions";
 import { type Event, eventsOf } from "../plan/events";
 import { type Component, inputsOf, partsOf } from "../plan/parts";
 import type { Preview } from "../plan/preview";
-import { type Slot, slotsOf } from "../plan/slots";
+import { isColocated, type Slot, slotsOf } from "../plan/slots";
 import { classOf, parseUrn } from "../plan/urn";
 
 /** How the update changes a machine or load balancer in the picture. An unchanged item has no `Mark`. */
@@ -124,7 +124,10 @@ function frontOf(cluster: Component, parts: Component[], slots: Slot[], events: 
           const happens = events.filter(({ machines }) => machines.includes(name)).map(({ action }) => action);
           const slot = slots.find(({ machine, role }) => machine === name && role === "LoadBalancer");
           const changes = happens.includes("balance-anew") || happens.includes("reload");
-          return { name, mark: opMark(part) ?? (slot && markOf(slot, events)) ?? (changes ? "changed" : undefined) };
+          // A rollout restarts no load balancer, even on a control-plane node, so its events are not passed on.
+          const stops = events.filter(({ action }) => action === "machine-stops");
+          const mark = opMark(part) ?? (slot && markOf(slot, stops)) ?? (changes ? "changed" : undefined);
+          return { name: isColocated(slots) ? `on ${name}` : name, mark };
         })
         .sort(byName),
     };

@@ -1,6 +1,6 @@
 import { type ActionName, actions } from "./actions";
 import type { Event } from "./events";
-import type { Slot } from "./slots";
+import { isColocated, type Slot } from "./slots";
 import type { Step } from "./step";
 import { membersOf, stoppedBy, type Voters } from "./voters";
 
@@ -39,8 +39,13 @@ export function apiOf({ steps, events, slots, etcd, understood, complete }: Find
     slots.filter((slot) => slot.role === role && machines("machine-stops").includes(slot.machine)).length;
   const noticed = events.filter(({ action }) => action !== "machine-stops" || stopping("ControlPlane") > 0);
   const clients = [...new Set(noticed.flatMap(({ action }) => actions[action].clients ?? []))];
-  // If two load balancers share a virtual IP, the API tolerates the loss of one load balancer.
-  const spare = steps.some(({ component }) => component.name === "VirtualAddress") ? 1 : 0;
+  const colocated = isColocated(slots);
+  if (colocated && (has("leave") || has("leave-for-another"))) clients.push(virtualIpMoves);
+  // If the load balancers share a virtual IP, the API is reachable while one of them runs.
+  const pair = steps.some(({ component }) => component.name === "VirtualAddress");
+  const spare = colocated
+    ? slots.filter(({ role, before }) => role === "LoadBalancer" && before).length - 1
+    : Number(pair);
   const moved = machines("balance-anew").length + stopping("LoadBalancer");
   const members = membersOf(slots);
   const overQuorum = events.filter((event, i) => i < etcd.length && stoppedBy(event, members) > etcd[i].mayFail[0]);
@@ -61,3 +66,6 @@ export function apiOf({ steps, events, slots, etcd, understood, complete }: Find
 const isStop = ({ action }: Event) => action === "machine-stops";
 
 const noSpareVoter = "If an etcd member restarts, etcd has no quorum until the member is back.";
+
+const virtualIpMoves =
+  "If a removed node holds the virtual IP, the address first moves to a different node, and clients must reconnect.";

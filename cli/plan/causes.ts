@@ -74,6 +74,9 @@ function machineCause(step: Step, related: Step[]): Cause {
   const own = ownMachineCause(step);
   if (own === "same" || own === "different") return own;
   if (related.some((other) => isMachine(other) && other.op === "create")) return "different";
+  // A load balancer on a control-plane node stays on the same machine if that node does not join again.
+  const stays = related.some(({ kind, op }) => kind === "joinControlPlane" && op === "same");
+  if (step.kind === "configureBalancer" && stays) return "same";
   const hook = related.find((other) => other !== step && isHook(other) && other.op === "replace");
   if (hook === undefined) return own;
   // Fall back to the instance ID in the Command that removes this machine. That works only if both Commands have the

@@ -20,7 +20,9 @@ export function effectsOf(step: Step, slots: Slot[]): Effect[] | undefined {
   if (found === undefined) return runsNothing(step) ? [] : undefined;
   const { machine } = step;
   // A machine that changes its role is listed twice. Use its old role for a deleted resource, otherwise its new role.
-  const own = slots.filter((each) => each.machine === machine);
+  // A control-plane node that runs a load balancer is listed twice too. Use the role that the resource belongs to.
+  const isBalancer = ["LoadBalancer", "VirtualAddress"].includes(step.component.name);
+  const own = slots.filter((each) => each.machine === machine && (each.role === "LoadBalancer") === isBalancer);
   const slot = own.find(({ after }) => after === (step.op !== "delete")) ?? own[0];
   const all = found.flatMap((entry) => {
     const { leavers } = entry;

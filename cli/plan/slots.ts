@@ -40,3 +40,12 @@ export function slotsOf(steps: Step[]): Slot[] {
     return [{ machine, role, ...listed, joins, uncertain: cause === "unknown" }];
   });
 }
+
+/** Whether the load balancers run on the control-plane nodes. */
+export function isColocated(slots: Slot[]): boolean {
+  const balancers = slots.filter(({ role }) => role === "LoadBalancer");
+  return slots.some(
+    ({ role, machine, after }) =>
+      role === "ControlPlane" && balancers.some((each) => each.machine === machine && each.after === after),
+  );
+}

@@ -1,5 +1,5 @@
 import { etcdReport } from "./etcd";
-import { type Facts, isReachable, type Listed } from "./facts";
+import { type Facts, isReachable, type Listed, runsBalancer } from "./facts";
 import type { Finding } from "./finding";
 import { ending, type Found, machineFindings, nodeFindings, renewWithKubeadm } from "./machine-checks";
 import { virtualAddress } from "./virtual-address";
@@ -106,7 +106,7 @@ function endpointFinding({ api, machines }: Facts): Finding {
  */
 function virtualIpFindings(facts: Facts): Finding[] {
   const shared = virtualAddress(facts);
-  const all = facts.listed.every(({ name, role }) => role !== "load-balancer" || isReachable(facts.machines[name]));
+  const all = facts.listed.every((each) => !runsBalancer(facts, each) || isReachable(facts.machines[each.name]));
   if (shared === undefined || shared.holders.length === 1 || (shared.holders.length === 0 && !all)) return [];
   const { address, holders } = shared;
   const fix = "check that keepalived is running, and that VRRP (IP protocol 112) is allowed between the load balancers";
@@ -202,8 +202,9 @@ function unreachable(reason: string, isNodeReady = false): Found {
   ];
 }
 
-function unlistedNodeFindings({ api: { nodes = [] }, listed }: Facts): Finding[] {
+function unlistedNodeFindings({ api: { nodes = [] }, listed, tokenJoin }: Facts): Finding[] {
   return nodes
+    .filter(({ controlPlane }) => controlPlane || !tokenJoin)
     .filter(({ name }) => !listed.some((machine) => machine.name === name))
     .map(({ name }) =>
       finding("degraded", name, [

@@ -1,10 +1,10 @@
-import type { ListedMachine } from "../../components/remote/inventory";
+import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 
 /** A machine that the cluster should have, without its SSH credentials. */
 export type Listed = Pick<ListedMachine, "name" | "role" | "address">;
 
 /** The observed and the expected state of a cluster. Values that could not be determined are omitted. */
-export interface Facts {
+export interface Facts extends Pick<ListedCluster, "colocated" | "tokenJoin"> {
   name: string;
   /** The expected Kubernetes version: from the stack, or from the kubeadm-config ConfigMap if there is no stack. */
   kubernetesVersion?: string;
@@ -127,4 +127,9 @@ export interface EtcdFacts {
   /** Whether the member is part of a working quorum. */
   healthy: boolean;
   members: { id: string; name: string; peer: string; learner: boolean }[];
+}
+
+/** Whether the stack runs a load balancer on the machine. */
+export function runsBalancer({ colocated }: Pick<Facts, "colocated">, { role }: Pick<Listed, "role">): boolean {
+  return role === (colocated ? "control-plane" : "load-balancer");
 }

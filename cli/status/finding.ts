@@ -61,6 +61,7 @@ export type FindingKind =
   | "restore-interrupted"
   // Load balancers
   | "load-balancer-misconfigured"
+  | "load-balancer-down"
   | "backend-down"
   | "virtual-ip-unassigned"
   | "virtual-ip-conflict"

@@ -37,6 +37,8 @@ const anywhere: Scope = () => true;
 const sameMachine: Scope = (machine, effect) => machine?.name === effect.on;
 const controlPlaneNode: Scope = (machine) => machine?.role === "control-plane";
 const loadBalancer: Scope = (machine) => machine?.role === "load-balancer";
+/** After a boot, a control-plane node can hold the virtual IP only when its API server has become ready. */
+const ifColocated: Scope = (_machine, _effect, { machines }) => !machines.some(({ role }) => role === "load-balancer");
 const etcdMachine: Scope = (machine) => machine?.etcd !== undefined;
 /**
  * Matches an etcd machine only if no etcd member responds. In that case, `etcd-quorum-lost` is not reported, so the
@@ -90,6 +92,8 @@ const rules: { effects: FindingKind[]; causes: FindingKind[]; scope: Scope }[] =
     causes: ["machine-down", ...serviceDown, "load-balancer-misconfigured", "backend-down"],
     scope: loadBalancer,
   },
+  { effects: ["virtual-ip-unassigned"], causes: ["load-balancer-down"], scope: anywhere },
+  { effects: ["virtual-ip-unassigned"], causes: ["api-down"], scope: ifColocated },
   { effects: ["endpoint-unreachable"], causes: ["virtual-ip-unassigned"], scope: anywhere },
   { effects: ["node-not-ready", "helper-service-down"], causes: ["api-down", "endpoint-unreachable"], scope: anywhere },
 ];

@@ -1,6 +1,6 @@
 import { versionIn } from "../../components/util/versions";
 import { reportingMember } from "./etcd";
-import { type Facts, hasMember, isReachable, type Listed, type MachineFacts } from "./facts";
+import { type Facts, hasMember, isReachable, type Listed, type MachineFacts, runsBalancer } from "./facts";
 import type { Finding, FindingKind } from "./finding";
 
 /** A finding without its severity and location. */
@@ -45,7 +45,7 @@ export function machineFindings(facts: Facts, listed: Listed, machine: MachineFa
   return [
     ...units(facts, listed, machine),
     ...components,
-    ...(listed.role === "load-balancer" ? backends(facts, machine) : []),
+    ...(runsBalancer(facts, listed) ? backends(facts, machine) : []),
     ...host(machine),
     ...certificates(facts, machine),
   ];
@@ -68,7 +68,8 @@ export function explainsNode(machine: MachineFacts): boolean {
 }
 
 /** Checks the systemd units that the machine's role requires, and the units that kubeadm-ha configured. */
-function units({ stackless = false }: Facts, { role }: Listed, machine: MachineFacts): Found[] {
+function units(facts: Facts, { role }: Listed, machine: MachineFacts): Found[] {
+  const { stackless = false } = facts;
   const needed = { "control-plane": ["containerd", "kubelet"], worker: ["containerd", "kubelet"], etcd: ["etcd"] };
   const wanted = role === "load-balancer" ? [] : needed[role];
   const isOurs = ({ name, ours, enabled }: MachineFacts["units"][number]) =>
@@ -80,8 +81,11 @@ function units({ stackless = false }: Facts, { role }: Listed, machine: MachineF
     // The cluster does not depend on the kubeadm-ha-* units, so their failure is never the root cause of another
     // problem.
     const isHelper = name.startsWith("kubeadm-ha");
-    const stopped = isHelper ? "helper-service-down" : "service-stopped";
-    const failed = isHelper ? "helper-service-down" : "service-failed";
+    // The load balancer on a control-plane node is not a cause of that node's other problems either.
+    const isBalancer = role === "control-plane" && ["haproxy", "keepalived"].includes(name);
+    const ownKind = isHelper ? "helper-service-down" : isBalancer ? "load-balancer-down" : undefined;
+    const stopped = ownKind ?? "service-stopped";
+    const failed = ownKind ?? "service-failed";
     // A failed backup is reported separately, with the error that the backup recorded.
     if (name === "kubeadm-ha-backup" && machine.backup?.error) return [];
     if (isHelper && active === "failed")
@@ -101,7 +105,7 @@ function units({ stackless = false }: Facts, { role }: Listed, machine: MachineF
       : [];
   });
   const balancer = machine.units.some(({ name, ours }) => ours && (name === "haproxy" || name === "nginx"));
-  return role === "load-balancer" && !balancer && !stackless && machine.whole
+  return runsBalancer(facts, { role }) && !balancer && !stackless && machine.whole
     ? [["load-balancer-misconfigured", "neither HAProxy nor NGINX is set up for this cluster", reconfigure], ...found]
     : found;
 }

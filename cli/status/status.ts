@@ -68,7 +68,7 @@ async function ofStack({ stack, cluster, ssh, identity }: Flags): Promise<Facts>
 
 /** Collects the facts about a stack's cluster from its API and its machines. */
 export async function factsOfCluster(cluster: ListedCluster): Promise<Facts> {
-  const { name, kubernetesVersion, kubeconfig, machines, etcdEndpoints } = cluster;
+  const { name, kubernetesVersion, kubeconfig, machines, etcdEndpoints, colocated, tokenJoin } = cluster;
   const controlPlanes = machines.filter(({ role }) => role === "control-plane");
   const addresses = controlPlanes.map(({ address }) => address);
   const [direct, found] = await Promise.all([queryApi(clientOf(kubeconfig), addresses), collectFacts(machines)]);
@@ -76,7 +76,17 @@ export async function factsOfCluster(cluster: ListedCluster): Promise<Facts> {
   const overSsh = failure === undefined || refused ? undefined : await queryApiOverSsh(controlPlanes);
   const api = overSsh === undefined ? direct : { endpoint, begins, expires, ...overSsh };
   const listed = machines.map(({ name, role, address }) => ({ name, role, address }));
-  return { name, kubernetesVersion, listed, etcdEndpoints, api, machines: found, now: Date.now() };
+  return {
+    name,
+    kubernetesVersion,
+    listed,
+    etcdEndpoints,
+    colocated,
+    tokenJoin,
+    api,
+    machines: found,
+    now: Date.now(),
+  };
 }
 
 /** Without a stack, the machine list comes from the API, so the API is queried before the machines. */

@@ -15,8 +15,8 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
   controlPlanes: MachineArgs[];
   /**
    * The machines that run the load balancer for the API servers: one machine, or two that share the virtual IP
-   * `loadBalancer.virtualAddress`. Set either this or `controlPlaneEndpoint`.
-   * @default No load balancer is installed, and `controlPlaneEndpoint` is required.
+   * `loadBalancer.virtualAddress`. Cannot be combined with `controlPlaneEndpoint`.
+   * @default With a virtual IP, the control-plane nodes run the load balancers. Otherwise set `controlPlaneEndpoint`.
    */
   loadBalancers?: MachineArgs[];
   /**
@@ -26,7 +26,7 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   workerPools?: WorkerPool[];
   /**
-   * Settings for the machines in `loadBalancers`, such as the load balancer software and the virtual IP.
+   * Settings for the load balancers, such as their software and the virtual IP.
    * @default HAProxy without a virtual IP.
    */
   loadBalancer?: LoadBalancerOptions;
@@ -43,13 +43,13 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   etcdEndpoints?: pulumi.Input<string[]>;
   /**
-   * The address of your own load balancer for the API servers, as `host:port`. Set either this or `loadBalancers`. The
-   * endpoint cannot be changed after the cluster is created.
+   * The address of your own load balancer for the API servers, as `host:port`. kubeadm-ha then installs no load
+   * balancer. The endpoint cannot be changed after the cluster is created.
    * @default The virtual IP if there is one, otherwise the load balancer's address, with port 6443.
    */
   controlPlaneEndpoint?: pulumi.Input<string>;
   /**
-   * A DNS name for the machines in `loadBalancers`. Clients and nodes connect to this name on port 6443, so the load
+   * A DNS name for the managed load balancers. Clients and nodes connect to this name on port 6443, so the load
    * balancer's address can change later. You must create the DNS record before you create the cluster. The name cannot
    * be changed afterwards.
    * @default Clients and nodes connect to the virtual IP or to the load balancer's address.

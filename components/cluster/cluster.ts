@@ -39,7 +39,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const hosts = prepareHosts(cluster);
     const pki = createPki(cluster, hosts);
     const etcd = createEtcd(cluster, pki, oldEtcdPkiUrns(name, this, opts));
-    const balancers = createLoadBalancers(cluster, pki);
+    const balancers = createLoadBalancers(cluster, pki, hosts);
     const controlPlane = initControlPlane(cluster, { hosts, pki, etcd, balancers });
     const network = installNetwork(cluster, { hosts, pki, controlPlane });
     const joined = joinNodes(cluster, { hosts, pki, controlPlane, network });

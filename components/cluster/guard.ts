@@ -5,6 +5,7 @@ import { z } from "zod";
 import { InstallMode } from "../host/options";
 import type { MachineArgs } from "../machines/machine";
 import {
+  checkColocation,
   checkEndpoint,
   checkMembers,
   checkNewNodes,
@@ -31,6 +32,7 @@ const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optio
 const recordSchema = membersSchema.extend({
   version: z.string().regex(versionPattern).optional(),
   endpoint: endpointSchema.optional(),
+  colocated: z.boolean().optional(),
 });
 
 /**
@@ -69,6 +71,8 @@ export interface GuardArgs {
   version?: { path: string; value: string; anyAvailable: boolean };
   /** The cluster's endpoint, as `host:port`. */
   endpoint?: { path: string; value: pulumi.Output<string> };
+  /** Whether the load balancers run on the control-plane nodes. */
+  colocated?: { path: string; value: boolean };
   /** This promise is rejected if an option that is a Pulumi Output resolves to an invalid value. */
   validated: Promise<void>;
   /** Reads the data that kubeadm-ha 0.2 saved about the last update. Used if the state has no `StateRecord` value. */
@@ -127,9 +131,10 @@ export class Guard {
   }
 
   private compare(previous: ClusterRecord | undefined, wanted: Members & Partial<ClusterRecord>): GuardResult[] {
-    const { giveUp, paths, version, endpoint } = this.args;
+    const { giveUp, paths, version, endpoint, colocated } = this.args;
     const results = [checkMembers(previous, wanted, giveUp, paths)];
     if (previous?.generation !== wanted.generation) return results;
+    if (colocated) results.push(checkColocation(previous.colocated ?? false, colocated.value, colocated.path));
     if (endpoint && previous.endpoint && wanted.endpoint)
       results.push(checkEndpoint(previous.endpoint, wanted.endpoint, endpoint.path));
     if (version && previous.version !== undefined && previous.version !== version.value) {
@@ -155,6 +160,7 @@ export class Guard {
       controlPlanes: await resolvedMembers(controlPlanes),
       etcd: await resolvedMembers(etcd),
       version: version?.value,
+      ...(this.args.colocated?.value && { colocated: true }),
       endpoint: endpoint && address ? { address, secret: await pulumi.isSecret(endpoint.value) } : undefined,
     };
   }
@@ -177,6 +183,7 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
       anyAvailable: spec.install.mode === InstallMode.Packages,
     },
     endpoint: { path: endpointPath(args, paths), value: endpoint },
+    colocated: { path: `${paths.machines}loadBalancers`, value: spec.colocated },
     validated,
     formerRecord: stack?.formerRecord,
   };

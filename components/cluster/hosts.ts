@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { Host, type HostNetwork, HostRole } from "../host/host";
+import { Host, type HostArgs, type HostRequirements, HostRole } from "../host/host";
 import { InstallMode, type InstallOptions } from "../host/options";
 import type { Registry } from "../host/registries";
 import { EtcdSoftware, etcdInstallArgs, Software } from "../host/software";
 import { softwareFiles } from "../host/software-files";
 import { type Release, sandboxImage } from "../kubeadm/versions/supported";
 import type { MachineArgs } from "../machines/machine";
-import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, vxlanPort } from "../util/ports";
+import { etcdRequirements } from "./requirements";
 
 export interface PrepareArgs {
   kubernetesVersion: string;
@@ -40,17 +40,6 @@ export function nodeSoftware({ release, install, imageRepository }: PrepareArgs)
   return { controlPlane: files(true), worker: files(false) };
 }
 
-const etcdPorts = [`${etcdClientPort}/tcp`, `${etcdPeerPort}/tcp`];
-
-/** Returns the network requirements of each node role. `flannelCidrs` is undefined if flannel is not used. */
-export function nodeNetworks(stackedEtcd: boolean, flannelCidrs?: string): Record<Role, HostNetwork> {
-  const ports = [`${kubeletPort}/tcp`, ...(flannelCidrs === undefined ? [] : [`${vxlanPort}/udp`])];
-  return {
-    controlPlane: { ports: [`${apiPort}/tcp`, ...(stackedEtcd ? etcdPorts : []), ...ports], flannelCidrs },
-    worker: { ports, flannelCidrs },
-  };
-}
-
 /** The resources that prepare one machine. */
 export interface Prepared<Installer> {
   /** Prepares the operating system. This is the first resource that connects to the machine. */
@@ -66,10 +55,9 @@ export function prepareNodes(
   files: Files,
   { kubernetesVersion, install, endpointName }: PrepareArgs,
   parent: pulumi.ComponentResourceOptions,
-  network?: HostNetwork,
+  requirements?: HostRequirements,
 ): Prepared<Software>[] {
-  const selinuxPermissive = install.mode === InstallMode.Packages ? (install.selinuxPermissive ?? false) : undefined;
-  const hostArgs = { way: install.mode, looksUp: endpointName, network, selinuxPermissive, ...hostOptions(install) };
+  const hostArgs = { way: install.mode, looksUp: endpointName, requirements, ...nodeHostOptions(install) };
   return machines.map((machine) => {
     const id = `${name}-${machine.name}`;
     const host = new Host(id, { machine, ...hostArgs }, parent);
@@ -86,12 +74,17 @@ export function prepareEtcd(
   parent: pulumi.ComponentResourceOptions,
 ): Prepared<EtcdSoftware>[] {
   const [way] = etcdInstallArgs(install);
-  const hostArgs = { role: HostRole.Etcd, way, network: { ports: etcdPorts }, ...hostOptions(install) };
+  const hostArgs = { role: HostRole.Etcd, way, requirements: etcdRequirements, ...hostOptions(install) };
   return machines.map((machine) => {
     const id = `${name}-${machine.name}`;
     const host = new Host(id, { machine, ...hostArgs }, parent);
     return { host, software: new EtcdSoftware(id, { machine, install }, { ...parent, dependsOn: host }) };
   });
+}
+
+export function nodeHostOptions(install: InstallOptions): Omit<HostArgs, "machine" | "way"> {
+  const selinuxPermissive = install.mode === InstallMode.Packages ? (install.selinuxPermissive ?? false) : undefined;
+  return { selinuxPermissive, ...hostOptions(install) };
 }
 
 function hostOptions({ proxy, timeSync, swapInContainers }: InstallOptions) {

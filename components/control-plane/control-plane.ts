@@ -7,6 +7,7 @@ import { defaultDataDir } from "../kubeadm/etcd-flags";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import { controlPlanePatches, patchFiles } from "../kubeadm/patches";
 import { securityFiles } from "../kubeadm/security";
+import { withoutPortCheck, withSharedPort } from "../kubeadm/shared-port";
 import { clusterAddress, instanceOf, type MachineArgs } from "../machines/machine";
 import { nodeOf } from "../machines/node";
 import { childOptions, runOn } from "../remote/run-on";
@@ -36,6 +37,8 @@ export interface ControlPlaneArgs {
   software: pulumi.Input<{ [path: string]: string }>;
   /** The input files for backups of the node's etcd member, from `renderBackupFiles`. Absent if it takes no backups. */
   backup?: pulumi.Input<{ [path: string]: string }>;
+  /** Whether a load balancer on each node also listens on the API server's port. */
+  sharesPort?: boolean;
   options: ControlPlaneOptions;
 }
 
@@ -154,7 +157,7 @@ export class ControlPlane extends pulumi.ComponentResource {
           .apply(([files, pki, node]) => ({
             ...files,
             ...prefixPaths("pki", pki),
-            "join.yaml": joinConfiguration(node, options),
+            "join.yaml": joinConfiguration(node, args.sharesPort ? withoutPortCheck(options) : options),
           })),
         deadline: 1200,
         // Only a different machine reruns the join. The `Rollout` component applies changes to a running node.
@@ -201,7 +204,8 @@ export function controlPlaneFiles(
   return pulumi
     .all([machine && nodeOf(machine), resolvedOptions(args.options), api, ...later])
     .apply(([node, resolved, [endpoint, alsoAt], pki, keys, etcd, software, backup]): Record<string, string> => {
-      const options = { ...args.options, ...resolved };
+      const given = { ...args.options, ...resolved };
+      const options = args.sharesPort ? withSharedPort(given) : given;
       const rootCa = chainFile in pki ? chainFile : undefined;
       const context = { etcd, etcdTag: args.etcdTag, rootCa, alsoAt };
       return {

@@ -23,7 +23,7 @@ set -euo pipefail
 load shell/etcd/client shell/etcd/lock shell/kube/applied-config shell/kube/encryption shell/kube/approver
 load shell/software/install shell/membership/teardown control-plane/etcd-join-preflight control-plane/sign
 load shell/kube/addons control-plane/disk control-plane/handover control-plane/spread shell/kube/foreign
-load shell/kube/ranges
+load shell/kube/ranges shell/host/virtual-ip
 
 # use_ready_server NODE: points kubeadm at a ready API server, because kubeadm does not retry some requests. A load
 # balancer that does not check /readyz may pick an API server that has just started. Such a server rejects all requests
@@ -106,7 +106,7 @@ was_removed() {
 # preflight NODE NAMESPACES: refuses a machine or a configuration that cannot join, and connects to the cluster.
 preflight() {
   local node=$1
-  refuse_worker
+  node_refuse_worker
   foreign_refuse_control_plane
   node_refuse_reset "$node"
   node_refuse_other_network "$2"
@@ -123,6 +123,7 @@ preflight() {
       "if you removed the machine that created the cluster from controlPlanes, add it back; if that machine is lost \
 and no other control-plane node had joined, set cluster.generation to a new value"
   applied_refuse_immutable
+  virtual_ip_require_vrrp
   software_match_cluster "$(applied_version)"
   sign_etcd_client
   use_other_members "$node"
@@ -237,12 +238,6 @@ refuse_other_address() {
       "the address that the node joined with: $(sed -n 's/^ *- --advertise-address=//p' \
         "$MANIFESTS/kube-apiserver.yaml")" \
       "set privateAddress to that address; or remove the machine from controlPlanes, run 'pulumi up', and add it again"
-}
-
-refuse_worker() {
-  ! node_is_worker || fail "$(hostname) is a worker of this cluster" \
-    "an unused machine for the new control-plane node" \
-    "remove the machine from its worker pool and run 'pulumi up', which resets it; then add it to controlPlanes"
 }
 
 main() {

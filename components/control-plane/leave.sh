@@ -10,8 +10,8 @@
 # Guarantees:
 # - The node is drained first, respecting disruption budgets.
 # - The removal then continues under the etcd lock, and only if etcd keeps quorum without this member and a different
-#   API server is ready. The local API server shuts down gracefully, the etcd member is removed, and the Node is
-#   deleted.
+#   API server is ready. The node releases the virtual IP, its API server shuts down gracefully, the etcd member is
+#   removed, and the Node is deleted.
 # - If etcd would lose quorum, nothing is changed.
 # - A machine that now belongs to a different cluster, has a different node name, or is a worker is not changed.
 # - During a teardown of the cluster (mark-teardown.sh), the drain and these checks are skipped.
@@ -20,7 +20,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/node shell/membership/removal shell/membership/teardown shell/kube/pods shell/reset/machine
-load shell/etcd/lock
+load shell/etcd/lock shell/host/virtual-ip
 
 # A kubeconfig for the API server of a control-plane node that is not being removed.
 ELSEWHERE=$INPUT/elsewhere.conf
@@ -50,6 +50,7 @@ find_other() {
 # send it no new requests.
 stop_serving() {
   [ -n "$NODE_ETCD_DATA" ] || [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || lock_external_etcd "$1"
+  virtual_ip_release
   begin "shutting down the API server on $1 gracefully"
   # The kubelet must be running to stop the pods whose manifests are removed.
   systemctl start kubelet 2>/dev/null || true
@@ -115,6 +116,7 @@ main() {
   else
     teardown_or leave "$1"
   fi
+  virtual_ip_release
   [ "$2" = keep ] || reset_node
 }
 

@@ -34,16 +34,20 @@ export interface HostArgs {
   selinuxPermissive?: boolean;
   /** The DNS name of the API endpoint. The machine must be able to resolve it. */
   looksUp?: pulumi.Input<string>;
-  /** If unset, the machine's firewall and addresses are not checked. */
-  network?: HostNetwork;
+  /** If unset, the machine's firewall, addresses and resources are not checked. */
+  requirements?: HostRequirements;
 }
 
-/** The traffic that a machine's firewall must allow. It is checked before the machine joins the cluster. */
-export interface HostNetwork {
+/** The requirements that are checked before a machine joins the cluster. */
+export interface HostRequirements {
   /** The ports that must be open, such as `6443/tcp`. */
   ports: string[];
   /** The pod CIDRs that the firewall must forward. Set only for flannel, which also requires br_netfilter. */
   flannelCidrs?: string;
+  /** The addresses of the machines that share a virtual IP through VRRP. Unset if this machine is not one of them. */
+  vrrpAddresses?: pulumi.Input<string>[];
+  /** The names of the kubeadm preflight checks that the machine must pass, such as `NumCPU` and `Port-10250`. */
+  kubeadmChecks?: string[];
 }
 
 /** Prepares the operating system of a machine for its role. Independent of the cluster and the Kubernetes version. */
@@ -63,7 +67,7 @@ export class Host extends pulumi.ComponentResource {
         machine,
         args: [role, way],
         input: hostInput(args, role),
-        untracked: args.network && networkFiles(machine, args.network),
+        untracked: args.requirements && preflightInput(machine, args.requirements),
         deadline: 900,
       },
       childOptions(this, opts),
@@ -86,22 +90,37 @@ function hostInput(args: HostArgs, role: HostRole): pulumi.Input<Record<string, 
   }));
 }
 
-function networkFiles(
-  machine: MachineArgs,
-  { ports, flannelCidrs }: HostNetwork,
-): pulumi.Output<Record<string, string>> {
-  return pulumi.all([clusterAddress(machine), machine.secondAddress]).apply((all): Record<string, string> => {
-    // An etcd member whose address is a DNS name listens on all addresses, so there is nothing to check.
-    const addresses = all.filter((address) => address !== undefined && isIp(address));
-    return {
-      ports: ports.join(" "),
-      ...(addresses.length === 0 ? {} : { addresses: addresses.join("\n") }),
-      ...(flannelCidrs === undefined ? {} : { "flannel-cidrs": flannelCidrs }),
-    };
-  });
+function preflightInput(machine: MachineArgs, requirements: HostRequirements): pulumi.Output<Record<string, string>> {
+  return pulumi
+    .all([clusterAddress(machine), machine.secondAddress, ...(requirements.vrrpAddresses ?? [])])
+    .apply(([address, second, ...vrrpAddresses]) =>
+      preflightFiles([address, second], { ...requirements, vrrpAddresses }),
+    );
 }
 
-function hostFiles(args: HostArgs): Record<string, string> {
+/** Returns the input files of host/preflight.sh for a machine with the addresses `own`. */
+export function preflightFiles(
+  own: (string | undefined)[],
+  {
+    ports,
+    flannelCidrs,
+    kubeadmChecks,
+    vrrpAddresses = [],
+  }: Omit<HostRequirements, "vrrpAddresses"> & { vrrpAddresses?: (string | undefined)[] },
+): Record<string, string> {
+  // An etcd member whose address is a DNS name listens on all addresses, so there is nothing to check.
+  const addresses = own.filter((address) => address !== undefined && isIp(address));
+  const peers = vrrpAddresses.filter((address) => !own.includes(address));
+  return {
+    ports: ports.join(" "),
+    ...(addresses.length === 0 ? {} : { addresses: addresses.join("\n") }),
+    ...(flannelCidrs === undefined ? {} : { "flannel-cidrs": flannelCidrs }),
+    ...(kubeadmChecks === undefined ? {} : { "kubeadm-checks": kubeadmChecks.join("\n") }),
+    ...(peers.length === 0 ? {} : { "vrrp-peers": peers.join(" ") }),
+  };
+}
+
+export function hostFiles(args: Omit<HostArgs, "machine" | "way">): Record<string, string> {
   const { proxy, timeSync = true, swapInContainers, selinuxPermissive } = args;
   return {
     ...proxyFiles(proxy),

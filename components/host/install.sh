@@ -16,18 +16,6 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/software/install shell/etcd/client shell/etcd/lock
 
-# This file exists if this script installed the software, but a different tool joins the machine to a cluster.
-FOR_OTHERS=$STATE/for-others
-
-# Fails if the machine is a node of a cluster that kubeadm-ha did not create. A machine whose join by kubeadm-ha was
-# interrupted is accepted. It is recognized by the file $CONTAINERD_STARTED, which an earlier run of this script wrote.
-refuse_others() {
-  [ -f "${PKI%/*}/kubelet.conf" ] && [ "$INSTALL_MODE" != preinstalled ] || return 0
-  [ ! -f "$CONTAINERD_STARTED" ] || [ -f "$FOR_OTHERS" ] || return 0
-  fail "$(hostname) belongs to a cluster that kubeadm-ha did not create" "a machine that is not part of a cluster" \
-    "run 'kubeadm-ha adopt' to manage that cluster, or run 'kubeadm reset' on the machine to remove it from the cluster"
-}
-
 # prefetch VERSION: downloads new software. Pulling images keeps the disk busy for about 30 s, which slows down etcd.
 # Nodes with an etcd member therefore take a cluster-wide lock, so that the majority of members stays fast. If this
 # node's member is down, for example after an interrupted run, the node downloads without the lock. Such a member cannot
@@ -54,8 +42,8 @@ main() {
     say "$(hostname) is already a node; update it with the tool that joined it to the cluster"
     return
   fi
-  refuse_others
-  if [ -f "$INPUT/leave-nodes" ]; then : >"$FOR_OTHERS"; else rm -f "$FOR_OTHERS"; fi
+  software_refuse_foreign_node
+  if [ -f "$INPUT/leave-nodes" ]; then : >"$SOFTWARE_FOR_OTHERS"; else rm -f "$SOFTWARE_FOR_OTHERS"; fi
   use_work
   software_ensure "$version"
   say "Kubernetes $version is installed on $(hostname) (took $SECONDS s)"

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Checks name resolution on this machine, through DNS or /etc/hosts. Sourced, never run.
 
-# resolver_await NAME: waits up to 30 s until NAME, the DNS name of the API endpoint, resolves. Without this check,
+# resolver_await NAME [SECONDS]: waits until NAME, the DNS name of the API endpoint, resolves. Without this check,
 # kubeadm would wait for minutes and then report a misleading error.
 resolver_await() {
-  local name=$1 end=$((SECONDS + 30))
+  local name=$1 end=$((SECONDS + ${2:-30}))
   begin "resolving $name"
   until getent ahosts "$name" >/dev/null; do
     [ "$SECONDS" -lt "$end" ] ||

@@ -112,7 +112,7 @@ export function kubeletConfiguration(options: ControlPlaneOptions): object {
   };
 }
 
-function kubeProxyConfiguration(options: ControlPlaneOptions): object {
+export function kubeProxyConfiguration(options: ControlPlaneOptions): object {
   return {
     apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
     kind: "KubeProxyConfiguration",

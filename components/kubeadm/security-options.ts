@@ -136,6 +136,13 @@ export interface SecurityOptions {
    */
   anonymousPaths?: string[];
   /**
+   * Whether workers that are not in the configuration can join with `kubeadm join --token`. This allows anonymous reads
+   * of the `cluster-info` ConfigMap, which contains the endpoint and the CA certificate. kubeadm-ha does not upgrade or
+   * remove such workers, and does not approve their kubelet serving certificates.
+   * @default false
+   */
+  tokenJoin?: boolean;
+  /**
    * The minimum TLS version that the control-plane components, etcd and the kubelets accept.
    * @default TlsVersion.Tls12
    */

@@ -9,6 +9,8 @@ import { PodSecurityLevel, type SecurityOptions, TlsVersion } from "./security-o
 /** The directory on control-plane nodes for the files that this module renders. Only root can read it. */
 const securityDirectory = "/etc/kubernetes/security";
 const auditDirectory = "/var/log/kubernetes/audit";
+/** `kubeadm join --token` reads this ConfigMap before it has credentials. */
+const clusterInfo = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
 /** The reserved name in `security.encryption.keys` that means no encryption. */
 export const identity = "identity";
 
@@ -172,8 +174,9 @@ function admission({ podSecurity = {} }: SecurityOptions): string {
  * Limits anonymous requests to the listed paths, and configures the OIDC provider.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-authentication-configuration
  */
-function authentication({ anonymousPaths = [], oidc }: ResolvedSecurity): string {
+function authentication({ anonymousPaths = [], oidc, tokenJoin }: ResolvedSecurity): string {
   const paths = ["/livez", "/readyz", "/healthz", ...anonymousPaths];
+  if (tokenJoin && !paths.includes(clusterInfo)) paths.push(clusterInfo);
   return yaml({
     apiVersion: "apiserver.config.k8s.io/v1",
     kind: "AuthenticationConfiguration",

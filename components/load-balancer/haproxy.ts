@@ -7,9 +7,14 @@ import type { Backend } from "./backend";
  * check is not enough, because an API server that has lost etcd still accepts connections. See
  * https://kubernetes.io/docs/reference/using-api/health-checks/
  *
+ * On a control-plane node, `onlyAddress` is the virtual IP. HAProxy and the API server then share port 6443 through
+ * SO_REUSEPORT. Linux prefers the listener with the specific address, so HAProxy gets every connection to the virtual
+ * IP, including local ones. `transparent` lets HAProxy bind the address while a different node holds it.
+ *
  * Any edit to the rendered file, even to a comment in it, reconfigures the load balancers of existing clusters.
  */
-export function haproxyConfig(backends: Backend[]): string {
+export function haproxyConfig(backends: Backend[], onlyAddress?: string): string {
+  const bind = onlyAddress === undefined ? `:::${apiPort} v4v6` : `${socketAddress(onlyAddress, apiPort)} transparent`;
   return `global
   log /dev/log local0
   user haproxy
@@ -38,7 +43,7 @@ defaults
   option srvtcpka
 
 frontend kubernetes-api
-  bind :::${apiPort} v4v6
+  bind ${bind}
   default_backend control-planes
 
 # For this machine's own check of the way to an API server, which would be a line in the log every second.

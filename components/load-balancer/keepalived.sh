@@ -1,8 +1,11 @@
 #!/usr/bin/env bash
 # Installs and configures keepalived, which manages the virtual IP on this machine. Sourced, never run.
-load load-balancer/service
+load load-balancer/service shell/host/virtual-ip
 
-# keepalived_run VIRTUAL-ADDRESS [INTERFACE]: returns when this machine or its peer serves the virtual IP.
+# The addresses of the running peers that this update removes.
+keepalived_former=()
+
+# keepalived_run VIRTUAL-ADDRESS [INTERFACE]: configures and starts keepalived.
 keepalived_run() {
   local virtual_address=$1 interface own program
   # Install only what is missing: on Amazon Linux, the curl package conflicts with the preinstalled curl.
@@ -14,11 +17,17 @@ keepalived_run() {
   id keepalived_script >/dev/null 2>&1 || useradd --system --no-create-home --shell /usr/sbin/nologin keepalived_script
   write_if_changed "$INPUT/ca.crt" /etc/keepalived/kubernetes-ca.crt || true
   write_if_changed "$INPUT/check.sh" /etc/keepalived/check.sh 0755 || true
+  ! service_is_colocated || write_if_changed "$INPUT/check-node.sh" "$VIRTUAL_IP_CHECK" 0755 || true
   # shellcheck disable=SC2016  # $INTERFACE is a keepalived parameter
   (umask 077 && { printf '$INTERFACE=%s\n' "$interface" && cat "$INPUT/keepalived.conf"; } >"$INPUT/keepalived.whole")
   # VRRP traffic uses the interface with the machine's own address, even if the virtual IP is on a different interface.
   sed -i "s/^  interface \$INTERFACE$/  interface $own/" "$INPUT/keepalived.whole"
   keepalived_keep_former /etc/keepalived/keepalived.conf "$INPUT/keepalived.whole"
+  # An old peer and a new peer do not exchange VRRP advertisements, so neither of them may hold the virtual IP. A higher
+  # priority moves the address to this machine.
+  if keepalived_former_may_hold "$virtual_address" "$interface" "$own"; then
+    sed -i 's/^  priority 100$/  priority 101/' "$INPUT/keepalived.whole"
+  fi
   logged load-balancer keepalived_accepts "$INPUT/keepalived.whole" ||
     fail "$(keepalived --version 2>&1 | head -n 1) rejects the configuration; nothing was changed"
   service_configure keepalived "$INPUT/keepalived.whole" /etc/keepalived/keepalived.conf 0600
@@ -32,18 +41,28 @@ ExecStartPre=/bin/sh -c 'until ip -o address show -tentative | grep -qF " $(cat 
 Restart=always
 RestartSec=1
 UNIT
+  ! service_is_colocated || keepalived_node_unit >>"$INPUT/keepalived.service.conf"
   service_allow keepalived_connect_any "keepalived's health check from connecting to port 8405"
   service_run keepalived
-  poll 30 "the virtual IP $virtual_address to accept connections on port 6443" service_listening "$virtual_address"
-  keepalived_be_equal "$virtual_address"
+  # On control-plane nodes, the virtual IP exists only after the first API server is ready.
+  service_is_colocated ||
+    poll 30 "the virtual IP $virtual_address to accept connections on port 6443" service_listening "$virtual_address" 6443
+  keepalived_be_equal "$virtual_address" "$interface" "$own"
 }
 
-# keepalived_be_equal VIRTUAL-ADDRESS: resets a temporarily raised VRRP priority from 101 to 100. It first waits up to
-# 10 s for this machine to get the virtual IP. With equal priorities, the address then stays on this machine.
+# Prints the additional systemd settings for a control-plane node. systemd stops units in the reverse of their start
+# order, so a shutdown releases the virtual IP before HAProxy stops.
+keepalived_node_unit() {
+  printf '%s\n' "ExecStartPre=/usr/bin/install -d -o keepalived_script $VIRTUAL_IP_STATE" "" \
+    "[Unit]" "After=haproxy.service"
+}
+
+# keepalived_be_equal VIRTUAL-ADDRESS INTERFACE OWN: resets a temporarily raised VRRP priority from 101 to 100. It first
+# waits up to 10 s for the old peers to lose the virtual IP. With equal priorities, the address then stays where it is.
 keepalived_be_equal() {
   local end=$((SECONDS + 10)) config=$INPUT/keepalived.whole
   grep -qx '  priority 101' "$config" || return 0
-  until [ -n "$(ip -o address show to "$1")" ] || [ "$SECONDS" -ge "$end" ]; do sleep 0.5; done
+  while ! virtual_ip_is_here "$1" && keepalived_former_may_hold "$@" && [ "$SECONDS" -lt "$end" ]; do sleep 0.2; done
   sed -i 's/^  priority 101$/  priority 100/' "$config"
   service_configure keepalived "$config" /etc/keepalived/keepalived.conf 0600
   service_run keepalived
@@ -65,6 +84,10 @@ keepalived_accepts() {
 keepalived_refuse_taken() {
   local holder peer
   ! grep -qF " $1/" /etc/keepalived/keepalived.conf 2>/dev/null || return 0
+  if service_is_colocated && virtual_ip_is_here "$1"; then
+    fail "the virtual IP $1 is already assigned to $(hostname)" "an unused address in that subnet" \
+      "choose a different virtualAddress, or remove the address from that machine"
+  fi
   holder=$(keepalived_hardware "$1" "$2")
   [ -n "$holder" ] || return 0
   while read -r peer; do
@@ -86,11 +109,29 @@ keepalived_refuse_taken() {
 keepalived_keep_former() {
   local peer
   while read -r peer; do
-    if grep -qx " *$peer" "$2" || ! keepalived_answers "$peer"; then continue; fi
-    # Raise the priority, so that this machine holds the virtual IP until the old peer is removed. The old peer and the
-    # new peer do not exchange VRRP advertisements, so neither of them may hold it.
-    sed -i -e "/unicast_peer {/a\\    $peer" -e 's/^  priority 100$/  priority 101/' "$2"
+    if grep -qx " *$peer" "$2" || ! keepalived_is_running "$peer"; then continue; fi
+    sed -i "/unicast_peer {/a\\    $peer" "$2"
+    keepalived_former+=("$peer")
   done < <(keepalived_peers "$1" 2>/dev/null)
+}
+
+# keepalived_is_running PEER: succeeds if keepalived may be running on the peer. A control-plane node refuses
+# connections while its API server is down, but can still hold the virtual IP.
+keepalived_is_running() {
+  local error
+  error=$(timeout 2 bash -c ": </dev/tcp/$1/6443" 2>&1) || { service_is_colocated && [[ $error == *refused* ]]; }
+}
+
+# keepalived_former_may_hold VIRTUAL-ADDRESS INTERFACE OWN: succeeds if a peer that is being removed may hold the
+# virtual IP. Control-plane nodes compare MAC addresses, so that they do not take the address from a node that stays.
+keepalived_former_may_hold() {
+  local peer
+  for peer in "${keepalived_former[@]}"; do
+    service_is_colocated && [ "$2" = "$3" ] || return 0
+    ! virtual_ip_is_here "$1" || return 1
+    [ "$(keepalived_hardware "$1" "$2")" != "$(keepalived_hardware "$peer" "$2")" ] || return 0
+  done
+  return 1
 }
 
 # keepalived_peers FILE: prints the peer addresses in a keepalived configuration file. Omits the placeholder addresses

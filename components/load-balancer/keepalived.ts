@@ -5,17 +5,20 @@ export interface VirtualRouter {
   /** The addresses of the other load balancers. Empty if there is only one machine. */
   peers: string[];
   virtualAddress: string;
-  /** From 1 to 255. */
-  virtualRouterId: number;
+  /** From 1 to 255. The default is 51. */
+  virtualRouterId?: number;
+  /** Whether the machine is a control-plane node. */
+  colocated?: boolean;
 }
 
 /**
- * Renders keepalived.conf. Both machines have the same priority, so the virtual IP moves only when its holder is less
- * healthy than the peer. A machine that recovers does not take the address back. `nopreempt` is not used, because it
+ * Renders keepalived.conf. All machines have the same priority, so the virtual IP moves only when its holder is less
+ * healthy than a peer. A machine that recovers does not take the address back. `nopreempt` is not used, because it
  * would keep the address even on the less healthy machine.
  *
  * A machine whose load balancer is not listening cannot hold the address. A machine that reaches no ready API server
  * only gets a lower priority, so that the address also exists before `kubeadm init` and while all API servers are down.
+ * check-node.sh has the additional condition for a control-plane node.
  *
  * VRRP version 3 is used, because version 2 has no intervals below one second. Version 3 has no password. The
  * 8-character cleartext password of version 2 only protected against misconfigured neighbors, and
@@ -31,15 +34,19 @@ export function keepalivedConfig(router: VirtualRouter): string {
   // single machine gets a placeholder peer. The IPv6 placeholder is an unused link-local address, because keepalived
   // logs an error twice a second if it has no route to a peer.
   const peers = router.peers.length > 0 ? router.peers : [ipv6 ? "fe80::6b:6861" : "127.0.0.1"];
+  const check = router.colocated ? `check-node.sh ${ipv6 ? `[${router.address}]` : router.address}` : "check.sh proxy";
+  // Several standby nodes may claim the address at the same moment. With this setting, a node that gives it up sends
+  // one more advertisement, so that the remaining holder announces the address again.
+  const afterConflict = router.colocated ? "  vrrp_higher_prio_send_advert true\n" : "";
   return `global_defs {
   enable_script_security
   script_user keepalived_script
   vrrp_check_unicast_src
   vrrp_priority -20
-}
+${afterConflict}}
 
 vrrp_script proxy {
-  script "/etc/keepalived/check.sh proxy"
+  script "/etc/keepalived/${check}"
   interval 1
   timeout 2
   fall 2
@@ -60,7 +67,7 @@ vrrp_script api {
 vrrp_instance kubernetes-api {
   state BACKUP
   interface $INTERFACE
-  virtual_router_id ${router.virtualRouterId}
+  virtual_router_id ${router.virtualRouterId ?? 51}
   priority 100
   # 1.2 to 1.7 s without a word from the other, and the address is taken over. A machine that stands still for a second,
   # as one does that is moved to another host, keeps it.

@@ -8,7 +8,8 @@
 # messages; their addresses are in the input. VIRTUAL-ADDRESS is the virtual IP. INTERFACE is the interface for the
 # virtual IP; the default is the interface with the machine's own address.
 # Input: owner (see service.sh); ca.crt; haproxy.cfg and down-state, or nginx.conf. With a virtual IP: keepalived.conf,
-# check.sh and address (the machine's own). If configured: proxy.env and no-time-sync.
+# check.sh and address (the machine's own). On a control-plane node: check-node.sh instead of owner. If configured:
+# proxy.env and no-time-sync.
 # Guarantees: a configuration is installed only after it has been validated. A changed configuration is applied by a
 # reload, which keeps open connections and the virtual IP. Changing KIND interrupts open connections.
 set -euo pipefail
@@ -16,7 +17,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/original-files shell/host/boot shell/host/clock shell/host/firewall shell/host/instance
-load load-balancer/haproxy load-balancer/nginx load-balancer/keepalived
+load load-balancer/haproxy load-balancer/nginx load-balancer/keepalived load-balancer/ports shell/kube/node
 
 # Removes the IPv6 listeners from the configuration if the kernel has no IPv6.
 without_ipv6() {
@@ -24,41 +25,23 @@ without_ipv6() {
   sed -i 's/bind :::\([0-9]*\) v4v6/bind *:\1/; /listen \[::\]:/d' "$INPUT"/{haproxy.cfg,nginx.conf} 2>/dev/null || true
 }
 
-# refuse_taken KIND: fails if a different process listens on port 6443. A service that kubeadm-ha manages is allowed,
-# because it is stopped later.
-refuse_taken() {
-  local holder
-  holder=$(ss -Hltnp 'sport = :6443' | sed -n '1s/.*(("\([^"]*\)".*/\1/p')
-  if [ -z "$holder" ] || [ "$holder" = "$1" ] || [ -e "$(service_drop_in "$holder")" ]; then return 0; fi
-  fail "port 6443 on $(hostname) is already in use by $holder" "a port that is free or used by $1" \
-    "stop $holder, or use a different machine; then run 'pulumi up' again"
-}
-
-# refuse_used KIND: fails if KIND already serves other ports, because replacing its configuration would break those
-# services. Port 6443 is allowed, and so is port 80 for NGINX's default page.
-refuse_used() {
-  local own='^6443$' ports
-  [ ! -e "$(service_drop_in "$1")" ] || return 0
-  [ "$1" != nginx ] || own='^(6443|80)$'
-  ports=$(ss -Hltnp | awk -v program="((\"$1\"" -v own="$own" '
-    index($0, program) { sub(/.*:/, "", $4); if ($4 !~ own) print $4 }' | sort -nu | paste -sd ' ')
-  [ -z "$ports" ] ||
-    fail "$1 on $(hostname) already listens on port ${ports// /, }, which the new configuration would close" \
-      "a load balancer that serves only the Kubernetes API" \
-      "use a different machine, or remove those listeners from $1 and reload it; then run 'pulumi up' again"
-}
-
 main() {
   local kind=$1 backends=$2 virtual_address=${3:-} interface=${4:-} service
   say "configuring $kind for the API servers on ${backends//,/, }"
-  instance_refuse_other_role "a load balancer" member "a cluster node" etcd "a member of an external etcd"
-  refuse_taken "$kind"
-  refuse_used "$kind"
+  if service_is_colocated; then
+    node_refuse_worker
+  else
+    instance_refuse_other_role "a load balancer" member "a cluster node" etcd "a member of an external etcd"
+  fi
+  ports_refuse_taken "$kind"
+  ports_refuse_used "$kind"
   # Check the CA before this Pulumi component is recorded as the owner of the load balancer. Otherwise a rejected
   # component would replace the real owner, and deleting the real owner would no longer stop the load balancer.
   [ "$kind" != haproxy ] || haproxy_refuse_other_ca
-  [ -e "$SERVICE_OWNER" ] || firewall_require 6443/tcp
-  write_if_changed "$INPUT/owner" "$SERVICE_OWNER" || true
+  if ! service_is_colocated; then
+    [ -e "$SERVICE_OWNER" ] || firewall_require 6443/tcp
+    write_if_changed "$INPUT/owner" "$SERVICE_OWNER" || true
+  fi
   # Record which services were enabled before kubeadm-ha. Do this first, because installing a package enables its
   # service.
   for service in "${SERVICE_ALL[@]}"; do original_save_enabled "$service"; done
@@ -79,7 +62,7 @@ main() {
       ;;
     *) fail "unknown load balancer kind: $kind" "haproxy or nginx" ;;
   esac
-  poll 30 "$kind to listen on port 6443" service_listening 127.0.0.1
+  poll 30 "$kind to accept connections" service_listening 127.0.0.1 8405
   if [ -n "$virtual_address" ]; then
     keepalived_run "$virtual_address" "$interface"
   else

@@ -28,6 +28,8 @@ interface LoadBalancerArgs extends Omit<LoadBalancersArgs, "machines"> {
    * reverted, because the failed update may have reconfigured the machine.
    */
   settings: pulumi.Input<string>;
+  /** Whether the machine is a control-plane node. The removal of that node then also stops the load balancer. */
+  colocated?: boolean;
   removals: Removals;
 }
 
@@ -59,8 +61,10 @@ class LoadBalancer extends pulumi.ComponentResource {
         machine,
         args: [kind, names.join(","), ...address, ...(virtualAddress && args.interface ? [args.interface] : [])],
         input: {
-          ...configOf[kind](backends),
-          owner: owner.apply((words) => words.map((word) => `${word}\n`).join("")),
+          ...configOf[kind](backends, args.colocated ? virtualAddress : undefined),
+          ...(args.colocated
+            ? { "check-node.sh": nodeCheckScript }
+            : { owner: owner.apply((words) => words.map((word) => `${word}\n`).join("")) }),
           "ca.crt": args.caCertificate,
           ...proxyFiles(args.proxy),
           ...(args.timeSync === false ? { "no-time-sync": "" } : {}),
@@ -113,6 +117,25 @@ export function createBalancers(
 }
 
 /**
+ * Creates a load balancer on each control-plane node. `prepared` has one resource for each node, after which packages
+ * can be installed on that node.
+ */
+export function createColocatedBalancers(
+  name: string,
+  args: Omit<LoadBalancersArgs, "controlPlanes"> & Pick<LoadBalancerArgs, "removals"> & { prepared: pulumi.Resource[] },
+  opts: pulumi.ComponentResourceOptions,
+): Balancers {
+  const { machines, prepared } = args;
+  const common = { ...args, controlPlanes: machines, colocated: true };
+  const settings = changeToken("balancerSettings", name, settingsOf(common), opts);
+  const loadBalancers = machines.map((machine, i) => {
+    const balancer = { ...common, machine, peers: machines.filter((other) => other !== machine), settings };
+    return new LoadBalancer(`${name}-${machine.name}`, balancer, { ...opts, dependsOn: prepared[i] });
+  });
+  return { loadBalancers, leaves: [] };
+}
+
+/**
  * The values whose change reconfigures the load balancers. They include the machines' instance IDs, because a failed
  * update may have stopped the load balancer on a removed machine. If the user adds it back, it must be configured
  * again.
@@ -128,26 +151,28 @@ export function endpointAt(machine: MachineArgs, virtualAddress?: string): pulum
   return pulumi.output(virtualAddress ?? clusterAddress(machine)).apply((address) => socketAddress(address, apiPort));
 }
 
-/**
- * keepalived's health check script. It is installed on the machine, so any edit to it reconfigures the load balancers.
- */
+// keepalived's health checks are installed on the machine, so any edit to them reconfigures the load balancers.
 const checkScript = readFileSync(join(__dirname, "check.sh"), "utf8");
+const nodeCheckScript = readFileSync(join(__dirname, "check-node.sh"), "utf8");
 
 type Files = Record<string, pulumi.Input<string>>;
 
-const configOf: Record<LoadBalancerKind, (backends: pulumi.Output<Backend[]>) => Files> = {
-  haproxy: (backends) => ({ "haproxy.cfg": backends.apply(haproxyConfig), "down-state": backends.apply(downState) }),
+const configOf: Record<LoadBalancerKind, (backends: pulumi.Output<Backend[]>, onlyAddress?: string) => Files> = {
+  haproxy: (backends, onlyAddress) => ({
+    "haproxy.cfg": backends.apply((all) => haproxyConfig(all, onlyAddress)),
+    "down-state": backends.apply(downState),
+  }),
   nginx: (backends) => ({ "nginx.conf": backends.apply(nginxConfig) }),
 };
 
 function virtualRouter(virtualAddress: string, args: LoadBalancerArgs): Files {
-  const { machine, peers, virtualRouterId = 51 } = args;
+  const { machine, peers, colocated, virtualRouterId } = args;
   const address = pulumi.output(clusterAddress(machine));
   return {
     address: address.apply((text) => `${text}\n`),
     "check.sh": checkScript,
     "keepalived.conf": pulumi
       .all([address, pulumi.all(peers.map(clusterAddress))])
-      .apply(([address, peers]) => keepalivedConfig({ address, peers, virtualAddress, virtualRouterId })),
+      .apply(([address, peers]) => keepalivedConfig({ address, peers, virtualAddress, virtualRouterId, colocated })),
   };
 }

@@ -12,11 +12,12 @@ export interface LoadBalancerOptions {
    */
   kind?: LoadBalancerKind;
   /**
-   * The virtual IP address that two load balancers share through VRRP (keepalived). Clients and nodes reach the API at
-   * this address. It must be an unused address in the subnet of both machines, in the same IP family as their own
-   * addresses. Required with two load balancers. A single load balancer may also have a virtual IP, so that you can add
-   * or remove the second machine later. In a cluster without `endpointName`, this address is the cluster's endpoint,
-   * and cannot be changed later.
+   * The virtual IP address that the load balancers share through VRRP (keepalived). Clients and nodes reach the API at
+   * this address. If a cluster has a virtual IP and no load balancer machines, HAProxy and keepalived run on its
+   * control-plane nodes. The address must be unused, and in the subnet and IP family of the machines that share it.
+   * Required with two load balancer machines. A single load balancer may also have a virtual IP, so that you can add or
+   * remove the second machine later. In a cluster without `endpointName`, this address is the cluster's endpoint, and
+   * cannot be changed later.
    * @default No virtual IP is used
    */
   virtualAddress?: string;
@@ -27,7 +28,7 @@ export interface LoadBalancerOptions {
    */
   virtualRouterId?: number;
   /**
-   * The name of the network interface that gets the virtual IP, on both machines. Requires `virtualAddress`.
+   * The name of the network interface that gets the virtual IP, on every machine. Requires `virtualAddress`.
    * @default The interface that has the machine's own address. Its subnet must contain the virtual IP
    */
   interface?: string;

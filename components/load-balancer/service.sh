@@ -11,6 +11,11 @@ SERVICE_OWNER=$STATE/load-balancer
 # shellcheck disable=SC2034
 SERVICE_ALL=(keepalived haproxy nginx)
 
+# Succeeds if the script's input is for a load balancer on a control-plane node.
+service_is_colocated() {
+  [ -f "$INPUT/check-node.sh" ]
+}
+
 # Prints the path of the service's systemd drop-in. kubeadm-ha manages a service if this file exists.
 service_drop_in() {
   echo "/etc/systemd/system/$1.service.d/kubeadm-ha.conf"
@@ -70,7 +75,7 @@ service_disable() {
   systemctl daemon-reload
 }
 
-# service_listening ADDRESS: succeeds if port 6443 at ADDRESS accepts a connection.
+# service_listening ADDRESS PORT: succeeds if the port accepts a connection.
 service_listening() {
-  (exec 3<>"/dev/tcp/$1/6443") 2>&1
+  (exec 3<>"/dev/tcp/$1/$2") 2>&1
 }

@@ -7,7 +7,7 @@ export interface MachineLists<Machine> {
   controlPlanes: Machine[];
   /**
    * The machines that run the load balancer: one machine, or two that share `cluster.loadBalancer.virtualAddress`.
-   * @default No load balancer is installed, and `cluster.controlPlaneEndpoint` must point to an existing one
+   * @default With a virtual IP, the control-plane nodes run the load balancers. Otherwise set `controlPlaneEndpoint`
    */
   loadBalancers: Machine[];
   /**

@@ -90,6 +90,17 @@ export function checkEndpoint(present: Endpoint, wanted: Endpoint, path: string)
 }
 
 /**
+ * Refuses to move the load balancers onto or off the control-plane nodes. The old and the new load balancers would not
+ * be VRRP peers, so both would claim the virtual IP.
+ */
+export function checkColocation(present: boolean, wanted: boolean, path: string): GuardResult {
+  const message =
+    `this update would move the load balancers ${wanted ? "onto" : "off"} the control-plane nodes, which is not ` +
+    "supported after the cluster is created; restore the previous loadBalancers and controlPlaneEndpoint settings";
+  return { problems: present === wanted ? [] : [{ path, message }], notes: [] };
+}
+
+/**
  * Warns if an update both adds machines and changes the Kubernetes version. New nodes join with the version that the
  * cluster runs, which is the old version until the first control-plane node is upgraded. An offline bundle contains
  * only the new version, so such a join would fail.

@@ -23,10 +23,14 @@ export interface ListedCluster {
   kubeconfig: string;
   /** The client URLs of an existing etcd. Unset if this cluster manages its etcd. */
   etcdEndpoints?: string[];
+  /** Set if the load balancers run on the control-plane nodes. */
+  colocated?: boolean;
+  /** Set if workers that are not in `machines` may join the cluster. */
+  tokenJoin?: boolean;
   machines: ListedMachine[];
 }
 
-export interface InventoryArgs extends Pick<ListedCluster, "name" | "kubernetesVersion"> {
+export interface InventoryArgs extends Pick<ListedCluster, "name" | "kubernetesVersion" | "colocated" | "tokenJoin"> {
   /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: pulumi.Input<string>;
   /** The client URLs of an existing etcd that this cluster does not manage. */

@@ -85,6 +85,8 @@ export const stepKinds = {
   adopt: script("adoption/mark", "cli/adopt/mark.sh"),
   defragment: script("snapshots/defrag", "cli/defrag/defrag.sh"),
   injectFault: script("drill/fault", "cli/drill/fault.sh"),
+  leadEtcd: script("drill/lead", "cli/drill/lead.sh"),
+  checkMachine: script("check/check", "cli/check/check.sh"),
   restore: script("snapshots/restore", "cli/restore/restore.sh"),
   survive: script("snapshots/survive", "cli/restore/survive.sh"),
 };

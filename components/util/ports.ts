@@ -10,6 +10,10 @@ export const etcdMetricsPort = 2381;
 
 export const kubeletPort = 10250;
 
+export const controllerManagerPort = 10257;
+
+export const schedulerPort = 10259;
+
 /** The UDP port of flannel's VXLAN tunnels. */
 export const vxlanPort = 8472;
 

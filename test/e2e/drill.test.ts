@@ -63,6 +63,8 @@ describe("kubeadm-ha drill", () => {
       output,
     ).toEqual(faults.map(({ name }) => name));
     for (const { name, reads, writes, lost, findings, leftOut } of report.faults) {
+      // colocated-drill.test.ts covers this fault, which needs load balancers on the control-plane nodes.
+      if (name === "address-leader") continue;
       expect({ leftOut, lost, findings }, name).toEqual({ leftOut: undefined, lost: 0, findings: undefined });
       // The outage limits built into `kubeadm-ha drill` assume dedicated machines. This test allows 5 s instead.
       expect(Math.max(reads?.gap ?? 99, writes?.gap ?? 99), name).toBeLessThan(5);

@@ -72,6 +72,7 @@ export const samples = (ca: string): Sample[] => [
       },
     },
   },
+  { security: { tokenJoin: true } },
   { security: { anonymousPaths: ["/version", "/livez"] } },
   { security: { tlsMinVersion: "TLS1.3" } },
   { security: { kubeletServingCertificates: false } },

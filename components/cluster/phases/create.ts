@@ -64,6 +64,7 @@ export function initControlPlane(
     pki: pulumi.all([pki.files, etcd?.certificates.client]).apply(([files, client]) => ({ ...files, ...client })),
     etcdEndpoints: etcd?.cluster.endpoints ?? options.etcdEndpoints,
     etcdTag: cluster.release.etcd,
+    sharesPort: cluster.colocated,
     encryptionKeys: new EncryptionKeys(`${name}-pki-encryption`, { names }, opts).keys,
   };
   const members = machines.map((machine, i) => {
@@ -190,5 +191,10 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>): v
     "load-balancer": loadBalancers,
     etcd: etcdMachines,
   };
-  new Inventory(`${name}-inventory`, { name, kubernetesVersion, kubeconfig, etcdEndpoints, machines }, cluster.opts);
+  const modes = { colocated: cluster.colocated || undefined, tokenJoin: cluster.options.security?.tokenJoin };
+  new Inventory(
+    `${name}-inventory`,
+    { name, kubernetesVersion, kubeconfig, etcdEndpoints, machines, ...modes },
+    cluster.opts,
+  );
 }

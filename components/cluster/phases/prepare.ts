@@ -4,15 +4,16 @@ import type * as pulumi from "@pulumi/pulumi";
 import { ClusterCa } from "../../control-plane/kubeadm-certificates/cluster-ca";
 import type { Software } from "../../host/software";
 import { CertificateMode, type CertificateOptions } from "../../kubeadm/certificate-options";
-import { type Balancers, createBalancers } from "../../load-balancer/load-balancer";
-import { Cni } from "../../network/network";
+import { type Balancers, createBalancers, createColocatedBalancers } from "../../load-balancer/load-balancer";
+import { clusterAddress } from "../../machines/machine";
 import type { Authority } from "../../pki/authority";
 import { Pki } from "../../pki/pki";
 import type { Removals } from "../../remote/run-on-delete";
 import { backupFiles } from "../backup";
 import type { Endpoint } from "../endpoint";
 import { type EtcdOnMachines, etcdOnMachines } from "../etcd";
-import { nodeNetworks, nodeSoftware, type Prepared, prepareNodes } from "../hosts";
+import { nodeSoftware, type Prepared, prepareNodes } from "../hosts";
+import { nodeRequirements } from "../requirements";
 import type { ClusterSpec } from "../validation/cluster-spec";
 
 /** The validated cluster settings and shared objects that are passed to every function in phases/. */
@@ -35,7 +36,8 @@ export function prepareHosts(cluster: Cluster): Hosts {
   const { kubernetesVersion, imageRepository, endpointName } = cluster.options;
   const args = { kubernetesVersion, release, install, imageRepository, endpointName };
   const files = nodeSoftware(args);
-  const needs = nodeNetworks(cluster.stackedEtcd, cluster.cni === Cni.Flannel ? cluster.podCidr : undefined);
+  const needs = nodeRequirements(cluster);
+  if (cluster.colocated) needs.controlPlane.vrrpAddresses = cluster.controlPlanes.map(clusterAddress);
   return {
     files,
     controlPlanes: prepareNodes(name, cluster.controlPlanes, files.controlPlane, args, opts, needs.controlPlane),
@@ -94,9 +96,11 @@ export function createEtcd(
 }
 
 /** Configures the load balancers. `kubeadm init` reaches its own API server through them. */
-export function createLoadBalancers(cluster: Cluster, pki: ClusterPki): Balancers {
-  const { loadBalancers: machines, controlPlanes, removals } = cluster;
+export function createLoadBalancers(cluster: Cluster, pki: ClusterPki, hosts: Hosts): Balancers {
+  const { name, loadBalancers: machines, controlPlanes, removals, opts } = cluster;
   const { proxy, timeSync } = cluster.install;
-  const args = { machines, controlPlanes, caCertificate: pki.trusted, proxy, timeSync, removals };
-  return createBalancers(cluster.name, { ...cluster.options.loadBalancer, ...args }, cluster.opts);
+  const args = { ...cluster.options.loadBalancer, caCertificate: pki.trusted, proxy, timeSync, removals };
+  if (!cluster.colocated) return createBalancers(name, { ...args, machines, controlPlanes }, opts);
+  const prepared = hosts.controlPlanes.map(({ software }) => software);
+  return createColocatedBalancers(name, { ...args, machines: controlPlanes, prepared }, opts);
 }

@@ -4,7 +4,7 @@ import { clusterRanges, familiesOf, rangesOf } from "../../kubeadm/ranges";
 import { TlsVersion } from "../../kubeadm/security-options";
 import { overlap, parseCidr } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
-import type { ClusterPlan, Paths } from "./plan";
+import { type ClusterPlan, isColocated, type Paths } from "./plan";
 
 /** Reports options that do not work on machines created by AwsMachines. */
 export function awsFitProblems(plan: ClusterPlan, paths: Paths): Problem[] {
@@ -30,7 +30,8 @@ export function awsFitProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     }
   }
   check(
-    options.loadBalancer?.virtualAddress === undefined || onAws(loadBalancers).length === 0,
+    options.loadBalancer?.virtualAddress === undefined ||
+      onAws(isColocated(plan) ? controlPlanes : loadBalancers).length === 0,
     "loadBalancer.virtualAddress",
     "a virtual IP cannot move between machines in a VPC; remove this setting, or use networkLoadBalancer",
   );

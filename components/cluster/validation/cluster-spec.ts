@@ -18,7 +18,7 @@ import { type Problem, problemText } from "../../util/problems";
 import { shapeProblems } from "../../util/schema-errors";
 import type { KubeadmClusterArgs } from "../args";
 import { validate } from "./checks";
-import { argumentPaths, defaultDnsDomain, placeholderEndpoint } from "./plan";
+import { argumentPaths, defaultDnsDomain, isColocated, placeholderEndpoint } from "./plan";
 import { clusterNames } from "./resource-names";
 import { clusterSchema, deferredOptions } from "./schema";
 import { checkDeferredOptions, type WithPlainOptions, withoutDeferredOptions } from "./secret-options";
@@ -39,6 +39,8 @@ export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, "controlP
   nodes: MachineArgs[];
   /** Whether the control-plane nodes run etcd. */
   stackedEtcd: boolean;
+  /** Whether the control-plane nodes run the load balancers. */
+  colocated: boolean;
   podCidr: string;
   /** The namespaces whose pods must be ready before a node counts as ready. Empty if no CNI is installed. */
   namespaces: string[];
@@ -67,6 +69,7 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
     schedulable: options.schedulable ?? false,
     dnsDomain: options.dnsDomain ?? defaultDnsDomain,
     stackedEtcd: etcdMachines.length === 0 && options.etcdEndpoints === undefined,
+    colocated: isColocated({ loadBalancers, options }),
     podCidr: clusterRanges(options).podCidr,
     namespaces: namespacesOf[cni],
     encryptionKeys: encryptionKeys(options.security),
@@ -117,7 +120,9 @@ function clusterProblems(
   const machineShape = machineShapeProblems(machines, workerPools);
   const shape = [...shapeProblems(optionsSchema, { ...plain, authorities }, inputs), ...machineShape];
   const names = shape.length > 0 ? [] : clusterNames(name, plan, argumentPaths);
-  const balancers = withPaths(loadBalancers, "loadBalancers");
+  const balancers = isColocated(plan)
+    ? withPaths(controlPlanes, "controlPlanes")
+    : withPaths(loadBalancers, "loadBalancers");
   const { virtualAddress } = options.loadBalancer ?? {};
   const shared = sharedAddress("loadBalancer.virtualAddress", virtualAddress, balancers);
   const addresses = [...addressesOf(machines), ...shared];

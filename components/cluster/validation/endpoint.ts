@@ -1,5 +1,7 @@
 import { clusterRanges, rangesOf } from "../../kubeadm/ranges";
+import { portSharingFlag } from "../../kubeadm/shared-port";
 import { type BalancerPlan, balancerProblems, sharingProblems } from "../../load-balancer/checks";
+import { LoadBalancerKind } from "../../load-balancer/options";
 import { machinesWithPaths } from "../../machines/machine-lists";
 import {
   addressProblem,
@@ -13,8 +15,8 @@ import {
   socketHost,
 } from "../../util/addresses";
 import { apiPort } from "../../util/ports";
-import type { Problem } from "../../util/problems";
-import { type ClusterPlan, defaultDnsDomain, type Paths } from "./plan";
+import { checks, type Problem } from "../../util/problems";
+import { type ClusterPlan, defaultDnsDomain, isColocated, type Paths } from "./plan";
 
 /** Validates the API endpoint: either the managed load balancers or the user's own `controlPlaneEndpoint`. */
 export function endpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
@@ -39,10 +41,28 @@ function countProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     return count === 0 ? [] : [{ path, message: `${conflict}; remove one of the two settings` }];
   }
   if (count === 1 || count === 2) return sharingProblems(balancerPlan(plan, paths), `${paths.options}loadBalancer.`);
+  if (isColocated(plan)) return colocatedProblems(plan, paths);
   const allowed =
-    `1, or 2 with ${paths.options}loadBalancer.virtualAddress, or 0 with controlPlaneEndpoint set to the address of ` +
-    "your own load balancer";
+    `1, or 2 with ${paths.options}loadBalancer.virtualAddress, or 0 with either that virtual IP (the control-plane ` +
+    "nodes then run the load balancers) or controlPlaneEndpoint set to the address of your own load balancer";
   return [{ path, message: `${found}; allowed: ${allowed}` }];
+}
+
+/** Reports options that keep a load balancer from sharing the API server's port on the control-plane nodes. */
+function colocatedProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
+  const { problems, check } = checks(paths.options);
+  check(
+    options.loadBalancer?.kind !== LoadBalancerKind.Nginx,
+    "loadBalancer.kind",
+    `"nginx" is not supported on control-plane nodes; use haproxy, or add machines to ${paths.machines}loadBalancers`,
+  );
+  const sharing = options.apiServer?.extraArgs?.[portSharingFlag] ?? "true";
+  check(
+    sharing === "true",
+    `apiServer.extraArgs.${portSharingFlag}`,
+    `"${sharing}" would keep HAProxy on the control-plane nodes from using port ${apiPort}; remove this flag`,
+  );
+  return problems;
 }
 
 function ownEndpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
@@ -154,6 +174,6 @@ function optionProblems(plan: ClusterPlan, paths: Paths): Problem[] {
 
 function balancerPlan(plan: ClusterPlan, paths: Paths): BalancerPlan {
   const all = machinesWithPaths(plan, paths.machines);
-  const list = `${paths.machines}loadBalancers[`;
+  const list = `${paths.machines}${isColocated(plan) ? "controlPlanes" : "loadBalancers"}[`;
   return { options: plan.options.loadBalancer, machines: all.filter(({ path }) => path.startsWith(list)), all };
 }

@@ -18,6 +18,17 @@ export interface ClusterPlan extends MachineLists<KnownMachine> {
     Pick<ResolvedInputs, SecretOption>;
 }
 
+/** Whether the load balancers run on the control-plane nodes. */
+export function isColocated({ loadBalancers, options }: BalancerChoice): boolean {
+  const { controlPlaneEndpoint, loadBalancer } = options;
+  return loadBalancers.length === 0 && controlPlaneEndpoint === undefined && loadBalancer?.virtualAddress !== undefined;
+}
+
+interface BalancerChoice {
+  loadBalancers: unknown[];
+  options: Pick<KubeadmClusterArgs, "controlPlaneEndpoint" | "loadBalancer">;
+}
+
 /** Validation uses this value in place of a `controlPlaneEndpoint` that is an unresolved Pulumi Output. */
 export const placeholderEndpoint = `later.invalid:${apiPort}`;
 

@@ -32,6 +32,7 @@ export const securitySchema = z.strictObject({
     .strictObject({ enforce: level, audit: level, warn: level, exemptNamespaces: z.array(text).optional() })
     .optional(),
   anonymousPaths: z.array(text).optional(),
+  tokenJoin: z.boolean().optional(),
   tlsMinVersion: z.enum(TlsVersion).optional(),
   kubeletServingCertificates: z.boolean().optional(),
 });

@@ -24,8 +24,12 @@ clock_await() {
     return
   fi
   clock_service || clock_synchronised >/dev/null || [ -z "$1" ] || "$1"
+  clock_require_service
+  poll 180 "the clock of $(hostname) to be synchronized (see timedatectl or chronyc tracking)" clock_synchronised
+}
+
+clock_require_service() {
   clock_service || clock_synchronised >/dev/null ||
     fail "$(hostname) has no time synchronization service" "a running systemd-timesyncd, chrony or ntpd" \
       "install one of these services, or set install.timeSync to false if the clock is synchronized in another way"
-  poll 180 "the clock of $(hostname) to be synchronized (see timedatectl or chronyc tracking)" clock_synchronised
 }

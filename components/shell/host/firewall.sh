@@ -6,12 +6,36 @@
 # not forward the traffic of the comma-separated POD_CIDRS. The error lists the commands that allow the traffic.
 firewall_require() {
   local ports=$1 cidrs=${2:-}
-  if command -v firewall-cmd >/dev/null && firewall-cmd --state >/dev/null 2>&1; then
-    firewall_check_firewalld "$ports" "${cidrs//,/ }"
+  ! firewall_has_firewalld || firewall_check_firewalld "$ports" "${cidrs//,/ }"
+  ! firewall_has_ufw || firewall_check_ufw "$ports" "${cidrs//,/ }"
+}
+
+# firewall_require_vrrp PEERS POD_CIDRS: fails if a firewall blocks VRRP. PEERS has the addresses of the other machines
+# that share the virtual IP.
+firewall_require_vrrp() {
+  local zone peer commands=()
+  if firewall_has_firewalld; then
+    zone=$(firewall_zone)
+    [[ $(firewall-cmd --zone="$zone" --list-all) =~ target:\ ACCEPT|vrrp|[\ \"]112 ]] ||
+      firewall_firewalld_has_exceptions "$zone" "${2//,/ }" ||
+      firewall_refuse firewalld VRRP "firewall-cmd --permanent --zone=$zone --add-protocol=vrrp" "firewall-cmd --reload"
   fi
-  if command -v ufw >/dev/null && [[ $(ufw status) == "Status: active"* ]]; then
-    firewall_check_ufw "$ports" "${cidrs//,/ }"
-  fi
+  firewall_has_ufw && [[ ! $(firewall_ufw_rules) =~ -p\ (vrrp|112)\  ]] || return 0
+  # Older versions of ufw cannot name the protocol, so the commands allow all traffic from each peer.
+  for peer in $1; do commands+=("ufw allow from $peer"); done
+  firewall_ufw_rules | firewall_ufw_may_open 0/vrrp || firewall_refuse ufw VRRP "${commands[@]}"
+}
+
+firewall_has_firewalld() {
+  command -v firewall-cmd >/dev/null && firewall-cmd --state >/dev/null 2>&1
+}
+
+firewall_has_ufw() {
+  command -v ufw >/dev/null && [[ $(ufw status) == "Status: active"* ]]
+}
+
+firewall_ufw_rules() {
+  iptables -S && { ip6tables -S 2>/dev/null || true; }
 }
 
 # firewall_refuse FIREWALL BLOCKED COMMAND…: fails with the BLOCKED traffic and the commands that would allow it.
@@ -53,18 +77,24 @@ firewall_zone() {
 
 # firewall_firewalld_may_open ZONE PORT CIDRS: fails only if nothing in the firewalld configuration could open the port.
 firewall_firewalld_may_open() {
-  local zones word
   ! firewall-cmd --quiet --zone="$1" --query-port="$2" || return 0
   # Search the kernel's rules too, because --query-port misses ports that a firewalld service opens, such as
   # kube-control-plane.
   [[ ! $({ nft list table inet firewalld || iptables-save; } 2>/dev/null) =~ [^0-9.]${2%/*}[^0-9.] ]] || return 0
+  firewall_firewalld_has_exceptions "$1" "$3"
+}
+
+# firewall_firewalld_has_exceptions ZONE CIDRS: succeeds if a rich rule or a second zone may allow more traffic. A zone
+# for only the pod CIDRS does not count.
+firewall_firewalld_has_exceptions() {
+  local zones word
   [ -z "$(firewall-cmd --zone="$1" --list-rich-rules)" ] || return 0
   # Traffic from other machines may match a different firewalld zone, by source address or by interface. If such a zone
   # is active, assume that it opens the port.
   zones=$(firewall-cmd --get-active-zones |
     awk -v zone="$1" '/^[^ ]/ { other = $1 != zone; next } other { $1 = ""; print }')
   for word in $zones; do
-    [[ " $3 lo docker0 cni0 flannel.1 " == *" $word "* ]] || return 0
+    [[ " $2 lo docker0 cni0 flannel.1 " == *" $word "* ]] || return 0
   done
   return 1
 }
@@ -99,7 +129,7 @@ PYTHON
 # pod traffic, because its rule comes before flannel's rules.
 firewall_check_ufw() {
   local rules port cidr blocked="" commands=()
-  rules=$(iptables -S && { ip6tables -S 2>/dev/null || true; })
+  rules=$(firewall_ufw_rules)
   for port in $1; do
     ! firewall_ufw_may_open "$port" <<<"$rules" || continue
     blocked+="port $port, " commands+=("ufw allow $port")

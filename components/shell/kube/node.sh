@@ -43,6 +43,12 @@ node_is_worker() {
   [ -f "$NODE_MARKER" ] && [ -f /etc/kubernetes/kubelet.conf ] && [ ! -f "$PKI/apiserver.crt" ]
 }
 
+node_refuse_worker() {
+  ! node_is_worker || fail "$(hostname) is a worker of this cluster" \
+    "an unused machine for the new control-plane node" \
+    "remove the machine from its worker pool and run 'pulumi up', which resets it; then add it to controlPlanes"
+}
+
 # node_own_name: prints the node name from the kubelet's client certificate, or nothing if the machine has not joined.
 node_own_name() {
   openssl x509 -noout -subject -nameopt multiline -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>/dev/null |

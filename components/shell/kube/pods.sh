@@ -51,10 +51,11 @@ pods_stop() {
   done
 }
 
-# pods_ended POD: succeeds if no process listens on the static pod's port.
+# pods_ended POD: succeeds if no process listens on the static pod's port. HAProxy is ignored, because it may share
+# the API server's port.
 pods_ended() {
   local listening
-  listening=$(ss -Hltn "sport = :$(pods_port "$1")") || return 1
+  listening=$(ss -Hltnp "sport = :$(pods_port "$1")" | sed '/"haproxy"/d') || return 1
   [ -z "$listening" ] || { echo "its port is still open" && return 1; }
 }
 

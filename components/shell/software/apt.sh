@@ -94,23 +94,34 @@ software_apt_key_file() {
 # software_apt_add_kubernetes URL FINGERPRINT: URL does not include the trailing /deb.
 software_apt_add_kubernetes() {
   local key=$APT_KEYRINGS/kubeadm-ha-kubernetes.asc
-  software_keys_fetch "the Kubernetes packages" "${KUBERNETES_KEY_URL:-$1/deb/Release.key}" "$2" "$key"
+  software_keys_fetch "the Kubernetes packages" "$(software_apt_kubernetes_key_url "$1")" "$2" "$key"
   key=$(software_apt_keyring "$1/deb/" "$2" "$key")
   software_apt_repository kubeadm-ha-kubernetes "$1/deb/" / "" "$key"
 }
 
 # software_apt_add_docker URL FINGERPRINT
 software_apt_add_docker() {
-  local key=$APT_KEYRINGS/kubeadm-ha-docker.asc ID="" VERSION_CODENAME=""
+  local key=$APT_KEYRINGS/kubeadm-ha-docker.asc url ID="" VERSION_CODENAME=""
+  # shellcheck source=/dev/null
+  . /etc/os-release
+  url=$(software_apt_docker_key_url "$1")
+  software_keys_fetch "Docker's packages" "$url" "$2" "$key"
+  key=$(software_apt_keyring "$1/$ID" "$2" "$key")
+  software_apt_repository kubeadm-ha-docker "$1/$ID" "$VERSION_CODENAME" stable "$key"
+}
+
+software_apt_kubernetes_key_url() {
+  echo "${KUBERNETES_KEY_URL:-$1/deb/Release.key}"
+}
+
+software_apt_docker_key_url() {
+  local ID=""
   # shellcheck source=/dev/null
   . /etc/os-release
   case $ID in
-    debian | ubuntu) ;;
+    debian | ubuntu) echo "${DOCKER_KEY_URL:-$1/$ID/gpg}" ;;
     *) fail "Docker has no packages for $ID" "debian or ubuntu" "set install.containerd: distribution" ;;
   esac
-  software_keys_fetch "Docker's packages" "${DOCKER_KEY_URL:-$1/$ID/gpg}" "$2" "$key"
-  key=$(software_apt_keyring "$1/$ID" "$2" "$key")
-  software_apt_repository kubeadm-ha-docker "$1/$ID" "$VERSION_CODENAME" stable "$key"
 }
 
 # software_apt_newest PACKAGE VERSION: prints the newest available version that equals VERSION or has it as a prefix.

@@ -60,7 +60,7 @@ software_dnf_refresh_imported() {
 # software_dnf_add_kubernetes URL FINGERPRINT: URL does not include the trailing /rpm.
 software_dnf_add_kubernetes() {
   local key=$DNF_KEYS/kubeadm-ha-kubernetes
-  software_keys_fetch "the Kubernetes packages" "${KUBERNETES_KEY_URL:-$1/rpm/repodata/repomd.xml.key}" "$2" "$key"
+  software_keys_fetch "the Kubernetes packages" "$(software_dnf_kubernetes_key_url "$1")" "$2" "$key"
   software_dnf_refresh_imported "$2" "$key"
   software_dnf_repository kubeadm-ha-kubernetes "$1/rpm/" "$key" "kubeadm kubelet kubectl cri-tools kubernetes-cni"
 }
@@ -68,19 +68,36 @@ software_dnf_add_kubernetes() {
 # software_dnf_add_docker URL FINGERPRINT
 # shellcheck disable=SC2016  # dnf expands these variables
 software_dnf_add_docker() {
-  local key=$DNF_KEYS/kubeadm-ha-docker ID="" system=centos
+  local key=$DNF_KEYS/kubeadm-ha-docker system
+  system=$(software_dnf_docker_system)
+  software_keys_fetch "Docker's packages" "$(software_dnf_docker_key_url "$1")" "$2" "$key"
+  software_dnf_refresh_imported "$2" "$key"
+  software_dnf_repository kubeadm-ha-docker "$1/$system/"'$releasever/$basearch/stable' "$key" containerd.io
+}
+
+software_dnf_kubernetes_key_url() {
+  echo "${KUBERNETES_KEY_URL:-$1/rpm/repodata/repomd.xml.key}"
+}
+
+software_dnf_docker_key_url() {
+  local system
+  system=$(software_dnf_docker_system) || exit 1
+  echo "${DOCKER_KEY_URL:-$1/$system/gpg}"
+}
+
+# Prints the folder of Docker's repository that has the packages for this distribution.
+software_dnf_docker_system() {
+  local ID=""
   # shellcheck source=/dev/null
   . /etc/os-release
   case $ID in
-    fedora | rhel) system=$ID ;;
+    fedora | rhel) echo "$ID" ;;
     amzn)
       fail "Docker has no packages for Amazon Linux" "Fedora, RHEL or one of its rebuilds" \
         "set install.containerd: distribution"
       ;;
+    *) echo centos ;;
   esac
-  software_keys_fetch "Docker's packages" "${DOCKER_KEY_URL:-$1/$system/gpg}" "$2" "$key"
-  software_dnf_refresh_imported "$2" "$key"
-  software_dnf_repository kubeadm-ha-docker "$1/$system/"'$releasever/$basearch/stable' "$key" containerd.io
 }
 
 # software_dnf_install_from REPOSITORY PACKAGE…: installs the packages although the .repo file excludes them.

@@ -10,6 +10,17 @@ INSTALL_MODE=$(cat "$INPUT/software/way")
 SOFTWARE_VERSIONS=$ROLLBACK/packages
 # Holds the kubeadm binary of the target version during an upgrade, separate from the installed kubeadm.
 SOFTWARE_NEXT=$STATE/next
+# This file exists if kubeadm-ha installed the software, but a different tool joins the machine to a cluster.
+SOFTWARE_FOR_OTHERS=$STATE/for-others
+
+# Fails if the machine is a node of a cluster that kubeadm-ha did not create. A machine whose join by kubeadm-ha was
+# interrupted is accepted. It is recognized by the file $CONTAINERD_STARTED, which an earlier installation wrote.
+software_refuse_foreign_node() {
+  [ -f "${PKI%/*}/kubelet.conf" ] && [ "$INSTALL_MODE" != preinstalled ] || return 0
+  [ ! -f "$CONTAINERD_STARTED" ] || [ -f "$SOFTWARE_FOR_OTHERS" ] || return 0
+  fail "$(hostname) belongs to a cluster that kubeadm-ha did not create" "a machine that is not part of a cluster" \
+    "run 'kubeadm-ha adopt' to manage that cluster, or run 'kubeadm reset' on the machine to remove it from the cluster"
+}
 
 # Prepares a rollback: saves the current package versions, and makes later installations save each file that they
 # replace.

@@ -4,6 +4,13 @@
 
 # software_keys_fetch NAME URL FINGERPRINT FILE: installs the key at URL as FILE, if URL holds that key and no other.
 software_keys_fetch() {
+  software_keys_verify "$@"
+  write_if_changed "$WORK/key.asc" "$4" || true
+}
+
+# software_keys_verify NAME URL FINGERPRINT FILE: downloads and verifies the key, and leaves it in $WORK/key.asc. FILE
+# is the installed copy, which is not changed.
+software_keys_verify() {
   local found
   proxied curl -fsSL --retry 3 --max-time 60 -o "$WORK/key" "$2" 2>"$WORK/curl" ||
     fail "cannot download the signing key of $1 from $2: $(tail -n 1 "$WORK/curl")" "" \
@@ -22,7 +29,6 @@ software_keys_fetch() {
   software_keys_gpg --armor --export "$3" >"$WORK/key.asc" || true
   [ -s "$WORK/key.asc" ] || fail "gpg on $(hostname) cannot import the signing key of $1: $(tail -n 1 "$WORK/gpg")"
   software_keys_check_expiry "$1" "$2" "$WORK/key.asc"
-  write_if_changed "$WORK/key.asc" "$4" || true
 }
 
 # software_keys_check_expiry NAME URL FILE: checks whether the signing key in FILE has expired. With apt, an expired key

@@ -66,7 +66,7 @@ const DOWN = 0;
 /** Returns the state of every backend, as reported by HAProxy. */
 export async function states(lab: Lab): Promise<Record<string, number>> {
   const text = await lab.on(
-    lab.loadBalancers[0],
+    lab.loadBalancers[0] ?? lab.configured.controlPlanes[0].name,
     "echo show servers state control-planes | socat - /run/haproxy/admin.sock",
   );
   const servers = text

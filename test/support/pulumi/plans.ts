@@ -73,7 +73,7 @@ export class Plans {
   editScripts(): void {
     const scripts = join(this.project.directory, "dist/components");
     for (const file of readdirSync(scripts, { recursive: true, encoding: "utf8" }))
-      if (file.endsWith(".sh") && !/(approver\/approve|load-balancer\/check)\.sh$/.test(file))
+      if (file.endsWith(".sh") && !/(approver\/approve|load-balancer\/check(-node)?)\.sh$/.test(file))
         appendFileSync(join(scripts, file), ": another version\n");
   }
 

@@ -36,8 +36,27 @@ describe("the target of a fault", () => {
       "leader-killed": "cp-3: killed 20 22",
       "leader-frozen": "cp-3: frozen 20 22",
       address: expect.stringContaining("no virtual IP"),
+      "address-leader": expect.stringContaining("not on a machine that runs etcd"),
     });
   });
+
+  test.each([
+    ["cp-1", "cp-2", undefined, "cp-1"],
+    ["cp-3", "cp-1", "cp-1", undefined],
+  ])(
+    "with the virtual IP on %s, only address-leader hits both its holder and the leader",
+    (holder, other, ...moves) => {
+      const state = { ...report(whole()), virtualAddress: { address: "10.0.0.10", holders: [holder] } };
+      const target = { report: state, cluster: { machines: machines.slice(0, 3), colocated: true } };
+      const killed = `${holder}: killed 20 22`;
+      expect(aims(target)).toMatchObject({
+        address: killed,
+        "address-leader": killed,
+        killed: `${other}: killed 20 22`,
+      });
+      expect(chosen("address,address-leader").map((fault) => aim(fault, target, 20).newLeader?.name)).toEqual(moves);
+    },
+  );
 
   test("is the virtual IP holder for load balancer faults, and an external etcd machine for etcd faults", () => {
     const etcd = ["etcd-1", "etcd-2"].map((name) => ({ ...machines[0], name, role: "etcd" }) as ListedMachine);

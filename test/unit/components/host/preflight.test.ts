@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { nodeRequirements } from "../../../../components/cluster/requirements";
+import { preflightFiles } from "../../../../components/host/host";
 import { own } from "../../../support/shell/own";
 import { shell } from "../../../support/shell/shell";
 
@@ -155,4 +157,33 @@ test.each([
     programs: { sshd: `printf 'hostkey %s\\n' ${types.join(" ")}`, "ssh-keygen": 'echo "$3 AAAA"' },
   });
   expect(stdout).toBe(`host-key ${pinned} AAAA\n`);
+});
+
+describe("the checks that kubeadm would run after the installation", () => {
+  const programs = {
+    nproc: "echo 1",
+    getconf: "echo 4096",
+    stat: "echo tmpfs",
+    ss: `[[ $* != *:2379 ]] || echo 'LISTEN 0 128 *:2379 *:* users:(("etcd",pid=9,fd=7))'`,
+  };
+  function check(name: string, ignorePreflightErrors: string[], before = "") {
+    const { controlPlane } = nodeRequirements({
+      stackedEtcd: true,
+      colocated: false,
+      options: { ignorePreflightErrors },
+    });
+    const options = { libraries: ["host/preflight"], input: preflightFiles([], controlPlane), programs, before };
+    return shell(`node_has_traces() { false; }; preflight_${name}`, options);
+  }
+
+  test.each([
+    ["cpu", "numcpu", "1 CPU"],
+    ["memory", "Mem", "16 MiB"],
+    ["cgroups", "SystemVerification", "cgroup v1"],
+    ["ports", "Port-2379", "2379 (etcd)"],
+  ])("%s fails on a new machine, unless %s is ignored", (name, ignored, found) => {
+    expect(check(name, [])).toMatchObject({ status: 1, stderr: expect.stringContaining(found) });
+    const accepted = [check(name, [ignored]), check(name, ["all"]), check(name, [], 'touch "$STATE/member"')];
+    expect(accepted.map(({ status }) => status)).toEqual([0, 0, 0]);
+  });
 });

@@ -86,7 +86,7 @@ test("a component whose CA is rejected does not become the owner, so the real ow
   const there = new Elsewhere({
     haproxy: ":",
     ss: ":",
-    socat: "echo '3 control-planes 1 cp-1 10.0.0.11 2'",
+    socat: "cat >/dev/null; echo '3 control-planes 1 cp-1 10.0.0.11 2'",
     curl: "exit 60",
   });
   const owner = (component: string) => `lb-1\n${instance}\n${component}\n`;

@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { downState, haproxyConfig } from "../../../../components/load-balancer/haproxy";
 import { keepalivedConfig } from "../../../../components/load-balancer/keepalived";
@@ -94,13 +92,11 @@ test("keepalived keeps a removed peer while that peer is still running, and drop
 
 /** Returns the error, if any, for a machine on which an unmanaged HAProxy or NGINX listens on these ports. */
 function refusedFor(kind: string, ...ports: number[]): string {
-  const script = readFileSync(join(__dirname, "../../../../components/load-balancer/load-balancer.sh"), "utf8");
   const line = (program: string, port: number) => `echo 'LISTEN 0 128 *:${port} *:* users:(("${program}",pid=9,fd=7))'`;
-  const { stderr } = shell(
-    `refuse_used() { ${/refuse_used\(\) \{\n([\s\S]*?)\n\}/.exec(script)?.[1]}\n}
-     service_drop_in() { echo /nowhere; }; refuse_used ${kind}`,
-    { programs: { ss: [line("sshd", 22), ...ports.map((port) => line(kind, port))].join("\n") } },
-  );
+  const { stderr } = shell(`service_drop_in() { echo /nowhere; }; ports_refuse_used ${kind}`, {
+    libraries: ["load-balancer/ports"],
+    programs: { ss: [line("sshd", 22), ...ports.map((port) => line(kind, port))].join("\n") },
+  });
   return stderr;
 }
 

@@ -1,0 +1,46 @@
+// What each role requires of a new machine. Both `pulumi up` and `kubeadm-ha check` verify these requirements.
+
+import type { HostRequirements } from "../host/host";
+import { clusterRanges } from "../kubeadm/ranges";
+import { Cni } from "../network/network";
+import {
+  apiPort,
+  controllerManagerPort,
+  etcdClientPort,
+  etcdPeerPort,
+  kubeletPort,
+  schedulerPort,
+  vxlanPort,
+} from "../util/ports";
+import type { KubeadmClusterArgs } from "./args";
+
+const etcdPorts = [etcdClientPort, etcdPeerPort];
+const tcp = (port: number): string => `${port}/tcp`;
+const isFree = (port: number): string => `Port-${port}`;
+
+export const etcdRequirements: HostRequirements = { ports: etcdPorts.map(tcp) };
+
+interface Layout {
+  stackedEtcd: boolean;
+  colocated: boolean;
+  options: Pick<KubeadmClusterArgs, "cni" | "podCidr" | "ignorePreflightErrors">;
+}
+
+export function nodeRequirements({
+  stackedEtcd,
+  colocated,
+  options,
+}: Layout): Record<"controlPlane" | "worker", HostRequirements> {
+  const flannelCidrs = options.cni === Cni.None ? undefined : clusterRanges(options).podCidr;
+  const ignored = (options.ignorePreflightErrors ?? []).map((name) => name.toLowerCase());
+  const node = (ports: number[], checks: string[]): HostRequirements => ({
+    ports: [...ports.map(tcp), tcp(kubeletPort), ...(flannelCidrs === undefined ? [] : [`${vxlanPort}/udp`])],
+    flannelCidrs,
+    kubeadmChecks: ["SystemVerification", isFree(kubeletPort), ...checks].filter(
+      (name) => !ignored.includes("all") && !ignored.includes(name.toLowerCase()),
+    ),
+  });
+  const etcd = stackedEtcd ? etcdPorts : [];
+  const exclusive = [...(colocated ? [] : [apiPort]), ...etcd, controllerManagerPort, schedulerPort];
+  return { controlPlane: node([apiPort, ...etcd], ["NumCPU", "Mem", ...exclusive.map(isFree)]), worker: node([], []) };
+}

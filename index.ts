@@ -6,10 +6,13 @@ import { sourceOf } from "./stacks/program/machine-providers";
 import { inStack, membersOf } from "./stacks/program/members";
 import { keepSecret, keepSecretInStack } from "./stacks/program/secret-propagation";
 
-/** Converts the stack configuration into a cluster, and returns the stack's outputs. */
-async function program(): Promise<Record<string, unknown>> {
+/**
+ * Converts the stack configuration into a cluster, and returns the stack's outputs.
+ * `directory` holds the stack configurations. A project that `kubeadm-ha init` created passes its own folder.
+ */
+async function program(directory?: string): Promise<Record<string, unknown>> {
   const stack = pulumi.getStack();
-  const config = readConfig();
+  const config = readConfig(directory);
   const { machines, cluster: options, authorities, giveUp, secrets } = config;
   const kept = keepSecret(secrets);
   keepSecretInStack(secrets);

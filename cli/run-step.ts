@@ -8,12 +8,16 @@ import { type CommandResult, type OwnLogin, onMachine, withEach } from "./ssh";
 import { hasMember } from "./status/facts";
 
 /** A script that a CLI command runs on machines as root. */
-export interface MachineStep {
+export interface MachineStep<Machine = Reached> {
   kind: ScriptKind;
   /** The script's arguments. They must not contain secrets. */
   args?: string[];
   /** The time limit on the machine, in seconds. */
   deadline: number;
+  /** The total time limit in seconds, including the time to connect. The default is 20 s more than `deadline`. */
+  limit?: number;
+  /** Returns the script's input files for one machine. */
+  input?: (machine: Machine) => Record<string, string>;
 }
 
 /** A machine and its SSH login. */
@@ -28,12 +32,21 @@ export interface Reached {
  * Runs a script on machines over SSH, with the same wrapper and shell libraries that `pulumi up` uses. Returns the
  * results in the order of `machines`.
  */
-export function runStep(machines: Reached[], { kind, args = [], deadline }: MachineStep): Promise<CommandResult[]> {
+export function runStep<Machine extends Reached>(
+  machines: Machine[],
+  { kind, args = [], deadline, limit = deadline + 20, input }: MachineStep<Machine>,
+): Promise<CommandResult[]> {
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);
   return withEach(machines, (machine) => {
-    const step = renderStep({ script, sources, input: {}, deadline, remote: { id, instanceId: machine.name } });
-    return onMachine(machine.ssh, { text: `set -- ${args.map(quote).join(" ")}\n${step}`, limit: deadline + 20 });
+    const step = renderStep({
+      script,
+      sources,
+      input: input?.(machine) ?? {},
+      deadline,
+      remote: { id, instanceId: machine.name },
+    });
+    return onMachine(machine.ssh, { text: `set -- ${args.map(quote).join(" ")}\n${step}`, limit });
   });
 }
 

@@ -1,5 +1,5 @@
-import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { execFile, spawn } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
@@ -99,6 +99,29 @@ export function onMachine(login: SshRoute | OwnLogin, { text, limit, content }: 
     child.stdin.on("error", () => {}).write(`echo '${outputMarker}'\n${text}`);
     if (content) content.pipe(child.stdin);
     else child.stdin.end();
+  });
+}
+
+/**
+ * Returns the unverified host key that a machine offers, or an empty key and ssh's error. It does not log in to the
+ * machine. Unlike ssh-keyscan, it works through a bastion host, whose own key is verified.
+ */
+export function offeredHostKey(route: SshRoute): Promise<{ key: string; stderr: string }> {
+  const cwd = filesOf(route);
+  const file = join(cwd, "offered");
+  const options = [
+    `ConnectTimeout=${connectLimit}`,
+    "StrictHostKeyChecking=accept-new",
+    "UserKnownHostsFile=offered",
+    "PreferredAuthentications=none",
+    "HostKeyAlgorithms=ssh-ed25519,ecdsa-sha2-nistp256,ecdsa-sha2-nistp384,ecdsa-sha2-nistp521,rsa-sha2-256",
+  ];
+  const args = ["-c", stepLogin, library, "15", ...options.flatMap((option) => ["-o", option]), "machine", "true"];
+  return new Promise((resolve) => {
+    execFile("bash", args, { cwd }, (_error, _stdout, stderr) => {
+      const key = existsSync(file) ? readFileSync(file, "utf8").trim().replace(/^\S+ /, "") : "";
+      resolve({ key, stderr: printable(stderr) });
+    }).stdin?.end();
   });
 }
 

@@ -1,5 +1,5 @@
-import { spawn } from "node:child_process";
 import type { ListedCluster } from "../components/remote/inventory";
+import { pulumi } from "./pulumi";
 
 /** Selects the cluster that a command operates on. */
 export interface ClusterChoice {
@@ -54,22 +54,4 @@ export function chooseCluster<Cluster extends { name: string }>(clusters: Cluste
       ? `the stack has several clusters; select one with --cluster: ${names}`
       : `the stack has no cluster "${name}"; expected one of: ${names}`,
   );
-}
-
-/** Runs the Pulumi CLI and returns its output. It inherits the working directory and environment of this process. */
-function pulumi(args: string[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = spawn("pulumi", args, { stdio: ["ignore", "pipe", "pipe"] });
-    const [out, problems]: [Buffer[], Buffer[]] = [[], []];
-    child.stdout.on("data", (part) => out.push(part));
-    child.stderr.on("data", (part) => problems.push(part));
-    child.once("error", () =>
-      reject(new Error("pulumi was not found in PATH; it is needed to read the stack's state")),
-    );
-    child.once("close", (status) => {
-      if (status === 0) return resolve(`${Buffer.concat(out)}`);
-      const message = `${Buffer.concat(problems)}`.trim().replace(/^error: /, "");
-      reject(new Error(`'pulumi ${args.join(" ")}' exited with status ${status}: ${message}`));
-    });
-  });
 }

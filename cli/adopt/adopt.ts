@@ -1,10 +1,10 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { Command } from "../command";
 import { failures, runStep } from "../run-step";
-import { type CommandResult, type OwnLogin, onMachine } from "../ssh";
-import { clusterFacts, type NodeFacts, nodeFacts } from "./facts";
+import type { CommandResult, OwnLogin } from "../ssh";
+import { newStackPath } from "../stack-config";
+import { clusterFacts, collectFacts, type NodeFacts, nodeFacts } from "./facts";
 import { type InspectedMachine, type Machine, machinesOf, problemsOf } from "./machines";
 import { stackFile } from "./stack-file";
 
@@ -24,9 +24,6 @@ how the machines differ from the configuration that kubeadm-ha would generate.
 Exit status: 0 if the cluster was adopted, 1 if it cannot be adopted.
 `;
 
-/** The timeout for inspecting one machine, in seconds. */
-const limit = 60;
-
 export const adopt: Command = {
   summary: "adopt an existing cluster that was created with kubeadm",
   usage,
@@ -43,8 +40,7 @@ export const adopt: Command = {
       throw new Error(
         "expected --stack STACK and the address of one control-plane node; see 'kubeadm-ha adopt --help'",
       );
-    const file = join("stacks", `Pulumi.${stack}.yaml`);
-    if (existsSync(file)) throw new Error(`${file} already exists; choose a different stack name, or move the file`);
+    const file = newStackPath(stack);
     if (!existsSync("stacks"))
       throw new Error(
         "the current directory has no stacks/ folder; run this command in a clone of the kubeadm-ha repository",
@@ -86,11 +82,6 @@ export const adopt: Command = {
     return 0;
   },
 };
-
-function collectFacts(login: OwnLogin, ...words: string[]): Promise<CommandResult> {
-  const script = readFileSync(join(__dirname, "collect-facts.sh"), "utf8");
-  return onMachine(login, { text: `set -- ${words.join(" ")}\n${script}`, limit });
-}
 
 function factsOrError({ stdout, stderr }: CommandResult): NodeFacts | string {
   return nodeFacts(stdout) ?? (stderr.split("\n").pop() || "the connection closed without an error message");

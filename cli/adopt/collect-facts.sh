@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
-# Collects facts about a node of an existing kubeadm cluster for `kubeadm-ha adopt`. Changes nothing.
+# Collects facts about a machine for `kubeadm-ha adopt` and `kubeadm-ha init`. Changes nothing.
 #
-#   collect-facts.sh [cluster]      cluster: also read the Nodes and the configuration (on a control-plane node)
+#   collect-facts.sh [cluster|host]
+#
+# cluster: also read the Nodes and the configuration, on a control-plane node. host: also describe the operating system
+# and the networks.
 #
 # Prints one line per fact, as KIND VALUE…. The last line is `end`. Never prints a private key.
 set -euo pipefail
@@ -77,11 +80,27 @@ collect_cluster() {
   done
 }
 
+# Prints "hostname NAME", "kernel RELEASE", "system ID VERSION", "address CIDR" for each address, "route CIDR" for each
+# route, and "containerd distribution" if the distribution's own package is installed.
+collect_host() {
+  local ID="" VERSION_ID=""
+  # shellcheck source=/dev/null
+  [ ! -f /etc/os-release ] || . /etc/os-release
+  printf '%s\n' "hostname $(uname -n)" "kernel $(uname -r)" "system $ID $VERSION_ID"
+  # IPv6 privacy addresses change regularly, so a node cannot use them.
+  ip -o address show scope global | awk '!/ temporary / { print "address", $4 }'
+  { ip -4 route show && { ip -6 route show || true; }; } | awk '$1 ~ /\// { print "route", $1 }'
+  if [[ $(dpkg-query -s containerd 2>/dev/null) == *"ok installed"* ]] || rpm -q containerd >/dev/null 2>&1; then
+    echo "containerd distribution"
+  fi
+}
+
 main() {
   collect_software
   collect_host_key
   collect_control_plane
   [ "${1:-}" != cluster ] || collect_cluster
+  [ "${1:-}" != host ] || collect_host
   echo end
 }
 

@@ -1,4 +1,14 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { parse } from "yaml";
+import type { SshRoute } from "../../components/remote/ssh-files";
+import { type CommandResult, type OwnLogin, onMachine } from "../ssh";
+
+/** Runs collect-facts.sh on a machine. `more` selects additional facts. */
+export function collectFacts(login: SshRoute | OwnLogin, more?: "cluster" | "host"): Promise<CommandResult> {
+  const script = readFileSync(join(__dirname, "collect-facts.sh"), "utf8");
+  return onMachine(login, { text: `set -- ${more ?? ""}\n${script}`, limit: 60 });
+}
 
 /** The facts that `cli/adopt/collect-facts.sh` collects on a node. */
 export interface NodeFacts {

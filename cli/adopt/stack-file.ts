@@ -1,10 +1,7 @@
-import { Document } from "yaml";
 import { dnsAddress, isSameHost } from "../../components/util/addresses";
+import { renderStackConfig, staticMachinesConfig } from "../stack-config";
 import type { ClusterFacts, Json, NodeFacts } from "./facts";
 import type { Machine } from "./machines";
-
-const heading = (name: string) => ` yaml-language-server: $schema=schema.json
- The cluster ${name} as 'kubeadm-ha adopt' found it. Some settings are immutable; see docs/concepts.md for the list.`;
 
 /** Renders the stack configuration file that describes the existing cluster. */
 export function stackFile(
@@ -19,24 +16,12 @@ export function stackFile(
   const [controlPlanes, workers] = [true, false].map((is) =>
     machines.filter(({ controlPlane }) => controlPlane === is),
   );
-  const document = new Document({
-    config: {
-      "kubeadm-ha:machines": withoutEmpty({
-        source: "static",
-        ssh: withoutEmpty(ssh),
-        controlPlanes: controlPlanes.map(listed),
-        workerPools: workers.length > 0 ? [{ name: "general", machines: workers.map(listed) }] : undefined,
-      }),
-      "kubeadm-ha:cluster": withoutEmpty({
-        ...clusterOf(cluster, controlPlanes),
-        cloudProvider: machines.some((each) => inspected[each.name].kubeletFlags["cloud-provider"] === "external")
-          ? "external"
-          : undefined,
-      }),
-    },
-  });
-  document.commentBefore = heading(name);
-  return document.toString({ lineWidth: 0 });
+  const external = machines.some((each) => inspected[each.name].kubeletFlags["cloud-provider"] === "external");
+  const config = {
+    machines: staticMachinesConfig(ssh, controlPlanes.map(listed), workers.map(listed)),
+    cluster: { ...clusterOf(cluster, controlPlanes), cloudProvider: external ? "external" : undefined },
+  };
+  return renderStackConfig(config, `The cluster ${name} as 'kubeadm-ha adopt' found it.`);
 }
 
 /** kubeadm's default Service CIDR. */

@@ -17,18 +17,18 @@ export const stacksDirectory = join(__dirname, __filename.endsWith(".ts") ? ".."
  * Reads and validates the stack configuration, and finds the secret values in it. Throws one error that lists every
  * problem, with secrets masked.
  */
-export function readConfig(): Config & { secrets: SecretText[] } {
+export function readConfig(directory = stacksDirectory): Config & { secrets: SecretText[] } {
   const project = pulumi.getProject();
   const namespace = `${project}:`;
   const all = Object.entries(pulumi.runtime.allConfig());
   const own = all.filter(([key]) => key.startsWith(namespace));
   const others = all.filter(([key]) => !key.startsWith(namespace));
   const [values, unread] = parsed(own.map(([key, text]) => [key.slice(namespace.length), text]));
-  const written = writtenIn(stacksDirectory, pulumi.getStack(), project);
+  const written = writtenIn(directory, pulumi.getStack(), project);
   const secrets = Object.entries(values)
     .filter(([key]) => isConfigSecret(`${namespace}${key}`))
     .flatMap(([key, value]) => secretTexts(key, value, written(key)));
-  const placed = placeMachines(values, stacksDirectory);
+  const placed = placeMachines(values, directory);
   const problems = [...unread, ...placed.unread, ...namedProblems(secrets), ...environmentProblems()];
   try {
     return { ...checkConfig(placed.raw, problems, Object.fromEntries(others), placed.file), secrets };

@@ -21,10 +21,19 @@ describe("the package, installed in a user's project", () => {
   });
   afterAll(() => project.end());
 
-  test("contains the compiled code, scripts and documents, but not the lab, tests or stack program", async () => {
+  test("contains the compiled code, scripts and documents, but not the tests or the lab's tools", async () => {
     const files = (await project.run(["find", project.package, "-type", "f", "-printf", "%P\n"])).trim().split("\n");
-    const others = files.filter((file) => !/^dist\/(cli|components|plugin|policies)\//.test(file)).sort();
-    expect(others).toEqual(["CHANGELOG.md", "LICENSE", "README.md", "package.json", "stacks/schema.json"]);
+    const others = files
+      .filter((file) => !/^dist\/(cli|components|lab\/machines|plugin|policies|stacks)\//.test(file))
+      .sort();
+    expect(others).toEqual([
+      "CHANGELOG.md",
+      "LICENSE",
+      "README.md",
+      "dist/index.js",
+      "package.json",
+      "stacks/schema.json",
+    ]);
     expect(files).toEqual(expect.arrayContaining(["dist/components/index.js", "dist/components/index.d.ts"]));
     expect(files).toEqual(expect.arrayContaining(["dist/components/control-plane/join.sh"]));
     expect(files).toEqual(expect.arrayContaining(["dist/plugin/schema.json", "dist/plugin/PulumiPlugin.yaml"]));

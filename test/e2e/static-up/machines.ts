@@ -29,7 +29,7 @@ export async function provideMachines(
 ): Promise<(machine: Any) => Promise<Any>> {
   // Create the stack first, because lab/pulumi refuses to create a stack whose containers already exist.
   await lab.pulumi("config");
-  const { subnet, controlPlanes, loadBalancers } = lab.configured;
+  const { subnet, controlPlanes, loadBalancers = [] } = lab.configured;
   const env = await labEnvironment(lab.stack);
   const { engine, image, bundle } = lab.facts;
   const make = (words: string[], input: Record<string, string>) =>

@@ -32,8 +32,9 @@ const layers = [
   subjects.map((folder) => `components/${folder}/`),
   ["components/cluster/", "components/machines/aws/"],
   ["components/"],
-  ["cli/", "lab/", "plugin/", "policies/"],
+  ["lab/", "plugin/", "policies/"],
   ["stacks/program/"],
+  ["cli/"],
   ["index.ts", "tools/"],
 ];
 

@@ -28,10 +28,12 @@ describe("shell scripts", () => {
     }
   });
 
-  test("shell/ contains only libraries, and a script loads only from shell/, remote/ and its own folder", () => {
+  test("shell/ contains only libraries, and a component loads only from shell/, remote/ and its own folder", () => {
     for (const file of scripts) {
       const path = stepPath(file);
       if (path.startsWith("shell/")) expect(isLibrary(file), file).toBe(true);
+      // Commands may reuse the libraries of any component.
+      if (path.startsWith("cli/")) continue;
       for (const needed of needs(text(file)))
         expect(["shell", "remote", path.split("/")[0]], `${file} needs ${needed}`).toContain(needed.split("/")[0]);
     }

@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# Runs the checks of `kubeadm-ha check` on this machine, all at the same time. Writes only temporary files.
+#
+#   check.sh [CHECK]      CHECK: run only this check
+#
+# Input: role, version, and the files that the loaded libraries list.
+# For each check, prints the line "== CHECK STATUS" and then the check's output. The last line is "== end".
+set -euo pipefail
+
+# shellcheck source=components/shell/load.sh
+. "$(dirname "$0")/../../shell/load.sh"
+load cli/check/host cli/check/network cli/check/sources host/preflight
+
+CHECKS=(host_{identity,role,system,kernel,modules,swap,selinux,clock,disk,fsync} "${PREFLIGHT_CHECKS[@]/#/preflight_}"
+  network_{cidrs,cni,dns,reachability,balancer,virtual_ip} sources_{software,kubernetes_repository,docker_repository}
+  sources_registries)
+# The time limit for each check, in seconds.
+LIMIT=8
+
+main() {
+  local check status
+  local -A pids
+  if [ $# = 1 ]; then
+    "$1"
+    return
+  fi
+  for check in "${CHECKS[@]}"; do
+    timeout -k 1 "$LIMIT" bash "$0" "$check" >"$INPUT/$check.out" 2>&1 9>&- &
+    pids[$check]=$!
+  done
+  for check in "${CHECKS[@]}"; do
+    status=0
+    wait "${pids[$check]}" || status=$?
+    printf '== %s %s\n%s\n' "${check#*_}" "$status" "$(cat "$INPUT/$check.out")"
+  done
+  echo "== end"
+}
+
+main "$@" </dev/null

@@ -1,0 +1,106 @@
+#!/usr/bin/env bash
+# Checks the operating system and the disks for `kubeadm-ha check`. Sourced, never run.
+# Input: the same as for host/prepare.sh; kubeadm.yaml; etcd-directory, if the machine will run etcd.
+load host/preflight host/kernel host/swap host/selinux shell/host/boot shell/host/clock shell/kube/node
+load shell/software/install
+
+HOST_ROLE=$(cat "$INPUT/role")
+
+# host_advise FOUND EXPECTED FIX: reports a problem that does not make `pulumi up` fail.
+host_advise() {
+  printf 'warning: %s\n  expected: %s\n  to do: %s\n' "$@"
+}
+
+host_is_node() {
+  [ "$HOST_ROLE" = control-plane ] || [ "$HOST_ROLE" = worker ]
+}
+
+host_is_new_node() {
+  host_is_node && preflight_is_new
+}
+
+# Prints the values that are compared between the machines.
+host_identity() {
+  echo "machine-id $(cat /etc/machine-id 2>/dev/null || true)"
+  # A container reports the UUID of its host.
+  boot_in_container || echo "product-uuid $(cat /sys/class/dmi/id/product_uuid 2>/dev/null || true)"
+  echo "time $(date +%s)"
+}
+
+host_role() {
+  case $HOST_ROLE in
+    load-balancer) instance_refuse_other_role "a load balancer" member "a cluster node" etcd "a member of an external etcd" ;;
+    etcd) preflight_role etcd ;;
+    *) preflight_role node ;;
+  esac
+  [ "$HOST_ROLE" != control-plane ] || node_refuse_worker
+  ! host_is_new_node || software_refuse_foreign_node
+}
+
+host_system() {
+  FIX="use a distribution with systemd, and install iproute2" require_programs systemctl ip ss
+  [ "$HOST_ROLE" = load-balancer ] || preflight_system
+}
+
+host_kernel() {
+  ! host_is_new_node || node_refuse_old_kernel "$INPUT/kubeadm.yaml"
+}
+
+host_modules() {
+  [ -e /proc/sys/net/bridge ] || modprobe --dry-run br_netfilter 2>/dev/null ||
+    kernel_installs_modules "$INSTALL_MODE" || kernel_refuse_missing_module
+}
+
+host_swap() {
+  host_is_node || return 0
+  # In all other cases, `pulumi up` disables swap.
+  if [ "$INSTALL_MODE" = preinstalled ] || boot_in_container; then swap_refuse; fi
+}
+
+host_selinux() {
+  if host_is_node && grep -qsx refuse "$INPUT/selinux"; then selinux_await refuse; fi
+}
+
+host_clock() {
+  if [ -f "$INPUT/no-time-sync" ] || boot_in_container; then return; fi
+  # In these two cases, `pulumi up` installs a missing service.
+  [ "$INSTALL_MODE" = packages ] || [ "$HOST_ROLE" = load-balancer ] || clock_require_service
+  ! clock_service || clock_synchronised >/dev/null ||
+    host_advise "the clock of $(hostname) is not synchronized" "a synchronized clock; 'pulumi up' waits 180 s for it" \
+      "check with 'timedatectl timesync-status' or 'chronyc sources' that the machine reaches its time servers"
+}
+
+# host_existing PATH: prints PATH, or its nearest parent directory that exists.
+host_existing() {
+  local path=$1
+  until [ -d "$path" ]; do path=$(dirname "$path"); done
+  echo "$path"
+}
+
+host_disk() {
+  local path paths=() free mount
+  ! host_is_node || paths=(/var/lib/containerd /var/lib/kubelet)
+  [ ! -f "$INPUT/etcd-directory" ] || paths+=("$(cat "$INPUT/etcd-directory")")
+  while read -r free mount; do
+    [ "$free" -ge 5120 ] ||
+      host_advise "$mount on $(hostname) has $free MiB free" "at least 5 GiB for images, logs and etcd" \
+        "enlarge the file system, or delete unused files"
+  done < <(for path in "${paths[@]}"; do df -Pm "$(host_existing "$path")" | awk 'NR > 1 { print $4, $6 }'; done | sort -uk2)
+}
+
+# Measures synchronous writes of the size of an etcd log entry. https://etcd.io/docs/v3.6/op-guide/hardware/#disks
+host_fsync() {
+  local directory file begun milliseconds writes=100
+  [ -f "$INPUT/etcd-directory" ] || return 0
+  directory=$(host_existing "$(cat "$INPUT/etcd-directory")")
+  file=$(mktemp -p "$directory" .kubeadm-ha-check.XXXXXX)
+  # Delete the open file at once, so that it does not remain if this script is killed.
+  exec 8>"$file"
+  rm "$file"
+  begun=$(date +%s%3N)
+  timeout 4 dd if=/dev/zero of=/dev/fd/8 bs=2300 count="$writes" oflag=dsync status=none || [ $? = 124 ]
+  milliseconds=$((($(date +%s%3N) - begun) / writes))
+  [ "$milliseconds" -lt 10 ] ||
+    host_advise "a synchronous write to $directory on $(hostname) takes at least $milliseconds ms on average" \
+      "less than 10 ms, because slow writes cause etcd leader elections" "put etcd.dataDir on an SSD that is not shared"
+}

@@ -1,0 +1,106 @@
+// Builds the input files of check.sh with the functions that `pulumi up` uses for its own scripts.
+
+import { nodeHostOptions } from "../../components/cluster/hosts";
+import { etcdRequirements, nodeRequirements } from "../../components/cluster/requirements";
+import { isColocated } from "../../components/cluster/validation/plan";
+import { type HostRequirements, hostFiles, preflightFiles } from "../../components/host/host";
+import { InstallMode } from "../../components/host/options";
+import { softwareFiles } from "../../components/host/software-files";
+import { kubeProxyConfiguration, networking } from "../../components/kubeadm/cluster-configuration";
+import { documents } from "../../components/kubeadm/configuration";
+import { defaultDataDir } from "../../components/kubeadm/etcd-flags";
+import { type Release, releaseOf, sandboxImage } from "../../components/kubeadm/versions/supported";
+import { keepalivedConfig } from "../../components/load-balancer/keepalived";
+import { LoadBalancerKind } from "../../components/load-balancer/options";
+import { Cni } from "../../components/network/network";
+import type { Role } from "../../components/remote/inventory";
+import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort } from "../../components/util/ports";
+import { membersOf } from "../run-step";
+import { runsBalancer } from "../status/facts";
+import type { Target, TargetMachine } from "./target";
+
+type Files = Record<string, string>;
+
+/** Returns a function that builds the input files for one machine of the target. */
+export function inputOf({ machines, options }: Target): (machine: TargetMachine) => Files {
+  const withRole = (role: Role): TargetMachine[] => machines.filter((machine) => machine.role === role);
+  const { install = { mode: InstallMode.Preinstalled }, kubernetesVersion, endpointName, imageRepository } = options;
+  const colocated = isColocated({ loadBalancers: withRole("load-balancer"), options });
+  const balancers = machines.filter((machine) => runsBalancer({ colocated }, machine));
+  const members = membersOf({ machines, etcdEndpoints: options.etcdEndpoints });
+  const nodes = nodeRequirements({ stackedEtcd: members[0]?.role === "control-plane", colocated, options });
+  const requirements: Record<Role, HostRequirements> = {
+    "control-plane": nodes.controlPlane,
+    worker: nodes.worker,
+    etcd: etcdRequirements,
+    "load-balancer": { ports: [`${apiPort}/tcp`] },
+  };
+  const release = releaseOf(kubernetesVersion) as Release;
+  const sandbox = sandboxImage(release, imageRepository);
+  const common = {
+    ...hostFiles(nodeHostOptions(install)),
+    // No check needs the registry passwords.
+    ...softwareFiles({
+      install: { ...install, registries: [] },
+      sandboxImage: sandbox,
+      etcdTag: release.etcd,
+      controlPlane: false,
+    }),
+    ...(endpointName === undefined ? {} : { "looks-up": endpointName }),
+    version: kubernetesVersion,
+    "kubeadm.yaml": documents(networking(options), kubeProxyConfiguration(options)),
+    registries: registryLines(
+      [sandbox, ...(options.cni === Cni.None ? [] : [release.flannel])],
+      install.registryMirrors,
+    ),
+  };
+  return (machine) => {
+    const { name, role, address, secondAddress } = machine;
+    const isBalancer = balancers.includes(machine);
+    const vrrpAddresses = colocated && isBalancer ? balancers.map((each) => each.address) : [];
+    // A load balancer machine listens on all addresses, so a router may translate its address.
+    const own = role === "load-balancer" ? [] : [address, secondAddress];
+    return {
+      ...{ ...common, name, role, address },
+      ...preflightFiles(own, { ...requirements[role], vrrpAddresses }),
+      ...(members.includes(machine) && { "etcd-directory": options.etcd?.dataDir ?? defaultDataDir }),
+      ...(isBalancer && balancerFiles(machine, balancers, options)),
+      targets: machines
+        .filter((other) => other !== machine)
+        .flatMap((other) =>
+          portsBetween(machine, other, members).map((port) => `${other.name} ${other.address} ${port}`),
+        )
+        .join("\n"),
+    };
+  };
+}
+
+/** One line for each registry of the images: the URL of its mirror, if it has one, and its own URL. */
+function registryLines(images: string[], mirrors: Record<string, string> = {}): string {
+  const hosts = new Set(images.map((image) => image.split("/")[0]));
+  return [...hosts].map((host) => `${mirrors[host] ?? ""} https://${host}/v2/`.trim()).join("\n");
+}
+
+function balancerFiles(machine: TargetMachine, all: TargetMachine[], { loadBalancer = {} }: Target["options"]): Files {
+  const { kind = LoadBalancerKind.HaProxy, virtualAddress, virtualRouterId } = loadBalancer;
+  if (virtualAddress === undefined) return { balancer: kind };
+  const peers = all.filter((other) => other !== machine).map(({ address }) => address);
+  return {
+    balancer: `${kind} ${virtualAddress} ${loadBalancer.interface ?? ""}`,
+    "keepalived.conf": keepalivedConfig({ address: machine.address, peers, virtualAddress, virtualRouterId }),
+    // The scripts recognize a load balancer on a control-plane node by this file.
+    ...(machine.role === "control-plane" && { "check-node.sh": "" }),
+  };
+}
+
+/** The TCP ports of `to` that `from` must reach, as listed in docs/requirements.md. */
+function portsBetween(from: TargetMachine, to: TargetMachine, members: TargetMachine[]): number[] {
+  const isControlPlane = from.role === "control-plane";
+  const needed: [number, boolean][] = [
+    [apiPort, from.role !== "etcd" && ["control-plane", "load-balancer"].includes(to.role)],
+    [etcdClientPort, members.includes(to) && (isControlPlane || members.includes(from))],
+    [etcdPeerPort, members.includes(to) && members.includes(from)],
+    [kubeletPort, isControlPlane && ["control-plane", "worker"].includes(to.role)],
+  ];
+  return needed.flatMap(([port, is]) => (is ? [port] : []));
+}

@@ -1,0 +1,95 @@
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { ListedMachine, Role } from "../../components/remote/inventory";
+import { checkConfig, parsed } from "../../stacks/program/config";
+import type { StaticConfig } from "../../stacks/program/machine-providers/static/schema";
+import { placeMachines } from "../../stacks/program/machines-file";
+import type { Config } from "../../stacks/program/schema";
+import { secretTexts, withoutTexts, writtenIn } from "../../stacks/program/secrets";
+import { pulumi } from "../pulumi";
+import { type ClusterChoice, chooseCluster, clustersIn, stateOf } from "../stack";
+
+export interface TargetMachine extends ListedMachine {
+  secondAddress?: string;
+}
+
+/** The machines to check, and the settings of their cluster. */
+export interface Target {
+  machines: TargetMachine[];
+  options: Config["cluster"];
+  /** Replaces the stack's secret values in a message. */
+  mask(text: string): string;
+}
+
+/**
+ * Reads static machines from the stack configuration, so that they can be checked before the first update. All other
+ * machines are known only after the Pulumi program has run, so they are read from the state.
+ */
+export async function targetOfStack(choice: ClusterChoice): Promise<Target> {
+  const stack = choice.stack ?? (await pulumi(["stack", "--show-name"])).trim();
+  const entries = Object.entries<{ value: string; secret: boolean }>(
+    JSON.parse(await pulumi(["config", "--json", "--show-secrets", "--stack", stack])),
+  );
+  const [project] = entries.find(([key]) => key.endsWith(":machines"))?.[0].split(":") ?? [];
+  const own = entries.flatMap(([key, entry]) =>
+    key.startsWith(`${project}:`) ? [{ key: key.slice(project.length + 1), ...entry }] : [],
+  );
+  const [values, unread] = parsed(own.map(({ key, value }) => [key, value]));
+  const directory = join(projectDirectory(process.cwd()), "stacks");
+  const placed = placeMachines(values, directory);
+  const { source } = (placed.raw.machines ?? {}) as { source?: string };
+  if (source !== "static" && placed.unread.length === 0)
+    return targetOfState(await stateOf(stack, "--show-secrets"), choice);
+  const written = writtenIn(directory, stack.replace(/.*\//, ""), project);
+  const secrets = own.flatMap(({ key, secret }) => (secret ? secretTexts(key, values[key], written(key)) : []));
+  const mask = (text: string): string => withoutTexts(text, secrets);
+  try {
+    return { ...targetOfConfig(checkConfig(placed.raw, [...unread, ...placed.unread], {}, placed.file)), mask };
+  } catch (error) {
+    throw new Error(mask((error as Error).message));
+  }
+}
+
+function projectDirectory(from: string): string {
+  return existsSync(join(from, "Pulumi.yaml")) || dirname(from) === from ? from : projectDirectory(dirname(from));
+}
+
+/** Converts a validated configuration with static machines. */
+export function targetOfConfig(config: Config): Target {
+  const { ssh, controlPlanes, workerPools, loadBalancers, etcd } = config.machines as StaticConfig;
+  const key = { privateKey: config.sshPrivateKey ?? "", privateKeyPassphrase: config.sshPrivateKeyPassphrase };
+  const { sshProxyPrivateKey: privateKey, sshProxyPrivateKeyPassphrase: privateKeyPassphrase } = config;
+  const proxy = ssh.proxy && {
+    ...ssh.proxy,
+    ...(privateKey === undefined ? key : { privateKey, privateKeyPassphrase }),
+  };
+  const withRole = (role: Role, list: StaticConfig["etcd"]): TargetMachine[] =>
+    list.map(({ name, address, privateAddress, secondAddress, hostKey, user = ssh.user, port = ssh.port }) => ({
+      ...{ name, role, secondAddress },
+      address: privateAddress ?? address,
+      ssh: { login: { host: address, user, port, hostKey, ...key }, proxy },
+    }));
+  const machines = [
+    ...withRole("control-plane", controlPlanes),
+    ...workerPools.flatMap((pool) => withRole("worker", pool.machines)),
+    ...withRole("load-balancer", loadBalancers),
+    ...withRole("etcd", etcd),
+  ];
+  return { machines, options: config.cluster, mask: (text) => text };
+}
+
+/** Reads a cluster from a state that was exported with `--show-secrets`. */
+export function targetOfState(text: string, { cluster }: ClusterChoice): Target {
+  const state: { deployment: { resources: { type: string; urn: string; inputs?: object }[] } } = JSON.parse(text);
+  const { name, machines } = chooseCluster(clustersIn(state), cluster);
+  const { inputs } = state.deployment.resources.find(({ urn }) => urn.endsWith(`:KubeadmCluster::${name}`)) ?? {};
+  if (inputs === undefined) throw new Error(`the state has no settings for the cluster ${name}; run 'pulumi up'`);
+  const secrets: ReturnType<typeof secretTexts> = [];
+  const options = JSON.parse(JSON.stringify(inputs), (key, value) => {
+    if (typeof value?.plaintext !== "string") return value;
+    const plain = JSON.parse(value.plaintext);
+    secrets.push(...secretTexts("cluster", { [key]: plain }, undefined));
+    return plain;
+  });
+  return { machines, options, mask: (message) => withoutTexts(message, secrets) };
+}

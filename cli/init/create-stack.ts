@@ -1,0 +1,75 @@
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { checkConfig } from "../../stacks/program/config";
+import { checkMachines, reportText } from "../check/report";
+import { targetOfConfig } from "../check/target";
+import { columns } from "../printable";
+import { pulumi } from "../pulumi";
+import { exists, newStackPath, renderStackConfig } from "../stack-config";
+import { destinationsOf, type Flags, settingsOf, sshKeyOf } from "./flags";
+import { trustedRoutes } from "./host-keys";
+import { inspect } from "./inspect";
+import { missingProjectFiles } from "./project";
+import { chooseConfig } from "./settings";
+
+/** Runs `kubeadm-ha init`, and returns its exit status. */
+export async function createStack(flags: Flags): Promise<number> {
+  const { stack } = flags;
+  const { controlPlanes, workers, bastion } = destinationsOf(flags);
+  const settings = settingsOf(flags);
+  const path = newStackPath(stack);
+  const project = missingProjectFiles();
+  const key = await sshKeyOf(flags);
+
+  const proxy = bastion && (await trustedRoutes([bastion], key, flags))[0].login;
+  const inspected = await inspect(await trustedRoutes([...controlPlanes, ...workers], key, flags, proxy));
+  const { length } = controlPlanes;
+  const config = chooseConfig(
+    { controlPlanes: inspected.slice(0, length), workers: inspected.slice(length), bastion: proxy },
+    settings,
+  );
+  const secrets = { sshPrivateKey: key.privateKey, sshPrivateKeyPassphrase: key.privateKeyPassphrase };
+  // The conversion drops undefined values, as the YAML file does.
+  const target = targetOfConfig(checkConfig(JSON.parse(JSON.stringify({ ...config, ...secrets }))));
+  const rows = target.machines.map(({ name, role, address }, i) => [name, role, address, inspected[i].system]);
+  process.stdout.write(`${columns([["NAME", "ROLE", "ADDRESS", "SYSTEM"], ...rows]).join("\n")}\n\n`);
+  const report = await checkMachines(target);
+  process.stdout.write(reportText(report));
+
+  const schema = exists("stacks/schema.json") ? undefined : "../node_modules/kubeadm-ha/stacks/schema.json";
+  const files = { ...project, [path]: () => renderStackConfig(config, `The cluster ${stack}.`, schema) };
+  await save(stack, files, secrets);
+  const next = [
+    ...(exists("node_modules") ? [] : ["npm install"]),
+    ...(report.ok ? [] : ["kubeadm-ha check"]),
+    "pulumi up",
+  ];
+  const first = report.ok ? "Review the stack configuration" : "Fix the errors above";
+  process.stdout.write(`Wrote ${Object.keys(files).join(", ")}.\n${first}, then run:\n  ${next.join("\n  ")}\n`);
+  return report.ok ? 0 : 1;
+}
+
+/** Writes the files, and creates the stack with its secrets. A failure undoes both, so the command can be repeated. */
+async function save(
+  stack: string,
+  files: Record<string, () => string | Buffer>,
+  secrets: Record<string, string | undefined>,
+): Promise<void> {
+  const written: string[] = [];
+  let created = false;
+  try {
+    if (mkdirSync("stacks", { recursive: true }) !== undefined) written.push("stacks");
+    for (const [file, content] of Object.entries(files)) {
+      writeFileSync(file, content(), { flag: "wx" });
+      written.push(file);
+    }
+    await pulumi(["stack", "init", "--stack", stack]);
+    created = true;
+    for (const [name, value] of Object.entries(secrets))
+      if (value !== undefined) await pulumi(["config", "set", "--stack", stack, "--secret", name], value);
+  } catch (error) {
+    // If the removal fails too, the first error is the one to report.
+    if (created) await pulumi(["stack", "rm", "--yes", "--stack", stack]).catch(() => {});
+    for (const file of written) rmSync(file, { force: true, recursive: true });
+    throw new Error(`cannot create the stack ${stack}; nothing was written: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,54 @@
+import { parseArgs } from "node:util";
+import type { Command } from "../command";
+
+const defaultVersion = "1.37.2";
+
+const usage = `usage: kubeadm-ha init --ssh [USER@]HOST[:PORT],… --virtual-ip ADDRESS [FLAG…]
+
+Inspects your machines over SSH, and creates a Pulumi stack for a new cluster on them. In a clone of kubeadm-ha, the
+command writes stacks/Pulumi.STACK.yaml. In a folder without a Pulumi project, it also writes the project. It stores the
+SSH key as a Pulumi secret, and runs 'kubeadm-ha check'. It changes no machine and overwrites no file.
+
+  --ssh LIST                    the 3, 5 or 7 control-plane nodes. A host without USER@ has the user of the host before
+                                it, or root. The user needs passwordless sudo. ~/.ssh/config is not read
+  --virtual-ip ADDRESS          an unused address in their subnet, which becomes the API endpoint
+  --workers LIST                the worker nodes (default: none, so workloads run on the control-plane nodes)
+  --bastion [USER@]HOST[:PORT]  an SSH jump host that accepts the same key
+  --identity FILE               the SSH private key (default: id_ed25519, id_ecdsa or id_rsa in ~/.ssh)
+  --passphrase-file FILE        the passphrase of an encrypted key (default: prompt for it)
+  --known-hosts FILE            the trusted host keys (default: ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts)
+  --accept-new-host-keys        trust unknown hosts without a prompt; a changed key is still refused
+  --stack STACK                 the name of the new stack (default: prod)
+  --kubernetes-version VERSION  (default: ${defaultVersion})
+  --settings FILE               a YAML file with keys of 'cluster', such as install.proxy, that override the detected
+                                settings. With controlPlaneEndpoint in this file, omit --virtual-ip
+
+Exit status: 0 if the stack is ready for 'pulumi up', 1 if it was created but a machine failed a check, 2 on any other
+error.
+`;
+
+const text = { type: "string" } as const;
+const options = {
+  ssh: { ...text, multiple: true },
+  "virtual-ip": text,
+  workers: { ...text, multiple: true },
+  bastion: text,
+  identity: text,
+  "passphrase-file": text,
+  "known-hosts": text,
+  "accept-new-host-keys": { type: "boolean" },
+  stack: { ...text, short: "s", default: "prod" },
+  "kubernetes-version": { ...text, default: defaultVersion },
+  settings: text,
+} as const;
+
+export const init: Command = {
+  summary: "create a stack for a new cluster on existing machines",
+  usage,
+  async run(args) {
+    const { values } = parseArgs({ args, options });
+    // This module loads the Pulumi SDK, which would slow down the start of every other command.
+    const { createStack } = await import("./create-stack.js");
+    return createStack(values);
+  },
+};

@@ -1,0 +1,50 @@
+import type { SshLogin, SshRoute } from "../../components/remote/ssh-files";
+import { collectFacts, nodeFacts } from "../adopt/facts";
+import { printable } from "../printable";
+import { withEach } from "../ssh";
+import { loginError, nameOf, refuseMachines } from "./host-keys";
+
+/** A machine for a new cluster, with the facts from which its settings are chosen. */
+export interface Inspected extends Pick<SshLogin, "host" | "port" | "user" | "hostKey"> {
+  hostname: string;
+  kernel: string;
+  /** The ID and the version in /etc/os-release, such as `debian 13`. */
+  system: string;
+  /** The machine's addresses with their prefix lengths, such as `192.0.2.11/24`. */
+  addresses: string[];
+  /** The destinations of its routes, as CIDRs. */
+  routes: string[];
+  /** Whether the distribution's containerd package is installed. It conflicts with Docker's package. */
+  hasContainerd: boolean;
+}
+
+/** Inspects all machines in parallel. Throws one error that lists every machine that is unreachable or in use. */
+export async function inspect(routes: SshRoute[]): Promise<Inspected[]> {
+  const results = await withEach(
+    routes.map((ssh) => ({ ssh })),
+    ({ ssh }) => inspectOne(ssh),
+  );
+  refuseMachines(results.filter((result) => typeof result === "string"));
+  return results as Inspected[];
+}
+
+async function inspectOne(route: SshRoute): Promise<Inspected | string> {
+  const { stdout, stderr } = printable(await collectFacts(route, "host"));
+  const facts = nodeFacts(stdout);
+  if (facts === undefined) return loginError(route, stderr);
+  if (facts.node !== "" || facts.ours)
+    return `${nameOf(route.login)}: the machine is already a Kubernetes node; remove it from its cluster, or use 'kubeadm-ha adopt'`;
+  const of = (word: string): string[] => stdout.match(new RegExp(`(?<=^${word} ).*`, "gm")) ?? [];
+  const { host, port, user, hostKey } = route.login;
+  return {
+    ...{ host, port, user },
+    // Pulumi cannot verify an RSA host key with a current sshd. The other key was read over a verified connection.
+    hostKey: (hostKey.startsWith("ssh-rsa") && facts.hostKey) || hostKey,
+    hostname: of("hostname")[0],
+    kernel: of("kernel")[0],
+    system: of("system")[0].trim(),
+    addresses: of("address"),
+    routes: of("route"),
+    hasContainerd: of("containerd").length > 0,
+  };
+}

@@ -1,0 +1,94 @@
+import { describe, expect, test } from "vitest";
+import { inputOf } from "../../../../cli/check/input";
+import { problemsOf } from "../../../../cli/check/problems";
+import { targetOfConfig } from "../../../../cli/check/target";
+import { checkConfig } from "../../../../stacks/program/config";
+import { staticConfig } from "../../../support/fixtures";
+import { shell } from "../../../support/shell/shell";
+
+const result = (name: string, text: string) => ({
+  name,
+  stdout: `${text}\n== end\n`,
+  stderr: "",
+  status: 0,
+  proxied: false,
+});
+const problems = (...results) => problemsOf(results, { from: 1000, to: 1003 });
+
+describe("the output of the machines", () => {
+  test("keeps a fix that has several commands", () => {
+    const text =
+      "== firewall 1\nerror: blocked\n  expected: open\n  to do: run\n    ufw a\n    ufw b\n== cpu 0\nnote: fine";
+    expect(problems(result("a", text))).toEqual([
+      {
+        machine: "a",
+        check: "firewall",
+        severity: "error",
+        found: "blocked",
+        expected: "open",
+        fix: "run\n    ufw a\n    ufw b",
+      },
+    ]);
+  });
+
+  test("never counts a crashed, late or incomplete check as passed", () => {
+    const found = problems(result("a", "== disk 127\ndf: not found\n== dns 124\n"), {
+      ...result("b", ""),
+      stdout: "== cpu 0\n",
+    });
+    expect(found.map(({ machine, check, severity }) => `${machine} ${check} ${severity}`)).toEqual([
+      "a disk error",
+      "a dns error",
+      "b ssh error",
+    ]);
+  });
+
+  test("is compared with the local clock, and empty machine IDs are not duplicates", () => {
+    const found = problems(result("a", "machine-id \ntime 1002"), result("b", "machine-id \ntime 900"));
+    expect(found).toMatchObject([{ machine: "b", check: "clock", found: expect.stringContaining("100 s behind") }]);
+  });
+});
+
+describe("the checks on a machine", () => {
+  const install = { mode: "packages", registryMirrors: { "ghcr.io": "https://mirror.example.com" } };
+  const target = targetOfConfig(checkConfig({ ...staticConfig, cluster: { ...staticConfig.cluster, install } }));
+  const files = Object.entries(inputOf(target)(target.machines[0])).map(([name, text]) => [name, `${text}\n`]);
+  function check(name: string, programs: Record<string, string>) {
+    const { status, stdout } = shell(`${name} 2>&1`, {
+      libraries: ["cli/check/sources"],
+      input: Object.fromEntries(files),
+      programs: { "apt-get": "", ...programs },
+      before:
+        'ln -s "$SCRIPT_ROOT"/* "$SCRIPT_ROOT/../cli" "$WORK"; SCRIPT_ROOT=$WORK; echo "$there" >"$INPUT/etcd-directory"',
+    });
+    return problems(result("cp-1", `== ${name} ${status}\n${stdout}`)).map(
+      ({ severity, found }) => `${severity}: ${found}`,
+    );
+  }
+  const curl = '[[ $* == *mirror.example.com* ]] || { echo "curl: (6) no such host" >&2; exit 6; }';
+
+  test("report an unreachable repository with its URL", () => {
+    expect(check("sources_kubernetes_repository", { curl }).join()).toMatch(
+      /^error: .*\/deb\/Release.key: curl: \(6\)/,
+    );
+  });
+
+  test("report an unreachable registry, unless its mirror responds", () => {
+    expect(check("sources_registries", { curl })).toEqual([expect.stringMatching(/^error: .*registry\.k8s\.io/)]);
+  });
+
+  test("warn once about a small disk", () => {
+    expect(check("host_disk", { df: "echo; echo /dev/sda 9000 8000 1000 90% /" })).toEqual([
+      expect.stringMatching(/^warning: \/ .* 1000 MiB/),
+    ]);
+  });
+
+  test.each([
+    [900, []],
+    [2500, [expect.stringMatching(/^warning: .* 25 ms/)]],
+  ])("rate 100 synchronous writes in %i ms", (time, expected) => {
+    expect(
+      check("host_fsync", { dd: `echo ${time} >$there/now`, date: "cat $there/now 2>/dev/null || echo 0" }),
+    ).toEqual(expected);
+  });
+});

@@ -1,0 +1,140 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { destinationsOf, settingsOf, sshKeyOf } from "../../../../cli/init/flags";
+import { knownKeys } from "../../../../cli/init/host-keys";
+import { chooseConfig } from "../../../../cli/init/settings";
+import { newStackPath } from "../../../../cli/stack-config";
+import { hostKey, sshKey } from "../../../support/fixtures";
+import { problems } from "../../../support/problems";
+import { newSshKey } from "../../../support/ssh-key";
+
+function file(text: string): string {
+  const path = join(mkdtempSync(join(tmpdir(), "init-")), "file");
+  writeFileSync(path, text);
+  return path;
+}
+
+describe("flags", () => {
+  test("a host inherits the previous user, and may have a port or an IPv6 address", () => {
+    expect(
+      destinationsOf({ ssh: ["admin@A.example.com:2222, 2001:DB8::1", "ops@[2001:db8::2]:23"], workers: ["w"] }),
+    ).toEqual({
+      controlPlanes: [
+        { user: "admin", host: "a.example.com", port: 2222 },
+        { user: "admin", host: "2001:db8::1", port: 22 },
+        { user: "ops", host: "2001:db8::2", port: 23 },
+      ],
+      workers: [{ user: "admin", host: "w", port: 22 }],
+    });
+  });
+
+  test.each([
+    ["a,b", "lists 2"],
+    ["a,b,a", "a port 22 is listed twice"],
+    ["a,b,c:0", '"c:0" is not'],
+    ["a,b,", '"" is not'],
+    ["a,b,-oProxyCommand=x", "is not of the form"],
+    ["a,b,two words@c", "is not of the form"],
+  ])("--ssh %s is refused", (ssh, message) => expect(() => destinationsOf({ ssh: [ssh] })).toThrow(message));
+
+  test("a stack name cannot leave the stacks folder", () => expect(() => newStackPath("../x")).toThrow("--stack"));
+
+  const settings = (text: string, address?: string) =>
+    settingsOf({ settings: file(text), "virtual-ip": address, "kubernetes-version": "v1.37.2" });
+
+  test("the virtual IP is required, unless the settings have an endpoint", () => {
+    expect(() => settings("")).toThrow("--virtual-ip is missing");
+    expect(() => settings("", "192.0.2.10/24")).toThrow('"192.0.2.10/24" is not an IP address');
+    expect(settings("controlPlaneEndpoint: api.example.com:6443").loadBalancer).toBeUndefined();
+  });
+
+  test.each([
+    ["install: { registries: [{ host: r, password: hunter2 }] }", "cluster.install.registries[0].password"],
+    ["install: { proxy: { http: 'http://me:hunter2@proxy' } }", "cluster.install.proxy.http"],
+    ["backup: { copyTo: { url: 's3://b', secretAccessKey: hunter2 } }", "cluster.backup.copyTo.secretAccessKey"],
+    ["podCird: 10.0.0.0/16", "podCird"],
+    ["- a", "not a map"],
+    ["a: [hunter2", "not valid YAML"],
+  ])("the settings %s are refused without showing a secret", (text, message) => {
+    expect(() => settings(text, "192.0.2.10")).toThrow(message);
+    expect(() => settings(text, "192.0.2.10")).not.toThrow("hunter2");
+  });
+
+  test("an encrypted key needs a passphrase file if there is no terminal", async () => {
+    const identity = file(newSshKey("open sesame").private);
+    await expect(sshKeyOf({ identity })).rejects.toThrow("--passphrase-file");
+    expect((await sshKeyOf({ identity, "passphrase-file": file("open sesame\r\n") })).privateKeyPassphrase).toBe(
+      "open sesame",
+    );
+  });
+});
+
+test("known_hosts may be hashed, Ed25519 is preferred, and revoked keys and CAs are not host keys", () => {
+  const [ecdsa, good, revoked, ca] = ["ecdsa", "ed25519", "ed25519", "ed25519"].map(
+    (type) => newSshKey("", type).public,
+  );
+  const hashed = file(`[a]:2222 ${ecdsa}\n[a]:2222 ${revoked}\n[a]:2222 ${good} comment\na ${hostKey}\n`);
+  execFileSync("ssh-keygen", ["-qHf", hashed], { stdio: "ignore" });
+  const files = [hashed, file(`@revoked * ${revoked}\n@cert-authority * ${ca}\n`)];
+  expect(knownKeys({ host: "a", port: 2222, user: "" }, files)).toEqual({ keys: [good, ecdsa], revoked: [revoked] });
+});
+
+describe("the chosen configuration", () => {
+  const keys = [0, 1, 2, 3, 4].map(() => newSshKey().public);
+  function chosen(change = (_: number) => ({}), { workers = [], virtualAddress = "192.0.2.10" } = {}) {
+    const machine = (i: number) => ({
+      ...{ host: `192.0.2.1${i}`, port: 22, user: "admin", hostKey: keys[i], hostname: `Node${i}.example.com` },
+      ...{ kernel: "6.1.0-9", system: "debian 12", addresses: [`192.0.2.1${i}/24`], routes: [], hasContainerd: false },
+      ...change(i),
+    });
+    const given = { kubernetesVersion: "1.37.2", loadBalancer: { virtualAddress } };
+    const config = JSON.parse(
+      JSON.stringify(chooseConfig({ controlPlanes: [1, 2, 3].map(machine), workers: workers.map(machine) }, given)),
+    );
+    expect(problems({ ...config, sshPrivateKey: sshKey })).toEqual([]);
+    return config;
+  }
+
+  test("uses the host names, unless they are not unique", () => {
+    expect(chosen().machines.controlPlanes[0]).toEqual({ name: "node1", address: "192.0.2.11", hostKey: keys[1] });
+    expect(chosen(() => ({ hostname: "debian" })).machines.controlPlanes[2].name).toBe("cp-3");
+  });
+
+  test("runs workloads on the control-plane nodes only if there are no workers", () => {
+    expect([chosen().cluster.schedulable, chosen(undefined, { workers: [4] }).cluster.schedulable]).toEqual([
+      true,
+      undefined,
+    ]);
+  });
+
+  test("takes the private address from the virtual IP's subnet", () => {
+    const { machines } = chosen((i) => ({
+      host: `203.0.113.${i}`,
+      addresses: [`203.0.113.${i}/24`, `192.0.2.1${i}/24`],
+    }));
+    expect(machines.controlPlanes[0]).toMatchObject({ address: "203.0.113.1", privateAddress: "192.0.2.11" });
+  });
+
+  test.each([
+    [["0.0.0.0/1", "fe80::/64"], "10.244.0.0/16", "10.96.0.0/12"],
+    [["10.100.3.0/24"], "10.244.0.0/16", "10.245.0.0/16"],
+    [["10.0.0.0/8", "172.24.0.0/16"], "172.25.0.0/16", "172.26.0.0/16"],
+  ])("avoids the routes %j of any machine", (routes, podCidr, serviceCidr) => {
+    expect(chosen((i) => (i === 3 ? { routes } : {})).cluster).toMatchObject({ podCidr, serviceCidr });
+  });
+
+  test("has IPv6 CIDRs if the virtual IP is an IPv6 address", () => {
+    const { cluster } = chosen((i) => ({ addresses: [`192.0.2.1${i}/24`, `2001:db8::1${i}/64`] }), {
+      virtualAddress: "2001:db8::10",
+    });
+    expect(cluster.podCidr).toMatch(/^fd.*\/56$/);
+  });
+
+  test("adapts to an old kernel and to an installed containerd", () => {
+    const { cluster } = chosen((i) => (i === 2 ? { kernel: "5.4.0-1", hasContainerd: true } : {}));
+    expect([cluster.kubeProxy, cluster.install]).toEqual([{ mode: "iptables" }, { mode: "packages" }]);
+  });
+});

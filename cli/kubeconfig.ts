@@ -12,7 +12,7 @@ export interface Client {
   tls: ConnectionOptions;
   /** The Authorization header, if the user has a token. */
   headers: Record<string, string>;
-  /** The validity period of the client certificate, in milliseconds since 1970. */
+  /** When the client certificate becomes valid and when it expires, in milliseconds since 1970. */
   begins?: number;
   expires?: number;
 }

@@ -28,8 +28,8 @@ preflight_system() {
     fail "util-linux on $(hostname) is too old" "2.33 or later, as in RHEL 9, Debian 11 and Ubuntu 20.04"
 }
 
-# Succeeds if the machine has not joined yet. The network of a running machine already works, so a misinterpreted
-# firewall rule must not block its update.
+# Succeeds if the machine has not joined yet. Some checks run only on new machines, so that a false alarm cannot
+# block the update of a working node.
 preflight_is_new() {
   [ -f "$INPUT/ports" ] && [ ! -e "$NODE_MARKER" ] && [ ! -e "$STATE/etcd" ] && [ ! -e "$STATE/load-balancer" ]
 }

@@ -145,7 +145,7 @@ function components(): Map<string, NamedComponent> | undefined {
   return registered;
 }
 
-/** The parent types as they appear in a URN, or undefined if this process does not know one of them. */
+/** Returns the ancestors' types as they appear in a URN, or undefined if the SDK reports no type for an ancestor. */
 function parentTypes({ parent }: NamedComponent): string | undefined {
   const types: string[] = [];
   for (let ancestor = parent; ancestor; ancestor = parentOf(ancestor)) {

@@ -153,7 +153,7 @@ encryption_read_new() {
   [ -z "$dropped" ] ||
     encryption_refuse "stored Secrets may still use the key $(paste -sd, <<<"$dropped")" \
       "$first, followed by the existing keys" \
-      "put the new key first and keep the existing keys; remove them in a later update"
+      "put the new key first and keep the existing keys; remove the old keys in a later update"
   [ "$(encryption_keys "$ENCRYPTION_BEFORE" | head -n 1)" = "${now%%$'\n'*}" ] ||
     encryption_refuse "the current write key is ${now%%$'\n'*}" "$first, then ${now%%$'\n'*}" \
       "put the new key directly before the current write key"

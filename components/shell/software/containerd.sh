@@ -99,8 +99,7 @@ containerd_start() {
 }
 
 containerd_restart() {
-  # Enable the services, or a control-plane node would not recover from a reboot, although its Node would look Ready for
-  # a while. `systemctl enable` also makes systemd reload changed units.
+  # Start the services at every boot. `systemctl enable` also makes systemd reload changed units.
   systemctl enable --quiet containerd kubelet
   systemctl restart containerd
   # Resets the kubelet's restart counter. This fails harmlessly if systemd has not loaded the unit.

@@ -38,6 +38,11 @@ export function keepalivedConfig(router: VirtualRouter): string {
   // Several standby nodes may claim the address at the same moment. With this setting, a node that gives it up sends
   // one more advertisement, so that the remaining holder announces the address again.
   const afterConflict = router.colocated ? "  vrrp_higher_prio_send_advert true\n" : "";
+  // Workloads can delay the checks on a control-plane node by seconds. That must not move the address, because a move
+  // closes all connections. A dead node is detected by its missing advertisements, so its failover is not delayed.
+  const { proxyTimeout, api } = router.colocated
+    ? { proxyTimeout: 10, api: { interval: 2, timeout: 10, fall: 8 } }
+    : { proxyTimeout: 2, api: { interval: 1, timeout: 3, fall: 3 } };
   return `global_defs {
   enable_script_security
   script_user keepalived_script
@@ -48,7 +53,7 @@ ${afterConflict}}
 vrrp_script proxy {
   script "/etc/keepalived/${check}"
   interval 1
-  timeout 2
+  timeout ${proxyTimeout}
   fall 2
   rise 1
   init_fail
@@ -56,9 +61,9 @@ vrrp_script proxy {
 
 vrrp_script api {
   script "/etc/keepalived/check.sh api"
-  interval 1
-  timeout 3
-  fall 3
+  interval ${api.interval}
+  timeout ${api.timeout}
+  fall ${api.fall}
   rise 2
   weight 50
   init_fail

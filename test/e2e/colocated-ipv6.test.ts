@@ -2,10 +2,10 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { command } from "../support/cluster/command";
+import { command, isHealthy } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
 import { poll } from "../support/process";
-import { holderOf, isHealthy, spreadsRequests, virtualIp } from "./colocated/virtual-ip";
+import { holderOf, spreadsRequests, virtualIp } from "./colocated/virtual-ip";
 
 // Load balancers on the control-plane nodes of an IPv6 cluster with an external etcd and a worker.
 

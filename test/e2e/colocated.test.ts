@@ -1,10 +1,11 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { isHealthy } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
 import { trafficDuring } from "../support/cluster/traffic";
 import { kubernetes } from "../support/place";
 import { poll } from "../support/process";
 import { restart } from "./cluster/failure";
-import { holderOf, isHealthy, spreadsRequests } from "./colocated/virtual-ip";
+import { holderOf, spreadsRequests } from "./colocated/virtual-ip";
 import { isSettled } from "./interruptions/settled";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
@@ -37,6 +38,15 @@ beforeAll(async () => {
 afterAll(() => lab.end());
 
 spreadsRequests(lab);
+
+test("slow health checks, as on a busy node, do not move the virtual IP", async () => {
+  const holder = await holderOf(lab);
+  const check = "/etc/keepalived/check-node.sh";
+  await lab.on(holder, `sed -i.original '2i sleep 4; echo >>/run/kubeadm-ha-keepalived/slow' ${check}`);
+  await poll("three slow checks", 40, () => lab.on(holder, "test $(wc -l </run/kubeadm-ha-keepalived/slow) -ge 3"));
+  await lab.on(holder, `mv ${check}.original ${check}`);
+  expect(await holderOf(lab)).toBe(holder);
+});
 
 test("if the holder dies, a different node takes over and keeps the virtual IP, and no write is lost", async () => {
   const victim = await holderOf(lab);

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
-import { command } from "../../support/cluster/command";
+import { isHealthy } from "../../support/cluster/command";
 import type { Any, Lab } from "../../support/cluster/lab";
-import { poll } from "../../support/process";
 
 export const virtualIp = (lab: Lab): string => (lab.config.cluster.loadBalancer as Any).virtualAddress;
 
@@ -11,13 +10,6 @@ export async function holderOf(lab: Lab, nodes: string[] = lab.configured.contro
   const holders = nodes.filter((_, i) => shown[i] !== "");
   expect(holders).toHaveLength(1);
   return holders[0];
-}
-
-export async function isHealthy(lab: Lab): Promise<void> {
-  await poll("status to report a healthy cluster", 120, async () => {
-    const { status, output } = await command(lab, "status");
-    expect(status, output).toBe(0);
-  });
 }
 
 export function spreadsRequests(lab: Lab): void {

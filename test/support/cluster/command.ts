@@ -1,9 +1,20 @@
 import { join } from "node:path";
 import { root } from "../place";
-import { type Ended, run } from "../process";
+import { type Ended, poll, run } from "../process";
 import type { Lab } from "./lab";
 
 /** Runs `kubeadm-ha` on a lab stack and waits for it to exit. */
 export function command(lab: Lab, ...args: string[]): Promise<Ended> {
   return run([join(root, "lab/kubeadm-ha"), ...args], { env: { ...process.env, STACK: lab.stack }, deadline: 900 });
+}
+
+/** Runs `kubeadm-ha`, which must exit with status 0, and returns all of its output. */
+export async function succeeds(lab: Lab, ...args: string[]): Promise<string> {
+  const { status, output } = await command(lab, ...args);
+  if (status !== 0) throw new Error(`kubeadm-ha ${args.join(" ")} exited with status ${status}; output:\n${output}`);
+  return output;
+}
+
+export async function isHealthy(lab: Lab): Promise<void> {
+  await poll("status to report a healthy cluster", 120, () => succeeds(lab, "status"));
 }

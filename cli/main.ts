@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { refuseStaleBuild } from "../components/util/stale-build";
 import { adopt } from "./adopt/adopt";
 import { backup } from "./backup/backup";
+import { certs } from "./certs/certs";
 import { check } from "./check/check";
 import type { Command } from "./command";
 import { defrag } from "./defrag/defrag";
@@ -11,11 +12,27 @@ import { drill } from "./drill/drill";
 import { init } from "./init/init";
 import { picture } from "./picture/picture";
 import { plan } from "./plan/plan";
+import { reboot } from "./reboot/reboot";
+import { repair } from "./repair/repair";
 import { restore } from "./restore/restore";
 import { status } from "./status/status";
 
 /** The subcommands, in the order in which `--help` lists them. */
-const commands: Record<string, Command> = { init, check, plan, picture, status, backup, restore, defrag, drill, adopt };
+const commands: Record<string, Command> = {
+  init,
+  check,
+  plan,
+  picture,
+  status,
+  repair,
+  certs,
+  reboot,
+  backup,
+  restore,
+  defrag,
+  drill,
+  adopt,
+};
 
 const help = () =>
   [

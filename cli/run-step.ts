@@ -16,6 +16,8 @@ export interface MachineStep<Machine = Reached> {
   deadline: number;
   /** The total time limit in seconds, including the time to connect. The default is 20 s more than `deadline`. */
   limit?: number;
+  /** Whether to print the script's progress lines while it runs. */
+  verbose?: boolean;
   /** Returns the script's input files for one machine. */
   input?: (machine: Machine) => Record<string, string>;
 }
@@ -34,7 +36,7 @@ export interface Reached {
  */
 export function runStep<Machine extends Reached>(
   machines: Machine[],
-  { kind, args = [], deadline, limit = deadline + 20, input }: MachineStep<Machine>,
+  { kind, args = [], deadline, limit = deadline + 20, input, verbose }: MachineStep<Machine>,
 ): Promise<CommandResult[]> {
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);
@@ -46,7 +48,11 @@ export function runStep<Machine extends Reached>(
       deadline,
       remote: { id, instanceId: machine.name },
     });
-    return onMachine(machine.ssh, { text: `set -- ${args.map(quote).join(" ")}\n${step}`, limit });
+    return onMachine(machine.ssh, {
+      text: `set -- ${args.map(quote).join(" ")}\n${step}`,
+      limit,
+      progress: verbose ? showProgress : undefined,
+    });
   });
 }
 
@@ -73,4 +79,24 @@ export function failures(machines: Reached[], answers: CommandResult[]): string[
     const message = /^error: [\s\S]*/m.exec(stderr)?.[0].replace("error: ", "") ?? stderr;
     return `${machines[i].name}: ${message.trim() || `exited with status ${status}`}`;
   });
+}
+
+/** Errors are skipped, because the caller reports them. */
+function showProgress(line: string): void {
+  if (!/^(error:| {2}(expected|to do):)/.test(line)) say(line);
+}
+
+export function say(text: string): void {
+  process.stderr.write(`${text}\n`);
+}
+
+/** Runs a script on the machines and returns each machine's output. Throws with all errors if any machine fails. */
+export async function runOrThrow<Machine extends Reached>(
+  machines: Machine[],
+  step: MachineStep<Machine>,
+): Promise<string[]> {
+  const answers = await runStep(machines, step);
+  const errors = failures(machines, answers);
+  if (errors.length > 0) throw new Error(errors.join("\n"));
+  return answers.map(({ stdout }) => stdout);
 }

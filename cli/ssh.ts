@@ -2,6 +2,7 @@ import { execFile, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { type SshRoute, sshFiles } from "../components/remote/ssh-files";
 import { printable } from "./printable";
@@ -30,6 +31,8 @@ export interface MachineScript {
   limit: number;
   /** Data that follows the script on standard input. */
   content?: Readable;
+  /** Called with each line of standard error as soon as it arrives. */
+  progress?: (line: string) => void;
 }
 
 /** The maximum number of parallel connections. Each connection needs a local process. */
@@ -70,7 +73,10 @@ const outputMarker = "== kubeadm-ha";
  * Runs a script on a machine over SSH, with host key verification. Connection failures and timeouts do not reject the
  * promise. They are reported in the result.
  */
-export function onMachine(login: SshRoute | OwnLogin, { text, limit, content }: MachineScript): Promise<CommandResult> {
+export function onMachine(
+  login: SshRoute | OwnLogin,
+  { text, limit, content, progress }: MachineScript,
+): Promise<CommandResult> {
   const { user } = "login" in login ? login.login : login;
   const command = `${user === "root" ? "" : "sudo -n "}timeout -k 1 ${limit} bash -s`;
   const connect = ["-o", `ConnectTimeout=${connectLimit}`];
@@ -84,6 +90,7 @@ export function onMachine(login: SshRoute | OwnLogin, { text, limit, content }: 
       child[stream].setEncoding("utf8").on("data", (part) => {
         answer[stream] += part;
       });
+    if (progress) createInterface(child.stderr).on("line", (line) => progress(printable(line)));
     const late = setTimeout(() => end(255, `no answer within ${limit} s`), limit * 1000);
     const end = (status: number, why?: string) => {
       clearTimeout(late);

@@ -1,4 +1,4 @@
-import type { ListedCluster } from "../components/remote/inventory";
+import type { ListedCluster, ListedMachine } from "../components/remote/inventory";
 import { pulumi } from "./pulumi";
 
 /** Selects the cluster that a command operates on. */
@@ -54,4 +54,13 @@ export function chooseCluster<Cluster extends { name: string }>(clusters: Cluste
       ? `the stack has several clusters; select one with --cluster: ${names}`
       : `the stack has no cluster "${name}"; expected one of: ${names}`,
   );
+}
+
+/** Returns the machines with these names, or all machines if `names` is empty. Throws on an unknown name. */
+export function machinesNamed({ machines }: Pick<ListedCluster, "machines">, names: string[]): ListedMachine[] {
+  const known = machines.map(({ name }) => name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new Error(`the cluster has no machine "${unknown}"; expected one of: ${known.join(", ")}`);
+  return machines.filter(({ name }) => names.length === 0 || names.includes(name));
 }

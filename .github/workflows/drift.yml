@@ -1,5 +1,6 @@
 # Checks every night that each stack and its cloud resources match the main branch. Differences are reported in an
-# issue, which later runs update, and close when no differences remain. You can copy this workflow to your project.
+# issue, which later runs update, and close when no differences remain. Drift on the machines fails the job.
+# You can copy this workflow to your project.
 name: drift
 on:
   schedule:
@@ -56,3 +57,10 @@ jobs:
           stack: ${{ matrix.stack }}
           command: node dist/cli/main.js
           drift: true
+      # This step needs SSH access to the machines. If the runner has none, set the variable MACHINE_DRIFT to false.
+      - name: Compare the machines with what the stack last applied
+        if: ${{ !cancelled() && vars.MACHINE_DRIFT != 'false' }}
+        shell: bash
+        env:
+          STACK: ${{ matrix.stack }}
+        run: node dist/cli/main.js repair --stack "$STACK"

@@ -130,6 +130,7 @@ const all = {
   },
   "leave-pool": { says: "Drain and remove worker nodes one at a time", drains: true },
   settle: { says: "Reconcile node labels, taints and provider IDs" },
+  "schedule-renewal": { says: "Install the certificate renewal timer" },
   "verify-network": { says: "Verify pod traffic and cluster DNS" },
   "end-balancer": { says: "Stop the load balancer and release its virtual IP, if any", clients: balancerStops },
   reset: { says: "Reset the removed machine, unless the machine is destroyed" },

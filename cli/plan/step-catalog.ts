@@ -114,6 +114,8 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   updateEtcd: { done: rolledOut },
   updateControlPlane: { done: rolledOut },
   updateWorker: { done: rolledOut },
+  scheduleRenewal: { done: "schedule-renewal" },
+  recordBaseline: nothing,
 
   // Report nothing for the ConfigMap that lists the cluster's Nodes. It changes only when nodes join or leave, and both
   // of those are already reported.

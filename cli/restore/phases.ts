@@ -1,10 +1,8 @@
 import type { ListedMachine } from "../../components/remote/inventory";
-import { failures, type MachineStep, runStep } from "../run-step";
+import { failures, runOrThrow, runStep, say } from "../run-step";
 
 /** The time limit for one phase of restore.sh on one machine, in seconds. */
 const deadline = 900;
-
-export const say = (text: string) => process.stderr.write(`${text}\n`);
 
 /** Returns the machines that a restore changes. External etcd machines come first, because API servers need them. */
 export function affectedMachines(machines: ListedMachine[], members: ListedMachine[]) {
@@ -20,15 +18,7 @@ export function tryPhase(machines: ListedMachine[], ...args: string[]) {
 
 /** Runs a phase of restore.sh and returns each machine's output. Throws with all errors if any machine fails. */
 export function phase(machines: ListedMachine[], ...args: string[]): Promise<string[]> {
-  return all(machines, { kind: "restore", args, deadline });
-}
-
-/** Runs a script on the machines and returns each machine's output. Throws with all errors if any machine fails. */
-export async function all(machines: ListedMachine[], step: MachineStep): Promise<string[]> {
-  const answers = await runStep(machines, step);
-  const errors = failures(machines, answers);
-  if (errors.length > 0) throw new Error(errors.join("\n"));
-  return answers.map(({ stdout }) => stdout);
+  return runOrThrow(machines, { kind: "restore", args, deadline });
 }
 
 /** Runs a phase of restore.sh and returns the machines on which it succeeded. Passes failures to `log`, if given. */

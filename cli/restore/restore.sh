@@ -219,7 +219,7 @@ phase_verify() {
   started=$(date -u +%FT%T)
   for pod in kube-controller-manager kube-scheduler; do
     poll 120 "$pod on $(hostname) to be healthy" \
-      curl -q -fsSk -o /dev/null --max-time 5 "https://127.0.0.1:$(pods_port "$pod")/healthz"
+      pods_is_healthy "$pod"
     poll 120 "$pod to elect a leader" lease_renewed_since "$pod" "$started"
   done
 }

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
 import type { Command } from "../command";
-import { failures, ownMembersOf } from "../run-step";
+import { failures, ownMembersOf, runOrThrow, say } from "../run-step";
 import { onMachine, privateDirectory, withEach } from "../ssh";
 import { clusterOfStack, clusterOptions } from "../stack";
 import { collectFacts } from "../status/collect-facts";
 import { isReachable } from "../status/facts";
-import { affectedMachines, all, phase, rollBackMachines, say, succeed, tryPhase, undo } from "./phases";
+import { affectedMachines, phase, rollBackMachines, succeed, tryPhase, undo } from "./phases";
 
 const usage = `usage: kubeadm-ha restore FILE [--identity KEY] [--yes] [--stack STACK] [--cluster NAME]
        kubeadm-ha restore --survivor MACHINE [--stack STACK] [--cluster NAME]
@@ -76,7 +76,7 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
         "instead; nothing was changed",
     );
   say(`restarting etcd with ${name} as its only member`);
-  await all(survivor, { kind: "survive", deadline: 900 });
+  await runOrThrow(survivor, { kind: "survive", deadline: 900 });
   say("etcd is recovered; now replace the other machines with 'pulumi up' (see docs/backup.md)");
   return 0;
 }

@@ -1,7 +1,8 @@
+import { ending, renewNow, renewWithKubeadm } from "./certificates";
 import { etcdReport } from "./etcd";
 import { type Facts, isReachable, type Listed, runsBalancer } from "./facts";
-import type { Finding } from "./finding";
-import { ending, type Found, machineFindings, nodeFindings, renewWithKubeadm } from "./machine-checks";
+import type { Finding, Found } from "./finding";
+import { machineFindings, nodeFindings } from "./machine-checks";
 import { virtualAddress } from "./virtual-address";
 
 /**
@@ -33,14 +34,14 @@ function apiFindings(facts: Facts): Finding[] {
   const expiry = ending(now, { begins, expires });
   if (expiry !== undefined)
     found.push(
-      finding(expires < now ? "unknown" : "degraded", "API", [
+      finding(expires < now && api.by === undefined ? "unknown" : "degraded", "API", [
         expires < now ? "admin-certificate-expired" : "certificate-expiring",
         `the client certificate in the admin kubeconfig ${expiry}`,
         "run 'pulumi up' to renew it; if certificates.mode is kubeadm, add --replace '**-sign-admin'",
       ]),
     );
   // The API rejects an expired client certificate, so the other checks would only report that rejection.
-  if (expires < now) return found;
+  if (expires < now && api.by === undefined) return found;
   if (api.failure !== undefined) found.push(endpointFinding(facts));
   else if (api.nodes === undefined)
     found.push(
@@ -72,14 +73,14 @@ function apiFindings(facts: Facts): Finding[] {
 }
 
 /** Explains a failed request to the API endpoint. The advice depends on whether machines and API servers respond. */
-function endpointFinding({ api, machines }: Facts): Finding {
+function endpointFinding({ api, machines, stackless }: Facts): Finding {
   const reachable = Object.values(machines).filter(isReachable);
   const ready = reachable.filter(({ apiServer }) => apiServer?.status === 200).length;
   const nothingResponds = reachable.length === 0 && api.nodes === undefined;
   const found = `the endpoint ${api.endpoint} is unavailable from this computer: ${api.failure}`;
   // Without SSH access, the TLS error is the only evidence that the server's certificate has expired.
   if (nothingResponds && /certificate has expired/.test(api.failure ?? ""))
-    return finding("unknown", "API", ["certificate-expired", found, renewWithKubeadm]);
+    return finding("unknown", "API", ["certificate-expired", found, stackless ? renewWithKubeadm : renewNow]);
   if (nothingResponds)
     return finding("unknown", "API", [
       "cluster-unreachable",

@@ -3,7 +3,7 @@
 #
 #   collect-facts.sh
 #
-# The script is sent on the standard input of a shell. It writes no file and loads no library, because it must work on a
+# The script is sent on the standard input of a shell. It writes no file, because it must work on a
 # full disk. It prints one line per fact: a keyword, then the values. The last line is "end".
 # Guarantees: all checks run in parallel, and a command that hangs is stopped after 2 s.
 set -euo pipefail
@@ -126,6 +126,7 @@ collect_load_balancer() {
 #   interrupted          if a rollout has not finished
 #   stopped              if a restore has not finished
 #   backup KEY=VALUE     the result of the last backup
+#   renewal-error TEXT   if the last certificate renewal failed
 collect_host() {
   local path paths=(/)
   for path in "$(flag_of "$ETCD" data-dir)" /var/lib/containerd /var/lib/kubelet; do
@@ -138,11 +139,16 @@ collect_host() {
   [ -z "$(find "$STATE/backup" -type f -print -quit 2>/dev/null)" ] || echo interrupted
   [ -z "$(ls "$STATE/stopped" 2>/dev/null)" ] || echo stopped
   [ ! -f "$STATE/last-backup" ] || sed 's/^/backup /' "$STATE/last-backup"
+  [ ! -f "$STATE/renewal-error" ] || sed 's/^/renewal-error /' "$STATE/renewal-error"
 }
+
+# collect-facts.ts replaces this line with the library's text.
+load shell/host/baseline
 
 main() {
   cat <(collect_host) <(collect_units) <(collect_api_server) <(collect_etcd) <(collect_certificates) \
-    <(collect_loop kube-controller-manager 10257) <(collect_loop kube-scheduler 10259) <(collect_load_balancer)
+    <(collect_loop kube-controller-manager 10257) <(collect_loop kube-scheduler 10259) <(collect_load_balancer) \
+    <(baseline_drift | sed 's/^/drift /')
   echo end
 }
 

@@ -1,18 +1,26 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { sourceFile } from "../../components/remote/sources";
 import type { SshRoute } from "../../components/remote/ssh-files";
+import { driftIn } from "../repair/drift";
 import { isProxied, type OwnLogin, onMachine, withEach } from "../ssh";
 import type { BackupFacts, EtcdFacts, MachineFacts, Unreachable } from "./facts";
 
 /** The timeout for one machine, in seconds. The checks in collect-facts.sh have shorter timeouts. */
 const limit = 10;
 
+/** Returns collect-facts.sh with its only library inserted, so that no file has to be written on the machine. */
+export function factsScript(): string {
+  const library = readFileSync(sourceFile("shell/host/baseline.sh"), "utf8");
+  return readFileSync(join(__dirname, "collect-facts.sh"), "utf8").replace("load shell/host/baseline", () => library);
+}
+
 /** Inspects the machines in parallel, so that a slow machine does not delay the others. */
 export async function collectFacts(
   machines: { name: string; ssh: SshRoute | OwnLogin }[],
 ): Promise<Record<string, MachineFacts | Unreachable>> {
-  const text = readFileSync(join(__dirname, "collect-facts.sh"), "utf8");
+  const text = factsScript();
   const found = await withEach(machines, async ({ name, ssh }): Promise<[string, MachineFacts | Unreachable]> => {
     const { stdout, stderr } = await onMachine(ssh, { text, limit });
     // Accept partial output, even if the script failed. Search for lines that collect-facts.sh prints, because a login
@@ -60,6 +68,8 @@ export function factsOf(text: string): MachineFacts {
     loops: Object.fromEntries(of("loop").map(([name, status]) => [name, Number(status)])),
     etcd: etcdOf(json("etcd-status"), json("etcd-members"), json("etcd-health")),
     certificates: of("certificate").flatMap(([file, base64]) => certificateOf(file, base64)),
+    renewalError: of("renewal-error")[0]?.join(" "),
+    drift: driftIn(text),
     backends: of("backend").map(([name, status, check = ""]) => ({ name, status, check })),
     virtualAddress: virtual && { address: virtual[0], here: virtual[1] === "here" },
     disks: of("disk").map(([path, free]) => ({ path, free: Number(free) * 1024 })),
@@ -115,8 +125,9 @@ function etcdOf(status: Json, list: Json, health: Json): EtcdFacts | undefined {
 
 function certificateOf(file: string, base64: string): MachineFacts["certificates"] {
   try {
-    const { validFrom, validTo } = new X509Certificate(Buffer.from(base64, "base64"));
-    return [{ file, begins: Date.parse(validFrom), expires: Date.parse(validTo) }];
+    const certificate = new X509Certificate(Buffer.from(base64, "base64"));
+    const { validFrom, validTo } = certificate;
+    return [{ file, begins: Date.parse(validFrom), expires: Date.parse(validTo), pem: `${certificate}` }];
   } catch {
     return [];
   }

@@ -1,4 +1,5 @@
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
+import type { Drift } from "../repair/drift";
 
 /** A machine that the cluster should have, without its SSH credentials. */
 export type Listed = Pick<ListedMachine, "name" | "role" | "address">;
@@ -89,7 +90,11 @@ export interface MachineFacts {
   /** The HTTP status of `/healthz` for this machine's controller manager and scheduler. 0 means no response. */
   loops: Record<string, number>;
   etcd?: EtcdFacts;
-  certificates: { file: string; expires: number; begins: number }[];
+  certificates: { file: string; expires: number; begins: number; pem?: string }[];
+  /** The error of the last certificate renewal, if it failed. */
+  renewalError?: string;
+  /** The differences from what the stack last applied. */
+  drift?: Drift[];
   backends: { name: string; status: string; check: string }[];
   virtualAddress?: { address: string; here: boolean };
   disks: { path: string; free: number }[];

@@ -32,6 +32,7 @@ export type FindingKind =
   | "kubelet-certificate-expired"
   | "admin-certificate-expired"
   | "certificate-expiring"
+  | "renewal-failed"
   // etcd
   | "etcd-quorum-lost"
   | "etcd-corrupt"
@@ -56,6 +57,7 @@ export type FindingKind =
   | "api-server-down"
   | "component-down"
   | "version-mismatch"
+  | "drift"
   | "backup-failed"
   | "rollout-unfinished"
   | "restore-interrupted"
@@ -72,3 +74,6 @@ export type FindingKind =
   | "node-condition"
   | "node-cordoned"
   | "node-unlisted";
+
+/** A finding without its severity and location. */
+export type Found = [kind: FindingKind, found: string, fix: string, certificate?: Finding["certificate"]];

@@ -66,6 +66,7 @@ const rules: { effects: FindingKind[]; causes: FindingKind[]; scope: Scope }[] =
     scope: sameMachine,
   },
   { effects: ["api-server-down", "backup-failed"], causes: ["etcd-member-down"], scope: sameMachine },
+  { effects: ["load-balancer-misconfigured"], causes: ["drift"], scope: sameMachine },
   { effects: ["backup-failed", "node-disk-pressure"], causes: ["disk-full"], scope: sameMachine },
   { effects: ["helper-service-down"], causes: [...expired, "api-server-down"], scope: sameMachine },
   {

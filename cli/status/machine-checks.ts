@@ -1,10 +1,9 @@
 import { versionIn } from "../../components/util/versions";
+import { describeDrift } from "../repair/drift";
+import { certificateFindings } from "./certificates";
 import { reportingMember } from "./etcd";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts, runsBalancer } from "./facts";
-import type { Finding, FindingKind } from "./finding";
-
-/** A finding without its severity and location. */
-export type Found = [kind: FindingKind, found: string, fix: string, certificate?: Finding["certificate"]];
+import type { Found } from "./finding";
 
 /** The static pods whose image tag is the Kubernetes version. Other static pods have their own versions. */
 const versionedPods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -12,23 +11,20 @@ const versionedPods = ["kube-apiserver", "kube-controller-manager", "kube-schedu
 /** A file system with less free space than this is reported as nearly full. */
 const minFreeBytes = 1024 ** 3;
 
-/**
- * The advice includes `--replace`, because `pulumi up` does not repeat a join that the Pulumi state records as done.
- */
-const rejoin = "if it had joined before, run 'pulumi up --replace' with the URN of its …-join resource";
-
-const reconfigure = "run 'pulumi up --replace' with the URN of this machine's …-configure resource";
-
-export const renewWithKubeadm =
-  "on each affected control-plane node, run 'kubeadm certs renew all' and restart the static pods; " +
-  "see docs/security.md";
+const repair = "run 'kubeadm-ha repair'";
 
 /** Compares the facts collected on a machine with what the stack expects. */
 export function machineFindings(facts: Facts, listed: Listed, machine: MachineFacts): Found[] {
   const isNode = listed.role === "control-plane" || listed.role === "worker";
   // Most other checks would also fail on a machine that has not joined.
   if (isNode && machine.whole && !hasJoined(machine))
-    return [["not-joined", "the machine has not joined the cluster", `run 'pulumi up' to join it; ${rejoin}`]];
+    return [
+      [
+        "not-joined",
+        "the machine has not joined the cluster",
+        `run 'pulumi up' to join it; if it was reset, run 'kubeadm-ha repair --rejoin ${listed.name}'`,
+      ],
+    ];
   // After an incomplete inspection, an absent fact does not mean that a component is missing.
   const components: Found[] = machine.whole
     ? [
@@ -47,7 +43,8 @@ export function machineFindings(facts: Facts, listed: Listed, machine: MachineFa
     ...components,
     ...(runsBalancer(facts, listed) ? backends(facts, machine) : []),
     ...host(machine),
-    ...certificates(facts, machine),
+    ...drift(machine),
+    ...certificateFindings(facts, machine),
   ];
 }
 
@@ -88,6 +85,7 @@ function units(facts: Facts, { role }: Listed, machine: MachineFacts): Found[] {
     const failed = ownKind ?? "service-failed";
     // A failed backup is reported separately, with the error that the backup recorded.
     if (name === "kubeadm-ha-backup" && machine.backup?.error) return [];
+    if (name === "kubeadm-ha-renew" && machine.renewalError) return [];
     if (isHelper && active === "failed")
       return [[failed, `${name} has failed`, `run ${journal} on the machine to find the reason`]];
     if (!isOurs(unit) || (stackless && name === "etcd" && machine.etcd)) return [];
@@ -105,8 +103,10 @@ function units(facts: Facts, { role }: Listed, machine: MachineFacts): Found[] {
       : [];
   });
   const balancer = machine.units.some(({ name, ours }) => ours && (name === "haproxy" || name === "nginx"));
-  return runsBalancer(facts, { role }) && !balancer && !stackless && machine.whole
-    ? [["load-balancer-misconfigured", "neither HAProxy nor NGINX is set up for this cluster", reconfigure], ...found]
+  // The list is empty if systemd did not respond in time.
+  const known = machine.whole && machine.units.length > 0;
+  return runsBalancer(facts, { role }) && !balancer && !stackless && known
+    ? [["load-balancer-misconfigured", "neither HAProxy nor NGINX is set up for this cluster", repair], ...found]
     : found;
 }
 
@@ -132,7 +132,7 @@ function controlPlane(facts: Facts, listed: Listed, machine: MachineFacts): Foun
       [
         "not-joined",
         "the machine is not a control-plane node: it has no kube-apiserver manifest",
-        `run 'pulumi up' to join it as a control-plane node; ${rejoin}`,
+        `run 'pulumi up' to join it as a control-plane node; if the manifest was deleted, ${repair}`,
       ],
     ];
   if (apiServer === undefined || apiServer.status === 0)
@@ -228,9 +228,14 @@ function backends({ listed, machines }: Facts, { backends }: MachineFacts): Foun
     found.push([
       "load-balancer-misconfigured",
       `the backends are ${known.join(", ")}, but the control-plane nodes are ${controlPlanes.join(", ")}`,
-      reconfigure,
+      repair,
     ]);
   return found;
+}
+
+/** An unfinished rollout or restore changes the same files, and is reported by itself. */
+function drift({ drift = [], interrupted, stopped }: MachineFacts): Found[] {
+  return interrupted || stopped ? [] : drift.map((each) => ["drift", describeDrift(each), repair]);
 }
 
 function host({ disks, swap, interrupted, backup }: MachineFacts): Found[] {
@@ -260,51 +265,6 @@ function host({ disks, swap, interrupted, backup }: MachineFacts): Found[] {
       "if no update is running, run 'pulumi up' to resume the rollout",
     ]);
   return found;
-}
-
-function certificates(facts: Facts, { certificates }: MachineFacts): Found[] {
-  const { now } = facts;
-  return certificates.flatMap(({ file, ...validity }): Found[] => {
-    const expiry = ending(now, validity);
-    if (expiry === undefined) return [];
-    const days = daysUntil(now, validity.expires);
-    const [kind, fix] = renewal(facts, file);
-    return [[days < 0 ? kind : "certificate-expiring", `the certificate ${file} ${expiry}`, fix, { file, days }]];
-  });
-}
-
-/**
- * Returns a text such as "expires in 3 days" if a certificate has expired or is in the last twelfth of its lifetime.
- * Otherwise returns undefined.
- */
-export function ending(now: number, { begins, expires }: { begins: number; expires: number }): string | undefined {
-  return expires - now >= (expires - begins) / 12 ? undefined : describeExpiry(daysUntil(now, expires));
-}
-
-export function daysUntil(now: number, time: number): number {
-  return Math.floor((time - now) / 86_400_000);
-}
-
-export function describeExpiry(days: number): string {
-  const span = `${Math.abs(days)} ${Math.abs(days) === 1 ? "day" : "days"}`;
-  return days < 0 ? `expired ${span} ago` : `expires in ${span}`;
-}
-
-/** Returns the kind of finding to report once this certificate has expired, and how to renew the certificate. */
-function renewal({ listed, etcdEndpoints }: Facts, file: string): [FindingKind, string] {
-  if (file.startsWith("/var/lib/kubelet/"))
-    return [
-      "kubelet-certificate-expired",
-      "run 'journalctl -u kubelet' on the machine to find out why the kubelet did not renew its certificate",
-    ];
-  if (/(^|-|\/)ca\.crt$/.test(file)) return ["ca-expired", "a CA is not renewed automatically; see docs/security.md"];
-  if (/\/pki\/(etcd\/|apiserver-etcd-client)/.test(file)) {
-    if (etcdEndpoints)
-      return ["certificate-expired", "ask the operator of your etcd cluster for a new certificate; see docs/etcd.md"];
-    if (listed.some(({ role }) => role === "etcd"))
-      return ["certificate-expired", "run 'pulumi up' to renew the etcd certificates; see docs/etcd.md"];
-  }
-  return ["certificate-expired", renewWithKubeadm];
 }
 
 /** Compares the Node object of a machine with what the stack expects. */

@@ -1,8 +1,8 @@
+import { daysUntil } from "./certificates";
 import { findProblems } from "./checks";
 import { type EtcdReport, etcdReport } from "./etcd";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts } from "./facts";
 import type { Finding } from "./finding";
-import { daysUntil } from "./machine-checks";
 import { virtualAddress } from "./virtual-address";
 
 /**

@@ -1,7 +1,7 @@
 import { columns } from "../printable";
+import { describeExpiry } from "./certificates";
 import type { Finding } from "./finding";
 import { groupBy, groupFindings, type Problem } from "./grouping";
-import { describeExpiry } from "./machine-checks";
 import type { MachineReport, Report, State } from "./report";
 
 /** Styles a string for the terminal, or returns it unchanged if colours are off. */

@@ -73,7 +73,8 @@ export async function factsOfCluster(cluster: ListedCluster): Promise<Facts> {
   const addresses = controlPlanes.map(({ address }) => address);
   const [direct, found] = await Promise.all([queryApi(clientOf(kubeconfig), addresses), collectFacts(machines)]);
   const { endpoint, begins, expires, failure, refused } = direct;
-  const overSsh = failure === undefined || refused ? undefined : await queryApiOverSsh(controlPlanes);
+  const expired = expires !== undefined && expires < Date.now();
+  const overSsh = (failure === undefined || refused) && !expired ? undefined : await queryApiOverSsh(controlPlanes);
   const api = overSsh === undefined ? direct : { endpoint, begins, expires, ...overSsh };
   const listed = machines.map(({ name, role, address }) => ({ name, role, address }));
   return {

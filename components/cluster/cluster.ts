@@ -8,7 +8,7 @@ import { clusterGuard } from "./guard";
 import { oldClusterType, oldEtcdPkiUrns, retireWorkerPools } from "./migrations";
 import { initControlPlane, installNetwork, joinNodes } from "./phases/create";
 import { type Cluster, createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
-import { reconcileMembership, rollOut, verify } from "./phases/update";
+import { maintain, reconcileMembership, rollOut, verify } from "./phases/update";
 import { clusterSpec } from "./validation/cluster-spec";
 
 /** Creates and operates a highly available Kubernetes cluster with kubeadm on existing machines. */
@@ -42,11 +42,12 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const balancers = createLoadBalancers(cluster, pki, hosts);
     const controlPlane = initControlPlane(cluster, { hosts, pki, etcd, balancers });
     const network = installNetwork(cluster, { hosts, pki, controlPlane });
-    const joined = joinNodes(cluster, { hosts, pki, controlPlane, network });
+    const joined = joinNodes(cluster, { hosts, pki, etcd, controlPlane, network });
     const migrated = retireWorkerPools(name, { machine: controlPlanes[0], removals }, this, opts);
     guard.recordAfter([...joined.controlPlanes, ...(etcd?.cluster.joined ?? []), migrated.then(({ urn }) => urn)]);
     const rollout = rollOut(cluster, { etcd, controlPlane, joined });
     const membership = reconcileMembership(cluster, { pki, controlPlane, joined, rollout });
+    maintain(cluster, { controlPlane, membership });
     const { kubeconfig, checked } = verify(cluster, { pki, controlPlane, network, joined, membership }, this);
 
     this.endpoint = endpoint;

@@ -75,14 +75,7 @@ kill_api_server() {
 # removals could stop the last API server. The etcd lock prevents that. If the API server's etcd client certificate has
 # no access to the lock, the removal continues without it.
 lock_external_etcd() {
-  local client=$INPUT/etcd part
-  mkdir -p "$client"
-  cp "$PKI/etcd/ca.crt" "$client/ca.crt"
-  for part in crt key; do cp "$PKI/apiserver-etcd-client.$part" "$client/healthcheck-client.$part"; done
-  # shellcheck disable=SC2034  # read by etcd/client.sh
-  ETCD_PKI=$client
-  etcd_use "$(sed -n 's/^ *- --etcd-servers=//p' "$MANIFESTS/kube-apiserver.yaml")"
-  if ! etcd_ctl get --prefix kubeadm-ha/etcd >/dev/null 2>&1; then
+  if ! etcd_use_external; then
     say "note: $1 cannot use the etcd lock; do not remove another control-plane node until this removal has finished"
     return
   fi
@@ -93,6 +86,7 @@ lock_external_etcd() {
 
 leave() {
   local node=$1 url=""
+  expiry_refuse
   find_other "$node"
   if [ -n "$NODE_ETCD_DATA" ]; then
     # Send etcd requests to the other members, because the local member is about to be removed.

@@ -18,7 +18,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/boot shell/host/clock shell/host/instance shell/host/packages host/preflight host/swap
-load host/kernel host/selinux host/resolver
+load host/kernel host/selinux host/resolver shell/host/baseline
 
 main() {
   local role=$1 way=$2 check
@@ -37,6 +37,7 @@ main() {
     *) clock_await "" ;;
   esac
   [ "$role" != node ] || kernel_settings "$way"
+  baseline_record kernel
   instance_note
   say "$(hostname) is prepared (took $SECONDS s)"
 }

@@ -50,6 +50,12 @@ export interface CertificateOptions extends SigningOptions {
    * @default CertificateMode.Pulumi
    */
   mode?: CertificateMode;
+  /**
+   * Whether each control-plane node renews its own certificates in the last third of their lifetime. A renewal restarts
+   * kube-controller-manager and kube-scheduler on one node at a time.
+   * @default true
+   */
+  autoRenew?: boolean;
 }
 
 /** A certificate authority (CA) that you provide. It can be a root CA or an intermediate CA. */

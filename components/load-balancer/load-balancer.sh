@@ -16,7 +16,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/host/original-files shell/host/boot shell/host/clock shell/host/firewall shell/host/instance
+load shell/host/original-files shell/host/boot shell/host/clock shell/host/firewall shell/host/instance shell/host/baseline
 load load-balancer/haproxy load-balancer/nginx load-balancer/keepalived load-balancer/ports shell/kube/node
 
 # Removes the IPv6 listeners from the configuration if the kernel has no IPv6.
@@ -68,6 +68,7 @@ main() {
   else
     service_disable keepalived
   fi
+  baseline_record balancer
 }
 
 main "$@" </dev/null

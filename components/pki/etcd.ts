@@ -41,6 +41,8 @@ export class EtcdCertificates extends pulumi.ComponentResource {
    * `/etc/kubernetes/pki`. This value is a secret.
    */
   readonly client: pulumi.Output<Record<string, string>>;
+  /** The CA that signs these certificates. */
+  readonly authority: Authority;
 
   constructor(name: string, args: EtcdCertificatesArgs, opts?: pulumi.ComponentResourceOptions) {
     super(
@@ -52,6 +54,7 @@ export class EtcdCertificates extends pulumi.ComponentResource {
     const { certificates: options = {} } = args;
     const authority =
       args.authority ?? newAuthority(`${name}-ca`, "etcd-ca", { ...options, protect: args.protect }, this);
+    this.authority = authority;
     const pair = (suffix: string, file: string, leaf: Leaf) =>
       this.pair(`${name}-${suffix}`, file, leaf, authority, options);
     const healthcheck = pair("healthcheck-client", "healthcheck-client", {

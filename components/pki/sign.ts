@@ -26,11 +26,9 @@ export async function signClient(
   const pair = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const certificate = await x509.X509CertificateGenerator.create(
     {
-      serialNumber: `01${randomBytes(15).toString("hex")}`,
+      ...validFromNow(issuer.notBefore, seconds * 1000),
       subject: [{ O: [subject.group] }, { CN: [subject.name] }],
       issuer: issuer.subjectName,
-      notBefore: new Date(Math.max(Date.now() - backdate, issuer.notBefore.getTime())),
-      notAfter: new Date(Date.now() + seconds * 1000),
       publicKey: await importKey("spki", pair.publicKey, algorithmOf(pair.publicKey), "verify"),
       signingKey,
       signingAlgorithm: algorithm,
@@ -44,6 +42,34 @@ export async function signClient(
   return {
     certificate: `${certificate.toString("pem")}\n`,
     privateKey: pair.privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
+  };
+}
+
+/** Returns a copy of a certificate that is valid from now, with the same key, names and lifetime (at least a day). */
+export async function signAgain(authority: Identity, pem: string): Promise<string> {
+  const x509 = loadX509();
+  const { issuer, signingKey, algorithm: signingAlgorithm } = await signerOf(authority);
+  const old = new x509.X509Certificate(pem);
+  // The certificate comes from a machine, which must not be able to choose new names or permissions.
+  if (!(await old.verify({ publicKey: issuer, signatureOnly: true }, webcrypto as Crypto)))
+    throw new Error(`the certificate "${old.subject}" was not issued by the CA "${issuer.subject}"`);
+  const certificate = await x509.X509CertificateGenerator.create(
+    {
+      ...{ signingKey, signingAlgorithm, publicKey: old.publicKey, extensions: old.extensions },
+      ...validFromNow(issuer.notBefore, Math.max(86_400_000, old.notAfter.getTime() - old.notBefore.getTime())),
+      subject: old.subjectName,
+      issuer: issuer.subjectName,
+    },
+    webcrypto as Crypto,
+  );
+  return `${certificate.toString("pem")}\n`;
+}
+
+function validFromNow(earliest: Date, milliseconds: number): { serialNumber: string; notBefore: Date; notAfter: Date } {
+  return {
+    serialNumber: `01${randomBytes(15).toString("hex")}`,
+    notBefore: new Date(Math.max(Date.now() - backdate, earliest.getTime())),
+    notAfter: new Date(Date.now() + milliseconds),
   };
 }
 

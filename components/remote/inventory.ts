@@ -27,14 +27,20 @@ export interface ListedCluster {
   colocated?: boolean;
   /** Set if workers that are not in `machines` may join the cluster. */
   tokenJoin?: boolean;
+  /** The CA of a managed external etcd. No machine has its key. */
+  etcdAuthority?: { certificate: string; privateKey: string };
+  /** The names of the workers, by pool. */
+  pools?: Record<string, string[]>;
   machines: ListedMachine[];
 }
 
-export interface InventoryArgs extends Pick<ListedCluster, "name" | "kubernetesVersion" | "colocated" | "tokenJoin"> {
+export interface InventoryArgs
+  extends Pick<ListedCluster, "name" | "kubernetesVersion" | "colocated" | "tokenJoin" | "pools"> {
   /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: pulumi.Input<string>;
   /** The client URLs of an existing etcd that this cluster does not manage. */
   etcdEndpoints?: pulumi.Input<string[]>;
+  etcdAuthority?: Record<"certificate" | "privateKey", pulumi.Input<string>>;
   machines: Record<Role, MachineArgs[]>;
 }
 

@@ -70,6 +70,8 @@ export const stepKinds = {
   updateEtcd: step("Rollout", "<machine>", "rollout/etcd", "rollout/etcd.sh"),
   updateControlPlane: step("Rollout", "<machine>", "rollout/control-plane", "rollout/control-plane.sh"),
   updateWorker: step("Rollout", "<machine>", "rollout/worker", "rollout/worker.sh"),
+  scheduleRenewal: step("Maintenance", "<machine>-renewal", "rollout/renewal", "rollout/renewal/timer.sh"),
+  recordBaseline: step("Maintenance", "<machine>-baseline", "rollout/baseline", "rollout/record-baseline.sh"),
 
   writeAllowlist: step("Admission", "admit", "roster/admit", "membership/write-allowlist.sh"),
   readAllowlist: script("roster/admitted-names", "membership/read-allowlist.sh"),
@@ -87,6 +89,9 @@ export const stepKinds = {
   injectFault: script("drill/fault", "cli/drill/fault.sh"),
   leadEtcd: script("drill/lead", "cli/drill/lead.sh"),
   checkMachine: script("check/check", "cli/check/check.sh"),
+  renewCertificates: script("certs/renew", "cli/certs/renew.sh"),
+  repair: script("repair/repair", "cli/repair/repair.sh"),
+  reboot: script("reboot/reboot", "cli/reboot/reboot.sh"),
   restore: script("snapshots/restore", "cli/restore/restore.sh"),
   survive: script("snapshots/survive", "cli/restore/survive.sh"),
 };

@@ -22,17 +22,7 @@ set -euo pipefail
 load shell/kube/node shell/kube/api shell/kube/applied-config shell/kube/encryption shell/kube/approver rollout/rollout
 load rollout/runtime rollout/certificates rollout/static-pods rollout/kubelet rollout/minor-version rollout/upgrade
 load rollout/upgrade-checks shell/kube/addons rollout/adopted shell/backup/schedule shell/etcd/quota
-load shell/membership/teardown
-
-# others_are_ready NODE: succeeds if the API server is ready on every configured control-plane node except NODE.
-others_are_ready() {
-  local known node address
-  known=$(allowlist_control_planes) || return 1
-  while read -r node address; do
-    [ "$node" = "$1" ] || kube_ready_at "$address" ||
-      { echo "the API server on $node ($address) is not ready" && return 1; }
-  done <<<"$known"
-}
+load shell/membership/teardown shell/kube/expiry
 
 # repair_etcd_servers ADDRESS: updates --etcd-servers if it contains no current member of the external etcd. Such an API
 # server cannot serve requests, and the rest of the rollout needs a working API.
@@ -62,7 +52,7 @@ refuse_moved() {
 
 guard() {
   [ ! -f "$ROLLOUT_WANTED/etcd.yaml" ] || quota_refuse_small "$MANIFESTS/etcd.yaml" "$ROLLOUT_WANTED/etcd.yaml"
-  poll 120 "all other API servers to be ready before $1 is updated" others_are_ready "$1"
+  poll 120 "all other API servers to be ready before $1 is updated" allowlist_others_are_ready "$1"
   if [ "$(upgrade_kubelet "$1")" != "$(node_version)" ]; then
     space_refuse_full
     certificates_renew
@@ -162,6 +152,7 @@ main() {
     "a node that has joined the cluster" \
     "if the machine was reset, join it again with: pulumi up --replace '**-$node-join'"
   refuse_moved "$node" "$address"
+  expiry_refuse
   teardown_unmark
   certificates_place_etcd
   repair_etcd_servers "$address"

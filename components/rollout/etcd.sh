@@ -15,7 +15,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/member shell/host/rollback shell/etcd/software shell/backup/schedule shell/etcd/quota
-load shell/membership/teardown shell/etcd/lock
+load shell/membership/teardown shell/etcd/lock shell/host/baseline
 
 # fits_the_others: fails if the newly installed etcd version is incompatible with a running member.
 fits_the_others() {
@@ -112,6 +112,7 @@ main() {
   backup_configure "$name"
   if member_runs_as_configured && ! rollback_is_unverified; then
     member_keep_data
+    baseline_record etcd
     say "$name is up to date"
     return
   fi
@@ -131,6 +132,7 @@ main() {
   rollback_drop
   etcd_release
   member_keep_data
+  baseline_record etcd
   say "$name is up to date; etcd was restarted"
 }
 

@@ -13,7 +13,7 @@
 #
 # The script that loads this library must define `guard NODE`, which returns when it is safe to change the node.
 # shellcheck disable=SC2154  # load.sh sets `attempted`
-load shell/host/rollback shell/kube/api rollout/upgrade
+load shell/host/baseline shell/host/rollback shell/kube/api rollout/upgrade
 
 # The directory into which the desired manifests, certificates and kubelet files are rendered.
 # shellcheck disable=SC2034
@@ -21,6 +21,8 @@ ROLLOUT_WANTED=$INPUT/wanted
 # This file exists while the update waits for the other etcd members. If it exists after a failure, the error message
 # does not blame the new settings.
 ROLLOUT_WAITS=$INPUT/waits
+# The command that retries a failed rollout, for error messages.
+ROLLOUT_COMMAND="pulumi up"
 
 # rollout_kubeadm ARGUMENT…: runs a phase of `kubeadm init` that writes into ROLLOUT_WANTED. If kubeadm rejects the
 # configuration, the script fails before anything is changed.
@@ -38,10 +40,20 @@ rollout_certificates_in() {
 # rollout_run NODE ADDRESS PART…: updates each PART of the node (such as `kubelet` or `static_pods`) that differs from
 # the configuration, in the given order. A PART that an interrupted update has changed is also updated again.
 rollout_run() {
+  local part
+  (umask 077 && mkdir -p "$ROLLOUT_WANTED")
+  for part in "${@:3}"; do "${part}_render" "$1"; done
+  rollout_apply "$@"
+  baseline_record kubelet static_pods
+  # Unless the runtime was installed again, its files were not compared, and may have drifted.
+  ! rollback_has "$STATE/started" || baseline_record runtime
+  baseline_complete
+}
+
+# rollout_apply NODE ADDRESS PART…: like rollout_run, for files that are already in ROLLOUT_WANTED.
+rollout_apply() {
   local node=$1 address=$2 part what changed=()
   shift 2
-  (umask 077 && mkdir -p "$ROLLOUT_WANTED")
-  for part; do "${part}_render" "$node"; done
   for part; do
     if what=$("${part}_differs" "$node" "$address"); then
       changed+=("$part")
@@ -76,13 +88,13 @@ rollout_back() {
     [ "$part" = "$culprit" ] || "${part}_undo" "$node" "$address"
   done
   rollback_drop
-  upgrade_uncordon "$node"
+  upgrade_revert "$node"
   [ -z "$waits" ] ||
     fail "cannot restart the etcd member on $node without risking quorum; the new settings did not cause this" \
       "all other etcd members are healthy, and no member is joining" \
-      "check the members with 'kubeadm-ha status', then run 'pulumi up' to resume"
+      "check the members with 'kubeadm-ha status', then run '$ROLLOUT_COMMAND' to resume"
   words=$(tail -n 1 <<<"${words:-no log output}")
   fail "$("${culprit}_name") on $node did not become healthy with the new settings: $words" \
     "a healthy component; $node was rolled back to its previous settings, and the remaining nodes were not changed" \
-    "correct the configuration, then run 'pulumi up'"
+    "correct the configuration, then run '$ROLLOUT_COMMAND'"
 }

@@ -4,6 +4,7 @@ import { changeToken } from "../remote/change-token";
 import { childOptions, runOn } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import type { ResourceKind, StepKind } from "../remote/step-kinds";
+import { batches } from "../util/batches";
 import { secretFingerprint } from "../util/fingerprint";
 import { prefixPaths } from "../util/shell-words";
 
@@ -163,14 +164,6 @@ function clusterFiles({ machines }: RolloutRole, pki: Files, paths: string[]): F
   return pulumi
     .all([machines[0].files, pki])
     .apply(([all, pki]) => ({ ...pick(all, paths), "pki/ca.crt": pki["ca.crt"] }));
-}
-
-/** Splits machines into the batches of a rollout. */
-export function batches<Machine>(
-  machines: Machine[],
-  size = Math.max(1, Math.floor(machines.length / 10)),
-): Machine[][] {
-  return Array.from({ length: Math.ceil(machines.length / size) }, (_, i) => machines.slice(i * size, (i + 1) * size));
 }
 
 function machinesOf({ machines }: RolloutRole): MachineArgs[] {

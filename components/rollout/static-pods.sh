@@ -7,6 +7,9 @@ load rollout/manifests
 # A directory with progress files: `changed` lists the static pods to update, `last` names the most recently updated
 # pod, and `POD.before` holds the path of the pod's log directory from before the update.
 STATIC_PODS=$INPUT/static-pods
+# Not empty if the new manifests have run on this node before. Their pods then reuse their old log directories, so the
+# logs show neither a start nor a crash.
+STATIC_PODS_KNOWN=
 
 static_pods_name() {
   cat "$STATIC_PODS/last"
@@ -70,7 +73,7 @@ static_pods_change() {
       # and that would block the kubelet that must start etcd again.
       pods=(kube-apiserver etcd)
     fi
-    before=$(static_pods_logs "$pod")
+    [ -n "$STATIC_PODS_KNOWN" ] || before=$(static_pods_logs "$pod")
     static_pods_replace "${pods[@]}"
   fi
   static_pods_await "$pod" "$node" "$3" "$before"
@@ -210,7 +213,7 @@ static_pods_is_healthy() {
 # crashing after two more restarts than STARTS, its earlier restart count.
 static_pods_has_settled() {
   static_pods_is_healthy "$1" "$2" "$3" && return
-  static_pods_is_another "$1" "$3" && [ "$(static_pods_starts "$1")" -ge $(($4 + 2)) ]
+  [ -z "$STATIC_PODS_KNOWN" ] && static_pods_is_another "$1" "$3" && [ "$(static_pods_starts "$1")" -ge $(($4 + 2)) ]
 }
 
 # static_pods_starts POD: prints the pod's restart count, which the kubelet uses as the name of each log file.

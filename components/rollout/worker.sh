@@ -15,7 +15,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/node shell/kube/api shell/kube/applied-config rollout/rollout rollout/runtime rollout/kubelet
-load rollout/upgrade rollout/adopted rollout/space
+load rollout/upgrade rollout/adopted rollout/space shell/kube/expiry
 
 # Runs before the worker is changed. Only an upgrade needs a disk space check or a drain, because restarting containerd
 # or the kubelet does not stop any pod.
@@ -30,6 +30,7 @@ main() {
   [ -f "$NODE_MARKER" ] ||
     fail "$node is not a worker of this cluster" "a node that has joined the cluster" \
       "to rejoin it, run: $(node_again "$node")"
+  expiry_refuse
   [ ! -f "$NODE_ADOPTED" ] || adopted_reconcile "$node" "$(cat "$INPUT/address")" kubelet
   if applied_own_is_current && ! rollback_is_unverified; then
     upgrade_revert "$node"

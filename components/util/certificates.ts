@@ -30,3 +30,6 @@ export function noCertificate(text: string): string {
 export function isPath(text: string): boolean {
   return /^(~|\.{1,2}|[A-Za-z]:)?[\\/]\S*$/.test(text) || /^[\w./-]+\.(pem|crt|cer|key|pub)$/.test(text);
 }
+
+/** `pulumi up` and `kubeadm-ha status` warn this many days before a CA expires. */
+export const caWarningDays = 365;

@@ -6,10 +6,10 @@ import { aCluster } from "./cluster/suite";
 
 describe("a cluster", () => {
   aCluster(new Lab("cluster"), {
-    // The expected SSH logins per machine, one for each Command resource. Every node has four: prepare, software, join
-    // and rollout. cp-1 has six more: init, pod network, allowlist, encryption keys, membership and network check. lb-1
-    // has one, which configures HAProxy.
-    dials: { "cp-1": 10, "cp-2": 4, "cp-3": 4, "lb-1": 1 },
+    // The expected SSH logins per machine, one for each Command resource. Every node has five: prepare, software, join,
+    // rollout and renewal. cp-1 has six more: init, pod network, allowlist, encryption keys, membership and network
+    // check. lb-1 has two, which configure HAProxy and record the baseline.
+    dials: { "cp-1": 11, "cp-2": 5, "cp-3": 5, "lb-1": 2 },
     keys: 9,
     // One node is enough here: kubeadm-certs.test.ts kills every control-plane node in turn, and a separate test in
     // this suite covers the loss of cp-1.

@@ -220,8 +220,10 @@ describe("joining by token", () => {
     await up("--replace", "**-roster-settle", "--replace", "**-network-check-verify");
     const after = await lab.get("node", "spare");
     expect([after.metadata.uid, after.spec.unschedulable]).toEqual([metadata.uid, undefined]);
-    const { status, output } = await installed("status");
-    expect(status, output).toBe(0);
+    await poll("status to report a healthy cluster", 60, async () => {
+      const { status, output } = await installed("status");
+      expect(status, output).toBe(0);
+    });
   });
 });
 

@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
+import { succeeds } from "../support/cluster/command";
 import { type Any, Lab } from "../support/cluster/lab";
 import { poll } from "../support/process";
 import { readyNodes } from "./cluster/kubernetes";
@@ -49,9 +50,13 @@ describe("a virtual machine as a worker", () => {
     expect(await vm.on("timedatectl show --property=NTPSynchronized --value")).toBe("yes\n");
   });
 
-  test("is Ready again after a reboot without a Pulumi run, with its modules loaded and swap off", async () => {
-    await vm.reboot();
-    const boot = (await vm.on("cat /proc/sys/kernel/random/boot_id")).trim();
+  test("is Ready again after kubeadm-ha reboot, with its modules loaded and swap off", async () => {
+    const bootId = async () => (await vm.on("cat /proc/sys/kernel/random/boot_id")).trim();
+    const before = await bootId();
+    await succeeds(lab, "reboot", "vm-1", "--yes");
+    const boot = await bootId();
+    expect(boot).not.toBe(before);
+    expect((await lab.get("node", "vm-1")).spec.unschedulable).toBeUndefined();
     await poll("vm-1 to be Ready with a pod network", 300, async () => {
       expect((await lab.get("node", "vm-1")).status.nodeInfo.bootID).toBe(boot);
       expect(await readyNodes(lab)).toContain("vm-1");

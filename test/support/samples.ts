@@ -100,6 +100,7 @@ export const elsewhere: Record<string, string> = {
   backup: "the backup scripts",
   cni: "the pod network",
   "certificates.mode": "selects whether Pulumi or kubeadm creates the CAs",
+  "certificates.autoRenew": "the renewal timer",
   protect: "Pulumi",
   generation: "Pulumi",
 };

@@ -107,7 +107,7 @@ export function installNetwork(
 /** Joins all control-plane nodes and workers. Nodes that have already joined are not changed. */
 export function joinNodes(
   cluster: Cluster,
-  { hosts, pki, controlPlane, network }: Pick<Created, "hosts" | "pki" | "controlPlane" | "network">,
+  { hosts, pki, etcd, controlPlane, network }: Pick<Created, "hosts" | "pki" | "etcd" | "controlPlane" | "network">,
 ): Created["joined"] {
   const { name, options, controlPlanes, nodes, endpoint, namespaces, removals, opts } = cluster;
   const { caCertificate } = pki;
@@ -118,7 +118,7 @@ export function joinNodes(
   // number of commands in parallel, so waiting join scripts could block the commands that they are waiting for.
   const joinable = [init, allowlist, ...network];
   const { kubeconfig, discoveryOf, shared } = joinCredentials(cluster, { hosts, pki, controlPlane });
-  recordInventory(cluster, kubeconfig);
+  recordInventory(cluster, kubeconfig, etcd);
 
   const joined = members.map((member, i) =>
     member.join([...joinable, hosts.controlPlanes[i].software, ...(shared ? [shared.downloads[i]] : [])]),
@@ -182,7 +182,7 @@ function joinCredentials(
 }
 
 /** Saves the list of machines in the Pulumi state, so that the `kubeadm-ha` CLI can read it. */
-function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>): void {
+function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, etcd?: EtcdOnMachines): void {
   const { name, controlPlanes, workers, loadBalancers, etcdMachines } = cluster;
   const { kubernetesVersion, etcdEndpoints } = cluster.options;
   const machines = {
@@ -191,10 +191,15 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>): v
     "load-balancer": loadBalancers,
     etcd: etcdMachines,
   };
+  const pools = Object.fromEntries(
+    cluster.workerPools.map((pool) => [pool.name, pool.machines.map(({ name }) => name)]),
+  );
+  const ca = etcd?.certificates.authority;
+  const etcdAuthority = ca && { certificate: ca.certPem, privateKey: ca.privateKeyPem };
   const modes = { colocated: cluster.colocated || undefined, tokenJoin: cluster.options.security?.tokenJoin };
   new Inventory(
     `${name}-inventory`,
-    { name, kubernetesVersion, kubeconfig, etcdEndpoints, machines, ...modes },
+    { name, kubernetesVersion, kubeconfig, etcdEndpoints, etcdAuthority, machines, pools, ...modes },
     cluster.opts,
   );
 }

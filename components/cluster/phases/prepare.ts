@@ -61,7 +61,7 @@ export interface ClusterPki {
 /** Creates the CAs, either in the Pulumi program or with kubeadm on the first control-plane node. */
 export function createPki(cluster: Cluster, hosts: Hosts): ClusterPki {
   const { name, options, endpoint, generation, opts } = cluster;
-  const { mode, ...signing }: CertificateOptions = options.certificates ?? {};
+  const { mode, autoRenew, ...signing }: CertificateOptions = options.certificates ?? {};
   if (mode === CertificateMode.Kubeadm) {
     const args = { machines: cluster.controlPlanes, endpoint, options, generation };
     const ready = { ...opts, dependsOn: hosts.controlPlanes[0].software };

@@ -6,6 +6,8 @@ import { controlPlaneFiles, removalStep } from "../../control-plane/control-plan
 import { Membership } from "../../membership/membership";
 import { teardown } from "../../membership/teardown";
 import { NetworkCheck } from "../../network/verify";
+import { warnOfExpiringCas } from "../../pki/expiry";
+import { Maintenance } from "../../rollout/maintenance";
 import { Rollout } from "../../rollout/rollout";
 import { exportedKubeconfig, warnIfUnreachable } from "../kubeconfig";
 import type { Created } from "./create";
@@ -51,6 +53,17 @@ export function reconcileMembership(
   const marked = { machines: controlPlanes, before: [membership], caCertificate: pki.caCertificate };
   teardown("teardownUnlisted", name, marked, { ...opts, protect: options.protect });
   return membership;
+}
+
+/** Sets up certificate renewal and drift detection, and warns if a CA expires soon. */
+export function maintain(
+  { name, controlPlanes, etcdMachines, loadBalancers, options: { certificates, backup }, opts }: Cluster,
+  { controlPlane, membership }: Pick<Created, "controlPlane"> & { membership: Membership },
+): void {
+  warnOfExpiringCas(controlPlane.args.pki, opts.parent);
+  const machines = [...controlPlanes, ...etcdMachines];
+  const args = { machines, loadBalancers, certificates, metricsDirectory: backup?.metricsDirectory };
+  new Maintenance(`${name}-maintenance`, args, { ...opts, dependsOn: membership });
 }
 
 /** Checks pod traffic, cluster DNS and the connection to the API server. Returns the administrator's kubeconfig. */

@@ -27,6 +27,7 @@ export function clusterNames(cluster: string, plan: ClusterPlan, paths: Paths): 
     ...of("Host", hosts, ""),
     ...of("Rollout", hosts, "-rollout"),
     ...where(keys.length > 1, of("Rollout", machines({ controlPlanes }), "-rollout", "-key")),
+    ...of("Maintenance", machines({ controlPlanes, etcd, loadBalancers }), "-maintenance"),
     ...of("EtcdCertificates", machines({ etcd }), "-etcd-pki"),
     ...of("LoadBalancer", machines({ loadBalancers }), ""),
     ...where(

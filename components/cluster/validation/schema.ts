@@ -134,6 +134,7 @@ export const clusterSchema = z.strictObject({
   certificates: z
     .strictObject({
       mode: z.enum(CertificateMode).optional(),
+      autoRenew: z.boolean().optional(),
       keyAlgorithm: z.enum(KeyAlgorithm).optional(),
       validityDays: z.int().optional(),
       authorityValidityDays: z.int().optional(),

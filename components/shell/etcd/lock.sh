@@ -33,6 +33,18 @@ etcd_lock() {
   etcd_quorum_await 120 "etcd to have quorum without $1 during its restart" etcd_quorum_during_restart "$2"
 }
 
+# On a control-plane node with an external etcd, uses the API server's client certificate for later etcdctl calls. Fails
+# if that certificate cannot read the lock.
+etcd_use_external() {
+  local part
+  ETCD_PKI=$INPUT/etcd
+  mkdir -p "$ETCD_PKI"
+  cp "$PKI/etcd/ca.crt" "$ETCD_PKI/ca.crt"
+  for part in crt key; do cp "$PKI/apiserver-etcd-client.$part" "$ETCD_PKI/healthcheck-client.$part"; done
+  etcd_use "$(sed -n 's/^ *- --etcd-servers=//p' "$MANIFESTS/kube-apiserver.yaml")"
+  etcd_ctl get --prefix kubeadm-ha/etcd >/dev/null 2>&1
+}
+
 # Succeeds when the lock is acquired, or when etcdctl has exited without it.
 etcd_hold_settled() {
   [ -s "$ETCD_HELD" ] || ! kill -0 "$ETCD_HOLDER" 2>/dev/null

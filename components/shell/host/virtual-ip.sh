@@ -5,6 +5,10 @@
 VIRTUAL_IP_CHECK=/etc/keepalived/check-node.sh
 VIRTUAL_IP_STATE=/run/kubeadm-ha-keepalived
 
+virtual_ip_address() {
+  sed -n '/virtual_ipaddress {/{n;s|^ *\([^/ ]*\).*|\1|p;}' /etc/keepalived/keepalived.conf
+}
+
 # virtual_ip_is_here ADDRESS: succeeds if this machine holds the address.
 virtual_ip_is_here() {
   [ -n "$(ip -o address show to "$1")" ]
@@ -15,7 +19,7 @@ virtual_ip_is_here() {
 virtual_ip_require_vrrp() {
   local address family=IP4
   [ -f "$VIRTUAL_IP_CHECK" ] || return 0
-  address=$(sed -n '/virtual_ipaddress {/{n;s|^ *\([^/ ]*\).*|\1|p;}' /etc/keepalived/keepalived.conf)
+  address=$(virtual_ip_address)
   [[ $address != *:* ]] || family=IP6
   virtual_ip_is_here "$address" || timeout 15 socat -u "$family-RECVFROM:112" /dev/null ||
     fail "$(hostname) received no VRRP advertisement for the virtual IP $address within 15 s" \

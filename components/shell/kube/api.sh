@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Helpers for calling the Kubernetes API from this machine, and for waiting until a node is ready. Sourced, never run.
+load shell/kube/expiry
 
 # kubeadm's static pods.
 KUBE_PODS=(etcd kube-apiserver kube-controller-manager kube-scheduler)
@@ -74,6 +75,7 @@ kube_curl() {
 kube_require_here() {
   local error end=$((SECONDS + 5))
   cmp -s "$INPUT/pki/ca.crt" "$PKI/ca.crt" && [ -f "$KUBE_CONFIG" ] || exit "$TRY_NEXT_MACHINE"
+  (expiry_refuse) || exit "$TRY_NEXT_MACHINE"
   # Retry, because a busy API server can be unready for a moment.
   until error=$(kube_curl /readyz -f -o /dev/null 2>&1); do
     [ "$SECONDS" -lt "$end" ] ||
@@ -140,6 +142,7 @@ kube_pods_ready() {
 # the kubelet, which an interrupted reset may have disabled.
 kube_register() {
   local found
+  expiry_refuse
   if ! { systemctl is-enabled --quiet kubelet && systemctl is-active --quiet kubelet; }; then
     systemctl enable --quiet --now kubelet
     return

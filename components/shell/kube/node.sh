@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Identifies the cluster that this node belongs to, and manages the files that kubeadm reads. Sourced, never run.
 # Input: pki/, and optionally etcd-data-dir, patches/ and security/.
-load shell/host/instance
+load shell/host/instance shell/host/baseline
 
 NODE_SECURITY=/etc/kubernetes/security
 NODE_PATCHES=/etc/kubernetes/patches
@@ -241,5 +241,7 @@ node_clear_network() {
 
 node_mark_member() {
   mkdir -p "${NODE_MARKER%/*}"
+  baseline_record kubelet static_pods
+  baseline_complete
   node_fingerprint "$PKI/ca.crt" >"$NODE_MARKER"
 }

@@ -25,7 +25,27 @@ pods_data() {
 
 # pods_api_ready: checks this node's own API server directly, without the load balancer.
 pods_api_ready() {
-  kube_ready_at "$(sed -n 's/^ *- --advertise-address=//p' "$(pods_manifest kube-apiserver)")"
+  kube_ready_at "$(pods_address)"
+}
+
+pods_address() {
+  sed -n 's/^ *- --advertise-address=//p' "$(pods_manifest kube-apiserver)"
+}
+
+# pods_is_healthy POD: checks kube-controller-manager or kube-scheduler.
+pods_is_healthy() {
+  curl -q -fsSk -o /dev/null --max-time 5 "https://127.0.0.1:$(pods_port "$1")/healthz"
+}
+
+# pods_signal SIGNAL POD…: sends a signal to the main process of each pod, and waits until the processes have exited.
+# They are found by their ports, because a workload may run a process with the same name.
+pods_signal() {
+  local pod pid pids=()
+  for pod in "${@:2}"; do
+    pid=$(ss -Hltnp "sport = :$(pods_port "$pod")" | sed -n "s/.*\"${pod:0:15}\",pid=\([0-9]*\).*/\1/p" | sort -u)
+    [ -z "$pid" ] || ! kill "-$1" "$pid" 2>/dev/null || pids+=("$pid")
+  done
+  for pid in "${pids[@]}"; do poll 90 "process $pid on $(hostname) to exit" test ! -e "/proc/$pid"; done
 }
 
 pods_port() {

@@ -43,3 +43,13 @@ allowlist_control_planes() {
   known=$(kube_control_planes) || return 1
   allowlist_only <<<"$known"
 }
+
+# allowlist_others_are_ready NODE: succeeds if the API server is ready on every configured control-plane node except NODE.
+allowlist_others_are_ready() {
+  local known node address
+  known=$(allowlist_control_planes) || return 1
+  while read -r node address; do
+    [ "$node" = "$1" ] || kube_ready_at "$address" ||
+      { echo "the API server on $node ($address) is not ready" && return 1; }
+  done <<<"$known"
+}

@@ -6,7 +6,7 @@ import { labInstall } from "../../../lab/machines/facts";
 import type { Lab } from "../../support/cluster/lab";
 import { logFolder } from "../../support/cluster/machine-logs";
 import { fingerprint } from "../../support/place";
-import { output, poll, Running, run } from "../../support/process";
+import { output, poll, Running } from "../../support/process";
 import { newSshKey } from "../../support/ssh-key";
 
 /** A Debian 13 VM under QEMU on the lab's bridge, with swap and firewalld on and time synchronization off. */
@@ -63,13 +63,6 @@ export class VirtualMachine {
     return output(this.ssh("bash -euo pipefail -s"), { input: script, cwd: this.directory, deadline });
   }
 
-  async reboot(): Promise<void> {
-    const before = await this.on("cat /proc/sys/kernel/random/boot_id");
-    // Ignore the exit status, because the reboot may close the SSH connection first.
-    await run(this.ssh("systemctl reboot"), { cwd: this.directory });
-    await this.awaitBoot(before);
-  }
-
   /** Saves the VM's logs with the test results, and removes the VM. */
   async end(): Promise<void> {
     const folder = logFolder(`${this.lab.stack}-${this.name}`);
@@ -88,11 +81,9 @@ export class VirtualMachine {
     return ["ssh", "-F", "ssh_config", "-o", "ConnectTimeout=60", "-o", "ServerAliveCountMax=12", "machine", command];
   }
 
-  private async awaitBoot(formerBoot?: string): Promise<void> {
+  private async awaitBoot(): Promise<void> {
     await poll(`${this.name} to boot`, 420, async () => {
-      if (this.qemu?.over) return;
-      if ((await this.on("cat /proc/sys/kernel/random/boot_id")) === formerBoot)
-        throw new Error("the VM has not rebooted yet");
+      if (!this.qemu?.over) await this.on("true");
     });
     if (this.qemu?.over) throw new Error(`QEMU exited:\n${this.qemu.output}`);
     await this.on("systemctl is-system-running --wait || systemctl --failed", 300);

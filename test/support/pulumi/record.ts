@@ -68,7 +68,7 @@ export function nameOf(urn?: string): string {
  * certificates also contain real PEM data, because the program signs with them.
  */
 export async function commandAndTls(): Promise<Answer> {
-  const authority = await newAuthority();
+  const authority = await newAuthority({ days: 3650 });
   return (type, name) => outputs(type, name, authority);
 }
 

@@ -13,10 +13,20 @@ function renewal(file: string, etcd: Partial<Facts> = {}): string | undefined {
 
 test("the advice for renewing the etcd client certificate depends on who manages etcd", () => {
   const client = "/etc/kubernetes/pki/apiserver-etcd-client.crt";
-  expect(renewal(client)).toContain("kubeadm certs renew all");
+  expect(renewal(client)).toContain("kubeadm-ha certs renew");
   const { listed } = found(() => {}).facts;
   expect(renewal(client, { listed: [...listed, { name: "etcd-1", role: "etcd", address: "10.0.0.21" }] })).toContain(
     "'pulumi up'",
   );
   expect(renewal(client, { etcdEndpoints: ["https://10.0.0.21:2379"] })).toContain("operator");
+});
+
+test.each([
+  ["/var/lib/kubelet/pki/kubelet-client-current.pem", -1, "kubelet-certificate-expired", "kubeadm-ha certs renew"],
+  ["/etc/kubernetes/pki/front-proxy-ca.crt", 364, "certificate-expiring", "docs/certificates.md"],
+])("reports %s with %i days left", (file, days, kind, fix) => {
+  const { facts } = found((cluster) => {
+    cluster.machines["cp-1"].certificates.push({ file, begins: now - 365 * day, expires: now + days * day });
+  });
+  expect(findProblems(facts)).toMatchObject([{ kind, fix: expect.stringContaining(fix) }]);
 });

@@ -17,6 +17,10 @@ test("a healthy cluster has no findings, even if another tool created it", () =>
   expect(found(createdByAnotherTool).findings).toEqual([]);
 });
 
+test("a load balancer is not reported as missing if systemd was too slow to list its units", () => {
+  expect(found((c) => Object.assign(c.machines["lb-1"], { units: [] })).findings).toEqual([]);
+});
+
 describe("findings and the resulting state", () => {
   const cases: [string, string, (cluster: Whole) => void, Expected[]][] = [
     [

@@ -1,12 +1,9 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
-import { factsOf, reasonOf } from "../../../../cli/status/collect-facts";
+import { factsOf, factsScript, reasonOf } from "../../../../cli/status/collect-facts";
 import { type Authority, newAuthority } from "../../../support/authority";
-import { root } from "../../../support/place";
 import { Sandbox } from "../../../support/shell/sandbox";
 
-const script = readFileSync(join(root, "cli/status/collect-facts.sh"), "utf8");
+const script = factsScript();
 
 /** Runs collect-facts.sh in a sandbox with the given files and stub binaries, and parses its output. */
 function collect(files: Record<string, string>, programs: Record<string, string>) {

@@ -77,7 +77,7 @@ test("expired certificates are one problem, and the outage is its consequence", 
   expect(problem[1].sort()).toEqual(
     ["API api-down", ...onControlPlanes("api-server-down"), ...onControlPlanes("etcd-member-down")].sort(),
   );
-  expect(firstAdvice(expireCertificates)).toContain("kubeadm certs renew all");
+  expect(firstAdvice(expireCertificates)).toContain("kubeadm-ha certs renew");
   expect(screen(reportOf(expireCertificates), plain)).toMatchSnapshot();
 });
 
@@ -102,7 +102,9 @@ test("control-plane certificates come before the admin and kubelet certificates,
 });
 
 test("without SSH access, the TLS error leads to the advice to renew the certificates", () => {
-  expect(firstAdvice(expireCertificates, (c) => Object.assign(c, { machines: {} }))).toContain("kubeadm certs renew");
+  expect(firstAdvice(expireCertificates, (c) => Object.assign(c, { machines: {} }))).toContain(
+    "kubeadm-ha certs renew",
+  );
 });
 
 test("a machine that is down explains the missing leader", () => {

@@ -42,6 +42,10 @@ test("every step depends on exactly the resources that it needs", () => {
     // flannel waits for the `-stage` resources, which install the software, because that determines the flannel image.
     "lab-network-flannel": ["lab-cp-1-stage", "lab-cp-2-stage", "lab-cp-3-stage", "lab-init", ...machines, balancer],
     "lab-network-check-verify": [...machines, balancer, "lab-roster-depart", "lab-roster-settle"],
+    "lab-maintenance-cp-1-renewal": ["lab-machines-cp-1", "lab-roster-depart", "lab-roster-settle"],
+    "lab-maintenance-cp-2-renewal": ["lab-machines-cp-2", "lab-roster-depart", "lab-roster-settle"],
+    "lab-maintenance-cp-3-renewal": ["lab-machines-cp-3", "lab-roster-depart", "lab-roster-settle"],
+    "lab-maintenance-lb-1-baseline": ["lab-machines-lb-1", "lab-roster-depart", "lab-roster-settle"],
     "lab-admission-admit": ["lab-init", ...machines],
     // When a machine is replaced, the old machine is removed after the new one is prepared and before it joins.
     "lab-cp-1-leave": ["lab-cp-1-prepare", "lab-machines-cp-1"],
@@ -68,9 +72,7 @@ test("marks each step's connection, stdin and output as secret, but not its comm
   for (const { name, inputs, secretOutputs } of steps()) {
     expect(inputs.connection, name).toBe("[secret]");
     expect(inputs.stdin, name).toBe("[secret]");
-    expect(inputs.create, name).toMatch(
-      /^timeout -k 10 \d+ bash -s -- [\w./:, -]+ # [a-z-]+\/[a-z-]+\.sh [0-9a-f]{12}$/,
-    );
+    expect(inputs.create, name).toMatch(/^timeout -k 10 \d+ bash -s -- [\w./:, -]* # [a-z/-]+\.sh [0-9a-f]{12}$/);
     expect(secretOutputs, name).toEqual(expect.arrayContaining(["stdout", "stderr"]));
   }
   for (const machine of ["cp-1", "cp-2", "cp-3", "lb-1"]) {

@@ -37,6 +37,8 @@ test("two load balancers add a VirtualAddress component, and a configure step an
     "lab-machines > command:local:Command lab-machines-lb-2",
     "lab-machines > tls:index/privateKey:PrivateKey lab-machines-lb-1-host-key",
     "lab-machines > tls:index/privateKey:PrivateKey lab-machines-lb-2-host-key",
+    "lab-maintenance > command:remote:Command lab-maintenance-lb-1-baseline",
+    "lab-maintenance > command:remote:Command lab-maintenance-lb-2-baseline",
     "lab-virtual-address > command:local:Command lab-virtual-address-lb-1-farewell",
     "lab-virtual-address > command:local:Command lab-virtual-address-lb-2-farewell",
     "lab-virtual-address > tls:index/privateKey:PrivateKey lab-virtual-address-password",

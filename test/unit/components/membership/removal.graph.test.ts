@@ -87,7 +87,11 @@ describe.each([
     expect(needs("roster-depart")).toEqual([...controlPlanes.flatMap(machine), "rollout-worker-1"]);
     expect(needs("rollout-worker-1")).toContain("rollout-cp-3");
     // On destroy, Pulumi deletes `roster-dissolve` first. That disables the etcd quorum checks for node removal.
-    expect(neededBy("roster-depart")).toEqual(["network-check-verify", "roster-dissolve", "roster-settle"]);
+    expect(neededBy("roster-depart").filter((name) => !name.startsWith("maintenance-"))).toEqual([
+      "network-check-verify",
+      "roster-dissolve",
+      "roster-settle",
+    ]);
     const { inputs, deleteBeforeReplace } = named("roster-depart");
     expect(inputs).toMatchObject({ create: "true # until it is deleted", triggers: ["cp-1,cp-2,cp-3"] });
     expect(deleteBeforeReplace).toBe(true);

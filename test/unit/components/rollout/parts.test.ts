@@ -4,7 +4,7 @@ import { shell } from "../../../support/shell/shell";
 /** Runs a node update with two fake components, `one` and `two`, whose functions only print that they were called. */
 const rollOut = (lines: string) =>
   shell(
-    `guard() { echo guard; }
+    `guard() { echo guard; touch "$UPGRADE_EMPTIED"; }
      upgrade_uncordon() { echo uncordoned; }
      for part in one two; do
        eval "\${part}_name() { echo part $part; }

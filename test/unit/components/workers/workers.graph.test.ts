@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from "vitest";
-import { batches } from "../../../../components/rollout/rollout";
+import { batches } from "../../../../components/util/batches";
 import { labConfig, labFacts } from "../../../support/fixtures";
 import { type Registration, recordGraph } from "../../../support/pulumi/graph";
 

@@ -1,0 +1,49 @@
+import { parseArgs } from "node:util";
+import type { Command } from "../command";
+import { clusterOfStack, clusterOptions } from "../stack";
+import { collectFacts } from "../status/collect-facts";
+import { listOf, listText } from "./list";
+import { renew } from "./renew";
+
+const usage = `usage: kubeadm-ha certs [--output text|json] [--stack STACK] [--cluster NAME]
+       kubeadm-ha certs renew [--kubeconfig FILE] [--stack STACK] [--cluster NAME]
+
+Lists every certificate with its expiry time. 'certs renew' renews the certificates of the control-plane nodes, one node
+at a time. It also recovers a cluster whose certificates have expired, including those of kubelets and of an external
+etcd. Both commands need only SSH access.
+
+  --output FORMAT     text or json (default: text)
+  --kubeconfig FILE   also write an administrator's kubeconfig with a new certificate (default: kubeconfig.yaml, but
+                      only if the stack's kubeconfig has expired or expires soon)
+  --stack STACK       the stack (default: the selected stack)
+  --cluster NAME      the cluster, if the stack has several
+
+Exit status: 0 on success, 1 if a machine is unreachable or a listed certificate has expired, 2 on an error.
+`;
+
+export const certs: Command = {
+  summary: "list or renew certificates, and recover from expired certificates",
+  usage,
+  async run(args) {
+    const options = {
+      ...clusterOptions,
+      output: { type: "string", short: "o" },
+      kubeconfig: { type: "string" },
+    } as const;
+    const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
+    const { output = "text", kubeconfig } = values;
+    const action = positionals.join(" ");
+    if (action !== "" && action !== "renew")
+      throw new Error(`unknown action "${action}"; expected: renew, or no action`);
+    if (output !== "text" && output !== "json")
+      throw new Error(`--output "${output}" is unknown; expected: text or json`);
+    if (action === "renew" ? output !== "text" : kubeconfig !== undefined)
+      throw new Error("--output applies only to 'certs', and --kubeconfig only to 'certs renew'");
+    const cluster = await clusterOfStack(values);
+    const facts = await collectFacts(cluster.machines.filter(({ role }) => role !== "load-balancer"));
+    if (action === "renew") return renew(cluster, facts, kubeconfig);
+    const list = listOf(cluster, facts, Date.now());
+    process.stdout.write(output === "json" ? `${JSON.stringify(list, undefined, 2)}\n` : listText(list));
+    return list.unreachable.length > 0 || list.certificates.some(({ days }) => days < 0) ? 1 : 0;
+  },
+};

@@ -1,0 +1,42 @@
+#!/usr/bin/env bash
+# Runs one action of `kubeadm-ha certs renew` on this machine.
+#
+#   renew.sh node             renews the certificates of a control-plane node
+#   renew.sh sign USER GROUP  prints a new client certificate and its key; on a control-plane node
+#   renew.sh kubelet          installs the input file kubelet.pem, and restarts the kubelet
+#   renew.sh place            installs the certificates in the input folder pki/, which keep their keys
+#   renew.sh await NAME       waits until the machine is healthy
+set -euo pipefail
+
+# shellcheck source=components/shell/load.sh
+. "$(dirname "$0")/../../shell/load.sh"
+load rollout/renewal/renewal rollout/renewal/report shell/kube/health shell/kube/node
+
+has_serving_certificate() {
+  ! expiry_has_passed "${EXPIRY_KUBELET/client/server}"
+}
+
+main() {
+  local file
+  # Finish the renewal even if the SSH connection is lost.
+  trap '' PIPE
+  case $1 in
+    node)
+      report_renewal all
+      systemctl reset-failed kubeadm-ha-renew.service 2>/dev/null || true
+      ;;
+    sign) renewal_identity "$2" "$3" ;;
+    kubelet)
+      renewal_place_kubelet <"$INPUT/kubelet.pem"
+      systemctl restart kubelet
+      ;;
+    place) while read -r file; do node_place_pki "$file"; done < <(find "$INPUT/pki" -type f -printf '%P\n') ;;
+    await)
+      health_use_own_credentials
+      health_await "$2" 300
+      poll 180 "the kubelet on $2 to receive a new serving certificate" has_serving_certificate
+      ;;
+  esac
+}
+
+main "$@" </dev/null

@@ -1,0 +1,72 @@
+import { setTimeout as pause } from "node:timers/promises";
+import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
+import { failures, type MachineStep, runOrThrow, runStep } from "../run-step";
+import { runsBalancer } from "../status/facts";
+import type { Observed } from "./order";
+
+export interface Settings {
+  /** The time limit for each wait, in seconds. */
+  timeout: number;
+  command?: string;
+}
+
+export function stepOf(action: string, { timeout, command }: Settings): MachineStep<ListedMachine> {
+  const verbose = action === "reboot" || action === "finish";
+  return {
+    kind: "reboot",
+    args: [action],
+    input: ({ name }) => ({ name, timeout: `${timeout}`, ...(command !== undefined && { command }) }),
+    // The user's command and the etcd lock may take an hour together.
+    deadline: verbose ? timeout + 3600 : 150,
+    verbose,
+  };
+}
+
+/** Reads the state of each machine. Throws if any machine is unreachable. */
+export async function observe(machines: ListedMachine[], settings: Settings): Promise<Observed[]> {
+  const answers = await runStep(machines, stepOf("state", settings));
+  const errors = failures(machines, answers);
+  if (errors.length > 0)
+    throw new Error(
+      `${errors.join("\n")}\nNothing was changed. Start these machines, or select only the other machines.`,
+    );
+  return machines.map((machine, i) => ({ ...machine, states: answers[i].stdout.split("\n") }));
+}
+
+/** Reboots one machine, or resumes its reboot. Returns an error that describes the machine's state, or no error. */
+export async function rebootMachine(cluster: ListedCluster, machine: Observed, settings: Settings): Promise<string[]> {
+  const isNode = machine.role === "control-plane" || machine.role === "worker";
+  let state = `was not rebooted${isNode ? "; if its drain had started, it stays cordoned" : ""}`;
+  const cordoned = isNode ? "; it is drained and cordoned" : "";
+  try {
+    if (!machine.states.includes("rebooted")) {
+      await requireStandby(cluster, machine, settings);
+      await runOrThrow([machine], stepOf("reboot", settings));
+      state = `did not return from its reboot${cordoned}; check its console`;
+      await awaitBoot(machine, settings);
+    }
+    state = `has booted, but is not healthy${cordoned}`;
+    await runOrThrow([machine], stepOf("finish", settings));
+    return [];
+  } catch (error) {
+    return [`${(error as Error).message}\n${machine.name} ${state}.`];
+  }
+}
+
+async function requireStandby(cluster: ListedCluster, machine: ListedMachine, settings: Settings): Promise<void> {
+  const peers = cluster.machines.filter((each) => runsBalancer(cluster, each) && each.name !== machine.name);
+  if (!runsBalancer(cluster, machine) || peers.length === 0) return;
+  if (!(await runStep(peers, stepOf("state", settings))).some(({ stdout }) => /^standby$/m.test(stdout)))
+    throw new Error("no other load balancer is ready to serve the virtual IP; run 'kubeadm-ha status'");
+}
+
+async function awaitBoot(machine: ListedMachine, settings: Settings): Promise<void> {
+  const end = Date.now() + settings.timeout * 1000;
+  for (;;) {
+    await pause(2_000);
+    const answers = await runStep([machine], stepOf("state", settings));
+    if (/^rebooted$/m.test(answers[0].stdout)) return;
+    const [reason = "the machine is still running"] = failures([machine], answers);
+    if (Date.now() > end) throw new Error(`waited ${settings.timeout} s for the boot; last seen: ${reason}`);
+  }
+}

@@ -1,0 +1,43 @@
+import type { ListedCluster, ListedMachine, Role } from "../../components/remote/inventory";
+import { batches } from "../../components/util/batches";
+import { machinesNamed } from "../stack";
+
+/** A machine, and the words that `reboot.sh state` printed on it. */
+export interface Observed extends ListedMachine {
+  states: string[];
+}
+
+const roles: Role[] = ["etcd", "control-plane", "load-balancer", "worker"];
+
+/** Returns the machines that match all of the given criteria. */
+export function select(
+  cluster: Pick<ListedCluster, "machines" | "pools">,
+  names: string[],
+  { role, pool }: { role?: string; pool?: string },
+): ListedMachine[] {
+  const { pools = {} } = cluster;
+  if (role !== undefined && !roles.includes(role as Role))
+    throw new Error(`--role "${role}" is unknown; expected one of: ${roles.join(", ")}`);
+  if (pool !== undefined && !Object.hasOwn(pools, pool))
+    throw new Error(
+      `--pool "${pool}" is unknown; the last 'pulumi up' recorded these pools: ${Object.keys(pools).join(", ") || "none"}`,
+    );
+  return machinesNamed(cluster, names).filter(
+    (machine) =>
+      (role === undefined || machine.role === role) && (pool === undefined || pools[pool].includes(machine.name)),
+  );
+}
+
+/**
+ * Returns the batches in which the machines reboot. A machine whose reboot was interrupted comes first in its role. The
+ * holder of the virtual IP comes last, so that the address moves only once.
+ */
+export function rebootOrder(machines: Observed[], batchSize?: number): Observed[][] {
+  const rank = ({ states }: Observed): number => (states.includes("started") ? -1 : Number(states.includes("holder")));
+  return roles.flatMap((role) =>
+    batches(
+      machines.filter((machine) => machine.role === role).sort((a, b) => rank(a) - rank(b)),
+      role === "worker" ? batchSize : 1,
+    ),
+  );
+}

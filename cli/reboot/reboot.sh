@@ -1,0 +1,151 @@
+#!/usr/bin/env bash
+# Runs one action of `kubeadm-ha reboot` on this machine.
+#
+#   reboot.sh ACTION
+#
+#   state     prints those of the following words that apply. pending: the machine is part of an unfinished reboot.
+#             started: it may be drained. rebooted: it has booted since. needed: an update needs a reboot. holder: it
+#             has the virtual IP. standby: it could serve the virtual IP.
+#   enqueue   marks the machine as pending
+#   reboot    drains the machine, runs the command, stops its components gracefully, and starts the reboot
+#   finish    waits until the machine is healthy, uncordons it, and removes the marks
+#   cancel    like finish, but does not wait
+#
+# Input: name, timeout (in seconds), and optionally command.
+# Guarantees: an etcd member or API server is stopped only under the etcd lock, and only if etcd keeps quorum and all
+# other API servers are ready. A node that was already cordoned stays cordoned.
+set -euo pipefail
+
+# shellcheck source=components/shell/load.sh
+. "$(dirname "$0")/../../shell/load.sh"
+load shell/kube/health shell/kube/pods shell/kube/drain shell/kube/evict shell/etcd/lock shell/membership/allowlist
+load shell/host/virtual-ip shell/host/rollback shell/host/boot
+
+NAME=$(cat "$INPUT/name") TIMEOUT=$(cat "$INPUT/timeout")
+MARKS=$STATE/reboot
+# A boot deletes this file. The kernel's boot ID would not change in a system container.
+SAME_BOOT=/run/kubeadm-ha-reboot
+
+is_needed() {
+  local newest
+  [ ! -e /run/reboot-required ] || return 0
+  ! boot_in_container || return 1
+  [[ $(dnf -q -C needs-restarting -r 2>/dev/null) != *"Reboot is required"* ]] || return 0
+  # Debian creates /run/reboot-required only if unattended-upgrades is installed.
+  newest=$(find /boot -maxdepth 1 -name 'vmlinuz-[1-9]*' -printf '%f\n' 2>/dev/null | sort -V | tail -n 1)
+  [ -n "$newest" ] && is_older "vmlinuz-$(uname -r)" "$newest"
+}
+
+has_virtual_ip() {
+  [[ $(health_services) == *keepalived* ]]
+}
+
+action_state() {
+  [ ! -d "$MARKS" ] || echo pending
+  [ ! -e "$MARKS/started" ] || echo started
+  [ ! -e "$MARKS/stopped" ] || [ -e "$SAME_BOOT" ] || echo rebooted
+  ! is_needed || echo needed
+  has_virtual_ip || return 0
+  ! virtual_ip_is_here "$(virtual_ip_address)" || echo holder
+  if systemctl is-active --quiet keepalived && /etc/keepalived/check.sh api; then echo standby; fi
+}
+
+action_enqueue() {
+  mkdir -p "$MARKS"
+}
+
+# Starts the services that a failed or interrupted run has stopped.
+start_services() {
+  [ ! -e "$MARKS/started" ] || health_services | xargs -r systemctl start --no-block
+}
+
+# Waits until the cluster can do without this machine. The quorum check also moves the etcd leadership away.
+await_others() {
+  [ -z "$MEMBER" ] ||
+    etcd_quorum_await 60 "etcd to have quorum without $NAME" etcd_quorum_during_restart "$MEMBER"
+  ! health_is_control_plane ||
+    poll 60 "all other API servers to be ready before $NAME stops" allowlist_others_are_ready "$NAME"
+}
+
+drain() {
+  local cordoned
+  begin "draining $NAME"
+  cordoned=$(kube_query get node "$NAME" -o 'jsonpath={.spec.unschedulable}')
+  [ "$cordoned" = true ] || : >"$MARKS/cordoned"
+  kube_retry cordon "$NAME"
+  drain_await_dns "$NAME"
+  evict_node "$NAME" "$TIMEOUT"
+}
+
+run_command() {
+  [ -f "$INPUT/command" ] || return 0
+  begin "running the command on $NAME"
+  DEBIAN_FRONTEND=noninteractive logged reboot bash "$INPUT/command" 9>&- ||
+    fail "the command failed on $NAME" "exit status 0" "see $LOGS/reboot.log on that machine"
+}
+
+release_virtual_ip() {
+  ! has_virtual_ip || systemctl stop keepalived
+}
+
+# At a shutdown, systemd would stop etcd and the API server at the same time, and requests in progress would fail.
+stop_components() {
+  [ ! -f "$NODE_MARKER" ] || systemctl stop kubelet
+  ! health_is_control_plane || pods_signal TERM kube-controller-manager kube-scheduler kube-apiserver
+  if [ -f "$STATE/etcd" ]; then systemctl stop etcd; elif [ -n "$MEMBER" ]; then pods_signal TERM etcd; fi
+}
+
+action_reboot() {
+  local MEMBER=""
+  ! rollback_is_unverified || fail "an update of $NAME is running or unfinished" "" "finish it with 'pulumi up'"
+  expiry_refuse
+  start_services
+  if [ -n "$(pods_data)" ]; then
+    MEMBER=$(etcd_member_id "$NAME")
+    [ -n "$MEMBER" ] || fail "etcd has no member named $NAME, so quorum cannot be checked" "" "run 'kubeadm-ha status'"
+  fi
+  await_others
+  : >"$MARKS/started"
+  [ ! -f "$NODE_MARKER" ] || drain
+  # Take the lock before the command runs, because a package upgrade may restart services.
+  if [ -n "$MEMBER" ]; then
+    etcd_lock "$NAME" "$MEMBER"
+  elif health_is_control_plane && etcd_use_external; then
+    etcd_hold 900
+  fi
+  trap '[ $? = 0 ] || start_services' EXIT
+  release_virtual_ip
+  run_command
+  await_others
+  etcd_refuse_lost_lock
+  begin "rebooting $NAME"
+  # The command may have started keepalived again.
+  release_virtual_ip
+  stop_components
+  etcd_release
+  touch "$SAME_BOOT" "$MARKS/stopped"
+  sync -f "$MARKS"
+  # The delay lets this SSH command exit first.
+  systemd-run --quiet --on-active=2 --timer-property=AccuracySec=100ms systemctl reboot
+}
+
+action_finish() {
+  health_await "$NAME" "$TIMEOUT"
+  action_cancel
+  say "$NAME is healthy"
+}
+
+action_cancel() {
+  start_services
+  [ ! -e "$MARKS/cordoned" ] || kube_retry uncordon "$NAME"
+  rm -rf "$MARKS" "$SAME_BOOT"
+}
+
+main() {
+  # Do not leave the machine half stopped if the SSH connection is lost.
+  trap '' PIPE
+  health_use_own_credentials
+  "action_$1"
+}
+
+main "$@" </dev/null

@@ -1,0 +1,119 @@
+import { parseArgs } from "node:util";
+import type { ListedMachine } from "../../components/remote/inventory";
+import type { Command } from "../command";
+import { printable } from "../printable";
+import { failures, type MachineStep, runOrThrow, runStep, say } from "../run-step";
+import { clusterOfStack, clusterOptions, machinesNamed } from "../stack";
+import { type Drift, describeDrift, driftIn } from "./drift";
+import { rejoin } from "./rejoin";
+
+const usage = `usage: kubeadm-ha repair [MACHINE…] [--yes] [--accept] [--stack STACK] [--cluster NAME]
+       kubeadm-ha repair --rejoin NODE [--yes] [--stack STACK] [--cluster NAME]
+
+Compares the machines with what the stack last applied: static pod manifests, service configuration, systemd units,
+kernel settings and package holds. With --yes, it restores them one machine at a time, restarts only the affected
+components, and keeps a copy of each replaced file on the machine. Without --yes, it changes nothing.
+
+  --yes            perform the repair
+  --accept         instead of restoring files, record the current files as correct
+  --rejoin NODE    join a node again after 'kubeadm reset'. This runs 'pulumi up', and fails if the stack has other
+                   pending changes
+  --stack STACK    the stack (default: the selected stack)
+  --cluster NAME   the cluster, if the stack has several
+
+Exit status: 0 if there is no drift or it was repaired, 1 if drift remains or a machine was skipped, 2 on an error.
+`;
+
+interface Inspection {
+  machine: ListedMachine;
+  drift: Drift[];
+  /** The other lines that `repair.sh show` printed, such as `reset`. */
+  states: string[];
+  /** Why the machine cannot be repaired now. */
+  skipped?: string;
+}
+
+export const repair: Command = {
+  summary: "find and undo manual changes on the machines",
+  usage,
+  async run(args) {
+    const flag = { type: "boolean" } as const;
+    const options = { ...clusterOptions, yes: flag, accept: flag, rejoin: { type: "string" } } as const;
+    const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
+    if (values.rejoin !== undefined && (values.accept || positionals.length > 0))
+      throw new Error("--rejoin takes one node, and cannot be combined with --accept or other machines");
+    const cluster = await clusterOfStack(values);
+    const machines = machinesNamed(cluster, values.rejoin === undefined ? positionals : [values.rejoin]);
+    const found = await inspect(machines);
+    if (values.rejoin !== undefined) {
+      if (!found[0].states.includes("reset"))
+        throw new Error(`cannot rejoin ${values.rejoin}: ${found[0].skipped ?? "it is not a node that was reset"}`);
+      return rejoin(cluster.name, values.rejoin, values);
+    }
+    const usable = found.filter(({ skipped }) => skipped === undefined);
+    const due = usable.filter(
+      ({ drift, states }) => drift.length > 0 || (values.accept && states.includes("unrecorded")),
+    );
+    const status = report(found);
+    if (due.length === 0) return status;
+    if (!values.yes) {
+      say(`Nothing was changed. Add --yes to ${values.accept ? "accept" : "repair"} these differences.`);
+      return 1;
+    }
+    for (const [action, { machine }] of values.accept ? due.map((each) => ["accept", each] as const) : repairOrder(due))
+      await runOrThrow([machine], { ...stepOf(action, machine.name), deadline: 3600, verbose: true });
+    return report(await inspect(machines));
+  },
+};
+
+/**
+ * Services come first, because static pods need their kubelet and the load balancer. Failed API servers come before
+ * working API servers, which may restart only while all others are ready.
+ */
+function repairOrder(due: Inspection[]): [string, Inspection][] {
+  const isManifest = ({ name }: Drift): boolean => name.startsWith("/etc/kubernetes/manifests/");
+  const rank = ({ states }: Inspection): number => (states.includes("unready") ? 0 : 1);
+  const sorted = [...due].sort((a, b) => rank(a) - rank(b));
+  return [
+    ...sorted.filter(({ drift }) => !drift.every(isManifest)).map((each): [string, Inspection] => ["services", each]),
+    ...sorted.filter(({ drift }) => drift.some(isManifest)).map((each): [string, Inspection] => ["static_pods", each]),
+  ];
+}
+
+function stepOf(...args: string[]): MachineStep<ListedMachine> {
+  return { kind: "repair", args, input: ({ role, address }) => ({ role, address }), deadline: 30 };
+}
+
+async function inspect(machines: ListedMachine[]): Promise<Inspection[]> {
+  const answers = printable(await runStep(machines, stepOf("show")));
+  return machines.map((machine, i) => {
+    const states = answers[i].stdout.split("\n");
+    const reasons: Record<string, string> = {
+      reset: `the node was reset or has not joined; to join it, run 'kubeadm-ha repair --rejoin ${machine.name}'`,
+      busy: "an update, a restore or a reboot is unfinished; run that command again first",
+    };
+    const [failure] = failures([machine], [answers[i]]);
+    return {
+      machine,
+      states,
+      drift: driftIn(answers[i].stdout),
+      skipped: failure?.replace(`${machine.name}: `, "") ?? reasons[states[0]],
+    };
+  });
+}
+
+/** Prints the differences, and returns the exit status. */
+function report(found: Inspection[]): number {
+  const lines = found.flatMap(({ machine: { name }, drift, skipped }) =>
+    skipped === undefined
+      ? drift.map((each) => `${name}: ${describeDrift(each)}`)
+      : [`${name} was skipped: ${skipped}`],
+  );
+  const unrecorded = found.filter(({ states }) => states.includes("unrecorded")).map(({ machine }) => machine.name);
+  if (unrecorded.length > 0)
+    say(
+      `note: some machines have no baseline; to record their files, run 'kubeadm-ha repair --accept --yes ${unrecorded.join(" ")}'`,
+    );
+  process.stdout.write(`${lines.join("\n") || "No drift was found."}\n`);
+  return lines.length > 0 ? 1 : 0;
+}

@@ -1,0 +1,42 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type CertificateOptions, KeyAlgorithm } from "../kubeadm/certificate-options";
+import { leafHours } from "../kubeadm/validity";
+import type { MachineArgs } from "../machines/machine";
+import { childOptions, runOn } from "../remote/run-on";
+import { quote } from "../util/shell-words";
+
+export interface MaintenanceArgs {
+  /** The control-plane nodes and the members of an external etcd. */
+  machines: MachineArgs[];
+  loadBalancers?: MachineArgs[];
+  certificates?: CertificateOptions;
+  /** The directory of node-exporter's textfile collector. */
+  metricsDirectory?: string;
+}
+
+/** Increase this to install a changed renewal script or library on existing machines. */
+const revision = "1";
+
+/** Sets up certificate renewal and drift detection on running machines. Restarts no component of the cluster. */
+export class Maintenance extends pulumi.ComponentResource {
+  constructor(name: string, args: MaintenanceArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("kubeadm-ha:index:Maintenance", name, {}, opts);
+    const step = { args: ["install"], input: { settings: settingsOf(args) }, also: [revision], deadline: 120 };
+    for (const machine of args.machines) runOn("scheduleRenewal", name, { ...step, machine }, childOptions(this, opts));
+    for (const machine of args.loadBalancers ?? [])
+      runOn("recordBaseline", name, { machine, args: [], input: {}, deadline: 60 }, childOptions(this, opts));
+    this.registerOutputs();
+  }
+}
+
+function settingsOf({ certificates = {}, metricsDirectory }: MaintenanceArgs): string {
+  const values = {
+    AUTOMATIC: `${certificates.autoRenew ?? true}`,
+    VALIDITY: `${leafHours(certificates)}h`,
+    ALGORITHM: certificates.keyAlgorithm ?? KeyAlgorithm.EcdsaP256,
+    ...(metricsDirectory !== undefined && { METRICS: metricsDirectory }),
+  };
+  return Object.entries(values)
+    .map(([key, value]) => `${key}=${quote(value)}\n`)
+    .join("");
+}

@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# Reads the validity periods of this machine's certificates. Sourced, never run.
+
+EXPIRY_KUBELET=/var/lib/kubelet/pki/kubelet-client-current.pem
+
+# expiry_pem FILE: prints a PEM file, or the client certificate of a kubeconfig.
+expiry_pem() {
+  case $1 in
+    *.conf) sed -n 's/^ *client-certificate-data: //p' "$1" | base64 -d ;;
+    *) cat "$1" ;;
+  esac
+}
+
+# expiry_period FILE: prints the start and the end of the certificate's validity as Unix times. Fails if FILE has none.
+expiry_period() {
+  local dates
+  dates=$(expiry_pem "$1" 2>/dev/null | openssl x509 -noout -dates 2>/dev/null) || return 1
+  cut -d= -f2 <<<"$dates" | date -f - +%s | xargs
+}
+
+# expiry_has_passed FILE: succeeds if FILE has a certificate, and that certificate has expired.
+expiry_has_passed() {
+  local period
+  [ -f "$1" ] && period=$(expiry_period "$1") && [ "${period#* }" -le "$(date +%s)" ]
+}
+
+# expiry_is_near FILE: succeeds if the certificate has expired or is in the last third of its lifetime.
+expiry_is_near() {
+  local period
+  period=$(expiry_period "$1") && [ $((3 * (${period#* } - $(date +%s)))) -le $((${period#* } - ${period% *})) ]
+}
+
+# Fails if a certificate that the scripts depend on has expired. Otherwise they would wait minutes for the API.
+expiry_refuse() {
+  local file
+  for file in "$PKI"/{apiserver,etcd/server}.crt "${PKI%/*}/admin.conf" "$EXPIRY_KUBELET"; do
+    ! expiry_has_passed "$file" || fail "the certificate $file on $(hostname) has expired" "valid certificates" \
+      "run 'kubeadm-ha certs renew', then run 'pulumi up' again"
+  done
+}

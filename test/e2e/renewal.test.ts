@@ -10,6 +10,14 @@ const lab = new Lab("renewal", "lab-kubeadm-certs");
 const onAll = (script: string) => Promise.all(lab.controlPlanes.map((node) => lab.on(node, script)));
 const metrics = () => lab.on("cp-1", "cat /var/lib/kubeadm-ha/metrics/kubeadm-ha-certificates.prom");
 const digest = () => lab.on("cp-1", "cat /etc/kubernetes/{*.conf,pki/*.*,pki/etcd/*} | sha256sum");
+const setValidity = (period: string) => `sed -i 's/^VALIDITY=.*/VALIDITY=${period}/' /etc/kubeadm-ha/renewal`;
+
+/** The second renewal restores the normal lifetime, so that no third renewal follows. */
+function awaitTwoRenewals(node: string): Promise<string> {
+  const renewals = (count: number) =>
+    `grep -m${count} 'renewed the certificates' <(journalctl -f -n all -u kubeadm-ha-renew 2>&1); kill $! || true`;
+  return lab.on(node, `${renewals(1)}; ${setValidity("8760h")}; ${renewals(2)}`, { deadline: 420 });
+}
 
 beforeAll(async () => {
   await lab.begin();
@@ -40,7 +48,7 @@ test("a renewal that fails halfway is rolled back, and appears in status and in 
 });
 
 test("the timer renews five-minute certificates twice, and no request fails", async () => {
-  await onAll("sed -i 's/^VALIDITY=.*/VALIDITY=5m/' /etc/kubeadm-ha/renewal");
+  await onAll(setValidity("5m"));
   await succeeds(lab, "certs", "renew");
   const first = (await certificatesOf(lab)).filter(({ renewedBy }) => renewedBy === "timer");
   const expiry = Math.max(...first.map(({ expires }) => Date.parse(expires)));
@@ -48,12 +56,7 @@ test("the timer renews five-minute certificates twice, and no request fails", as
     systemctl daemon-reload; systemctl restart kubeadm-ha-renew.timer`);
   const started = await startedDuring(lab, async () => {
     const { failed, lost, requests } = await trafficDuring(lab, async () => {
-      await Promise.all(
-        lab.controlPlanes.map(async (node) => {
-          const twice = "grep -m2 'renewed the certificates' <(journalctl -f -n all -u kubeadm-ha-renew 2>&1)";
-          await lab.on(node, `${twice}; kill $!; systemctl stop kubeadm-ha-renew.timer`, { deadline: 420 });
-        }),
-      );
+      await Promise.all(lab.controlPlanes.map(awaitTwoRenewals));
       // A component that did not reload its certificate fails only after that certificate has expired.
       await poll("the first certificates to expire", 300, async () =>
         expect(Date.now()).toBeGreaterThan(expiry + 10_000),

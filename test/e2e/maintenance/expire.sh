@@ -4,7 +4,11 @@ set -euo pipefail
 
 # expired CA: prints an expired copy of the certificate on standard input.
 expired() {
-  openssl x509 -CA "/tmp/ca/$1.crt" -CAkey "/tmp/ca/$1.key" -set_serial "$RANDOM" -days 0
+  local ca=/tmp/ca/$1 old=/tmp/ca/old
+  cat >"$old"
+  openssl x509 -in "$old" -noout -pubkey >"$old.pub"
+  openssl x509 -in "$old" -x509toreq -key "$ca.key" -copy_extensions copyall |
+    openssl x509 -req -CA "$ca.crt" -CAkey "$ca.key" -force_pubkey "$old.pub" -copy_extensions copyall -days 0
 }
 
 shopt -s nullglob

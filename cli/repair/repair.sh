@@ -47,7 +47,7 @@ guard() {
 repair() {
   local part=$1 name=$2 copies
   exec 8>"/run/kubeadm-ha/rollout-$ROLE.lock"
-  flock -w 300 8 && ! is_busy || fail "an update of $name is running or unfinished" "" "finish it with 'pulumi up'"
+  { flock -w 300 8 && ! is_busy; } || fail "an update of $name is running or unfinished" "" "finish it with 'pulumi up'"
   ROLLBACK=$BASELINE_REPAIRING/$part ROLLOUT_COMMAND="kubeadm-ha repair" STATIC_PODS_KNOWN=yes
   health_use_own_credentials
   if [ "$part" = static_pods ]; then

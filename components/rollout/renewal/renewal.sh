@@ -13,6 +13,7 @@ VALIDITY=8760h ALGORITHM=ECDSA-P256 METRICS=$STATE/metrics AUTOMATIC=true
 # shellcheck source=/dev/null
 [ ! -f "$RENEWAL_SETTINGS" ] || . "$RENEWAL_SETTINGS"
 # Separate from the copies of an unfinished `pulumi up`, which must not block a renewal.
+# shellcheck disable=SC2034  # read by rollback.sh
 ROLLBACK=$STATE/renewing
 
 # Prints the certificate files whose CA key is on this machine.
@@ -54,7 +55,7 @@ renewal_refuse_invalid_ca() {
   now=$(date +%s)
   for file in "$PKI"/{ca,front-proxy-ca,etcd/ca}.crt; do
     period=$(expiry_period "$file") || continue
-    [ "${period% *}" -le "$now" ] && [ "$now" -lt "${period#* }" ] ||
+    [[ ${period% *} -le $now && $now -lt ${period#* } ]] ||
       fail "the CA $file is not valid on $(date -u +%F), the date on $(hostname)" "a valid CA" \
         "correct the machine's clock; if the CA has expired, see docs/certificates.md"
   done

@@ -233,7 +233,7 @@ function backends({ listed, machines }: Facts, { backends }: MachineFacts): Foun
   return found;
 }
 
-/** An unfinished rollout or restore changes the same files, and is reported by itself. */
+/** An unfinished rollout or restore changes the same files, and is reported separately. */
 function drift({ drift = [], interrupted, stopped }: MachineFacts): Found[] {
   return interrupted || stopped ? [] : drift.map((each) => ["drift", describeDrift(each), repair]);
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Keeps a copy of the files that the stack last applied to this machine, and finds drift from those copies. Sourced,
-# never run. It uses no other library, because `kubeadm-ha status` sends this file to the machine by itself.
+# never run. It uses no other library, because `kubeadm-ha status` sends only this file to the machine.
 
 # The copy of FILE is $BASELINE/GROUP/FILE. A group consists of the files that one script applies together.
 BASELINE=$STATE/baseline

@@ -30,7 +30,7 @@ export function recoversFromExpiry(lab: Lab): void {
   const machines = [...lab.etcdMachines, ...lab.controlPlanes, ...lab.workers];
 
   test("status and up name the recovery command after the machines boot with expired certificates", async () => {
-    // Otherwise the timer would recover the control-plane nodes by itself.
+    // Otherwise the timer would recover the control-plane nodes first.
     lab.configure({ cluster: { certificates: { ...lab.config.cluster.certificates, autoRenew: false } } });
     await lab.up();
     await lab.kubectl(["create", "configmap", "before-expiry"]);

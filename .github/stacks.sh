@@ -3,6 +3,7 @@
 # stack. A change to the program affects all stacks. Lab stacks and example stacks are never printed.
 #
 #   stacks.sh [COMMIT]     COMMIT: the commit before the change. Without COMMIT, prints all stacks.
+#   stacks.sh --only NAME  prints that stack, or fails if it has no configuration
 set -euo pipefail
 
 # Paths that do not affect any stack.
@@ -24,7 +25,10 @@ main() {
   local all changed stacks
   all=$(git ls-files)
   stacks=$(names <<<"$all")
-  if [ $# != 0 ]; then
+  if [ "${1:-}" = --only ]; then
+    stacks=$(grep -xF -- "$2" <<<"$stacks") || { echo "$2 is not a stack that this repository deploys" >&2 && exit 1; }
+  # After a first push or a force push, the commit is unknown, and any stack may have changed.
+  elif [ $# != 0 ] && git cat-file -e "$1^{commit}" 2>/dev/null; then
     changed=$(git diff --name-only --no-renames "$1" --)
     { [ -n "$changed" ] && concerns_all <<<"$changed"; } || stacks=$(comm -12 <(names <<<"$changed") - <<<"$stacks")
   fi

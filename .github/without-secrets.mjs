@@ -21,6 +21,7 @@ const { privateKey } = generateKeyPairSync("ec", {
 function replaceSecrets(name, value) {
   if (Array.isArray(value)) return value.map((each) => replaceSecrets(name, each));
   if (value === null || typeof value !== "object") return value;
+  if (name === "manifest" && value.secure) return "{ apiVersion: v1, kind: Secret, metadata: { name: placeholder } }";
   if (typeof value.secure === "string") return /privateKey$/i.test(name) ? privateKey : "secret";
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, replaceSecrets(key, each)]));
 }

@@ -20,7 +20,9 @@ jobs:
         with:
           persist-credentials: false
       - id: all
-        run: echo "stacks=$(.github/stacks.sh)" >>"$GITHUB_OUTPUT"
+        run: |
+          stacks=$(.github/stacks.sh)
+          echo "stacks=$stacks" >>"$GITHUB_OUTPUT"
 
   drift:
     needs: stacks
@@ -36,6 +38,8 @@ jobs:
       matrix:
         stack: ${{ fromJSON(needs.stacks.outputs.stacks) }}
     env:
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      PULUMI_ORGANIZATION: ${{ vars.PULUMI_ORGANIZATION }}
       PULUMI_BACKEND_URL: ${{ vars.PULUMI_BACKEND_URL }}
       PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
     steps:
@@ -46,7 +50,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts && node tools/build/compile.js
-      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command, only installs Pulumi
+      - uses: ./.github/actions/pulumi
       - if: vars.AWS_PREVIEW_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
         with:

@@ -17,7 +17,9 @@ jobs:
           persist-credentials: false
           fetch-depth: 2 # HEAD is a merge commit, and its first parent is the base branch
       - id: touched
-        run: echo "stacks=$(.github/stacks.sh HEAD^1)" >>"$GITHUB_OUTPUT"
+        run: |
+          stacks=$(.github/stacks.sh HEAD^1)
+          echo "stacks=$stacks" >>"$GITHUB_OUTPUT"
 
   preview:
     needs: stacks
@@ -37,6 +39,8 @@ jobs:
       group: preview-${{ github.event.number }}-${{ matrix.stack }}
       cancel-in-progress: true
     env:
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      PULUMI_ORGANIZATION: ${{ vars.PULUMI_ORGANIZATION }}
       PULUMI_BACKEND_URL: ${{ vars.PULUMI_BACKEND_URL }}
       PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
     steps:
@@ -47,7 +51,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts && node tools/build/compile.js
-      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command, only installs Pulumi
+      - uses: ./.github/actions/pulumi
       - if: vars.AWS_PREVIEW_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
         with:
@@ -83,7 +87,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts && node tools/build/compile.js
-      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command, only installs Pulumi
+      - uses: ./.github/actions/pulumi
       - run: node .github/without-secrets.mjs "stacks/Pulumi.$STACK.yaml" && pulumi stack init "$STACK"
       - uses: ./.github/actions/preview
         with:

@@ -1,10 +1,18 @@
-# Runs `pulumi up` for each stack that a merge affects, after a reviewer approves it. The GitHub environment with the
-# same name as the stack defines the reviewers (Settings > Environments > Required reviewers), and holds the stack's
-# secrets and variables. You can copy this workflow to your project.
+# Runs `pulumi up` for each stack that a merge affects, or for one stack on request. The GitHub environment with the
+# same name as the stack defines the reviewers, and holds the stack's secrets and variables.
+# You can copy this workflow to your project. docs/integrations.md explains the setup.
 name: up
 on:
   push:
     branches: [main]
+  workflow_dispatch:
+    inputs:
+      stack:
+        description: The stack to update
+        required: true
+      unlock:
+        description: First release the lock of an interrupted update. Make sure that nobody else is updating the stack
+        type: boolean
 permissions: {}
 jobs:
   stacks:
@@ -19,16 +27,29 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # a push may have many commits
+      # This job has no environment, so it sees only the variables of the repository and the organization.
+      - name: Check that only environments allow deployment
+        env:
+          DEPLOY_ON_MERGE: ${{ vars.DEPLOY_ON_MERGE }}
+        run: |
+          if [ -n "$DEPLOY_ON_MERGE" ]; then
+            echo "::error::DEPLOY_ON_MERGE is set for the whole repository. Set it only in each stack's environment."
+            exit 1
+          fi
       - id: touched
         env:
           BEFORE: ${{ github.event.before }}
-        run: echo "stacks=$(.github/stacks.sh "$BEFORE")" >>"$GITHUB_OUTPUT"
+          STACK: ${{ inputs.stack }}
+        run: |
+          if [ -n "$STACK" ]; then set -- --only "$STACK"; else set -- "$BEFORE"; fi
+          stacks=$(.github/stacks.sh "$@")
+          echo "stacks=$stacks" >>"$GITHUB_OUTPUT"
 
   up:
     needs: stacks
     if: needs.stacks.outputs.stacks != '[]'
     runs-on: ubuntu-24.04 # or a self-hosted runner; the runner must reach the machines over SSH
-    timeout-minutes: 350 # long enough to avoid interrupting an update, although the next run would resume it
+    timeout-minutes: 350 # an interrupted update leaves the stack locked
     permissions:
       contents: read
       id-token: write # for OIDC login to the cloud, so that no access key is stored
@@ -43,9 +64,25 @@ jobs:
       group: stack-${{ matrix.stack }}
       cancel-in-progress: false
     env:
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      PULUMI_ORGANIZATION: ${{ vars.PULUMI_ORGANIZATION }}
       PULUMI_BACKEND_URL: ${{ vars.PULUMI_BACKEND_URL }}
       PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+      STACK: ${{ matrix.stack }}
     steps:
+      # GitHub creates a missing environment without rules, and most plans have no reviewers for private repositories.
+      - name: Check that this update is approved
+        env:
+          DEPLOY_ON_MERGE: ${{ vars.DEPLOY_ON_MERGE }}
+        run: |
+          if [ "$GITHUB_REF" != refs/heads/main ]; then
+            echo "::error::$STACK was not updated, because only the branch main can be deployed."
+            exit 1
+          elif [ "$GITHUB_EVENT_NAME" != workflow_dispatch ] && [ "$DEPLOY_ON_MERGE" != true ]; then
+            echo "::error::$STACK was not updated. Run this workflow manually, or give the environment $STACK" \
+              "required reviewers and the variable DEPLOY_ON_MERGE=true."
+            exit 1
+          fi
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
@@ -53,13 +90,23 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts
-      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1; without a command, only installs Pulumi
+      - uses: ./.github/actions/pulumi
       - if: vars.AWS_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
-          role-duration-seconds: 21600 # the credentials must stay valid until the job's timeout
-      - run: pulumi up --stack "$STACK" --yes --skip-preview --non-interactive
+          role-duration-seconds: ${{ vars.AWS_SESSION_SECONDS || 3600 }} # at most the role's MaxSessionDuration
+      - name: Update the stack
         env:
-          STACK: ${{ matrix.stack }}
+          UNLOCK: ${{ inputs.unlock }}
+        run: |
+          if [ "$UNLOCK" = true ]; then
+            # Pulumi Cloud reports an error if its lock has already expired. If a lock remains, the refresh fails.
+            pulumi cancel --stack "$STACK" --yes || true
+            pulumi refresh --stack "$STACK" --clear-pending-creates --yes --non-interactive
+          fi
+          pulumi up --stack "$STACK" --yes --skip-preview --non-interactive || {
+            echo "::notice::If an interrupted update has left $STACK locked, run this workflow manually with 'unlock'."
+            exit 1
+          }

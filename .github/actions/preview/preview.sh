@@ -5,14 +5,23 @@
 #
 # COMMAND: the command that runs the kubeadm-ha CLI.
 # Environment: DRIFT=true adds --refresh, so that the providers read the current state of the resources.
-# Always writes details.txt (Pulumi's diff) and plan.md to DIRECTORY. Fails if either of the two previews fails.
+# Always writes details.txt (Pulumi's diff) and plan.md to DIRECTORY. Prints details.txt.
+# Fails if either of the two previews fails.
 set -euo pipefail
+
+# print_output FILE: GitHub must not interpret a line of Pulumi's output as a workflow command.
+print_output() {
+  local token
+  token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+  printf '::stop-commands::%s\n%s\n::%s::\n' "$token" "$(cat "$1")" "$token"
+}
 
 main() {
   local stack=$1 directory=$2 status=0
   local preview=(pulumi preview --stack "$stack" --non-interactive --color never)
   shift 2
   mkdir -p "$directory"
+  rm -f "$directory/plan.md"
   [ "${DRIFT:-}" != true ] || preview+=(--refresh)
   "${preview[@]}" --diff >"$directory/details.txt" 2>&1 || status=$?
   # A second run, because the plan takes its order from dependencies. Neither the event log of the first run nor the
@@ -22,11 +31,11 @@ main() {
     status=$?
     cat "$directory/errors.txt" >>"$directory/details.txt"
   }
-  if [ -s "$directory/preview.json" ]; then
-    "$@" plan --output markdown "$directory/preview.json" >"$directory/plan.md"
-  else
+  [ ! -s "$directory/preview.json" ] ||
+    "$@" plan --output markdown "$directory/preview.json" >"$directory/plan.md" 2>>"$directory/details.txt" || status=$?
+  [ -s "$directory/plan.md" ] ||
     echo "**The preview failed before it produced a plan. See the Pulumi output for the error.**" >"$directory/plan.md"
-  fi
+  print_output "$directory/details.txt"
   return "$status"
 }
 

@@ -13,19 +13,25 @@ const limit = 65_536;
  */
 export function bodyOf({ marker, title, plan, details, run }) {
   const head = `${marker}\n## ${title}\n\n`;
+  const output = outputSection(details, limit - head.length - plan.length);
+  if (output === undefined)
+    return `${head}The plan is too long to show here. See the summary of [the workflow run](${run}).\n`;
+  return `${head}${plan}${output}`;
+}
+
+/** Formats Pulumi's output as a collapsed section of at most `length` characters. Undefined if nothing fits. */
+export function outputSection(details, length) {
   // The fence is longer than any run of backticks in the output, so the output cannot close the code block.
   const fence = "`".repeat(Math.max(3, ...[...details.matchAll(/`+/g)].map(([ticks]) => ticks.length + 1)));
   const around = (text) => `\n<details><summary>Pulumi output</summary>\n\n${fence}\n${text}\n${fence}\n\n</details>\n`;
-  const available = limit - head.length - plan.length - around("").length;
-  if (available < 0)
-    return `${head}The plan is too long to show here. See the summary of [the workflow run](${run}).\n`;
-  return `${head}${plan}${around(shortened(details, available))}`;
+  const available = length - around("").length;
+  return available < 0 ? undefined : around(shortened(details, available));
 }
 
 /** Removes the middle of a text that is longer than `available` characters. */
 function shortened(text, available) {
   if (text.length <= available) return text;
-  const note = "\n\n… output truncated to fit GitHub's size limit …\n\n";
+  const note = "\n\n… output truncated; the log of the workflow run has all of it …\n\n";
   const half = Math.floor((available - note.length) / 2);
   return half < 0 ? "" : text.slice(0, half) + note + text.slice(text.length - half);
 }

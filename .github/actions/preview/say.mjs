@@ -5,12 +5,13 @@
 
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bodyOf, GitHub } from "./report.mjs";
+import { bodyOf, GitHub, outputSection } from "./report.mjs";
 
 const [stack, directory] = process.argv.slice(2);
 const { DRIFT, PULL_REQUEST, TOKEN: token, ...env } = process.env;
 const [plan, details] = ["plan.md", "details.txt"].map((file) => readFileSync(join(directory, file), "utf8"));
-appendFileSync(env.GITHUB_STEP_SUMMARY, `## ${stack}\n\n${plan}\n`);
+// GitHub discards a summary that is larger than 1 MiB.
+appendFileSync(env.GITHUB_STEP_SUMMARY, `## ${stack}\n\n${plan}\n${outputSection(details, 200_000)}`);
 
 const repository = env.GITHUB_REPOSITORY;
 const run = `${env.GITHUB_SERVER_URL}/${repository}/actions/runs/${env.GITHUB_RUN_ID}`;

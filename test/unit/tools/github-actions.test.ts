@@ -52,6 +52,12 @@ describe("stacks.sh", () => {
     expect(touched("HEAD^1")).toEqual(stacks);
   });
 
+  test("prints all stacks after a first push or a force push, and only a known stack on request", () => {
+    for (const digit of "0a") expect(touched(digit.repeat(40))).toEqual(["prod", "test"]);
+    expect(touched("--only", "test")).toEqual(["test"]);
+    expect(() => touched("--only", "lab")).toThrow("lab is not a stack");
+  });
+
   test("prints all stacks if no commit is given, and never prints a deleted stack", () => {
     expect(touched()).toEqual(["prod", "test"]);
     git("rm", "-q", "stacks/Pulumi.prod.yaml");
@@ -148,6 +154,7 @@ describe("the preview action", () => {
     const previewed = await run(join(action, "preview.sh"), "prod", join(scratch, "out"), "kubeadm-ha");
     const posted = await run(process.execPath, join(action, "say.mjs"), "prod", join(scratch, "out"));
     expect(posted.output).toBe("");
+    write("log", previewed.output);
     return previewed.status;
   }
 
@@ -180,6 +187,8 @@ describe("the preview action", () => {
   test("fails the check and still posts the error if the preview fails", async () => {
     expect(await preview({ status: 255, json: "", details: "no such stack" })).toBe(255);
     expect(github.entries[0].body).toMatch(/The preview failed before.*no such stack/s);
+    expect(read("log")).toMatch(/^::stop-commands::(\w+)\nno such stack\n::\1::$/m);
+    expect(read("summary")).toContain("no such stack");
   });
 
   test("truncates the middle of Pulumi's output to fit GitHub's limit, and never truncates the plan", async () => {

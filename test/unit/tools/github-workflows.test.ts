@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { textOf } from "../../support/docs";
+import { Sandbox } from "../../support/shell/sandbox";
+
+const jobs = (workflow) => parse(textOf(`.github/workflows/${workflow}.yml`)).jobs;
+
+/** Runs the shell steps of a job as GitHub does, with fake binaries. */
+function run({ steps }, env, stacks = "echo []") {
+  const sandbox = new Sandbox({ pulumi: 'echo "$*" >>$there/calls', npm: "" });
+  sandbox.write(".github/stacks.sh", stacks, 0o755);
+  const script = [`cd ${sandbox.there}`, ...steps.flatMap((step) => step.run ?? [])].join("\n");
+  const base = { GITHUB_REF: "refs/heads/main", GITHUB_EVENT_NAME: "push", GITHUB_OUTPUT: "output", STACK: "prod" };
+  const { status, read } = sandbox.run(["-ec", script], { env: { ...base, ...env }, timeout: 30_000 });
+  return { status, calls: read("calls").match(/^\w+/gm) ?? [], read };
+}
+
+const manual = { GITHUB_EVENT_NAME: "workflow_dispatch" };
+
+test.each([
+  [{}, 1, []],
+  [{ DEPLOY_ON_MERGE: "true" }, 0, ["up"]],
+  [manual, 0, ["up"]],
+  [{ ...manual, GITHUB_REF: "refs/heads/feature" }, 1, []],
+  [{ ...manual, UNLOCK: "true" }, 0, ["cancel", "refresh", "up"]],
+])("up with %j exits with %i and runs %j", (env, status, calls) => {
+  expect(run(jobs("up").up, env)).toMatchObject({ status, calls });
+});
+
+test("a repository variable cannot allow deployment for all stacks", () => {
+  expect(run(jobs("up").stacks, { DEPLOY_ON_MERGE: "true" }).status).toBe(1);
+});
+
+test.each(["up", "preview", "drift"])("%s fails if the stacks cannot be listed, and can use Pulumi Cloud", (name) => {
+  expect([undefined, "exit 3"].map((stacks) => run(jobs(name).stacks, {}, stacks).status)).toEqual([0, 3]);
+  expect(jobs(name)[name].env.PULUMI_ACCESS_TOKEN).toContain("secrets.PULUMI_ACCESS_TOKEN");
+});
+
+test("the setup needs a backend, and selects the organization", () => {
+  const { runs } = parse(textOf(".github/actions/pulumi/action.yml"));
+  expect(run(runs, { PULUMI_BACKEND_URL: "", PULUMI_ACCESS_TOKEN: "" }).status).toBe(1);
+  expect(run(runs, { PULUMI_ACCESS_TOKEN: "x", PULUMI_ORGANIZATION: "acme" }).read("calls")).toContain(
+    "--default-org acme",
+  );
+});
+
+test("the default AWS session fits a default role, and a release needs no token", () => {
+  const aws = jobs("up").up.steps.find(({ uses }) => uses?.startsWith("aws-actions/"));
+  expect(aws.with["role-duration-seconds"]).toContain("|| 3600");
+  expect(JSON.stringify(jobs("release"))).not.toContain("secrets.");
+});

@@ -1,8 +1,9 @@
 import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { ConnectionOptions } from "node:tls";
-import { parse } from "yaml";
+import { requireText } from "../components/util/files";
+import { hidden } from "../components/util/problems";
+import { isTree, parseYaml } from "../components/util/yaml";
 
 /** The connection settings for an API server. */
 export interface Client {
@@ -18,21 +19,39 @@ export interface Client {
 }
 
 /** An entry of the `clusters`, `contexts` or `users` list of a kubeconfig. */
-interface Named<Key extends string> {
-  name: string;
-  [key: string]: unknown | Record<Key, string>;
+type Entry = { name: string } & Partial<Record<"cluster" | "context" | "user", Record<string, string>>>;
+
+export type Kubeconfig = Partial<Record<"clusters" | "contexts" | "users", Entry[]>> & { "current-context"?: string };
+
+/** Whether the text is empty, or is the placeholder that `pulumi stack output` prints without `--show-secrets`. */
+export function isPlaceholder(text: string): boolean {
+  return ["", hidden, `"${hidden}"`].includes(text.trim());
+}
+
+/** `name` starts each error message. */
+export function parseKubeconfig(text: string, name = "the kubeconfig"): Kubeconfig {
+  const fix = "export it with 'pulumi stack output kubeconfig --show-secrets'";
+  if (isPlaceholder(text)) throw new Error(`${name} ${text.trim() ? `contains only ${hidden}` : "is empty"}; ${fix}`);
+  const parsed = parseYaml(text, { single: true });
+  if ("problems" in parsed) throw new Error(`${name}${parsed.problems[0]}`);
+  const [config] = parsed.documents;
+  const isList = (value: unknown): boolean => Array.isArray(value) && value.every(isTree);
+  if (!isTree(config) || ![config.clusters, config.contexts, config.users].every((list) => isList(list ?? [])))
+    throw new Error(`${name} is not a map with the lists clusters, contexts and users; ${fix}`);
+  return config;
 }
 
 /**
  * Returns the client for the current context of a kubeconfig. Relative paths in the kubeconfig are resolved against
- * `directory`. Throws if the user authenticates with an exec or auth-provider plugin.
+ * the directory of `file`. Throws if the user authenticates with an exec or auth-provider plugin.
  */
-export function clientOf(text: string, directory = "."): Client {
-  const config = parse(text) ?? {};
-  const named = (list: Named<string>[] | undefined, name: string) => list?.find((each) => each.name === name);
-  const current = named(config.contexts, config["current-context"])?.context as Record<string, string> | undefined;
-  const cluster = named(config.clusters, current?.cluster ?? "")?.cluster as Record<string, string> | undefined;
-  const user = (named(config.users, current?.user ?? "")?.user ?? {}) as Record<string, string>;
+export function clientOf(text: string, file?: string): Client {
+  const directory = dirname(file ?? ".");
+  const config = parseKubeconfig(text, file && `the kubeconfig ${file}`);
+  const named = (list: Entry[] | undefined, name = "") => list?.find((each) => each.name === name);
+  const current = named(config.contexts, config["current-context"])?.context;
+  const cluster = named(config.clusters, current?.cluster)?.cluster;
+  const user = named(config.users, current?.user)?.user ?? {};
   if (cluster?.server === undefined)
     throw new Error(
       "the kubeconfig has no cluster for its current context; select a context with 'kubectl config use-context'",
@@ -45,11 +64,11 @@ export function clientOf(text: string, directory = "."): Client {
 
   const data = (entry: Record<string, string>, key: string) => {
     if (entry[`${key}-data`] !== undefined) return Buffer.from(entry[`${key}-data`], "base64");
-    return entry[key] === undefined ? undefined : readFileSync(resolve(directory, entry[key]));
+    return entry[key] === undefined ? undefined : Buffer.from(requireText(key, resolve(directory, entry[key])));
   };
   const cert = data(user, "client-certificate");
   const certificate = cert && new X509Certificate(cert);
-  const token = user.token ?? (user.tokenFile && readFileSync(resolve(directory, user.tokenFile), "utf8").trim());
+  const token = user.token ?? (user.tokenFile && requireText("tokenFile", resolve(directory, user.tokenFile)).trim());
   return {
     server: cluster.server.replace(/\/$/, ""),
     tls: {
@@ -66,5 +85,5 @@ export function clientOf(text: string, directory = "."): Client {
 }
 
 export function clientOfFile(file: string): Client {
-  return clientOf(readFileSync(file, "utf8"), dirname(file));
+  return clientOf(requireText("the kubeconfig", file), file);
 }

@@ -3,6 +3,7 @@
 import { lstatSync } from "node:fs";
 import { join } from "node:path";
 import { Document } from "yaml";
+import { withoutSecrets } from "../components/util/problems";
 
 /** Returns the path of a new stack's configuration. Throws if the name is invalid or the file exists. */
 export function newStackPath(stack: string): string {
@@ -37,4 +38,13 @@ export function renderStackConfig({ machines, cluster }: StackConfig, comment: s
   document.commentBefore = ` yaml-language-server: $schema=${schema}
  ${comment} Some settings are immutable; see docs/concepts.md for the list.`;
   return document.toString({ lineWidth: 0 });
+}
+
+/** Finds passwords, access keys, private keys, and URLs with credentials. Returns the keys that lead to each value. */
+export function secretKeys(value: unknown, keys: (string | number)[] = []): (string | number)[][] {
+  const isSecretName = /(password|passphrase|secret|token|(private|access)_?key)$/i.test(`${keys.at(-1)}`);
+  if (typeof value === "string") return isSecretName || withoutSecrets(value) !== value ? [keys] : [];
+  return Object.entries(value ?? {}).flatMap(([key, each]) =>
+    secretKeys(each, [...keys, Array.isArray(value) ? Number(key) : key]),
+  );
 }

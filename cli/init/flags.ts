@@ -1,20 +1,21 @@
 // Validates the flags of `kubeadm-ha init`, and reads the files that they name.
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { parse } from "yaml";
 import { clusterSchema } from "../../components/cluster/validation/schema";
 import { loginFieldProblems } from "../../components/machines/checks";
 import type { SshLogin } from "../../components/remote/ssh-files";
 import { isHost, isIp, plainHost } from "../../components/util/addresses";
+import { requireText } from "../../components/util/files";
 import { sshPort } from "../../components/util/ports";
 import { sshKeyProblems } from "../../components/util/private-key";
-import { problemText, withoutSecrets } from "../../components/util/problems";
-import { shapeProblems } from "../../components/util/schema-errors";
-import { decoded } from "../../components/util/text";
+import { problemText } from "../../components/util/problems";
+import { pathText, shapeProblems } from "../../components/util/schema-errors";
+import { parseYaml } from "../../components/util/yaml";
 import type { Config } from "../../stacks/program/schema";
 import { askSecret, isTerminal } from "../prompt";
+import { secretKeys } from "../stack-config";
 
 export interface Flags {
   ssh?: string[];
@@ -97,13 +98,9 @@ export function settingsOf(flags: Pick<Flags, "settings" | "virtual-ip" | "kuber
 }
 
 function readSettings(file: string): Settings {
-  const text = readText("--settings", file);
-  let given: Settings;
-  try {
-    given = parse(text, { merge: true }) ?? {};
-  } catch (error) {
-    throw new Error(`--settings ${file} is not valid YAML: ${(error as Error).message.split(":\n")[0]}`);
-  }
+  const parsed = parseYaml(requireText("--settings", file), { single: true });
+  if ("problems" in parsed) throw new Error(`--settings ${file}${parsed.problems[0]}`);
+  const given = (parsed.documents[0] ?? {}) as Settings;
   if (typeof given !== "object" || Array.isArray(given))
     throw new Error(`--settings ${file} is not a map; expected: keys of 'cluster', such as "podCidr: 10.244.0.0/16"`);
   const problems = shapeProblems(clusterSchema.partial(), {
@@ -111,7 +108,7 @@ function readSettings(file: string): Settings {
     install: { mode: "packages", ...given.install },
   });
   if (problems.length > 0) throw new Error(problemText(problems, `--settings ${file}`));
-  const secrets = secretPaths(given, "cluster");
+  const secrets = secretKeys({ cluster: given }).map(pathText);
   if (secrets.length > 0)
     throw new Error(
       `--settings ${file} has secrets, which must not be written in plain text: ${secrets.join(", ")}; remove them, ` +
@@ -120,24 +117,13 @@ function readSettings(file: string): Settings {
   return given;
 }
 
-/** Finds passwords, access keys, private keys, and URLs with credentials. */
-function secretPaths(value: unknown, path: string): string[] {
-  if (typeof value === "string")
-    return /(password|passphrase|secret|token|privateKey|accessKey)$/i.test(path) || withoutSecrets(value) !== value
-      ? [path]
-      : [];
-  return Object.entries(value ?? {}).flatMap(([key, each]) =>
-    secretPaths(each, Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`),
-  );
-}
-
 /** Reads the SSH private key, and its passphrase if the key is encrypted. */
 export async function sshKeyOf(flags: Pick<Flags, "identity" | "passphrase-file">): Promise<SshKey> {
   const defaults = ["id_ed25519", "id_ecdsa", "id_rsa"].map((name) => join(homedir(), ".ssh", name));
   const { identity = defaults.find(existsSync), "passphrase-file": passphraseFile } = flags;
   if (identity === undefined)
     throw new Error("~/.ssh has no id_ed25519, id_ecdsa or id_rsa; name the SSH private key with --identity FILE");
-  const privateKey = readText("--identity", identity);
+  const privateKey = requireText("--identity", identity);
   const problems = (hasPassphrase: boolean) =>
     sshKeyProblems(privateKey, hasPassphrase, `--identity ${identity}`, "--passphrase-file");
   const prompts = passphraseFile === undefined && isTerminal() && problems(true).length === 0;
@@ -146,17 +132,6 @@ export async function sshKeyOf(flags: Pick<Flags, "identity" | "passphrase-file"
   if (prompts) return { privateKey, privateKeyPassphrase: await askSecret(`Passphrase for ${identity}: `) };
   return {
     privateKey,
-    privateKeyPassphrase: passphraseFile && readText("--passphrase-file", passphraseFile).replace(/\r?\n$/, ""),
+    privateKeyPassphrase: passphraseFile && requireText("--passphrase-file", passphraseFile).replace(/\r?\n$/, ""),
   };
-}
-
-function readText(flag: string, file: string): string {
-  let text: string | undefined;
-  try {
-    text = decoded(readFileSync(file));
-  } catch (error) {
-    throw new Error(`${flag}: cannot read ${file} (${(error as NodeJS.ErrnoException).code}); check the path`);
-  }
-  if (text === undefined) throw new Error(`${flag}: ${file} is not valid UTF-8; save it as UTF-8`);
-  return text;
 }

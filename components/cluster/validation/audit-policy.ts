@@ -1,4 +1,4 @@
-import { parse } from "yaml";
+import { parseYaml } from "../../util/yaml";
 
 const levels = ["None", "Metadata", "Request", "RequestResponse"];
 const stages = ["RequestReceived", "ResponseStarted", "ResponseComplete", "Panic"];
@@ -25,11 +25,8 @@ export function policyProblem(text: string): string | undefined {
 }
 
 function read(text: string): Rule | undefined {
-  try {
-    return parse(text) ?? undefined;
-  } catch {
-    return undefined;
-  }
+  const parsed = parseYaml(text, { single: true });
+  return "documents" in parsed ? (parsed.documents[0] as Rule | undefined) : undefined;
 }
 
 function list(value: unknown): unknown[] {

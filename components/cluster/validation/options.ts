@@ -1,8 +1,8 @@
-import { isMap, isSeq, parseAllDocuments } from "yaml";
 import { type LeaderElection, PatchType } from "../../kubeadm/options";
 import { releaseOf, supportedVersions } from "../../kubeadm/versions/supported";
 import { isDnsName, isHost, isIp } from "../../util/addresses";
 import { type Check, checks, type Problem } from "../../util/problems";
+import { isTree, parseYaml } from "../../util/yaml";
 import { type ClusterPlan, defaultDnsDomain, type Paths } from "./plan";
 
 const patchTargets = [
@@ -92,11 +92,9 @@ function isRepository(text: string): boolean {
  * Returns undefined if a document is invalid or if there are no documents.
  */
 function patchesIn(text: string, list: boolean): unknown[] | undefined {
-  const documents = parseAllDocuments(text);
-  if (!Array.isArray(documents) || documents.some(({ errors }) => errors.length > 0)) return undefined;
-  const patches = documents.filter(({ contents }) => contents !== null);
-  const valid = patches.length > 0 && patches.every(({ contents }) => (list ? isSeq(contents) : isMap(contents)));
-  return valid ? patches.map((patch) => patch.toJS()) : undefined;
+  const parsed = parseYaml(text);
+  const patches = "documents" in parsed ? parsed.documents : [];
+  return patches.length > 0 && patches.every(list ? Array.isArray : isTree) ? patches : undefined;
 }
 
 /** The JSON Patch operations: https://www.rfc-editor.org/rfc/rfc6902#section-4 */

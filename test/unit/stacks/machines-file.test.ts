@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
@@ -150,4 +150,34 @@ test("never quotes a private key that the file contains", () => {
   const key = "-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNzaC1rZXk\n";
   for (const text of [`a: ${key}`, `a: '${key}`, stringify({ ...machines, sshPrivateKey: key })])
     expect(problems(withFile(text)).join("\n"), text).not.toMatch(/PRIVATE|b3B/);
+});
+
+test("refuses a 100 MB file", () => {
+  const raw = withFile("");
+  truncateSync(path, 100e6);
+  expect(only(raw)).toContain(`${path} is larger than the limit of 16 MiB`);
+});
+
+const levels = (count: number, value: (alias: string) => string, first = "{ a: 1 }") =>
+  Array.from({ length: count }, (_, i) => `k${i}: &k${i} ${i === 0 ? first : value(`*k${i - 1}`)}`).join("\n");
+
+test.each([
+  ["nested merge keys", levels(40, (alias) => `{ <<: [${alias}, ${alias}] }`), "500,000"],
+  ["nested aliases", levels(40, (alias) => `[${alias}, ${alias}]`), "500,000"],
+  ["aliases of a long string", levels(12, (alias) => `[${alias}, ${alias}]`, "x".repeat(100_000)), "16 MiB"],
+  ["a long chain of merge keys", levels(500, (alias) => `{ <<: ${alias} }`), "100 levels"],
+  ["an alias of itself", "a: &a { <<: *a }", "100 levels"],
+  ["millions of short entries", `[${"1,".repeat(3e6)}]`, "500,000"],
+])("refuses %s, and names the limit", (_, text, limit) => {
+  expect(only(withFile(text))).toContain(limit);
+});
+
+test("reads 10,000 machines that share settings through a merge key", () => {
+  const list = Array.from({ length: 10_000 }, (_, i) => `  - { <<: *all, name: w-${i}, hostKey: ${"A".repeat(560)} }`);
+  const { raw, unread } = placeMachines(
+    withFile(`all: &all { user: a, labels: { a: b } }\nlist:\n${list.join("\n")}`),
+    directory,
+  );
+  expect(unread).toEqual([]);
+  expect(raw.machines).toHaveProperty("list.9999.labels", { a: "b" });
 });

@@ -68,8 +68,9 @@ phase_check() {
   begin "validating the backup"
   unpack
   check_format
-  refuse_other "etcd CA, so it belongs to another cluster; SHA-256 of its CA" "$(about ca)" \
-    "$(sha256sum <"$ETCD_PKI/ca.crt" | cut -d' ' -f1)"
+  ca_has_checksum "$ETCD_PKI/ca.crt" "$(about ca)" ||
+    refuse_other "etcd CA, so it belongs to another cluster; SHA-256 of its CA" "$(about ca)" \
+      "$(sha256sum <"$ETCD_PKI/ca.crt" | cut -d' ' -f1)"
   if [ -n "$(pods_data)" ]; then
     check_snapshot
     echo "$(pods_etcd_flag name)=$(pods_etcd_flag initial-advertise-peer-urls)"

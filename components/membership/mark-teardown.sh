@@ -10,7 +10,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/membership/teardown
+load shell/membership/teardown shell/host/ca
 
 main() {
   if [ -f "$INPUT/pki/ca.crt" ] && [ -f "$PKI/ca.crt" ] && ! cmp -s "$INPUT/pki/ca.crt" "$PKI/ca.crt"; then

@@ -1,11 +1,14 @@
 import { X509Certificate } from "node:crypto";
+import { unixLines } from "./text";
 
 /** The file in `/etc/kubernetes/pki` with an intermediate CA and its issuers, for clients that trust only root CAs. */
 export const chainFile = "ca-chain.crt";
 
-/** Extracts the PEM certificates from a string, in order. Each certificate ends with a newline. */
+/** Extracts the PEM certificates from a string, in order. Every line of the result ends with LF. */
 export function certificatesIn(text: string): string[] {
-  return [...text.matchAll(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g)].map(([pem]) => `${pem}\n`);
+  return [...unixLines(text).matchAll(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g)].map(
+    ([pem]) => `${pem}\n`,
+  );
 }
 
 /** Parses the PEM certificates in a string. Returns undefined if there are no certificates or if any is invalid. */

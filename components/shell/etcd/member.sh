@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the files of an external etcd member, starts it, and checks which cluster it belongs to. Sourced, never run.
 # Input: members (one "NAME ADDRESS" line per member), data-dir, etcd.service, pki/.
-load shell/etcd/client shell/host/original-files
+load shell/etcd/client shell/host/original-files shell/host/ca
 
 MEMBER_UNIT=/etc/systemd/system/etcd.service
 MEMBER_KEEPS=$MEMBER_UNIT.d/kubeadm-ha-data.conf

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Helpers for calling the Kubernetes API from this machine, and for waiting until a node is ready. Sourced, never run.
-load shell/kube/expiry
+load shell/kube/expiry shell/host/ca
 
 # kubeadm's static pods.
 KUBE_PODS=(etcd kube-apiserver kube-controller-manager kube-scheduler)
@@ -156,11 +156,12 @@ kube_register() {
 
 # kube_await_node NODE NAMESPACES: waits until the node is Ready, its pods in NAMESPACES are ready, and its kubelet has
 # the serving certificate that `kubectl logs` needs. Returns at once if NAMESPACES is empty, because no CNI is installed
-# then and the node cannot become Ready.
+# then and the node cannot become Ready. With the value NodeOnly, no pods are checked.
 kube_await_node() {
   local node=$1 namespaces=$2 namespace
   [ -n "$namespaces" ] || return 0
   poll 300 "node $node to be Ready" kube_node_ready "$node"
+  [ "$namespaces" != NodeOnly ] || namespaces=""
   for namespace in ${namespaces//,/ }; do
     poll 300 "the $namespace pods on $node to be ready" kube_pods_ready "$node" "$namespace"
   done

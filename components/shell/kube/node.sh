@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Identifies the cluster that this node belongs to, and manages the files that kubeadm reads. Sourced, never run.
 # Input: pki/, and optionally etcd-data-dir, patches/ and security/.
-load shell/host/instance shell/host/baseline
+load shell/host/instance shell/host/baseline shell/host/ca
 
 NODE_SECURITY=/etc/kubernetes/security
 NODE_PATCHES=/etc/kubernetes/patches

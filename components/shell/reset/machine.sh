@@ -83,7 +83,7 @@ reset_refuse_foreign() {
   local found wanted=none
   [ ! -f "$INPUT/pki/ca.crt" ] || wanted=$(node_fingerprint "$INPUT/pki/ca.crt")
   for found in "$1" "$([ ! -f "$2" ] || node_fingerprint "$2")"; do
-    if [ -z "$found" ] || [ "$found" = "$wanted" ]; then continue; fi
+    if [ -z "$found" ] || { [ "$wanted" != none ] && ca_has_checksum "$INPUT/pki/ca.crt" "$found"; }; then continue; fi
     [ "$wanted" != none ] ||
       fail "$(hostname) belongs to a cluster (its CA has SHA-256 ${found:0:16}…), but the input has no CA to compare" \
         "that cluster's pki/ca.crt in the input" "run the reset again with that file; nothing was changed"

@@ -2,7 +2,7 @@
 # Configures containerd, and starts the containerd and kubelet services. Sourced, never run.
 # Optional input: software/proxy.conf, and software/certs.d/ with one folder per registry (hosts.toml, and ca.crt if the
 # registry has a private CA).
-load shell/host/original-files shell/software/files
+load shell/host/original-files shell/software/files shell/software/containerd-config
 
 CONTAINERD_DROP_IN=/etc/systemd/system/containerd.service.d/kubeadm-ha-proxy.conf
 CONTAINERD_DATA=/var/lib/containerd
@@ -29,7 +29,7 @@ containerd_save_original() {
 # containerd_place CONFIG: installs containerd's configuration, including its proxy and registry settings.
 containerd_place() {
   local file
-  [ -e "$CONTAINERD_OWN" ] || software_put "$1" /etc/containerd/config.toml 0644
+  [ -e "$CONTAINERD_OWN" ] || containerd_configure "$1"
   # Write each ca.crt before the hosts.toml that refers to it, and delete each ca.crt after its hosts.toml.
   for file in $(containerd_hosts_wanted); do
     software_put "$INPUT/software/certs.d/$file" "$CONTAINERD_CERTS/$file" "$(containerd_hosts_mode "$file")"

@@ -101,10 +101,13 @@ software_prefetch() {
 # software_runtime: prints a hash of the binaries and configuration that containerd and the kubelet must run with. Call
 # it after the installation.
 software_runtime() {
-  case $INSTALL_MODE in
-    bundle) bundle_runtime ;;
-    packages) software_packages_runtime ;;
-  esac | sha256sum
+  {
+    case $INSTALL_MODE in
+      bundle) bundle_runtime ;;
+      packages) software_packages_runtime ;;
+    esac
+    containerd_imported
+  } | sha256sum
 }
 
 # software_use: loads the settings of the bundle or the package repositories. Fails if the bundle or the package manager

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Removes the network interfaces and packet filter rules of pods and Services from a machine. Sourced, never run.
-load shell/kube/node
+load shell/kube/node shell/reset/cni
 
-# Patterns that match the cluster's iptables rules. The first matches the chains of kube-proxy, the kubelet and flannel.
-# The second matches the comment that CNI plugins add to each rule of flannel's network, which is named "cbr0".
-RESET_NETWORK_CHAINS='^(KUBE|FLANNEL)-'
-RESET_NETWORK_NOTE='name: \\"cbr0\\"'
+# Patterns that match the cluster's iptables rules. The first matches chains and IP sets. The second matches the comment
+# of a rule in a shared chain: Calico's own, or the name of a pod network, which the portmap plugin adds.
+RESET_NETWORK_CHAINS='^((KUBE|FLANNEL)-|(OLD_)?CILIUM_|cilium_|cali[-46])'
+RESET_NETWORK_NAMES='cbr0|cilium|k8s-pod-network'
+RESET_NETWORK_NOTE="--comment \"cali:|name: .\"($RESET_NETWORK_NAMES).\""
 # A machine may have used either iptables backend, with IPv4 or IPv6.
 RESET_NETWORK_FILTERS=(iptables-nft iptables-legacy ip6tables-nft ip6tables-legacy iptables ip6tables)
 
@@ -18,6 +19,7 @@ reset_network() {
     ! command -v "$filter-save" >/dev/null || reset_network_filter "$filter"
   done
   reset_network_sets
+  reset_cni
   # The packages do not contain the flannel plugin, so flannel installed this file itself.
   [ ! -f /etc/cni/net.d/10-flannel.conflist ] || ! reset_software_has_packages || rm -f /opt/cni/bin/flannel
   node_clear_network
@@ -46,7 +48,7 @@ reset_network_removal() {
     NR == FNR && /^\*/ { table = $1 }
     NR == FNR && /^:/ && substr($1, 2) ~ chains { ours[table, substr($1, 2)] = 1 }
     NR == FNR && /^:CNI-HOSTPORT-/ { shared[table, substr($1, 2)] = 1 }
-    NR == FNR && /^-A/ && index($0, note) { noted[table] = 1; if (target() ~ /^CNI-/) ours[table, target()] = 1; next }
+    NR == FNR && /^-A/ && $0 ~ note { noted[table] = 1; if (target() ~ /^CNI-/) ours[table, target()] = 1; next }
     NR == FNR && /^-A CNI-HOSTPORT-DNAT / { others[table] = 1 }
     NR == FNR { next }
     FNR == 1 {
@@ -56,7 +58,7 @@ reset_network_removal() {
     /^:/ && (table, substr($1, 2)) in ours {
       flush = flush "-F " substr($1, 2) "\n"; drop = drop "-X " substr($1, 2) "\n"
     }
-    /^-A/ && !((table, $2) in ours) && ((table, target()) in ours || index($0, note)) {
+    /^-A/ && !((table, $2) in ours) && ((table, target()) in ours || $0 ~ note) {
       sub(/^-A/, "-D"); body = body $0 "\n"
     }
     /^COMMIT/ && (body flush) != "" { printf "%s\n%s%s%sCOMMIT\n", table, body, flush, drop }' "$1" "$1"
@@ -67,7 +69,7 @@ reset_network_removal() {
 reset_network_host_ports() {
   local family ids
   [ -d /var/lib/cni/results ] || return 0
-  ids=$(find /var/lib/cni/results -name 'cbr0-*' -printf '%f\n' | sed -E 's/^cbr0-(.*)-[^-]*$/\1/' | xargs)
+  ids=$(find /var/lib/cni/results -type f -printf '%f\n' | sed -nE "s/^($RESET_NETWORK_NAMES)-(.*)-[^-]*$/\2/p" | xargs)
   [ -n "$ids" ] && command -v nft >/dev/null || return 0
   for family in ip ip6; do
     timeout 10 nft -a list table "$family" cni_hostport 2>/dev/null | awk -v ids=" $ids " -v family="$family" '
@@ -102,7 +104,7 @@ reset_network_ipvs() {
 reset_network_sets() {
   local name
   command -v ipset >/dev/null || return 0
-  for name in $(timeout 10 ipset list -n 2>/dev/null | grep '^KUBE-' || true); do
+  for name in $(timeout 10 ipset list -n 2>/dev/null | grep -E "$RESET_NETWORK_CHAINS" || true); do
     timeout 10 ipset destroy "$name" 2>/dev/null || true
   done
 }

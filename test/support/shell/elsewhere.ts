@@ -9,7 +9,7 @@ const paths = /(?<![\w$}.*\])])\/(?=(?:etc|opt|proc|run|sys|usr\/local|var)\/)/g
 const filters = ["iptables", "ip6tables"].flatMap((name) => [name, `${name}-nft`, `${name}-legacy`]);
 /** Binaries that would inspect or change the real computer. Fakes replace them, and log each call to `calls`. */
 const systemBinaries = [
-  ...["systemctl", "ctr", "ip", "nft", "umount", "ipset", "ipvsadm", "apt-get", "apt-mark", "dpkg", "sysctl"],
+  ...["systemctl", "ctr", "ip", "tc", "nft", "umount", "ipset", "ipvsadm", "apt-get", "apt-mark", "dpkg", "sysctl"],
   ...filters.flatMap((name) => [`${name}-save`, `${name}-restore`]),
 ];
 const standIn = (name: string) => `echo "${name} $*" >>$there/calls`;

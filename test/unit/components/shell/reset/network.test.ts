@@ -108,3 +108,18 @@ test("deletes only the nftables host port rules of the cluster's pods in the CNI
     .filter((line) => line.startsWith("delete"));
   expect(removed).toEqual(["ip", "ip6"].map((family) => `delete rule ${family} cni_hostport hostports handle 0`));
 });
+
+test("detaches Cilium's tc programs and deletes its pinned objects, and keeps those of other software", () => {
+  const filter = (pref: number, name: string) =>
+    `echo filter protocol all pref ${pref} bpf chain 0 handle 0x1 ${name} direct-action`;
+  const machine = new Elsewhere({
+    ip: '[ "$1" != -o ] || echo "2: eth0@if9: <UP> mtu 1500"',
+    tc: `[ "$2 $5" != "show ingress" ] || { ${filter(1, "cil_from_netdev-eth0")}; ${filter(2, "monitor")}; }`,
+  });
+  for (const path of ["cilium/socketlb/links/cgroup/a", "tc/globals/cilium_lxc", "tc/globals/other"])
+    machine.write(`/sys/fs/bpf/${path}`, "");
+  machine.write("/etc/cni/net.d/05-cilium.conflist", "");
+  expect(machine.run(["shell/reset/machine"], "reset_cni").status).toBe(0);
+  expect(machine.read("calls").match(/^tc filter delete.*/gm)).toEqual(["tc filter delete dev eth0 ingress pref 1"]);
+  expect(machine.below("sys/fs/bpf")).toEqual(["tc", "tc/globals", "tc/globals/other"]);
+});

@@ -82,7 +82,8 @@ renewal_apply() {
 
 renewal_recover() {
   renewal_sign
-  ! expiry_has_passed "$EXPIRY_KUBELET" || renewal_kubelet_identity "$(node_own_name)" | renewal_place_kubelet
+  ! expiry_has_passed "$EXPIRY_KUBELET" ||
+    renewal_identity "system:node:$(node_own_name)" system:nodes | renewal_place_kubelet
   # An API server that cannot reach etcd retries only every few minutes. Restarting the kubelet also ends its delays.
   systemctl stop kubelet
   pods_api_ready 2>/dev/null || pods_signal KILL kube-apiserver
@@ -130,10 +131,6 @@ renewal_restart_clients() {
 # renewal_identity USER GROUP: prints a new client certificate and its private key.
 renewal_identity() {
   renewal_kubeadm kubeconfig user --client-name "$1" --org "$2" --validity-period "$VALIDITY" | kube_identity /dev/stdin
-}
-
-renewal_kubelet_identity() {
-  renewal_identity "system:node:$1" system:nodes
 }
 
 # Installs the certificate and key on standard input as the kubelet's client certificate. A kubelet cannot renew an

@@ -1,6 +1,7 @@
 /** The public API that other Pulumi programs import. */
 import { refuseStaleBuild } from "./util/stale-build";
 
+export * from "./addons/options";
 export * from "./backup/options";
 export type { KubeadmClusterArgs } from "./cluster/args";
 export { KubeadmCluster } from "./cluster/cluster";

@@ -16,7 +16,7 @@ ARCH=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
 # stack_kubernetes: prints the Kubernetes version in the stack configuration, or nothing if no version is set.
 stack_kubernetes() {
   local file=$ROOT/stacks/Pulumi.${STACK:-lab}.yaml
-  [[ ! -f $file ]] || sed -nE '/kubernetesVersion/{s/.*kubernetesVersion"?: *"?([0-9.]+).*/\1/p;q}' "$file"
+  [[ ! -f $file ]] || sed -nE '/kubernetesVersion/{s/.*kubernetesVersion"?: *"?v?([0-9.]+).*/\1/p;q}' "$file"
 }
 
 # shellcheck source=lab/versions.sh

@@ -1,4 +1,4 @@
-# Runs the linters and unit tests, and the integration and smoke suites with the official upstream releases.
+# Runs the linters and unit tests, and the integration and smoke suites and the CNI examples with upstream releases.
 name: test
 on:
   pull_request:
@@ -50,3 +50,22 @@ jobs:
       - name: Check that the providers, binaries and images are upstream releases, not lab substitutes
         run: sudo env "PATH=$PATH" lab/substitutes
       - run: sudo env "PATH=$PATH" make e2e SUITE="integration smoke"
+
+  cni:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        cni: [cilium, calico]
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
+        with:
+          node-version: 24
+      - run: sudo env "PATH=$PATH" make lab
+      - run: sudo env "PATH=$PATH" test/cni-example ${{ matrix.cni }}

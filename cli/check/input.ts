@@ -6,13 +6,13 @@ import { isColocated } from "../../components/cluster/validation/plan";
 import { type HostRequirements, hostFiles, preflightFiles } from "../../components/host/host";
 import { InstallMode } from "../../components/host/options";
 import { softwareFiles } from "../../components/host/software-files";
-import { kubeProxyConfiguration, networking } from "../../components/kubeadm/cluster-configuration";
+import { kubeProxyDocuments, networking } from "../../components/kubeadm/cluster-configuration";
 import { documents } from "../../components/kubeadm/configuration";
 import { defaultDataDir } from "../../components/kubeadm/etcd-flags";
 import { type Release, releaseOf, sandboxImage } from "../../components/kubeadm/versions/supported";
 import { keepalivedConfig } from "../../components/load-balancer/keepalived";
 import { LoadBalancerKind } from "../../components/load-balancer/options";
-import { Cni } from "../../components/network/network";
+import { Cni, cniOf } from "../../components/network/network";
 import type { Role } from "../../components/remote/inventory";
 import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort } from "../../components/util/ports";
 import { membersOf } from "../run-step";
@@ -38,7 +38,7 @@ export function inputOf({ machines, options }: Target): (machine: TargetMachine)
   const release = releaseOf(kubernetesVersion) as Release;
   const sandbox = sandboxImage(release, imageRepository);
   const common = {
-    ...hostFiles(nodeHostOptions(install)),
+    ...hostFiles(nodeHostOptions(install, options.kubelet)),
     // No check needs the registry passwords.
     ...softwareFiles({
       install: { ...install, registries: [] },
@@ -48,9 +48,9 @@ export function inputOf({ machines, options }: Target): (machine: TargetMachine)
     }),
     ...(endpointName === undefined ? {} : { "looks-up": endpointName }),
     version: kubernetesVersion,
-    "kubeadm.yaml": documents(networking(options), kubeProxyConfiguration(options)),
+    "kubeadm.yaml": documents(networking(options), ...kubeProxyDocuments(options)),
     registries: registryLines(
-      [sandbox, ...(options.cni === Cni.None ? [] : [release.flannel])],
+      [sandbox, ...(cniOf(options) === Cni.None ? [] : [release.flannel])],
       install.registryMirrors,
     ),
   };

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { ListedMachine, Role } from "../../components/remote/inventory";
-import { checkConfig, parsed } from "../../stacks/program/config";
+import { withAddonPaths } from "../../stacks/program/addon-files";
+import { checkConfig, foreignKeys, parsed } from "../../stacks/program/config";
 import type { StaticConfig } from "../../stacks/program/machine-providers/static/schema";
 import { placeMachines } from "../../stacks/program/machines-file";
 import type { Config } from "../../stacks/program/schema";
@@ -31,16 +32,18 @@ export async function targetOfStack(choice: ClusterChoice): Promise<Target> {
     JSON.parse(await pulumi(["config", "--json", "--show-secrets", "--stack", stack])),
   );
   const [project] = entries.find(([key]) => key.endsWith(":machines"))?.[0].split(":") ?? [];
+  const directory = join(projectDirectory(process.cwd()), "stacks");
+  const name = stack.replace(/.*\//, "");
+  const isForeign = foreignKeys(directory, name, project);
   const own = entries.flatMap(([key, entry]) =>
-    key.startsWith(`${project}:`) ? [{ key: key.slice(project.length + 1), ...entry }] : [],
+    key.startsWith(`${project}:`) && !isForeign(key) ? [{ key: key.slice(project.length + 1), ...entry }] : [],
   );
   const [values, unread] = parsed(own.map(({ key, value }) => [key, value]));
-  const directory = join(projectDirectory(process.cwd()), "stacks");
-  const placed = placeMachines(values, directory);
+  const placed = placeMachines(withAddonPaths(values, directory), directory);
   const { source } = (placed.raw.machines ?? {}) as { source?: string };
   if (source !== "static" && placed.unread.length === 0)
     return targetOfState(await stateOf(stack, "--show-secrets"), choice);
-  const written = writtenIn(directory, stack.replace(/.*\//, ""), project);
+  const written = writtenIn(directory, name, project);
   const secrets = own.flatMap(({ key, secret }) => (secret ? secretTexts(key, values[key], written(key)) : []));
   const mask = (text: string): string => withoutTexts(text, secrets);
   try {

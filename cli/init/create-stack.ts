@@ -1,4 +1,5 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { withAddonPaths } from "../../stacks/program/addon-files";
 import { checkConfig } from "../../stacks/program/config";
 import { checkMachines, reportText } from "../check/report";
 import { targetOfConfig } from "../check/target";
@@ -29,7 +30,9 @@ export async function createStack(flags: Flags): Promise<number> {
   );
   const secrets = { sshPrivateKey: key.privateKey, sshPrivateKeyPassphrase: key.privateKeyPassphrase };
   // The conversion drops undefined values, as the YAML file does.
-  const target = targetOfConfig(checkConfig(JSON.parse(JSON.stringify({ ...config, ...secrets }))));
+  const target = targetOfConfig(
+    checkConfig(withAddonPaths(JSON.parse(JSON.stringify({ ...config, ...secrets })), "stacks")),
+  );
   const rows = target.machines.map(({ name, role, address }, i) => [name, role, address, inspected[i].system]);
   process.stdout.write(`${columns([["NAME", "ROLE", "ADDRESS", "SYSTEM"], ...rows]).join("\n")}\n\n`);
   const report = await checkMachines(target);

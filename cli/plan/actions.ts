@@ -86,6 +86,7 @@ const all = {
   share: { says: "Distribute certificates to joining nodes" },
   join: { says: "Join as a control-plane node", member: "joins" },
   "join-pool": { says: "Join as a worker node" },
+  "network-addons": { says: "Apply the new or changed add-ons up to the CNI" },
   "record-machine": {
     says: "Record the machine's identity, which version 0.1 did not store; an existing member stays in the cluster",
   },
@@ -131,6 +132,8 @@ const all = {
   "leave-pool": { says: "Drain and remove worker nodes one at a time", drains: true },
   settle: { says: "Reconcile node labels, taints and provider IDs" },
   "schedule-renewal": { says: "Install the certificate renewal timer" },
+  addons: { says: "Apply new or changed add-ons" },
+  "prune-addons": { says: "Delete removed objects, only for add-ons that have prune enabled" },
   "verify-network": { says: "Verify pod traffic and cluster DNS" },
   "end-balancer": { says: "Stop the load balancer and release its virtual IP, if any", clients: balancerStops },
   reset: { says: "Reset the removed machine, unless the machine is destroyed" },

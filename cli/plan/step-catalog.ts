@@ -104,6 +104,11 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   applyNetwork: { done: "network" },
   verifyNetwork: { done: "verify-network" },
 
+  addonList: nothing,
+  applyAddon: { done: appliedAddon },
+  awaitNodes: nothing,
+  pruneAddons: { again: "prune-addons" },
+
   checkUpgrade: nothing,
   saveEtcd: nothing,
   readNewKey: nothing,
@@ -166,6 +171,10 @@ export function catalogEntries({ kind, component, type, key }: Step): CatalogEnt
   const own = resources[component.name];
   const found = kind ? steps[kind] : (own?.[`${type} ${key}`] ?? own?.[type] ?? own?.["*"]);
   return found && [found].flat();
+}
+
+function appliedAddon({ after }: Step): ActionName {
+  return `${after?.inputs.create}`.includes(" before-rollout #") ? "network-addons" : "addons";
 }
 
 /** EC2 stops an instance to change its instance type. Other updates, such as new tags, leave the instance running. */

@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Addon } from "../addons/options";
 import type { BackupOptions } from "../backup/options";
 import type { InstallOptions } from "../host/options";
 import type { CustomCas } from "../kubeadm/certificate-options";
@@ -77,10 +78,16 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   upgrade?: UpgradeOptions;
   /**
-   * The CNI plugin to install for the pod network. flannel does not enforce NetworkPolicy.
+   * The CNI plugin to install for the pod network. flannel does not enforce NetworkPolicy. Omit this option if one of
+   * the `addons` is the CNI.
    * @default Cni.Flannel
    */
   cni?: Cni;
+  /**
+   * Manifests that are applied to the cluster in this order, and again whenever they change. One can be the CNI.
+   * @default No add-ons.
+   */
+  addons?: Addon[];
   /**
    * Your own certificate authorities (CAs), each given as a certificate and its private key.
    * @default All CAs are generated.

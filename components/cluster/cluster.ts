@@ -6,9 +6,11 @@ import { withoutSecretOptions } from "./backup";
 import { endpointOf } from "./endpoint";
 import { clusterGuard } from "./guard";
 import { oldClusterType, oldEtcdPkiUrns, retireWorkerPools } from "./migrations";
+import { startAddons } from "./phases/addons";
 import { initControlPlane, installNetwork, joinNodes } from "./phases/create";
 import { type Cluster, createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
 import { maintain, reconcileMembership, rollOut, verify } from "./phases/update";
+import { canonical } from "./validation/canonical";
 import { clusterSpec } from "./validation/cluster-spec";
 
 /** Creates and operates a highly available Kubernetes cluster with kubeadm on existing machines. */
@@ -27,8 +29,18 @@ export class KubeadmCluster extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
 
   constructor(name: string, args: KubeadmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+    args = canonical(args);
     const spec = clusterSpec(name, args, opts?.parent);
-    const { controlPlanes, loadBalancers, workerPools, etcdMachines, authorities, giveUp, ...settings } = args;
+    const {
+      controlPlanes,
+      loadBalancers,
+      workerPools,
+      etcdMachines,
+      authorities,
+      giveUp,
+      addons: _,
+      ...settings
+    } = args;
     const ownOpts = withOldType(lifecycleOptions(opts), oldClusterType);
     super("kubeadm-ha:index:KubeadmCluster", name, { ...withoutSecretOptions(settings), cni: spec.cni }, ownOpts);
     const { endpoint, alsoAt } = endpointOf(args);
@@ -45,10 +57,12 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const joined = joinNodes(cluster, { hosts, pki, etcd, controlPlane, network });
     const migrated = retireWorkerPools(name, { machine: controlPlanes[0], removals }, this, opts);
     guard.recordAfter([...joined.controlPlanes, ...(etcd?.cluster.joined ?? []), migrated.then(({ urn }) => urn)]);
-    const rollout = rollOut(cluster, { etcd, controlPlane, joined });
+    const addons = startAddons(cluster, { pki, joined }, guard.hadAddons());
+    const rollout = rollOut(cluster, { etcd, controlPlane, joined, addons });
     const membership = reconcileMembership(cluster, { pki, controlPlane, joined, rollout });
     maintain(cluster, { controlPlane, membership });
-    const { kubeconfig, checked } = verify(cluster, { pki, controlPlane, network, joined, membership }, this);
+    const updated = addons.finish(membership).then((steps) => [membership, ...steps]);
+    const { kubeconfig, checked } = verify(cluster, { pki, controlPlane, network, joined, addons, updated }, this);
 
     this.endpoint = endpoint;
     this.caCertificate = pki.trusted;

@@ -25,6 +25,7 @@ import { backupFiles, withoutSecretOptions } from "./backup";
 import { etcdOnMachines } from "./etcd";
 import { Guard } from "./guard";
 import { backupProblems } from "./validation/backup";
+import { canonical } from "./validation/canonical";
 import { etcdProblems } from "./validation/etcd";
 import { flagProblems } from "./validation/flags";
 import { installProblems } from "./validation/install";
@@ -107,6 +108,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
   readonly clientKey: pulumi.Output<string>;
 
   constructor(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentResourceOptions) {
+    args = canonical(args);
     const title = `ExternalEtcd "${name}"`;
     const problemsOf = (given: WithPlainOptions<ExternalEtcdArgs>) =>
       argumentProblems(given, () => named(name, given, opts));

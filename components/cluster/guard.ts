@@ -21,6 +21,7 @@ import { knownValue } from "../util/sdk-internals";
 import { versionPattern } from "../util/versions";
 import { endpointPath } from "./endpoint";
 import type { ClusterSpec } from "./validation/cluster-spec";
+import { componentConfigWarnings } from "./validation/component-configs";
 import { argumentPaths, type Paths } from "./validation/plan";
 
 const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optional() });
@@ -33,6 +34,7 @@ const recordSchema = membersSchema.extend({
   version: z.string().regex(versionPattern).optional(),
   endpoint: endpointSchema.optional(),
   colocated: z.boolean().optional(),
+  addons: z.boolean().optional(),
 });
 
 /**
@@ -73,6 +75,7 @@ export interface GuardArgs {
   endpoint?: { path: string; value: pulumi.Output<string> };
   /** Whether the load balancers run on the control-plane nodes. */
   colocated?: { path: string; value: boolean };
+  hasAddons?: boolean;
   /** This promise is rejected if an option that is a Pulumi Output resolves to an invalid value. */
   validated: Promise<void>;
   /** Reads the data that kubeadm-ha 0.2 saved about the last update. Used if the state has no `StateRecord` value. */
@@ -106,6 +109,11 @@ export class Guard {
    */
   recordAfter(joined: pulumi.Input<unknown>[]): void {
     this.record.write(this.resolved(), [this.passed, ...joined, ...this.removals.updated()]);
+  }
+
+  /** Whether any earlier update of the cluster had add-ons. */
+  async hadAddons(): Promise<boolean> {
+    return (await this.record.previous)?.addons ?? false;
   }
 
   private async check(): Promise<void> {
@@ -161,6 +169,7 @@ export class Guard {
       etcd: await resolvedMembers(etcd),
       version: version?.value,
       ...(this.args.colocated?.value && { colocated: true }),
+      ...((this.args.hasAddons || (await this.hadAddons())) && { addons: true }),
       endpoint: endpoint && address ? { address, secret: await pulumi.isSecret(endpoint.value) } : undefined,
     };
   }
@@ -170,6 +179,7 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
   const { name, options: args, controlPlanes, etcdMachines, generation, validated } = spec;
   const stack = stackContexts.get(args);
   const paths = stack?.paths ?? argumentPaths;
+  for (const { path, message } of componentConfigWarnings(args, paths)) pulumi.log.warn(`${path}: ${message}`, parent);
   const guardArgs: GuardArgs = {
     title: stack ? undefined : `KubeadmCluster "${name}"`,
     generation,
@@ -184,6 +194,7 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
     },
     endpoint: { path: endpointPath(args, paths), value: endpoint },
     colocated: { path: `${paths.machines}loadBalancers`, value: spec.colocated },
+    hasAddons: (args.addons ?? []).length > 0,
     validated,
     formerRecord: stack?.formerRecord,
   };

@@ -4,6 +4,7 @@ import { InstallMode, type InstallOptions } from "../host/options";
 import type { Registry } from "../host/registries";
 import { EtcdSoftware, etcdInstallArgs, Software } from "../host/software";
 import { softwareFiles } from "../host/software-files";
+import type { ControlPlaneOptions } from "../kubeadm/options";
 import { type Release, sandboxImage } from "../kubeadm/versions/supported";
 import type { MachineArgs } from "../machines/machine";
 import { etcdRequirements } from "./requirements";
@@ -14,6 +15,7 @@ export interface PrepareArgs {
   release: Release;
   install: InstallOptions;
   imageRepository?: string;
+  kubelet?: ControlPlaneOptions["kubelet"];
   /** The DNS name of the API endpoint. If it is set, each node must be able to resolve it. */
   endpointName?: pulumi.Input<string>;
 }
@@ -53,11 +55,11 @@ export function prepareNodes(
   name: string,
   machines: MachineArgs[],
   files: Files,
-  { kubernetesVersion, install, endpointName }: PrepareArgs,
+  { kubernetesVersion, install, endpointName, kubelet }: PrepareArgs,
   parent: pulumi.ComponentResourceOptions,
   requirements?: HostRequirements,
 ): Prepared<Software>[] {
-  const hostArgs = { way: install.mode, looksUp: endpointName, requirements, ...nodeHostOptions(install) };
+  const hostArgs = { way: install.mode, looksUp: endpointName, requirements, ...nodeHostOptions(install, kubelet) };
   return machines.map((machine) => {
     const id = `${name}-${machine.name}`;
     const host = new Host(id, { machine, ...hostArgs }, parent);
@@ -82,9 +84,14 @@ export function prepareEtcd(
   });
 }
 
-export function nodeHostOptions(install: InstallOptions): Omit<HostArgs, "machine" | "way"> {
+export function nodeHostOptions(
+  install: InstallOptions,
+  kubelet: PrepareArgs["kubelet"] = {},
+): Omit<HostArgs, "machine" | "way"> {
   const selinuxPermissive = install.mode === InstallMode.Packages ? (install.selinuxPermissive ?? false) : undefined;
-  return { selinuxPermissive, ...hostOptions(install) };
+  // `swapInContainers` also needs `failSwapOn: false`, but allows swap only on machines that are containers.
+  const wantsSwap = !install.swapInContainers || kubelet.memorySwap?.swapBehavior === "LimitedSwap";
+  return { selinuxPermissive, keepSwap: kubelet.failSwapOn === false && wantsSwap, ...hostOptions(install) };
 }
 
 function hostOptions({ proxy, timeSync, swapInContainers }: InstallOptions) {

@@ -16,6 +16,7 @@ import { userError } from "../util/errors";
 import { type Problem, problemText } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
 import { nodeSoftware, prepareNodes } from "./hosts";
+import { canonical } from "./validation/canonical";
 import { installProblems } from "./validation/install";
 import { optionProblems } from "./validation/options";
 import { argumentPaths } from "./validation/plan";
@@ -62,6 +63,7 @@ export class KubeadmHosts extends pulumi.ComponentResource {
   readonly etcdImageTag: pulumi.Output<string>;
 
   constructor(name: string, args: KubeadmHostsArgs, opts?: pulumi.ComponentResourceOptions) {
+    args = canonical(args);
     const { kubernetesVersion, controlPlanes = [], workers = [], install, imageRepository } = args;
     const release = releaseOf(kubernetesVersion);
     const problems = argumentProblems(args, () => named(name, args, opts));

@@ -2,7 +2,7 @@
 
 import type { HostRequirements } from "../host/host";
 import { clusterRanges } from "../kubeadm/ranges";
-import { Cni } from "../network/network";
+import { Cni, cniOf } from "../network/network";
 import {
   apiPort,
   controllerManagerPort,
@@ -23,7 +23,7 @@ export const etcdRequirements: HostRequirements = { ports: etcdPorts.map(tcp) };
 interface Layout {
   stackedEtcd: boolean;
   colocated: boolean;
-  options: Pick<KubeadmClusterArgs, "cni" | "podCidr" | "ignorePreflightErrors">;
+  options: Pick<KubeadmClusterArgs, "cni" | "addons" | "podCidr" | "ignorePreflightErrors">;
 }
 
 export function nodeRequirements({
@@ -31,7 +31,7 @@ export function nodeRequirements({
   colocated,
   options,
 }: Layout): Record<"controlPlane" | "worker", HostRequirements> {
-  const flannelCidrs = options.cni === Cni.None ? undefined : clusterRanges(options).podCidr;
+  const flannelCidrs = cniOf(options) === Cni.None ? undefined : clusterRanges(options).podCidr;
   const ignored = (options.ignorePreflightErrors ?? []).map((name) => name.toLowerCase());
   const node = (ports: number[], checks: string[]): HostRequirements => ({
     ports: [...ports.map(tcp), tcp(kubeletPort), ...(flannelCidrs === undefined ? [] : [`${vxlanPort}/udp`])],

@@ -27,6 +27,8 @@ export interface HostArgs {
   timeSync?: boolean;
   /** Allows swap if the machine is a container, which shares the swap of its host. */
   swapInContainers?: boolean;
+  /** Whether the kubelet is configured to run with swap, which is then neither checked nor disabled. */
+  keepSwap?: boolean;
   /**
    * What to do if SELinux is enforcing: true sets it to permissive permanently, and false fails. If unset, SELinux is
    * not checked.
@@ -121,11 +123,12 @@ export function preflightFiles(
 }
 
 export function hostFiles(args: Omit<HostArgs, "machine" | "way">): Record<string, string> {
-  const { proxy, timeSync = true, swapInContainers, selinuxPermissive } = args;
+  const { proxy, timeSync = true, swapInContainers, keepSwap, selinuxPermissive } = args;
   return {
     ...proxyFiles(proxy),
     ...(timeSync ? {} : { "no-time-sync": "" }),
     ...(swapInContainers ? { "swap-in-containers": "" } : {}),
+    ...(keepSwap ? { "keep-swap": "" } : {}),
     ...(selinuxPermissive === undefined ? {} : { selinux: selinuxPermissive ? "permit" : "refuse" }),
   };
 }

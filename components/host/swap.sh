@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks or disables swap, because the kubelet does not start with swap enabled. Sourced, never run.
-# Input: swap-in-containers, if a machine that is a container may use the swap of its host.
+# Checks or disables swap, because by default the kubelet does not start with swap enabled. Sourced, never run.
+# Input: keep-swap, if the kubelet allows swap; swap-in-containers, if a container may use the swap of its host.
 load shell/host/boot shell/host/original-files
 
 # Services that enable swap themselves, without a systemd swap unit.
@@ -13,7 +13,7 @@ swap_devices() {
 
 swap_refuse() {
   local fix="run 'swapoff -a' and remove the swap entries from /etc/fstab"
-  [ -n "$(swap_devices)" ] || return 0
+  [ ! -f "$INPUT/keep-swap" ] && [ -n "$(swap_devices)" ] || return 0
   if boot_in_container; then
     if [ -f "$INPUT/swap-in-containers" ]; then
       say "note: swap is enabled on the host of the container $(hostname)"
@@ -28,6 +28,10 @@ swap_refuse() {
 # and zram devices by itself.
 swap_off() {
   local unit service
+  if [ -f "$INPUT/keep-swap" ]; then
+    [ -n "$(swap_devices)" ] || warn "the kubelet allows swap, but $(hostname) has no active swap (docs/hosts.md#swap)"
+    return
+  fi
   if boot_in_container; then
     swap_refuse
     return

@@ -1,5 +1,6 @@
 import { KeyAlgorithm } from "./certificate-options";
 import { defaultDataDir, tuningFlags } from "./etcd-flags";
+import { omitsEvictionDefaults, withApiServerDefaults, withControllerDefaults } from "./kept-defaults";
 import type { ControlPlaneOptions, ExtraVolume } from "./options";
 import { clusterRanges } from "./ranges";
 import type { ResolvedComponent, ResolvedOptions } from "./resolved-options";
@@ -32,7 +33,7 @@ export function sharedConfiguration(
   return [
     { ...clusterConfiguration(endpoint, options, context), etcd: etcdConfiguration(options, etcd, etcdTag) },
     kubeletConfiguration(options),
-    kubeProxyConfiguration(options),
+    ...kubeProxyDocuments(options),
   ];
 }
 
@@ -66,17 +67,29 @@ function clusterConfiguration(
     caCertificateValidityPeriod: hours(certificates.authorityValidityDays),
     imageRepository: options.imageRepository,
     networking: networking(options),
+    proxy: options.kubeProxy?.enabled === false ? { disabled: true } : undefined,
     apiServer: {
       certSANs: [...new Set([hostOf(endpoint), ...alsoAt]), ...(options.extraSans ?? [])],
-      extraArgs: extraArgs({ ...gracefulShutdown, ...apiServerFlags(security), ...gates }, options.apiServer),
+      extraArgs: named({
+        ...gracefulShutdown,
+        ...apiServerFlags(security),
+        ...gates,
+        ...withApiServerDefaults(options.apiServer?.extraArgs),
+      }),
       ...podOptions(options.apiServer, apiServerVolumes(security)),
     },
     controllerManager: {
-      extraArgs: extraArgs({ ...common, ...election, ...gates, ...signing }, options.controllerManager),
+      extraArgs: named({
+        ...common,
+        ...election,
+        ...gates,
+        ...signing,
+        ...withControllerDefaults(options.controllerManager?.extraArgs),
+      }),
       ...podOptions(options.controllerManager),
     },
     scheduler: {
-      extraArgs: extraArgs({ ...common, ...election, ...gates }, options.scheduler),
+      extraArgs: named({ ...common, ...election, ...gates, ...options.scheduler?.extraArgs }),
       ...podOptions(options.scheduler),
     },
   };
@@ -94,7 +107,7 @@ function etcdConfiguration({ etcd, security }: ResolvedOptions, endpoints?: stri
     local: {
       imageTag,
       dataDir: etcd?.dataDir ?? defaultDataDir,
-      extraArgs: extraArgs(etcdFlags(security), { extraArgs: tuningFlags(etcd) }),
+      extraArgs: named({ ...etcdFlags(security), ...tuningFlags(etcd) }),
       extraEnvs: named(etcd?.extraEnvs),
     },
   };
@@ -107,19 +120,23 @@ export function kubeletConfiguration(options: ControlPlaneOptions): object {
     kind: "KubeletConfiguration",
     cgroupDriver: "systemd",
     ...kubeletFields(options.security),
-    featureGates: options.featureGates,
-    ...options.kubelet,
+    ...withGates(options.featureGates, options.kubelet),
+    ...(omitsEvictionDefaults(options.kubelet?.evictionHard) && {
+      mergeDefaultEvictionSettings: options.kubelet?.mergeDefaultEvictionSettings ?? true,
+    }),
   };
 }
 
-export function kubeProxyConfiguration(options: ControlPlaneOptions): object {
-  return {
-    apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
-    kind: "KubeProxyConfiguration",
-    mode: "nftables",
-    featureGates: options.featureGates,
-    ...options.kubeProxy,
-  };
+/** The KubeProxyConfiguration, or no document if kube-proxy is disabled. */
+export function kubeProxyDocuments(options: ControlPlaneOptions): object[] {
+  const { enabled, ...fields } = options.kubeProxy ?? {};
+  const header = { apiVersion: "kubeproxy.config.k8s.io/v1alpha1", kind: "KubeProxyConfiguration" };
+  return enabled === false ? [] : [{ ...header, mode: "nftables", ...withGates(options.featureGates, fields) }];
+}
+
+/** Adds the cluster's feature gates to a component's fields. The component's own gates take precedence. */
+function withGates(gates: object | undefined, fields: { featureGates?: object } = {}): object {
+  return { featureGates: gates, ...fields, ...(gates && { featureGates: { ...gates, ...fields.featureGates } }) };
 }
 
 /** Converts days to a Go duration. An undefined value leaves kubeadm's default in effect. */
@@ -135,11 +152,6 @@ function hostOf(endpoint: string): string {
 function featureGates(gates: Record<string, boolean> = {}): Record<string, string> {
   const list = Object.entries(gates).map(([gate, on]) => `${gate}=${on}`);
   return list.length > 0 ? { "feature-gates": list.sort().join(",") } : {};
-}
-
-/** Merges our default flags with the user's `extraArgs`, which take precedence. */
-function extraArgs(ours: Record<string, string>, component?: ResolvedComponent): object[] | undefined {
-  return named({ ...ours, ...component?.extraArgs });
 }
 
 /** The extra volumes and environment variables of a component's static pod. */

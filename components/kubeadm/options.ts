@@ -121,8 +121,8 @@ export type CloudProvider = (typeof CloudProvider)[keyof typeof CloudProvider];
 /** The Kubernetes settings of a cluster. They are the same on every node. */
 export interface ControlPlaneOptions {
   /**
-   * The Kubernetes version, for example `1.36.3`. To upgrade the cluster, change it to a later patch version or to the
-   * next minor version.
+   * The Kubernetes version, for example `1.36.3` or `v1.36.3`. To upgrade the cluster, change it to a later patch
+   * version or to the next minor version.
    */
   kubernetesVersion: string;
   /**
@@ -189,14 +189,16 @@ export interface ControlPlaneOptions {
   imageRepository?: string;
   /**
    * KubeletConfiguration fields (kubelet.config.k8s.io/v1beta1) for all nodes, for example `{ "maxPods": 200 }`. Each
-   * top-level field replaces the value that kubeadm-ha would set.
+   * top-level field replaces the value that kubeadm-ha would set. `featureGates` adds to the cluster's gates, and
+   * `evictionHard` adds to the kubelet's default thresholds. With `failSwapOn: false`, the nodes keep their swap.
    * @default No overrides.
    */
   // biome-ignore lint/suspicious/noExplicitAny: free-form, and component packages have no `unknown`
   kubelet?: { [field: string]: any };
   /**
    * KubeProxyConfiguration fields (kubeproxy.config.k8s.io/v1alpha1), for example `{ "mode": "iptables" }`. Each
-   * top-level field replaces the value that kubeadm-ha would set.
+   * top-level field replaces the value that kubeadm-ha would set. If your CNI implements Services, set
+   * `{ "enabled": false }` to run the cluster without kube-proxy.
    * @default No overrides. kube-proxy runs in `nftables` mode.
    */
   // biome-ignore lint/suspicious/noExplicitAny: free-form, and component packages have no `unknown`

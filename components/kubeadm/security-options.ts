@@ -115,6 +115,13 @@ export interface PodSecurityOptions {
 
 /** Security settings for the cluster. The defaults harden the control plane without blocking ordinary workloads. */
 export interface SecurityOptions {
+  /**
+   * Set to false to keep kubeadm's defaults for audit logging, anonymous requests, Pod Security, TLS, profiling and the
+   * lifetime of pod tokens. The options that you set here still apply. You can configure the other features with
+   * `extraArgs`. This does not affect `encryption`, `kubeletServingCertificates` or an external etcd.
+   * @default true
+   */
+  hardening?: boolean;
   /** Encryption at rest for Kubernetes Secrets in etcd. It is enabled by default. */
   encryption?: EncryptionOptions;
   /**

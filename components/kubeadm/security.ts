@@ -29,38 +29,57 @@ export function encryptionKeys(security: Pick<SecurityOptions, "encryption"> = {
   return security.encryption?.keys ?? ["key-1"];
 }
 
+/** Which security features kubeadm-ha configures. Without hardening, a feature is used only if its option is set. */
+export function activeFeatures(
+  security: Omit<SecurityOptions, "oidc"> & { oidc?: object } = {},
+): Record<Feature, boolean> {
+  const hardening = security.hardening !== false;
+  const anonymousPaths = hardening || security.anonymousPaths !== undefined;
+  return {
+    hardening,
+    anonymousPaths,
+    authentication: anonymousPaths || security.oidc !== undefined,
+    podSecurity: hardening || security.podSecurity !== undefined,
+    audit: security.audit?.enabled ?? (hardening || security.audit !== undefined),
+    tls: hardening || security.tlsMinVersion !== undefined,
+  };
+}
+
+type Feature = "hardening" | "anonymousPaths" | "authentication" | "podSecurity" | "audit" | "tls";
+
 export function apiServerFlags(security: ResolvedSecurity = {}): Record<string, string> {
   const audit = security.audit ?? {};
+  const active = activeFeatures(security);
   const files = contentFiles(security);
   const path = (kind: string) => `${securityDirectory}/${files.find(({ name }) => name.startsWith(kind))?.name}`;
   return {
-    "admission-control-config-file": path("admission"),
-    "authentication-config": path("authentication"),
+    ...(active.podSecurity && { "admission-control-config-file": path("admission") }),
+    ...(active.authentication && { "authentication-config": path("authentication") }),
     "encryption-provider-config": `${securityDirectory}/encryption.yaml`,
     "encryption-provider-config-automatic-reload": "true",
-    profiling: "false",
-    "service-account-extend-token-expiration": "false",
-    ...componentTls(security),
-    ...(audit.enabled === false
-      ? {}
-      : {
-          "audit-policy-file": path("audit-policy"),
-          "audit-log-path": `${auditDirectory}/audit.log`,
-          "audit-log-maxage": String(audit.maxAge ?? 30),
-          "audit-log-maxbackup": String(audit.maxBackups ?? 10),
-          "audit-log-maxsize": String(audit.maxSize ?? 100),
-        }),
+    ...(active.hardening && { "service-account-extend-token-expiration": "false" }),
+    ...componentFlags(security),
+    ...(active.audit && {
+      "audit-policy-file": path("audit-policy"),
+      "audit-log-path": `${auditDirectory}/audit.log`,
+      "audit-log-maxage": String(audit.maxAge ?? 30),
+      "audit-log-maxbackup": String(audit.maxBackups ?? 10),
+      "audit-log-maxsize": String(audit.maxSize ?? 100),
+    }),
     ...(kubeletsSigned(security) ? { "kubelet-certificate-authority": "/etc/kubernetes/pki/ca.crt" } : {}),
   };
 }
 
-/** The security flags of kube-controller-manager and kube-scheduler. */
+/** The security flags that kube-apiserver, kube-controller-manager and kube-scheduler have in common. */
 export function componentFlags(security: SecurityOptions = {}): Record<string, string> {
-  return { profiling: "false", ...componentTls(security) };
+  const { hardening, tls } = activeFeatures(security);
+  return { ...(hardening && { profiling: "false" }), ...(tls && componentTls(security)) };
 }
 
 /** The TLS flags of etcd, which uses different names than the Kubernetes components. */
-export function etcdFlags({ tlsMinVersion = TlsVersion.Tls12 }: SecurityOptions = {}): Record<string, string> {
+export function etcdFlags(security: SecurityOptions = {}): Record<string, string> {
+  if (!activeFeatures(security).tls) return {};
+  const { tlsMinVersion = TlsVersion.Tls12 } = security;
   // etcd does not start if cipher suites are set and the minimum version is TLS 1.3.
   const version = { "tls-min-version": tlsMinVersion };
   return tlsMinVersion === TlsVersion.Tls12 ? { ...version, "cipher-suites": cipherSuites.join(",") } : version;
@@ -71,13 +90,15 @@ export function kubeletFields(security: SecurityOptions = {}): object {
   const { tlsMinVersion = TlsVersion.Tls12 } = security;
   return {
     serverTLSBootstrap: kubeletsSigned(security),
-    tlsMinVersion: goName(tlsMinVersion),
-    tlsCipherSuites: tlsMinVersion === TlsVersion.Tls12 ? cipherSuites : undefined,
+    ...(activeFeatures(security).tls && {
+      tlsMinVersion: goName(tlsMinVersion),
+      tlsCipherSuites: tlsMinVersion === TlsVersion.Tls12 ? cipherSuites : undefined,
+    }),
   };
 }
 
 /** The API server volumes for the security files and the audit log. */
-export function apiServerVolumes({ audit }: Pick<SecurityOptions, "audit"> = {}): ExtraVolume[] {
+export function apiServerVolumes(security: Pick<SecurityOptions, "audit" | "hardening"> = {}): ExtraVolume[] {
   const volume = (name: string, path: string, readOnly: boolean) => ({
     name,
     hostPath: path,
@@ -87,7 +108,7 @@ export function apiServerVolumes({ audit }: Pick<SecurityOptions, "audit"> = {})
   });
   return [
     volume("security", securityDirectory, true),
-    ...(audit?.enabled === false ? [] : [volume("audit", auditDirectory, false)]),
+    ...(activeFeatures(security).audit ? [volume("audit", auditDirectory, false)] : []),
   ];
 }
 
@@ -134,12 +155,11 @@ function encryption(names: string[], keys: Record<string, string>): string {
 
 function contentFiles(security: ResolvedSecurity): { name: string; text: string }[] {
   const file = (kind: string, text: string) => ({ name: `${kind}-${fingerprint(text)}.yaml`, text });
+  const active = activeFeatures(security);
   return [
-    file("admission", admission(security)),
-    file("authentication", authentication(security)),
-    ...(security.audit?.enabled === false
-      ? []
-      : [file("audit-policy", unixLines(security.audit?.policy ?? auditPolicy()))]),
+    ...(active.podSecurity ? [file("admission", admission(security))] : []),
+    ...(active.authentication ? [file("authentication", authentication(security))] : []),
+    ...(active.audit ? [file("audit-policy", unixLines(security.audit?.policy ?? auditPolicy()))] : []),
   ];
 }
 
@@ -174,13 +194,17 @@ function admission({ podSecurity = {} }: SecurityOptions): string {
  * Limits anonymous requests to the listed paths, and configures the OIDC provider.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-authentication-configuration
  */
-function authentication({ anonymousPaths = [], oidc, tokenJoin }: ResolvedSecurity): string {
+function authentication(security: ResolvedSecurity): string {
+  const { anonymousPaths = [], oidc, tokenJoin } = security;
   const paths = ["/livez", "/readyz", "/healthz", ...anonymousPaths];
   if (tokenJoin && !paths.includes(clusterInfo)) paths.push(clusterInfo);
   return yaml({
     apiVersion: "apiserver.config.k8s.io/v1",
     kind: "AuthenticationConfiguration",
-    anonymous: { enabled: true, conditions: paths.map((path) => ({ path })) },
+    anonymous: {
+      enabled: true,
+      conditions: activeFeatures(security).anonymousPaths ? paths.map((path) => ({ path })) : undefined,
+    },
     jwt: oidc && [
       {
         issuer: {

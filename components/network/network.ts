@@ -13,6 +13,11 @@ import { flannelManifest } from "./flannel/flannel";
 export const Cni = { Flannel: "flannel", None: "none" } as const;
 export type Cni = (typeof Cni)[keyof typeof Cni];
 
+/** Returns the built-in CNI of a cluster. It is `none` if an add-on provides the pod network. */
+export function cniOf({ cni, addons }: { cni?: Cni; addons?: { cni?: boolean }[] }): Cni {
+  return cni ?? (addons?.some((addon) => addon.cni) ? Cni.None : Cni.Flannel);
+}
+
 export interface NetworkArgs {
   /** The control-plane nodes. The first node that is available applies the manifest. */
   machines: MachineArgs[];

@@ -1,13 +1,19 @@
 #!/usr/bin/env bash
-# Probes: short-lived pods that test the pod network, one per node. They run BusyBox from the flannel image, which every
-# node already has. Sourced, never run.
+# Probes: short-lived pods that test the pod network, one per node. They run BusyBox, by default from the image of the
+# running flannel, which every node already has. Sourced, never run.
 load shell/kube/api
 
 PROBE_NAMESPACE=kube-flannel
+PROBE_IMAGE=""
 PROBE_SELECTOR=app=kubeadm-ha-network-check
 PROBE_PORT=8080
 # The exit code of a test pod whose image lacks nc or nslookup.
 PROBE_NO_TOOLS=127
+
+# probe_use_image IMAGE: for a cluster without the built-in flannel.
+probe_use_image() {
+  PROBE_NAMESPACE=kube-system PROBE_IMAGE=$1
+}
 
 # probe_manifest NODE IMAGE: prints a test pod that answers each connection with the name of its node. The pod has no
 # priority class, so that it never preempts a workload on a full node.
@@ -43,8 +49,9 @@ POD
 
 # probe_create NODE…: creates a test pod on each NODE. Prints the API server's error if that fails.
 probe_create() {
-  local node image
-  image=$(kube -n "$PROBE_NAMESPACE" get daemonset flannel -o 'jsonpath={.spec.template.spec.containers[0].image}') ||
+  local node image=$PROBE_IMAGE
+  [ -n "$image" ] ||
+    image=$(kube -n "$PROBE_NAMESPACE" get daemonset flannel -o 'jsonpath={.spec.template.spec.containers[0].image}') ||
     return 1
   for node; do probe_manifest "$node" "$image"; done | kube_apply -f - >/dev/null
 }

@@ -2,6 +2,7 @@
 # Verifies that pods reach pods on other nodes and cluster DNS, or reports what the cluster still needs.
 #
 #   verify.sh flannel|none
+#   verify.sh addon IMAGE     if an add-on is the CNI; IMAGE is for the test pods
 #
 # Input: nodes (their names, one per line), dns-domain, pki/ca.crt. Run on any control-plane node.
 # The nodes form a ring: a pod on each node connects to the pod on the next node, and queries cluster DNS.
@@ -24,6 +25,17 @@ RESULTS=$INPUT/results
 # Seconds for which a failed check is repeated. Routes and Service rules reach a new node within seconds, but a node
 # that has just failed stays Ready for 50 s.
 PATIENCE=75
+# The parts of error messages that depend on the CNI.
+TUNNEL="flannel's VXLAN traffic" PORTS="UDP port 8472" PROXY=kube-proxy
+POD_FIX="inspect the flannel pod of that node: kubectl -n kube-flannel get pods -o wide"
+IMAGE_PROBLEM="the flannel image has no nc or nslookup; use upstream's image"
+
+use_addon() {
+  probe_use_image "$1"
+  TUNNEL="the CNI's traffic" PORTS="the CNI's ports" PROXY="the Service proxy"
+  POD_FIX="inspect the CNI's pod on that node; if $1 cannot be pulled, set the add-on's checkImage to a BusyBox image"
+  IMAGE_PROBLEM="$1 has no nc or nslookup; set the add-on's checkImage to a BusyBox image"
+}
 
 read_nodes() {
   local template='{{range .items}}{{.metadata.name}} '
@@ -70,7 +82,7 @@ start_probes() {
     [ -n "$pending" ] || return 0
     [ "$SECONDS" -lt "$end" ] ||
       fail "a test pod does not start on $pending: $(probe_last_event "$pending")" "a node that can start pods" \
-        "inspect the flannel pod of that node: kubectl -n kube-flannel get pods -o wide"
+        "$POD_FIX"
     sleep 0.5
   done
 }
@@ -94,7 +106,7 @@ check_traffic() {
     echo "a host firewall on $1 or $2 probably rejects forwarded traffic; allow the pod CIDR (docs/requirements.md)"
   else
     echo "a pod on $1 cannot reach a pod on $2: the connection to $3 timed out"
-    echo "a firewall or security group probably drops flannel's VXLAN traffic; allow UDP port 8472 between $1 and $2"
+    echo "a firewall or security group probably drops $TUNNEL; allow $PORTS between $1 and $2"
   fi
   return 1
 }
@@ -106,8 +118,8 @@ check_dns() {
   check_exec "$1" "$output" || return 1
   ! grep -qxF "Address: $3" <<<"$output" || return 0
   echo "a pod on $1 gets no answer from cluster DNS at $2; CoreDNS runs on: $(dns_nodes)"
-  echo "CoreDNS, or kube-proxy on $1, is probably not running; check 'kubectl -n kube-system get pods -o wide'. \
-If both run, allow UDP port 8472 between these nodes"
+  echo "CoreDNS, or $PROXY on $1, is probably not running; check 'kubectl -n kube-system get pods -o wide'. \
+If both run, allow $PORTS between these nodes"
   return 1
 }
 
@@ -164,14 +176,14 @@ service_address() {
   kube_query -n "$1" get service "$2" --ignore-not-found -o 'jsonpath={.spec.clusterIP}'
 }
 
-verify_flannel() {
+verify_network() {
   local server api skipped verified="pod traffic and cluster DNS work"
   begin "verifying pod traffic between nodes"
-  poll 600 "flannel to run on every node" addons_rolled_out kube-flannel flannel
+  [ "$1" != flannel ] || poll 600 "flannel to run on every node" addons_rolled_out kube-flannel flannel
   read_nodes
   start_probes || return 0
   if [ -n "$(names "\$3 == $PROBE_NO_TOOLS" "$PROBES")" ]; then
-    warn "the pod network was not verified, because the flannel image has no nc or nslookup; use upstream's image"
+    warn "the pod network was not verified, because $IMAGE_PROBLEM"
     return
   fi
   await_checks start_traffic_checks
@@ -214,7 +226,8 @@ kubeconfig. Until it has initialized them, these nodes run no ordinary pods, inc
 
 main() {
   kube_require_here
-  if [ "$1" = flannel ]; then verify_flannel; else read_nodes && report_missing_cni; fi
+  [ "$1" != addon ] || use_addon "$2"
+  if [ "$1" != none ]; then verify_network "$1"; else read_nodes && report_missing_cni; fi
   report_missing_cloud_controller
 }
 

@@ -12,6 +12,8 @@ export interface NetworkCheckArgs {
   /** All nodes, including the control-plane nodes. */
   nodes: MachineArgs[];
   cni: Cni;
+  /** The image of the test pods. Set only if an add-on provides the pod network. */
+  image?: string;
   dnsDomain: string;
   caCertificate: pulumi.Input<string>;
   /** The check runs again if one of these values changes, or if the nodes change. */
@@ -25,7 +27,8 @@ export class NetworkCheck extends pulumi.ComponentResource {
 
   constructor(name: string, args: NetworkCheckArgs, opts?: pulumi.ComponentResourceOptions) {
     super("kubeadm-ha:index:NetworkCheck", name, {}, opts);
-    const { nodes, cni } = args;
+    const { nodes, image } = args;
+    const network = image === undefined ? [args.cni] : ["addon", image];
     const names = nodes.map((node) => `${node.name}\n`).join("");
     const checked = pulumi.all([...nodes.map(instanceOf), ...args.repeatOn]);
     const verify = runOnAny(
@@ -33,10 +36,10 @@ export class NetworkCheck extends pulumi.ComponentResource {
       name,
       {
         machines: args.controlPlanes,
-        args: [cni],
+        args: network,
         input: { nodes: names, "dns-domain": `${args.dnsDomain}\n`, "pki/ca.crt": args.caCertificate },
         deadline: 1800,
-        replaceOn: [checked.apply((values) => fingerprint(cni, names, ...values))],
+        replaceOn: [checked.apply((values) => fingerprint(...network, names, ...values))],
       },
       childOptions(this, opts),
     );

@@ -10,6 +10,8 @@ import { type StepKind, stepKinds, stepName } from "./step-kinds";
 export interface RunOnAnyArgs {
   /** The machines, in the order in which they are tried. */
   machines: MachineArgs[];
+  /** If a component has several steps of this kind, the name that distinguishes this step. */
+  subject?: string;
   /** The script's arguments. Keep them short and free of secrets, because previews and error messages show them. */
   args: string[];
   /** The script's input files, by name. Only root can read them. This is the only place for secrets. */
@@ -41,7 +43,7 @@ export function runOnAny(
     limit: `${deadline + 60}\n`,
   }));
   const command = localStep(
-    stepName(kind, component),
+    stepName(kind, component, args.subject),
     { script: "remote/run-on-any.sh", args: [script, ...args.args], input, deadline: deadline + 180, replaceOn, reads },
     { ...opts, additionalSecretOutputs: ["stdout", "stderr"], ignoreChanges: ["create", "stdin"] },
   );

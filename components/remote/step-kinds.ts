@@ -16,7 +16,7 @@ export interface Script {
 interface Resource {
   /** The types of the components that can be this resource's parent, without the `kubeadm-ha:index:` prefix. */
   components: string[];
-  /** The suffix that is added to the component's name to form the resource's name. May start with `<machine>`. */
+  /** The suffix that follows the component's name in the resource's name. May start with `<machine>` or `<addon>`. */
   name: string;
 }
 
@@ -59,6 +59,11 @@ export const stepKinds = {
   removeWorker: step("Worker", "leave", "workers/leave", "workers/leave.sh"),
   applyNetwork: step("Network", "flannel", "network/apply", "network/apply.sh"),
   verifyNetwork: step("NetworkCheck", "verify", "network/verify", "network/verify.sh"),
+
+  addonList: resource("list", "Addons"),
+  applyAddon: step("Addons", "<addon>-apply", "addons/apply", "addons/apply.sh"),
+  awaitNodes: step("Addons", "nodes", "addons/await-nodes", "addons/await-nodes.sh"),
+  pruneAddons: step("Addons", "prune", "addons/prune", "addons/prune.sh"),
 
   checkUpgrade: step("Rollout", "check", "rollout/check", "rollout/check.sh"),
   saveEtcd: step("Rollout", "save", "rollout/save", "rollout/save.sh"),
@@ -106,11 +111,11 @@ export type ResourceKind = KindsWith<Resource>;
 /** The name of a kind of Command resource that runs a script on a machine, such as `joinWorker`. */
 export type StepKind = ScriptKind & ResourceKind;
 
-const placeholder = "<machine>";
+const placeholder = /<machine>|<addon>/;
 
 /** Returns the Pulumi resource name of a Command: the name of its component and a suffix, as in `prod-cp-1-join`. */
-export function stepName(kind: ResourceKind, component: string, machine = ""): string {
-  return `${component}-${stepKinds[kind].name.replace(placeholder, machine)}`;
+export function stepName(kind: ResourceKind, component: string, subject = ""): string {
+  return `${component}-${stepKinds[kind].name.replace(placeholder, subject)}`;
 }
 
 /**
@@ -126,7 +131,7 @@ export function identifyStep(component: string, name: string): { kind: ResourceK
   for (const kind of kinds) {
     const suffix = stepKinds[kind].name.split(placeholder)[1];
     if (suffix !== undefined && name.endsWith(suffix))
-      return { kind, machine: name.slice(0, name.length - suffix.length) };
+      return kind === "applyAddon" ? { kind } : { kind, machine: name.slice(0, name.length - suffix.length) };
   }
   return undefined;
 }

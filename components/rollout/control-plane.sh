@@ -89,6 +89,7 @@ publish_configuration() {
   [ "$(applied_version)" = "$(node_version)" ] ||
     logged rollout kubeadm init phase bootstrap-token --config "$INPUT/kubeadm.yaml" --skip-token-print ||
     fail "kubeadm could not update the cluster's RBAC rules" "" "see $LOGS/rollout.log on $(hostname)"
+  addons_switch_proxy
   applied_upload rollout all
 }
 

@@ -103,8 +103,25 @@ kubelet_has_settled() {
   kubelet_is_healthy || [ "$(systemctl show --property=NRestarts --value kubelet)" -ge 3 ]
 }
 
+# The kubelet does not start if the checkpoint of its CPU or memory manager was written with a different policy.
+kubelet_drop_stale_checkpoints() {
+  local manager policy checkpoint stale=()
+  for manager in cpu memory; do
+    checkpoint=$KUBELET_HOME/${manager}_manager_state
+    [ -f "$checkpoint" ] || continue
+    policy=$(sed -n "s/^${manager}ManagerPolicy: //p" "$KUBELET_HOME/config.yaml")
+    grep -qiE "policyName[\\\":]+${policy:-none}" "$checkpoint" || stale+=("$checkpoint")
+  done
+  [ "${#stale[@]}" != 0 ] || return 0
+  systemctl stop kubelet
+  rm "${stale[@]}"
+  kubelet_restart
+  warn "the CPU or memory manager policy of $(hostname) has changed; recreate its pods to apply the policy to them"
+}
+
 # kubelet_await NODE: fails if the kubelet does not become healthy after a restart.
 kubelet_await() {
+  kubelet_drop_stale_checkpoints
   poll 120 "the kubelet on $1 to be healthy" kubelet_has_settled
   kubelet_is_healthy >/dev/null
 }

@@ -19,12 +19,16 @@ export function registerGuessableSecret(text: string): void {
   if (text.length >= 4) guessable.add(text);
 }
 
+export function hasGuessableSecret(text: string): boolean {
+  return [...guessable].some((each) => text.includes(each));
+}
+
 /**
  * Hashes a string that may contain secrets. A random key cannot be guessed from its hash, but a password can. If the
  * string contains a secret from `registerGuessableSecret`, this uses scrypt, so each guess takes about 0.1 seconds.
  */
 export function secretFingerprint(text: string): string {
-  if (![...guessable].some((each) => text.includes(each))) return fingerprint(text);
+  if (!hasGuessableSecret(text)) return fingerprint(text);
   const known =
     slowFingerprints.get(text) ??
     scryptSync(text, "kubeadm-ha", 6, { N: 2 ** 15, r: 8, p: 1, maxmem: 2 ** 26 }).toString("hex");

@@ -122,8 +122,9 @@ resolvers() {
 
 # The container's start command. On cgroup v1, podman mounts the host's entire name=systemd hierarchy into the
 # container, so unmount it. Otherwise each kubelet would see the pods of the other machines, and remove their cgroups as
-# orphans.
-init='! mountpoint -q /sys/fs/cgroup/systemd || umount -R /sys/fs/cgroup/systemd; exec /sbin/init'
+# orphans. Cilium and Calico need shared mounts, which systemd sets up only outside containers.
+init='! mountpoint -q /sys/fs/cgroup/systemd || umount -R /sys/fs/cgroup/systemd
+mount --make-rshared /; exec /sbin/init'
 
 # hardware_address: derives the MAC address from the IP address. With a new MAC address, a replaced machine would be
 # unreachable for about 30 seconds, until its peers' ARP caches expire.

@@ -1,14 +1,16 @@
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
+import { canonical } from "../../components/cluster/validation/canonical";
 import { type Problem, problemText } from "../../components/util/problems";
 import { explain, type SchemaError, schemaErrors, without } from "../../components/util/schema-errors";
 import { isConfigSecret } from "../../components/util/sdk-internals";
+import { withAddonPaths } from "./addon-files";
 import { environmentProblems, semanticProblems } from "./checks";
 import { withFlatKeys } from "./flat-keys";
 import { placeMachines } from "./machines-file";
 import { type Config, configSchema } from "./schema";
-import { namedProblems, type SecretText, secretTexts, withoutTexts, writtenIn } from "./secrets";
+import { inheritedIn, namedProblems, type SecretText, secretTexts, withoutTexts, writtenIn } from "./secrets";
 
 /** The folder of the stack configurations. At run time, this file is compiled into `dist/stacks/program/`. */
 export const stacksDirectory = join(__dirname, __filename.endsWith(".ts") ? ".." : "../../../stacks");
@@ -21,14 +23,17 @@ export function readConfig(directory = stacksDirectory): Config & { secrets: Sec
   const project = pulumi.getProject();
   const namespace = `${project}:`;
   const all = Object.entries(pulumi.runtime.allConfig());
-  const own = all.filter(([key]) => key.startsWith(namespace));
+  const isForeign = foreignKeys(directory, pulumi.getStack(), project);
+  const own = all.filter(([key]) => key.startsWith(namespace) && !isForeign(key));
+  const ignored = all.map(([key]) => key).filter(isForeign);
+  if (ignored.length > 0) pulumi.log.info(`ignoring unknown keys from Pulumi ESC: ${ignored.join(", ")}`);
   const others = all.filter(([key]) => !key.startsWith(namespace));
   const [values, unread] = parsed(own.map(([key, text]) => [key.slice(namespace.length), text]));
   const written = writtenIn(directory, pulumi.getStack(), project);
   const secrets = Object.entries(values)
     .filter(([key]) => isConfigSecret(`${namespace}${key}`))
     .flatMap(([key, value]) => secretTexts(key, value, written(key)));
-  const placed = placeMachines(values, directory);
+  const placed = placeMachines(withAddonPaths(values, directory), directory);
   const problems = [...unread, ...placed.unread, ...namedProblems(secrets), ...environmentProblems()];
   try {
     return { ...checkConfig(placed.raw, problems, Object.fromEntries(others), placed.file), secrets };
@@ -36,6 +41,18 @@ export function readConfig(directory = stacksDirectory): Config & { secrets: Sec
     if (!pulumi.RunError.isInstance(error)) throw error;
     throw new pulumi.RunError(withoutTexts(error.message, secrets));
   }
+}
+
+/**
+ * Returns a function that recognizes the keys that a shared Pulumi ESC environment has for other projects. Pulumi gives
+ * a key without a namespace the namespace of whichever project reads it.
+ */
+export function foreignKeys(directory: string, stack: string, project: string): (key: string) => boolean {
+  const isInherited = inheritedIn(directory, stack, project);
+  return (key) => {
+    const name = key.slice(project.length + 1);
+    return key.startsWith(`${project}:`) && !(name.replace(/[.[].*/, "") in configSchema.shape) && isInherited(name);
+  };
 }
 
 /**
@@ -84,7 +101,7 @@ export function checkConfig(
   const keys = errors.map((problem) => problem.keys);
   const rest = configSchema.safeParse(without(raw, keys));
   const paths = errors.map((problem) => problem.path);
-  const config = rest.success ? { ...rest.data, providers } : undefined;
+  const config = rest.success ? { ...rest.data, cluster: canonical(rest.data.cluster), providers } : undefined;
   const problems = [...errors, ...(config ? semanticProblems(config, paths) : [])];
   if (config === undefined || problems.length > 0) throw configError(problems, machinesFile);
   return config;

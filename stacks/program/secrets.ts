@@ -19,13 +19,19 @@ type Tree = Record<string, unknown>;
  * secret, but not which nested values are secret.
  */
 export function writtenIn(directory: string, stack: string, project: string): (key: string) => unknown {
-  const written = readStack(join(directory, `Pulumi.${stack}.yaml`));
+  const written = readStack(directory, stack).config ?? {};
   return (key) => written[`${project}:${key}`];
 }
 
-function readStack(path: string): Tree {
+/** Returns a function that checks whether a key is set by a Pulumi ESC environment, and not by the stack's own file. */
+export function inheritedIn(directory: string, stack: string, project: string): (key: string) => boolean {
+  const { environment, config } = readStack(directory, stack);
+  return (key) => environment !== undefined && ![key, `${project}:${key}`].some((name) => name in (config ?? {}));
+}
+
+function readStack(directory: string, stack: string): { config?: Tree; environment?: unknown } {
   try {
-    return parse(readFileSync(path, "utf8"))?.config ?? {};
+    return parse(readFileSync(join(directory, `Pulumi.${stack}.yaml`), "utf8")) ?? {};
   } catch {
     // The configuration may come from a different file (--config-file), or from no file.
     return {};
@@ -117,9 +123,11 @@ function isAlwaysSecret(keys: PropertyKey[]): boolean {
   return /^authorities\.\w+\.privateKey$|^cluster\.install\.registries\[\d+\]\.password$/.test(pathText(keys));
 }
 
-/** Whether a configuration path holds the name of a machine, a worker pool or an encryption key. */
+/** Whether a configuration path holds the name of a machine, a worker pool, an add-on or an encryption key. */
 function isName(keys: PropertyKey[]): boolean {
-  return /^machines\..*\bname$|^cluster\.security\.encryption\.keys\[/.test(pathText(keys));
+  return /^machines\..*\bname$|^cluster\.addons\[\d+\]\.name$|^cluster\.security\.encryption\.keys\[/.test(
+    pathText(keys),
+  );
 }
 
 /** Keys whose values are not sensitive. Most are enumerations. */

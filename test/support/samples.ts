@@ -46,6 +46,7 @@ export const samples = (ca: string): Sample[] => [
   { etcd: { extraArgs: { "max-request-bytes": "3145728" } } },
   { etcd: { extraEnvs: { GOMEMLIMIT: "4GiB" } } },
   { security: { encryption: { keys: ["no", "key-1", "identity"] } } },
+  { security: { hardening: false } },
   { security: { audit: { enabled: false } } },
   { security: { audit: { enabled: true, policy, maxAge: 7, maxBackups: 3, maxSize: 50 } } },
   {
@@ -99,6 +100,7 @@ export const elsewhere: Record<string, string> = {
   install: "the installation scripts",
   backup: "the backup scripts",
   cni: "the pod network",
+  addons: "the add-on scripts",
   "certificates.mode": "selects whether Pulumi or kubeadm creates the CAs",
   "certificates.autoRenew": "the renewal timer",
   protect: "Pulumi",

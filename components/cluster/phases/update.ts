@@ -10,15 +10,23 @@ import { warnOfExpiringCas } from "../../pki/expiry";
 import { Maintenance } from "../../rollout/maintenance";
 import { Rollout } from "../../rollout/rollout";
 import { exportedKubeconfig, warnIfUnreachable } from "../kubeconfig";
+import type { StartedAddons } from "./addons";
 import type { Created } from "./create";
 import type { Cluster } from "./prepare";
 
 /** Applies changed settings and new versions to the running machines. */
 export function rollOut(
   cluster: Cluster,
-  { etcd, controlPlane: { args }, joined }: Pick<Created, "etcd" | "controlPlane" | "joined">,
+  {
+    etcd,
+    controlPlane: { args },
+    joined,
+    addons: { network },
+  }: Pick<Created, "etcd" | "controlPlane" | "joined"> & { addons: StartedAddons },
 ): Rollout {
-  const { options, encryptionKeys, namespaces } = cluster;
+  const { options, encryptionKeys } = cluster;
+  // The namespaces of an add-on are not known, so the rollout waits only for each Node.
+  const namespaces = network ? ["NodeOnly"] : cluster.namespaces;
   const machines = cluster.controlPlanes.map((machine) => ({ machine, files: controlPlaneFiles(args, machine) }));
   return new Rollout(
     `${cluster.name}-rollout`,
@@ -32,7 +40,10 @@ export function rollOut(
       namespaces,
       maxUnavailable: options.upgrade?.maxUnavailable,
     },
-    { ...cluster.opts, dependsOn: [...joined.nodes, ...(etcd ? [etcd.members] : [])] },
+    {
+      ...cluster.opts,
+      dependsOn: [...joined.nodes, ...(etcd ? [etcd.members] : []), ...(network ? [network.ready] : [])],
+    },
   );
 }
 
@@ -68,15 +79,23 @@ export function maintain(
 
 /** Checks pod traffic, cluster DNS and the connection to the API server. Returns the administrator's kubeconfig. */
 export function verify(
-  { name, options: { kubeconfigEndpoint }, controlPlanes, nodes, cni, dnsDomain, generation, opts }: Cluster,
-  created: Pick<Created, "pki" | "controlPlane" | "network" | "joined"> & { membership: Membership },
+  { name, options, release, controlPlanes, nodes, cni, dnsDomain, generation, opts }: Cluster,
+  created: Pick<Created, "pki" | "controlPlane" | "network" | "joined"> & {
+    addons: StartedAddons;
+    updated: Promise<pulumi.Resource[]>;
+  },
   component: pulumi.Resource,
 ): { kubeconfig: pulumi.Output<string>; checked?: pulumi.Output<void> } {
-  const { pki, controlPlane, network, joined, membership } = created;
+  const { pki, controlPlane, joined, addons, updated } = created;
+  const { kubeconfigEndpoint } = options;
+  const network = addons.network ? [addons.network] : created.network;
+  const addon = options.addons?.find((each) => each.cni);
+  const image = addon && (addon.checkImage ?? release.flannel);
   const exported = exportedKubeconfig(joined.kubeconfig, kubeconfigEndpoint);
   const repeatOn = [...network.map(({ revision }) => revision), kubeconfigEndpoint ?? "", generation];
-  const args = { controlPlanes, nodes, cni, dnsDomain, caCertificate: pki.caCertificate, repeatOn };
-  const check = new NetworkCheck(`${name}-network-check`, args, { ...opts, dependsOn: membership });
+  if (options.kubeProxy?.enabled === false) repeatOn.push("no kube-proxy");
+  const args = { controlPlanes, nodes, cni, image, dnsDomain, caCertificate: pki.caCertificate, repeatOn };
+  const check = new NetworkCheck(`${name}-network-check`, args, { ...opts, dependsOn: updated });
   return {
     // Resources that use the kubeconfig wait for every control-plane node. The value stays unknown until the cluster
     // exists, because otherwise a Kubernetes provider would try to connect during a preview.

@@ -1,4 +1,5 @@
 import type { Problem } from "../../util/problems";
+import { addonProblems } from "./addons";
 import { awsFitProblems } from "./aws";
 import { backupProblems } from "./backup";
 import { certificateProblems } from "./certificates";
@@ -35,6 +36,7 @@ const checks = [
   componentConfigProblems,
   securityProblems,
   networkProblems,
+  addonProblems,
   familyProblems,
   workerProblems,
   certificateProblems,

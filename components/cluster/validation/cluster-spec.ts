@@ -10,7 +10,7 @@ import { addressesOf, nameConflicts, reserveNames, sharedAddress } from "../../m
 import { deferredProblems, plainValues } from "../../machines/plain-values";
 import { machineShapeProblems } from "../../machines/schema";
 import { giveUpSchema } from "../../membership/members";
-import { Cni, namespacesOf } from "../../network/network";
+import { cniOf, namespacesOf } from "../../network/network";
 import { customCasSchema } from "../../pki/schema";
 import { agentProblems } from "../../remote/agent";
 import { userError } from "../../util/errors";
@@ -58,7 +58,8 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
   const problems = problemsOf(withoutDeferredOptions(options));
   const release = problems.length === 0 ? releaseOf(options.kubernetesVersion) : undefined;
   if (release === undefined) throw userError(problemText(problems, title));
-  const { controlPlanes, loadBalancers = [], etcdMachines = [], workerPools = [], cni = Cni.Flannel } = options;
+  const { controlPlanes, loadBalancers = [], etcdMachines = [], workerPools = [] } = options;
+  const cni = cniOf(options);
   const workers = workerPools.flatMap((pool) => pool.machines);
   return {
     validated: checkDeferredOptions(title, options, problemsOf),

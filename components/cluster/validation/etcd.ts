@@ -5,7 +5,7 @@ import { durationSeconds } from "./options";
 import type { ClusterPlan, Paths } from "./plan";
 import { variableProblems } from "./pods";
 
-const optionOf: Record<string, string> = {
+export const optionOfEtcdFlag: Record<string, string> = {
   "heartbeat-interval": "heartbeatInterval",
   "election-timeout": "electionTimeout",
   "quota-backend-bytes": "quotaBackendBytes",
@@ -122,7 +122,7 @@ function tuningProblems(etcd: ResolvedEtcd, prefix: string): Problem[] {
     `"${dataDir}" is used by other software or does not survive a reboot; use a directory such as /var/lib/etcd`,
   );
   for (const flag of Object.keys(etcd.extraArgs ?? {})) {
-    const own = optionOf[flag];
+    const own = optionOfEtcdFlag[flag];
     check(own === undefined, `extraArgs.${flag}`, `cannot be set as a flag; use ${own} instead`);
     check(!identity.test(flag), `extraArgs.${flag}`, "would override etcd's membership or TLS settings; remove it");
   }
@@ -132,7 +132,7 @@ function tuningProblems(etcd: ResolvedEtcd, prefix: string): Problem[] {
       .replace(/^ETCD_/, "")
       .toLowerCase()
       .replaceAll("_", "-");
-    const option = optionOf[flag] ?? `extraArgs.${flag}`;
+    const option = optionOfEtcdFlag[flag] ?? `extraArgs.${flag}`;
     check(!name.startsWith("ETCD_"), `extraEnvs.${name}`, `sets an etcd flag; use ${option} instead`);
   }
   return [...problems, ...variableProblems(etcd.extraEnvs ?? {}, `${prefix}extraEnvs`)];

@@ -18,7 +18,7 @@ export function unknownNameProblems({ options }: ClusterPlan, paths: Paths): Pro
   const known = flagCatalogOf(options.kubernetesVersion);
   if (known === undefined) return [];
   const version = minorOf(options.kubernetesVersion);
-  const { kubelet = {}, kubeProxy = {} } = options;
+  const { kubelet = {}, kubeProxy: { enabled, ...kubeProxy } = {} } = options;
   /** Returns a hint for an unknown name: the minor version that added or removed it, or else a similar name. */
   const hint = (name: string, names: (known: FlagCatalog) => string[]) =>
     historyOf(options.kubernetesVersion, (other) => names(other).includes(name)) ||

@@ -112,6 +112,6 @@ function isPathOrUrl(text: string): boolean {
   return text.startsWith("/") || isHttpAddress(text);
 }
 
-function isSha256(text: string): boolean {
-  return /^[0-9a-f]{64}$/.test(text);
+export function isSha256(text: string): boolean {
+  return /^[0-9a-f]{64}$/i.test(text);
 }

@@ -28,6 +28,11 @@ export function clusterNames(cluster: string, plan: ClusterPlan, paths: Paths): 
     ...of("Rollout", hosts, "-rollout"),
     ...where(keys.length > 1, of("Rollout", machines({ controlPlanes }), "-rollout", "-key")),
     ...of("Maintenance", machines({ controlPlanes, etcd, loadBalancers }), "-maintenance"),
+    ...of(
+      "Addons",
+      (options.addons ?? []).map(({ name }, i) => ({ path: `${paths.options}addons[${i}].name`, given: name })),
+      "-addons",
+    ),
     ...of("EtcdCertificates", machines({ etcd }), "-etcd-pki"),
     ...of("LoadBalancer", machines({ loadBalancers }), ""),
     ...where(

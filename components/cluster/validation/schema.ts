@@ -26,6 +26,7 @@ const anyFields = z.record(text, z.any()).optional();
 export const deferredOptions = [
   /^install\.registries\[\d+\]\.(ca|username|password)$/,
   /^backup\.(copyTo\.\w+|recipients(\[\d+\])?)$/,
+  /^addons\[\d+\]\.manifest$/,
   /^extraSans(\[\d+\])?$/,
   /^(endpointName|kubeconfigEndpoint)$/,
   /^security\.oidc\.(issuerUrl|clientId|caCertificate)$/,
@@ -131,6 +132,22 @@ export const clusterSchema = z.strictObject({
   schedulable: z.boolean().optional(),
   cloudProvider: z.enum(CloudProvider).optional(),
   cni: z.enum(Cni).optional(),
+  addons: z
+    .array(
+      z.strictObject({
+        name: text,
+        manifest: text.optional(),
+        file: text.optional(),
+        url: text.optional(),
+        sha256: text.optional(),
+        cni: z.boolean().optional(),
+        checkImage: text.optional(),
+        prune: z.boolean().optional(),
+        wait: z.boolean().optional(),
+        timeoutSeconds: z.int().min(10).optional(),
+      }),
+    )
+    .optional(),
   certificates: z
     .strictObject({
       mode: z.enum(CertificateMode).optional(),

@@ -6,6 +6,7 @@ const level = z.enum(PodSecurityLevel).optional();
 const count = z.int().min(0).optional();
 
 export const securitySchema = z.strictObject({
+  hardening: z.boolean().optional(),
   encryption: z.strictObject({ keys: z.array(text).optional() }).optional(),
   audit: z
     .strictObject({

@@ -1,4 +1,4 @@
-import { encryptionKeys, identity } from "../../kubeadm/security";
+import { activeFeatures, encryptionKeys, identity } from "../../kubeadm/security";
 import { isDnsLabel } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
 import { policyProblem } from "./audit-policy";
@@ -6,24 +6,29 @@ import { oidcChecks } from "./oidc";
 import type { ClusterPlan, Paths } from "./plan";
 
 /**
- * kube-apiserver flags that a `security` option controls. If such a flag were also set in `extraArgs`, the API server
- * would fail to start or would not apply the option.
+ * Returns the `security` option that controls a kube-apiserver flag. If such a flag were also set in `extraArgs`, the
+ * API server would fail to start or would not apply the option.
  */
-const owned: Record<string, string> = {
-  "anonymous-auth": "anonymousPaths",
-  "authentication-config": "oidc",
-  "admission-control-config-file": "podSecurity",
-  "audit-policy-file": "audit.policy",
-  "encryption-provider-config": "encryption.keys",
-  "encryption-provider-config-automatic-reload": "encryption.keys",
-  "kubelet-certificate-authority": "kubeletServingCertificates",
-  "tls-min-version": "tlsMinVersion",
-};
+function ownerOf(flag: string, active: ReturnType<typeof activeFeatures>): string | undefined {
+  const owners: Record<string, string | undefined> = {
+    // The health checks need anonymous requests.
+    "anonymous-auth": "anonymousPaths",
+    "encryption-provider-config": "encryption.keys",
+    "encryption-provider-config-automatic-reload": "encryption.keys",
+    "kubelet-certificate-authority": "kubeletServingCertificates",
+    ...(active.authentication && { "authentication-config": "oidc" }),
+    ...(active.podSecurity && { "admission-control-config-file": "podSecurity" }),
+    ...(active.audit && { "audit-policy-file": "audit.policy" }),
+    ...(active.tls && { "tls-min-version": "tlsMinVersion" }),
+  };
+  return owners[flag.startsWith("oidc-") ? "authentication-config" : flag];
+}
 
 /** Validates the `security` options, and rejects flags and kubelet fields that conflict with them. */
 export function securityProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
   const { problems, check } = checks(paths.options);
   const { security = {} } = options;
+  const active = activeFeatures(security);
   const keys = encryptionKeys(security);
   check(
     keys.length > 0,
@@ -60,13 +65,13 @@ export function securityProblems({ options }: ClusterPlan, paths: Paths): Proble
     );
   });
   for (const flag of Object.keys(options.apiServer?.extraArgs ?? {})) {
-    const option = flag.startsWith("oidc-") ? "oidc" : owned[flag];
+    const option = ownerOf(flag, active);
     check(option === undefined, `apiServer.extraArgs.${flag}`, `cannot be set here; use security.${option} instead`);
   }
   const set = options.kubelet ?? {};
   for (const [field, option] of [
     ["serverTLSBootstrap", "kubeletServingCertificates"],
-    ["tlsMinVersion", "tlsMinVersion"],
+    ...(active.tls ? [["tlsMinVersion", "tlsMinVersion"]] : []),
   ]) {
     check(!(field in set), `kubelet.${field}`, `cannot be set here; use security.${option} instead`);
   }

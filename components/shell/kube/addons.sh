@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Updates kubeadm's add-ons, kube-proxy and CoreDNS. An add-on that the user has deleted, such as kube-proxy when Cilium
 # replaces it, is not reinstalled. Sourced, never run.
-load shell/kube/api shell/kube/node
+load shell/kube/api shell/kube/node shell/kube/applied-config
 
 # A file with one "NAME IMAGE" line for each installed add-on (kube-proxy and CoreDNS).
 ADDONS=$INPUT/addons
@@ -71,6 +71,24 @@ addons_publish() {
     addons_phase coredns
     poll 300 "the CoreDNS rollout to finish" kube -n kube-system rollout status deployment/coredns --timeout=5s
   }
+}
+
+# addons_disables_proxy FILE: succeeds if the ClusterConfiguration in FILE disables kube-proxy.
+addons_disables_proxy() {
+  [[ $(<"$1") == *$'\nproxy:\n  disabled: true'* ]]
+}
+
+# Removes or reinstalls kube-proxy if kubeProxy.enabled has changed. Call it before the new configuration is uploaded.
+addons_switch_proxy() {
+  if addons_disables_proxy "$INPUT/kubeadm.yaml"; then
+    addons_read
+    [ -n "$(addons_image kube-proxy)" ] || return 0
+    kube_retry -n kube-system delete configmap/kube-proxy daemonset/kube-proxy --ignore-not-found
+    warn "kube-proxy was removed, but its forwarding rules stay until each node reboots; run 'kubeadm-ha reboot'"
+  # In a newly adopted cluster, the first line is empty, and it was the user who disabled kube-proxy.
+  elif addons_disables_proxy "$APPLIED" && [ -n "$(head -n 1 "$APPLIED")" ]; then
+    addons_phase kube-proxy
+  fi
 }
 
 # Updates kube-proxy, which reads its configuration only at startup. A new version restarts all pods anyway. If the

@@ -51,6 +51,11 @@ esac; }
     expect(read("calls")).toBe("disable --quiet --now zramswap\nmask --quiet dev-zram0.swap\n");
   });
 
+  test("is neither disabled nor refused if the kubelet allows it", () => {
+    const { status, read } = bash(`${machine}touch "$INPUT/keep-swap"; swap_refuse; swap_off`, { swapoff: "exit 255" });
+    expect([status, read("fstab"), read("calls")]).toEqual([0, "", ""]);
+  });
+
   test("fails the step and leaves fstab unchanged if swapoff fails", () => {
     const { status, stderr, read } = bash(`${machine}swap_off`, { swapoff: "exit 255" });
     expect(status).toBe(1);

@@ -67,9 +67,9 @@ test.each([
   ],
   [{ kubelet: { registerNode: false } }, "kubelet.registerNode", ["must register", "remove"]],
   [
-    { kubeProxy: { metricsBindAddress: "0.0.0.0" } },
+    { kubeProxy: { metricsBindAddress: "localhost" } },
     "kubeProxy.metricsBindAddress",
-    ['"0.0.0.0"', "with a port", "0.0.0.0:10249"],
+    ['"localhost"', "optional port", "0.0.0.0:10249"],
   ],
   [{ kubeProxy: { hostnameOverride: "cp-1" } }, "kubeProxy.hostnameOverride", ["same node name"]],
   [{ ignorePreflightErrors: ["Swap,NumCPU"] }, "ignorePreflightErrors[0]", ['"Swap,NumCPU"', "preflight check"]],

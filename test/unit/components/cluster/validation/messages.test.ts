@@ -107,7 +107,7 @@ const configurations: Record<string, { cluster?: object; machines?: object; auth
   },
   "component-configs: invalid kube-proxy values": {
     cluster: {
-      kubeProxy: { mode: "userspace", bindAddress: "eth0", metricsBindAddress: "0.0.0.0", oomScoreAdj: 2000 },
+      kubeProxy: { mode: "userspace", bindAddress: "eth0", metricsBindAddress: "localhost", oomScoreAdj: 2000 },
     },
   },
   "endpoint: no load balancer": { machines: loadBalancers() },

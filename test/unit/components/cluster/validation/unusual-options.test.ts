@@ -91,7 +91,6 @@ describe("kubelet and kube-proxy configuration", () => {
     ["kubelet.imageGCHighThresholdPercent", 120, ["120", "integer", "0 to 100"]],
     ["kubelet.imageGCHighThresholdPercent", 60, ["80", "less than", "60"]],
     ["kubelet.oomScoreAdj", -2000, ["-2000", "integer", "-1000 to 1000"]],
-    ["kubelet.maxParallelImagePulls", 5, ["5", "serializeImagePulls to false"]],
     ["kubelet.cgroupDriver", "cgroupfs", ['"cgroupfs"', "containerd", "allowed: systemd"]],
     ["kubelet.clusterDNS", "10.96.0.10", ['"10.96.0.10"', "list of IP addresses"]],
     ["kubelet.clusterDomain", "other.local", ["use dnsDomain"]],
@@ -100,8 +99,6 @@ describe("kubelet and kube-proxy configuration", () => {
     ["kubelet.failSwapOn", "no", ['"no"', "wrong type", "true or false"]],
     ["kubelet.syncFrequency", "-1s", ['"-1s"', "format", "duration"]],
     ["kubelet.imageMinimumGCAge", 120, ["120", "wrong type", "duration"]],
-    ["kubelet.systemReserved", { cpu: 1 }, ["wrong type", "map of strings"]],
-    ["kubelet.featureGates", { A: "true" }, ["wrong type", "map", "true or false"]],
     ["kubeProxy.mode", "userspace", ['"userspace"', "mode", "nftables, iptables, ipvs"]],
     ["kubeProxy.bindAddress", "eth0", ['"eth0"', "not an IP address"]],
   ])("rejects %s set to %j", (path, value, keywords) => {

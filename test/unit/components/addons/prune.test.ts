@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { runStep } from "../../../support/shell/run-step";
+
+/** A fake kubectl that serves each add-on's inventory from the files NAME.current and NAME.prunable. */
+const kubectl = `case "$*" in
+  *"get configmaps"*) printf 'configmap/kubeadm-ha-addon-%s\\n' kept old ;;
+  *"get configmap"*) [[ $* =~ addon-([a-z]+).*data.([a-z]+) ]]; cat $there/\${BASH_REMATCH[1]}.\${BASH_REMATCH[2]} || true ;;
+  *" delete "*" -- "*) echo "\${*: -2}" >>$there/deleted ;;
+esac 2>/dev/null`;
+
+const prune = (files) => runStep("addons/prune.sh", { input: { listed: "kept" }, files, programs: { kubectl } });
+
+test("keeps the namespaces and CRDs that other add-ons need, and deletes custom resources before their controller", () => {
+  const old = [
+    ...["shared", "own", "kube-system"].map((name) => `Namespace ${name}`),
+    "CustomResourceDefinition.apiextensions.k8s.io widgets.example.com",
+    ...["Widget.example.com moved shared", "Widget.example.com old own", "Deployment.apps operator own", ""],
+  ];
+  const { status, read } = prune({
+    "kept.current": "Widget.example.com moved shared\n",
+    "old.prunable": old.join("\n"),
+  });
+  expect([status, read("deleted")]).toEqual([0, "Widget.example.com old\nDeployment.apps operator\nNamespace own\n"]);
+});
+
+test("deletes nothing if the objects of a configured add-on are unknown", () => {
+  const { status, stderr, read } = prune({ "old.prunable": "Namespace own\n" });
+  expect([status, read("deleted")]).toEqual([1, ""]);
+  expect(stderr).toContain("no record of the add-on kept");
+});

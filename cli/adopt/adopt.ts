@@ -2,9 +2,9 @@ import { existsSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { Command } from "../command";
 import { failures, runStep } from "../run-step";
-import type { CommandResult, OwnLogin } from "../ssh";
+import type { OwnLogin } from "../ssh";
 import { newStackPath } from "../stack-config";
-import { clusterFacts, collectFacts, type NodeFacts, nodeFacts } from "./facts";
+import { clusterFacts, collectFacts, inspectNode, type NodeFacts } from "./facts";
 import { type InspectedMachine, type Machine, machinesOf, problemsOf } from "./machines";
 import { stackFile } from "./stack-file";
 
@@ -13,6 +13,7 @@ const usage = `usage: kubeadm-ha adopt --stack STACK [--user USER] [--identity F
 Adopts an existing cluster that was created with kubeadm. HOST is one of its control-plane nodes. The command reads the
 list of nodes from HOST, inspects every machine with your own SSH configuration, marks each machine as adopted, and
 writes stacks/Pulumi.STACK.yaml. If the cluster cannot be adopted, it lists the reasons and writes nothing.
+A warning names each setting that the file does not reproduce exactly.
 
 Nothing that is running is changed, either by this command or by the first 'pulumi up'. That first update only reports
 how the machines differ from the configuration that kubeadm-ha would generate.
@@ -56,16 +57,16 @@ export const adopt: Command = {
       );
     const machines = machinesOf(cluster);
     const inspected: InspectedMachine = Object.fromEntries(
-      await Promise.all(
-        machines.map(async ({ name, address }) => [name, factsOrError(await collectFacts(login(address)))]),
-      ),
+      await Promise.all(machines.map(async ({ name, address }) => [name, await inspectNode(login(address))])),
     );
     const problems = problemsOf(cluster, machines, inspected);
-    if (problems.length > 0) {
-      process.stderr.write(`the cluster cannot be adopted; nothing was written:\n- ${problems.join("\n- ")}\n`);
-      return 1;
-    }
+    if (problems.length > 0) return refuse(problems);
     const written = stackFile(stack, cluster, machines, inspected as Record<string, NodeFacts>, { user });
+    if (written.problems.length > 0)
+      return refuse(
+        written.problems,
+        "These keys stand for settings of the running cluster. Change them there first.\n",
+      );
     const errors = await mark(machines, login);
     if (errors.length > 0) {
       process.stderr.write(
@@ -73,7 +74,8 @@ export const adopt: Command = {
       );
       return 1;
     }
-    writeFileSync(file, written, { flag: "wx" });
+    writeFileSync(file, written.text, { flag: "wx" });
+    for (const warning of written.warnings) process.stderr.write(`warning: ${warning}\n`);
     process.stdout.write(`Wrote ${file} with the ${machines.length} machines of the cluster. Review it, then run:
   pulumi stack init ${stack}
   pulumi config set --secret sshPrivateKey <${identity ?? "~/.ssh/id_ed25519"}
@@ -83,8 +85,9 @@ export const adopt: Command = {
   },
 };
 
-function factsOrError({ stdout, stderr }: CommandResult): NodeFacts | string {
-  return nodeFacts(stdout) ?? (stderr.split("\n").pop() || "the connection closed without an error message");
+function refuse(problems: string[], advice = ""): number {
+  process.stderr.write(`the cluster cannot be adopted; nothing was written:\n- ${problems.join("\n- ")}\n${advice}`);
+  return 1;
 }
 
 /** Marks all machines as adopted. Returns the error messages of the machines that failed. */

@@ -69,15 +69,22 @@ collect_control_plane() {
   done
 }
 
-# Prints "document NAME BASE64" for the Nodes (as JSON) and for the three ConfigMaps that kubeadm maintains.
+# Prints "document NAME BASE64" for the Nodes, the three ConfigMaps that kubeadm maintains, and kube-proxy's DaemonSet.
 collect_cluster() {
   local name field
-  echo "document nodes $(kubectl --request-timeout=10s get nodes -o json | base64 -w 0)"
+  document nodes nodes -o json
   for name in kubeadm-config:ClusterConfiguration kubelet-config:kubelet kube-proxy:config.conf; do
     field=${name#*:}
-    echo "document ${name%:*} $(kubectl --request-timeout=10s -n kube-system get configmap "${name%:*}" \
-      -o "jsonpath={.data.${field//./\\.}}" | base64 -w 0)"
+    document "${name%:*}" configmap "${name%:*}" -o "jsonpath={.data.${field//./\\.}}"
   done
+  document kube-proxy-pod daemonset kube-proxy -o 'jsonpath={.spec.template.spec}'
+}
+
+# document NAME ARGUMENT…: fails if the request fails, so that an error is not mistaken for a missing object.
+document() {
+  local content
+  content=$(kubectl --request-timeout=10s -n kube-system get --ignore-not-found "${@:2}" | base64 -w 0)
+  echo "document $1 $content"
 }
 
 # Prints "hostname NAME", "kernel RELEASE", "system ID VERSION", "address CIDR" for each address, "route CIDR" for each

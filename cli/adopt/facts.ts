@@ -10,6 +10,25 @@ export function collectFacts(login: SshRoute | OwnLogin, more?: "cluster" | "hos
   return onMachine(login, { text: `set -- ${more ?? ""}\n${script}`, limit: 60 });
 }
 
+/** Runs collect-facts.sh and collect-settings.sh on a node. Returns an error message if either fails. */
+export async function inspectNode(login: OwnLogin): Promise<NodeFacts | string> {
+  const error = ({ stderr }: CommandResult): string =>
+    stderr.split("\n").slice(-2).join(" ") || "the connection closed without an error message";
+  const first = await collectFacts(login);
+  const facts = nodeFacts(first.stdout);
+  if (facts === undefined)
+    return `${error(first)}; expected: SSH access with your own keys and known_hosts, as root or with sudo`;
+  if (facts.missing.length > 0) return facts;
+  const second = await onMachine(login, {
+    text: readFileSync(join(__dirname, "collect-settings.sh"), "utf8"),
+    limit: 60,
+  });
+  const documents = documentsIn(second.stdout);
+  return documents
+    ? { ...facts, documents }
+    : `cannot read the settings of its kubelet and static pods: ${error(second)}`;
+}
+
 /** The facts that `cli/adopt/collect-facts.sh` collects on a node. */
 export interface NodeFacts {
   /** The node name in the kubelet's client certificate. */
@@ -32,6 +51,8 @@ export interface NodeFacts {
   keyless: string[];
   /** Whether the node runs an etcd member. */
   etcd: boolean;
+  /** The documents that collect-settings.sh prints, by name. */
+  documents: Record<string, Json>;
 }
 
 /** The objects read from the cluster's API. */
@@ -43,6 +64,8 @@ export interface ClusterFacts {
   kubelet: Json;
   /** The KubeProxyConfiguration. */
   kubeProxy: Json;
+  /** The pod spec of the kube-proxy DaemonSet. Undefined if the cluster runs without kube-proxy. */
+  kubeProxyPod?: Json;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: untyped Kubernetes objects
@@ -65,18 +88,33 @@ export function nodeFacts(text: string): NodeFacts | undefined {
     kubeletFlags: flags("kubelet-flag"),
     keyless: of("keyless").map(([file]) => file),
     etcd: of("etcd").length > 0,
+    documents: {},
   };
 }
 
 /** Parses the output of `collect-facts.sh cluster`. Returns undefined if the Nodes or kubeadm-config are missing. */
 export function clusterFacts(text: string): ClusterFacts | undefined {
-  const documents = Object.fromEntries(
-    [...text.matchAll(/^document (\S+) (\S+)$/gm)].map(([, name, base64]) => [
-      name,
-      parse(`${Buffer.from(base64, "base64")}`),
-    ]),
-  );
+  const documents = documentsIn(text) ?? {};
   const { nodes, "kubeadm-config": configuration, "kubelet-config": kubelet, "kube-proxy": kubeProxy } = documents;
   if (!nodes?.items || !configuration) return undefined;
-  return { nodes: nodes.items, configuration, kubelet: kubelet ?? {}, kubeProxy: kubeProxy ?? {} };
+  return {
+    nodes: nodes.items,
+    configuration,
+    kubelet: kubelet ?? {},
+    kubeProxy: kubeProxy ?? {},
+    kubeProxyPod: documents["kube-proxy-pod"],
+  };
+}
+
+/** Parses the `document` lines of a script's output. Returns undefined if the output is incomplete. */
+function documentsIn(text: string): Record<string, Json> | undefined {
+  if (!/^end$/m.test(text)) return undefined;
+  // Kubernetes accepts a key that was added to a file a second time, and uses the last value.
+  const options = { uniqueKeys: false, prettyErrors: false };
+  return Object.fromEntries(
+    [...text.matchAll(/^document (\S+) (\S+)$/gm)].map(([, name, base64]) => [
+      name,
+      parse(`${Buffer.from(base64, "base64")}`, options),
+    ]),
+  );
 }

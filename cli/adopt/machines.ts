@@ -107,7 +107,7 @@ function ofMachine({ name, controlPlane, ready }: Machine, facts: NodeFacts | st
     : ["the Node is not Ready; it must be Ready so that it can be compared with its configuration"];
   const withName = () => problems.map((problem) => `${name}: ${problem}`);
   if (typeof facts === "string") {
-    problems.push(`${facts}; expected: SSH access with your own keys and known_hosts, as root or with sudo`);
+    problems.push(facts);
     return withName();
   }
   if (facts.ours) problems.push("the machine is already managed by another kubeadm-ha stack");
@@ -136,6 +136,14 @@ function ofMachine({ name, controlPlane, ready }: Machine, facts: NodeFacts | st
   if (facts.keyless.length > 0)
     problems.push(
       `missing from /etc/kubernetes/pki: ${facts.keyless.join(", ")}; nodes that join later need the keys of all CAs`,
+    );
+  // After a manual restore, the manifest often points to a new directory. Returning to the old one would lose data.
+  const [live, recorded] = ["etcd", "kubeadm-etcd"].map(
+    (name) => facts.documents[name]?.spec.volumes.find((volume: Json) => volume.name === "etcd-data")?.hostPath?.path,
+  );
+  if (live !== recorded)
+    problems.push(
+      `etcd has its data in ${live}, but the kubeadm-config ConfigMap has the dataDir ${recorded}; correct the ConfigMap`,
     );
   if (!facts.etcd && !etcd?.external)
     problems.push("the node runs no etcd member, and the cluster has no external etcd");

@@ -6,6 +6,7 @@ import { labInstall, labOptions } from "../../lab/machines/facts";
 import { Lab } from "../support/cluster/lab";
 import { trafficDuring } from "../support/cluster/traffic";
 import { kubernetes, root } from "../support/place";
+import { poll } from "../support/process";
 import { MadeByHand } from "./adopt/by-hand";
 import { deployEcho } from "./cluster/echo";
 import { readyNodes } from "./cluster/kubernetes";
@@ -23,6 +24,21 @@ const runningOn = (lab: Lab) => (machine: string) =>
        /etc/kubernetes/*.conf -type f 2>/dev/null | sort | xargs -r sha256sum || true`,
   );
 
+const manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+const editedFlags = [
+  "--oidc-issuer-url=https://127.0.0.1:1",
+  "--oidc-client-id=k8s",
+  "--service-node-port-range=20000-22767",
+];
+const manualEdits = `
+  sed 's|^    - kube-apiserver$|&${editedFlags.map((flag) => `\\n    - ${flag}`).join("")}|; s/cpu: 250m/cpu: 200m/' ${manifest} >/tmp/edited
+  mv /tmp/edited ${manifest}
+  echo 'resolvConf: /etc/../etc/resolv.conf' >>/var/lib/kubelet/config.yaml`;
+const runsEdited = `grep -q oidc /proc/$(pidof kube-apiserver)/cmdline
+  curl -fsk https://127.0.0.1:6443/readyz
+  curl -fsk https://127.0.0.1:10257/healthz
+  curl -fsk https://127.0.0.1:10259/readyz`;
+
 describe.each([
   ["stacked etcd", "adopt"],
   ["external etcd", "adopt-etcd"],
@@ -35,7 +51,9 @@ describe.each([
 
   beforeAll(async () => {
     await byHand.make({ externalEtcd });
-    await deployEcho(lab);
+    await Promise.all(lab.controlPlanes.map((node) => lab.on(node, manualEdits)));
+    for (const node of lab.controlPlanes) await poll("the edited API server", 120, () => lab.on(node, runsEdited));
+    await poll("the echo servers", 120, () => deployEcho(lab));
   });
   afterAll(() => byHand.end());
 
@@ -59,10 +77,20 @@ describe.each([
     const endpoint = `${byHand.endpoint}:6443`;
     const stackFile = join(root, "stacks", `Pulumi.${lab.stack}.yaml`);
     rmSync(stackFile);
+    const onAll = (script: string) => Promise.all(lab.controlPlanes.map((node) => lab.on(node, script)));
+    await onAll("sed -i.original 's/cgroupDriver: systemd/cgroupDriver: cgroupfs/' /var/lib/kubelet/config.yaml");
+    expect(await byHand.adopt(lab.configured.controlPlanes[0].address)).toMatchObject({
+      status: 1,
+      output: expect.stringContaining("cluster.kubelet.cgroupDriver"),
+    });
+    await onAll("test ! -e /var/lib/kubeadm-ha/member; mv /var/lib/kubelet/config.yaml{.original,}");
     const before = await Promise.all(lab.machines.map(running));
     const traffic = await trafficDuring(lab, async () => {
       const { status, output } = await byHand.adopt(lab.configured.controlPlanes[1].address);
       expect(status, output).toBe(0);
+      expect(output.match(/^warning: .*/gm)).toEqual([
+        expect.stringMatching(/kube-apiserver: .*resources.requests.cpu/),
+      ]);
       expect(existsSync(stackFile)).toBe(true);
       const { machines, cluster } = Object.fromEntries(
         Object.entries(parse(readFileSync(stackFile, "utf8")).config).map(([key, value]) => [key.split(":")[1], value]),
@@ -72,7 +100,9 @@ describe.each([
       lab.config = { ...keys, machines, cluster };
       lab.configure({ cluster: { protect: false } });
       const printed = await lab.up();
-      expect(printed).toMatch(/note: cp-1 differs from the configuration: .*kube-apiserver \(.*audit-log-path/);
+      expect(printed).toMatch(
+        /note: cp-1 differs from the configuration: .*kube-apiserver \(.*shutdown-delay-duration/,
+      );
       expect(printed).toContain("note: cp-3 is not changed now");
     });
     expect(traffic.failed).toEqual([]);
@@ -82,7 +112,7 @@ describe.each([
     await belongings.add(lab);
   });
 
-  test("gets the configured settings with the first change after adoption", async () => {
+  test("keeps its manual edits through the first change after adoption, and is not hardened", async () => {
     const { ignorePreflightErrors } = labOptions(lab.facts);
     lab.configure({ cluster: { install: labInstall(lab.facts), ignorePreflightErrors } });
     // With kubeadm's default flags, an API server stops without a delay, and HAProxy keeps sending it requests for 2 s.
@@ -90,8 +120,12 @@ describe.each([
     const traffic = await trafficDuring(lab, () => lab.up(), { again: true, after: 3 });
     expect(traffic.failed).toEqual([]);
     expect(traffic.lost).toEqual([]);
-    for (const name of lab.controlPlanes)
-      expect(await lab.on(name, "cat /etc/kubernetes/manifests/kube-apiserver.yaml")).toContain("--audit-log-path=");
+    for (const name of lab.controlPlanes) {
+      const files = await lab.on(name, "cat /etc/kubernetes/manifests/*.yaml /var/lib/kubelet/config.yaml");
+      for (const setting of [...editedFlags, "resolvConf: /etc/../etc/resolv.conf", "--shutdown-delay-duration"])
+        expect(files).toContain(setting);
+      expect(files).not.toMatch(/--audit|--profiling|authentication-config|admission-control|token-expiration|cipher/i);
+    }
     await belongings.areThere(lab);
   });
 

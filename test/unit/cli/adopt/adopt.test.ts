@@ -50,6 +50,7 @@ function found(other: object = {}) {
     "kubeadm-config": { ...configuration, ...other },
     "kubelet-config": kubelet,
     "kube-proxy": kubeProxy,
+    "kube-proxy-pod": { containers: [{}] },
   });
   const cluster = clusterFacts(`Last login: yesterday\n${text}end\n`);
   if (cluster === undefined) throw new Error("clusterFacts could not parse the test's documents");
@@ -68,7 +69,7 @@ test("the stack configuration describes the existing cluster and omits default v
   expect(machines.map(({ name }) => name)).toEqual(["master-1", "master-2", "master-3", "worker-9", "worker-10"]);
   const inspected = all(machines.map(({ name }) => name));
   expect(problemsOf(cluster, machines, inspected)).toEqual([]);
-  expect(stackFile("prod", cluster, machines, inspected, { user: "ubuntu" })).toMatchInlineSnapshot(`
+  expect(stackFile("prod", cluster, machines, inspected, { user: "ubuntu" }).text).toMatchInlineSnapshot(`
     "# yaml-language-server: $schema=schema.json
     # The cluster prod as 'kubeadm-ha adopt' found it. Some settings are immutable; see docs/concepts.md for the list.
 
@@ -110,6 +111,7 @@ test("the stack configuration describes the existing cluster and omits default v
         install:
           mode: preinstalled
         security:
+          hardening: false
           encryption:
             keys:
               - identity
@@ -133,7 +135,7 @@ test("keeps the kubelets' feature gates and custom DNS server", () => {
   const machines = machinesOf(cluster);
   const inspected = all(machines.map(({ name }) => name));
   Object.assign(cluster.kubelet, { clusterDNS: ["169.254.20.10"], featureGates: { NodeSwap: true } });
-  expect(stackFile("prod", cluster, machines, inspected, { user: "root" })).toContain(
+  expect(stackFile("prod", cluster, machines, inspected, { user: "root" }).text).toContain(
     "clusterDNS:\n        - 169.254.20.10\n      failSwapOn: false\n      maxPods: 200\n      featureGates:\n        NodeSwap: true\n",
   );
 });
@@ -145,7 +147,9 @@ test("keeps an external cloud provider, and reports a repeated API server flag a
   const machines = machinesOf(cluster);
   const inspected = all(machines.map(({ name }) => name));
   inspected["worker-9"] = facts("worker-9", "socket\nkubelet-flag cloud-provider external\nkubelet-flag max-pods 50\n");
-  expect(stackFile("prod", cluster, machines, inspected, { user: "root" })).toContain("    cloudProvider: external\n");
+  expect(stackFile("prod", cluster, machines, inspected, { user: "root" }).text).toContain(
+    "    cloudProvider: external\n",
+  );
   expect(problemsOf(cluster, machines, inspected)).toEqual([
     expect.stringMatching(/API server .*--service-account-issuer more than once/),
     expect.stringMatching(/^worker-9: .*kubelet .*--max-pods,.* would remove/),
@@ -156,7 +160,7 @@ test("reads extraArgs in the map format of older kubeadm versions", () => {
   const cluster = found({ scheduler: { extraArgs: { v: "4" } } });
   const machines = machinesOf(cluster);
   const inspected = all(machines.map(({ name }) => name));
-  expect(stackFile("prod", cluster, machines, inspected, { user: "root" })).toContain(
+  expect(stackFile("prod", cluster, machines, inspected, { user: "root" }).text).toContain(
     'scheduler:\n      extraArgs:\n        v: "4"\n',
   );
 });
@@ -167,7 +171,7 @@ test("lists an external etcd as etcdEndpoints, without adopting its machines", (
   const machines = machinesOf(cluster);
   const inspected = Object.fromEntries(machines.map(({ name }) => [name, facts(name, "socket\n")]));
   expect(problemsOf(cluster, machines, inspected)).toEqual([]);
-  expect(stackFile("prod", cluster, machines, inspected, { user: "root" })).toContain(
+  expect(stackFile("prod", cluster, machines, inspected, { user: "root" }).text).toContain(
     "etcdEndpoints:\n      - https://10.0.0.21:2379\n      - https://10.0.0.22:2379\n",
   );
 });
@@ -189,7 +193,7 @@ test("reports all problems that prevent adoption, and names the affected machine
     master-1: the API server uses the encryption configuration /etc/enc.yaml, whose keys cannot be imported; expected: no encryption at rest during adoption
     master-1: missing from /etc/kubernetes/pki: ca.key; nodes that join later need the keys of all CAs
     master-1: the node runs no etcd member, and the cluster has no external etcd
-    master-2: Permission denied (publickey).; expected: SSH access with your own keys and known_hosts, as root or with sudo
+    master-2: Permission denied (publickey).
     worker-9: the Node is not Ready; it must be Ready so that it can be compared with its configuration
     worker-9: the machine is already managed by another kubeadm-ha stack
     worker-9: not installed: containerd

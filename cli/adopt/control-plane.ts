@@ -1,0 +1,110 @@
+// Converts the settings of the control-plane components to stack options.
+
+import { optionOfEtcdFlag } from "../../components/cluster/validation/etcd";
+import { defaultDataDir } from "../../components/kubeadm/etcd-flags";
+import { withControllerDefaults } from "../../components/kubeadm/kept-defaults";
+import { type Warn, withoutEmpty } from "./compare";
+import type { Json, NodeFacts } from "./facts";
+import { type PodSettings, podSettings } from "./static-pods";
+
+type Flags = Record<string, string>;
+
+/** `signedKubelets` is true if the cluster CA signs the kubelets' serving certificates. */
+export function controlPlaneOptions(
+  configuration: Json,
+  nodes: NodeFacts[],
+  signedKubelets: boolean,
+  warn: Warn,
+): Json {
+  const apiServer = podSettings("kube-apiserver", configuration.apiServer, nodes, warn);
+  const controllerManager = podSettings("kube-controller-manager", configuration.controllerManager, nodes, warn);
+  const scheduler = podSettings("kube-scheduler", configuration.scheduler, nodes, warn);
+  const pods = [apiServer, controllerManager, scheduler];
+  adjustApiServer(apiServer.extraArgs, signedKubelets, warn);
+  adjustControllerManager(controllerManager.extraArgs, configuration);
+  for (const path of pods.flatMap(ownFiles))
+    warn(`${path} stays on the existing control-plane nodes; copy it to each new node before the node joins`);
+  return {
+    featureGates: featureGates(pods, warn),
+    leaderElection: leaderElection([controllerManager, scheduler], warn),
+    apiServer: withoutEmpty(apiServer),
+    controllerManager: withoutEmpty(controllerManager),
+    scheduler: withoutEmpty(scheduler),
+    etcd: configuration.etcd?.external ? undefined : etcdOptions(configuration.etcd?.local, nodes, warn),
+  };
+}
+
+/** Removes a flag, and returns its value. */
+function take(flags: Flags, name: string): string | undefined {
+  const value = flags[name];
+  delete flags[name];
+  return value;
+}
+
+function adjustApiServer(flags: Flags, signedKubelets: boolean, warn: Warn): void {
+  if (flags["anonymous-auth"] === "true") take(flags, "anonymous-auth");
+  const kubeletCa = take(flags, "kubelet-certificate-authority");
+  if (kubeletCa !== (signedKubelets ? "/etc/kubernetes/pki/ca.crt" : undefined))
+    warn(
+      `kube-apiserver: --kubelet-certificate-authority will be ${signedKubelets ? "set to the cluster CA" : "removed"}, ` +
+        "because it follows security.kubeletServingCertificates",
+    );
+  const { "enable-admission-plugins": enabled, "disable-admission-plugins": disabled } = flags;
+  if (enabled !== undefined && !`${enabled},${disabled}`.includes("NodeRestriction")) {
+    flags["disable-admission-plugins"] = [disabled, "NodeRestriction"].filter(Boolean).join(",");
+    warn(
+      "kube-apiserver: NodeRestriction is off and stays off; to enable it, remove it from disable-admission-plugins",
+    );
+  }
+}
+
+function adjustControllerManager(flags: Flags, { clusterName = "kubernetes" }: Json): void {
+  if (clusterName !== "kubernetes") flags["cluster-name"] ??= clusterName;
+  // Keep the controllers off that kubeadm-ha would otherwise add.
+  const added = withControllerDefaults(flags).controllers?.slice(flags.controllers.length);
+  if (added) flags.controllers += added.replaceAll(",", ",-");
+}
+
+/** The user's files that a component reads. */
+function ownFiles({ extraArgs }: PodSettings): string[] {
+  return Object.entries(extraArgs).flatMap(([name, value]) =>
+    /(file|config)$/.test(name) && value.startsWith("/") ? [`the file of --${name} (${value})`] : [],
+  );
+}
+
+function featureGates(pods: PodSettings[], warn: Warn): Record<string, boolean> {
+  const lists = pods.map(({ extraArgs }) => take(extraArgs, "feature-gates") ?? "");
+  const gates = new Map<string, boolean>();
+  for (const [, name, value] of lists.join(",").matchAll(/(\w+)\s*=\s*(\w+)/g))
+    if (!gates.has(name)) gates.set(name, /^(t|1)/i.test(value));
+  for (const [name, on] of gates)
+    warn(`the feature gate ${name}=${on} will apply to every component, including the kubelets`);
+  return Object.fromEntries(gates);
+}
+
+function leaderElection(pods: PodSettings[], warn: Warn): Flags {
+  const flags = { leaseDuration: "lease-duration", renewDeadline: "renew-deadline", retryPeriod: "retry-period" };
+  const options = Object.entries(flags).map(([option, flag]) => {
+    const [first, second] = pods.map(({ extraArgs }) => take(extraArgs, `leader-elect-${flag}`));
+    if (first !== second)
+      warn(`--leader-elect-${flag}=${first ?? second} will apply to both kube-controller-manager and kube-scheduler`);
+    return [option, first ?? second];
+  });
+  return withoutEmpty(Object.fromEntries(options));
+}
+
+function etcdOptions(recorded: Json, nodes: NodeFacts[], warn: Warn): Json {
+  const { extraArgs, extraEnvs, extraVolumes } = podSettings("etcd", recorded, nodes, warn);
+  const dataDir = recorded?.dataDir ?? defaultDataDir;
+  const options: Json = { dataDir: dataDir === defaultDataDir ? undefined : dataDir };
+  for (const { name } of extraVolumes) warn(`etcd: the volume ${name} is not carried over; add it to cluster.patches`);
+  for (const [flag, option] of Object.entries(optionOfEtcdFlag)) {
+    const value = option === "dataDir" ? undefined : take(extraArgs, flag);
+    if (value !== undefined) options[option] = flag.startsWith("auto-compaction") ? value : Number(value);
+  }
+  if (options.autoCompactionRetention) options.autoCompactionMode ??= "periodic";
+  // etcd reads a plain number as hours.
+  if (options.autoCompactionMode === "periodic" && /^\d+$/.test(options.autoCompactionRetention))
+    options.autoCompactionRetention += "h";
+  return withoutEmpty({ ...options, extraArgs, extraEnvs });
+}

@@ -1,0 +1,92 @@
+// Reads the settings of a control-plane component from the manifests that its nodes run.
+
+import { agreed, differences, type Warn, withoutEmpty } from "./compare";
+import type { Json, NodeFacts } from "./facts";
+
+export interface PodSettings {
+  extraArgs: Record<string, string>;
+  extraEnvs: Record<string, string>;
+  extraVolumes: Json[];
+}
+
+/** These etcd flags depend on how a member joined. */
+const joinFlags = /^(name|initial-cluster(-state)?)$/;
+
+/**
+ * Combines `recorded`, the component's section of the ClusterConfiguration, with the edits to its manifests. An edit is
+ * any difference from the manifest that kubeadm generates on the same node.
+ */
+export function podSettings(pod: string, recorded: Json, nodes: NodeFacts[], warn: Warn): PodSettings {
+  const manifests = nodes.map(({ node, documents }) => {
+    const own: Warn = (message) => warn(`${pod}: ${message}`);
+    const [live, generated] = [partsOf(documents[pod], own), partsOf(documents[`kubeadm-${pod}`], () => {})];
+    for (const path of differences(live.rest, generated.rest))
+      own(`the edit of ${path} is not carried over; add it to cluster.patches`);
+    return { node, live, generated };
+  });
+  const merge = (part: "flags" | "envs" | "volumes", base: Json, label: string): Json => {
+    const describe = (key: string): string => `${pod}: ${label}${key}`;
+    const edited = manifests.map(({ node, live, generated }): [string, Json] => {
+      const settings = { ...base };
+      for (const key of Object.keys({ ...live[part], ...generated[part] })) {
+        if (differences(live[part][key], generated[part][key]).length === 0) continue;
+        if (!(key in live[part] || key in base))
+          warn(`${describe(key)} is not in the manifest, but kubeadm will add it`);
+        settings[key] = live[part][key];
+      }
+      return [node, settings];
+    });
+    return agreed(edited, base, describe, warn);
+  };
+  const volumes = Object.fromEntries((recorded?.extraVolumes ?? []).map((each: Json) => [each.name, each]));
+  return {
+    extraArgs: merge("flags", valuesByName(recorded?.extraArgs), "--"),
+    extraEnvs: merge("envs", valuesByName(recorded?.extraEnvs), "the variable "),
+    extraVolumes: Object.values(merge("volumes", volumes, "the volume ")),
+  };
+}
+
+/** In kubeadm's configuration, `extraArgs` is a map up to v1beta3 and a list in later versions. */
+function valuesByName(list: Json = []): Record<string, string> {
+  if (!Array.isArray(list)) return list;
+  return Object.fromEntries(list.filter(({ valueFrom }) => !valueFrom).map(({ name, value = "" }) => [name, value]));
+}
+
+/** Splits a manifest into the parts that have a stack option, and the rest. */
+function partsOf(manifest: Json, warn: Warn): Record<"flags" | "envs" | "volumes" | "rest", Json> {
+  const { containers: [container = {}, ...sidecars] = [], volumes = [], ...spec } = manifest?.spec ?? {};
+  const { command = [], args = [], env = [], volumeMounts = [], ...fields } = container;
+  for (const { name, valueFrom } of env)
+    if (valueFrom) warn(`the variable ${name} uses valueFrom, and is not carried over; add it to cluster.patches`);
+  const mounted: Json = {};
+  for (const { name, mountPath, readOnly, ...more } of volumeMounts) {
+    const { path: hostPath, type } = volumes.find((volume: Json) => volume.name === name)?.hostPath ?? {};
+    if (hostPath === undefined || name in mounted || Object.keys(more).length > 0)
+      warn(`the mount ${mountPath} is not a plain hostPath volume, and is not carried over; add it to cluster.patches`);
+    else mounted[name] = withoutEmpty({ name, hostPath, mountPath, readOnly, pathType: type || undefined });
+  }
+  return {
+    flags: flagsOf([...command.slice(1), ...args], warn),
+    envs: valuesByName(env),
+    volumes: mounted,
+    rest: { metadata: manifest?.metadata, spec: { ...spec, "containers[0]": fields, containers: sidecars } },
+  };
+}
+
+/** Flags whose repeated values are equivalent to one comma-separated value. */
+const listFlags = /^((en|dis)able-admission-plugins|feature-gates|runtime-config|api-audiences|controllers)$/;
+
+/** Parses `--name=value`, `--name value` and `--name`. */
+export function flagsOf(words: string[], warn: Warn): Record<string, string> {
+  const flags: Record<string, string> = {};
+  words.forEach((word, i) => {
+    const next = `${words[i + 1] ?? "-"}`;
+    const [, name, value = next.startsWith("-") ? "true" : next] = /^--?([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
+    if (name === undefined || joinFlags.test(name)) return;
+    const repeated = name in flags && flags[name] !== value;
+    if (repeated && !listFlags.test(name))
+      warn(`--${name} has several values, and only the last is carried over; add the others with cluster.patches`);
+    flags[name] = repeated && listFlags.test(name) ? `${flags[name]},${value}` : value;
+  });
+  return flags;
+}

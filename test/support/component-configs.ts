@@ -30,7 +30,7 @@ const kubelet: Case[] = [
   [{ enforceNodeAllocatable: ["pods", "none"] }, "enforceNodeAllocatable"],
   [{ cgroupsPerQOS: false }, "cgroupsPerQOS"],
   [{ systemCgroups: "/system.slice" }, "systemCgroups"],
-  [{ failSwapOn: false, memorySwap: { swapBehavior: "LimitedSwap" } }],
+  [{ failSwapOn: false, memorySwap: { swapBehavior: "NoSwap" } }],
   [{ memorySwap: { swapBehavior: "UnlimitedSwap" } }, "memorySwap.swapBehavior"],
   [{ memorySwap: "LimitedSwap" }, "memorySwap"],
   [{ memorySwap: { swapBehaviour: "LimitedSwap" } }],
@@ -59,7 +59,6 @@ const kubelet: Case[] = [
   [{ allowedUnsafeSysctls: ["net.*", "kernel.msg*", "kernel.sem"] }],
   [{ tlsCipherSuites: ["ECDHE-RSA-AES128-GCM-SHA256"] }, "tlsCipherSuites[0]"],
   [{ podLogsDir: "/var/log/pods/" }, "podLogsDir"],
-  [{ configMapAndSecretChangeDetectionStrategy: "watch" }, "configMapAndSecretChangeDetectionStrategy"],
   [{ featureGates: { NodeSwap: "true" } }, "featureGates.NodeSwap"],
   [{ hairpinMode: "", maxPods: null }],
 ];

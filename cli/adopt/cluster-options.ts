@@ -33,7 +33,7 @@ export function clusterOptions(
     install: { mode: "preinstalled" },
     security: { hardening: false, encryption: { keys: ["identity"] }, kubeletServingCertificates: serverTLSBootstrap },
     schedulable: controlPlanes.some(({ tainted }) => tainted) ? undefined : true,
-    ...controlPlaneOptions(configuration, servers, serverTLSBootstrap, warn),
+    ...controlPlaneOptions(configuration, servers, warn),
     kubelet,
     kubeProxy: kubeProxyOptions(cluster, warn),
     cloudProvider: nodes.some(({ kubeletFlags }) => kubeletFlags["cloud-provider"] === "external")

@@ -9,18 +9,12 @@ import { type PodSettings, podSettings } from "./static-pods";
 
 type Flags = Record<string, string>;
 
-/** `signedKubelets` is true if the cluster CA signs the kubelets' serving certificates. */
-export function controlPlaneOptions(
-  configuration: Json,
-  nodes: NodeFacts[],
-  signedKubelets: boolean,
-  warn: Warn,
-): Json {
+export function controlPlaneOptions(configuration: Json, nodes: NodeFacts[], warn: Warn): Json {
   const apiServer = podSettings("kube-apiserver", configuration.apiServer, nodes, warn);
   const controllerManager = podSettings("kube-controller-manager", configuration.controllerManager, nodes, warn);
   const scheduler = podSettings("kube-scheduler", configuration.scheduler, nodes, warn);
   const pods = [apiServer, controllerManager, scheduler];
-  adjustApiServer(apiServer.extraArgs, signedKubelets, warn);
+  adjustApiServer(apiServer.extraArgs, warn);
   adjustControllerManager(controllerManager.extraArgs, configuration);
   for (const path of pods.flatMap(ownFiles))
     warn(`${path} stays on the existing control-plane nodes; copy it to each new node before the node joins`);
@@ -41,14 +35,8 @@ function take(flags: Flags, name: string): string | undefined {
   return value;
 }
 
-function adjustApiServer(flags: Flags, signedKubelets: boolean, warn: Warn): void {
+function adjustApiServer(flags: Flags, warn: Warn): void {
   if (flags["anonymous-auth"] === "true") take(flags, "anonymous-auth");
-  const kubeletCa = take(flags, "kubelet-certificate-authority");
-  if (kubeletCa !== (signedKubelets ? "/etc/kubernetes/pki/ca.crt" : undefined))
-    warn(
-      `kube-apiserver: --kubelet-certificate-authority will be ${signedKubelets ? "set to the cluster CA" : "removed"}, ` +
-        "because it follows security.kubeletServingCertificates",
-    );
   const { "enable-admission-plugins": enabled, "disable-admission-plugins": disabled } = flags;
   if (enabled !== undefined && !`${enabled},${disabled}`.includes("NodeRestriction")) {
     flags["disable-admission-plugins"] = [disabled, "NodeRestriction"].filter(Boolean).join(",");
@@ -68,7 +56,9 @@ function adjustControllerManager(flags: Flags, { clusterName = "kubernetes" }: J
 /** The user's files that a component reads. */
 function ownFiles({ extraArgs }: PodSettings): string[] {
   return Object.entries(extraArgs).flatMap(([name, value]) =>
-    /(file|config)$/.test(name) && value.startsWith("/") ? [`the file of --${name} (${value})`] : [],
+    /(file|config|authority)$/.test(name) && value.startsWith("/") && value !== "/etc/kubernetes/pki/ca.crt"
+      ? [`the file of --${name} (${value})`]
+      : [],
   );
 }
 

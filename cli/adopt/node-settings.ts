@@ -13,7 +13,7 @@ const unset = [null, "", "0s"];
 const buffer = { infoBufferSize: "0" };
 const logging = { flushFrequency: 0, verbosity: 0, options: { json: buffer, text: buffer } };
 
-/** Drops the fields that kubeadm writes by itself. */
+/** Drops the fields that have kubeadm's default value. */
 function ownKubeletFields({ apiVersion, kind, containerRuntimeEndpoint, ...fields }: Json, networking: Json): Json {
   const defaults = {
     authentication: {

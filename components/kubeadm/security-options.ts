@@ -116,9 +116,9 @@ export interface PodSecurityOptions {
 /** Security settings for the cluster. The defaults harden the control plane without blocking ordinary workloads. */
 export interface SecurityOptions {
   /**
-   * Set to false to keep kubeadm's defaults for audit logging, anonymous requests, Pod Security, TLS, profiling and the
-   * lifetime of pod tokens. The options that you set here still apply. You can configure the other features with
-   * `extraArgs`. This does not affect `encryption`, `kubeletServingCertificates` or an external etcd.
+   * Set to false to keep kubeadm's defaults for audit logging, anonymous requests, Pod Security, TLS, profiling, the
+   * lifetime of pod tokens and the verification of kubelet certificates. The options that you set here still apply, and
+   * you can configure the other features with `extraArgs`. This does not affect `encryption` or an external etcd.
    * @default true
    */
   hardening?: boolean;
@@ -157,7 +157,8 @@ export interface SecurityOptions {
   /**
    * Whether the cluster CA signs the kubelets' serving certificates and the API servers verify those certificates. A
    * service on the control-plane nodes approves the certificate signing requests. It approves a request only if it
-   * comes from a configured node and contains only that node's names and addresses.
+   * comes from a configured node and contains only that node's names and addresses. With `hardening: false`, the
+   * certificates are signed but not verified.
    * @default true
    */
   kubeletServingCertificates?: boolean;

@@ -66,7 +66,8 @@ export function apiServerFlags(security: ResolvedSecurity = {}): Record<string, 
       "audit-log-maxbackup": String(audit.maxBackups ?? 10),
       "audit-log-maxsize": String(audit.maxSize ?? 100),
     }),
-    ...(kubeletsSigned(security) ? { "kubelet-certificate-authority": "/etc/kubernetes/pki/ca.crt" } : {}),
+    ...(active.hardening &&
+      kubeletsSigned(security) && { "kubelet-certificate-authority": "/etc/kubernetes/pki/ca.crt" }),
   };
 }
 

@@ -15,7 +15,7 @@ function ownerOf(flag: string, active: ReturnType<typeof activeFeatures>): strin
     "anonymous-auth": "anonymousPaths",
     "encryption-provider-config": "encryption.keys",
     "encryption-provider-config-automatic-reload": "encryption.keys",
-    "kubelet-certificate-authority": "kubeletServingCertificates",
+    ...(active.hardening && { "kubelet-certificate-authority": "kubeletServingCertificates" }),
     ...(active.authentication && { "authentication-config": "oidc" }),
     ...(active.podSecurity && { "admission-control-config-file": "podSecurity" }),
     ...(active.audit && { "audit-policy-file": "audit.policy" }),

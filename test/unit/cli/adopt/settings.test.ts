@@ -48,10 +48,12 @@ const flags =
 const mentions = (...texts) => texts.map((text) => expect.stringContaining(text));
 
 test("an unedited cluster gets no hardening, and no kube-proxy if it has none", () => {
-  const { cluster, warnings, problems } = adopted();
+  const { cluster, warnings, problems } = adopted(undefined, { kubelet: { serverTLSBootstrap: true } });
   expect([warnings, problems]).toEqual([[], []]);
   const rendered = sharedConfiguration("10.0.0.10:6443", cluster, {});
-  expect(JSON.stringify(rendered)).not.toMatch(/audit|profiling|authentication|admission|token|cipher|KubeProxy/i);
+  expect(JSON.stringify(rendered)).not.toMatch(
+    /audit|profiling|authentication|admission|token|cipher|authority|KubeProxy/i,
+  );
   expect(rendered[0].proxy).toEqual({ disabled: true });
 });
 

@@ -2,12 +2,14 @@
 
 import {
   type Alias,
+  CST,
   type Document,
   isAlias,
   isMap,
   isNode,
   isScalar,
   isSeq,
+  Lexer,
   LineCounter,
   type Node,
   parseAllDocuments,
@@ -16,10 +18,11 @@ import {
 import { maxFileBytes } from "./files";
 import { visible } from "./problems";
 
-/** A list of 10,000 machines with ten fields each has about 110,000 entries. */
+/** A list of 10,000 machines with ten fields each has about 500,000 tokens and 110,000 entries. */
+const maxTokens = 1_000_000;
 const maxEntries = 500_000;
 const maxDepth = 100;
-const entryLimit = `the limit of ${maxEntries.toLocaleString("en")}`;
+const limitOf = (count: number): string => `the limit of ${count.toLocaleString("en")}`;
 
 /**
  * The values of the documents that are not empty, or the problems. A problem continues a message that starts with the
@@ -31,7 +34,7 @@ type Report = (offset: number | undefined, message: string) => void;
 
 /** Parses YAML with merge keys and any number of aliases, as Pulumi and Kubernetes do. */
 export function parseYaml(text: string, { single = false, uniqueKeys = true } = {}): ParsedYaml {
-  if (hasTooManyEntries(text)) return { problems: [` has more lines and entries than ${entryLimit}`] };
+  if (hasTooManyTokens(text)) return { problems: [` exceeds ${limitOf(maxTokens)} YAML tokens`] };
   const lineCounter = new LineCounter();
   const problems: string[] = [];
   const report: Report = (offset, message) => {
@@ -56,12 +59,12 @@ export function parseYaml(text: string, { single = false, uniqueKeys = true } = 
   }
 }
 
-/** Counts separators before parsing, because the parser needs about a kilobyte of memory per entry. */
-function hasTooManyEntries(text: string): boolean {
-  const separators = /[\n,[{]|[-?] /g;
+/** Counts the tokens before parsing, because the parser needs hundreds of bytes for each. */
+function hasTooManyTokens(text: string): boolean {
   let count = 0;
-  while (count <= maxEntries && separators.test(text)) count++;
-  return count > maxEntries;
+  for (const token of new Lexer().lex(text))
+    if (token !== CST.SCALAR && token !== " " && ++count > maxTokens) return true;
+  return false;
 }
 
 function reportSyntax(text: string, documents: Document[], report: Report): void {
@@ -98,7 +101,8 @@ class Expansion {
     if (isMap(node) || isSeq(node)) this.entries += node.items.length;
     if (this.entries > maxEntries || this.characters > maxFileBytes)
       throw new LimitError(
-        `expands beyond ${entryLimit} entries or ${maxFileBytes / 2 ** 20} MiB; use fewer nested aliases and merge keys`,
+        `expands beyond ${limitOf(maxEntries)} entries or ${maxFileBytes / 2 ** 20} MiB; ` +
+          "use fewer nested aliases and merge keys",
       );
     if (depth > maxDepth)
       throw new LimitError(`is nested beyond the limit of ${maxDepth} levels; check its aliases and merge keys`);

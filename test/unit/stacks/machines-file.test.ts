@@ -167,7 +167,8 @@ test.each([
   ["aliases of a long string", levels(12, (alias) => `[${alias}, ${alias}]`, "x".repeat(100_000)), "16 MiB"],
   ["a long chain of merge keys", levels(500, (alias) => `{ <<: ${alias} }`), "100 levels"],
   ["an alias of itself", "a: &a { <<: *a }", "100 levels"],
-  ["millions of short entries", `[${"1,".repeat(3e6)}]`, "500,000"],
+  ["millions of short entries", `[${"1,".repeat(3e6)}]`, "1,000,000"],
+  ["millions of syntax errors", "]".repeat(3e6), "1,000,000"],
 ])("refuses %s, and names the limit", (_, text, limit) => {
   expect(only(withFile(text))).toContain(limit);
 });

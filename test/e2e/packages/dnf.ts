@@ -73,7 +73,9 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
     expect((await installed()).trim().split("\n")).toEqual(expected);
     await lab.on(machine, "dnf -y upgrade");
     expect((await installed()).trim().split("\n")).toEqual(expected);
-    expect(await lab.on(machine, "cat /etc/containerd/config.toml")).toBe("version = 3\n");
+    expect(await lab.on(machine, "cat /etc/containerd/config.toml")).toBe(
+      "version = 3\nimports = ['/etc/containerd/conf.d/*.toml']\n",
+    );
   });
 
   test("refreshes an expired copy of the key, in its file and in the rpm database", async () => {

@@ -70,7 +70,7 @@ describe("a cluster on existing machines", () => {
 
   describe("is healthy after its first up", () => isWhole(lab));
   describe("is idempotent", () => {
-    isDoneOnce(lab, { "cp-1": 10, "cp-2": 4, [full]: 4, "lb-1": 1 });
+    isDoneOnce(lab, { "cp-1": 11, "cp-2": 5, [full]: 5, "lb-1": 2 });
     isDone(lab);
   });
 

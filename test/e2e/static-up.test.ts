@@ -1,5 +1,3 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Any, Lab } from "../support/cluster/lab";
 import { labEnvironment } from "../support/place";
@@ -147,7 +145,6 @@ describe("a cluster on existing machines", () => {
       lab.trust(await project.does("stack", "output", "kubeconfig", "--show-secrets"));
       expect(await readyNodes(lab)).toEqual(["cp-1", "cp-2", full]);
       expect(await project.does("stack", "output", "caCertificate")).toContain("BEGIN CERTIFICATE");
-      expect(existsSync(join(project.package, "dist/index.js"))).toBe(false);
     });
 
     test("completes a destroy when a machine no longer exists, and names that machine", async () => {

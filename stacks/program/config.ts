@@ -10,7 +10,7 @@ import { environmentProblems, semanticProblems } from "./checks";
 import { withFlatKeys } from "./flat-keys";
 import { placeMachines } from "./machines-file";
 import { type Config, configSchema } from "./schema";
-import { inheritedIn, namedProblems, type SecretText, secretTexts, withoutTexts, writtenIn } from "./secrets";
+import { isInherited, namedProblems, type SecretText, secretTexts, withoutTexts, writtenIn } from "./secrets";
 
 /** The folder of the stack configurations. At run time, this file is compiled into `dist/stacks/program/`. */
 export const stacksDirectory = join(__dirname, __filename.endsWith(".ts") ? ".." : "../../../stacks");
@@ -48,10 +48,13 @@ export function readConfig(directory = stacksDirectory): Config & { secrets: Sec
  * a key without a namespace the namespace of whichever project reads it.
  */
 export function foreignKeys(directory: string, stack: string, project: string): (key: string) => boolean {
-  const isInherited = inheritedIn(directory, stack, project);
   return (key) => {
     const name = key.slice(project.length + 1);
-    return key.startsWith(`${project}:`) && !(name.replace(/[.[].*/, "") in configSchema.shape) && isInherited(name);
+    return (
+      key.startsWith(`${project}:`) &&
+      !(name.replace(/[.[].*/, "") in configSchema.shape) &&
+      isInherited(name, directory, stack, project)
+    );
   };
 }
 

@@ -23,10 +23,10 @@ export function writtenIn(directory: string, stack: string, project: string): (k
   return (key) => written[`${project}:${key}`];
 }
 
-/** Returns a function that checks whether a key is set by a Pulumi ESC environment, and not by the stack's own file. */
-export function inheritedIn(directory: string, stack: string, project: string): (key: string) => boolean {
+/** Whether a key is set by a Pulumi ESC environment, and not by the stack's own file. */
+export function isInherited(key: string, directory: string, stack: string, project: string): boolean {
   const { environment, config } = readStack(directory, stack);
-  return (key) => environment !== undefined && ![key, `${project}:${key}`].some((name) => name in (config ?? {}));
+  return environment !== undefined && ![key, `${project}:${key}`].some((name) => name in (config ?? {}));
 }
 
 function readStack(directory: string, stack: string): { config?: Tree; environment?: unknown } {

@@ -1,3 +1,5 @@
+import { defaultDnsDomain } from "../../components/cluster/validation/plan";
+import { hostOf } from "../../components/kubeadm/cluster-configuration";
 import { contains, isSameHost, parseCidr, plainHost } from "../../components/util/addresses";
 import { differences, type Warn, withoutDefaults, withoutEmpty } from "./compare";
 import { controlPlaneOptions } from "./control-plane";
@@ -24,7 +26,7 @@ export function clusterOptions(
     etcdEndpoints: etcd.external?.endpoints,
     podCidr: withoutDefaults(networking.podSubnet, "10.244.0.0/16"),
     serviceCidr: withoutDefaults(networking.serviceSubnet, defaultServiceCidr),
-    dnsDomain: withoutDefaults(networking.dnsDomain, "cluster.local"),
+    dnsDomain: withoutDefaults(networking.dnsDomain, defaultDnsDomain),
     imageRepository: withoutDefaults(imageRepository, "registry.k8s.io"),
     extraSans: extraSans(configuration, controlPlanes, servers),
     // The CA keys stay on the control-plane nodes, and the user continues to manage the CNI plugin.
@@ -44,10 +46,10 @@ export function clusterOptions(
 
 /** Includes the names that were added to a certificate but not to the ClusterConfiguration. */
 function extraSans(configuration: Json, controlPlanes: Machine[], servers: NodeFacts[]): string[] {
-  const { dnsDomain = "cluster.local", serviceSubnet = defaultServiceCidr } = configuration.networking ?? {};
+  const { dnsDomain = defaultDnsDomain, serviceSubnet = defaultServiceCidr } = configuration.networking ?? {};
   const services = parseCidr(serviceSubnet.split(",")[0]);
   const automatic = [
-    configuration.controlPlaneEndpoint.replace(/:\d+$/, "").replace(/^\[|\]$/g, ""),
+    hostOf(configuration.controlPlaneEndpoint),
     ...["", ".default", ".default.svc", `.default.svc.${dnsDomain}`].map((suffix) => `kubernetes${suffix}`),
     ...controlPlanes.map(({ name }) => name),
   ];

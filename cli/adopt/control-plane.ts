@@ -2,7 +2,7 @@
 
 import { optionOfEtcdFlag } from "../../components/cluster/validation/etcd";
 import { defaultDataDir } from "../../components/kubeadm/etcd-flags";
-import { withControllerDefaults } from "../../components/kubeadm/kept-defaults";
+import { unmentionedControllers } from "../../components/kubeadm/kept-defaults";
 import { type Warn, withoutEmpty } from "./compare";
 import type { Json, NodeFacts } from "./facts";
 import { type PodSettings, podSettings } from "./static-pods";
@@ -49,8 +49,8 @@ function adjustApiServer(flags: Flags, warn: Warn): void {
 function adjustControllerManager(flags: Flags, { clusterName = "kubernetes" }: Json): void {
   if (clusterName !== "kubernetes") flags["cluster-name"] ??= clusterName;
   // Keep the controllers off that kubeadm-ha would otherwise add.
-  const added = withControllerDefaults(flags).controllers?.slice(flags.controllers.length);
-  if (added) flags.controllers += added.replaceAll(",", ",-");
+  if (flags.controllers !== undefined)
+    for (const name of unmentionedControllers(flags.controllers)) flags.controllers += `,-${name}`;
 }
 
 /** The user's files that a component reads. */

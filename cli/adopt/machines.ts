@@ -1,3 +1,4 @@
+import { hostOf } from "../../components/kubeadm/cluster-configuration";
 import { releaseOf, supportedVersions } from "../../components/kubeadm/versions/supported";
 import type { ClusterFacts, Json, NodeFacts } from "./facts";
 
@@ -61,7 +62,7 @@ export function problemsOf(
 ): string[] {
   const controlPlanes = machines.filter(({ controlPlane }) => controlPlane);
   const endpoint: string = configuration.controlPlaneEndpoint ?? "";
-  const host = endpoint.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
+  const host = hostOf(endpoint);
   const behind = machines.find(({ address, name }) => host === address || host === name);
   const problems: string[] = [];
   if (![3, 5, 7].includes(controlPlanes.length))

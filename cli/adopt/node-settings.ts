@@ -1,5 +1,6 @@
 // Converts the settings of the kubelets and of kube-proxy to stack options.
 
+import { defaultDnsDomain } from "../../components/cluster/validation/plan";
 import { omitsEvictionDefaults } from "../../components/kubeadm/kept-defaults";
 import { dnsAddress } from "../../components/util/addresses";
 import { agreed, type Warn, withoutDefaults, withoutEmpty } from "./compare";
@@ -24,7 +25,7 @@ function ownKubeletFields({ apiVersion, kind, containerRuntimeEndpoint, ...field
     authorization: { mode: "Webhook" },
     cgroupDriver: "systemd",
     clusterDNS: [dnsAddress(networking?.serviceSubnet ?? defaultServiceCidr)],
-    clusterDomain: networking?.dnsDomain ?? "cluster.local",
+    clusterDomain: networking?.dnsDomain ?? defaultDnsDomain,
     healthzBindAddress: "127.0.0.1",
     healthzPort: 10248,
     logging,

@@ -145,7 +145,7 @@ function hours(days?: number): string | undefined {
 }
 
 /** The host part of `host:port`, without the brackets of an IPv6 address. */
-function hostOf(endpoint: string): string {
+export function hostOf(endpoint: string): string {
   return endpoint.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
 }
 

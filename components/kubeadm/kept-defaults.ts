@@ -27,14 +27,15 @@ const tokenControllers = {
   tokencleaner: "token-cleaner-controller",
 };
 
-export function withControllerDefaults(flags: Flags = {}): Flags {
-  const mentioned = items(flags.controllers).map((name) => name.replace(/^-/, ""));
+/** The token controllers that a value of `--controllers` neither enables nor disables. */
+export function unmentionedControllers(list: string | undefined): string[] {
+  const mentioned = items(list).map((name) => name.replace(/^-/, ""));
   const missing = Object.entries(tokenControllers).filter((names) => !names.some((name) => mentioned.includes(name)));
-  return extended(
-    flags,
-    "controllers",
-    missing.map(([name]) => name),
-  );
+  return missing.map(([name]) => name);
+}
+
+export function withControllerDefaults(flags: Flags = {}): Flags {
+  return extended(flags, "controllers", unmentionedControllers(flags.controllers));
 }
 
 /** Whether `evictionHard` omits one of the default thresholds that the KubeletConfiguration reference lists. */

@@ -125,11 +125,11 @@ shell_scripts() {
 
 # These functions print the cache keys of the machines' container image and of the offline installation bundle. Each key
 # is a hash of the source files. A new image recreates every machine, so the image's key depends only on the Debian
-# release and lab/machine/.
-machine_key() { echo "$DEBIAN-$(key "$LAB/machine")"; }
+# release and the image's folder.
+machine_key() { echo "$1-$(key "$LAB/$2")"; }
 bundle_key() {
   local scripts=("$LAB"/{versions,sources,machine,artifacts,images,packet-filter}.sh)
-  echo "$KUBERNETES-$(key "$RELEASES" "$LAB"/{machine,pause,coredns,flannel} "${scripts[@]}")"
+  echo "$KUBERNETES-$(key "$RELEASES" "$LAB"/{machine,minimal-machine,pause,coredns,flannel} "${scripts[@]}")"
 }
 
 # bundle_path: prints the directory of the offline installation bundle. The directory is named after the checksum of its

@@ -18,12 +18,11 @@ ETCD_IMAGE=$(release etcd) # the etcd version, followed by upstream's image revi
 ETCD=${ETCD_IMAGE%-*}
 COREDNS=$(release coredns)
 PAUSE=$(release pause)
-CONTAINERD=2.2.2
+CONTAINERD=2.3.7
 CNI_PLUGINS=1.9.1
 FLANNEL=$(release flannel)
 FLANNEL_PLUGIN=$(release flannelPlugin)
 CNI_FLANNEL=0.9.1 # substitute for FLANNEL_PLUGIN: the last containernetworking/plugins release that includes flannel
-DEBIAN=bookworm
 
 PULUMI=3.260.0
 PULUMI_NODEJS=3.68.0 # the last SDK module that contains the Node language host; it also works with newer SDKs

@@ -122,9 +122,12 @@ resolvers() {
 
 # The container's start command. On cgroup v1, podman mounts the host's entire name=systemd hierarchy into the
 # container, so unmount it. Otherwise each kubelet would see the pods of the other machines, and remove their cgroups as
-# orphans. Cilium and Calico need shared mounts, which systemd sets up only outside containers.
+# orphans. Cilium and Calico need shared mounts, which systemd sets up only outside containers. systemd 256 and
+# 257 start on cgroup v1 only if they are forced to.
 init='! mountpoint -q /sys/fs/cgroup/systemd || umount -R /sys/fs/cgroup/systemd
-mount --make-rshared /; exec /sbin/init'
+mount --make-rshared /
+[ ! -f /sys/fs/cgroup/cgroup.controllers ] || exec /sbin/init
+exec /sbin/init systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1'
 
 # hardware_address: derives the MAC address from the IP address. With a new MAC address, a replaced machine would be
 # unreachable for about 30 seconds, until its peers' ARP caches expire.

@@ -3,12 +3,24 @@ import { basename, join } from "node:path";
 import { InstallMode, type InstallOptions } from "../../components/host/options";
 import type { ControlPlaneOptions } from "../../components/kubeadm/options";
 
+/** The operating system of a lab machine. */
+export enum LabImage {
+  /** Debian 12, with the packages that the lab's bundle needs. */
+  Debian12 = "debian-12",
+  /** Debian 13, with the packages that the lab's bundle needs. */
+  Debian13 = "debian-13",
+  /** Debian 13 with only systemd, sshd, sudo, curl, gpg and iproute2. It needs `install.mode: packages`. */
+  Debian13Minimal = "debian-13-minimal",
+}
+
 /** What `make lab` detected and built on this machine. lab/env sets `KUBEADM_HA_LAB` to the path of this JSON file. */
 export interface LabFacts {
   /** The container engine: podman or docker. */
   engine: string;
-  /** The machine image; its tag changes with its content. */
+  /** The default machine image; its tag changes with its content. */
   image: string;
+  /** The references of all machine images. */
+  images: Record<LabImage, string>;
   /** The offline installation bundle: its directory on the lab's host, and the SHA-256 of its SHA256SUMS file. */
   bundle: { path: string; sha256: string };
   /** Whether this machine uses cgroup v1 or the hybrid layout. */

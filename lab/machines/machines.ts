@@ -6,7 +6,7 @@ import { localStep } from "../../components/remote/local-step";
 import { withOldType } from "../../components/util/aliases";
 import { knownValue, storedOutputs } from "../../components/util/sdk-internals";
 import { quote } from "../../components/util/shell-words";
-import type { LabFacts } from "./facts";
+import type { LabFacts, LabImage } from "./facts";
 
 /** A lab machine in the stack configuration. */
 export interface LabMachine {
@@ -16,6 +16,11 @@ export interface LabMachine {
   address: string;
   /** The machine's static IP address in the other IP family, for a dual-stack network. It must be inside `subnet`. */
   secondAddress?: string;
+  /**
+   * The operating system. Changing it replaces the machine.
+   * @default LabImage.Debian12
+   */
+  image?: LabImage;
   /** Labels for the machine's Node. */
   labels?: { [key: string]: string };
   /** A simulated zone for the machine, used as the Node's `topology.kubernetes.io/zone` label. */
@@ -63,10 +68,11 @@ export class LabMachines extends pulumi.ComponentResource {
       { verb: "network", words: [facts.engine, lab, subnet], input: {} },
       parent,
     );
-    this.machines = args.machines.map((machine) => {
+    this.machines = args.machines.map(({ image: system, ...machine }) => {
+      const image = system ? facts.images[system] : facts.image;
       const hostKey = new tls.PrivateKey(`${name}-${machine.name}-host-key`, { algorithm: "ED25519" }, parent);
       const addresses = [machine.address, ...(machine.secondAddress ? [machine.secondAddress] : [])];
-      const words = [facts.engine, lab, machine.name, addresses.join(","), facts.image, dirname(facts.bundle.path)];
+      const words = [facts.engine, lab, machine.name, addresses.join(","), image, dirname(facts.bundle.path)];
       const command = container(
         `${name}-${machine.name}`,
         {
@@ -74,7 +80,7 @@ export class LabMachines extends pulumi.ComponentResource {
           words,
           input: { host_key: hostKey.privateKeyOpenssh, authorized_keys: clientKey.publicKeyOpenssh },
           // A new image replaces the machine. A new bundle is installed on the existing machine.
-          triggers: [facts.image],
+          triggers: [image],
         },
         { ...parent, dependsOn: [network] },
       );

@@ -198,7 +198,7 @@ describe("joining by token", () => {
     await lab.on(
       "spare",
       `base64 -d | tar -xC /; sysctl -p /etc/sysctl.d/90-kubeadm-ha.conf; export http_proxy=${proxy}; apt-get -q update
-       apt-get -qy -o Dpkg::Options::=--force-confold install 'containerd.io=2.2*' {kubeadm,kubelet}=${kubernetes}-1.10
+       apt-get -qy -o Dpkg::Options::=--force-confold install 'containerd.io=2.3*' {kubeadm,kubelet}=${kubernetes}-1.10
        systemctl enable --now containerd kubelet`,
       { input: await lab.on("cp-1", `tar -c ${files} | base64`), deadline: 300 },
     );

@@ -100,7 +100,7 @@ test("waits while another process holds the package manager's lock", async () =>
 describe("machines", () => {
   test.each(lab.controlPlanes)("%s has the right package versions on hold, and no bundle files", async (machine) => {
     expect((await installed(machine)).trim().split("\n").sort()).toEqual([
-      "containerd.io 2.2.2-1~debian.12~bookworm",
+      "containerd.io 2.3.7-1~debian.12~bookworm",
       "cri-tools 1.36.0-1.1",
       `kubeadm ${kubernetes}-1.10`,
       `kubectl ${kubernetes}-1.10`,

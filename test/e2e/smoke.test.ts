@@ -10,6 +10,7 @@ import { isWhole } from "./cluster/kubernetes";
 import { carriesPods } from "./cluster/network";
 
 // The only cluster in `make test`: three control-plane nodes, a load balancer and a worker, from creation to destroy.
+// The control-plane nodes run Debian 13, and the other machines run Debian 12.
 vi.setConfig({ testTimeout: 420_000, hookTimeout: 420_000 });
 
 const lab = new Lab("smoke");
@@ -18,7 +19,9 @@ let created: string;
 beforeAll(async () => {
   await lab.begin();
   lab.workers.push("worker-1");
-  lab.configure({ machines: { workerPools: [{ name: "general", machines: [lab.another("worker-1", 31)] }] } });
+  const controlPlanes = lab.configured.controlPlanes.map((machine) => ({ ...machine, image: "debian-13" }));
+  const workerPools = [{ name: "general", machines: [lab.another("worker-1", 31)] }];
+  lab.configure({ machines: { controlPlanes, workerPools } });
   created = await lab.up();
 });
 afterAll(() => lab.end());

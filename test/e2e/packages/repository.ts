@@ -52,6 +52,9 @@ function kubernetesPackages(bundle: string, version: string): Package[] {
       depends: "iptables (>= 1.4.21), kubernetes-cni (>= 1.2.0), mount, util-linux",
       files: {
         ...program("kubelet"),
+        "etc/default/kubelet": { text: "KUBELET_EXTRA_ARGS=\n" },
+        "etc/kubernetes/manifests/.kubelet-keep": { text: "" },
+        "var/lib/kubelet/.kubelet-keep": { text: "" },
         "usr/lib/systemd/system/kubelet.service": { text: unit("/usr/bin/kubelet", "StartLimitInterval=0\n") },
       },
     },
@@ -74,12 +77,13 @@ function kubernetesPackages(bundle: string, version: string): Package[] {
 }
 
 /** Docker's containerd package, whose default configuration disables CRI. */
-function dockerPackages(bundle: string): Package[] {
+function dockerPackages(bundle: string, codename: string, release: number): Package[] {
   const programs = ["containerd", "containerd-shim-runc-v2", "ctr", "runc"];
   return [
     {
       name: "containerd.io",
-      version: "2.2.2-1~debian.12~bookworm",
+      version: `2.3.7-1~debian.${release}~${codename}`,
+      depends: "libc6, libseccomp2",
       files: {
         ...Object.fromEntries(programs.map((name) => [`usr/bin/${name}`, { from: join(bundle, "bin", name) }])),
         "etc/containerd/config.toml": { text: 'disabled_plugins = ["cri"]\n' },
@@ -129,9 +133,10 @@ export async function makeRepositories(root: string, bundles: { [version: string
     ]);
     place(join(root, `k8s/v${minor}/deb/Release.key`), key);
   }
-  await publish("docker/debian", "dists/bookworm", "pool", dockerPackages(Object.values(bundles)[0]), [
-    fake("containerd.io", "99.0.0-1"),
-  ]);
+  for (const [codename, release] of Object.entries({ bookworm: 12, trixie: 13 })) {
+    const packages = dockerPackages(Object.values(bundles)[0], codename, release);
+    await publish("docker/debian", `dists/${codename}`, "pool", packages, [fake("containerd.io", "99.0.0-1")]);
+  }
   place(join(root, "docker/debian/gpg"), key);
   place(join(root, "expired.key"), expired);
   return { fingerprint };
@@ -144,7 +149,7 @@ export function installBy(proxy: string, fingerprint: string, subnet: string): R
     repository: "http://packages.test/k8s",
     keyFingerprint: fingerprint,
     containerd: "docker",
-    containerdVersion: "2.2",
+    containerdVersion: "2.3",
     containerdRepository: "http://packages.test/docker",
     containerdKeyFingerprint: fingerprint,
     proxy: { http: proxy, noProxy: [subnet] },
@@ -165,7 +170,7 @@ async function build(root: string, pool: string, arch: string, what: Package): P
     if ("text" in file) place(target, file.text, path.includes("bin/") ? 0o755 : 0o644);
     else link(file.from, target);
   }
-  const conffiles = Object.keys(what.files).filter((path) => path.startsWith("etc/"));
+  const conffiles = Object.keys(what.files).filter((path) => path.startsWith("etc/") && !path.endsWith("-keep"));
   if (conffiles.length > 0) place(join(tree, "DEBIAN/conffiles"), conffiles.map((path) => `/${path}\n`).join(""));
   place(join(tree, "DEBIAN/control"), control(what, arch));
   const deb = join(pool, `${what.name}_${what.version}_${arch}.deb`);

@@ -31,7 +31,7 @@ export async function provideMachines(
   await lab.pulumi("config");
   const { subnet, controlPlanes, loadBalancers = [] } = lab.configured;
   const env = await labEnvironment(lab.stack);
-  const { engine, image, bundle } = lab.facts;
+  const { engine, images, bundle } = lab.facts;
   const make = (words: string[], input: Record<string, string>) =>
     output(["bash", "-s", "--", words[0], "up", engine, lab.stack, ...words.slice(1)], {
       env,
@@ -44,10 +44,10 @@ export async function provideMachines(
       }),
     });
   const client = newSshKey(passphrase);
-  const provided = async ({ name, address }: Any) => {
+  const provided = async ({ name, address, image = "debian-12" }: Any) => {
     const host = newSshKey();
     const input = { host_key: host.private, authorized_keys: client.public };
-    await make(["machine", name, address, image, dirname(bundle.path)], input);
+    await make(["machine", name, address, images[image], dirname(bundle.path)], input);
     if (administered.includes(name)) await lab.on(name, handOver);
     const user = administered.includes(name) ? { user: admin } : {};
     return { name, address, hostKey: host.public, ...user };

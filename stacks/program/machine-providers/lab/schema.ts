@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { LabImage } from "../../../../lab/machines/facts";
 import { lists, nodeFields } from "../lists";
 
 /** The schema of the `machines` key for `source: lab`. */
@@ -6,7 +7,7 @@ export const labSchema = z.strictObject({
   source: z.literal("lab"),
   subnet: z.string(),
   ...lists(
-    z.strictObject({ name: z.string(), address: z.string(), secondAddress: z.string().optional(), ...nodeFields }),
+    z.strictObject({ name: z.string(), address: z.string(), secondAddress: z.string().optional(), image: z.enum(LabImage).optional(), ...nodeFields }),
   ),
 });
 

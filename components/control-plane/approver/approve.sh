@@ -1,20 +1,16 @@
 #!/usr/bin/env bash
-# Approves serving certificates of kubelets, as long as it runs; a service of every control plane.
+# Approves the serving certificate requests of kubelets. Runs as a service on every control-plane node. No arguments.
 #
-#   approve.sh
-#
-# Who is a node, with which addresses and names, stands in the cluster's list of machines (a ConfigMap of kube-system
-# that only administrators write), not in what a kubelet says of itself: whoever takes over one node gets no certificate
-# for another's name or address.
-# Guarantees: nothing is approved but a request of a node in the list, for itself; anything else stays pending, with a
-# line in the journal that says why, and is judged again when the list changes; so is everything while there is no list.
-# kube-controller-manager signs what is approved.
+# The names and addresses of each node come from the node allowlist, a ConfigMap that only administrators can write. A
+# compromised kubelet therefore cannot get a certificate for a different node.
+# Guarantees: only a listed node's request for its own names and addresses is approved. Any other request stays pending,
+# and is checked again when the allowlist changes. The journal and the request's annotation have the reason.
 set -euo pipefail
 
 SIGNER=kubernetes.io/kubelet-serving
 LIST=kubeadm-ha-nodes
-# A request as a line: its name, who made it, for what uses, whether it is decided, and its text. Whoever makes one
-# chooses its name, and may put a line break into that: another line would be another request.
+# One line per request: name, user, usages, whether it is decided, and the PEM in base64. The fields are escaped, because
+# a line break in a name would start a forged request.
 REQUEST='{{urlquery .metadata.name}}|{{urlquery .spec.username}}|{{range .spec.usages}}{{urlquery .}},{{end}}|'
 REQUEST+='{{if .status.conditions}}decided{{end}}|{{.spec.request}}{{"\n"}}'
 
@@ -30,17 +26,24 @@ list_nodes() {
 }
 
 # names REQUEST: the names and addresses that it asks for, one a line, as "DNS:cp-1" or "IP Address:10.0.0.1"; nothing
-# where whoever signs it might read others.
+# if the signer might parse the request differently.
 names() {
   local tree
   tree=$(openssl asn1parse <<<"$1" 2>/dev/null) || return 0
   [ "$(grep -c -- -----BEGIN <<<"$1") $(grep -c 'Extension Request$' <<<"$tree")" = "1 1" ] || return 0
-  # To its end, for a name may have a line break in it.
+  # Read to the end, because a name may contain a line break.
   openssl req -noout -text -reqopt no_attributes,no_sigdump <<<"$1" |
     awk 'on { print } /X509v3 Subject Alternative Name:/ { on = 1 }' | sed 's/, */\n/g; s/^ *//'
 }
 
-# objection USER USAGES REQUEST: prints why a request is not to be approved; nothing where it is.
+# has_valid_signature REQUEST: before 3.3, OpenSSL exits with 0 for an invalid signature, so the message counts too. The
+# message is on standard output from 3.2 on, and on standard error in earlier versions.
+has_valid_signature() {
+  local result
+  result=$(openssl req -noout -verify <<<"$1" 2>&1) && [[ $result == *"verify OK"* ]]
+}
+
+# objection USER USAGES REQUEST: prints why a request cannot be approved, or nothing if it is valid.
 objection() {
   local user=$1 node=${1#system:node:} usages=$2 request=$3 own addresses subject wanted entry
   own=$(awk -v node="$node" '$1 == node { for (i = 2; i <= NF; i++) print $i }' <<<"$nodes")
@@ -49,8 +52,8 @@ objection() {
     echo "$user is not a node of this cluster"
     return
   fi
-  subject=$(openssl req -noout -verify -subject -nameopt RFC2253 <<<"$request" 2>/dev/null) ||
-    { echo "its signature is not that of its key" && return; }
+  has_valid_signature "$request" || { echo "its signature is invalid" && return; }
+  subject=$(openssl req -noout -subject -nameopt RFC2253 <<<"$request")
   [ "$subject" = "subject=CN=$user,O=system:nodes" ] || { echo "its $subject is not that of $user" && return; }
   wanted=$(names "$request")
   [ -n "$wanted" ] || { echo "it asks for no name" && return; }
@@ -58,7 +61,7 @@ objection() {
     case $entry in
       "DNS:$node") ;;
       "IP Address:"*)
-        # No pipe: a grep that has found what it looked for ends, and what goes on to write fails.
+        # Use no pipe, because grep exits at the first match, and the writer would then fail.
         # shellcheck disable=SC2086  # addresses are words
         grep -qxF -- "$(normal "${entry#IP Address:}")" <<<"$(normal $addresses)" ||
           { echo "${entry#IP Address:} is not an address of $node" && return; }
@@ -75,7 +78,7 @@ objection() {
   done
 }
 
-# normal ADDRESS…: each on a line, an IPv6 address in its one short form, whoever wrote it.
+# normal ADDRESS…: prints each address in canonical form.
 normal() {
   local address
   for address in "$@"; do
@@ -95,6 +98,8 @@ judge() {
   if [ -n "$why" ]; then
     echo "$name stays pending: $why" >&2
     waiting[$name]=yes
+    # A joining worker cannot read this journal. Without --overwrite, two approvers cannot keep changing the value.
+    kubectl --request-timeout=10s annotate csr "$name" "kubeadm-ha/refused=${why:0:300}" >/dev/null 2>&1 || true
   else
     kubectl --request-timeout=10s certificate approve "$name" >&2 || give_up "$name"
   fi
@@ -131,7 +136,7 @@ judge_waiting() {
 }
 
 give_up() {
-  echo "$1 could not be dealt with; trying again in some seconds" >&2
+  echo "cannot process $1; the service restarts in a few seconds" >&2
   exit 1
 }
 

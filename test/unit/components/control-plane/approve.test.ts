@@ -35,7 +35,15 @@ const unchangedList: Api = { listChanges: "exec sleep 60", requests: "cat $here/
 /** Runs approve.sh on one certificate signing request. Returns whether it was approved, and the script's log. */
 function review(
   pem: string,
-  { name = "csr-1", user = "system:node:cp-1", asked = usages, decided = "", list = nodes, api = unchangedList } = {},
+  {
+    name = "csr-1",
+    user = "system:node:cp-1",
+    asked = usages,
+    decided = "",
+    list = nodes,
+    api = unchangedList,
+    openssl = "",
+  } = {},
 ) {
   const here = mkdtempSync(join(tmpdir(), "approve-"));
   const line = [name, encodeURIComponent(user), asked, decided, Buffer.from(pem).toString("base64")].join("|");
@@ -69,6 +77,7 @@ esac
 `,
     { mode: 0o755 },
   );
+  if (openssl) writeFileSync(join(here, "openssl"), `#!/bin/bash\nPATH=\${PATH#*:}\n${openssl}`, { mode: 0o755 });
   const { status, stderr } = spawnSync("bash", [script], {
     encoding: "utf8",
     timeout: 20_000,
@@ -88,6 +97,23 @@ describe("a kubelet's request is approved for its own", () => {
     ["IPv6 address in any notation", "IP:FD00:0:0:0:0:0:0:11"],
     ["cloud DNS name", `DNS:${own}, IP:10.0.0.11`],
   ])("%s", (_, names) => expect(review(request(names))).toEqual({ approved: true, logged: "" }));
+});
+
+describe.each([
+  ["the installed OpenSSL", ""],
+  ["OpenSSL 3.0, which exits with 0 after a failed verification", 'openssl "$@" || true'],
+  ["OpenSSL 3.2, which reports the verification on standard output", 'openssl "$@" 2>&1'],
+])("with %s", (_, openssl) => {
+  test("a valid signature is accepted", () => {
+    expect(review(request("DNS:cp-1"), { openssl })).toEqual({ approved: true, logged: "" });
+  });
+
+  test("a corrupt signature is refused", () => {
+    const input = execFileSync("openssl", ["req", "-outform", "DER"], { input: request("DNS:cp-1") });
+    input[input.length - 1] ^= 1;
+    const corrupt = execFileSync("openssl", ["req", "-inform", "DER"], { input, encoding: "utf8" });
+    expect(review(corrupt, { openssl })).toEqual(pending("its signature is invalid"));
+  });
 });
 
 /** Encodes DNS names as DER, to create requests with names that openssl(1) would not write. */

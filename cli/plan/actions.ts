@@ -86,6 +86,7 @@ const all = {
   share: { says: "Distribute certificates to joining nodes" },
   join: { says: "Join as a control-plane node", member: "joins" },
   "join-pool": { says: "Join as a worker node" },
+  "update-scripts": { says: "Update the backup and approver scripts; no Kubernetes component restarts", spread: true },
   "network-addons": { says: "Apply the new or changed add-ons up to the CNI" },
   "record-machine": {
     says: "Record the machine's identity, which version 0.1 did not store; an existing member stays in the cluster",

@@ -68,6 +68,8 @@ const machine: CatalogEntry = {
 const certificate: CatalogEntry = { ...resource, again: "renew" };
 const authority: CatalogEntry = { ...resource, done: "authorities", lost: "the CA" };
 const balancerHook: CatalogEntry = { subject: "machine", left: "end-balancer", gone: endedBalancer };
+// A machine that joins already gets the current scripts.
+const scripts: CatalogEntry = { done: (_step, slot) => (slot?.joins ? undefined : "update-scripts") };
 const join = (done: ActionName): CatalogEntry => ({ subject: "machine", done });
 const leave = (left: ActionName): CatalogEntry => ({ subject: "machine", left, gone: "reset" });
 const init = (done: ActionName): CatalogEntry => ({ subject: "generation", done, lost: "all data in" });
@@ -91,12 +93,14 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
 
   initEtcd: init("start-etcd"),
   joinEtcd: join("join-etcd"),
+  updateEtcdScripts: scripts,
   removeEtcd: leave("leave-etcd-for-another"),
   etcdList: nothing,
   pruneEtcd: { done: "remove-members", leavers: "EtcdCluster" },
 
   initCluster: init("init"),
   joinControlPlane: join("join"),
+  updateScripts: scripts,
   removeControlPlane: leave("leave-for-another"),
   deleteOldNode: nothing,
   joinWorker: join("join-pool"),

@@ -7,9 +7,6 @@
 # The settings are in /etc/kubeadm-ha/backup. The result is recorded in /var/lib/kubeadm-ha/last-backup, the metrics and
 # the Node condition EtcdBackupFailed. A listed backup is complete and verified. Older backups are deleted only after a
 # new one has been verified.
-#
-# Writes archive format 1. Keep this number equal to BACKUP_FORMAT: existing machines receive new libraries only when
-# this file changes.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

@@ -22,14 +22,13 @@ const settingsDirectory = "/etc/kubeadm-ha/backup";
 
 /**
  * Returns the input files of shell/backup/schedule.sh, by path. Any change to their content makes Pulumi set up backups
- * again on existing machines. This includes a changed comment in backup.sh or in a systemd unit.
+ * again on existing machines. This includes a changed comment in a systemd unit.
  */
 export function renderBackupFiles(options: Backup, { withPki, way }: BackupValues): Record<string, string> {
   const { copyTo, recipients = [] } = options;
   return prefixPaths("snapshots", {
     way: `${way.join(" ")}\n`,
     settings: settings(options, withPki),
-    "backup.sh": readFileSync(join(__dirname, "backup.sh"), "utf8"),
     "kubeadm-ha-backup.service": readFileSync(join(__dirname, "kubeadm-ha-backup.service"), "utf8"),
     "kubeadm-ha-backup.timer": timer(options.schedule ?? "00/6:00"),
     ...(recipients.length > 0 ? { recipients: recipients.map((key) => `${key}\n`).join("") } : {}),

@@ -10,6 +10,7 @@ import { securityFiles } from "../kubeadm/security";
 import { withoutPortCheck, withSharedPort } from "../kubeadm/shared-port";
 import { clusterAddress, instanceOf, type MachineArgs } from "../machines/machine";
 import { nodeOf } from "../machines/node";
+import { scriptFiles, serviceScripts, updateScripts } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import type { BundledStep } from "../remote/ssh-bundle";
@@ -159,12 +160,14 @@ export class ControlPlane extends pulumi.ComponentResource {
             ...prefixPaths("pki", pki),
             "join.yaml": joinConfiguration(node, args.sharesPort ? withoutPortCheck(options) : options),
           })),
+        untracked: scriptFiles(serviceScripts),
         deadline: 1200,
         // Only a different machine reruns the join. The `Rollout` component applies changes to a running node.
         replaceOn: [instanceOf(machine)],
       },
       { parent: this, dependsOn: [...others, this.leave] },
     );
+    updateScripts("updateScripts", name, machine, { parent: this, dependsOn: joined });
     this.registerOutputs();
     // Return the URN, not the ID. The ID is unknown in a preview, which would make every dependent value unknown too.
     return joined.urn;
@@ -217,16 +220,12 @@ export function controlPlaneFiles(
           : { "etcd-data-dir": `${options.etcd?.dataDir ?? defaultDataDir}\n` }),
         ...prefixPaths("patches", patchFiles(controlPlanePatches(options, !etcd))),
         ...prefixPaths("security", securityFiles(options.security, keys)),
-        ...(options.security?.kubeletServingCertificates === false ? {} : prefixPaths("approver", approver)),
+        ...(options.security?.kubeletServingCertificates === false ? {} : approver),
         ...software,
         ...backup,
       };
     });
 }
 
-const approver = Object.fromEntries(
-  ["approve.sh", "kubeadm-ha-approve.service"].map((file) => [
-    file,
-    readFileSync(join(__dirname, "approver", file), "utf8"),
-  ]),
-);
+const approverUnit = "approver/kubeadm-ha-approve.service";
+const approver = { [approverUnit]: readFileSync(join(__dirname, approverUnit), "utf8") };

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
 import type { EtcdOptions } from "../kubeadm/etcd-options";
 import { addressLines, clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machines/machine";
+import { updateScripts } from "../remote/installed-scripts";
 import { runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import { hideConfigSecrets, resolveOptions } from "../remote/secrets";
@@ -103,6 +104,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         },
         { parent: this, dependsOn: [init, software[i], leaves[i]] },
       );
+      updateScripts("updateEtcdScripts", name, machine, { parent: this, dependsOn: join });
       return join.urn;
     });
     this.registerOutputs();

@@ -1,8 +1,7 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machines/machine";
 import { changeToken } from "../remote/change-token";
+import { codeRevision, scriptFiles } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import type { Removal, Removals } from "../remote/run-on-delete";
 import { socketAddress } from "../util/addresses";
@@ -54,6 +53,7 @@ class LoadBalancer extends pulumi.ComponentResource {
     const backends = clusterAddresses(args.controlPlanes);
     const address = virtualAddress === undefined ? [] : [virtualAddress];
     const owner = pulumi.all([machine.name, instanceOf(machine), virtualAddress ?? "", urnOf(this)]);
+    const checks = ["load-balancer/check.sh", ...(args.colocated ? ["load-balancer/check-node.sh"] : [])];
     const configure = runOn(
       "configureBalancer",
       name,
@@ -62,16 +62,15 @@ class LoadBalancer extends pulumi.ComponentResource {
         args: [kind, names.join(","), ...address, ...(virtualAddress && args.interface ? [args.interface] : [])],
         input: {
           ...configOf[kind](backends, args.colocated ? virtualAddress : undefined),
-          ...(args.colocated
-            ? { "check-node.sh": nodeCheckScript }
-            : { owner: owner.apply((words) => words.map((word) => `${word}\n`).join("")) }),
+          ...(args.colocated ? {} : { owner: owner.apply((words) => words.map((word) => `${word}\n`).join("")) }),
           "ca.crt": args.caCertificate,
           ...proxyFiles(args.proxy),
           ...(args.timeSync === false ? { "no-time-sync": "" } : {}),
           ...(virtualAddress === undefined ? {} : virtualRouter(virtualAddress, args)),
         },
         deadline: 600,
-        also: [args.settings],
+        untracked: scriptFiles(checks),
+        also: [args.settings, ...(virtualAddress === undefined ? [] : [codeRevision(checks)])],
       },
       childOptions(this, opts),
     );
@@ -151,10 +150,6 @@ export function endpointAt(machine: MachineArgs, virtualAddress?: string): pulum
   return pulumi.output(virtualAddress ?? clusterAddress(machine)).apply((address) => socketAddress(address, apiPort));
 }
 
-// keepalived's health checks are installed on the machine, so any edit to them reconfigures the load balancers.
-const checkScript = readFileSync(join(__dirname, "check.sh"), "utf8");
-const nodeCheckScript = readFileSync(join(__dirname, "check-node.sh"), "utf8");
-
 type Files = Record<string, pulumi.Input<string>>;
 
 const configOf: Record<LoadBalancerKind, (backends: pulumi.Output<Backend[]>, onlyAddress?: string) => Files> = {
@@ -170,7 +165,6 @@ function virtualRouter(virtualAddress: string, args: LoadBalancerArgs): Files {
   const address = pulumi.output(clusterAddress(machine));
   return {
     address: address.apply((text) => `${text}\n`),
-    "check.sh": checkScript,
     "keepalived.conf": pulumi
       .all([address, pulumi.all(peers.map(clusterAddress))])
       .apply(([address, peers]) => keepalivedConfig({ address, peers, virtualAddress, virtualRouterId, colocated })),

@@ -47,12 +47,14 @@ export const stepKinds = {
 
   initEtcd: step("EtcdCluster", "etcd-init", "etcd/init", "etcd/init.sh"),
   joinEtcd: step("EtcdCluster", "<machine>-join", "etcd/join", "etcd/join.sh"),
+  updateEtcdScripts: step("EtcdCluster", "<machine>-scripts", "rollout/scripts", "rollout/update-scripts.sh"),
   removeEtcd: step("EtcdCluster", "<machine>-leave", "etcd/leave", "etcd/leave.sh"),
   etcdList: resource("members-list", "KubeadmCluster", "ExternalEtcd"),
   pruneEtcd: step("Members", "prune", "roster/members", "etcd/prune.sh"),
 
   initCluster: step("Init", "init", "control-plane/init", "control-plane/init.sh"),
   joinControlPlane: step("ControlPlane", "join", "control-plane/join", "control-plane/join.sh"),
+  updateScripts: step("ControlPlane", "scripts", "rollout/scripts", "rollout/update-scripts.sh"),
   removeControlPlane: step("ControlPlane", "leave", "control-plane/leave", "control-plane/leave.sh"),
   deleteOldNode: step("Worker", "forget", "workers/forget", "workers/forget.sh"),
   joinWorker: step("Worker", "join", "workers/join", "workers/join.sh"),

@@ -2,7 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { type CertificateOptions, KeyAlgorithm } from "../kubeadm/certificate-options";
 import { leafHours } from "../kubeadm/validity";
 import type { MachineArgs } from "../machines/machine";
+import { codeRevision } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
+import { stepKinds } from "../remote/step-kinds";
 import { quote } from "../util/shell-words";
 
 export interface MaintenanceArgs {
@@ -14,14 +16,12 @@ export interface MaintenanceArgs {
   metricsDirectory?: string;
 }
 
-/** Increase this to install a changed renewal script or library on existing machines. */
-const revision = "1";
-
 /** Sets up certificate renewal and drift detection on running machines. Restarts no component of the cluster. */
 export class Maintenance extends pulumi.ComponentResource {
   constructor(name: string, args: MaintenanceArgs, opts?: pulumi.ComponentResourceOptions) {
     super("kubeadm-ha:index:Maintenance", name, {}, opts);
-    const step = { args: ["install"], input: { settings: settingsOf(args) }, also: [revision], deadline: 120 };
+    const also = [codeRevision([stepKinds.scheduleRenewal.script])];
+    const step = { args: ["install"], input: { settings: settingsOf(args) }, also, deadline: 120 };
     for (const machine of args.machines) runOn("scheduleRenewal", name, { ...step, machine }, childOptions(this, opts));
     for (const machine of args.loadBalancers ?? [])
       runOn("recordBaseline", name, { machine, args: [], input: {}, deadline: 60 }, childOptions(this, opts));

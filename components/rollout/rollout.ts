@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machines/machine";
 import { changeToken } from "../remote/change-token";
+import { scriptFiles, serviceScripts } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import type { ResourceKind, StepKind } from "../remote/step-kinds";
@@ -98,9 +99,14 @@ function update(
   const { parent } = after;
   const text = pulumi.output(role.shared).apply((files) => secretFingerprint(Object.entries(files).flat().join("\n")));
   const also = [changeToken(settingsKind, name, [pulumi.unsecret(text)], { parent }), ...role.also];
+  const common = {
+    deadline: stepDeadline,
+    also,
+    untracked: kind === "updateWorker" ? undefined : scriptFiles(serviceScripts),
+  };
   return batches(role.machines, role.size).reduce((previous: Options, batch): Options => {
     const steps = batch.map(({ machine, files: input }) =>
-      runOn(kind, name, { machine, args: [machine.name, ...role.args], input, deadline: stepDeadline, also }, previous),
+      runOn(kind, name, { machine, args: [machine.name, ...role.args], input, ...common }, previous),
     );
     return { parent, dependsOn: steps };
   }, after);

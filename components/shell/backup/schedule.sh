@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Sets up scheduled etcd backups on a machine that runs an etcd member: the systemd timer, its settings and the binaries
 # it needs. Sourced, never run.
-# Input: snapshots/ (see backup/files.ts). It is absent if backups are disabled.
+# Input: backup.sh, and snapshots/ (see backup/files.ts) unless backups are disabled.
 load shell/software/bundle shell/host/packages shell/software/images shell/backup/save
 
 BACKUP_UNITS=/etc/systemd/system
@@ -40,10 +40,10 @@ backup_configure() {
 # Installs the backup script and the shell libraries that it needs.
 backup_install_script() {
   local library
-  for library in $(loaded=" " && load shell/backup/save >/dev/null && echo "$loaded") shell/load; do
+  for library in $(loaded=" " && load shell/cause shell/backup/save >/dev/null && echo "$loaded") shell/load; do
     write_if_changed "$SCRIPT_ROOT/$library.sh" "$BACKUP_HOME/$library.sh" || true
   done
-  write_if_changed "$INPUT/snapshots/backup.sh" "$BACKUP_PROGRAM" 0755 || true
+  write_if_changed "$INPUT/backup.sh" "$BACKUP_PROGRAM" 0755 || true
   # Delete the libraries that kubeadm-ha 0.2 installed under different names.
   rm -f "$BACKUP_HOME"/shell/{etcd,kube,snapshots-keep,snapshots-save}.sh
 }

@@ -11,6 +11,9 @@ APPLIED_UNVERIFIED=unverified
 APPLIED=$INPUT/record
 # A file with the hash of the configuration that this machine runs with.
 APPLIED_OWN=$STATE/applied
+# The hashes that kubeadm-ha 0.3 saved include this checksum of its approver script. The script is not configuration, so
+# the line is a constant. Without it, every existing node would look out of date.
+APPLIED_APPROVER="8a4e64846502f4de07f57bdec436ac05695207814e85d94f5c999c178f62ebbe  ./approver/approve.sh"
 
 # applied_fingerprint FILE PATH…: prints one hash of FILE and of the given files and folders in $INPUT that exist.
 applied_fingerprint() {
@@ -18,7 +21,7 @@ applied_fingerprint() {
   shift
   for path; do paths+=(-o -path "./$path" -o -path "./$path/*"); done
   (cat "$file" && cd "$INPUT" && find . -type f \( "${paths[@]}" \) | LC_ALL=C sort | xargs -r sha256sum) |
-    sha256sum | cut -d' ' -f1
+    sed "\\|  ./approver/kubeadm-ha-approve.service$|i $APPLIED_APPROVER" | sha256sum | cut -d' ' -f1
 }
 
 # Prints a hash of this machine's entire desired configuration, except the encryption keys. The API server's

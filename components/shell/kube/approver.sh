@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Manages the service that approves kubelet serving certificate requests. It runs on the control-plane nodes if the
 # cluster CA signs those certificates. Sourced, never run.
-# Input: approver/. It is absent if kubelets use self-signed certificates.
+# Input: approve.sh, and approver/ unless kubelets use self-signed certificates.
 
 APPROVER=kubeadm-ha-approve.service
 APPROVER_SCRIPT=/usr/local/lib/kubeadm-ha/approve.sh
@@ -14,7 +14,7 @@ approver_is_current() {
     [ ! -f "$APPROVER_UNIT" ]
     return
   fi
-  cmp -s "$INPUT/approver/approve.sh" "$APPROVER_SCRIPT" && cmp -s "$INPUT/approver/$APPROVER" "$APPROVER_UNIT" &&
+  cmp -s "$INPUT/approve.sh" "$APPROVER_SCRIPT" && cmp -s "$INPUT/approver/$APPROVER" "$APPROVER_UNIT" &&
     systemctl is-active --quiet "$APPROVER"
 }
 
@@ -28,10 +28,15 @@ approver_run() {
     fail "openssl is not installed on $(hostname); it is needed to check kubelet certificate requests" "" \
       "install openssl, or set security.kubeletServingCertificates to false"
   ! approver_is_current || return 0
-  write_if_changed "$INPUT/approver/approve.sh" "$APPROVER_SCRIPT" 0755 || true
+  write_if_changed "$INPUT/approve.sh" "$APPROVER_SCRIPT" 0755 || true
   write_if_changed "$INPUT/approver/$APPROVER" "$APPROVER_UNIT" || true
   systemctl enable --quiet "$APPROVER"
   systemctl restart "$APPROVER"
+}
+
+# Replaces the script of an installed approver. If this is interrupted, systemd restarts the service within an hour.
+approver_update_script() {
+  if write_if_changed "$INPUT/approve.sh" "$APPROVER_SCRIPT" 0755; then systemctl try-restart "$APPROVER"; fi
 }
 
 approver_remove() {

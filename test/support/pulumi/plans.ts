@@ -67,14 +67,12 @@ export class Plans {
   }
 
   /**
-   * Appends a line to each shell script in dist/components, to simulate a new release. Skips approve.sh and check.sh,
-   * because they stay installed on the machines, so editing them counts as a configuration change.
+   * Appends a line to each shell script in dist/components, to simulate a new release.
    */
   editScripts(): void {
     const scripts = join(this.project.directory, "dist/components");
     for (const file of readdirSync(scripts, { recursive: true, encoding: "utf8" }))
-      if (file.endsWith(".sh") && !/(approver\/approve|load-balancer\/check(-node)?)\.sh$/.test(file))
-        appendFileSync(join(scripts, file), ": another version\n");
+      if (file.endsWith(".sh")) appendFileSync(join(scripts, file), ": another version\n");
   }
 
   /** Exports the state, with secrets encrypted. */

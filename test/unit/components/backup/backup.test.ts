@@ -10,7 +10,7 @@ const key = `age1${"q".repeat(58)}`;
 const files = (options: object) => renderBackupFiles(options, { withPki: false, way: ["packages"] });
 
 test("renders the default backup settings and timer", () => {
-  const { "snapshots/backup.sh": _, "snapshots/kubeadm-ha-backup.service": __, ...rendered } = files({});
+  const { "snapshots/kubeadm-ha-backup.service": _, ...rendered } = files({});
   expect(rendered).toMatchSnapshot();
 });
 

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { textOf } from "../../../support/docs";
 import { runStep } from "../../../support/shell/run-step";
 import { shell } from "../../../support/shell/shell";
 
@@ -18,14 +17,13 @@ function check(lines: string): { status: number | null; stderr: string } {
   });
 }
 
-test("a new archive records the format that backup.sh names", () => {
+test("a new archive records its format", () => {
   const { stdout } = shell('NAME=cp-1 DIRECTORY=$INPUT ETCD_PKI=$INPUT; backup_about "revision=7"', {
     libraries: ["shell/backup/save"],
     input: { "ca.crt": "the etcd CA\n", ".etcd": '{"version":"3.6.16"}' },
     programs: { etcdctl: "exit 0" },
   });
-  const [, format] = /Writes archive format (\d+)/.exec(textOf("components/backup/backup.sh")) ?? [];
-  expect(stdout.split("\n")).toContain(`format=${format}`);
+  expect(stdout.split("\n")).toContain("format=1");
 });
 
 test.each([

@@ -1,0 +1,38 @@
+// Some scripts stay installed on the machines. They share one update rule: the step that installs a script has the
+// script's `codeRevision` as a trigger, and restarts no Kubernetes component. The script's text is never a tracked input
+// file, because a rollout would treat a fix as a configuration change.
+
+import type * as pulumi from "@pulumi/pulumi";
+import type { MachineArgs } from "../machines/machine";
+import { fingerprint } from "../util/fingerprint";
+import { blankComments } from "./render";
+import { runOn, type Step } from "./run-on";
+import { shellSources } from "./sources";
+
+/** Returns a trigger that changes with the code of the scripts or of their libraries, but not with a comment. */
+export function codeRevision(scripts: string[]): string {
+  const texts = scripts.flatMap((script) => Object.values(shellSources(script)));
+  return `code ${fingerprint(...texts.map((text) => blankComments(text).replaceAll(/\n+/g, "\n")))}`;
+}
+
+/** Returns the scripts as `untracked` input files, by file name. */
+export function scriptFiles(scripts: string[]): Record<string, string> {
+  return Object.fromEntries(scripts.map((script) => [script.replace(/.*\//, ""), shellSources(script)[script]]));
+}
+
+/** The scripts of the services that a join or a rollout sets up on control-plane nodes and etcd members. */
+export const serviceScripts = ["control-plane/approver/approve.sh", "backup/backup.sh"];
+
+/**
+ * Updates those `serviceScripts` that a machine has. It must not wait for other machines, because their joins may need
+ * the fixed approver.
+ */
+export function updateScripts(
+  kind: "updateScripts" | "updateEtcdScripts",
+  component: string,
+  machine: MachineArgs,
+  opts: pulumi.CustomResourceOptions,
+): Step {
+  const code = { untracked: scriptFiles(serviceScripts), also: [codeRevision(serviceScripts)] };
+  return runOn(kind, component, { machine, args: [], input: {}, deadline: 120, ...code }, opts);
+}

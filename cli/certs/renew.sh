@@ -34,7 +34,8 @@ main() {
     await)
       health_use_own_credentials
       health_await "$2" 300
-      poll 180 "the kubelet on $2 to receive a new serving certificate" has_serving_certificate
+      CAUSE="explain_serving_certificate $2" \
+        poll 180 "the kubelet on $2 to receive a new serving certificate" has_serving_certificate
       ;;
   esac
 }

@@ -77,9 +77,9 @@ services_load() {
   ! services_changed '/kubelet(\.service|/)' || kubelet_restart
   ! services_changed /etcd.service || systemctl restart --no-block etcd
   sed -n 's/^service //p' "$INPUT/drift" | xargs -r systemctl start --no-block
-  ! services_changed containerd || poll 60 "containerd on $1 to respond" containerd_answers
+  ! services_changed containerd || CAUSE="cause_in containerd" poll 60 "containerd on $1 to respond" containerd_answers
   ! services_changed kubelet || kubelet_await "$1"
-  ! services_changed /etcd.service || poll 360 "etcd on $1 to restart" services_etcd_has_restarted
+  ! services_changed /etcd.service || CAUSE="cause_in etcd" poll 360 "etcd on $1 to restart" services_etcd_has_restarted
 }
 
 services_etcd_has_restarted() {

@@ -191,7 +191,7 @@ phase_serve() {
 phase_answer() {
   begin "starting the API server on $(hostname)"
   pods_start kube-apiserver
-  poll 300 "the API server on $(hostname) to be ready" pods_api_ready
+  CAUSE="cause_in kube-apiserver" poll 300 "the API server on $(hostname) to be ready" pods_api_ready
   : >"$ANSWERED"
 }
 
@@ -219,9 +219,9 @@ phase_verify() {
   rm -rf "$RESTORE"
   started=$(date -u +%FT%T)
   for pod in kube-controller-manager kube-scheduler; do
-    poll 120 "$pod on $(hostname) to be healthy" \
+    CAUSE="cause_in $pod" poll 120 "$pod on $(hostname) to be healthy" \
       pods_is_healthy "$pod"
-    poll 120 "$pod to elect a leader" lease_renewed_since "$pod" "$started"
+    CAUSE="cause_in $pod" poll 120 "$pod to elect a leader" lease_renewed_since "$pod" "$started"
   done
 }
 
@@ -250,7 +250,7 @@ phase_undo() {
   pods_start_etcd
   pods_start kube-apiserver
   if [ -e "$RESTORE/owed" ]; then
-    poll 300 "the API server on $(hostname) to be ready" pods_api_ready
+    CAUSE="cause_in kube-apiserver" poll 300 "the API server on $(hostname) to be ready" pods_api_ready
     phase_recall
   fi
   pods_start kube-controller-manager kube-scheduler

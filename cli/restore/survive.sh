@@ -51,13 +51,13 @@ start_alone() {
     sed 's/^\( *\)- etcd$/&\n\1- --force-new-cluster/' "$PODS_STOPPED/etcd.yaml" >"$INPUT/etcd.yaml"
     write_atomic "$INPUT/etcd.yaml" "$MANIFESTS/etcd.yaml" 0600
   fi
-  poll 120 "etcd to run with a single member" is_alone
+  CAUSE="cause_in etcd" poll 120 "etcd to run with a single member" is_alone
   if [ -f "$MEMBER_UNIT" ]; then
     systemctl stop etcd
     allow_others
   else
     rm -f "$MANIFESTS/etcd.yaml"
-    poll 120 "etcd to stop" pods_ended etcd
+    CAUSE="cause_in kubelet" poll 120 "etcd to stop" pods_ended etcd
   fi
 }
 
@@ -87,7 +87,7 @@ main() {
   etcd_ctl del --prefix /registry/masterleases/ >/dev/null
   if [ -f "$KUBE_CONFIG" ]; then
     pods_start kube-apiserver kube-controller-manager kube-scheduler
-    poll 300 "the API server on $(hostname) to be ready" pods_api_ready
+    CAUSE="cause_in kube-apiserver" poll 300 "the API server on $(hostname) to be ready" pods_api_ready
     systemctl restart kubelet
   fi
   rm -rf "$data/former"

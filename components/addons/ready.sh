@@ -14,7 +14,8 @@ ready_await() {
       APIService.apiregistration.k8s.io) check=(ready_condition Available) ;;
       *) continue ;;
     esac
-    PAUSE=1 poll "$DEADLINE" "the ${kind%%.*} ${namespace:+$namespace/}$name of the add-on $1 to be ready" \
+    CAUSE="${namespace:+explain_pods $namespace}" \
+      PAUSE=1 poll "$DEADLINE" "the ${kind%%.*} ${namespace:+$namespace/}$name of the add-on $1 to be ready" \
       "${check[@]}" "$kind/$name" "--namespace=$namespace"
     [ "$kind" != Job.batch ] || ! grep -qw Failed "$INPUT/conditions" ||
       fail "the Job $namespace/$name of the add-on $1 has failed" "" \

@@ -41,7 +41,8 @@ handover_end() {
     learner_join "$1" "https://$host:2380"
     etcd_release
   fi
-  poll 1200 "the API server on $1 to accept its kubelet" handover_is_served "https://$host:6443/api/v1/nodes/$1"
+  CAUSE="cause_in kube-apiserver" \
+    poll 1200 "the API server on $1 to accept its kubelet" handover_is_served "https://$host:6443/api/v1/nodes/$1"
   write_atomic "$HANDOVER_OWN" "$SIGN_KUBELET_CONF" 0600
   systemctl restart kubelet
 }

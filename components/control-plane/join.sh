@@ -221,7 +221,7 @@ verify() {
   chmod 0600 /var/lib/kubelet/config.yaml
   [ -z "$NODE_ETCD_DATA" ] || chmod 0700 "$NODE_ETCD_DATA"
   begin "waiting for $node to be ready"
-  poll 300 "the API server on $node to be ready" is_ready "$2"
+  CAUSE="cause_in kube-apiserver" poll 300 "the API server on $node to be ready" is_ready "$2"
   approver_run
   kube_await_node "$node" "$3"
   spread_dns "$node"

@@ -20,14 +20,15 @@ learner_join() {
   local node=$1 url=$2
   learner_render
   # When this manifest exists, kubeadm has run its preflight checks and created the certificates.
-  poll 600 "kubeadm to write the manifests on $node" test -f "$MANIFESTS/kube-apiserver.yaml"
+  CAUSE="tail -n 1 $LOGS/join.log" \
+    poll 600 "kubeadm to write the manifests on $node" test -f "$MANIFESTS/kube-apiserver.yaml"
   images_copy "$(sed -n 's/^ *image: //p' "$LEARNER/etcd.yaml")" etcd "$WORK/etcd" 2>/dev/null || true
   etcd_refuse_lost_lock
   poll 120 "etcd to add $node as a learner" learner_add "$node" "$url"
   poll 60 "the etcd member list" learner_name_members "$node" "$url"
   learner_fill "$node"
   write_atomic "$LEARNER/etcd.yaml" "$MANIFESTS/etcd.yaml" 0600
-  poll 900 "$node to be promoted to a voting etcd member" learner_has_vote "$url"
+  CAUSE="cause_in etcd" poll 900 "$node to be promoted to a voting etcd member" learner_has_vote "$url"
 }
 
 # learner_render: renders the etcd manifest from the kubeadm-config ConfigMap, as `kubeadm join` would.
@@ -67,7 +68,7 @@ learner_fill() {
   env -u GOGC setpriv --pdeathsig TERM "$WORK/etcd" "${flags[@]}" \
     --listen-metrics-urls="$LEARNER_METRICS" >"$LEARNER/log" 2>&1 </dev/null &
   filling=$!
-  PAUSE=0.1 poll 900 "$1 to receive the etcd data" learner_is_filled "$filling"
+  CAUSE="tail -n 1 $LEARNER/log" PAUSE=0.1 poll 900 "$1 to receive the etcd data" learner_is_filled "$filling"
   kill "$filling" 2>/dev/null || true
   wait "$filling" || true
 }

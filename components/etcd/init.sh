@@ -33,7 +33,7 @@ main() {
   done <"$INPUT/members"
   begin "starting the first etcd member on $name"
   member_first_start new "${cluster#,}"
-  poll 60 "etcd on $name to respond on its peer port" member_list_at_peer "$name"
+  CAUSE="cause_in etcd" poll 60 "etcd on $name to respond on its peer port" member_list_at_peer "$name"
 }
 
 main "$@" </dev/null

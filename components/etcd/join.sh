@@ -93,7 +93,7 @@ add_learner() {
   fi
   cluster=$(etcd_initial_cluster "$name" "$(member_peer_url "$name")")
   member_first_start existing "$cluster"
-  poll 300 "$name to catch up and be promoted to a voting member" member_is_voter "$name"
+  CAUSE="cause_in etcd" poll 300 "$name to catch up and be promoted to a voting member" member_is_voter "$name"
   etcd_release
 }
 
@@ -142,7 +142,7 @@ main() {
     systemctl restart --no-block etcd
   fi
   etcd_use "$(etcd_urls),$(etcd_own_url)"
-  poll 180 "$name to be a healthy voting etcd member" member_is_voter "$name"
+  CAUSE="cause_in etcd" poll 180 "$name to be a healthy voting etcd member" member_is_voter "$name"
   member_keep_data
   say "$name is a healthy etcd member after $SECONDS s"
 }

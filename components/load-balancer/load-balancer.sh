@@ -62,7 +62,7 @@ main() {
       ;;
     *) fail "unknown load balancer kind: $kind" "haproxy or nginx" ;;
   esac
-  poll 30 "$kind to accept connections" service_listening 127.0.0.1 8405
+  CAUSE="cause_in $kind" poll 30 "$kind to accept connections" service_listening 127.0.0.1 8405
   if [ -n "$virtual_address" ]; then
     keepalived_run "$virtual_address" "$interface"
   else

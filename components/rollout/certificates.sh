@@ -57,7 +57,8 @@ certificates_renew() {
 }
 
 certificates_await() {
-  poll 150 "the API server on $1 to serve the installed certificate" certificates_served "$2"
+  CAUSE="cause_in kube-apiserver" \
+    poll 150 "the API server on $1 to serve the installed certificate" certificates_served "$2"
 }
 
 certificates_log() {

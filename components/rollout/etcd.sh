@@ -80,7 +80,7 @@ start() {
   # Reset the restart counter, so that has_settled counts only crashes with the new settings.
   systemctl reset-failed etcd 2>/dev/null || true
   systemctl restart --no-block etcd
-  poll 360 "$1 to be a healthy voting member again" has_settled "$1"
+  CAUSE="cause_in etcd" poll 360 "$1 to be a healthy voting member again" has_settled "$1"
   up_again "$1"
 }
 
@@ -97,7 +97,7 @@ roll_back() {
   rollback_restore_all
   systemctl daemon-reload
   systemctl restart --no-block etcd
-  poll 360 "$1 to be a healthy voting member with its previous settings" member_is_voter "$1"
+  CAUSE="cause_in etcd" poll 360 "$1 to be a healthy voting member with its previous settings" member_is_voter "$1"
   rollback_drop
   fail "etcd on $1 did not become healthy with the new settings: $log" "flags that etcd accepts" \
     "correct cluster.etcd; the member was rolled back and runs with its previous settings"
@@ -120,7 +120,7 @@ main() {
   # Skip the quota and quorum checks if an interrupted update left this etcd member down. The checks need a running
   # member, and restarting a member that is down cannot break quorum.
   if ! rollback_is_unverified || etcd_comes_up 60; then
-    poll 180 "etcd on $name to list its members" etcd_members
+    CAUSE="cause_in etcd" poll 180 "etcd on $name to list its members" etcd_members
     attempt quota_refuse_small "$MEMBER_UNIT" "$INPUT/etcd.service"
     [ "$attempted" = 0 ] || give_back
     id=$(etcd_member "$name" "$(member_peer_url "$name")" | cut -d'|' -f1)

@@ -122,6 +122,6 @@ kubelet_drop_stale_checkpoints() {
 # kubelet_await NODE: fails if the kubelet does not become healthy after a restart.
 kubelet_await() {
   kubelet_drop_stale_checkpoints
-  poll 120 "the kubelet on $1 to be healthy" kubelet_has_settled
+  CAUSE="cause_in kubelet" poll 120 "the kubelet on $1 to be healthy" kubelet_has_settled
   kubelet_is_healthy >/dev/null
 }

@@ -88,7 +88,8 @@ minor_version_undo() {
   static_pods_spare_again "$1"
   minor_version_restore "$1"
   for pod in $(minor_version_pods); do
-    poll 300 "$pod on $1 to be healthy with its previous settings" static_pods_is_healthy "$pod" "$2" ""
+    CAUSE="cause_in $pod" \
+      poll 300 "$pod on $1 to be healthy with its previous settings" static_pods_is_healthy "$pod" "$2" ""
   done
 }
 

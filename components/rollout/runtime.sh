@@ -59,6 +59,6 @@ runtime_undo() {
   rollback_restore $replaced
   software_restore
   containerd_restart
-  poll 60 "containerd on $1 to respond after the rollback" containerd_answers
+  CAUSE="cause_in containerd" poll 60 "containerd on $1 to respond after the rollback" containerd_answers
   kubelet_await "$1"
 }

@@ -55,7 +55,7 @@ static_pods_apply() {
     static_pods_change "$pod" "$1" "$2"
   done
   # An etcd restart also restarts the API server, even if the API server's manifest is unchanged.
-  poll 300 "the API server on $1 to be ready" kube_ready_at "$2"
+  CAUSE="cause_in kube-apiserver" poll 300 "the API server on $1 to be ready" kube_ready_at "$2"
 }
 
 # static_pods_changed: prints the pods that this rollout has changed.
@@ -87,7 +87,8 @@ static_pods_await() {
   echo "$4" >"$STATIC_PODS/$1.before"
   # A pod whose manifest was already in place may have restarted before, so count only new restarts.
   [ -n "$4" ] || starts=$(static_pods_starts "$1")
-  poll 360 "$1 on $2 to be healthy with its new manifest" static_pods_has_settled "$1" "$3" "$4" "$starts"
+  CAUSE="cause_in $1" \
+    poll 360 "$1 on $2 to be healthy with its new manifest" static_pods_has_settled "$1" "$3" "$4" "$starts"
   # If the pod is unhealthy, the subshell exits here. That releases the etcd lock, and the caller rolls back.
   static_pods_is_healthy "$1" "$3" "$4" >/dev/null
   [ "$1" = etcd ] || return 0
@@ -185,9 +186,10 @@ static_pods_undo() {
   for pod in "${!logs[@]}"; do static_pods_end "$pod"; done
   for pod in "${KUBE_PODS[@]}"; do rollback_restore "$MANIFESTS/$pod.yaml"; done
   for pod in "${!logs[@]}"; do
-    poll 300 "$pod on $1 to be healthy with its previous settings" static_pods_is_healthy "$pod" "$2" "${logs[$pod]}"
+    CAUSE="cause_in $pod" \
+      poll 300 "$pod on $1 to be healthy with its previous settings" static_pods_is_healthy "$pod" "$2" "${logs[$pod]}"
   done
-  poll 300 "the API server on $1 to be ready" kube_ready_at "$2"
+  CAUSE="cause_in kube-apiserver" poll 300 "the API server on $1 to be ready" kube_ready_at "$2"
 }
 
 # static_pods_logs POD: prints the pod's newest log directory, which is different for each version of the manifest.
@@ -232,7 +234,7 @@ static_pods_show() {
     [ "$SECONDS" -lt "$end" ] || { systemctl restart kubelet && break; }
     sleep 0.5
   done
-  poll 300 "the API to show the updated static pods of $1" static_pods_are_shown "$1"
+  CAUSE="cause_in kubelet" poll 300 "the API to show the updated static pods of $1" static_pods_are_shown "$1"
 }
 
 # static_pods_are_shown NODE: compares each mirror pod's config hash with the hash in the name of its log directory.

@@ -64,8 +64,8 @@ upgrade_revert() {
 # upgrade_end NODE: waits until the Node reports the installed kubelet version, and uncordons it. If the version has
 # changed, it also waits until the Node is Ready, even with `cni: none`.
 upgrade_end() {
-  poll 120 "the Node $1 to report the installed kubelet version" upgrade_is_known "$1"
-  [ ! -f "$UPGRADE_HERE" ] || poll 300 "node $1 to be Ready" kube_node_ready "$1"
+  CAUSE="cause_in kubelet" poll 120 "the Node $1 to report the installed kubelet version" upgrade_is_known "$1"
+  [ ! -f "$UPGRADE_HERE" ] || CAUSE="cause_in kubelet" poll 300 "node $1 to be Ready" kube_node_ready "$1"
   upgrade_uncordon "$1"
 }
 

@@ -57,6 +57,8 @@ load() {
   done
 }
 
+load shell/cause
+
 # say TEXT…: prints a progress line. A closed standard error is not a failure. The text may include output from other
 # machines, so the control characters that could manipulate a terminal are removed.
 say() {
@@ -88,22 +90,24 @@ fail() {
   exit 1
 }
 
-# poll LIMIT WHAT COMMAND…: retries COMMAND until it succeeds, for LIMIT seconds or until the step's deadline. WHAT
-# completes the phrase "waiting for …". Prints WHAT and the last output of COMMAND after 10 s, then every 30 s, and in
-# the error on timeout.
+# [CAUSE=COMMAND] poll LIMIT WHAT COMMAND…: retries COMMAND until it succeeds, for LIMIT seconds or until the step's
+# deadline. WHAT completes the phrase "waiting for …". Prints WHAT and the last output of COMMAND after 10 s, then every
+# 30 s, and in the error on timeout. At those times it also looks for the cause, and stops if that is permanent
+# (cause.sh). Set CAUSE unless the output of COMMAND explains its failure.
 poll() {
-  local limit=$1 what=$2 begun=$SECONDS end now pause=0.1 tell=$((SECONDS + 10))
+  local limit=$1 what=$2 begun=$SECONDS end now cause pause=0.1 tell=$((SECONDS + 10))
   shift 2
   doing="waiting for $what" seen=""
   end=$((SECONDS + limit))
   [ "$end" -le "$DEADLINE" ] || end=$DEADLINE
   until now=$("$@" 2>&1); do
     seen=$now
-    if [ "$SECONDS" -ge "$end" ]; then
-      fail "waited $((SECONDS - begun)) s for $what${seen:+; last seen: $(last_seen 3)}"
-    elif [ "$SECONDS" -ge "$tell" ]; then
+    if [ "$SECONDS" -ge "$end" ] || [ "$SECONDS" -ge "$tell" ]; then
+      cause=$(cause_find "$seen") ||
+        fail "stopped waiting for $what, because the error is permanent${seen:+; last seen: $(last_seen 3)}$cause"
+      [ "$SECONDS" -lt "$end" ] || fail "waited $((SECONDS - begun)) s for $what${seen:+; last seen: $(last_seen 3)}$cause"
       [ -z "$abort_check" ] || ! "$abort_check" || exit 1
-      say "still waiting for $what${seen:+; last seen: $(last_seen 1)}"
+      say "still waiting for $what${seen:+; last seen: $(last_seen 1)}$cause"
       tell=$((SECONDS + 30))
     fi
     sleep "$pause"

@@ -125,7 +125,9 @@ YAML
 renewal_restart_clients() {
   local pod pods=(kube-controller-manager kube-scheduler)
   pods_signal TERM "${pods[@]}"
-  for pod in "${pods[@]}"; do poll 330 "$pod on $(hostname) to restart" pods_is_healthy "$pod"; done
+  for pod in "${pods[@]}"; do
+    CAUSE="cause_in $pod" poll 330 "$pod on $(hostname) to restart" pods_is_healthy "$pod"
+  done
 }
 
 # renewal_identity USER GROUP: prints a new client certificate and its private key.

@@ -15,7 +15,7 @@ etcd_hold() {
       --cert="$ETCD_PKI/healthcheck-client.crt" --key="$ETCD_PKI/healthcheck-client.key" --dial-timeout=3s \
       lock --ttl=30 kubeadm-ha/etcd >"$ETCD_HELD" 2>"$ETCD_HELD.log" </dev/null &
     ETCD_HOLDER=$!
-    poll "$1" "another machine to release the etcd lock" etcd_hold_settled
+    CAUSE="tail -n 1 $ETCD_HELD.log" poll "$1" "another machine to release the etcd lock" etcd_hold_settled
     [ ! -s "$ETCD_HELD" ] || return 0
   done
   fail "cannot acquire the etcd lock after $attempt attempts: $(tail -n 1 "$ETCD_HELD.log")" \

@@ -69,7 +69,8 @@ addons_publish() {
   [ -z "$(addons_image kube-proxy)" ] || addons_publish_proxy
   addons_dns_is_current || {
     addons_phase coredns
-    poll 300 "the CoreDNS rollout to finish" kube -n kube-system rollout status deployment/coredns --timeout=5s
+    CAUSE="explain_pods kube-system -l k8s-app=kube-dns" \
+      poll 300 "the CoreDNS rollout to finish" kube -n kube-system rollout status deployment/coredns --timeout=5s
   }
 }
 
@@ -103,7 +104,8 @@ addons_publish_proxy() {
     [[ $settings > $(addons_proxy_began) ]] || return 0
     kube_retry -n kube-system rollout restart daemonset/kube-proxy
   fi
-  poll 300 "kube-proxy to run on every node" addons_rolled_out kube-system kube-proxy
+  CAUSE="explain_pods kube-system -l k8s-app=kube-proxy" \
+    poll 300 "kube-proxy to run on every node" addons_rolled_out kube-system kube-proxy
 }
 
 # addons_rolled_out NAMESPACE DAEMONSET: succeeds if the updated pods run on every node, or on more than 10 nodes, which

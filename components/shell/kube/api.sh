@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Helpers for calling the Kubernetes API from this machine, and for waiting until a node is ready. Sourced, never run.
-load shell/kube/expiry shell/host/ca
+load shell/kube/explain shell/kube/expiry shell/host/ca
 
 # kubeadm's static pods.
 KUBE_PODS=(etcd kube-apiserver kube-controller-manager kube-scheduler)
@@ -160,12 +160,13 @@ kube_register() {
 kube_await_node() {
   local node=$1 namespaces=$2 namespace
   [ -n "$namespaces" ] || return 0
-  poll 300 "node $node to be Ready" kube_node_ready "$node"
+  CAUSE="cause_in kubelet" poll 300 "node $node to be Ready" kube_node_ready "$node"
   [ "$namespaces" != NodeOnly ] || namespaces=""
   for namespace in ${namespaces//,/ }; do
-    poll 300 "the $namespace pods on $node to be ready" kube_pods_ready "$node" "$namespace"
+    CAUSE="explain_pods $namespace --field-selector=spec.nodeName=$node" \
+      poll 300 "the $namespace pods on $node to be ready" kube_pods_ready "$node" "$namespace"
   done
   ! grep -q '^serverTLSBootstrap: true' /var/lib/kubelet/config.yaml ||
-    poll 300 "the kubelet on $node to receive its serving certificate" \
+    CAUSE="explain_serving_certificate $node" poll 300 "the kubelet on $node to receive its serving certificate" \
       test -s /var/lib/kubelet/pki/kubelet-server-current.pem
 }

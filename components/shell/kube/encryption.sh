@@ -159,7 +159,8 @@ encryption_read_new() {
       "put the new key directly before the current write key"
   write_if_changed "$ENCRYPTION_BEFORE" "$ENCRYPTION_FILE" 0600 || true
   begin "waiting for the API server on $1 to load the key $first"
-  PAUSE=3 poll 200 "the API server on $1 to load the key $first" encryption_loaded "$2" \
+  CAUSE="cause_in kube-apiserver" \
+    PAUSE=3 poll 200 "the API server on $1 to load the key $first" encryption_loaded "$2" \
     "$(encryption_sum "$ENCRYPTION_BEFORE")"
 }
 

@@ -24,15 +24,20 @@ health_use_own_credentials() {
 # health_await NAME SECONDS: waits up to SECONDS for each component.
 health_await() {
   local service pod
-  for service in $(health_services); do poll "$2" "$service on $1 to run" systemctl is-active "$service"; done
-  [ -z "$(pods_data)" ] || poll "$2" "etcd on $1 to be healthy" etcd_is_healthy "$(etcd_own_url)"
+  for service in $(health_services); do
+    CAUSE="cause_in $service" poll "$2" "$service on $1 to run" systemctl is-active "$service"
+  done
+  [ -z "$(pods_data)" ] || CAUSE="cause_in etcd" poll "$2" "etcd on $1 to be healthy" etcd_is_healthy "$(etcd_own_url)"
   if health_is_control_plane; then
-    poll "$2" "the API server on $1 to be ready" pods_api_ready
-    for pod in kube-controller-manager kube-scheduler; do poll "$2" "$pod on $1 to be healthy" pods_is_healthy "$pod"; done
+    CAUSE="cause_in kube-apiserver" poll "$2" "the API server on $1 to be ready" pods_api_ready
+    for pod in kube-controller-manager kube-scheduler; do
+      CAUSE="cause_in $pod" poll "$2" "$pod on $1 to be healthy" pods_is_healthy "$pod"
+    done
   fi
-  [[ ! $(health_services) =~ haproxy|nginx ]] || poll "$2" "the load balancer on $1 to reach an API server" \
+  [[ ! $(health_services) =~ haproxy|nginx ]] ||
+    CAUSE="cause_in ${BASH_REMATCH[0]}" poll "$2" "the load balancer on $1 to reach an API server" \
     curl -q -fsSk -o /dev/null --max-time 5 https://127.0.0.1:8405/readyz
-  [ ! -f "$NODE_MARKER" ] || poll "$2" "node $1 to be Ready" health_node_is_ready "$1"
+  [ ! -f "$NODE_MARKER" ] || CAUSE="cause_in kubelet" poll "$2" "node $1 to be Ready" health_node_is_ready "$1"
 }
 
 # health_node_is_ready NODE: succeeds if the running kubelet has reported the Node as Ready. The status from before a

@@ -45,7 +45,9 @@ pods_signal() {
     pid=$(ss -Hltnp "sport = :$(pods_port "$pod")" | sed -n "s/.*\"${pod:0:15}\",pid=\([0-9]*\).*/\1/p" | sort -u)
     [ -z "$pid" ] || ! kill "-$1" "$pid" 2>/dev/null || pids+=("$pid")
   done
-  for pid in "${pids[@]}"; do poll 90 "process $pid on $(hostname) to exit" test ! -e "/proc/$pid"; done
+  for pid in "${pids[@]}"; do
+    CAUSE="grep -E ^(Name|State): /proc/$pid/status" poll 90 "process $pid on $(hostname) to exit" test ! -e "/proc/$pid"
+  done
 }
 
 pods_port() {
@@ -67,7 +69,7 @@ pods_stop() {
     [ ! -f "$MANIFESTS/$pod.yaml" ] || mv "$MANIFESTS/$pod.yaml" "$PODS_STOPPED/$pod.yaml"
   done
   for pod; do
-    poll 120 "$pod on $(hostname) to stop" pods_ended "$pod"
+    CAUSE="cause_in kubelet" poll 120 "$pod on $(hostname) to stop" pods_ended "$pod"
   done
 }
 
@@ -94,5 +96,5 @@ pods_stop_etcd() {
 pods_start_etcd() {
   [ -n "$(pods_data)" ] || return 0
   if [ -f "$MEMBER_UNIT" ]; then systemctl start --no-block etcd; else pods_start etcd; fi
-  poll 180 "etcd on $(hostname) to be healthy" etcd_is_healthy "$(etcd_own_url)"
+  CAUSE="cause_in etcd" poll 180 "etcd on $(hostname) to be healthy" etcd_is_healthy "$(etcd_own_url)"
 }

@@ -93,7 +93,7 @@ containerd_start() {
   begin "starting containerd"
   mkdir -p "$MANIFESTS"
   containerd_restart
-  poll 60 "containerd to respond" containerd_answers
+  CAUSE="cause_in containerd" poll 60 "containerd to respond" containerd_answers
   mkdir -p "$STATE"
   echo "$1" >"$CONTAINERD_STARTED"
 }

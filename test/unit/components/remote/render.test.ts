@@ -4,11 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { renderStep } from "../../../../components/remote/render";
+import { shellSources } from "../../../../components/remote/sources";
 import { fingerprint, registerGuessableSecret, secretFingerprint } from "../../../../components/util/fingerprint";
 import { quote } from "../../../../components/util/shell-words";
 import { shell } from "../../../support/shell/shell";
-
-const library = join(__dirname, "../../../../components/shell/load.sh");
 
 const bash = (lines: string, env: Record<string, string> = {}) => shell(lines, { env });
 
@@ -125,7 +124,7 @@ describe("a rendered step", () => {
   const text = (script: string, input: Record<string, string>) =>
     renderStep({
       script: "test/step.sh",
-      sources: { "shell/load.sh": readFileSync(library, "utf8"), "test/step.sh": script },
+      sources: { ...shellSources("shell/load.sh"), "test/step.sh": script },
       input,
       deadline: 30,
     });

@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Explains why a wait does not finish, for `poll`. Sourced, never run.
+#
+# $CAUSE is a command with arguments, such as `cause_in kubelet`. It prints the cause, and returns CAUSE_PERMANENT if
+# waiting cannot help.
+
+CAUSE_PERMANENT=78
+# Errors of any command that a retry cannot fix: a missing binary, and an object that the API server finds invalid.
+CAUSE_FINAL_ERRORS=': command not found|" is invalid: '
+
+# cause_find OUTPUT: prints "; " and the result of $CAUSE, if there is a result. Fails if the cause is permanent, or if
+# OUTPUT of the retried command has a permanent error.
+cause_find() {
+  local text status=0
+  text=$(${CAUSE:-true} 2>/dev/null </dev/null) || status=$?
+  [ -z "$text" ] || echo "; ${text:0:500}"
+  [ "$status" != "$CAUSE_PERMANENT" ] && [[ ! $1 =~ $CAUSE_FINAL_ERRORS ]]
+}
+
+# cause_in NAME: prints the last error of a static pod or a systemd service on this machine. The cause is permanent if
+# systemd has stopped restarting the service.
+cause_in() {
+  local log
+  if [ ! -f "$MANIFESTS/$1.yaml" ]; then
+    journalctl --quiet --boot --output=cat --lines=30 "_SYSTEMD_UNIT=$1.service" | cause_last_error "$1"
+    ! systemctl is-failed --quiet "$1" || return "$CAUSE_PERMANENT"
+    return 0
+  fi
+  # shellcheck disable=SC2012  # the kubelet creates these names
+  log=$(ls -t /var/log/pods/kube-system_"$1"-*/"$1"/*.log | sed -n 1p) || true
+  # If the pod has not started with this manifest, the kubelet has the reason, such as a missing image.
+  if [ "$log" -nt "$MANIFESTS/$1.yaml" ]; then
+    tail -n 30 "$log" | cut -d' ' -f4- | cause_last_error "$1"
+  else
+    cause_in kubelet
+  fi
+}
+
+# cause_last_error NAME: prints the last error in the log on standard input, or else the last line.
+cause_last_error() {
+  awk -v name="$1" 'NF { last = $0 } /^[EF][0-9]+ / || tolower($0) ~ /error|fatal|fail|alert|emerg/ { error = $0 }
+    END { if (last != "") print name " logged: " (error != "" ? error : last) }'
+}

@@ -1,0 +1,3 @@
+import { followsReadme } from "./readme/suite";
+
+followsReadme("readme", { login: "key file" });

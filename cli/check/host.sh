@@ -85,7 +85,8 @@ host_disk() {
     [ "$free" -ge 5120 ] ||
       host_advise "$mount on $(hostname) has $free MiB free" "at least 5 GiB for images, logs and etcd" \
         "enlarge the file system, or delete unused files"
-  done < <(for path in "${paths[@]}"; do df -Pm "$(host_existing "$path")" | awk 'NR > 1 { print $4, $6 }'; done | sort -uk2)
+  done < <(for path in "${paths[@]}"; do df -Pk "$(host_existing "$path")" | tail -n +2; done |
+    awk '!known[$6]++ { print int($4 / 1024), $6 }')
 }
 
 # Measures synchronous writes of the size of an etcd log entry. https://etcd.io/docs/v3.6/op-guide/hardware/#disks
@@ -97,9 +98,9 @@ host_fsync() {
   # Delete the open file at once, so that it does not remain if this script is killed.
   exec 8>"$file"
   rm "$file"
-  begun=$(date +%s%3N)
+  begun=$(date +%s%N)
   timeout 4 dd if=/dev/zero of=/dev/fd/8 bs=2300 count="$writes" oflag=dsync status=none || [ $? = 124 ]
-  milliseconds=$((($(date +%s%3N) - begun) / writes))
+  milliseconds=$((($(date +%s%N) - begun) / 1000000 / writes))
   [ "$milliseconds" -lt 10 ] ||
     host_advise "a synchronous write to $directory on $(hostname) takes at least $milliseconds ms on average" \
       "less than 10 ms, because slow writes cause etcd leader elections" "put etcd.dataDir on an SSD that is not shared"

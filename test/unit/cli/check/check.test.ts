@@ -78,9 +78,9 @@ describe("the checks on a machine", () => {
   });
 
   test("warn once about a small disk", () => {
-    expect(check("host_disk", { df: "echo; echo /dev/sda 9000 8000 1000 90% /" })).toEqual([
-      expect.stringMatching(/^warning: \/ .* 1000 MiB/),
-    ]);
+    expect(
+      check("host_disk", { df: "[ $1 = -Pk ] || exit 1; echo; echo /dev/sda 9216000 8192000 1024000 90% /" }),
+    ).toEqual([expect.stringMatching(/^warning: \/ .* 1000 MiB/)]);
   });
 
   test.each([
@@ -88,7 +88,7 @@ describe("the checks on a machine", () => {
     [2500, [expect.stringMatching(/^warning: .* 25 ms/)]],
   ])("rate 100 synchronous writes in %i ms", (time, expected) => {
     expect(
-      check("host_fsync", { dd: `echo ${time} >$there/now`, date: "cat $there/now 2>/dev/null || echo 0" }),
+      check("host_fsync", { dd: `echo ${time * 1e6} >$there/now`, date: "cat $there/now 2>/dev/null || echo 0" }),
     ).toEqual(expected);
   });
 });

@@ -31,7 +31,7 @@ apt_update_all() {
 
 # Completes an interrupted dpkg run.
 apt_repair() {
-  [ -z "$(dpkg --audit)" ] || packages_unlocked dpkg --configure -a ||
+  [ -z "$(dpkg --audit)" ] || packages_unlocked dpkg --force-confold --configure -a ||
     fail "packages on $(hostname) are partly installed, and 'dpkg --configure -a' failed"
 }
 

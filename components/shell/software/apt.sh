@@ -154,7 +154,7 @@ software_apt_release() {
 # software_apt_install_containerd PACKAGE VERSION: VERSION may be a version prefix, or empty.
 software_apt_install_containerd() {
   local found
-  [ "$1" = containerd.io ] || apt_update_all
+  apt_update_all
   found=$(software_apt_newest "$1" "$2")
   software_apt_install "$1=$found"
 }
@@ -162,6 +162,8 @@ software_apt_install_containerd() {
 # software_apt_install_kubernetes VERSION
 software_apt_install_kubernetes() {
   local package found wanted=()
+  # The kubelet depends on packages of the distribution, such as iptables.
+  apt_update_all
   for package in kubeadm kubelet kubectl; do
     found=$(software_apt_newest "$package" "$1")
     wanted+=("$package=$found")

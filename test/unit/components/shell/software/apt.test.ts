@@ -88,3 +88,19 @@ test("reports whether the package or only the requested version is unavailable",
   expect(newest("exit 0")).toMatch(/expected: .*repository .*kubeadm\n/);
   expect(newest('echo " kubeadm | 1.36.2-1.1 | https://x  Packages"')).toMatch(/expected: .* 1\.36\.2-1\.1\n/);
 });
+
+test.each(["containerd containerd.io 1.36", "kubernetes 1.36.2"])(
+  "installs %s with empty package lists and an interrupted dpkg",
+  (what) => {
+    const { status, stderr } = shell(`PACKAGES=apt; software_apt_install_${what}`, {
+      libraries: ["shell/software/packages"],
+      programs: {
+        "apt-get": 'if [[ $* == *" update" ]]; then touch $there/lists; else [ -e $there/lists ]; fi',
+        "apt-cache": 'echo "$2 | 1.36.2-1.1 | https://x Packages"',
+        "apt-mark": "",
+        dpkg: "if [ $1 = --audit ]; then echo unconfigured; else [[ $* == *--force-confold* ]]; fi",
+      },
+    });
+    expect(status, stderr).toBe(0);
+  },
+);

@@ -11,7 +11,8 @@ set -euo pipefail
 . "$(dirname "$0")/../../shell/load.sh"
 load cli/check/host cli/check/network cli/check/sources host/preflight
 
-CHECKS=(host_{identity,role,system,kernel,modules,swap,selinux,clock,disk,fsync} "${PREFLIGHT_CHECKS[@]/#/preflight_}"
+CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,fsync}
+  "${PREFLIGHT_CHECKS[@]/#/preflight_}"
   network_{cidrs,cni,dns,reachability,balancer,virtual_ip} sources_{software,kubernetes_repository,docker_repository}
   sources_registries)
 # The time limit for each check, in seconds.

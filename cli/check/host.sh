@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Checks the operating system and the disks for `kubeadm-ha check`. Sourced, never run.
-# Input: the same as for host/prepare.sh; kubeadm.yaml; etcd-directory, if the machine will run etcd.
+# Input: the same as for host/prepare.sh; kubeadm.yaml; etcd-directory, if the machine will run etcd; etcd-way, the
+# install mode of an external etcd; approver, if the machine will approve kubelet certificates.
 load host/preflight host/kernel host/swap host/selinux shell/host/boot shell/host/clock shell/kube/node
-load shell/software/install
+load shell/software/install shell/host/tools
 
 HOST_ROLE=$(cat "$INPUT/role")
 
@@ -40,6 +41,22 @@ host_role() {
 host_system() {
   FIX="use a distribution with systemd, and install iproute2" require_programs systemctl ip ss
   [ "$HOST_ROLE" = load-balancer ] || preflight_system
+}
+
+host_tools() {
+  local role=$HOST_ROLE way=packages
+  preflight_is_new || return 0
+  ! host_is_node || role=node way=$INSTALL_MODE
+  [ "$role" != etcd ] || way=$(cat "$INPUT/etcd-way")
+  if tools_can_install "$way"; then
+    [ "$way" = packages ] || [ -z "$(tools_missing "$role" "$way")" ] ||
+      host_advise "not installed on $(hostname): $(tools_missing "$role" "$way" | xargs)" \
+        "the tools in docs/hosts.md#system-tools" \
+        "if the machine is air-gapped, install these tools; otherwise 'pulumi up' installs them"
+    return
+  fi
+  [ ! -f "$INPUT/approver" ] || TOOLS_REQUIRED+=(openssl)
+  tools_report "$role" "$way"
 }
 
 host_kernel() {

@@ -5,6 +5,7 @@ import { etcdRequirements, nodeRequirements } from "../../components/cluster/req
 import { isColocated } from "../../components/cluster/validation/plan";
 import { type HostRequirements, hostFiles, preflightFiles } from "../../components/host/host";
 import { InstallMode } from "../../components/host/options";
+import { etcdInstallArgs } from "../../components/host/software";
 import { softwareFiles } from "../../components/host/software-files";
 import { kubeProxyDocuments, networking } from "../../components/kubeadm/cluster-configuration";
 import { documents } from "../../components/kubeadm/configuration";
@@ -64,6 +65,8 @@ export function inputOf({ machines, options }: Target): (machine: TargetMachine)
       ...{ ...common, name, role, address },
       ...preflightFiles(own, { ...requirements[role], vrrpAddresses }),
       ...(members.includes(machine) && { "etcd-directory": options.etcd?.dataDir ?? defaultDataDir }),
+      ...(role === "etcd" && { "etcd-way": etcdInstallArgs(install)[0] }),
+      ...(role === "control-plane" && options.security?.kubeletServingCertificates !== false && { approver: "" }),
       ...(isBalancer && balancerFiles(machine, balancers, options)),
       targets: machines
         .filter((other) => other !== machine)

@@ -45,8 +45,15 @@ sources_docker_repository() {
 
 # sources_key NAME URL FINGERPRINT FILE: checks a repository through its signing key.
 sources_key() {
-  local error
-  error=$(proxied curl -fsSL --max-time 5 -o /dev/null "$2" 2>&1) ||
+  local error status=0
+  error=$(proxied curl -fsSL --max-time 5 -o /dev/null "$2" 2>&1) || status=$?
+  # With these two statuses, curl has reached the server but cannot verify its certificate.
+  if [[ $status =~ ^(60|77)$ ]] && ! tools_has ca-certificates; then
+    host_advise "the signing key of $1 was not checked, because $(hostname) has no CA certificates" \
+      "the package ca-certificates" "install ca-certificates to check the key now; otherwise 'pulumi up' installs it"
+    return
+  fi
+  [ "$status" = 0 ] ||
     fail "cannot download the signing key of $1 from $2: $error" "a reachable repository" \
       "check that $(hostname) can reach this URL; if it needs a proxy, set install.proxy"
   use_work

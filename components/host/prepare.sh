@@ -5,7 +5,7 @@
 #   prepare.sh node|etcd WAY
 #
 # WAY is the install mode. With `packages` and `archive`, a missing time synchronization service is installed. With
-# `preinstalled`, swap is checked but not disabled.
+# `preinstalled`, swap and the system tools are only checked.
 # Input, each only if configured: proxy.env; no-time-sync; keep-swap; swap-in-containers; selinux (`refuse` fails if
 # SELinux is enforcing, `permit` sets it to permissive); looks-up (a DNS name that the machine must resolve); ipv6 (the
 # node has an IPv6 address). preflight.sh lists the input for the checks of a new machine.
@@ -18,7 +18,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/boot shell/host/clock shell/host/instance shell/host/packages host/preflight host/swap
-load host/kernel host/selinux host/resolver shell/host/baseline
+load host/kernel host/selinux host/resolver shell/host/baseline shell/host/tools
 
 main() {
   local role=$1 way=$2 check
@@ -36,6 +36,7 @@ main() {
     packages | archive) clock_await packages_install_clock ;;
     *) clock_await "" ;;
   esac
+  [ -e "$NODE_MARKER" ] || [ -e "$STATE/etcd" ] || tools_ensure "$role" "$way"
   [ "$role" != node ] || kernel_settings "$way"
   baseline_record kernel
   instance_note

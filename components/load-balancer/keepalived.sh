@@ -7,9 +7,8 @@ keepalived_former=()
 
 # keepalived_run VIRTUAL-ADDRESS [INTERFACE]: configures and starts keepalived.
 keepalived_run() {
-  local virtual_address=$1 interface own program
-  # Install only what is missing: on Amazon Linux, the curl package conflicts with the preinstalled curl.
-  for program in keepalived curl; do command -v "$program" >/dev/null || packages_install "$program"; done
+  local virtual_address=$1 interface own
+  command -v keepalived >/dev/null || packages_install keepalived
   interface=$(keepalived_interface "$virtual_address" "${2:-}")
   own=$(keepalived_own_interface)
   keepalived_refuse_taken "$virtual_address" "$interface" "$own"

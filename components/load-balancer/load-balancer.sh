@@ -18,6 +18,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/original-files shell/host/boot shell/host/clock shell/host/firewall shell/host/instance shell/host/baseline
 load load-balancer/haproxy load-balancer/nginx load-balancer/keepalived load-balancer/ports shell/kube/node
+load shell/host/tools
 
 # Removes the IPv6 listeners from the configuration if the kernel has no IPv6.
 without_ipv6() {
@@ -48,6 +49,7 @@ main() {
   boot_await
   # The health checks verify certificates, which are not yet valid if this machine's clock is behind.
   clock_await packages_install_clock
+  tools_ensure load-balancer packages
   without_ipv6
   case $kind in
     haproxy)

@@ -4,7 +4,8 @@
 load shell/host/boot
 
 clock_synchronised() {
-  timedatectl show --property=NTPSynchronized
+  # timedatectl needs D-Bus, which a minimal image lacks. systemd-timesyncd also reports its success with a file.
+  if ! timedatectl show --property=NTPSynchronized && [ -e /run/systemd/timesync/synchronized ]; then return 0; fi
   [ "$(timedatectl show --property=NTPSynchronized --value)" = yes ] && return
   # timedatectl reads a kernel flag, which chrony sets only if it is allowed to set the hardware clock.
   command -v chronyc >/dev/null && chronyc -n tracking | grep 'Leap status' | grep -q Normal

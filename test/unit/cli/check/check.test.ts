@@ -53,8 +53,8 @@ describe("the checks on a machine", () => {
   const install = { mode: "packages", registryMirrors: { "ghcr.io": "https://mirror.example.com" } };
   const target = targetOfConfig(checkConfig({ ...staticConfig, cluster: { ...staticConfig.cluster, install } }));
   const files = Object.entries(inputOf(target)(target.machines[0])).map(([name, text]) => [name, `${text}\n`]);
-  function check(name: string, programs: Record<string, string>) {
-    const { status, stdout } = shell(`${name} 2>&1`, {
+  function check(name: string, programs: Record<string, string>, setup = "") {
+    const { status, stdout } = shell(`${setup}\n${name} 2>&1`, {
       libraries: ["cli/check/sources"],
       input: Object.fromEntries(files),
       programs: { "apt-get": "", ...programs },
@@ -75,6 +75,23 @@ describe("the checks on a machine", () => {
 
   test("report an unreachable registry, unless its mirror responds", () => {
     expect(check("sources_registries", { curl })).toEqual([expect.stringMatching(/^error: .*registry\.k8s\.io/)]);
+  });
+
+  test("only warn about a repository that cannot be verified before ca-certificates is installed", () => {
+    const found = (has: boolean) =>
+      check("sources_kubernetes_repository", { curl: "exit 77" }, `tools_has() { ${has}; }`).join();
+    expect(found(false)).toMatch(/^warning: .*no CA certificates$/);
+    expect(found(true)).toMatch(/^error: /);
+  });
+
+  test.each([
+    ["packages", /^$/],
+    ["bundle", /^warning: .*openssl$/],
+    ["preinstalled", /^error: .*openssl$/],
+  ])("rate a missing openssl in %s mode", (mode, expected) => {
+    expect(check("host_tools", {}, `INSTALL_MODE=${mode}; tools_has() { [ $1 != openssl ]; }`).join()).toMatch(
+      expected,
+    );
   });
 
   test("warn once about a small disk", () => {

@@ -16,7 +16,7 @@ CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,
   network_{cidrs,cni,dns,reachability,balancer,virtual_ip} sources_{software,kubernetes_repository,docker_repository}
   sources_registries)
 # The time limit for each check, in seconds.
-LIMIT=8
+LIMIT=20
 
 main() {
   local check status

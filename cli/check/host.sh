@@ -64,8 +64,28 @@ host_kernel() {
 }
 
 host_modules() {
-  [ -e /proc/sys/net/bridge ] || modprobe --dry-run br_netfilter 2>/dev/null ||
-    kernel_installs_modules "$INSTALL_MODE" || kernel_refuse_missing_module
+  local kernel
+  host_is_node || return 0
+  # `pulumi up` installs kmod first.
+  if ! tools_has modprobe && ! boot_in_container && tools_can_install "$INSTALL_MODE"; then return; fi
+  if kernel_installs_modules "$INSTALL_MODE"; then
+    for kernel in $(kernel_incomplete); do kernel_is_superseded "$kernel" || host_modules_package "$kernel"; done
+    [[ $(kernel_incomplete) != *"$(uname -r)"* ]] || return 0
+  fi
+  [ -e /proc/sys/net/bridge ] || modprobe --dry-run br_netfilter 2>/dev/null || kernel_refuse_missing_module
+}
+
+# host_modules_package KERNEL: fails if no repository has the kernel's modules. All calls together take at most 15 s.
+host_modules_package() {
+  local found package=kernel-modules-extra-$1
+  use_work
+  if [ "$SECONDS" -lt 15 ] && found=$(proxied timeout -k 1 $((15 - SECONDS)) dnf -q --setopt={cachedir,logdir}="$WORK" \
+    '--setopt=*.skip_if_unavailable=0' repoquery "$package" 2>/dev/null); then
+    [[ $found == *kernel-modules-extra* ]] || kernel_refuse_package "$1"
+  else
+    host_advise "$(hostname) needs $package, and its repositories could not be searched" \
+      "a repository with this package, because 'pulumi up' installs it" "run 'dnf install $package' on that machine"
+  fi
 }
 
 host_swap() {

@@ -15,7 +15,7 @@ export interface CheckReport {
 }
 
 /** The time limit for one machine in seconds, including the time to connect. */
-const limit = 12;
+const limit = 25;
 
 export async function checkMachines(target: Target): Promise<CheckReport> {
   const { machines, mask } = target;

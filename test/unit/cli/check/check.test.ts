@@ -94,6 +94,15 @@ describe("the checks on a machine", () => {
     );
   });
 
+  test.each([
+    ["available", "echo kernel-modules-extra-0:6.12.0", /^$/],
+    ["unavailable", "", /^error: .*kernel-modules-extra-6.12.0$/],
+    ["in an unreachable repository", "exit 1", /^warning: .*kernel-modules-extra-6.12.0/],
+  ])("rate missing kernel modules that are %s", (_, dnf, expected) => {
+    const programs = { dnf, rpm: "echo 6.12.0", uname: "echo 6.12.0", modinfo: "exit 1", modprobe: "exit 1" };
+    expect(check("host_modules", { ...programs, "systemd-detect-virt": "exit 1" }).join()).toMatch(expected);
+  });
+
   test("warn once about a small disk", () => {
     expect(
       check("host_disk", { df: "[ $1 = -Pk ] || exit 1; echo; echo /dev/sda 9216000 8192000 1024000 90% /" }),

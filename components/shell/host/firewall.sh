@@ -45,18 +45,19 @@ firewall_refuse() {
 network is not private, restrict them to the cluster's machines and API clients.$(printf '\n    %s' "${@:3}")"
 }
 
-# firewall_check_firewalld PORTS CIDRS
+# firewall_check_firewalld PORTS CIDRS: firewall-cmd is slow to start, so it is never called per port or per CIDR.
 firewall_check_firewalld() {
-  local zone port cidr blocked="" commands=()
+  local zone port cidr rejected blocked="" commands=()
   zone=$(firewall_zone)
   [ "$(firewall-cmd --permanent --zone="$zone" --get-target)" != ACCEPT ] || return 0
-  for port in $1; do
-    ! firewall_firewalld_may_open "$zone" "$port" "$2" || continue
+  for port in $(firewall_firewalld_closed "$zone" "$1" "$2"); do
     blocked+="port $port, " commands+=("firewall-cmd --permanent --zone=$zone --add-port=$port")
   done
+  # Check firewalld's permanent configuration too, because it applies after a reboot.
+  rejected=$(firewall_firewalld_rejected "$2")
+  [ "$rejected" = "$2" ] || rejected+=" $(firewall_firewalld_rejected "$2" --permanent)"
   for cidr in $2; do
-    # Check firewalld's permanent configuration too, because it applies after a reboot.
-    ! { firewall_firewalld_may_forward "$cidr" && firewall_firewalld_may_forward "$cidr" --permanent; } || continue
+    [[ " $rejected " == *" $cidr "* ]] || continue
     blocked+="pod traffic ($cidr), " commands+=("firewall-cmd --permanent --zone=trusted --add-source=$cidr")
   done
   [ -z "$blocked" ] || firewall_refuse firewalld "$blocked" "${commands[@]}" "firewall-cmd --reload"
@@ -75,13 +76,21 @@ firewall_zone() {
   firewall-cmd --get-zone-of-interface="$link" 2>/dev/null || firewall-cmd --get-default-zone
 }
 
-# firewall_firewalld_may_open ZONE PORT CIDRS: fails only if nothing in the firewalld configuration could open the port.
-firewall_firewalld_may_open() {
-  ! firewall-cmd --quiet --zone="$1" --query-port="$2" || return 0
-  # Search the kernel's rules too, because --query-port misses ports that a firewalld service opens, such as
+# firewall_firewalld_closed ZONE PORTS CIDRS: prints the ports that nothing in the firewalld configuration could open.
+firewall_firewalld_closed() {
+  local open rules port range closed=""
+  open=$(firewall-cmd --zone="$1" --list-ports)
+  # Search the kernel's rules too, because --list-ports misses ports that a firewalld service opens, such as
   # kube-control-plane.
-  [[ ! $({ nft list table inet firewalld || iptables-save; } 2>/dev/null) =~ [^0-9.]${2%/*}[^0-9.] ]] || return 0
-  firewall_firewalld_has_exceptions "$1" "$3"
+  rules=$({ nft list table inet firewalld || iptables-save; } 2>/dev/null) || true
+  for port in $2; do
+    for range in $open; do
+      [[ $range =~ ^([0-9]+)-?([0-9]*)/${port#*/}$ ]] || continue
+      ((${port%/*} < BASH_REMATCH[1] || ${port%/*} > ${BASH_REMATCH[2]:-${BASH_REMATCH[1]}})) || continue 2
+    done
+    [[ $rules =~ [^0-9.]${port%/*}[^0-9.] ]] || closed+=" $port"
+  done
+  [ -z "$closed" ] || firewall_firewalld_has_exceptions "$1" "$3" || echo "$closed"
 }
 
 # firewall_firewalld_has_exceptions ZONE CIDRS: succeeds if a rich rule or a second zone may allow more traffic. A zone
@@ -99,21 +108,30 @@ firewall_firewalld_has_exceptions() {
   return 1
 }
 
-# firewall_firewalld_may_forward CIDR [--permanent]: succeeds if a firewalld zone or policy may accept the pod traffic
-# of CIDR. Without such a zone or policy, firewalld rejects traffic from flannel.1 to cni0.
-firewall_firewalld_may_forward() {
-  local zones policies sources
+# firewall_firewalld_rejected CIDRS [--permanent]: prints the CIDRs whose pod traffic no firewalld zone or policy may
+# accept. Without such a zone or policy, firewalld rejects traffic from flannel.1 to cni0.
+firewall_firewalld_rejected() {
+  local zones policies sources cidr
+  [ -n "$1" ] || return 0
   zones=$(firewall-cmd "${@:2}" --list-all-zones)
   # Before 0.9, firewalld has no policies.
   policies=$(firewall-cmd "${@:2}" --list-all-policies 2>/dev/null) || true
-  [[ $zones$policies != *flannel* && $policies != *"$1"* ]] || return 0
+  [[ $zones$policies != *flannel* ]] || return 0
   [ "$(firewall-cmd --permanent --get-target)" != ACCEPT ] || return 0
   sources=$(awk '$1 == "target:" { accepts = $2 == "ACCEPT" }
     accepts && $1 == "sources:" { $1 = ""; print }' <<<"$zones")
   [[ $sources != *ipset:* ]] || return 0
+  for cidr in $1; do
+    [[ $policies == *"$cidr"* ]] || firewall_covers "$cidr" "$sources" || echo "$cidr"
+  done | paste -sd' '
+}
+
+# firewall_covers CIDR SOURCES: succeeds if one of the SOURCES contains CIDR.
+firewall_covers() {
+  [[ $2 == */* ]] || return 1
   # python3 is available, because firewalld is written in Python.
   # shellcheck disable=SC2086  # one argument per source
-  python3 - "$1" $sources <<'PYTHON'
+  python3 - "$1" $2 <<'PYTHON'
 import ipaddress, sys
 def covers(source, pods):
     try:

@@ -187,3 +187,23 @@ describe("the checks that kubeadm would run after the installation", () => {
     expect(accepted.map(({ status }) => status)).toEqual([0, 0, 0]);
   });
 });
+
+test("the firewalld check finds closed ports and CIDRs without a query for each", () => {
+  const { stderr, read } = shell(
+    'firewall_require "6443/tcp 2379/tcp 2380/tcp 10250/tcp 8472/udp 179/tcp" 10.244.0.0/16,fd00::/56',
+    {
+      libraries: ["shell/host/firewall"],
+      programs: {
+        "firewall-cmd": `echo >>$there/calls
+        case $* in --get-zone-of*) echo public ;; *--list-ports) echo 179/tcp 2379-2380/tcp 8472/tcp ;; esac`,
+        nft: "echo tcp dport 6443 accept",
+        ip: "",
+        ufw: "",
+      },
+    },
+  );
+  expect(stderr).toContain(
+    "blocks port 10250/tcp, port 8472/udp, pod traffic (10.244.0.0/16), pod traffic (fd00::/56)\n",
+  );
+  expect(read("calls").length).toBeLessThan(10);
+});

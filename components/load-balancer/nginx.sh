@@ -21,7 +21,7 @@ nginx_install() {
 # In enforcing mode, SELinux allows NGINX to use only the standard web ports.
 nginx_allow_ports() {
   local port
-  service_is_confined || return 0
+  selinux_enforces || return 0
   command -v semanage >/dev/null || packages_install policycoreutils-python-utils
   for port in 6443 8404 8405; do
     semanage port -a -t http_port_t -p tcp "$port" 2>/dev/null ||

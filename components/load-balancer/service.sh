@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Manages the systemd services of the load balancer, which come from distribution packages. Sourced, never run.
-load shell/host/packages shell/host/original-files
+load shell/host/packages shell/host/original-files shell/host/selinux-mode
 
 # A file that identifies the Pulumi component that owns this load balancer. It has four lines: the machine's name, its
 # instance ID, the virtual IP (or an empty line), and the URN of the component.
@@ -36,15 +36,10 @@ service_configure() {
   write_if_changed "$@" || true
 }
 
-# Succeeds if SELinux is enforcing, and so restricts the ports that services may use.
-service_is_confined() {
-  command -v getenforce >/dev/null && [ "$(getenforce)" = Enforcing ]
-}
-
 # service_allow BOOLEAN WHAT: enables an SELinux boolean that lets a service connect to more ports. WHAT completes the
 # error message "SELinux on HOST prevents …".
 service_allow() {
-  ! service_is_confined || logged load-balancer setsebool -P "$1" 1 ||
+  ! selinux_enforces || logged load-balancer setsebool -P "$1" 1 ||
     fail "SELinux on $(hostname) prevents $2" "" "run 'setsebool -P $1 1' on that machine"
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
+import { type ProxyOptions, proxyFiles } from "../../components/util/proxy";
 import { failures, type MachineStep, runOrThrow, runStep } from "../run-step";
 import { runsBalancer } from "../status/facts";
 import type { Observed } from "./order";
@@ -8,14 +9,19 @@ export interface Settings {
   /** The time limit for each wait, in seconds. */
   timeout: number;
   command?: string;
+  proxy?: ProxyOptions;
 }
 
-export function stepOf(action: string, { timeout, command }: Settings): MachineStep<ListedMachine> {
+export function stepOf(action: string, { timeout, command, proxy }: Settings): MachineStep<ListedMachine> {
   const verbose = action === "reboot" || action === "finish";
   return {
     kind: "reboot",
     args: [action],
-    input: ({ name }) => ({ name, timeout: `${timeout}`, ...(command !== undefined && { command }) }),
+    input: ({ name }) => ({
+      name,
+      timeout: `${timeout}`,
+      ...(command !== undefined && { command, ...proxyFiles(proxy) }),
+    }),
     // The user's command and the etcd lock may take an hour together.
     deadline: verbose ? timeout + 3600 : 150,
     verbose,

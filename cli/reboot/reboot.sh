@@ -11,7 +11,7 @@
 #   finish    waits until the machine is healthy, uncordons it, and removes the marks
 #   cancel    like finish, but does not wait
 #
-# Input: name, timeout (in seconds), and optionally command.
+# Input: name, timeout (in seconds), and optionally the input of command.sh.
 # Guarantees: an etcd member or API server is stopped only under the etcd lock, and only if etcd keeps quorum and all
 # other API servers are ready. A node that was already cordoned stays cordoned.
 set -euo pipefail
@@ -19,7 +19,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/health shell/kube/pods shell/kube/drain shell/kube/evict shell/etcd/lock shell/membership/allowlist
-load shell/host/virtual-ip shell/host/rollback shell/host/boot
+load shell/host/virtual-ip shell/host/rollback shell/host/boot cli/reboot/command
 
 NAME=$(cat "$INPUT/name") TIMEOUT=$(cat "$INPUT/timeout")
 MARKS=$STATE/reboot
@@ -80,8 +80,7 @@ drain() {
 run_command() {
   [ -f "$INPUT/command" ] || return 0
   begin "running the command on $NAME"
-  DEBIAN_FRONTEND=noninteractive logged reboot bash "$INPUT/command" 9>&- ||
-    fail "the command failed on $NAME" "exit status 0" "see $LOGS/reboot.log on that machine"
+  command_run || fail "the command failed on $NAME" "exit status 0" "see $LOGS/reboot.log on that machine"
 }
 
 release_virtual_ip() {

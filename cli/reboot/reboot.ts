@@ -2,9 +2,10 @@ import { parseArgs } from "node:util";
 import type { Command } from "../command";
 import { runOrThrow, say } from "../run-step";
 import { withEach } from "../ssh";
-import { clusterOfStack, clusterOptions } from "../stack";
+import { chooseCluster, clusterOptions, clustersIn, stateOf } from "../stack";
 import { observe, rebootMachine, stepOf } from "./machine";
 import { rebootOrder, select } from "./order";
+import { proxyOf } from "./proxy";
 
 const usage = `usage: kubeadm-ha reboot [MACHINE…] [--role ROLE] [--pool POOL] [--if-needed] [--command TEXT] [--yes]
                          [--batch COUNT] [--timeout SECONDS] [--cancel] [--stack STACK] [--cluster NAME]
@@ -47,8 +48,10 @@ export const reboot: Command = {
   async run(args) {
     const { values, positionals: names } = parseArgs({ args, options, allowPositionals: true });
     const batchSize = count("--batch", values.batch);
-    const settings = { timeout: count("--timeout", values.timeout) ?? 600, command: values.command };
-    const cluster = await clusterOfStack(values);
+    const timeout = count("--timeout", values.timeout) ?? 600;
+    const state = await stateOf(values.stack, "--show-secrets");
+    const cluster = chooseCluster(clustersIn(JSON.parse(state)), values.cluster);
+    const settings = { timeout, command: values.command, proxy: proxyOf(state, cluster.name) };
     const balancers = cluster.machines.filter(({ role }) => role === "load-balancer");
     const selected = select(cluster, names, values).filter((machine) => {
       const skipped = names.length === 0 && !values.cancel && balancers.length === 1 && machine === balancers[0];

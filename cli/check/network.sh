@@ -51,3 +51,12 @@ network_virtual_ip() {
   own=$(keepalived_own_interface)
   keepalived_refuse_taken "$address" "$interface" "$own"
 }
+
+network_keepalived() {
+  [ -f "$INPUT/keepalived.conf" ] && [ -s "$VRRP_CONFIG" ] || return 0
+  vrrp_refuse_used
+  if vrrp_is_ours && [ -z "$(vrrp_foreign)" ]; then return; fi
+  host_advise "$VRRP_CONFIG on $(hostname) has settings that kubeadm-ha did not write" \
+    "no other use of keepalived, because 'pulumi up' replaces this file" \
+    "if you still need those settings, use a different machine"
+}

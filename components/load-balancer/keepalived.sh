@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs and configures keepalived, which manages the virtual IP on this machine. Sourced, never run.
-load load-balancer/service shell/host/virtual-ip
+load load-balancer/service load-balancer/vrrp-owner shell/host/virtual-ip
 
 # The addresses of the running peers that this update removes.
 keepalived_former=()
@@ -21,7 +21,7 @@ keepalived_run() {
   (umask 077 && { printf '$INTERFACE=%s\n' "$interface" && cat "$INPUT/keepalived.conf"; } >"$INPUT/keepalived.whole")
   # VRRP traffic uses the interface with the machine's own address, even if the virtual IP is on a different interface.
   sed -i "s/^  interface \$INTERFACE$/  interface $own/" "$INPUT/keepalived.whole"
-  keepalived_keep_former /etc/keepalived/keepalived.conf "$INPUT/keepalived.whole"
+  if vrrp_is_ours; then keepalived_keep_former "$VRRP_CONFIG" "$INPUT/keepalived.whole"; fi
   # An old peer and a new peer do not exchange VRRP advertisements, so neither of them may hold the virtual IP. A higher
   # priority moves the address to this machine.
   if keepalived_former_may_hold "$virtual_address" "$interface" "$own"; then
@@ -83,7 +83,7 @@ keepalived_accepts() {
 # cluster that is about to be removed. OWN is the interface with this machine's own address.
 keepalived_refuse_taken() {
   local holder peer
-  ! grep -qF " $1/" /etc/keepalived/keepalived.conf 2>/dev/null || return 0
+  if vrrp_is_ours && grep -qF " $1/" "$VRRP_CONFIG"; then return 0; fi
   if service_is_colocated && virtual_ip_is_here "$1"; then
     fail "the virtual IP $1 is already assigned to $(hostname)" "an unused address in that subnet" \
       "choose a different virtualAddress, or remove the address from that machine"

@@ -36,6 +36,7 @@ main() {
   fi
   ports_refuse_taken "$kind"
   ports_refuse_used "$kind"
+  [ -z "$virtual_address" ] || vrrp_refuse_used
   # Check the CA before this Pulumi component is recorded as the owner of the load balancer. Otherwise a rejected
   # component would replace the real owner, and deleting the real owner would no longer stop the load balancer.
   [ "$kind" != haproxy ] || haproxy_refuse_other_ca

@@ -55,7 +55,7 @@ describe("the checks on a machine", () => {
   const files = Object.entries(inputOf(target)(target.machines[0])).map(([name, text]) => [name, `${text}\n`]);
   function check(name: string, programs: Record<string, string>, setup = "") {
     const { status, stdout } = shell(`${setup}\n${name} 2>&1`, {
-      libraries: ["cli/check/sources"],
+      libraries: ["cli/check/sources", "cli/check/network"],
       input: Object.fromEntries(files),
       programs: { "apt-get": "", ...programs },
       before:
@@ -101,6 +101,14 @@ describe("the checks on a machine", () => {
   ])("rate missing kernel modules that are %s", (_, dnf, expected) => {
     const programs = { dnf, rpm: "echo 6.12.0", uname: "echo 6.12.0", modinfo: "exit 1", modprobe: "exit 1" };
     expect(check("host_modules", { ...programs, "systemd-detect-virt": "exit 1" }).join()).toMatch(expected);
+  });
+
+  test.each([
+    ["stopped", 3, /^warning: /],
+    ["running", 0, /^error: .*vrrp_instance db$/],
+  ])("report a foreign keepalived that is %s", (_, status, expected) => {
+    const setup = "VRRP_CONFIG=$there/conf; echo 'vrrp_instance db {' >$VRRP_CONFIG; touch $INPUT/keepalived.conf";
+    expect(check("network_keepalived", { systemctl: `exit ${status}` }, setup).join()).toMatch(expected);
   });
 
   test("warn once about a small disk", () => {

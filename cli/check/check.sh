@@ -13,7 +13,7 @@ load cli/check/host cli/check/network cli/check/sources host/preflight
 
 CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,fsync}
   "${PREFLIGHT_CHECKS[@]/#/preflight_}"
-  network_{cidrs,cni,dns,reachability,balancer,virtual_ip,keepalived}
+  network_{cidrs,cni,dhcp,dns,reachability,balancer,virtual_ip,keepalived}
   sources_{software,kubernetes_repository,docker_repository,registries})
 # The time limit for each check, in seconds.
 LIMIT=20

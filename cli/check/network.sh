@@ -4,6 +4,8 @@
 # balancer, with the line "KIND [VIRTUAL-ADDRESS [INTERFACE]]", and the input of load-balancer.sh.
 load cli/check/host host/resolver shell/kube/node shell/kube/ranges load-balancer/keepalived load-balancer/ports
 
+NETWORK_VENDOR=/sys/class/dmi/id/sys_vendor
+
 network_cidrs() {
   # A join removes flannel's old routes before it runs this check. Other CNIs may need routes to these CIDRs.
   if host_is_new_node && [ -f "$INPUT/flannel-cidrs" ] && [ ! -e /run/flannel ]; then
@@ -13,6 +15,19 @@ network_cidrs() {
 
 network_cni() {
   if host_is_new_node && [ -f "$INPUT/flannel-cidrs" ]; then node_refuse_other_network kube-flannel; fi
+}
+
+network_dhcp() {
+  local address file=$INPUT/addresses
+  # These clouds use DHCP, but a machine keeps its private address.
+  ! grep -qsE '^(Amazon EC2|Google|OpenStack|Hetzner)' "$NETWORK_VENDOR" || boot_in_container || return 0
+  [ -f "$file" ] || file=$INPUT/address
+  while read -r address; do
+    [ -z "$(ip -o address show to "$address" dynamic 2>/dev/null)" ] ||
+      host_advise "the address $address of $(hostname) is a lease from DHCP or IPv6 autoconfiguration" \
+        "an address that never changes, because certificates and the other machines refer to it" \
+        "configure a static address, or make sure that the DHCP server reserves this address for the machine"
+  done <"$file"
 }
 
 network_dns() {
@@ -44,7 +59,7 @@ network_virtual_ip() {
   local address interface own
   [ -f "$INPUT/keepalived.conf" ] || return 0
   read -r _ address interface <"$INPUT/balancer"
-  ! grep -qsxE 'Amazon EC2|Google' /sys/class/dmi/id/sys_vendor || boot_in_container ||
+  ! grep -qsxE 'Amazon EC2|Google' "$NETWORK_VENDOR" || boot_in_container ||
     host_advise "$(hostname) runs in a cloud whose network does not support a virtual IP" "a layer 2 network" \
       "create a load balancer in that cloud, and set controlPlaneEndpoint instead of loadBalancer.virtualAddress"
   interface=$(keepalived_interface "$address" "$interface")

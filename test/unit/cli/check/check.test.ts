@@ -111,6 +111,16 @@ describe("the checks on a machine", () => {
     expect(check("network_keepalived", { systemctl: `exit ${status}` }, setup).join()).toMatch(expected);
   });
 
+  test.each([
+    ["dynamic", "QEMU", /^warning: .*DHCP/],
+    ["permanent", "QEMU", /^$/],
+    ["dynamic", "Amazon EC2", /^$/],
+  ])("rate a %s address on %s", (kind, vendor, expected) => {
+    const ip = `[[ $* != *"to ${target.machines[0].address} ${kind}" ]] || echo 2: eth0`;
+    const setup = `NETWORK_VENDOR=$there/vendor; echo ${vendor} >$NETWORK_VENDOR`;
+    expect(check("network_dhcp", { ip, "systemd-detect-virt": "exit 1" }, setup).join()).toMatch(expected);
+  });
+
   test("warn once about a small disk", () => {
     expect(
       check("host_disk", { df: "[ $1 = -Pk ] || exit 1; echo; echo /dev/sda 9216000 8192000 1024000 90% /" }),

@@ -231,9 +231,10 @@ verify() {
 # refuse_other_address ADDRESS: fails if the API server's certificate is not valid for ADDRESS. A node cannot change its
 # address after it has joined.
 refuse_other_address() {
-  local said
-  said=$(openssl x509 -noout -checkip "$1" -in "$PKI/apiserver.crt" 2>/dev/null) || true
-  [[ $said != *"does NOT match"* ]] ||
+  local file=$PKI/apiserver.crt
+  # The first call fails for any problem other than the address.
+  local verify=(openssl verify -no_check_time -partial_chain -trusted "$file")
+  ! "${verify[@]}" "$file" &>/dev/null || "${verify[@]}" -verify_ip "$1" "$file" &>/dev/null ||
     fail "the API server certificate on $(hostname) is not valid for $1" \
       "the address that the node joined with: $(sed -n 's/^ *- --advertise-address=//p' \
         "$MANIFESTS/kube-apiserver.yaml")" \

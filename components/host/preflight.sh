@@ -73,7 +73,8 @@ preflight_memory() {
 
 preflight_cgroups() {
   preflight_kubeadm_checks SystemVerification >/dev/null || return 0
-  [ "$(stat -fc %T /sys/fs/cgroup)" = cgroup2fs ] || fail "$(hostname) uses cgroup v1" "cgroup v2" \
+  # The number is the kernel's CGROUP2_SUPER_MAGIC.
+  [ "$(stat -fc %t /sys/fs/cgroup)" = 63677270 ] || fail "$(hostname) uses cgroup v1" "cgroup v2" \
     "boot with systemd.unified_cgroup_hierarchy=1; or set kubelet.failCgroupV1 to false and add SystemVerification to \
 ignorePreflightErrors"
 }

@@ -8,7 +8,7 @@ clock_synchronised() {
   if ! timedatectl show --property=NTPSynchronized && [ -e /run/systemd/timesync/synchronized ]; then return 0; fi
   [ "$(timedatectl show --property=NTPSynchronized --value)" = yes ] && return
   # timedatectl reads a kernel flag, which chrony sets only if it is allowed to set the hardware clock.
-  command -v chronyc >/dev/null && chronyc -n tracking | grep 'Leap status' | grep -q Normal
+  command -v chronyc >/dev/null && [[ $(chronyc -c tracking) == *,Normal ]]
 }
 
 clock_service() {

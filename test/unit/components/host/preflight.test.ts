@@ -163,7 +163,7 @@ describe("the checks that kubeadm would run after the installation", () => {
   const programs = {
     nproc: "echo 1",
     getconf: "echo 4096",
-    stat: "echo tmpfs",
+    stat: "echo 1021994",
     ss: `[[ $* != *:2379 ]] || echo 'LISTEN 0 128 *:2379 *:* users:(("etcd",pid=9,fd=7))'`,
   };
   function check(name: string, ignorePreflightErrors: string[], before = "") {

@@ -85,19 +85,19 @@ describe("the time synchronization check", () => {
   });
 
   test("passes if only chrony reports that the clock is synchronized", () => {
-    const chronyc = 'echo "Leap status     : Normal"';
+    const chronyc = 'echo "64.2,Normal"';
     expect(bash(`${withService}clock_await ""`, { ...unsynchronized, chronyc }).status).toBe(0);
   });
 
   test("fails if the clock is not synchronized before the deadline", () => {
-    const programs = { ...unsynchronized, chronyc: 'echo "Leap status     : Not synchronised"' };
+    const programs = { ...unsynchronized, chronyc: 'echo "64.2,Not synchronised"' };
     const { status, stderr } = bash(`${withService}clock_await ""`, programs, { DEADLINE: "1" });
     expect(status).toBe(1);
     expect(stderr).toMatch(/error: waited \d+ s for the clock .*synchronized.*timedatectl.*chronyc.*last seen: /);
   });
 
   test("fails without a time service, unless a service can be installed", () => {
-    const programs = { ...unsynchronized, chronyc: '[ -e "$there/calls" ] && echo "Leap status     : Normal"' };
+    const programs = { ...unsynchronized, chronyc: '[ -e "$there/calls" ] && echo "64.2,Normal"' };
     const refused = bash(`${noService}clock_await ""`, programs);
     expect(refused.status).toBe(1);
     expect(refused.stderr).toMatch(/error: \S+ has no time synchronization service\n.*systemd-timesyncd.*chrony.*ntpd/);

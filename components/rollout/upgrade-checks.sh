@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The checks that run before a Kubernetes upgrade changes any node. Sourced, never run.
 load shell/kube/applied-config shell/etcd/client shell/etcd/lost shell/software/install shell/backup/schedule
-load rollout/upgrade rollout/space
+load rollout/upgrade rollout/upgrade-etcd rollout/space
 
 # upgrade_refuse RUNNING: fails if the configured version is older than RUNNING or skips a minor version. See
 # https://kubernetes.io/releases/version-skew-policy/
@@ -29,14 +29,18 @@ upgrade_is_begun() {
 # upgrade_begin RUNNING NODE: checks that the cluster can be upgraded from RUNNING to the configured version, and backs
 # up a stacked etcd. Call this before changing the node.
 upgrade_begin() {
-  local running=$1 wanted
+  local running=$1 wanted etcd
   wanted=$(node_version)
   upgrade_refuse "$running"
   begin "checking whether the cluster can be upgraded from Kubernetes $running to $wanted"
   poll 120 "every Node to be Ready before the upgrade" upgrade_nodes_ready
   upgrade_refuse_skew "$running" "$wanted"
-  # First remove unreachable etcd members that are no longer configured, because they cannot report their version.
-  [ -z "$NODE_ETCD_DATA" ] || { etcd_lost_remove && etcd_refuse_leap "$(upgrade_etcd)"; }
+  ! upgrade_is_minor "$running" || upgrade_refuse_containerd "$running" "$wanted"
+  if [ -n "$NODE_ETCD_DATA" ]; then
+    etcd=$(upgrade_etcd)
+    # First remove unreachable etcd members that are no longer configured, because they cannot report their version.
+    etcd_lost_remove && etcd_refuse_leap "$etcd"
+  fi
   space_refuse_full
   upgrade_refuse_expiring
   upgrade_warn_apis "$wanted"
@@ -76,9 +80,18 @@ newly adopted cluster, install kubelet $1 on $node"
   done <"$INPUT/kubelets"
 }
 
-# upgrade_etcd: prints the configured etcd version.
-upgrade_etcd() {
-  sed -n 's/^ *imageTag: "\{0,1\}\([0-9.]*\).*/\1/p' "$INPUT/kubeadm.yaml"
+# upgrade_refuse_containerd RUNNING WANTED: fails if the kubelet of version WANTED cannot run with a node's containerd.
+# From 1.38, the kubelet needs the CRI method RuntimeConfig, which containerd has since 2.0:
+# https://github.com/kubernetes/enhancements/issues/4033
+upgrade_refuse_containerd() {
+  local old each='{{.metadata.name}} {{urlquery .status.nodeInfo.containerRuntimeVersion}}{{"\n"}}'
+  [ "$(upgrade_minor "$2")" -ge 38 ] || return 0
+  kube_query get nodes -o "go-template={{range .items}}$each{{end}}" >"$INPUT/runtimes"
+  old=$(allowlist_only <"$INPUT/runtimes" | sed -nE 's/ containerd%3A%2F%2Fv?(1\.[0-9.]+).*/ (\1)/p' |
+    awk 'NR <= 10 { printf "%s%s", (NR > 1 ? ", " : ""), $0 } END { if (NR > 10) printf " and %d more", NR - 10 }')
+  [ -z "$old" ] || fail "containerd is too old for Kubernetes $2 on $old" "containerd 2.0 or later on every node" \
+    "set kubernetesVersion to $1, upgrade containerd in a separate update (docs/upgrades.md#upgrade-containerd), then \
+retry the upgrade"
 }
 
 # Fails if a certificate could expire during the upgrade. The client certificate for an external etcd is skipped,

@@ -73,6 +73,47 @@ describe("the version skew check", () => {
   });
 });
 
+/** Runs `upgrade_begin` on Ready nodes. Prints "passed" when the version checks are complete. */
+const checks = (running: string) =>
+  `upgrade_nodes_ready() { :; }; upgrade_refuse_skew() { :; }; etcd_lost_remove() { :; }
+   space_refuse_full() { echo passed; exit; }; upgrade_begin ${running} cp-1`;
+
+describe("the containerd version check", () => {
+  const upgrade = (running: string, wanted: string, nodes: Record<string, string>) => {
+    const lines = Object.entries(nodes).map(
+      ([name, version]) => `${name} ${encodeURIComponent(`containerd://${version}`)}`,
+    );
+    return bash(
+      `kube_query() { echo '${lines.join("\n")}'; }; allowlist_only() { sed '/^removed /d'; }
+      ${checks(running)}`,
+      wanted,
+    );
+  };
+
+  test("refuses 1.38, and names the nodes with containerd 1", () => {
+    const result = upgrade("1.37.2", "1.38.0", { "cp-1": "2.2.2", "w-1": "1.6.20~ds1", "w-2": "v1.7.28" });
+    expect(result).toMatchObject({ status: 1, stdout: "" });
+    expect(result.stderr).toMatch(/^error: containerd .*1\.38\.0 on w-1 \(1\.6\.20\), w-2 \(1\.7\.28\)$/m);
+  });
+
+  test.each([
+    ["1.37.2", "1.38.0", { "cp-1": "2.0.0", removed: "1.7.28" }],
+    ["1.36.3", "1.37.2", { "cp-1": "1.6.20" }],
+  ])("allows %s to %s with %j", (running, wanted, nodes) => {
+    expect(upgrade(running, wanted, nodes)).toMatchObject({ status: 0, stdout: "passed\n" });
+  });
+});
+
+test.each([
+  ["echo mirror.test:5000/etcd:3.7.1-0", /^error: .*3\.6\.8.*configured .*3\.7\.1$/m],
+  ["false", /^error: kubeadm .*etcd image/m],
+])("without an etcd tag, checks the members against kubeadm's default (%s)", (kubeadm, error) => {
+  const mocks = `NODE_ETCD_DATA=/data; kubeadm() { ${kubeadm}; }; etcd_versions() { echo 3.6.8; }`;
+  const { status, stderr } = bash(`${mocks}; ${checks("1.36.3")}`, "1.37.2", '""');
+  expect(stderr).toMatch(error);
+  expect(status).toBe(1);
+});
+
 describe("an interrupted upgrade", () => {
   const images = (version: string) =>
     `MANIFESTS=$there; echo "    image: registry.k8s.io/kube-apiserver:v${version}" >$there/kube-apiserver.yaml`;

@@ -1,3 +1,4 @@
+import { isNextMinor } from "../../components/kubeadm/versions/supported";
 import { actions } from "./actions";
 import type { ClusterPlan, Plan } from "./plan-of";
 import type { Voters } from "./voters";
@@ -50,6 +51,9 @@ function clusterBlocks(cluster: ClusterPlan, failed: boolean): Block[] {
   const { name, kind, refused, version, configured, drained, events, unknown } = cluster;
   const lines = [
     ...(version ? [`Kubernetes: ${version.before} → ${version.after}.`] : []),
+    ...(version && isNextMinor(version.after)
+      ? [`kubeadm-ha has not been tested with Kubernetes ${version.after}.`]
+      : []),
     ...(configured.length > 0 ? [`Changed settings: ${configured.map(code).join(", ")}.`] : []),
     ...apiLine(cluster),
     ...(drained.length > 0 ? [`Nodes to drain: ${machinesText(drained)}.`] : []),

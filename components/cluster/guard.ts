@@ -23,6 +23,7 @@ import { endpointPath } from "./endpoint";
 import type { ClusterSpec } from "./validation/cluster-spec";
 import { componentConfigWarnings } from "./validation/component-configs";
 import { argumentPaths, type Paths } from "./validation/plan";
+import { versionWarnings } from "./validation/version";
 
 const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optional() });
 
@@ -179,7 +180,8 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
   const { name, options: args, controlPlanes, etcdMachines, generation, validated } = spec;
   const stack = stackContexts.get(args);
   const paths = stack?.paths ?? argumentPaths;
-  for (const { path, message } of componentConfigWarnings(args, paths)) pulumi.log.warn(`${path}: ${message}`, parent);
+  const warnings = [...versionWarnings(args, paths), ...componentConfigWarnings(args, paths)];
+  for (const { path, message } of warnings) pulumi.log.warn(`${path}: ${message}`, parent);
   const guardArgs: GuardArgs = {
     title: stack ? undefined : `KubeadmCluster "${name}"`,
     generation,

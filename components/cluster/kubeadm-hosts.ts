@@ -21,11 +21,18 @@ import { installProblems } from "./validation/install";
 import { optionProblems } from "./validation/options";
 import { argumentPaths } from "./validation/plan";
 import { clusterSchema, deferredOptions } from "./validation/schema";
+import { versionWarnings } from "./validation/version";
 
 /** The arguments of {@link KubeadmHosts}. */
 export interface KubeadmHostsArgs {
   /** The Kubernetes version to install, such as `1.36.3`. */
   kubernetesVersion: string;
+  /**
+   * Set to true to accept a `kubernetesVersion` that is one minor version newer than kubeadm-ha supports. That version
+   * is untested, and uses kubeadm's default images. This setting has no effect on a supported version.
+   * @default false
+   */
+  allowUntestedKubernetesVersion?: boolean;
   /**
    * The machines to prepare as control-plane nodes. They also get the control-plane images before you run kubeadm.
    * @default No control-plane nodes are prepared.
@@ -59,13 +66,14 @@ export class KubeadmHosts extends pulumi.ComponentResource {
   /**
    * The tag of the etcd image for the control-plane nodes. Set kubeadm's `etcd.local.imageTag` to this value. Otherwise
    * kubeadm 1.35 and 1.36 pull an older etcd, which cannot add a member while another member is unreachable.
+   * For an untested Kubernetes version, the tag is empty, which selects kubeadm's default.
    */
   readonly etcdImageTag: pulumi.Output<string>;
 
   constructor(name: string, args: KubeadmHostsArgs, opts?: pulumi.ComponentResourceOptions) {
     args = canonical(args);
     const { kubernetesVersion, controlPlanes = [], workers = [], install, imageRepository } = args;
-    const release = releaseOf(kubernetesVersion);
+    const release = releaseOf(kubernetesVersion, args.allowUntestedKubernetesVersion);
     const problems = argumentProblems(args, () => named(name, args, opts));
     if (problems.length > 0 || release === undefined) throw userError(problemText(problems, `KubeadmHosts "${name}"`));
     reserveNames(named(name, args, opts));
@@ -81,6 +89,7 @@ export class KubeadmHosts extends pulumi.ComponentResource {
       },
       lifecycleOptions(opts),
     );
+    for (const { path, message } of versionWarnings(args, argumentPaths)) pulumi.log.warn(`${path}: ${message}`, this);
     const prepared = { kubernetesVersion, release, install, imageRepository };
     const software = nodeSoftware(prepared);
     const skipJoined = (files: Record<string, string>) => ({ ...files, "leave-nodes": "" });
@@ -96,7 +105,7 @@ export class KubeadmHosts extends pulumi.ComponentResource {
 }
 
 const optionsSchema = clusterSchema
-  .pick({ kubernetesVersion: true, install: true, imageRepository: true })
+  .pick({ kubernetesVersion: true, allowUntestedKubernetesVersion: true, install: true, imageRepository: true })
   .required({ install: true });
 
 function hostsWithPaths({ controlPlanes = [], workers = [] }: PlainValues<KubeadmHostsArgs>): MachineWithPath[] {

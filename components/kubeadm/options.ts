@@ -126,6 +126,12 @@ export interface ControlPlaneOptions {
    */
   kubernetesVersion: string;
   /**
+   * Set to true to accept a `kubernetesVersion` that is one minor version newer than kubeadm-ha supports. That version
+   * is untested, and uses kubeadm's default images. This setting has no effect on a supported version.
+   * @default false
+   */
+  allowUntestedKubernetesVersion?: boolean;
+  /**
    * The CIDR for pod IP addresses. By default, each node gets a /24 from an IPv4 CIDR and a /64 from an IPv6 CIDR. For
    * a dual-stack cluster, list one CIDR of each IP family, for example `10.244.0.0/16,fd00:10:244::/56`. The first CIDR
    * must have the IP family of the machines' addresses, and the second CIDR the family of their `secondAddress`. The

@@ -56,7 +56,8 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
   const title = `KubeadmCluster "${name}"`;
   const problemsOf = (given: WithPlainOptions<KubeadmClusterArgs>) => clusterProblems(name, given, parent);
   const problems = problemsOf(withoutDeferredOptions(options));
-  const release = problems.length === 0 ? releaseOf(options.kubernetesVersion) : undefined;
+  const release =
+    problems.length === 0 ? releaseOf(options.kubernetesVersion, options.allowUntestedKubernetesVersion) : undefined;
   if (release === undefined) throw userError(problemText(problems, title));
   const { controlPlanes, loadBalancers = [], etcdMachines = [], workerPools = [] } = options;
   const cni = cniOf(options);

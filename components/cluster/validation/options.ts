@@ -1,9 +1,9 @@
 import { type LeaderElection, PatchType } from "../../kubeadm/options";
-import { releaseOf, supportedVersions } from "../../kubeadm/versions/supported";
 import { isDnsName, isHost, isIp } from "../../util/addresses";
 import { type Check, checks, type Problem } from "../../util/problems";
 import { isTree, parseYaml } from "../../util/yaml";
 import { type ClusterPlan, defaultDnsDomain, type Paths } from "./plan";
+import { versionProblems } from "./version";
 
 const patchTargets = [
   "kube-apiserver",
@@ -17,11 +17,7 @@ const patchTargets = [
 /** Validates the Kubernetes version and the general kubeadm options. */
 export function optionProblems({ options }: Pick<ClusterPlan, "options">, paths: Paths): Problem[] {
   const { problems, check } = checks(paths.options);
-  check(
-    releaseOf(options.kubernetesVersion) !== undefined,
-    "kubernetesVersion",
-    `"${options.kubernetesVersion}" is not a supported Kubernetes version; supported: ${supportedVersions()}`,
-  );
+  problems.push(...versionProblems(options, paths));
   electionChecks(options.leaderElection ?? {}, check);
   check(
     isDnsName(options.dnsDomain ?? defaultDnsDomain),

@@ -38,6 +38,7 @@ export const deferredOptions = [
  */
 export const clusterSchema = z.strictObject({
   kubernetesVersion: text,
+  allowUntestedKubernetesVersion: z.boolean().optional(),
   loadBalancer: loadBalancerSchema.optional(),
   etcdEndpoints: z.array(text).optional(),
   controlPlaneEndpoint: text.optional(),

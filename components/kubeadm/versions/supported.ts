@@ -9,6 +9,7 @@ export interface Release {
    * The image tag for stacked etcd. It overrides the defaults of kubeadm 1.35 and 1.36 (etcd 3.6.6 and 3.6.8). Those
    * etcd versions cannot add a member while a member is down, and are not compatible with etcd 3.7, which Kubernetes
    * 1.37 uses: https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/
+   * An empty tag selects kubeadm's default.
    */
   etcd: string;
   /** The flannel image that this version was tested with. */
@@ -20,13 +21,31 @@ export interface Release {
 /**
  * The component versions that were tested together, by Kubernetes minor version. A minor version that is not in
  * releases.json is rejected, because kubeadm's configuration format, image tags and join phases change between minor
- * versions. The test environment in lab/ builds its images from the same file.
+ * versions. Users can opt in to the next minor version only. The rows are sorted oldest first. The test environment in
+ * lab/ builds its images from the same file.
  */
 const rows: { [minor: string]: (typeof releases)["1.36"] } = releases;
 
-/** The component versions for a Kubernetes version such as `1.36.3`, or undefined if it is not supported. */
-export function releaseOf(kubernetesVersion: string): Release | undefined {
-  const row = rows[minorOf(kubernetesVersion)];
+/** The tags that select kubeadm's own images. shell/software/containerd.sh resolves the pause tag on each machine. */
+const kubeadmDefaults = { pause: "kubeadm-default", etcd: "" };
+
+function newestMinor(): string {
+  return Object.keys(rows).slice(-1)[0];
+}
+
+/** Whether a version such as `1.38.0` belongs to the minor version that follows the newest supported one. */
+export function isNextMinor(kubernetesVersion: string): boolean {
+  const [major, minor] = newestMinor().split(".");
+  return minorOf(kubernetesVersion) === `${major}.${Number(minor) + 1}`;
+}
+
+/**
+ * The component versions for a Kubernetes version such as `1.36.3`, or undefined if it is not supported. With
+ * `allowUntested`, the next minor version gets kubeadm's default images and the newest known flannel.
+ */
+export function releaseOf(kubernetesVersion: string, allowUntested = false): Release | undefined {
+  const untested = allowUntested && isNextMinor(kubernetesVersion);
+  const row = untested ? { ...rows[newestMinor()], ...kubeadmDefaults } : rows[minorOf(kubernetesVersion)];
   return (
     row && {
       pause: `registry.k8s.io/pause:${row.pause}`,

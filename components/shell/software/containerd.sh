@@ -26,10 +26,28 @@ containerd_save_original() {
   [ -e "$CONTAINERD_DATABASE" ] || save_original "$CONTAINERD_DATABASE"
 }
 
+# Copies standard input to standard output, and replaces the pause tag "kubeadm-default" with the tag that the installed
+# kubeadm expects. The renderer uses that placeholder for an untested Kubernetes version.
+containerd_resolve_sandbox() {
+  local tag placeholder=/pause:kubeadm-default
+  if ! grep -qsF "$placeholder" "$INPUT"/software/containerd-*.toml; then
+    cat
+    return
+  fi
+  # Without a version, kubeadm would look up the latest release on the internet.
+  tag=$(kubeadm config images list --kubernetes-version "$(kubeadm version -o short)" | sed -n 's|.*/pause:||p') || true
+  [[ $tag =~ ^[[:alnum:]._-]+$ ]] || fail "kubeadm on $(hostname) does not report its pause image" \
+    "a pause image in the output of 'kubeadm config images list'" "run that command on the machine to see the error"
+  sed "s|$placeholder|/pause:$tag|"
+}
+
 # containerd_place CONFIG: installs containerd's configuration, including its proxy and registry settings.
 containerd_place() {
   local file
-  [ -e "$CONTAINERD_OWN" ] || containerd_configure "$1"
+  if [ ! -e "$CONTAINERD_OWN" ]; then
+    containerd_resolve_sandbox <"$1" >"$INPUT/resolved.toml"
+    containerd_configure "$INPUT/resolved.toml"
+  fi
   # Write each ca.crt before the hosts.toml that refers to it, and delete each ca.crt after its hosts.toml.
   for file in $(containerd_hosts_wanted); do
     software_put "$INPUT/software/certs.d/$file" "$CONTAINERD_CERTS/$file" "$(containerd_hosts_mode "$file")"

@@ -145,3 +145,9 @@ test("docs/integrations.md lists every policy with its options", () => {
 test("every supported Kubernetes version has an end-of-life date", () => {
   expect(Object.keys(endsOfLife)).toEqual(Object.keys(releases));
 });
+
+test("an untested version has no end-of-life date, but must meet the minimum", () => {
+  const cluster = { type: "kubeadm-ha:index:KubeadmHosts", props: { kubernetesVersion: "1.38.0" } };
+  expect(violationsOf({ "supported-version": { days: 30 } }, cluster)).toEqual([]);
+  expect(violationsOf({ "supported-version": { minimum: "1.38.1" } }, cluster)).toHaveLength(1);
+});

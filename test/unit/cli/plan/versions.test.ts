@@ -51,3 +51,8 @@ test("uses each machine's recorded version to plan the rest of an interrupted up
   expect(rest).toContain("Nodes to drain: ");
   expect(versionPage("1.37.2", "1.36.5", "1.36.5")).not.toMatch(/will fail|Upgrade /);
 });
+
+test("reports an upgrade to an untested version", () => {
+  expect(versionPage("1.37.2", "1.38.0")).toContain("not been tested with Kubernetes 1.38.0");
+  expect(versionPage("1.36.3", "1.37.2")).not.toContain("not been tested");
+});

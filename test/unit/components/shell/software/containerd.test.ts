@@ -77,3 +77,18 @@ test("writes a CA file before the hosts.toml that refers to it, and deletes it a
     "rm b.test/ca.crt",
   ]);
 });
+
+test.each([
+  ["echo registry.k8s.io/pause:3.11", 0, "sandbox = 'mirror.test/pause:3.11'\n"],
+  ["false", 1, ""],
+])("gets the pause tag of an untested version from kubeadm (%s)", (kubeadm, status, stdout) => {
+  const result = shell(
+    'containerd_configure() { cat "$1"; exit; }; containerd_place "$INPUT/software/containerd-3.toml"',
+    {
+      libraries: ["shell/software/containerd"],
+      input: { "software/containerd-3.toml": "sandbox = 'mirror.test/pause:kubeadm-default'\n" },
+      programs: { kubeadm },
+    },
+  );
+  expect(result).toMatchObject({ status, stdout });
+});

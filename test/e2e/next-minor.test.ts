@@ -1,0 +1,68 @@
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { parse, stringify } from "yaml";
+import releases from "../../components/kubeadm/versions/releases.json";
+import { Lab } from "../support/cluster/lab";
+import { kubernetes, root } from "../support/place";
+import { isOfVersion, provideVersions } from "./upgrade/versions";
+
+// Upgrades a cluster to 1.37 with a copy of the built package whose version table ends at 1.36.
+
+const before = "1.36.8";
+const { "1.37": hidden, ...known } = releases;
+const lab = new Lab("next-minor");
+const copy = mkdtempSync(join(tmpdir(), "kubeadm-ha-next-minor-"));
+const inCopy = ["--cwd", copy];
+
+function writeTable(table: object): void {
+  writeFileSync(join(copy, "dist/components/kubeadm/versions/releases.json"), JSON.stringify(table));
+}
+
+/** The process IDs of containerd, the kubelet, etcd and the API server on each node. */
+function processes(): Promise<string[]> {
+  const script = "for name in containerd kubelet etcd kube-apiserver; do pidof $name; done";
+  return Promise.all(lab.controlPlanes.map((name) => lab.on(name, script)));
+}
+
+beforeAll(async () => {
+  await provideVersions(before);
+  for (const path of ["dist", "package.json"]) cpSync(join(root, path), join(copy, path), { recursive: true });
+  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
+  mkdirSync(join(copy, "stacks"));
+  // The usual entry point would rebuild dist/ from the sources.
+  const project = { ...parse(readFileSync(join(root, "Pulumi.yaml"), "utf8")), main: "start.js" };
+  writeFileSync(join(copy, "Pulumi.yaml"), stringify(project));
+  writeFileSync(join(copy, "start.js"), 'module.exports = require("./dist/index.js");\n');
+  writeTable(known);
+  await lab.begin();
+  lab.configure({ cluster: { kubernetesVersion: before } });
+  await lab.up(...inCopy);
+}, 5_400_000);
+afterAll(() => lab.end().finally(() => rmSync(copy, { recursive: true, force: true })));
+
+test("refuses the next minor version without the opt-in", async () => {
+  lab.configure({ cluster: { kubernetesVersion: kubernetes } });
+  const { status, output } = await lab.pulumi("preview", ...inCopy);
+  expect(output).toContain("set cluster.allowUntestedKubernetesVersion");
+  expect(status).not.toBe(0);
+});
+
+test("with the opt-in, warns and upgrades to kubeadm's default images", async () => {
+  // The bundle does not contain this pause image, so the upgrade fails if it uses the tag of 1.36.
+  writeTable({ ...known, "1.36": { ...known["1.36"], pause: "0.0" } });
+  lab.configure({ cluster: { kubernetesVersion: kubernetes, allowUntestedKubernetesVersion: true } });
+  expect(await lab.up(...inCopy)).toContain(`not been tested with Kubernetes ${kubernetes}`);
+  await isOfVersion(lab, kubernetes);
+  expect(await lab.on("cp-1", "cat /etc/containerd/config.toml")).toContain(`/pause:${hidden.pause}'`);
+});
+
+test("a release that supports the version restarts nothing", async () => {
+  const running = await processes();
+  writeTable(releases);
+  expect(await lab.up(...inCopy)).not.toContain("not been tested with Kubernetes");
+  expect(await processes()).toEqual(running);
+  const { data } = await lab.get("configmap", "kubeadm-config", "-n", "kube-system");
+  expect(parse(data.ClusterConfiguration).etcd.local.imageTag).toBe(hidden.etcd);
+});

@@ -36,7 +36,7 @@ export function inputOf({ machines, options }: Target): (machine: TargetMachine)
     etcd: etcdRequirements,
     "load-balancer": { ports: [`${apiPort}/tcp`] },
   };
-  const release = releaseOf(kubernetesVersion) as Release;
+  const release = releaseOf(kubernetesVersion, options.allowUntestedKubernetesVersion) as Release;
   const sandbox = sandboxImage(release, imageRepository);
   const common = {
     ...hostFiles(nodeHostOptions(install, options.kubelet)),

@@ -2,7 +2,7 @@
 # Updates the static pods of a control-plane node, with the functions that rollout.sh calls. The pods are replaced one
 # at a time. The etcd pod is restarted only if etcd keeps quorum without it. Sourced, never run.
 load shell/kube/node shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/host/rollback
-load rollout/manifests
+load rollout/manifests rollout/upgrade-etcd
 
 # A directory with progress files: `changed` lists the static pods to update, `last` names the most recently updated
 # pod, and `POD.before` holds the path of the pod's log directory from before the update.
@@ -44,7 +44,9 @@ static_pods_render() {
     # shellcheck disable=SC2086  # a phase is several words
     rollout_kubeadm $phase --config "$INPUT/kubeadm.yaml" --dry-run
   done
-  [ ! -f "$ROLLOUT_WANTED/etcd.yaml" ] || manifests_keep_initial_cluster
+  [ -f "$ROLLOUT_WANTED/etcd.yaml" ] || return 0
+  upgrade_etcd_keep_newer "$ROLLOUT_WANTED/etcd.yaml"
+  manifests_keep_initial_cluster
 }
 
 static_pods_apply() {

@@ -107,7 +107,7 @@ software_runtime() {
       packages) software_packages_runtime ;;
     esac
     containerd_imported
-  } | sha256sum
+  } | containerd_resolve_sandbox | sha256sum
 }
 
 # software_use: loads the settings of the bundle or the package repositories. Fails if the bundle or the package manager

@@ -1,0 +1,50 @@
+import { expect, test } from "vitest";
+import { inputOf } from "../../../../cli/check/input";
+import { shell } from "../../../support/shell/shell";
+
+// A node switches between kubeadm's default images and the version table when it is upgraded to an untested version,
+// and again when a later release of kubeadm-ha supports that version.
+
+const manifest = (image: string) => `    - --initial-cluster=cp-1\n    image: ${image}\n`;
+const interrupted = `rollback_keep "$MANIFESTS/etcd.yaml"; sed -i s/3.7.10/3.7.99/ "$MANIFESTS/etcd.yaml"`;
+const patched = 'mkdir "$INPUT/patches"; echo "image: a.test/etcd:3.7.9-0" >"$INPUT/patches/etcd04+strategic.yaml"';
+
+test.each([
+  ["an older patch release", false, "a.test/etcd:3.7.9-0", ""],
+  ["an older patch release after an interruption", false, "a.test/etcd:3.7.9-0", interrupted],
+  ["a later patch release", true, "a.test/etcd:3.7.11-0", ""],
+  ["the previous minor version of a reverted upgrade", true, "a.test/etcd:3.6.16-0", ""],
+  ["a different repository", true, "a.example/etcd:3.7.9-0", ""],
+  ["a patched image", true, "a.test/etcd:3.7.9-0", patched],
+])("%s changes the etcd manifest: %s", (_, changes, image, before) => {
+  const current = manifest("a.test/etcd:3.7.10-0");
+  const { stdout, stderr } = shell(
+    `MANIFESTS=$INPUT/current ROLLOUT_WANTED=$INPUT/wanted; rollout_kubeadm() { :; }
+     ${before}
+     static_pods_render; cat "$ROLLOUT_WANTED/etcd.yaml"`,
+    {
+      libraries: ["rollout/static-pods"],
+      input: { "current/etcd.yaml": current, "wanted/etcd.yaml": manifest(image) },
+    },
+  );
+  expect(stdout, stderr).toContain(changes ? image : "a.test/etcd:3.7.10-0");
+  if (!changes && !before) expect(stdout).toBe(current);
+});
+
+test("containerd needs a restart only if the table's pause image differs from kubeadm's default", () => {
+  const [untested, same, different] = ["kubeadm-default", "3.11", "3.12"].map(
+    (tag) =>
+      shell('bundle_runtime() { cat "$INPUT/software/containerd-3.toml"; }; software_runtime', {
+        libraries: ["shell/software/install"],
+        input: { "software/way": "bundle", "software/containerd-3.toml": `sandbox = 'a.test/pause:${tag}'\n` },
+        programs: { kubeadm: "echo registry.k8s.io/pause:3.11" },
+      }).stdout,
+  );
+  expect(same).toBe(untested);
+  expect(different).not.toBe(untested);
+});
+
+test("kubeadm-ha check accepts an untested version", () => {
+  const options = { kubernetesVersion: "1.38.0", allowUntestedKubernetesVersion: true };
+  expect(() => inputOf({ machines: [], options })).not.toThrow();
+});

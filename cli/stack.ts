@@ -1,3 +1,4 @@
+import { agentFailure, agentFix } from "../components/machines/ssh-agent";
 import type { ListedCluster, ListedMachine } from "../components/remote/inventory";
 import { pulumi } from "./pulumi";
 
@@ -17,7 +18,16 @@ export const clusterOptions = { stack: { type: "string", short: "s" }, cluster: 
  * secrets, and this function keeps it in memory only.
  */
 export async function clusterOfStack({ stack, cluster }: ClusterChoice): Promise<ListedCluster> {
-  return chooseCluster(clustersIn(JSON.parse(await stateOf(stack, "--show-secrets"))), cluster);
+  const chosen = chooseCluster(clustersIn(JSON.parse(await stateOf(stack, "--show-secrets"))), cluster);
+  requireAgent(chosen.machines);
+  return chosen;
+}
+
+/** Throws if a login needs the SSH agent and the agent has no key. The machines would otherwise appear to be down. */
+export function requireAgent(machines: ListedMachine[]): void {
+  const logins = machines.flatMap(({ ssh: { login, proxy } }) => (proxy ? [login, proxy] : [login]));
+  const failure = logins.some(({ privateKey }) => privateKey === undefined) ? agentFailure() : undefined;
+  if (failure !== undefined) throw new Error(`the stack logs in with an SSH agent, but ${failure}; ${agentFix}`);
 }
 
 /** Exports the state of a stack as JSON. Secrets stay encrypted unless `flags` contains `--show-secrets`. */

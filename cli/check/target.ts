@@ -8,7 +8,7 @@ import { placeMachines } from "../../stacks/program/machines-file";
 import type { Config } from "../../stacks/program/schema";
 import { secretTexts, withoutTexts, writtenIn } from "../../stacks/program/secrets";
 import { pulumi } from "../pulumi";
-import { type ClusterChoice, chooseCluster, clustersIn, stateOf } from "../stack";
+import { type ClusterChoice, chooseCluster, clustersIn, requireAgent, stateOf } from "../stack";
 
 export interface TargetMachine extends ListedMachine {
   secondAddress?: string;
@@ -60,7 +60,7 @@ function projectDirectory(from: string): string {
 /** Converts a validated configuration with static machines. */
 export function targetOfConfig(config: Config): Target {
   const { ssh, controlPlanes, workerPools, loadBalancers, etcd } = config.machines as StaticConfig;
-  const key = { privateKey: config.sshPrivateKey ?? "", privateKeyPassphrase: config.sshPrivateKeyPassphrase };
+  const key = { privateKey: config.sshPrivateKey, privateKeyPassphrase: config.sshPrivateKeyPassphrase };
   const { sshProxyPrivateKey: privateKey, sshProxyPrivateKeyPassphrase: privateKeyPassphrase } = config;
   const proxy = ssh.proxy && {
     ...ssh.proxy,
@@ -85,6 +85,7 @@ export function targetOfConfig(config: Config): Target {
 export function targetOfState(text: string, { cluster }: ClusterChoice): Target {
   const state: { deployment: { resources: { type: string; urn: string; inputs?: object }[] } } = JSON.parse(text);
   const { name, machines } = chooseCluster(clustersIn(state), cluster);
+  requireAgent(machines);
   const { inputs } = state.deployment.resources.find(({ urn }) => urn.endsWith(`:KubeadmCluster::${name}`)) ?? {};
   if (inputs === undefined) throw new Error(`the state has no settings for the cluster ${name}; run 'pulumi up'`);
   const secrets: ReturnType<typeof secretTexts> = [];

@@ -13,6 +13,7 @@ import { sshKeyProblems } from "../util/private-key";
 import type { Problem } from "../util/problems";
 import type { SshArgs } from "./machine";
 import type { PlainValues } from "./plain-values";
+import { omittedKeyProblems } from "./ssh-agent";
 
 /** A machine's arguments, prepared for validation. A field whose value is an Output is present but undefined. */
 export interface MachineWithPath {
@@ -41,10 +42,10 @@ export function loginFieldProblems({ port, user }: { port?: number; user?: strin
  * without it.
  */
 export function sshProblems(machines: MachineWithPath[]): Problem[] {
-  return machines.flatMap((machine) => {
+  const problems = machines.flatMap((machine) => {
     const path = `${machine.path}.ssh`;
     const { ssh } = machine;
-    if (!("ssh" in machine)) return [{ path, message: "missing; expected: at least privateKey and hostKey" }];
+    if (!("ssh" in machine)) return [{ path, message: "missing; expected: at least hostKey" }];
     const missing = (login: object | undefined, at: string, what: Record<string, string>): Problem[] => {
       // A field whose value is an Output is present but undefined, so test for the key instead of the value.
       if (login === undefined)
@@ -59,21 +60,37 @@ export function sshProblems(machines: MachineWithPath[]): Problem[] {
         : [];
     return [...missing(ssh, path, requiredFields), ...proxyProblems];
   });
+  return [...problems, ...agentLoginProblems(machines)];
+}
+
+/** Validates the logins that have no private key. They share one SSH agent, so its problem is reported only once. */
+function agentLoginProblems(machines: MachineWithPath[]): Problem[] {
+  const logins = loginsOf(machines).filter(({ login }) => login !== undefined && !("privateKey" in login));
+  if (logins.length === 0) return [];
+  const message = "is set, but privateKey is not; set privateKey, or remove the passphrase";
+  return [
+    ...omittedKeyProblems(`${logins[0].path}.privateKey`, "set a private SSH key that the machine accepts"),
+    ...logins
+      .filter(({ login = {} }) => "privateKeyPassphrase" in login)
+      .map(({ path }) => ({ path: `${path}.privateKeyPassphrase`, message })),
+  ];
+}
+
+function loginsOf(machines: MachineWithPath[]): { path: string; login: MachineWithPath["ssh"] }[] {
+  return machines.flatMap(({ path, ssh }) => [
+    { path: `${path}.ssh`, login: ssh },
+    { path: `${path}.ssh.proxy`, login: ssh?.proxy },
+  ]);
 }
 
 const requiredFields = {
   hostKey: "the machine's public SSH host key, as one line",
-  privateKey: "a private SSH key that the machine accepts",
 };
 
 /** Validates SSH settings. Machines often share a key, so each key is checked and reported only once. */
 function loginProblems(machines: MachineWithPath[]): Problem[] {
-  const logins = machines.flatMap(({ path, ssh }) => [
-    { path: `${path}.ssh`, login: ssh },
-    { path: `${path}.ssh.proxy`, login: ssh?.proxy },
-  ]);
   const seen = new Set<string>();
-  return logins.flatMap(({ path, login }) => {
+  return loginsOf(machines).flatMap(({ path, login }) => {
     if (login === undefined) return [];
     const fields = loginFieldProblems(login, `${path}.`);
     const { host } = login as { host?: string };

@@ -14,8 +14,11 @@ export interface SshProxyArgs {
    * @default 22
    */
   port?: pulumi.Input<number>;
-  /** The private key for the bastion, in PEM or OpenSSH format. It is always treated as a secret. */
-  privateKey: pulumi.Input<string>;
+  /**
+   * The private key for the bastion, in PEM or OpenSSH format. It is always treated as a secret.
+   * @default The keys of the SSH agent at `SSH_AUTH_SOCK` are used
+   */
+  privateKey?: pulumi.Input<string>;
   /**
    * The passphrase of `privateKey`. It is always treated as a secret.
    * @default The key is not encrypted
@@ -37,8 +40,11 @@ export interface SshArgs {
    * @default 22
    */
   port?: pulumi.Input<number>;
-  /** The private key, in PEM or OpenSSH format. It is always treated as a secret. */
-  privateKey: pulumi.Input<string>;
+  /**
+   * The private key, in PEM or OpenSSH format. It is always treated as a secret.
+   * @default The keys of the SSH agent at `SSH_AUTH_SOCK` are used
+   */
+  privateKey?: pulumi.Input<string>;
   /**
    * The passphrase of `privateKey`. It is always treated as a secret.
    * @default The key is not encrypted

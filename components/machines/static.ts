@@ -84,8 +84,11 @@ export interface StaticSsh {
    * @default 22
    */
   port?: number;
-  /** The private key that all the machines accept, in PEM or OpenSSH format. */
-  privateKey: pulumi.Input<string>;
+  /**
+   * The private key that all the machines accept, in PEM or OpenSSH format.
+   * @default The keys of the SSH agent at `SSH_AUTH_SOCK` are used
+   */
+  privateKey?: pulumi.Input<string>;
   /**
    * The passphrase of `privateKey`.
    * @default The key is not encrypted

@@ -23,7 +23,7 @@ export function agentProblems(environment: NodeJS.ProcessEnv = process.env): Pro
       path: "SSH_AUTH_SOCK",
       message:
         `"${socket}" ${failure}; Pulumi's command provider connects to this SSH agent before every connection, ` +
-        "even though kubeadm-ha needs no agent; unset SSH_AUTH_SOCK, or restart the agent",
+        "even if it has a private key; restart the agent, or unset SSH_AUTH_SOCK if you use no agent",
     },
   ];
 }

@@ -143,7 +143,9 @@ export function withDependencies(
  * Normalizes an SSH private key. If the key is an Output, the result is cached for all machines that use the same key,
  * which keeps large stacks fast.
  */
-function plainKeyOf({ privateKey }: Pick<SshProxyArgs, "privateKey">): pulumi.Input<string> {
+function plainKeyOf({ privateKey }: Pick<SshProxyArgs, "privateKey">): pulumi.Input<string> | undefined {
+  // The provider then reads SSH_AUTH_SOCK itself. Setting `agentSocketPath` would store a temporary path in the state.
+  if (privateKey === undefined) return undefined;
   return typeof privateKey === "string" ? plainSshKey(privateKey) : deferredPlainKey(privateKey);
 }
 

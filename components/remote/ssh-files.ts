@@ -7,7 +7,8 @@ export interface SshLogin {
   user: string;
   /** The server's public host key, on one line. */
   hostKey: string;
-  privateKey: string;
+  /** If unset, the keys of the SSH agent are used. */
+  privateKey?: string;
   privateKeyPassphrase?: string;
 }
 
@@ -20,8 +21,8 @@ export interface SshRoute {
 
 /**
  * The files, by name, with which ssh(1) connects to `machine`, optionally through the bastion `proxy`.
- * Run `ssh -F ssh_config machine` in their directory. ssh then ignores the user's own configuration, keys and agent,
- * and never prompts.
+ * Run `ssh -F ssh_config machine` in their directory. ssh then ignores the user's own configuration and key files,
+ * and never prompts. It uses the SSH agent only for a login without a private key.
  */
 export function sshFiles(machine: SshLogin, proxy?: SshLogin): Record<string, string> {
   const logins = Object.entries({ machine, ...(proxy ? { proxy } : {}) });
@@ -44,18 +45,22 @@ export function sshFiles(machine: SshLogin, proxy?: SshLogin): Record<string, st
 
 /** Returns the files for an SSH private key and its passphrase, if any. ssh.sh decrypts the key before it connects. */
 function keyFiles(name: string, { privateKey, privateKeyPassphrase: passphrase }: SshLogin): [string, string][] {
+  if (privateKey === undefined) return [];
   return [
     [`${name}.key`, plainSshKey(privateKey)],
     ...(passphrase ? [[`${name}.passphrase`, passphrase] as [string, string]] : []),
   ];
 }
 
-function hostSection([name, { host, port, user }]: [string, SshLogin]): string {
+/** ssh reads the variable when it connects, so a stored command works with a later agent. ssh.sh searches for it. */
+const agentSettings = "IdentityAgent SSH_AUTH_SOCK\n  IdentitiesOnly no\n  IdentityFile none";
+
+function hostSection([name, { host, port, user, privateKey }]: [string, SshLogin]): string {
   return `Host ${name}
   HostName ${host}
   Port ${port}
   User ${user}
   HostKeyAlias ${name}
-  IdentityFile ${name}.key
+  ${privateKey === undefined ? agentSettings : `IdentityFile ${name}.key`}
 `;
 }

@@ -6,6 +6,30 @@ ssh_require() {
   require_programs ssh
   id -un >/dev/null 2>&1 || fail "user ID $(id -u) has no user name on this computer, so ssh cannot run" \
     "an entry for this user ID in /etc/passwd" "add the entry, or run Pulumi as a different user"
+  if ssh_uses_agent "$INPUT/ssh_config" "$INPUT"/*/ssh_config; then ssh_require_agent; fi
+}
+
+# ssh_uses_agent FILE…: succeeds if one of these ssh_config files has a login that needs the SSH agent.
+ssh_uses_agent() {
+  grep -qs 'IdentityAgent SSH_AUTH_SOCK' "$@"
+}
+
+# The Pulumi program checks the agent too, but `pulumi destroy` does not run the program.
+ssh_require_agent() {
+  local status=0
+  require_programs ssh-add
+  ssh-add -l >/dev/null 2>&1 || status=$?
+  case $status in
+    0) ;;
+    1) ssh_fail_agent "the SSH agent has no keys" ;;
+    *) ssh_fail_agent "no SSH agent listens at SSH_AUTH_SOCK" ;;
+  esac
+}
+
+# ssh_fail_agent FOUND
+ssh_fail_agent() {
+  fail "$1" "an SSH agent with an authorized key, because the stack has no private key for this login" \
+    "load the key into an SSH agent with 'ssh-add', then run the command again"
 }
 
 # ssh_limited SECONDS WORD…: runs ssh(1) with the ssh_config in the current directory, and stops it after SECONDS. The
@@ -35,7 +59,7 @@ ssh_step() {
   ssh_open_keys || fail "the SSH key cannot be used: $(cat ssh.log)"
   while :; do
     begun=$SECONDS status=0
-    ssh_limited "$1" machine "$3" <"$2" || status=$?
+    ssh_attempt "$1" "$3" <"$2" || status=$?
     lasted=$((SECONDS - begun)) tries=$((tries + 1))
     # If ssh was stopped at the time limit, always report status 124, as GNU timeout(1) does. Other tools differ.
     case $status in 142 | 143 | 255) [ "$lasted" -lt "$1" ] || status=124 ;; esac
@@ -50,6 +74,21 @@ ssh_step() {
   # Status 124 before the local time limit comes from timeout(1) on the machine. The machine is therefore reachable, so
   # report an ordinary failure.
   [ "$status" != 124 ] || [ "$lasted" -ge "$1" ] || status=1
+  return "$status"
+}
+
+# ssh_attempt SECONDS COMMAND: runs COMMAND on the host `machine`. Fails the script if the agent's keys are rejected.
+# Otherwise, a destroy with the wrong agent or an unplugged token would skip every machine as unreachable, and succeed.
+ssh_attempt() {
+  local status=0 reason
+  if ! ssh_uses_agent ssh_config; then
+    ssh_limited "$1" machine "$2"
+    return
+  fi
+  { ssh_limited "$1" machine "$2" 2>&1 >&3 | tee ssh.errors >&2; } 3>&1 || status=$?
+  if [ "$status" = 255 ] && reason=$(grep -E 'Permission denied \(|Too many authentication failures' ssh.errors); then
+    ssh_fail_agent "the SSH login was refused: ${reason%$'\r'}"
+  fi
   return "$status"
 }
 

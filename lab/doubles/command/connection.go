@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"golang.org/x/crypto/ssh"
+	"golang.org/x/crypto/ssh/agent"
 
 	"kubeadm-ha/lab/doubles/internal/serve"
 )
@@ -167,7 +168,7 @@ func (c *Hop) clientConfig() (*ssh.ClientConfig, error) {
 	if c.Password != nil {
 		config.Auth = append(config.Auth, ssh.Password(*c.Password), ssh.KeyboardInteractive(c.answer))
 	}
-	return config, probeAgent()
+	return config, offerAgentKeys(config)
 }
 
 func (c *Hop) signer() (ssh.Signer, error) {
@@ -185,16 +186,18 @@ func (c *Hop) answer(_, _ string, questions []string, _ []bool) ([]string, error
 	return answers, nil
 }
 
-// probeAgent imitates the original, which connects to SSH_AUTH_SOCK and fails on a stale socket even if it needs no
-// agent. The double never uses the agent's keys, because tests must not depend on a developer's agent.
-func probeAgent() error {
+// offerAgentKeys adds all keys of the agent at SSH_AUTH_SOCK as the last authentication method. Like the original, it
+// fails on a stale socket even if no agent is needed, and does not close the socket. The SSH library tries only the
+// first method of each kind, so the agent is no fallback for a rejected privateKey.
+func offerAgentKeys(config *ssh.ClientConfig) error {
 	socket := os.Getenv("SSH_AUTH_SOCK")
 	if socket == "" {
 		return nil
 	}
-	agent, err := net.Dial("unix", socket)
-	if err != nil {
-		return err
+	stream, err := net.Dial("unix", socket)
+	if err == nil {
+		keyring := agent.NewClient(stream)
+		config.Auth = append(config.Auth, ssh.PublicKeysCallback(keyring.Signers))
 	}
-	return agent.Close()
+	return err
 }

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { hostKeyProblems, loginFieldProblems } from "../../../components/machines/checks";
+import type { SshArgs } from "../../../components/machines/machine";
 import { isHost } from "../../../components/util/addresses";
 import { sshPort } from "../../../components/util/ports";
 import { sshKeyProblems } from "../../../components/util/private-key";
@@ -18,7 +19,10 @@ export const proxySchema = z.strictObject({
 
 /** The SSH keys in the stack configuration. */
 export interface SshKeys {
-  /** The private SSH key for static machines, in PEM or OpenSSH format. Set it with `pulumi config set --secret`. */
+  /**
+   * The private SSH key for static machines, in PEM or OpenSSH format. Set it with `pulumi config set --secret`.
+   * @default The keys of the SSH agent at `SSH_AUTH_SOCK` are used
+   */
   sshPrivateKey?: string;
   /** The passphrase of `sshPrivateKey`, if that key is encrypted. */
   sshPrivateKeyPassphrase?: string;
@@ -53,8 +57,12 @@ export function proxyKey(keys: SshKeys): ReturnType<typeof machineKey> {
   return machineKey(sshPrivateKey === undefined ? keys : { sshPrivateKey, sshPrivateKeyPassphrase });
 }
 
-/** The machines' key and passphrase as Pulumi secrets. */
-export function machineKey({ sshPrivateKey = "", sshPrivateKeyPassphrase: passphrase }: SshKeys) {
+/** The machines' key and passphrase as Pulumi secrets. Without a key, the components use the SSH agent. */
+export function machineKey({
+  sshPrivateKey,
+  sshPrivateKeyPassphrase: passphrase,
+}: SshKeys): Pick<SshArgs, "privateKey" | "privateKeyPassphrase"> {
+  if (sshPrivateKey === undefined) return {};
   return {
     privateKey: pulumi.secret(sshPrivateKey),
     ...(passphrase === undefined ? {} : { privateKeyPassphrase: pulumi.secret(passphrase) }),

@@ -1,7 +1,8 @@
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { isSecret, Provider, secret, UNKNOWN, type Values } from "../../support/pulumi/provider.js";
+import { startAgent } from "../../support/ssh-agent.js";
 import { newSshKey } from "../../support/ssh-key.js";
-import { closedPort, Sshd } from "./sshd.js";
+import { closedPort, Sshd } from "../../support/sshd.js";
 
 const COMMAND = "command:remote:Command";
 let sshd: Sshd;
@@ -108,6 +109,20 @@ describe("connecting", () => {
     expect(error).toContain("after 1 failed attempts: ssh: handshake failed: ssh: unable to authenticate");
     expect(error).not.toContain("PRIVATE KEY");
     await other.stop();
+  });
+
+  test("offers the agent's keys to the machine and the proxy, but not after a rejected private key", async () => {
+    const privateKey = newSshKey().private;
+    const socket = await startAgent(privateKey, sshd.privateKey);
+    const withAgent = await Provider.start("command", { SSH_AUTH_SOCK: socket });
+    onTestFinished(() => withAgent.stop());
+    const connection = { ...sshd.login, proxy: { ...sshd.login } };
+    const { state } = await withAgent.create(COMMAND, on({ create: "true", connection }));
+    expect(sshd.commands).toEqual(["true"]);
+    expect(JSON.stringify(state)).not.toContain(socket);
+    await expect(withAgent.create(COMMAND, on({ create: "true" }, { privateKey }))).rejects.toThrow(
+      "unable to authenticate",
+    );
   });
 
   test("fails if SSH_AUTH_SOCK points to a missing agent, even when a key is given", async () => {

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { Provider, secret, UNKNOWN, type Values } from "../../support/pulumi/provider.js";
-import { closedPort, Sshd } from "./sshd.js";
+import { closedPort, Sshd } from "../../support/sshd.js";
 
 const COMMAND = "command:remote:Command";
 let machine: Sshd;

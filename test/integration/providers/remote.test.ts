@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { isSecret, Provider, secret, text, type Values } from "../../support/pulumi/provider.js";
-import { Sshd } from "./sshd.js";
+import { Sshd } from "../../support/sshd.js";
 
 const COMMAND = "command:remote:Command";
 let sshd: Sshd;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
 /** Environment variables that give bash a fake clock: only `sleep` advances $SECONDS. */
-const sleepClock = { BASH_ENV: join(__dirname, "clock.sh") };
+export const sleepClock = { BASH_ENV: join(__dirname, "clock.sh") };
 /** Environment variables that keep the real clock. Use them if the script relies on timeout(1). */
 export const wallClock = { BASH_ENV: "" };
 

@@ -125,7 +125,7 @@ describe("machines", () => {
     expect(only(raw)).toEqual(problemAt("cluster.controlPlaneEndpoint", '"api.example.com"', "host:port"));
   });
   test("rejects static machines without sshPrivateKey, or with an invalid host key", () => {
-    expect(only({ ...staticConfig, sshPrivateKey: undefined })).toMatch(/^sshPrivateKey: missing; set the key/);
+    expect(only({ ...staticConfig, sshPrivateKey: undefined })).toMatch(/^sshPrivateKey: missing, .* set the key/);
     const [first, ...others] = staticConfig.machines.controlPlanes;
     const raw = {
       ...staticConfig,

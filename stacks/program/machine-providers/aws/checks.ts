@@ -1,5 +1,6 @@
 import { awsProblems, regionProblems } from "../../../../components/machines/aws/checks";
 import type { AwsMachinesArgs } from "../../../../components/machines/aws/options";
+import { omittedKeyProblems } from "../../../../components/machines/ssh-agent";
 import { checks, type Problem } from "../../../../components/util/problems";
 import type { AroundMachines } from "../source";
 import { keyProblems, proxyProblems, sshKeys } from "../ssh";
@@ -35,12 +36,11 @@ function consistencyProblems(aws: AwsConfig, { cluster, providers, ...keys }: Ar
     "cannot be combined with machines.networkLoadBalancer, which provides the endpoint; remove one of them " +
       "(for a custom DNS name, set machines.networkLoadBalancer.dnsName)",
   );
-  expect(
-    !aws.ssh || sshPrivateKey !== undefined || sshProxyPrivateKey !== undefined,
-    "sshProxyPrivateKey",
-    "missing; set the key that machines.ssh.proxy accepts: pulumi config set --secret sshProxyPrivateKey < " +
-      "~/.ssh/id_ed25519",
-  );
+  if (aws.ssh && sshPrivateKey === undefined && sshProxyPrivateKey === undefined) {
+    const setKey =
+      "set the key that machines.ssh.proxy accepts: pulumi config set --secret sshProxyPrivateKey < ~/.ssh/id_ed25519";
+    problems.push(...omittedKeyProblems("sshProxyPrivateKey", setKey));
+  }
   for (const [key, value] of Object.entries(sshKeys(keys)))
     expect(
       value === undefined || aws.ssh !== undefined,

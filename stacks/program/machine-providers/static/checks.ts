@@ -1,5 +1,6 @@
 import { hostKeyProblems, loginFieldProblems } from "../../../../components/machines/checks";
 import { machinesWithPaths } from "../../../../components/machines/machine-lists";
+import { omittedKeyProblems } from "../../../../components/machines/ssh-agent";
 import type { Problem } from "../../../../components/util/problems";
 import { configPaths } from "../lists";
 import type { AroundMachines } from "../source";
@@ -20,11 +21,8 @@ export function staticChecks(machines: StaticConfig, keys: AroundMachines): Prob
     ...keyProblems(keys),
   ];
   if (sshPrivateKey === undefined) {
-    problems.push({
-      path: "sshPrivateKey",
-      message:
-        "missing; set the key that the machines accept: pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519",
-    });
+    const setKey = "set the key that the machines accept: pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519";
+    problems.push(...omittedKeyProblems("sshPrivateKey", setKey));
   }
   if (sshProxyPrivateKey !== undefined && !proxy)
     problems.push({

@@ -1,8 +1,9 @@
 import { spawn } from "node:child_process";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import ssh2, { type Connection } from "ssh2";
-import type { Values } from "../../support/pulumi/provider.js";
-import { newSshKey } from "../../support/ssh-key.js";
+import type { SshLogin } from "../../components/remote/ssh-files.js";
+import type { Values } from "./pulumi/provider.js";
+import { newSshKey } from "./ssh-key.js";
 
 /**
  * An SSH server on loopback that runs commands on the test host. It accepts the user root with one key. Like a default
@@ -20,6 +21,9 @@ export class Sshd {
   connections = 0;
   readonly commands: string[] = [];
   readonly forwarded: string[] = [];
+
+  /** Runs instead of the client's command, like `command=` in authorized_keys. */
+  forcedCommand?: string;
 
   private constructor(types: string[]) {
     this.otherHostKeys = Object.fromEntries(types.map((type) => [type, newSshKey("", type)]));
@@ -74,6 +78,12 @@ export class Sshd {
     };
   }
 
+  /** A login without a private key. */
+  get login(): SshLogin {
+    const { port } = this.server.address() as AddressInfo;
+    return { host: "127.0.0.1", port, user: "root", hostKey: this.hostKey.public };
+  }
+
   /** The number of open connections. */
   get live(): number {
     return this.open.size;
@@ -94,7 +104,7 @@ export class Sshd {
     session.on("exec", (accept, _reject, { command }) => {
       this.commands.push(command);
       const channel = accept();
-      const child = spawn("/bin/sh", ["-c", command], { env });
+      const child = spawn("/bin/sh", ["-c", this.forcedCommand ?? command], { env });
       // A command may exit without reading all of its input.
       child.stdin.on("error", () => {});
       channel.pipe(child.stdin);

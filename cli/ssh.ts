@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { type SshRoute, sshFiles } from "../components/remote/ssh-files";
 import { printable } from "./printable";
+import { explainSshError, serverRefusal } from "./ssh-errors";
 
 /** A login that uses the user's own SSH configuration: known hosts, keys, agent and jump hosts. */
 export interface OwnLogin {
@@ -98,7 +99,11 @@ export function onMachine(
       child.stdout.destroy();
       child.stderr.destroy();
       const [, ...printed] = answer.stdout.split(`${outputMarker}\n`);
-      resolve({ stdout: printed.join(""), status, stderr: why ?? printable(answer.stderr.trim()) });
+      const stderr = why ?? printable(answer.stderr.trim());
+      if (printed.length > 0) return resolve({ stdout: printed.join(""), status, stderr });
+      const refusal = serverRefusal(status, printable(answer.stdout), stderr);
+      const proxy = "login" in login ? login.proxy : undefined;
+      resolve({ stdout: "", status: refusal ? 255 : status, stderr: refusal ?? explainSshError(stderr, proxy) });
     };
     child.once("error", (error) => end(255, error.message));
     child.once("close", (status) => end(status ?? 255));
@@ -127,7 +132,7 @@ export function offeredHostKey(route: SshRoute): Promise<{ key: string; stderr: 
   return new Promise((resolve) => {
     execFile("bash", args, { cwd }, (_error, _stdout, stderr) => {
       const key = existsSync(file) ? readFileSync(file, "utf8").trim().replace(/^\S+ /, "") : "";
-      resolve({ key, stderr: printable(stderr) });
+      resolve({ key, stderr: explainSshError(printable(stderr), route.proxy) });
     }).stdin?.end();
   });
 }

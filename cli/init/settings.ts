@@ -11,6 +11,9 @@ import { type StackConfig, staticMachinesConfig } from "../stack-config";
 import type { Settings } from "./flags";
 import type { Inspected } from "./inspect";
 
+/** The containerd version with long-term support. Without a version, each new node would get Docker's latest package. */
+const containerdLts = "2.3";
+
 export interface Machines {
   controlPlanes: Inspected[];
   workers: Inspected[];
@@ -42,13 +45,15 @@ export function chooseConfig({ controlPlanes, workers, bastion }: Machines, give
     hostKey: bastion.hostKey,
   };
   const { mode = InstallMode.Packages } = given.install ?? {};
+  const { containerd = mode === InstallMode.Packages ? containerdSource(all) : undefined } = given.install ?? {};
+  const containerdVersion = containerd === ContainerdSource.Docker ? containerdLts : undefined;
   const cluster: Settings = {
     kubernetesVersion: given.kubernetesVersion,
     ...(familyOf(addressOf(all[0])) === "IPv6" ? uniqueLocalCidrs() : freeCidrs(all, given)),
     schedulable: workers.length === 0 || undefined,
     backup: {},
     ...given,
-    install: { mode, containerd: mode === InstallMode.Packages ? containerdSource(all) : undefined, ...given.install },
+    install: { mode, containerd, containerdVersion, ...given.install },
     kubeProxy: all.every(supportsNftables) ? given.kubeProxy : { mode: "iptables", ...given.kubeProxy },
   };
   return {

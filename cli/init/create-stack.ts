@@ -6,29 +6,34 @@ import { targetOfConfig } from "../check/target";
 import { columns } from "../printable";
 import { pulumi } from "../pulumi";
 import { exists, newStackPath, renderStackConfig } from "../stack-config";
-import { destinationsOf, type Flags, settingsOf, sshKeyOf } from "./flags";
-import { trustedRoutes } from "./host-keys";
-import { inspect } from "./inspect";
+import { connect } from "./connect";
+import { destinationsOf } from "./destinations";
+import { type Flags, settingsOf } from "./flags";
 import { missingProjectFiles } from "./project";
 import { chooseConfig } from "./settings";
 
 /** Runs `kubeadm-ha init`, and returns its exit status. */
 export async function createStack(flags: Flags): Promise<number> {
   const { stack } = flags;
-  const { controlPlanes, workers, bastion } = destinationsOf(flags);
+  const destinations = destinationsOf(flags);
   const settings = settingsOf(flags);
   const path = newStackPath(stack);
   const project = missingProjectFiles();
-  const key = await sshKeyOf(flags);
+  await requireBackend();
 
-  const proxy = bastion && (await trustedRoutes([bastion], key, flags))[0].login;
-  const inspected = await inspect(await trustedRoutes([...controlPlanes, ...workers], key, flags, proxy));
-  const { length } = controlPlanes;
+  const { inspected, key, proxy } = await connect(destinations, flags);
+  const { length } = destinations.controlPlanes;
   const config = chooseConfig(
     { controlPlanes: inspected.slice(0, length), workers: inspected.slice(length), bastion: proxy },
     settings,
   );
-  const secrets = { sshPrivateKey: key.privateKey, sshPrivateKeyPassphrase: key.privateKeyPassphrase };
+  const proxyKey = proxy?.privateKey === key.privateKey ? undefined : proxy;
+  const secrets = {
+    sshPrivateKey: key.privateKey,
+    sshPrivateKeyPassphrase: key.privateKeyPassphrase,
+    sshProxyPrivateKey: proxyKey?.privateKey,
+    sshProxyPrivateKeyPassphrase: proxyKey?.privateKeyPassphrase,
+  };
   // The conversion drops undefined values, as the YAML file does.
   const target = targetOfConfig(
     checkConfig(withAddonPaths(JSON.parse(JSON.stringify({ ...config, ...secrets })), "stacks")),
@@ -49,6 +54,19 @@ export async function createStack(flags: Flags): Promise<number> {
   const first = report.ok ? "Review the stack configuration" : "Fix the errors above";
   process.stdout.write(`Wrote ${Object.keys(files).join(", ")}.\n${first}, then run:\n  ${next.join("\n  ")}\n`);
   return report.ok ? 0 : 1;
+}
+
+/** Pulumi cannot offer a login itself, because its streams are redirected. */
+async function requireBackend(): Promise<void> {
+  try {
+    await pulumi(["whoami", "--non-interactive"]);
+  } catch (error) {
+    const { message } = error as Error;
+    if (!/PULUMI_ACCESS_TOKEN/.test(message)) throw new Error(`cannot access a Pulumi backend: ${message}`);
+    throw new Error(
+      "Pulumi is not logged in to a backend; run 'pulumi login', or 'pulumi login --local' to keep the state on this computer",
+    );
+  }
 }
 
 /** Writes the files, and creates the stack with its secrets. A failure undoes both, so the command can be repeated. */

@@ -3,14 +3,14 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
-import { homedir } from "node:os";
 import { join } from "node:path";
 import type { SshLogin, SshRoute } from "../../components/remote/ssh-files";
 import { sshPort } from "../../components/util/ports";
 import { loginProblem } from "../check/problems";
 import { confirm, isTerminal } from "../prompt";
 import { offeredHostKey, withEach } from "../ssh";
-import type { Destination, Flags, SshKey } from "./flags";
+import type { Flags } from "./flags";
+import { type Destination, homeDirectory } from "./ssh-config";
 
 type Trust = Pick<Flags, "known-hosts" | "accept-new-host-keys">;
 
@@ -18,19 +18,15 @@ type Trust = Pick<Flags, "known-hosts" | "accept-new-host-keys">;
  * Returns a route with a trusted host key for each destination. A key is trusted if it is in known_hosts, or if the
  * user accepts it. Throws one error that lists all machines without such a key.
  */
-export async function trustedRoutes(
-  destinations: Destination[],
-  key: SshKey,
-  trust: Trust,
-  proxy?: SshLogin,
-): Promise<SshRoute[]> {
+export async function trustedRoutes(destinations: Destination[], trust: Trust, proxy?: SshLogin): Promise<SshRoute[]> {
   const files = knownHostsFiles(trust);
   const hosts = destinations.map((destination) => {
     const {
       keys: [hostKey = ""],
       revoked,
     } = knownKeys(destination, files);
-    return { revoked, ssh: { login: { ...destination, ...key, hostKey }, proxy } };
+    const { host, port, user } = destination;
+    return { revoked, ssh: { login: { host, port, user, hostKey }, proxy } };
   });
   const unknown = hosts.filter(({ ssh }) => ssh.login.hostKey === "");
   const errors = await withEach(unknown, async ({ ssh, revoked }): Promise<string[]> => {
@@ -81,15 +77,17 @@ export function nameOf({ host, port }: Destination): string {
 }
 
 function knownHostsFiles({ "known-hosts": file }: Trust): string[] {
-  if (file === undefined) return [join(homedir(), ".ssh/known_hosts"), "/etc/ssh/ssh_known_hosts"].filter(existsSync);
+  if (file === undefined)
+    return [join(homeDirectory(), ".ssh/known_hosts"), "/etc/ssh/ssh_known_hosts"].filter(existsSync);
   if (!existsSync(file)) throw new Error(`--known-hosts: ${file} does not exist; check the path`);
   return [file];
 }
 
 /** Looks up a host's keys, with the preferred key first. ssh-keygen does the matching, because names may be hashed. */
 export function knownKeys(destination: Destination, files: string[]): { keys: string[]; revoked: string[] } {
+  const name = destination.hostKeyAlias ?? nameOf(destination);
   const entries = files.flatMap((file) => {
-    const { status, stdout, stderr, error } = spawnSync("ssh-keygen", ["-F", nameOf(destination), "-f", file], {
+    const { status, stdout, stderr, error } = spawnSync("ssh-keygen", ["-F", name, "-f", file], {
       encoding: "utf8",
     });
     if (status !== 0 && status !== 1)

@@ -6,15 +6,18 @@ const defaultVersion = "1.37.2";
 const usage = `usage: kubeadm-ha init --ssh [USER@]HOST[:PORT],… --virtual-ip ADDRESS [FLAG…]
 
 Inspects your machines over SSH, and creates a Pulumi stack for a new cluster on them. In a clone of kubeadm-ha, the
-command writes stacks/Pulumi.STACK.yaml. In a folder without a Pulumi project, it also writes the project. It stores the
-SSH key as a Pulumi secret, and runs 'kubeadm-ha check'. It changes no machine and overwrites no file.
+command writes stacks/Pulumi.STACK.yaml. In a folder without a Pulumi project, it also writes the project. It runs
+'kubeadm-ha check', changes no machine and overwrites no file. Run 'pulumi login' first.
 
-  --ssh LIST                    the 3, 5 or 7 control-plane nodes. A host without USER@ has the user of the host before
-                                it, or root. The user needs passwordless sudo. ~/.ssh/config is not read
+A HOST can be a name from ~/.ssh/config. A key file is stored as a Pulumi secret. With an SSH agent, no key is stored.
+
+  --ssh LIST                    the 3, 5 or 7 control-plane nodes. USER@ also applies to the hosts after it (default:
+                                User in ~/.ssh/config, or root). The user needs passwordless sudo
   --virtual-ip ADDRESS          an unused address in their subnet, which becomes the API endpoint
   --workers LIST                the worker nodes (default: none, so workloads run on the control-plane nodes)
-  --bastion [USER@]HOST[:PORT]  an SSH jump host that accepts the same key
-  --identity FILE               the SSH private key (default: id_ed25519, id_ecdsa or id_rsa in ~/.ssh)
+  --bastion [USER@]HOST[:PORT]  an SSH jump host (default: ProxyJump in ~/.ssh/config)
+  --identity FILE               the SSH private key (default: the first that works of IdentityFile in ~/.ssh/config;
+                                id_ed25519, id_ecdsa and id_rsa in ~/.ssh; and the SSH agent)
   --passphrase-file FILE        the passphrase of an encrypted key (default: prompt for it)
   --known-hosts FILE            the trusted host keys (default: ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts)
   --accept-new-host-keys        trust unknown hosts without a prompt; a changed key is still refused

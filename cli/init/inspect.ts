@@ -2,7 +2,7 @@ import type { SshLogin, SshRoute } from "../../components/remote/ssh-files";
 import { collectFacts, nodeFacts } from "../adopt/facts";
 import { printable } from "../printable";
 import { withEach } from "../ssh";
-import { loginError, nameOf, refuseMachines } from "./host-keys";
+import { loginError, nameOf } from "./host-keys";
 
 /** A machine for a new cluster, with the facts from which its settings are chosen. */
 export interface Inspected extends Pick<SshLogin, "host" | "port" | "user" | "hostKey"> {
@@ -18,14 +18,12 @@ export interface Inspected extends Pick<SshLogin, "host" | "port" | "user" | "ho
   hasContainerd: boolean;
 }
 
-/** Inspects all machines in parallel. Throws one error that lists every machine that is unreachable or in use. */
-export async function inspect(routes: SshRoute[]): Promise<Inspected[]> {
-  const results = await withEach(
+/** Inspects all machines in parallel. Returns an error message for each machine that is unreachable or in use. */
+export function inspect(routes: SshRoute[]): Promise<(Inspected | string)[]> {
+  return withEach(
     routes.map((ssh) => ({ ssh })),
     ({ ssh }) => inspectOne(ssh),
   );
-  refuseMachines(results.filter((result) => typeof result === "string"));
-  return results as Inspected[];
 }
 
 async function inspectOne(route: SshRoute): Promise<Inspected | string> {

@@ -2,10 +2,12 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
-import { destinationsOf, settingsOf, sshKeyOf } from "../../../../cli/init/flags";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { destinationsOf } from "../../../../cli/init/destinations";
+import { settingsOf } from "../../../../cli/init/flags";
 import { knownKeys } from "../../../../cli/init/host-keys";
 import { chooseConfig } from "../../../../cli/init/settings";
+import { identityCandidate } from "../../../../cli/init/ssh-keys";
 import { newStackPath } from "../../../../cli/stack-config";
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { problems } from "../../../support/problems";
@@ -18,6 +20,10 @@ function file(text: string): string {
 }
 
 describe("flags", () => {
+  // The developer's own ~/.ssh/config must not apply.
+  beforeAll(() => void vi.stubEnv("HOME", mkdtempSync(join(tmpdir(), "home-"))));
+  afterAll(() => vi.unstubAllEnvs());
+
   test("a host inherits the previous user, and may have a port or an IPv6 address", () => {
     expect(
       destinationsOf({ ssh: ["admin@A.example.com:2222, 2001:DB8::1", "ops@[2001:db8::2]:23"], workers: ["w"] }),
@@ -65,8 +71,8 @@ describe("flags", () => {
 
   test("an encrypted key needs a passphrase file if there is no terminal", async () => {
     const identity = file(newSshKey("open sesame").private);
-    await expect(sshKeyOf({ identity })).rejects.toThrow("--passphrase-file");
-    expect((await sshKeyOf({ identity, "passphrase-file": file("open sesame\r\n") })).privateKeyPassphrase).toBe(
+    expect(() => identityCandidate(identity)).toThrow("--passphrase-file");
+    expect((await identityCandidate(identity, file("open sesame\r\n")).load()).privateKeyPassphrase).toBe(
       "open sesame",
     );
   });
@@ -84,13 +90,16 @@ test("known_hosts may be hashed, Ed25519 is preferred, and revoked keys and CAs 
 
 describe("the chosen configuration", () => {
   const keys = [0, 1, 2, 3, 4].map(() => newSshKey().public);
-  function chosen(change = (_: number) => ({}), { workers = [], virtualAddress = "192.0.2.10" } = {}) {
+  function chosen(
+    change = (_: number) => ({}),
+    { workers = [], virtualAddress = "192.0.2.10", install = undefined } = {},
+  ) {
     const machine = (i: number) => ({
       ...{ host: `192.0.2.1${i}`, port: 22, user: "admin", hostKey: keys[i], hostname: `Node${i}.example.com` },
       ...{ kernel: "6.1.0-9", system: "debian 12", addresses: [`192.0.2.1${i}/24`], routes: [], hasContainerd: false },
       ...change(i),
     });
-    const given = { kubernetesVersion: "1.37.2", loadBalancer: { virtualAddress } };
+    const given = { kubernetesVersion: "1.37.2", loadBalancer: { virtualAddress }, install };
     const config = JSON.parse(
       JSON.stringify(chooseConfig({ controlPlanes: [1, 2, 3].map(machine), workers: workers.map(machine) }, given)),
     );
@@ -131,6 +140,15 @@ describe("the chosen configuration", () => {
       virtualAddress: "2001:db8::10",
     });
     expect(cluster.podCidr).toMatch(/^fd.*\/56$/);
+  });
+
+  test("selects the LTS version of Docker's containerd, unless the settings choose differently", () => {
+    expect(chosen().cluster.install).toEqual({ mode: "packages", containerd: "docker", containerdVersion: "2.3" });
+    const version = (install: object) => chosen(undefined, { install }).cluster.install.containerdVersion;
+    expect([version({ containerdVersion: "2.2" }), version({ containerd: "distribution" })]).toEqual([
+      "2.2",
+      undefined,
+    ]);
   });
 
   test("adapts to an old kernel and to an installed containerd", () => {

@@ -1,0 +1,117 @@
+// Finds the SSH keys that the bastion and the machines accept.
+
+import { agentFix } from "../../components/machines/ssh-agent";
+import type { SshLogin } from "../../components/remote/ssh-files";
+import { loginProblem } from "../check/problems";
+import { offeredHostKey } from "../ssh";
+import { isBastionError, isKeyError } from "../ssh-errors";
+import type { Destinations } from "./destinations";
+import type { Flags } from "./flags";
+import { refuseMachines, trustedRoutes } from "./host-keys";
+import { type Inspected, inspect } from "./inspect";
+import type { Destination } from "./ssh-config";
+import {
+  agentCandidate,
+  type Candidate,
+  type Candidates,
+  findCandidates,
+  identityCandidate,
+  type SshKey,
+} from "./ssh-keys";
+
+type LoginFlags = Pick<Flags, "identity" | "passphrase-file" | "known-hosts" | "accept-new-host-keys">;
+
+interface ChosenKey extends Pick<Candidate, "name"> {
+  key: SshKey;
+}
+
+export interface Connected {
+  /** The control-plane nodes, followed by the workers. */
+  inspected: Inspected[];
+  key: SshKey;
+  proxy?: SshLogin;
+}
+
+/** Logs in to all machines and inspects them. Throws one error that lists every machine that cannot be used. */
+export async function connect(
+  { controlPlanes, workers, bastion }: Destinations,
+  flags: LoginFlags,
+): Promise<Connected> {
+  const machines = [...controlPlanes, ...workers];
+  const identity = flags.identity === undefined ? [] : [identityCandidate(flags.identity, flags["passphrase-file"])];
+  const candidates = identity.length > 0 ? { usable: identity, skipped: [] } : findCandidates(machines, flags);
+  if (candidates.usable.length === 0)
+    throw new Error(
+      [`found no usable SSH key; name a key file with --identity, or ${agentFix}`, ...candidates.skipped].join("\n- "),
+    );
+  const jump = bastion && (await connectBastion(bastion, machines, identity, flags));
+  const routes = await trustedRoutes(machines, flags, jump?.proxy);
+  let results: (Inspected | string)[] = [];
+  const { name, key } = await chooseKey(jump ? behindBastion(candidates, jump) : candidates, async (key) => {
+    results = await inspect(routes.map(({ login, proxy }) => ({ login: { ...login, ...key }, proxy })));
+    return results.filter((result) => typeof result === "string");
+  });
+  process.stderr.write(
+    `Logged in with ${name}${jump && jump.name !== name ? `, and to the bastion with ${jump.name}` : ""}.\n`,
+  );
+  return { inspected: results as Inspected[], key, proxy: jump?.proxy };
+}
+
+async function connectBastion(
+  bastion: Destination,
+  machines: Destination[],
+  identity: Candidate[],
+  flags: LoginFlags,
+): Promise<ChosenKey & { proxy: SshLogin }> {
+  const [{ login }] = await trustedRoutes([bastion], flags).catch((error: Error) => {
+    throw new Error(`cannot connect to the bastion: ${error.message}`);
+  });
+  const found = findCandidates([bastion, ...machines], flags);
+  const configured = found.usable.filter(({ name }) => bastion.identityFiles?.includes(name));
+  const candidates = identity.length > 0 ? { usable: [...identity, ...configured], skipped: [] } : found;
+  const chosen = await chooseKey(candidates, async (key) => {
+    // A bastion may forbid commands, so test the login by forwarding a connection.
+    const { stderr } = await offeredHostKey({ login: { ...machines[0], hostKey: "" }, proxy: { ...login, ...key } });
+    if (isBastionError(stderr))
+      return [`${stderr.replace(/\.$/, "")}; ${loginProblem({ stderr, proxied: false }).fix}`];
+    return /passphrase/.test(stderr) ? [stderr.trim()] : [];
+  });
+  return { ...chosen, proxy: { ...login, ...chosen.key } };
+}
+
+function behindBastion({ usable, skipped }: Candidates, { name, key }: ChosenKey): Candidates {
+  // In a stack, a bastion without its own key uses the machines' key.
+  if (key.privateKey === undefined)
+    return {
+      usable: [agentCandidate],
+      skipped: ["the bastion needs the SSH agent, so the machines' key must be in the agent too"],
+    };
+  // Do not prompt for the same passphrase twice.
+  return { usable: usable.map((each) => (each.name === name ? { name, load: async () => key } : each)), skipped };
+}
+
+/** Returns the first key for which `attempt` returns no errors. Otherwise, throws the errors of the best key. */
+async function chooseKey(
+  { usable, skipped }: Candidates,
+  attempt: (key: SshKey) => Promise<string[]>,
+): Promise<ChosenKey> {
+  const failures: string[][] = [];
+  for (const { name, load } of usable) {
+    const key = await load();
+    const errors = await attempt(key);
+    if (!errors.some(isKeyError)) {
+      refuseMachines(errors);
+      return { name, key };
+    }
+    failures.push(errors);
+  }
+  // If several keys fail equally, prefer the last, because the agent's error can be more specific.
+  const [fewest = []] = failures.reverse().sort((a, b) => a.filter(isKeyError).length - b.filter(isKeyError).length);
+  const lines = [
+    "the SSH login failed; nothing was written:",
+    ...fewest.map((error) => `- ${error}`),
+    `Tried ${usable.map(({ name }) => name).join(", ")}. If the machines need different keys, load all of them into an SSH agent.`,
+    ...skipped.map((reason) => `Note: ${reason}`),
+  ];
+  throw new Error(lines.join("\n"));
+}

@@ -1,0 +1,135 @@
+import { userInfo } from "node:os";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { connect } from "../../../../cli/init/connect";
+import { destinationsOf } from "../../../../cli/init/destinations";
+import { init } from "../../../../cli/init/init";
+import { Sandbox } from "../../../support/shell/sandbox";
+import { startAgent } from "../../../support/ssh-agent";
+import { newSshKey } from "../../../support/ssh-key";
+import { Sshd } from "../../../support/sshd";
+
+let machine: Sshd;
+let bastion: Sshd;
+let home: Sandbox;
+const write = (name: string, text: string): void => home.write(`.ssh/${name}`, text, 0o600);
+
+beforeAll(async () => {
+  [machine, bastion] = await Promise.all([Sshd.start(), Sshd.start()]);
+  machine.forcedCommand = "cat >/dev/null; printf '%s\\n' '== kubeadm-ha' 'system debian 13' end";
+});
+afterAll(() => Promise.all([machine.stop(), bastion.stop()]));
+beforeEach(() => {
+  home = new Sandbox({ pulumi: "echo 'error: PULUMI_ACCESS_TOKEN must be set for login' >&2; exit 255" });
+  vi.stubEnv("HOME", home.there);
+  vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  write(
+    "known_hosts",
+    [machine, bastion].map(({ login }) => `[${login.host}]:${login.port} ${login.hostKey}\n`).join(""),
+  );
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+  vi.mocked(process.stderr.write).mockRestore();
+});
+
+test("asks for a Pulumi login before it contacts a machine", async () => {
+  vi.stubEnv("PATH", `${home.there}/bin:${process.env.PATH}`);
+  write("id_ed25519", machine.privateKey);
+  const { connections } = bastion;
+  const hosts = [machine, bastion].map(({ login }) => `127.0.0.1:${login.port}`);
+  const args = [`--ssh=${hosts},localhost:${machine.login.port}`, "--virtual-ip=192.0.2.10", "--stack=no-backend"];
+  await expect(init.run(args)).rejects.toThrow("run 'pulumi login'");
+  expect(bastion.connections).toBe(connections);
+});
+
+describe("~/.ssh/config", () => {
+  test("supplies the address, user, port, key and jump host", () => {
+    write(
+      "config",
+      `Host Node_1\n HostName 192.0.2.11\n User admin\n Port 2222\n IdentityFile ~/keys/%r@%h\n HostKeyAlias one
+       Host jump\n HostName 192.0.2.1\n User ops\nHost * !jump\n ProxyJump jump:23`,
+    );
+    const identityFiles = [`${home.there}/keys/admin@192.0.2.11`];
+    expect(destinationsOf({ ssh: ["Node_1,b,c"] })).toMatchObject({
+      controlPlanes: [
+        { host: "192.0.2.11", user: "admin", port: 2222, identityFiles, hostKeyAlias: "one" },
+        { user: "root" },
+        {},
+      ],
+      bastion: { host: "192.0.2.1", user: "ops", port: 23 },
+    });
+  });
+
+  test("does not override the command line", () => {
+    write("config", "User ops\nPort 2222\nProxyJump x,y");
+    expect(destinationsOf({ ssh: ["admin@a:22,b,c"], bastion: "me@j" })).toMatchObject({
+      controlPlanes: [{ user: "admin", port: 22 }, { user: "admin", port: 2222 }, {}],
+      bastion: { host: "j", user: "me" },
+    });
+  });
+
+  test("selects the local user name only if it is configured", () => {
+    const { username } = userInfo();
+    write("config", `Host a\n User first\nHost v\n User ${username}`);
+    expect(destinationsOf({ ssh: ["a,b,c"], workers: ["v,w"] }).workers.map(({ user }) => user)).toEqual([
+      username,
+      "first",
+    ]);
+  });
+
+  test.each([
+    ["Host a\n ProxyJump j", "j for a, but none for b"],
+    ["ProxyJump j,k", "several jump hosts"],
+    ["HostName 192.0.2.1", "listed twice"],
+    ["Nonsense yes", "Bad configuration option"],
+  ])("%j is refused", (text, message) => {
+    write("config", text);
+    expect(() => destinationsOf({ ssh: ["a,b,c"] })).toThrow(message);
+  });
+});
+
+describe("the key", () => {
+  const logIn = (jump?: object) =>
+    connect({ controlPlanes: [machine.login], workers: [], bastion: jump && { ...bastion.login, ...jump } }, {});
+
+  test("is the first default file that works, even if the agent works too", async () => {
+    write("id_ed25519", bastion.privateKey);
+    write("id_rsa", machine.privateKey);
+    vi.stubEnv("SSH_AUTH_SOCK", await startAgent(machine.privateKey));
+    expect((await logIn()).key).toEqual({ privateKey: machine.privateKey });
+  });
+
+  test("is in the agent if no file works", async () => {
+    write("id_ed25519", newSshKey().private);
+    write("id_rsa", "not a key");
+    vi.stubEnv("SSH_AUTH_SOCK", await startAgent(machine.privateKey, bastion.privateKey));
+    expect((await logIn()).key).toEqual({});
+    const { key, proxy, inspected } = await logIn({});
+    expect([key, proxy, inspected[0].system]).toEqual([{}, bastion.login, "debian 13"]);
+  });
+
+  test("can differ for the bastion, on which no command runs", async () => {
+    write("id_ed25519", machine.privateKey);
+    write("jump", bastion.privateKey);
+    const { key, proxy } = await logIn({ identityFiles: [`${home.there}/.ssh/jump`] });
+    expect([key.privateKey, proxy?.privateKey, bastion.commands]).toEqual([machine.privateKey, bastion.privateKey, []]);
+  });
+
+  test("is never the file of a hardware token", async () => {
+    write("id_ed25519", btoa("openssh-key-v1\0sk-ssh-ed25519@openssh.com"));
+    await expect(logIn()).rejects.toThrow(/no usable SSH key.*hardware token.*SSH_AUTH_SOCK is not set/s);
+  });
+
+  test("is named if it is rejected", async () => {
+    write("id_ecdsa", bastion.privateKey);
+    vi.stubEnv("SSH_AUTH_SOCK", await startAgent());
+    await expect(logIn()).rejects.toThrow(/Permission denied.*Tried \S+id_ecdsa.*agent has no keys/s);
+  });
+
+  test("with a wrong user on the bastion gives one error, which names the bastion", async () => {
+    write("id_ed25519", bastion.privateKey);
+    await expect(logIn({ user: "nobody" })).rejects.toThrow(
+      /:\n- cannot log in to the bastion nobody@.*user name.*\nTried/,
+    );
+  });
+});

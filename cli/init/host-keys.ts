@@ -47,7 +47,8 @@ export async function trustedRoutes(destinations: Destination[], trust: Trust, p
 
 export function loginError({ login, proxy }: SshRoute, stderr: string): string {
   const { found, fix } = loginProblem({ stderr, proxied: proxy !== undefined });
-  return `${nameOf(login)}: ${found.replace(/\.$/, "")}; ${fix}`;
+  const advice = /passphrase does not decrypt/.test(found) ? "check the passphrase" : fix;
+  return `${nameOf(login)}: ${found.replace(/\.$/, "")}; ${advice}`;
 }
 
 export function refuseMachines(errors: string[]): void {

@@ -11,7 +11,7 @@ import { type StackConfig, staticMachinesConfig } from "../stack-config";
 import type { Settings } from "./flags";
 import type { Inspected } from "./inspect";
 
-/** The containerd version with long-term support. Without a version, each new node would get Docker's latest package. */
+/** containerd's long-term support version. Without a version, each new node would get Docker's latest package. */
 const containerdLts = "2.3";
 
 export interface Machines {

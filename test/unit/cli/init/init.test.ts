@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { destinationsOf } from "../../../../cli/init/destinations";
 import { settingsOf } from "../../../../cli/init/flags";
-import { knownKeys } from "../../../../cli/init/host-keys";
+import { knownKeys, loginError } from "../../../../cli/init/host-keys";
 import { chooseConfig } from "../../../../cli/init/settings";
 import { identityCandidate } from "../../../../cli/init/ssh-keys";
 import { newStackPath } from "../../../../cli/stack-config";
@@ -86,6 +86,12 @@ test("known_hosts may be hashed, Ed25519 is preferred, and revoked keys and CAs 
   execFileSync("ssh-keygen", ["-qHf", hashed], { stdio: "ignore" });
   const files = [hashed, file(`@revoked * ${revoked}\n@cert-authority * ${ca}\n`)];
   expect(knownKeys({ host: "a", port: 2222, user: "" }, files)).toEqual({ keys: [good, ecdsa], revoked: [revoked] });
+  expect(knownKeys({ host: "b", port: 2222, user: "", hostKeyAlias: "a" }, files).keys).toEqual([hostKey]);
+});
+
+test("a wrong passphrase is not reported as a wrong address", () => {
+  const login = { host: "a", port: 22, user: "root", hostKey };
+  expect(loginError({ login }, "the passphrase does not decrypt the private key")).toMatch(/; check the passphrase$/);
 });
 
 describe("the chosen configuration", () => {

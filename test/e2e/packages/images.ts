@@ -54,8 +54,8 @@ export function imagesIn(dir: string): Unpacked[] {
 }
 
 /**
- * Converts the images of an offline bundle to registry content. To match the upstream images, it adds etcdctl to the
- * etcd image, and creates an image for flannel's CNI plugin.
+ * Converts the images of an offline bundle to registry content. To match the upstream images, it adds etcdctl and
+ * etcdutl to the etcd image, and creates an image for flannel's CNI plugin.
  */
 export async function readImages(root: string, bundle: string): Promise<Images> {
   const blobs = join(root, "blobs");
@@ -94,12 +94,10 @@ export async function readImages(root: string, bundle: string): Promise<Images> 
     for (const { reference, mediaType, text, files } of imagesIn(dir)) {
       for (const [digest, file] of files) if (!existsSync(blob(digest))) symlinkSync(file, blob(digest));
       const manifest = JSON.parse(text);
-      const etcd = /\/etcd:/.test(reference);
-      publish(
-        reference,
-        mediaType,
-        etcd ? await withFile(manifest, "usr/local/bin/etcdctl", join(bundle, "bin/etcdctl")) : text,
-      );
+      let image = text;
+      for (const tool of /\/etcd:/.test(reference) ? ["etcdctl", "etcdutl"] : [])
+        image = await withFile(JSON.parse(image), `usr/local/bin/${tool}`, join(bundle, "bin", tool));
+      publish(reference, mediaType, image);
       if (archive === "flannel.tar") {
         const plugin = await withFile(manifest, "flannel", join(bundle, "cni/flannel"));
         publish(`ghcr.io/flannel-io/flannel-cni-plugin:v${releases[minor].flannelPlugin}`, mediaType, plugin);

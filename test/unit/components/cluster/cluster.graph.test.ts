@@ -22,7 +22,7 @@ test("keeps the type, name and parent of every resource, because URNs are public
 
 test("every step depends on exactly the resources that it needs", () => {
   const machines = ["lab-machines-cp-1", "lab-machines-cp-2", "lab-machines-cp-3"];
-  const joined = ["lab-cp-1", "lab-cp-2", "lab-cp-3"].flatMap((each) => [`${each}-join`, `${each}-leave`]);
+  const joined = ["lab-cp-1", "lab-cp-2", "lab-cp-3"].flatMap((each) => [`${each}-join`, `${each}-leave`, `${each}-scripts`]);
   const onAny = graph.filter(
     (r) => r.type === "command:local:Command" && !/^lab-machines-|-(settings|list)$/.test(r.name),
   );
@@ -54,6 +54,9 @@ test("every step depends on exactly the resources that it needs", () => {
     "lab-cp-1-join": [...joinable, "lab-cp-1-leave", "lab-cp-1-stage", "lab-machines-cp-1", balancer].sort(),
     "lab-cp-2-join": [...joinable, "lab-cp-2-leave", "lab-cp-2-stage", "lab-machines-cp-2", balancer].sort(),
     "lab-cp-3-join": [...joinable, "lab-cp-3-leave", "lab-cp-3-stage", "lab-machines-cp-3", balancer].sort(),
+    "lab-cp-1-scripts": ["lab-cp-1-join", "lab-machines-cp-1"],
+    "lab-cp-2-scripts": ["lab-cp-2-join", "lab-machines-cp-2"],
+    "lab-cp-3-scripts": ["lab-cp-3-join", "lab-machines-cp-3"],
     "lab-rollout-cp-1": [...joined, "lab-machines-cp-1", balancer],
     "lab-rollout-cp-2": ["lab-machines-cp-2", balancer, "lab-rollout-cp-1"],
     "lab-rollout-cp-3": ["lab-machines-cp-3", balancer, "lab-rollout-cp-2"],

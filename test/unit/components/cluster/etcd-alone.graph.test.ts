@@ -51,6 +51,7 @@ test("a standalone ExternalEtcd registers the etcd steps and no Kubernetes steps
         `store-${name}-stage`,
         `store-${name}-leave`,
         `store-${name}-join`,
+        `store-${name}-scripts`,
         `store-rollout-${name}`,
       ]),
     ].sort(),

@@ -58,7 +58,7 @@ test("orders the steps: CA, load balancers, init, certificate upload, downloads,
   expect(before("lab-credentials-revoke")).toEqual(
     ["cp-1", "cp-2", "cp-3", "worker-1"]
       .flatMap((machine) => [`lab-${machine}-join`, `lab-${machine}-leave`])
-      .concat("lab-authority-make", "lab-sharing-seed")
+      .concat("lab-authority-make", "lab-sharing-seed", "lab-cp-1-scripts", "lab-cp-2-scripts", "lab-cp-3-scripts")
       .sort(),
   );
 });

@@ -68,7 +68,7 @@ describe("a cluster on existing machines", () => {
 
   describe("is healthy after its first up", () => isWhole(lab));
   describe("is idempotent", () => {
-    isDoneOnce(lab, { "cp-1": 11, "cp-2": 5, [full]: 5, "lb-1": 2 });
+    isDoneOnce(lab, { "cp-1": 12, "cp-2": 6, [full]: 6, "lb-1": 2 });
     isDone(lab);
   });
 

@@ -45,22 +45,43 @@ async function expectHarmlessPreview(stack: FrozenStack): Promise<Plan> {
   return plan;
 }
 
+const controlPlanes = ["cp-1", "cp-2", "cp-3"];
+const etcd = ["etcd-1", "etcd-2", "etcd-3"];
+const balancers = ["lb-1", "lb-2"];
+const onEach = (machines: string[], step: string, ...changes: string[]) =>
+  machines.flatMap((name) => changes.map((change) => `${step.replace("*", name)}: ${change}`));
+
+// Up to 0.3, the scripts that stay installed were input files or had a manual revision.
+const approver = (cluster: string) => [
+  `${cluster}-rollout-control-plane-settings: trigger 0`,
+  ...onEach(controlPlanes, `${cluster}-rollout-*`, "removed file approver/approve.sh", "trigger 3"),
+];
+const backup = [
+  "prod-rollout-etcd-settings: trigger 0",
+  ...onEach([...controlPlanes, ...etcd], "prod-rollout-*", "removed file snapshots/backup.sh"),
+  ...onEach(etcd, "prod-rollout-*", "trigger 3"),
+];
+const checks = (cluster: string, machines: string[]) =>
+  onEach(machines, `${cluster}-*-configure`, "removed file check.sh", "trigger 4");
+const renewal = (cluster: string, machines: string[]) => onEach(machines, `${cluster}-maintenance-*-renewal`, "trigger 3");
+
 /**
  * The Command triggers that were changed on purpose since each release. Each entry makes Pulumi rerun that Command on
  * every existing cluster.
  */
 const intendedChanges: Record<string, Record<"stack" | "library", string[]> | undefined> = {
   "0.2": {
-    stack: ["test-network-flannel: trigger 0"],
+    stack: ["test-network-flannel: trigger 0", ...approver("test"), ...checks("test", balancers)],
+    library: ["prod-network-flannel: trigger 0", ...approver("prod"), ...backup, ...checks("prod", balancers)],
+  },
+  "0.3": {
+    stack: [...approver("test"), ...checks("test", balancers), ...renewal("test", controlPlanes)],
     library: [
-      "prod-network-flannel: trigger 0",
-      // backup.sh has changed. Its content is part of the settings of every control-plane node and etcd member.
-      "prod-rollout-control-plane-settings: trigger 0",
-      "prod-rollout-etcd-settings: trigger 0",
-      ...["cp-1", "cp-2", "cp-3", "etcd-1", "etcd-2", "etcd-3"].flatMap((name) => [
-        `prod-rollout-${name}: content of snapshots/backup.sh`,
-        `prod-rollout-${name}: trigger 3`,
-      ]),
+      ...approver("prod"),
+      ...backup,
+      ...checks("prod", controlPlanes),
+      ...onEach(controlPlanes, "prod-*-configure", "removed file check-node.sh"),
+      ...renewal("prod", [...controlPlanes, ...etcd]),
     ],
   },
 };

@@ -22,7 +22,11 @@ test("keeps the type, name and parent of every resource, because URNs are public
 
 test("every step depends on exactly the resources that it needs", () => {
   const machines = ["lab-machines-cp-1", "lab-machines-cp-2", "lab-machines-cp-3"];
-  const joined = ["lab-cp-1", "lab-cp-2", "lab-cp-3"].flatMap((each) => [`${each}-join`, `${each}-leave`, `${each}-scripts`]);
+  const joined = ["lab-cp-1", "lab-cp-2", "lab-cp-3"].flatMap((each) => [
+    `${each}-join`,
+    `${each}-leave`,
+    `${each}-scripts`,
+  ]);
   const onAny = graph.filter(
     (r) => r.type === "command:local:Command" && !/^lab-machines-|-(settings|list)$/.test(r.name),
   );

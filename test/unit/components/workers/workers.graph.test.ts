@@ -48,7 +48,10 @@ test("workers are prepared and joined independently, then updated in batches bef
     previous = `lab-rollout-${worker}`;
   }
   expect(before("lab-rollout-cp-1")).toEqual(
-    ["cp-1", "cp-2", "cp-3", ...workers].flatMap((each) => [`lab-${each}-join`, `lab-${each}-leave`]).concat("lab-cp-1-scripts", "lab-cp-2-scripts", "lab-cp-3-scripts").sort(),
+    ["cp-1", "cp-2", "cp-3", ...workers]
+      .flatMap((each) => [`lab-${each}-join`, `lab-${each}-leave`])
+      .concat("lab-cp-1-scripts", "lab-cp-2-scripts", "lab-cp-3-scripts")
+      .sort(),
   );
   expect(before("lab-roster-depart")).toEqual(["lab-rollout-worker-3"]);
 });

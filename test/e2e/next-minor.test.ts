@@ -1,18 +1,16 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import releases from "../../components/kubeadm/versions/releases.json";
 import { Lab } from "../support/cluster/lab";
 import { kubernetes, root } from "../support/place";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
-// Upgrades a cluster to 1.37 with a copy of the built package whose version table ends at 1.36.
+// Runs Kubernetes 1.37 with a copy of the built package whose version table ends at 1.36.
 
-const before = "1.36.8";
 const { "1.37": hidden, ...known } = releases;
-const lab = new Lab("next-minor");
 const copy = mkdtempSync(join(tmpdir(), "kubeadm-ha-next-minor-"));
 const inCopy = ["--cwd", copy];
 
@@ -21,13 +19,12 @@ function writeTable(table: object): void {
 }
 
 /** The process IDs of containerd, the kubelet, etcd and the API server on each node. */
-function processes(): Promise<string[]> {
+function processes(lab: Lab): Promise<string[]> {
   const script = "for name in containerd kubelet etcd kube-apiserver; do pidof $name; done";
   return Promise.all(lab.controlPlanes.map((name) => lab.on(name, script)));
 }
 
-beforeAll(async () => {
-  await provideVersions(before);
+beforeAll(() => {
   for (const path of ["dist", "package.json"]) cpSync(join(root, path), join(copy, path), { recursive: true });
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
   mkdirSync(join(copy, "stacks"));
@@ -35,12 +32,21 @@ beforeAll(async () => {
   const project = { ...parse(readFileSync(join(root, "Pulumi.yaml"), "utf8")), main: "start.js" };
   writeFileSync(join(copy, "Pulumi.yaml"), stringify(project));
   writeFileSync(join(copy, "start.js"), 'module.exports = require("./dist/index.js");\n');
+});
+afterAll(() => rmSync(copy, { recursive: true, force: true }));
+
+describe.each([["a new cluster", undefined], ["an upgrade", "1.36.8"]])("%s", (_, before) => {
+const lab = new Lab("next-minor");
+
+beforeAll(async () => {
   writeTable(known);
   await lab.begin();
+  if (before === undefined) return;
+  await provideVersions(before);
   lab.configure({ cluster: { kubernetesVersion: before } });
   await lab.up(...inCopy);
 }, 5_400_000);
-afterAll(() => lab.end().finally(() => rmSync(copy, { recursive: true, force: true })));
+afterAll(() => lab.end());
 
 test("refuses the next minor version without the opt-in", async () => {
   lab.configure({ cluster: { kubernetesVersion: kubernetes } });
@@ -49,8 +55,8 @@ test("refuses the next minor version without the opt-in", async () => {
   expect(status).not.toBe(0);
 });
 
-test("with the opt-in, warns and upgrades to kubeadm's default images", async () => {
-  // The bundle does not contain this pause image, so the upgrade fails if it uses the tag of 1.36.
+test("with the opt-in, warns and uses kubeadm's default images", async () => {
+  // The bundle does not contain this pause image, so the update fails if it uses the tag of 1.36.
   writeTable({ ...known, "1.36": { ...known["1.36"], pause: "0.0" } });
   lab.configure({ cluster: { kubernetesVersion: kubernetes, allowUntestedKubernetesVersion: true } });
   expect(await lab.up(...inCopy)).toContain(`not been tested with Kubernetes ${kubernetes}`);
@@ -59,10 +65,11 @@ test("with the opt-in, warns and upgrades to kubeadm's default images", async ()
 });
 
 test("a release that supports the version restarts nothing", async () => {
-  const running = await processes();
+  const running = await processes(lab);
   writeTable(releases);
   expect(await lab.up(...inCopy)).not.toContain("not been tested with Kubernetes");
-  expect(await processes()).toEqual(running);
+  expect(await processes(lab)).toEqual(running);
   const { data } = await lab.get("configmap", "kubeadm-config", "-n", "kube-system");
   expect(parse(data.ClusterConfiguration).etcd.local.imageTag).toBe(hidden.etcd);
+});
 });

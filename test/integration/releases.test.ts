@@ -63,7 +63,8 @@ const backup = [
 ];
 const checks = (cluster: string, machines: string[]) =>
   onEach(machines, `${cluster}-*-configure`, "removed file check.sh", "trigger 4");
-const renewal = (cluster: string, machines: string[]) => onEach(machines, `${cluster}-maintenance-*-renewal`, "trigger 3");
+const renewal = (cluster: string, machines: string[]) =>
+  onEach(machines, `${cluster}-maintenance-*-renewal`, "trigger 3");
 
 /**
  * The Command triggers that were changed on purpose since each release. Each entry makes Pulumi rerun that Command on

@@ -127,7 +127,12 @@ export function followsReadme(name: string, { login, prepare }: Variant): void {
   test("reboot updates a machine through the proxy, and restarts it", async () => {
     await lab.on("cp-2", "touch /run/same-boot");
     mirror.requests.length = 0;
-    await cli("reboot cp-2 --yes --command 'apt-get update && apt-get -y upgrade'");
+    // A container exits when its init reboots.
+    const restarted = poll("cp-2 to stop and start", 600, async () => {
+      await lab.engine("wait", lab.container("cp-2"));
+      await lab.engine("start", lab.container("cp-2"));
+    });
+    await Promise.all([cli("reboot cp-2 --yes --command 'apt-get update && apt-get -y upgrade'"), restarted]);
     expect(mirror.requests.join()).toContain("InRelease");
     expect(await lab.on("cp-2", "ls /run")).not.toContain("same-boot");
     await isHealthy();

@@ -45,8 +45,8 @@ UNIT
   service_run keepalived
   # On control-plane nodes, the virtual IP exists only after the first API server is ready.
   service_is_colocated ||
-    CAUSE="cause_in keepalived" \
-      poll 30 "the virtual IP $virtual_address to accept connections on port 6443" service_listening "$virtual_address" 6443
+    CAUSE="cause_in keepalived" poll 30 "the virtual IP $virtual_address to accept connections on port 6443" \
+      service_listening "$virtual_address" 6443
   keepalived_be_equal "$virtual_address" "$interface" "$own"
 }
 

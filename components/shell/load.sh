@@ -105,7 +105,8 @@ poll() {
     if [ "$SECONDS" -ge "$end" ] || [ "$SECONDS" -ge "$tell" ]; then
       cause=$(cause_find "$seen") ||
         fail "stopped waiting for $what, because the error is permanent${seen:+; last seen: $(last_seen 3)}$cause"
-      [ "$SECONDS" -lt "$end" ] || fail "waited $((SECONDS - begun)) s for $what${seen:+; last seen: $(last_seen 3)}$cause"
+      [ "$SECONDS" -lt "$end" ] ||
+        fail "waited $((SECONDS - begun)) s for $what${seen:+; last seen: $(last_seen 3)}$cause"
       [ -z "$abort_check" ] || ! "$abort_check" || exit 1
       say "still waiting for $what${seen:+; last seen: $(last_seen 1)}$cause"
       tell=$((SECONDS + 30))

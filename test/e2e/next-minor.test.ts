@@ -35,41 +35,44 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(copy, { recursive: true, force: true }));
 
-describe.each([["a new cluster", undefined], ["an upgrade", "1.36.8"]])("%s", (_, before) => {
-const lab = new Lab("next-minor");
+describe.each([
+  ["a new cluster", undefined],
+  ["an upgrade", "1.36.8"],
+])("%s", (_, before) => {
+  const lab = new Lab("next-minor");
 
-beforeAll(async () => {
-  writeTable(known);
-  await lab.begin();
-  if (before === undefined) return;
-  await provideVersions(before);
-  lab.configure({ cluster: { kubernetesVersion: before } });
-  await lab.up(...inCopy);
-}, 5_400_000);
-afterAll(() => lab.end());
+  beforeAll(async () => {
+    writeTable(known);
+    await lab.begin();
+    if (before === undefined) return;
+    await provideVersions(before);
+    lab.configure({ cluster: { kubernetesVersion: before } });
+    await lab.up(...inCopy);
+  }, 5_400_000);
+  afterAll(() => lab.end());
 
-test("refuses the next minor version without the opt-in", async () => {
-  lab.configure({ cluster: { kubernetesVersion: kubernetes } });
-  const { status, output } = await lab.pulumi("preview", ...inCopy);
-  expect(output).toContain("set cluster.allowUntestedKubernetesVersion");
-  expect(status).not.toBe(0);
-});
+  test("refuses the next minor version without the opt-in", async () => {
+    lab.configure({ cluster: { kubernetesVersion: kubernetes } });
+    const { status, output } = await lab.pulumi("preview", ...inCopy);
+    expect(output).toContain("set cluster.allowUntestedKubernetesVersion");
+    expect(status).not.toBe(0);
+  });
 
-test("with the opt-in, warns and uses kubeadm's default images", async () => {
-  // The bundle does not contain this pause image, so the update fails if it uses the tag of 1.36.
-  writeTable({ ...known, "1.36": { ...known["1.36"], pause: "0.0" } });
-  lab.configure({ cluster: { kubernetesVersion: kubernetes, allowUntestedKubernetesVersion: true } });
-  expect(await lab.up(...inCopy)).toContain(`not been tested with Kubernetes ${kubernetes}`);
-  await isOfVersion(lab, kubernetes);
-  expect(await lab.on("cp-1", "cat /etc/containerd/config.toml")).toContain(`/pause:${hidden.pause}'`);
-});
+  test("with the opt-in, warns and uses kubeadm's default images", async () => {
+    // The bundle does not contain this pause image, so the update fails if it uses the tag of 1.36.
+    writeTable({ ...known, "1.36": { ...known["1.36"], pause: "0.0" } });
+    lab.configure({ cluster: { kubernetesVersion: kubernetes, allowUntestedKubernetesVersion: true } });
+    expect(await lab.up(...inCopy)).toContain(`not been tested with Kubernetes ${kubernetes}`);
+    await isOfVersion(lab, kubernetes);
+    expect(await lab.on("cp-1", "cat /etc/containerd/config.toml")).toContain(`/pause:${hidden.pause}'`);
+  });
 
-test("a release that supports the version restarts nothing", async () => {
-  const running = await processes(lab);
-  writeTable(releases);
-  expect(await lab.up(...inCopy)).not.toContain("not been tested with Kubernetes");
-  expect(await processes(lab)).toEqual(running);
-  const { data } = await lab.get("configmap", "kubeadm-config", "-n", "kube-system");
-  expect(parse(data.ClusterConfiguration).etcd.local.imageTag).toBe(hidden.etcd);
-});
+  test("a release that supports the version restarts nothing", async () => {
+    const running = await processes(lab);
+    writeTable(releases);
+    expect(await lab.up(...inCopy)).not.toContain("not been tested with Kubernetes");
+    expect(await processes(lab)).toEqual(running);
+    const { data } = await lab.get("configmap", "kubeadm-config", "-n", "kube-system");
+    expect(parse(data.ClusterConfiguration).etcd.local.imageTag).toBe(hidden.etcd);
+  });
 });

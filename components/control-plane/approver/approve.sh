@@ -9,8 +9,8 @@ set -euo pipefail
 
 SIGNER=kubernetes.io/kubelet-serving
 LIST=kubeadm-ha-nodes
-# One line per request: name, user, usages, whether it is decided, and the PEM in base64. The fields are escaped, because
-# a line break in a name would start a forged request.
+# One line per request: name, user, usages, whether it is decided, and the PEM in base64. The fields are escaped,
+# because a line break in a name would start a forged request.
 REQUEST='{{urlquery .metadata.name}}|{{urlquery .spec.username}}|{{range .spec.usages}}{{urlquery .}},{{end}}|'
 REQUEST+='{{if .status.conditions}}decided{{end}}|{{.spec.request}}{{"\n"}}'
 

@@ -36,7 +36,7 @@ health_await() {
   fi
   [[ ! $(health_services) =~ haproxy|nginx ]] ||
     CAUSE="cause_in ${BASH_REMATCH[0]}" poll "$2" "the load balancer on $1 to reach an API server" \
-    curl -q -fsSk -o /dev/null --max-time 5 https://127.0.0.1:8405/readyz
+      curl -q -fsSk -o /dev/null --max-time 5 https://127.0.0.1:8405/readyz
   [ ! -f "$NODE_MARKER" ] || CAUSE="cause_in kubelet" poll "$2" "node $1 to be Ready" health_node_is_ready "$1"
 }
 

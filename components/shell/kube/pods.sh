@@ -46,7 +46,8 @@ pods_signal() {
     [ -z "$pid" ] || ! kill "-$1" "$pid" 2>/dev/null || pids+=("$pid")
   done
   for pid in "${pids[@]}"; do
-    CAUSE="grep -E ^(Name|State): /proc/$pid/status" poll 90 "process $pid on $(hostname) to exit" test ! -e "/proc/$pid"
+    CAUSE="grep -E ^(Name|State): /proc/$pid/status" \
+      poll 90 "process $pid on $(hostname) to exit" test ! -e "/proc/$pid"
   done
 }
 

@@ -7,7 +7,13 @@ export const labSchema = z.strictObject({
   source: z.literal("lab"),
   subnet: z.string(),
   ...lists(
-    z.strictObject({ name: z.string(), address: z.string(), secondAddress: z.string().optional(), image: z.enum(LabImage).optional(), ...nodeFields }),
+    z.strictObject({
+      name: z.string(),
+      address: z.string(),
+      secondAddress: z.string().optional(),
+      image: z.enum(LabImage).optional(),
+      ...nodeFields,
+    }),
   ),
 });
 

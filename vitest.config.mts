@@ -26,6 +26,8 @@ export default defineConfig({
           // unit --sequence.shuffle`).
           pool: "threads",
           isolate: false,
+          // A script test blocks its worker while the script sleeps, so one worker per CPU would leave CPUs idle.
+          maxWorkers: availableParallelism() + 2,
           // The developer's SSH agent socket may be stale. agent.test.ts starts its own agent.
           env: { SSH_AUTH_SOCK: "" },
           // These tests take seconds, but can take minutes on a busy machine.

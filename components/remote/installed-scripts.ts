@@ -5,14 +5,18 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machines/machine";
 import { fingerprint } from "../util/fingerprint";
+import { memoize } from "../util/memoize";
 import { blankComments } from "./render";
 import { runOn, type Step } from "./run-on";
-import { shellSources } from "./sources";
+import { type ShellSources, shellSources } from "./sources";
+
+const codeOf = memoize((sources: ShellSources) =>
+  Object.values(sources).map((text) => blankComments(text).replaceAll(/\n+/g, "\n")),
+);
 
 /** Returns a trigger that changes with the code of the scripts or of their libraries, but not with a comment. */
 export function codeRevision(scripts: string[]): string {
-  const texts = scripts.flatMap((script) => Object.values(shellSources(script)));
-  return `code ${fingerprint(...texts.map((text) => blankComments(text).replaceAll(/\n+/g, "\n")))}`;
+  return `code ${fingerprint(...scripts.flatMap((script) => codeOf(shellSources(script))))}`;
 }
 
 /** Returns the scripts as `untracked` input files, by file name. */

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import { labEnvironment, root } from "../place";
 import { Consumer } from "./consumer";
+import { quick } from "./quick";
 
 /** Describes one variant of the Pulumi program in test/fixtures/library, to simulate a user's edits. */
 export interface Edit {
@@ -38,8 +39,6 @@ export class Library {
   private constructor(readonly project: Consumer) {}
 
   static async begin(): Promise<Library> {
-    // Skip checkpoints, because writing the state after every resource would take most of an update's time.
-    const quick = { PULUMI_EXPERIMENTAL: "true", PULUMI_SKIP_CHECKPOINTS: "true" };
     const project = new Consumer("library", { ...(await labEnvironment("library")), ...quick });
     project.copy(join(root, "test/fixtures/library"), ".");
     project.copy(join(root, "dist"), "dist");

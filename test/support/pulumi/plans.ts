@@ -5,6 +5,7 @@ import { labEnvironment, root } from "../place";
 import type { Ended } from "../process";
 import { Consumer } from "./consumer";
 import { planText } from "./plan";
+import { quick } from "./quick";
 
 /** A resource in an exported Pulumi state. */
 export interface StateOf {
@@ -22,8 +23,6 @@ export class Plans {
   ) {}
 
   static async begin(): Promise<Plans> {
-    // Skip checkpoints, because writing the state after every resource would take most of an update's time.
-    const quick = { PULUMI_EXPERIMENTAL: "true", PULUMI_SKIP_CHECKPOINTS: "true" };
     const project = new Consumer("kubeadm-ha", { ...(await labEnvironment("golden")), ...quick });
     cpSync(join(root, "dist"), join(project.directory, "dist"), { recursive: true });
     symlinkSync(join(root, "node_modules"), join(project.directory, "node_modules"));

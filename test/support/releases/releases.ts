@@ -7,6 +7,7 @@ import { labEnvironment, root } from "../place";
 import { poll } from "../process";
 import { Consumer } from "../pulumi/consumer";
 import type { Plan } from "../pulumi/plan";
+import { quick } from "../pulumi/quick";
 import { type YesMachine, YesMachines } from "../pulumi/yes-machines";
 
 const folder = join(root, "test/fixtures/releases");
@@ -61,9 +62,7 @@ export class ReleaseProject {
       ...(await labEnvironment("test")),
       // The states in the fixtures were encrypted with this passphrase.
       PULUMI_CONFIG_PASSPHRASE: "frozen",
-      // Skip checkpoints, because writing the state after every resource would take most of an update's time.
-      PULUMI_EXPERIMENTAL: "true",
-      PULUMI_SKIP_CHECKPOINTS: "true",
+      ...quick,
     });
     try {
       symlinkSync(join(root, "node_modules"), join(consumer.directory, "node_modules"));

@@ -24,8 +24,10 @@ export default defineConfig({
           // Loading the Pulumi SDK would take most of each file's time, so a worker loads it once for all its files.
           // Test files must not depend on each other: they must pass alone, and in any order (`vitest run --project
           // unit --sequence.shuffle`).
-          pool: "threads",
           isolate: false,
+          // Not threads: a test that starts a script would fork one large process that holds the memory of all workers.
+          pool: "forks",
+          execArgv: ["--max-semi-space-size=64"],
           // A script test blocks its worker while the script sleeps, so one worker per CPU would leave CPUs idle.
           maxWorkers: availableParallelism() + 2,
           // The developer's SSH agent socket may be stale. agent.test.ts starts its own agent.

@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { register } from "ts-node";
 import { beforeAll, expect, test } from "vitest";
 import { unpackedJson } from "../shell/unpacked";
 import { type Entry, recordAws, stackConfig } from "./aws";
@@ -30,8 +29,6 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
   let aws: Entry[];
 
   beforeAll(async () => {
-    // The stack program loads its AWS modules with `require`, which vitest does not compile, so register ts-node.
-    register({ transpileOnly: true });
     const config = stackConfig(join(__dirname, `../../../stacks/Pulumi.${stack}.example.yaml`));
     const cluster = { ...(config.cluster as object), ...expected.options };
     all = await recordAws(runIndex, { ...config, cluster }, stack);

@@ -1,5 +1,6 @@
+// The stack program loads its AWS modules with `require`.
+import "../require-typescript";
 import * as pulumi from "@pulumi/pulumi";
-import { vi } from "vitest";
 import { unpacked } from "../shell/unpacked";
 import { commandAndTls, nameOf, record, type Surroundings } from "./record";
 
@@ -25,9 +26,8 @@ export interface Registration {
 
 const secretEnvelope = "4dabf18193072939515e22adb298388d";
 
-/** Runs the repository's stack program with freshly loaded modules. */
+/** Runs the repository's stack program. */
 export async function runIndex(): Promise<unknown> {
-  vi.resetModules();
   const { default: program }: { default: () => Promise<unknown> } = await import("../../../index.js" as string);
   return program();
 }

@@ -1,7 +1,7 @@
+import "../require-typescript";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { register } from "ts-node";
 import { parse } from "yaml";
 import { labEnvironment, root } from "../place";
 import { Consumer } from "./consumer";
@@ -14,7 +14,6 @@ export function exampleConfig(example: string): Record<string, unknown> {
 
 /** Runs an example so that its resources can be recorded. The example imports the compiled package. */
 export function runExample(example: string): unknown {
-  register({ transpileOnly: true });
   return createRequire(__filename)(join(root, "examples", example, "index.ts"));
 }
 

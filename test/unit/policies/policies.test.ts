@@ -1,6 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { register } from "ts-node";
-import { afterEach, beforeAll, expect, test, vi } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import releases from "../../../components/kubeadm/versions/releases.json";
 import { policies } from "../../../policies/policies";
 import { endsOfLife } from "../../../policies/versions";
@@ -11,10 +10,6 @@ import { recordStack } from "../../support/pulumi/urns";
 
 // These tests call the policies directly. test/integration/policies.test.ts runs them through Pulumi.
 
-beforeAll(() => {
-  // The Pulumi program loads its AWS module with Node's `require`. That bypasses vitest, so ts-node must compile it.
-  register({ transpileOnly: true });
-});
 afterEach(() => void vi.useRealTimers());
 
 /** The policy violations of a stack. Resources are checked in the order in which they are registered. */

@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symli
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import tsconfig from "../../../tsconfig.json";
 import { root } from "../../support/place";
 
 let clone: string;
@@ -10,8 +11,11 @@ let clone: string;
 // Create a minimal copy of the repository, with the real build tools and a tiny Pulumi program.
 beforeEach(() => {
   clone = mkdtempSync(join(tmpdir(), "build-"));
-  for (const file of ["tools/build", "components/util/stale-build.ts", "tsconfig.json", "tsconfig.build.json"])
+  for (const file of ["tools/build", "components/util/stale-build.ts", "tsconfig.build.json"])
     cpSync(join(root, file), join(clone, file), { recursive: true });
+  // The tiny program needs neither the DOM's types nor those of other packages, which take long to load.
+  const compilerOptions = { ...tsconfig.compilerOptions, lib: ["es2022"], types: ["node"] };
+  write("tsconfig.json", JSON.stringify({ ...tsconfig, compilerOptions }));
   symlinkSync(join(root, "node_modules"), join(clone, "node_modules"));
   write("package.json", "{}");
   write("components/words.ts", 'export const word: string = "first";\n');

@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { register } from "ts-node";
 import { beforeAll, describe, expect, test } from "vitest";
 import { drawing } from "../../../../cli/picture/drawing";
 import { clustersOf, type Drawn, type DrawnCluster } from "../../../../cli/picture/drawn";
@@ -15,8 +14,6 @@ const marksOf = (machines: Drawn[]) => machines.map(({ name, mark }) => `${name}
 describe("the picture of a stack", () => {
   let creation: PlannedCreation[];
   beforeAll(async () => {
-    // The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
-    register({ transpileOnly: true });
     creation = await recordCreation("Pulumi.lab-external-etcd.yaml");
   });
 

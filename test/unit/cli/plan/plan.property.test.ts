@@ -1,5 +1,4 @@
 import fc from "fast-check";
-import { register } from "ts-node";
 import { beforeAll, describe, expect, test } from "vitest";
 import { planOf } from "../../../../cli/plan/plan-of";
 import { readPreview } from "../../../../cli/plan/preview";
@@ -64,8 +63,6 @@ describe.each([
 ])("with %s", (_title, file, list, prefix) => {
   let resources: PlannedCreation[];
   beforeAll(async () => {
-    // The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
-    register({ transpileOnly: true });
     resources = await recordCreation(file, (config) => {
       const copy = structuredClone(config) as { machines: Record<string, { name: string; address: string }[]> };
       const members = copy.machines[list];

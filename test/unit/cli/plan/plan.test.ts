@@ -1,7 +1,6 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { register } from "ts-node";
 import { beforeAll, describe, expect, test } from "vitest";
 import { pageOf } from "../../../../cli/plan/page";
 import { type Plan, planOf } from "../../../../cli/plan/plan-of";
@@ -28,8 +27,6 @@ const change = (changes: { [name: string]: string }) =>
   previewOf(creation, Object.fromEntries(Object.entries(changes).map(([step, op]) => [`${name}-${step}`, op])));
 
 beforeAll(async () => {
-  // The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
-  register({ transpileOnly: true });
   creation = await recordCreation(`Pulumi.${name}.yaml`);
 });
 

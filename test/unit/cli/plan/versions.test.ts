@@ -1,4 +1,3 @@
-import { register } from "ts-node";
 import { beforeAll, expect, test } from "vitest";
 import { pageOf } from "../../../../cli/plan/page";
 import { planOf } from "../../../../cli/plan/plan-of";
@@ -11,8 +10,6 @@ let creation: PlannedCreation[];
 const name = "lab";
 
 beforeAll(async () => {
-  // The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
-  register({ transpileOnly: true });
   creation = await recordCreation(`Pulumi.${name}.yaml`);
 });
 

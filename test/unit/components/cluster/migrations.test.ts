@@ -1,7 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { register } from "ts-node";
-import { beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { type Known, recordUrns } from "../../../support/pulumi/urns";
 
 /**
@@ -25,11 +24,6 @@ const changes: Record<string, (config: any) => object> = {
     cluster: { ...cluster, loadBalancer: { virtualAddress: "10.89.40.10" } },
   }),
 };
-
-// The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
-beforeAll(() => {
-  register({ transpileOnly: true });
-});
 
 const stackOf = (file: string) => file.replace(/^Pulumi\.|(\.example)?\.yaml$/g, "");
 /** The stacks that existed in version 0.1. Newer stacks have no URN file. */

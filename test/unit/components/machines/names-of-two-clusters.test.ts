@@ -34,6 +34,23 @@ function argsOf({ cp = [], etcd = [], lb = [], worker = [] }: Names, more: Parti
   };
 }
 
+/** Creates two clusters in one program. Returns the error message, if any, and whether they need the same URN. */
+async function together(first, second) {
+  let message = "";
+  const registered = await urns(() => {
+    first();
+    try {
+      second();
+    } catch (error) {
+      message = error.message;
+    }
+  });
+  expect(new Set(registered).size).toBe(registered.length);
+  // A rejected cluster registers no children, so their URNs come from a separate program.
+  const children = message ? (await urns(second)).filter((urn) => urn.includes("KubeadmCluster$")) : [];
+  return { message, shareUrn: children.some((urn) => registered.includes(urn)) };
+}
+
 const kubeadm = { certificates: { mode: "kubeadm" } } as const;
 const keys = (...names: string[]) => ({ security: { encryption: { keys: names } } });
 const vip = { loadBalancer: { virtualAddress: "192.0.2.250" } };
@@ -73,14 +90,12 @@ test.each<[string, boolean, Cluster, Cluster]>([
   ["a common prefix", false, ["prod", { cp: ["eu-1"] }], ["prod-eu", { cp: ["eu-1"] }]],
   ["the same machine names", false, ["prod", { cp: ["cp-1"] }], ["test", { cp: ["cp-1"] }]],
 ])("%s: rejects two clusters only if they share a URN", async (_, refused, ...clusters) => {
-  const programs = clusters.map(([name, list, more]) => {
+  const [first, second] = clusters.map(([name, list, more]) => {
     const args = argsOf(list, more);
     return () => new KubeadmCluster(name, args);
   });
-  const [first, second] = [await urns(programs[0]), await urns(programs[1])];
-  for (const each of [first, second]) expect(new Set(each).size).toBe(each.length);
-  expect(first.some((urn) => second.includes(urn))).toBe(refused);
-  const message = await refusal(() => programs.map((program) => program()));
+  const { message, shareUrn } = await together(first, second);
+  expect(shareUrn).toBe(refused);
   for (const [name] of refused ? clusters : []) expect(message).toContain(`cluster "${name}"`);
   expect(message !== "").toBe(refused);
 });
@@ -123,6 +138,7 @@ test.each([
 ])("compares parent types, not parent names: conflict is %s for %j and %j", async (refused, one, other) => {
   const first = () => new KubeadmCluster("prod", prod, below("one", ...one));
   const second = () => new KubeadmCluster("prod-eu", europe, below("two", ...other));
+  // Separate programs, because the URNs that mocks assign lack the types of more distant ancestors.
   const [inFirst, inSecond] = [await urns(first), await urns(second)];
   expect(inFirst.some((urn) => inSecond.includes(urn))).toBe(refused);
   expect((await refusal(() => [first(), second()])) !== "").toBe(refused);

@@ -1,7 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { register } from "ts-node";
-import { beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import type { ClusterPlan } from "../../../../../components/cluster/validation/plan";
 import { clusterNames } from "../../../../../components/cluster/validation/resource-names";
 import { machineNames } from "../../../../../components/machines/aws/names";
@@ -11,11 +10,6 @@ import { staticConfig } from "../../../../support/fixtures";
 import { only, problems } from "../../../../support/problems";
 import { recordUrns } from "../../../../support/pulumi/urns";
 import { problem } from "./expected";
-
-// The stack program loads its AWS module with `require`, which bypasses vitest's TypeScript support.
-beforeAll(() => {
-  register({ transpileOnly: true });
-});
 
 /** The parts of a stack configuration that affect resource names. */
 type Config = { machines: Omit<ClusterPlan, "options">; cluster: ClusterPlan["options"] };

@@ -94,6 +94,8 @@ collect_host() {
   # shellcheck source=/dev/null
   [ ! -f /etc/os-release ] || . /etc/os-release
   printf '%s\n' "hostname $(uname -n)" "kernel $(uname -r)" "system $ID $VERSION_ID"
+  echo "cpus $(nproc)"
+  awk '$1 == "MemTotal:" { print "memory", int($2 / 1024) }' /proc/meminfo
   # IPv6 privacy addresses change regularly, so a node cannot use them.
   ip -o address show scope global | awk '!/ temporary / { print "address", $4 }'
   { ip -4 route show && { ip -6 route show || true; }; } | awk '$1 ~ /\// { print "route", $1 }'

@@ -11,7 +11,7 @@ set -euo pipefail
 . "$(dirname "$0")/../../shell/load.sh"
 load cli/check/host cli/check/network cli/check/sources host/preflight
 
-CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,fsync}
+CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,fsync,reservations,shutdown,inotify}
   "${PREFLIGHT_CHECKS[@]/#/preflight_}"
   network_{cidrs,cni,dhcp,dns,reachability,balancer,virtual_ip,keepalived}
   sources_{software,kubernetes_repository,docker_repository,registries})

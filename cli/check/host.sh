@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Checks the operating system and the disks for `kubeadm-ha check`. Sourced, never run.
 # Input: the same as for host/prepare.sh; kubeadm.yaml; etcd-directory, if the machine will run etcd; etcd-way, the
-# install mode of an external etcd; approver, if the machine will approve kubelet certificates.
+# install mode of an external etcd; approver, if the machine will approve kubelet certificates; kubelet-keys, the names
+# of the configured kubelet settings, on a control-plane node that runs workloads.
 load host/preflight host/kernel host/swap host/selinux shell/host/boot shell/host/clock shell/kube/node
-load shell/software/install shell/host/tools
+load shell/software/install shell/host/tools shell/host/inotify
 
 HOST_ROLE=$(cat "$INPUT/role")
 
@@ -105,6 +106,30 @@ host_clock() {
   ! clock_service || clock_synchronised >/dev/null ||
     host_advise "the clock of $(hostname) is not synchronized" "a synchronized clock; 'pulumi up' waits 180 s for it" \
       "check with 'timedatectl timesync-status' or 'chronyc sources' that the machine reaches its time servers"
+}
+
+# host_lacks_setting PATTERN: succeeds if the node runs both the control plane and workloads without such a setting.
+host_lacks_setting() {
+  [ -f "$INPUT/kubelet-keys" ] && ! grep -qxE "$1" "$INPUT/kubelet-keys"
+}
+
+host_reservations() {
+  ! host_lacks_setting '(kube|system)Reserved' ||
+    host_advise "workloads on $(hostname) may use all of its memory" "resources that are reserved for system services" \
+      "set kubelet.kubeReserved and kubelet.systemReserved (docs/availability.md#overload); this restarts the kubelets"
+}
+
+host_shutdown() {
+  ! host_lacks_setting 'shutdownGracePeriod(ByPodPriority)?' ||
+    host_advise "a shutdown of $(hostname) kills its workloads without notice" "graceful node shutdown" \
+      "apply the settings in docs/availability.md#shutdown, or always use 'kubeadm-ha reboot'"
+}
+
+# `pulumi up` raises the limits on control-plane nodes and on new workers.
+host_inotify() {
+  [ "$HOST_ROLE" != worker ] || preflight_is_new || [ -z "$(inotify_below)" ] ||
+    host_advise "the inotify limits of $(hostname) are low" "$(inotify_below | xargs)" \
+      "write these settings to $INOTIFY_FILE, one per line, and run 'sysctl --system'"
 }
 
 # host_existing PATH: prints PATH, or its nearest parent directory that exists.

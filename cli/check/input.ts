@@ -67,6 +67,8 @@ export function inputOf({ machines, options }: Target): (machine: TargetMachine)
       ...(members.includes(machine) && { "etcd-directory": options.etcd?.dataDir ?? defaultDataDir }),
       ...(role === "etcd" && { "etcd-way": etcdInstallArgs(install)[0] }),
       ...(role === "control-plane" && options.security?.kubeletServingCertificates !== false && { approver: "" }),
+      ...(role === "control-plane" &&
+        options.schedulable && { "kubelet-keys": Object.keys(options.kubelet ?? {}).join("\n") }),
       ...(isBalancer && balancerFiles(machine, balancers, options)),
       targets: machines
         .filter((other) => other !== machine)

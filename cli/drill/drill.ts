@@ -12,7 +12,8 @@ const usage = `usage: kubeadm-ha drill --break-this-cluster [--only NAME[,NAMEâ€
 
 Tests failover by injecting faults into a cluster's machines and processes, one at a time. During each fault, the drill
 sends 10 reads and 10 writes per second to the API, and reports failed requests and the longest time without a response
-(the gap). Each fault ends automatically. The next fault starts only when the cluster is healthy again.
+(the gap). It also reports for how long a pod on a healthy node saw failures of DNS and of the 'kubernetes' Service.
+Each fault ends automatically. The next fault starts only when the cluster is healthy again.
 
   --break-this-cluster  confirm that the drill may disrupt this cluster (required)
   --only NAME[,NAMEâ€¦]   inject only these faults, from the list below
@@ -43,7 +44,7 @@ function progress(run: Run): void {
 }
 
 export const drill: Command = {
-  summary: "inject faults to test failover, and report the effect on API clients",
+  summary: "inject faults to test failover, and report the effect on API clients and pods",
   usage,
   async run(args) {
     const text = { type: "string" } as const;

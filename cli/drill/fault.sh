@@ -8,7 +8,7 @@
 #   stopped      stops all cluster processes gracefully, as a shutdown does, and then blocks the network
 #   process      kills the process named WHAT once; systemd or the kubelet restarts it
 #   kubelet      stops the kubelet
-#   link         drops all packets to and from the IP address WHAT
+#   link         drops all packets to and from the comma-separated IP addresses WHAT
 #   full         fills the etcd disk
 #
 # For killed, frozen and stopped, WHAT is the SSH port. That port stays open, so that an operator can log in and end the
@@ -22,7 +22,7 @@ set -euo pipefail
 UNIT=kubeadm-ha-drill
 COPY=/run/kubeadm-ha/drill.sh
 # All systemd services that a cluster machine may run.
-SERVICES=(kubelet containerd etcd haproxy nginx keepalived)
+SERVICES=(kubelet kubeadm-ha-shutdown containerd etcd haproxy nginx keepalived)
 # The services that this script stopped, and the file that it created to fill the disk. set_right reverts both.
 stopped=() ballast=""
 
@@ -124,7 +124,7 @@ fault_kubelet() {
 fault_link() {
   local family=ip
   [[ $2 != *:* ]] || family=ip6
-  drop "$family saddr $2" "$family daddr $2"
+  drop "$family saddr { $2 }" "$family daddr { $2 }"
   has_begun
   stay "$1"
 }

@@ -23,10 +23,15 @@ export interface Fault {
   program?: string;
   /** The longest API outage that this fault may cause. Defaults to {@link guarantees}. */
   promise?: Guarantee;
+  /** Cuts the links to all machines except workers, and counts the holders of the virtual IP. Clients still connect. */
+  partition?: boolean;
 }
 
 /** The longest API outage that a fault may cause, in seconds, unless the fault sets its own limits in `promise`. */
 export const guarantees: Guarantee = { read: 1, write: 1.5 };
+
+/** The longest time for which the DNS queries of a pod may fail, in seconds, if CoreDNS runs on every node. */
+export const dnsGuarantee = 3;
 
 /** etcd detects a lost leader after 1 to 2 s, and serves no requests until it has elected a new leader. */
 const election: Guarantee = { read: 2.5, write: 2.5 };
@@ -63,6 +68,14 @@ export const faults: Fault[] = [
     does: "killed",
     to: "leadingHolder",
     promise: election,
+  },
+  {
+    name: "partition",
+    what: "virtual IP holder cut off",
+    does: "link",
+    to: "holder",
+    promise: { read: 8, write: 8 },
+    partition: true,
   },
 ];
 
@@ -124,23 +137,27 @@ export interface Aim {
   args: string[];
   /** The etcd member that must become the leader before the fault. */
   newLeader?: ListedMachine;
+  /** The virtual IP, if its holders must be counted during the fault. */
+  contested?: string;
 }
 
 /** Selects the machine and the script arguments for a fault, or returns the reason for skipping the fault. */
 export function aim(fault: Fault, target: Target, seconds: number): Aim | string {
   const machine = selectors[fault.to](target);
   if (machine === undefined) return skipReasons[fault.to] ?? "the cluster has no suitable machine";
+  const peers = target.cluster.machines.filter((each) => each !== machine && each.role !== "worker");
   const what = {
     killed: `${machine.ssh.login.port}`,
     frozen: `${machine.ssh.login.port}`,
     stopped: `${machine.ssh.login.port}`,
     process: fault.program,
-    link: selectors.leader(target)?.address,
+    link: fault.partition ? peers.map(({ address }) => address).join(",") : selectors.leader(target)?.address,
     kubelet: undefined,
     full: undefined,
   }[fault.does];
   const args = [fault.does, `${seconds}`, ...(what === undefined ? [] : [what])];
-  return { machine, args, newLeader: newLeader(fault, target, machine) };
+  const contested = fault.partition ? target.report.virtualAddress?.address : undefined;
+  return { machine, args, newLeader: newLeader(fault, target, machine), contested };
 }
 
 /** The drill measures the loss of the virtual IP both with and without the loss of the etcd leader. */

@@ -1,9 +1,10 @@
-import { type Figures, faultReport, gaps, inSeconds } from "./report";
+import { disruptions, type Probe } from "./observe";
+import { type Figures, faultReport, gaps, inSeconds, probeFigures } from "./report";
 import type { Run, Tried } from "./run";
 import type { RequestRecord } from "./traffic";
 
 /** In pixels: the image width, three edges of the timeline, and the heights of a fault's row and of one bar in it. */
-const [width, left, right, top, lane, strip] = [1000, 250, 855, 62, 44, 13];
+const [width, left, right, top, lane, strip] = [1000, 250, 855, 62, 76, 13];
 
 /** The timeline starts this many milliseconds before the fault. */
 const before = 1_000;
@@ -14,7 +15,7 @@ const before = 1_000;
  */
 const minGap = 400;
 
-const title = "API availability during each fault, at 10 reads and 10 writes per second";
+const title = "Availability during each fault, for an outside API client and for a pod on a healthy node";
 
 const colours = {
   ink: "#1f2328",
@@ -26,8 +27,8 @@ const colours = {
 };
 
 /**
- * Draws the results of a drill as an SVG timeline. Each fault has one row, with reads above writes. The image has its
- * own background, so it is readable on any page.
+ * Draws the results of a drill as an SVG timeline. Each fault has one row, with reads, writes and a pod's view. The
+ * image has its own background, so it is readable on any page.
  */
 export function picture(runs: Run[]): string {
   const tried = runs.flatMap((run) => ("leftOut" in run ? [] : [run]));
@@ -54,8 +55,8 @@ const endOf = ({ requests }: Tried) => Math.max(...requests.map(({ sent }) => se
 
 function legend(): string {
   const entries: [string, string][] = [
-    [colours.answered, "API responding"],
-    [colours.gap, "API not responding"],
+    [colours.answered, "responding"],
+    [colours.gap, "disrupted"],
     [colours.ink, "failed request"],
     [colours.fault, "fault active"],
   ];
@@ -67,41 +68,55 @@ function legend(): string {
 }
 
 function laneOf(run: Run & Tried, y: number, scale: number): string {
-  const { fault, machine, begun, over, requests } = run;
+  const { fault, machine, begun, over, requests, pod } = run;
   const { reads, writes } = faultReport(run);
   const end = endOf(run);
   const x = (time: number) => left + (before + Math.min(Math.max(time - begun, -before), end - begun)) * scale;
   const span = (from: number, to: number, y: number, height: number, colour: string) =>
     rect(x(from), y, Math.max(x(to) - x(from), 2), height, colour);
-  const row = (name: string, all: RequestRecord[], figures: Figures | undefined, y: number) => [
-    text(left - 6, y + 11, name, "end"),
-    span(begun - before, end, y, strip, colours.answered),
-    ...gaps(all)
-      .filter(([from, to]) => to - from >= minGap)
-      .map(([from, to]) => span(from, to, y, strip, colours.gap)),
-    `<path stroke="${colours.ink}" d="${all
-      .filter(({ failure }) => failure !== undefined)
-      .map(({ sent }) => `M${round(x(sent))} ${y + strip - 4}v4`)
-      .join("")}"/>`,
-    figures === undefined ? "" : text(right + 10, y + 11, `${inSeconds(figures.gap)}, ${figures.failed} failed`),
-  ];
-  return [
-    span(begun, over, y - 3, 2 * strip + 9, colours.fault),
-    heading(y + 11, 13, fault.what),
-    text(12, y + 26, machine),
-    ...row(
+  const bars = [
+    requestBar(
       "reads",
       requests.filter(({ write }) => !write),
       reads,
-      y,
     ),
-    ...row(
+    requestBar(
       "writes",
       requests.filter(({ write }) => write),
       writes,
-      y + strip + 3,
     ),
+    ...(typeof pod === "string" ? [] : [probeBar("pod DNS", pod.dns), probeBar("pod API", pod.service)]),
+  ];
+  const draw = ({ name, outages, failed, seconds }: Bar, y: number): string[] => [
+    text(left - 6, y + 11, name, "end"),
+    span(begun - before, end, y, strip, colours.answered),
+    ...outages.map(([from, to]) => span(from, to, y, strip, colours.gap)),
+    `<path stroke="${colours.ink}" d="${failed.map(({ sent }) => `M${round(x(sent))} ${y + strip - 4}v4`).join("")}"/>`,
+    text(right + 10, y + 11, `${inSeconds(seconds)}, ${failed.length} failed`),
+  ];
+  return [
+    span(begun, over, y - 3, bars.length * (strip + 3) + 3, colours.fault),
+    heading(y + 11, 13, fault.what),
+    text(12, y + 26, machine),
+    ...bars.flatMap((bar, i) => draw(bar, y + i * (strip + 3))),
   ].join("\n");
+}
+
+interface Bar {
+  name: string;
+  outages: [from: number, to: number][];
+  failed: { sent: number }[];
+  /** The figure that the table shows. */
+  seconds: number;
+}
+
+function requestBar(name: string, all: RequestRecord[], figures?: Figures): Bar {
+  const outages = gaps(all).filter(([from, to]) => to - from >= minGap);
+  return { name, outages, failed: all.filter(({ failure }) => failure !== undefined), seconds: figures?.gap ?? 0 };
+}
+
+function probeBar(name: string, all: Probe[]): Bar {
+  return { name, outages: disruptions(all), failed: all.filter(({ ok }) => !ok), seconds: probeFigures(all).seconds };
 }
 
 function heading(y: number, size: number, words: string): string {

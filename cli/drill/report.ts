@@ -1,5 +1,6 @@
 import { columns } from "../printable";
-import { type Guarantee, guarantees } from "./faults";
+import { dnsGuarantee, type Guarantee, guarantees } from "./faults";
+import { disruptions, type PodView, type Probe } from "./observe";
 import { findingsOf, type Run } from "./run";
 import type { RequestRecord } from "./traffic";
 
@@ -23,8 +24,8 @@ export interface FaultReport {
   /** A short description of the fault. */
   what: string;
   /**
-   * Whether the cluster passed the test: API outages stayed within their limits, no write was lost, and the cluster
-   * recovered. Also true if the fault was skipped.
+   * Whether the cluster passed the test: API and DNS outages stayed within their limits, no write was lost, the virtual
+   * IP had one holder, and the cluster recovered. Also true if the fault was skipped.
    */
   kept: boolean;
   /** The reason why the fault was skipped. If set, the fields below are absent. */
@@ -41,6 +42,29 @@ export interface FaultReport {
   wholeAfter?: number;
   /** The remaining problems, if the cluster did not recover. */
   findings?: string;
+  /** What a pod on a healthy node saw. */
+  pod?: PodReport;
+  /** The reason why `pod` is absent. */
+  podSkipped?: string;
+  /** The machines that held the virtual IP near the end of a partition. */
+  holders?: string[];
+}
+
+export interface PodReport {
+  node: string;
+  /** Queries to cluster DNS. */
+  dns: ProbeFigures;
+  /** New connections to the `kubernetes` Service. */
+  service: ProbeFigures;
+  /** The limit for `dns.seconds`. Absent unless CoreDNS runs on every node. */
+  dnsLimit?: number;
+}
+
+export interface ProbeFigures {
+  sent: number;
+  failed: number;
+  /** The total length of the periods in which some or all probes failed. */
+  seconds: number;
 }
 
 /** The statistics of either the read requests or the write requests during one fault. */
@@ -61,15 +85,12 @@ export function drillReport(cluster: string, runs: Run[]): DrillReport {
 export function faultReport(run: Run): FaultReport {
   const { name, what, promise = guarantees } = run.fault;
   if ("leftOut" in run) return { name, what, kept: true, leftOut: run.leftOut };
-  const { machine, requests, over, after } = run;
+  const { machine, requests, over, after, pod, holders } = run;
   const reads = figures(requests.filter(({ write }) => !write));
   const writes = figures(requests.filter(({ write }) => write));
   const lost = run.lost.length;
   const healthy = after.state === "whole";
-  return {
-    name,
-    what,
-    kept: healthy && lost === 0 && reads.gap <= promise.read && writes.gap <= promise.write,
+  const measured = {
     machine,
     reads,
     writes,
@@ -78,7 +99,32 @@ export function faultReport(run: Run): FaultReport {
     ...(healthy
       ? { wholeAfter: Math.round((Date.parse(after.time) - over) / 1_000) }
       : { findings: findingsOf(after) }),
+    ...(typeof pod === "string" ? { podSkipped: pod } : { pod: podReport(pod) }),
+    holders,
   };
+  return { name, what, kept: violations(measured).length === 0, ...measured };
+}
+
+function podReport({ node, dns, service, localDns }: PodView): PodReport {
+  return { node, dns: probeFigures(dns), service: probeFigures(service), ...(localDns && { dnsLimit: dnsGuarantee }) };
+}
+
+export function probeFigures(probes: Probe[]): ProbeFigures {
+  const seconds = disruptions(probes).reduce((sum, [from, to]) => sum + to - from, 0) / 1_000;
+  return { sent: probes.length, failed: probes.filter(({ ok }) => !ok).length, seconds };
+}
+
+/** The guarantees that were not met. */
+function violations(report: Partial<FaultReport>): string[] {
+  const { reads, writes, promised = guarantees, lost = 0, pod, holders, findings } = report;
+  const late = (reads?.gap ?? 0) > promised.read || (writes?.gap ?? 0) > promised.write;
+  return [
+    late && `gap too long: the limit is ${promised.read} s for reads and ${promised.write} s for writes`,
+    lost > 0 && `acknowledged writes lost: ${lost}`,
+    pod?.dnsLimit && pod.dns.seconds > pod.dnsLimit && `DNS failed for too long: the limit is ${pod.dnsLimit} s`,
+    holders && holders.length !== 1 && `the virtual IP was held by ${holders.join(" and ") || "no machine"}`,
+    findings !== undefined && `cluster did not recover: ${findings}`,
+  ].filter((each) => typeof each === "string");
 }
 
 function figures(requests: RequestRecord[]): Figures {
@@ -97,7 +143,18 @@ export function gaps(requests: RequestRecord[]): [from: number, to: number][] {
   return times.slice(1).map((time, i) => [times[i], time]);
 }
 
-const heading = ["FAULT", "MACHINE", "READS FAILED", "GAP", "WRITES FAILED", "GAP", "HEALTHY AFTER", ""];
+const heading = [
+  "FAULT",
+  "MACHINE",
+  "READS FAILED",
+  "GAP",
+  "WRITES FAILED",
+  "GAP",
+  "POD DNS",
+  "POD API",
+  "HEALTHY AFTER",
+  "",
+];
 
 /** Formats the report as text: one row per fault, and a summary line. */
 export function table({ cluster, faults, kept }: DrillReport): string {
@@ -111,17 +168,11 @@ export function triedNone({ faults }: Pick<DrillReport, "faults">): boolean {
   return faults.every(({ leftOut }) => leftOut !== undefined);
 }
 
-function cells({ what, machine = "-", leftOut, reads, writes, lost = 0, promised, ...rest }: FaultReport): string[] {
-  if (reads === undefined || writes === undefined || promised === undefined)
-    return [what, machine, "-", "-", "-", "-", "-", `skipped: ${leftOut}`];
-  const { wholeAfter, findings } = rest;
+function cells(report: FaultReport): string[] {
+  const { what, machine = "-", leftOut, reads, writes, pod, podSkipped, wholeAfter } = report;
+  if (reads === undefined || writes === undefined)
+    return [what, machine, ...heading.slice(2, -1).fill("-"), `skipped: ${leftOut}`];
   const share = ({ failed, sent }: Figures) => `${failed} of ${sent}`;
-  const late = reads.gap > promised.read || writes.gap > promised.write;
-  const broken = [
-    ...(late ? [`gap too long: the limit is ${promised.read} s for reads and ${promised.write} s for writes`] : []),
-    ...(lost > 0 ? [`acknowledged writes lost: ${lost}`] : []),
-    ...(findings === undefined ? [] : [`cluster did not recover: ${findings}`]),
-  ];
   return [
     what,
     machine,
@@ -129,8 +180,9 @@ function cells({ what, machine = "-", leftOut, reads, writes, lost = 0, promised
     inSeconds(reads.gap),
     share(writes),
     inSeconds(writes.gap),
+    ...[pod?.dns, pod?.service].map((each) => (each ? inSeconds(each.seconds) : "-")),
     wholeAfter === undefined ? "-" : `${wholeAfter} s`,
-    broken.join("; "),
+    [...violations(report), ...(podSkipped ? [`not measured from a pod: ${podSkipped}`] : [])].join("; "),
   ];
 }
 

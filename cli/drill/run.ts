@@ -1,10 +1,14 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ListedCluster } from "../../components/remote/inventory";
+import { quote } from "../../components/util/shell-words";
 import { clientOf } from "../kubeconfig";
 import { failures, runStep } from "../run-step";
+import { onMachine, withEach } from "../ssh";
+import { runsBalancer } from "../status/facts";
 import { type Report, report } from "../status/report";
 import { factsOfCluster } from "../status/status";
 import { type Aim, aim, type Fault } from "./faults";
+import { observe, type PodView } from "./observe";
 import { type Traffic, trafficDuring } from "./traffic";
 
 /** A fault that was injected, and its measurements. */
@@ -18,6 +22,10 @@ export interface Tried extends Traffic {
   over: number;
   /** The cluster's status when it was healthy again, or when the wait timed out. */
   after: Report;
+  /** What a pod saw, or the reason why that was not measured. */
+  pod: PodView | string;
+  /** The machines that held the virtual IP near the end of a partition. */
+  holders?: string[];
 }
 
 /** A fault that was skipped. */
@@ -50,13 +58,15 @@ export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promis
     throw new Error(`a drill needs a healthy cluster, but 'kubeadm-ha status' reports: ${findingsOf(now)}`);
   const runs: Run[] = [];
   for (const fault of faults) {
-    const target = aim(fault, { report: now, cluster }, seconds);
+    // A partition must last long enough for the old holder to release the virtual IP.
+    const duration = fault.partition ? Math.max(seconds, 15) : seconds;
+    const target = aim(fault, { report: now, cluster }, duration);
     const run: Run =
       now.state !== "whole"
         ? { fault, leftOut: "the cluster did not recover from an earlier fault" }
         : typeof target === "string"
           ? { fault, leftOut: target }
-          : await injectFault(cluster, fault, target, seconds);
+          : await injectFault(cluster, fault, target, duration);
     if ("after" in run) now = run.after;
     runs.push(run);
     tell(run);
@@ -64,7 +74,7 @@ export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promis
   return runs;
 }
 
-type Outcome = Pick<Tried, "begun" | "over"> | Pick<LeftOut, "leftOut">;
+type Outcome = Pick<Tried, "begun" | "over" | "holders"> | Pick<LeftOut, "leftOut">;
 
 /**
  * The drill keeps sending API requests for this many milliseconds after a fault ends, because a recovering machine can
@@ -76,7 +86,7 @@ const recoveryTime = 10_000;
 async function injectFault(
   cluster: ListedCluster,
   fault: Fault,
-  { machine, args, newLeader }: Aim,
+  { machine, args, newLeader, contested }: Aim,
   seconds: number,
 ): Promise<Run> {
   if (newLeader !== undefined) {
@@ -87,6 +97,7 @@ async function injectFault(
     if (failure !== undefined) throw new Error(`cannot prepare the fault "${fault.what}": ${failure}`);
   }
   const client = clientOf(cluster.kubeconfig);
+  const stopObserving = await observe(cluster, machine, seconds + 180);
   const { outcome, ...traffic } = await trafficDuring<Outcome>(client, async () => {
     await pause(1_000);
     const answers = await runStep([machine], { kind: "injectFault", args, deadline: 60 });
@@ -94,16 +105,25 @@ async function injectFault(
     const [failure] = failures([machine], answers);
     if (failure !== undefined && answers[0].status === 3) return { leftOut: failure };
     if (failure !== undefined) throw new Error(`cannot inject the fault "${fault.what}": ${failure}`);
+    const holders = contested ? pause((seconds - 5) * 1_000).then(() => holdersOf(cluster, contested)) : undefined;
     // A killed process is restarted immediately, so this fault has no duration.
     if (fault.does !== "process") await pause(seconds * 1_000);
     const over = Date.now();
     await pause(recoveryTime);
-    return { begun, over };
+    return { begun, over, holders: await holders };
   });
+  const pod = await stopObserving();
   if ("leftOut" in outcome) return { fault, leftOut: outcome.leftOut };
   // Check the cluster's health only after the test requests have stopped. The check adds load to every machine and
   // would distort the measurements.
-  return { fault, machine: machine.name, ...traffic, ...outcome, after: await waitUntilHealthy(cluster, 300) };
+  return { fault, machine: machine.name, ...traffic, ...outcome, pod, after: await waitUntilHealthy(cluster, 300) };
+}
+
+async function holdersOf(cluster: ListedCluster, address: string): Promise<string[]> {
+  const balancers = cluster.machines.filter((each) => runsBalancer(cluster, each));
+  const text = `ip -o address show to ${quote(address)}\n`;
+  const results = await withEach(balancers, ({ ssh }) => onMachine(ssh, { text, limit: 10 }));
+  return balancers.filter((_, i) => results[i].stdout.includes(" inet")).map(({ name }) => name);
 }
 
 /** Polls the cluster's status until it is healthy, for at most `limit` seconds. Returns the last status. */

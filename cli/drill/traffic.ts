@@ -118,7 +118,7 @@ async function listWithRetry(client: Client, path: string): Promise<Json> {
 }
 
 /** Sends one request on a new connection. Throws if the request fails. */
-async function once(client: Client, request: Request): Promise<Json> {
+export async function once(client: Client, request: Request): Promise<Json> {
   const session = open(client);
   try {
     return await sendRequest(client, session, request, 30_000);

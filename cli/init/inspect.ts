@@ -8,6 +8,9 @@ import { loginError, nameOf } from "./host-keys";
 export interface Inspected extends Pick<SshLogin, "host" | "port" | "user" | "hostKey"> {
   hostname: string;
   kernel: string;
+  cpus: number;
+  /** In MiB. */
+  memory: number;
   /** The ID and the version in /etc/os-release, such as `debian 13`. */
   system: string;
   /** The machine's addresses with their prefix lengths, such as `192.0.2.11/24`. */
@@ -40,6 +43,8 @@ async function inspectOne(route: SshRoute): Promise<Inspected | string> {
     hostKey: (hostKey.startsWith("ssh-rsa") && facts.hostKey) || hostKey,
     hostname: of("hostname")[0],
     kernel: of("kernel")[0],
+    cpus: Number(of("cpus")[0]),
+    memory: Number(of("memory")[0]),
     system: of("system")[0].trim(),
     addresses: of("address"),
     routes: of("route"),

@@ -10,6 +10,7 @@ import { sshPort } from "../../components/util/ports";
 import { type StackConfig, staticMachinesConfig } from "../stack-config";
 import type { Settings } from "./flags";
 import type { Inspected } from "./inspect";
+import { protectionSettings } from "./protection";
 
 /** containerd's long-term support version. Without a version, each new node would get Docker's latest package. */
 const containerdLts = "2.3";
@@ -53,6 +54,7 @@ export function chooseConfig({ controlPlanes, workers, bastion }: Machines, give
     schedulable: workers.length === 0 || undefined,
     backup: {},
     ...given,
+    ...protectionSettings(all, given),
     install: { mode, containerd, containerdVersion, ...given.install },
     kubeProxy: all.every(supportsNftables) ? given.kubeProxy : { mode: "iptables", ...given.kubeProxy },
   };

@@ -106,6 +106,8 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   joinWorker: join("join-pool"),
   removeWorker: leave("leave-pool-for-another"),
   applyNetwork: { done: "network" },
+  dnsSettings: nothing,
+  placeDns: { done: "place-dns" },
   verifyNetwork: { done: "verify-network" },
 
   addonList: nothing,
@@ -124,6 +126,7 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   updateControlPlane: { done: rolledOut },
   updateWorker: { done: rolledOut },
   scheduleRenewal: { done: "schedule-renewal" },
+  protectHost: { done: "protect" },
   recordBaseline: nothing,
 
   // Report nothing for the ConfigMap that lists the cluster's Nodes. It changes only when nodes join or leave, and both

@@ -8,7 +8,7 @@
 #             has the virtual IP. standby: it could serve the virtual IP.
 #   enqueue   marks the machine as pending
 #   reboot    drains the machine, runs the command, stops its components gracefully, and starts the reboot
-#   finish    waits until the machine is healthy, uncordons it, and removes the marks
+#   finish    waits until the machine and its pod network are healthy, uncordons it, and removes the marks
 #   cancel    like finish, but does not wait
 #
 # Input: name, timeout (in seconds), and optionally the input of command.sh.
@@ -19,7 +19,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/health shell/kube/pods shell/kube/drain shell/kube/evict shell/etcd/lock shell/membership/allowlist
-load shell/host/virtual-ip shell/host/rollback shell/host/boot cli/reboot/command
+load shell/host/virtual-ip shell/host/rollback shell/host/boot cli/reboot/command cli/reboot/network
 
 NAME=$(cat "$INPUT/name") TIMEOUT=$(cat "$INPUT/timeout")
 MARKS=$STATE/reboot
@@ -70,6 +70,7 @@ await_others() {
 drain() {
   local cordoned
   begin "draining $NAME"
+  network_record "$NAME"
   cordoned=$(kube_query get node "$NAME" -o 'jsonpath={.spec.unschedulable}')
   [ "$cordoned" = true ] || : >"$MARKS/cordoned"
   kube_retry cordon "$NAME"
@@ -87,11 +88,11 @@ release_virtual_ip() {
   ! has_virtual_ip || systemctl stop keepalived
 }
 
-# At a shutdown, systemd would stop etcd and the API server at the same time, and requests in progress would fail.
+# The shutdown would do the same, but without the etcd lock.
 stop_components() {
   [ ! -f "$NODE_MARKER" ] || systemctl stop kubelet
-  ! health_is_control_plane || pods_signal TERM kube-controller-manager kube-scheduler kube-apiserver
-  if [ -f "$STATE/etcd" ]; then systemctl stop etcd; elif [ -n "$MEMBER" ]; then pods_signal TERM etcd; fi
+  ! health_is_control_plane || pods_terminate
+  [ ! -f "$STATE/etcd" ] || systemctl stop etcd
 }
 
 action_reboot() {
@@ -130,6 +131,7 @@ action_reboot() {
 
 action_finish() {
   health_await "$NAME" "$TIMEOUT"
+  network_await "$NAME" "$TIMEOUT"
   action_cancel
   say "$NAME is healthy"
 }

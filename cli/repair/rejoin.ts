@@ -17,6 +17,7 @@ const ownSteps: ResourceKind[] = [
   "updateControlPlane",
   "updateWorker",
   "scheduleRenewal",
+  "protectHost",
 ];
 const sharedSteps: ResourceKind[] = ["uploadCertificates", "revokeCredentials", "reconcileNodes", "verifyNetwork"];
 

@@ -61,9 +61,9 @@ services_lock_etcd() {
 services_load() {
   local service
   ! services_changed /etc/systemd/ || systemctl daemon-reload
-  if services_changed '^sysctl | kernel$'; then
+  if services_changed '^sysctl | kernel$|/etc/sysctl.d/'; then
     modprobe -a overlay br_netfilter 2>/dev/null || true
-    sysctl -q -p /etc/sysctl.d/90-kubeadm-ha.conf
+    sysctl -q -p /etc/sysctl.d/90-kubeadm-ha*.conf
   fi
   if services_changed '^backend |/etc/haproxy/'; then
     cp /etc/haproxy/down-state "$INPUT"

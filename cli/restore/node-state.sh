@@ -2,7 +2,7 @@
 # Saves the Nodes, the cluster configuration and the add-on images before an etcd restore, and reapplies them
 # afterwards. These objects must describe the current machines, not the machines at the time of the backup.
 # Sourced, never run. The caller sets RESTORE to the directory for the saved state.
-load shell/kube/api
+load shell/kube/api shell/kube/dns
 
 # The ConfigMaps to preserve, as "NAMESPACE NAME".
 NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "kube-system kube-proxy"
@@ -23,6 +23,7 @@ node_state_save() {
     kube -n kube-system get "$addon" \
       -o "jsonpath=$addon {range .spec.template.spec.containers[0]}{.name}={.image}{end}{\"\\n\"}" 2>/dev/null || true
   done >"$RESTORE/addons"
+  dns_former_replicas >"$RESTORE/dns"
 }
 
 node_state_save_nodes() {
@@ -51,9 +52,27 @@ node_state_restore() {
     [ -z "$image" ] || [ -z "$(kube_query get "$addon" -n kube-system --ignore-not-found -o name)" ] ||
       kube_retry set image "$addon" "$image" -n kube-system
   done < <(cat "$RESTORE/addons" 2>/dev/null)
+  node_state_restore_dns
   for node in $(kube_query get nodes -o 'jsonpath={.items[*].metadata.name}'); do
     grep -qxE "    name: $node" "$RESTORE/nodes.yaml" || kube_retry delete node "$node" --ignore-not-found
   done
+}
+
+# Reapplies dnsOnEveryNode, which may have had a different value at the time of the backup. The controllers are stopped,
+# so there are no pods to wait for.
+node_state_restore_dns() {
+  local replicas restored
+  replicas=$(dns_field deployment/coredns .spec.replicas)
+  restored=$(dns_former_replicas)
+  [ -f "$RESTORE/dns" ] && [ -n "$replicas" ] || return 0
+  if [ -s "$RESTORE/dns" ]; then
+    dns_install "$(cat "$RESTORE/dns")"
+    dns_scale 0
+  elif [ -n "$restored" ]; then
+    dns_scale "$restored"
+    dns_uninstall
+    dns_guard_replicas
+  fi
 }
 
 # Recreates the object if an update fails. For example, the Node of a replaced machine differs in immutable fields.

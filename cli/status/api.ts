@@ -58,6 +58,7 @@ export const stored = [
   "/api/v1/namespaces/kube-system/configmaps/kubeadm-ha-nodes",
   "/api/v1/namespaces/kube-system/configmaps/kubeadm-config",
   "/apis/apps/v1/namespaces/kube-system/deployments/coredns",
+  "/apis/apps/v1/namespaces/kube-system/daemonsets/coredns-local",
   ...loops.map((name) => `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`),
 ].map((path) => `${path}?resourceVersion=0`);
 
@@ -71,10 +72,11 @@ export async function tell(
     const { status, body, date } = await request(path);
     return status === 200 ? { ...JSON.parse(body), date } : undefined;
   };
-  const [nodes, admitted, kubeadm, coredns, ...leases] = await Promise.all(stored.map(get));
+  const [nodes, admitted, kubeadm, coredns, localDns, ...leases] = await Promise.all(stored.map(get));
+  const dnsPods = (coredns?.status?.readyReplicas ?? 0) + (localDns?.status.numberReady ?? 0);
   return {
     nodes: nodes?.items.map(nodeOf),
-    dns: coredns?.spec.replicas > 0 ? (coredns.status.readyReplicas ?? 0) : undefined,
+    dns: coredns?.spec.replicas > 0 || localDns ? dnsPods : undefined,
     leaders: Object.fromEntries(leases.flatMap((lease, i) => leaderOf(loops[i], lease))),
     admitted: admitted?.data?.nodes?.split("\n").flatMap((line: string) => line.split(" ")[0] || []),
     configuration: kubeadm?.data?.ClusterConfiguration,

@@ -62,7 +62,7 @@ export interface ApiFacts {
   leaders: Record<string, string>;
   /** Undefined if the Nodes could not be listed. */
   nodes?: NodeFacts[];
-  /** The number of ready CoreDNS replicas. Undefined if the Deployment was not found or is scaled to zero. */
+  /** The number of ready CoreDNS pods. Undefined if CoreDNS was not found or is scaled to zero. */
   dns?: number;
   /** The validity period of the admin client certificate, in milliseconds since 1970. */
   begins?: number;

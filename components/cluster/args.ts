@@ -84,6 +84,12 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   cni?: Cni;
   /**
+   * Whether CoreDNS runs on every node, and pods query the instance on their own node. DNS then keeps working when
+   * another node fails. If false, kubeadm's two replicas serve all nodes. The default is true, except in an adopted
+   * cluster. You can change this later.
+   */
+  dnsOnEveryNode?: boolean;
+  /**
    * Manifests that are applied to the cluster in this order, and again whenever they change. One can be the CNI.
    * @default No add-ons.
    */

@@ -9,7 +9,7 @@ import { oldClusterType, oldEtcdPkiUrns, retireWorkerPools } from "./migrations"
 import { startAddons } from "./phases/addons";
 import { initControlPlane, installNetwork, joinNodes } from "./phases/create";
 import { type Cluster, createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
-import { maintain, reconcileMembership, rollOut, verify } from "./phases/update";
+import { maintain, placeDns, reconcileMembership, rollOut, verify } from "./phases/update";
 import { canonical } from "./validation/canonical";
 import { clusterSpec } from "./validation/cluster-spec";
 
@@ -61,7 +61,8 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const rollout = rollOut(cluster, { etcd, controlPlane, joined, addons });
     const membership = reconcileMembership(cluster, { pki, controlPlane, joined, rollout });
     maintain(cluster, { controlPlane, membership });
-    const updated = addons.finish(membership).then((steps) => [membership, ...steps]);
+    const dns = placeDns(cluster, { pki, membership });
+    const updated = addons.finish(membership).then((steps) => [membership, dns, ...steps]);
     const { kubeconfig, checked } = verify(cluster, { pki, controlPlane, network, joined, addons, updated }, this);
 
     this.endpoint = endpoint;

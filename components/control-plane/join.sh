@@ -22,7 +22,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/client shell/etcd/lock shell/kube/applied-config shell/kube/encryption shell/kube/approver
 load shell/software/install shell/membership/teardown control-plane/etcd-join-preflight control-plane/sign
-load shell/kube/addons control-plane/disk control-plane/handover control-plane/spread shell/kube/foreign
+load shell/kube/addons control-plane/disk control-plane/handover shell/kube/foreign
 load shell/kube/ranges shell/host/virtual-ip
 
 # use_ready_server NODE: points kubeadm at a ready API server, because kubeadm does not retry some requests. A load
@@ -224,7 +224,6 @@ verify() {
   CAUSE="cause_in kube-apiserver" poll 300 "the API server on $node to be ready" is_ready "$2"
   approver_run
   kube_await_node "$node" "$3"
-  spread_dns "$node"
   say "$node is ready after $SECONDS s"
 }
 

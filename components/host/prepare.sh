@@ -18,7 +18,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/boot shell/host/clock shell/host/instance shell/host/packages host/preflight host/swap
-load host/kernel host/selinux host/resolver shell/host/baseline shell/host/tools
+load host/kernel host/selinux host/resolver shell/host/baseline shell/host/tools shell/host/inotify
 
 main() {
   local role=$1 way=$2 check
@@ -38,6 +38,7 @@ main() {
   esac
   [ -e "$NODE_MARKER" ] || [ -e "$STATE/etcd" ] || tools_ensure "$role" "$way"
   [ "$role" != node ] || kernel_settings "$way"
+  [ "$role" != node ] || inotify_raise
   baseline_record kernel
   instance_note
   say "$(hostname) is prepared (took $SECONDS s)"

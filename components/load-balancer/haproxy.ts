@@ -9,12 +9,13 @@ import type { Backend } from "./backend";
  *
  * On a control-plane node, `onlyAddress` is the virtual IP. HAProxy and the API server then share port 6443 through
  * SO_REUSEPORT. Linux prefers the listener with the specific address, so HAProxy gets every connection to the virtual
- * IP, including local ones. `transparent` lets HAProxy bind the address while a different node holds it.
+ * IP, including local ones. The sysctl ip_nonlocal_bind lets HAProxy bind the address while a different node holds it.
+ * `transparent` would do that too, but Cilium mistakes a transparent socket for its own proxy and reroutes its packets.
  *
  * Any edit to the rendered file, even to a comment in it, reconfigures the load balancers of existing clusters.
  */
 export function haproxyConfig(backends: Backend[], onlyAddress?: string): string {
-  const bind = onlyAddress === undefined ? `:::${apiPort} v4v6` : `${socketAddress(onlyAddress, apiPort)} transparent`;
+  const bind = onlyAddress === undefined ? `:::${apiPort} v4v6` : socketAddress(onlyAddress, apiPort);
   return `global
   log /dev/log local0
   user haproxy

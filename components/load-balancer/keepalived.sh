@@ -48,6 +48,20 @@ UNIT
     CAUSE="cause_in keepalived" poll 30 "the virtual IP $virtual_address to accept connections on port 6443" \
       service_listening "$virtual_address" 6443
   keepalived_be_equal "$virtual_address" "$interface" "$own"
+  # This comes last, because the other machines of a new cluster may still be booting.
+  write_if_changed "$INPUT/witnesses" /etc/keepalived/witnesses || true
+}
+
+# keepalived_allow_bind VIRTUAL-ADDRESS: lets processes bind an address that the machine does not have. HAProxy on a
+# control-plane node binds the virtual IP. keepalived binds the machine's own address as soon as a recreated interface
+# appears, and does not try again if the address is still missing (https://github.com/acassen/keepalived/issues/1847).
+keepalived_allow_bind() {
+  local family=ipv4
+  [[ $1 != *:* ]] || family=ipv6
+  echo "net.$family.ip_nonlocal_bind = 1" >"$INPUT/bind.conf"
+  write_if_changed "$INPUT/bind.conf" "$SERVICE_SYSCTL" || true
+  echo 1 >"/proc/sys/net/$family/ip_nonlocal_bind" ||
+    fail "cannot set net.$family.ip_nonlocal_bind on $(hostname)" "a writable /proc/sys/net"
 }
 
 # Prints the additional systemd settings for a control-plane node. systemd stops units in the reverse of their start

@@ -16,8 +16,9 @@ export interface VirtualRouter {
  * healthy than a peer. A machine that recovers does not take the address back. `nopreempt` is not used, because it
  * would keep the address even on the less healthy machine.
  *
- * A machine whose load balancer is not listening cannot hold the address. A machine that reaches no ready API server
- * only gets a lower priority, so that the address also exists before `kubeadm init` and while all API servers are down.
+ * A machine cannot hold the address if its load balancer is not listening, or if it is cut off from the cluster
+ * (check.sh). A machine that reaches no ready API server only gets a lower priority, so that the address also exists
+ * before `kubeadm init` and while all API servers are down.
  * check-node.sh has the additional condition for a control-plane node.
  *
  * VRRP version 3 is used, because version 2 has no intervals below one second. Version 3 has no password. The
@@ -84,6 +85,7 @@ ${peers.map((peer) => `    ${peer}\n`).join("")}  }
   virtual_ipaddress {
     ${router.virtualAddress}/${ipv6 ? 128 : 32} dev $INTERFACE
   }
+  notify_backup "/etc/keepalived/check.sh socket" root
   track_script {
     proxy
     api

@@ -35,7 +35,7 @@ put_back() {
   original_is_known || rm -f /etc/haproxy/haproxy.cfg /etc/nginx/nginx.conf /etc/keepalived/keepalived.conf
   rm -f /etc/{haproxy,keepalived}/kubernetes-ca.crt /etc/haproxy/down-state /etc/keepalived/check.sh \
     /var/lib/haproxy/server-state
-  original_restore /etc/haproxy /etc/nginx /etc/keepalived
+  original_restore /etc/haproxy /etc/nginx /etc/keepalived "$SERVICE_SYSCTL"
   for service in "${SERVICE_ALL[@]}"; do
     rm -f "$(service_not_loaded "$service")"
     original_restore "$(dirname "$(service_drop_in "$service")")" "$ORIGINAL_WANTED/$service.service"

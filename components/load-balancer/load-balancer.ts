@@ -163,7 +163,12 @@ const configOf: Record<LoadBalancerKind, (backends: pulumi.Output<Backend[]>, on
 function virtualRouter(virtualAddress: string, args: LoadBalancerArgs): Files {
   const { machine, peers, colocated, virtualRouterId } = args;
   const address = pulumi.output(clusterAddress(machine));
+  // A single load balancer has no standby, so it keeps the address in any case.
+  const witnesses = peers.length === 0 ? [] : [args.controlPlanes, colocated ? [] : peers];
   return {
+    witnesses: pulumi
+      .all(witnesses.map(clusterAddresses))
+      .apply((lines) => lines.map((line) => `${line.map(({ address }) => address).join(" ")}\n`).join("")),
     address: address.apply((text) => `${text}\n`),
     "keepalived.conf": pulumi
       .all([address, pulumi.all(peers.map(clusterAddress))])

@@ -1,11 +1,14 @@
 #!/usr/bin/env bash
 # Manages the systemd services of the load balancer, which come from distribution packages. Sourced, never run.
-load shell/host/packages shell/host/original-files shell/host/selinux-mode
+load shell/host/packages shell/host/original-files shell/host/selinux-mode shell/host/priority
 
 # A file that identifies the Pulumi component that owns this load balancer. It has four lines: the machine's name, its
 # instance ID, the virtual IP (or an empty line), and the URN of the component.
 # shellcheck disable=SC2034  # for the scripts that source this
 SERVICE_OWNER=$STATE/load-balancer
+
+# shellcheck disable=SC2034
+SERVICE_SYSCTL=/etc/sysctl.d/90-kubeadm-ha-virtual-ip.conf
 
 # The services, in the order in which they are stopped. keepalived must release the virtual IP before the others stop.
 # shellcheck disable=SC2034
@@ -48,6 +51,7 @@ service_allow() {
 service_run() {
   local service=$1
   write_if_changed "$INPUT/$service.service.conf" "$(service_drop_in "$service")" || true
+  priority_raise "$service"
   systemctl enable --quiet "$service"
   if ! systemctl is-active --quiet "$service"; then
     logged load-balancer systemctl start "$service" ||
@@ -66,7 +70,7 @@ service_disable() {
   say "stopping and disabling $1"
   logged load-balancer systemctl disable --now "$1" ||
     fail "cannot stop $1 on $(hostname)" "" "check 'systemctl status $1' on that machine"
-  rm -f "$(service_drop_in "$1")"
+  rm -f "$(service_drop_in "$1")" "$(priority_drop_in "$1")"
   systemctl daemon-reload
 }
 

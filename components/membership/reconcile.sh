@@ -221,18 +221,6 @@ warn_missing_workers() {
       "$(node_again "${away%% *}")"
 }
 
-# Waits until the CoreDNS pods are ready, because joining a node does not wait for them. A timeout is not an error.
-await_dns() {
-  local dns=(--namespace kube-system --selector k8s-app=kube-dns --field-selector 'spec.nodeName!=') pods
-  ! kube_await_ready pod "${dns[@]}" >/dev/null || return 0
-  pods=$(kube get pods "${dns[@]}" \
-    -o 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}') ||
-    return 0
-  pods=$(awk 'NF > 0 && $2 != "True" { print $1 }' <<<"$pods" | paste -sd' ')
-  [ -z "$pods" ] ||
-    say "note: these CoreDNS pods are not ready yet: $pods; check them with 'kubectl -n kube-system logs'"
-}
-
 main() {
   local workers=$1 seconds=$2 file
   kube_require_here
@@ -251,7 +239,6 @@ main() {
     poll 120 "the API server to accept the Node updates" kube_apply --field-manager=kubeadm-ha -f "$INPUT/apply"
   remove_control_planes
   remove_others "$workers" "$seconds"
-  await_dns
   warn_missing_workers "$workers"
   refuse_missing
 }

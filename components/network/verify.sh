@@ -192,7 +192,7 @@ verify_network() {
   server=$(service_address kube-system kube-dns)
   api=$(service_address default kubernetes)
   [ -n "$server" ] || warn "cluster DNS was not verified, because there is no Service kube-dns in kube-system"
-  # CoreDNS does not tolerate the taint of an uninitialized node.
+  # kubeadm's CoreDNS replicas do not tolerate the taint of an uninitialized node.
   if [ -n "$server" ] && [ -n "$(names '$3 != "uninitialized"' "$NODES")" ]; then
     begin "verifying cluster DNS"
     await_checks start_dns_checks "$server" "$api"

@@ -60,6 +60,8 @@ export const stepKinds = {
   joinWorker: step("Worker", "join", "workers/join", "workers/join.sh"),
   removeWorker: step("Worker", "leave", "workers/leave", "workers/leave.sh"),
   applyNetwork: step("Network", "flannel", "network/apply", "network/apply.sh"),
+  dnsSettings: resource("settings", "ClusterDns"),
+  placeDns: step("ClusterDns", "place", "network/dns", "network/dns.sh"),
   verifyNetwork: step("NetworkCheck", "verify", "network/verify", "network/verify.sh"),
 
   addonList: resource("list", "Addons"),
@@ -78,6 +80,7 @@ export const stepKinds = {
   updateControlPlane: step("Rollout", "<machine>", "rollout/control-plane", "rollout/control-plane.sh"),
   updateWorker: step("Rollout", "<machine>", "rollout/worker", "rollout/worker.sh"),
   scheduleRenewal: step("Maintenance", "<machine>-renewal", "rollout/renewal", "rollout/renewal/timer.sh"),
+  protectHost: step("Maintenance", "<machine>-protect", "rollout/protect", "rollout/protect.sh"),
   recordBaseline: step("Maintenance", "<machine>-baseline", "rollout/baseline", "rollout/record-baseline.sh"),
 
   writeAllowlist: step("Admission", "admit", "roster/admit", "membership/write-allowlist.sh"),
@@ -94,6 +97,7 @@ export const stepKinds = {
   adopt: script("adoption/mark", "cli/adopt/mark.sh"),
   defragment: script("snapshots/defrag", "cli/defrag/defrag.sh"),
   injectFault: script("drill/fault", "cli/drill/fault.sh"),
+  observeFromPod: script("drill/observe", "cli/drill/observe.sh"),
   leadEtcd: script("drill/lead", "cli/drill/lead.sh"),
   checkMachine: script("check/check", "cli/check/check.sh"),
   renewCertificates: script("certs/renew", "cli/certs/renew.sh"),

@@ -16,7 +16,7 @@ export interface MaintenanceArgs {
   metricsDirectory?: string;
 }
 
-/** Sets up certificate renewal and drift detection on running machines. Restarts no component of the cluster. */
+/** Sets up certificate renewal, drift detection and the protection of the control plane. Restarts nothing. */
 export class Maintenance extends pulumi.ComponentResource {
   constructor(name: string, args: MaintenanceArgs, opts?: pulumi.ComponentResourceOptions) {
     super("kubeadm-ha:index:Maintenance", name, {}, opts);
@@ -25,6 +25,9 @@ export class Maintenance extends pulumi.ComponentResource {
     for (const machine of args.machines) runOn("scheduleRenewal", name, { ...step, machine }, childOptions(this, opts));
     for (const machine of args.loadBalancers ?? [])
       runOn("recordBaseline", name, { machine, args: [], input: {}, deadline: 60 }, childOptions(this, opts));
+    const protection = { ...step, input: {}, also: [codeRevision([stepKinds.protectHost.script])] };
+    for (const machine of [...args.machines, ...(args.loadBalancers ?? [])])
+      runOn("protectHost", name, { ...protection, machine }, childOptions(this, opts));
     this.registerOutputs();
   }
 }

@@ -21,7 +21,7 @@ fact() { node -p "require('$KUBEADM_HA_LAB').$1"; }
 prepare() {
   mkdir -p "$files/lab/machines" "$files/shell" "$files/input"
   cp "$LAB/machines/container.sh" "$files/lab/machines"
-  cp "$ROOT/components/shell/load.sh" "$files/shell"
+  cp "$ROOT"/components/shell/{load,cause}.sh "$files/shell"
   ssh-keygen -q -t ed25519 -N '' -C '' -f "$files/client"
   ssh-keygen -q -t ed25519 -N '' -C '' -f "$files/host"
   cp "$files/host" "$files/input/host_key"

@@ -16,10 +16,12 @@ test("check reads the machines from the state, and finds no error on running nod
 });
 
 test("the cluster recovers from each drill fault on the virtual IP holder, and loses no write", async () => {
-  const only = ["balancer", "address", "address-leader"];
+  const only = ["balancer", "address", "address-leader", "partition"];
   const { stdout, output } = await command(lab, "drill", "--break-this-cluster", "--output=json", `--only=${only}`);
   console.log(stdout);
   const { faults = [] } = JSON.parse(stdout || "{}");
   const results = faults.map(({ name, leftOut, lost, findings }) => ({ name, leftOut, lost, findings }));
   expect(results, output).toEqual(only.map((name) => ({ name, lost: 0 })));
+  for (const { name, pod } of faults) expect(pod.dns.seconds, name).toBeLessThanOrEqual(3);
+  expect(faults.at(-1)).toMatchObject({ kept: true, holders: [expect.any(String)] });
 });

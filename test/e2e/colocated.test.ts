@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { isHealthy } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
+import { drillScript } from "../support/cluster/pod-view";
 import { trafficDuring } from "../support/cluster/traffic";
 import { kubernetes } from "../support/place";
 import { poll } from "../support/process";
@@ -76,6 +77,22 @@ test("scales to five nodes without moving the virtual IP", async () => {
   list([...lab.controlPlanes, "cp-5", "cp-6"]);
   await update();
   expect(await holderOf(lab)).toBe(holder);
+});
+
+test("if the holder and one more node are cut off from the other three, only one of those holds the IP", async () => {
+  const holder = await holderOf(lab);
+  const [second, ...majority] = without(holder);
+  const addresses = lab.configured.controlPlanes
+    .filter(({ name }) => majority.includes(name))
+    .map(({ address }) => address);
+  await Promise.all([holder, second].map((node) => drillScript(lab, node, "fault", `link 120 ${addresses}`)));
+  await poll("the majority to serve the API", 30, async () => {
+    expect(majority).toContain(await holderOf(lab));
+    expect(await lab.request("/api/v1/nodes", 2_000)).toBe(200);
+  });
+  for (const node of [holder, second]) await lab.on(node, "systemctl stop kubeadm-ha-drill");
+  await isHealthy(lab);
+  expect(majority).toContain(await holderOf(lab));
 });
 
 test("scales back to three nodes by removing the holder and one more node", async () => {

@@ -38,7 +38,11 @@ describe("kubeadm-ha drill", () => {
     // Replace the single load balancer with two. Its address becomes their virtual IP.
     const virtualAddress = loadBalancers[0].address;
     const pair = [lab.another("lb-1", 8), lab.another("lb-2", 9)];
-    lab.configure({ machines: { controlPlanes, loadBalancers: pair }, cluster: { loadBalancer: { virtualAddress } } });
+    const workerPools = [{ name: "general", machines: [lab.another("worker-1", 31)] }];
+    lab.configure({
+      machines: { controlPlanes, loadBalancers: pair, workerPools },
+      cluster: { loadBalancer: { virtualAddress } },
+    });
     await lab.up();
     for (const machine of lab.controlPlanes) await mountDisk(machine);
     await poll("the cluster to be healthy again", 90, async () => {
@@ -53,7 +57,7 @@ describe("kubeadm-ha drill", () => {
     expect({ status, output }).toEqual({ status: 2, output: expect.stringContaining("--break-this-cluster") });
   });
 
-  test("after each fault, clients resume within 5 s, no write is lost, and the cluster recovers", async () => {
+  test("after each fault, clients resume, pods have DNS, no write is lost, and the cluster recovers", async () => {
     const published = process.env.KUBEADM_HA_PUBLISH ? ["--picture", join(root, "docs/pictures/drill.svg")] : [];
     const { stdout, output } = await command("drill", "--break-this-cluster", "--output", "json", ...published);
     console.log(stdout);
@@ -62,12 +66,14 @@ describe("kubeadm-ha drill", () => {
       report.faults?.map(({ name }) => name),
       output,
     ).toEqual(faults.map(({ name }) => name));
-    for (const { name, reads, writes, lost, findings, leftOut } of report.faults) {
+    for (const { name, reads, writes, lost, findings, leftOut, pod, holders } of report.faults) {
       // colocated-drill.test.ts covers this fault, which needs load balancers on the control-plane nodes.
       if (name === "address-leader") continue;
       expect({ leftOut, lost, findings }, name).toEqual({ leftOut: undefined, lost: 0, findings: undefined });
       // The outage limits built into `kubeadm-ha drill` assume dedicated machines. This test allows 5 s instead.
-      expect(Math.max(reads?.gap ?? 99, writes?.gap ?? 99), name).toBeLessThan(5);
+      expect(Math.max(reads?.gap ?? 99, writes?.gap ?? 99), name).toBeLessThan(name === "partition" ? 8 : 5);
+      expect(pod?.dns.seconds, name).toBeLessThanOrEqual(3);
+      if (name === "partition") expect(holders).toHaveLength(1);
     }
   });
 });

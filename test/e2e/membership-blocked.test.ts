@@ -8,6 +8,8 @@ const { list, consistsOf, refused } = listsOf(lab);
 beforeAll(async () => {
   await lab.begin();
   list([1, 4, 5], [2, 3]);
+  // One test blocks a drain with a budget for the CoreDNS replicas.
+  lab.configure({ cluster: { dnsOnEveryNode: false } });
   await lab.up();
 });
 afterAll(() => lab.end());

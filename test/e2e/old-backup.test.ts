@@ -95,7 +95,7 @@ describe.each(releases.filter((version) => hasFixture(version, "backup-keys")))(
     await lab.kubectl(["create", "deployment", "restored", "--image=registry.k8s.io/pause:3.10.2", "--replicas=3"]);
     for (const workload of [
       ["--namespace=kube-flannel", "daemonset/flannel"],
-      ["--namespace=kube-system", "deployment/coredns"],
+      ["--namespace=kube-system", "daemonset/coredns-local"],
       ["deployment/restored"],
     ])
       await lab.kubectl(["rollout", "status", "--timeout=300s", ...workload], { deadline: 320 });

@@ -149,11 +149,6 @@ describe("Nodes with an external cloud provider", () => {
     );
     // The cloud controller manager would remove this taint after it initializes a Node.
     await lab.kubectl(["taint", "nodes", "--all", "node.cloudprovider.kubernetes.io/uninitialized-"]);
-    // One Node lost the taint first, so both CoreDNS replicas were scheduled there.
-    await lab.kubectl(["-n", "kube-system", "rollout", "restart", "deployment/coredns"]);
-    await lab.kubectl(["-n", "kube-system", "rollout", "status", "deployment/coredns", "--timeout=120s"], {
-      deadline: 150,
-    });
   });
 
   isWhole(lab);

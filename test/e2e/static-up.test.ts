@@ -68,7 +68,7 @@ describe("a cluster on existing machines", () => {
 
   describe("is healthy after its first up", () => isWhole(lab));
   describe("is idempotent", () => {
-    isDoneOnce(lab, { "cp-1": 12, "cp-2": 6, [full]: 6, "lb-1": 2 });
+    isDoneOnce(lab, { "cp-1": 14, "cp-2": 7, [full]: 7, "lb-1": 3 });
     isDone(lab);
   });
 

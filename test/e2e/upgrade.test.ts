@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Lab } from "../support/cluster/lab";
+import { podViewDuring } from "../support/cluster/pod-view";
 import { trafficDuring } from "../support/cluster/traffic";
 import { kubernetes } from "../support/place";
 import { Belongings, isSettled } from "./interruptions/settled";
@@ -21,10 +22,12 @@ beforeAll(async () => {
 }, 3_600_000);
 afterAll(() => lab.end());
 
-test("upgrades all nodes to the next minor version without losing data", async () => {
+test("upgrades all nodes to the next minor version without losing data or a DNS query", async () => {
   lab.configure({ cluster: { kubernetesVersion: kubernetes } });
-  const traffic = await trafficDuring(lab, () => lab.up(), { again: true });
-  expect(traffic.lost).toEqual([]);
+  const { dns } = await podViewDuring(lab, "worker-1", async () => {
+    expect((await trafficDuring(lab, () => lab.up(), { again: true })).lost).toEqual([]);
+  });
+  expect(dns.failed).toBe(0);
   await isOfVersion(lab, kubernetes);
   await isSettled(lab);
   await belongings.areThere(lab);

@@ -56,7 +56,6 @@ beforeAll(async () => {
   api = await Api.start({
     "api/v1/nodes": [node],
     "api/v1/pods": pods,
-    "api/v1/namespaces/kube-system/pods": ["coredns-1", "coredns-2"].map((name) => pod("kube-system", name)),
     "apis/certificates.k8s.io/v1/certificatesigningrequests": [request],
   });
 });
@@ -93,11 +92,8 @@ test("the version skew check does not run a command that is embedded in a kubele
   expect(printed).not.toContain("\nran\n");
 });
 
-test("injected line breaks do not change which pods are evicted or which CoreDNS pod is deleted", () => {
+test("injected line breaks do not change which pods are evicted", () => {
   expect(query("evict_movable cp-1", "shell/kube/evict")).toBe("of-web default web\n");
-  const deleted = `${own("control-plane/spread.sh", "spread_dns")}
-    logged() { echo "$*"; }; spread_dns cp-2`;
-  expect(query(deleted)).toBe("join kube -n kube-system delete pod --wait=false --ignore-not-found coredns-1\n");
 });
 
 test("the add-on upgrade ignores a worker's pod that poses as an API server", async ({ onTestFinished }) => {

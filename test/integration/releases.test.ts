@@ -62,7 +62,14 @@ const backup = [
   ...onEach(etcd, "prod-rollout-*", "trigger 3"),
 ];
 const checks = (cluster: string, machines: string[]) =>
-  onEach(machines, `${cluster}-*-configure`, "removed file check.sh", "trigger 4");
+  onEach(
+    machines,
+    `${cluster}-*-configure`,
+    "removed file check.sh",
+    "trigger 4",
+    "new file witnesses",
+    "content of keepalived.conf",
+  );
 const renewal = (cluster: string, machines: string[]) =>
   onEach(machines, `${cluster}-maintenance-*-renewal`, "trigger 3");
 
@@ -81,7 +88,7 @@ const intendedChanges: Record<string, Record<"stack" | "library", string[]> | un
       ...approver("prod"),
       ...backup,
       ...checks("prod", controlPlanes),
-      ...onEach(controlPlanes, "prod-*-configure", "removed file check-node.sh"),
+      ...onEach(controlPlanes, "prod-*-configure", "removed file check-node.sh", "content of haproxy.cfg"),
       ...renewal("prod", [...controlPlanes, ...etcd]),
     ],
   },

@@ -3,8 +3,10 @@
 
 import * as pulumi from "@pulumi/pulumi";
 import { controlPlaneFiles, removalStep } from "../../control-plane/control-plane";
+import { CertificateMode } from "../../kubeadm/certificate-options";
 import { Membership } from "../../membership/membership";
 import { teardown } from "../../membership/teardown";
+import { ClusterDns } from "../../network/dns";
 import { NetworkCheck } from "../../network/verify";
 import { warnOfExpiringCas } from "../../pki/expiry";
 import { Maintenance } from "../../rollout/maintenance";
@@ -66,7 +68,7 @@ export function reconcileMembership(
   return membership;
 }
 
-/** Sets up certificate renewal and drift detection, and warns if a CA expires soon. */
+/** Sets up certificate renewal, drift detection and the control plane's protection, and warns if a CA expires soon. */
 export function maintain(
   { name, controlPlanes, etcdMachines, loadBalancers, options: { certificates, backup }, opts }: Cluster,
   { controlPlane, membership }: Pick<Created, "controlPlane"> & { membership: Membership },
@@ -75,6 +77,17 @@ export function maintain(
   const machines = [...controlPlanes, ...etcdMachines];
   const args = { machines, loadBalancers, certificates, metricsDirectory: backup?.metricsDirectory };
   new Maintenance(`${name}-maintenance`, args, { ...opts, dependsOn: membership });
+}
+
+/** Runs CoreDNS on every node, unless that is turned off. */
+export function placeDns(
+  { name, options, controlPlanes, generation, opts }: Cluster,
+  { pki: { caCertificate }, membership }: Pick<Created, "pki"> & { membership: Membership },
+): ClusterDns {
+  const mayBeAdopted = options.certificates?.mode === CertificateMode.Kubeadm;
+  const { dnsOnEveryNode: onEveryNode = mayBeAdopted ? undefined : true } = options;
+  const args = { controlPlanes, onEveryNode, caCertificate, generation };
+  return new ClusterDns(`${name}-dns`, args, { ...opts, dependsOn: membership });
 }
 
 /** Checks pod traffic, cluster DNS and the connection to the API server. Returns the administrator's kubeconfig. */

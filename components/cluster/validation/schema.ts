@@ -133,6 +133,7 @@ export const clusterSchema = z.strictObject({
   schedulable: z.boolean().optional(),
   cloudProvider: z.enum(CloudProvider).optional(),
   cni: z.enum(Cni).optional(),
+  dnsOnEveryNode: z.boolean().optional(),
   addons: z
     .array(
       z.strictObject({

@@ -26,8 +26,9 @@ baseline_files() {
       for service in haproxy nginx keepalived; do
         [ ! -f "$units/$service.service.d/kubeadm-ha.conf" ] ||
           printf '%s\n' "$units/$service.service.d/kubeadm-ha.conf" \
-            "/etc/$service"/{"$service".{cfg,conf},kubernetes-ca.crt,down-state,check.sh,check-node.sh}
+            "/etc/$service"/{"$service".{cfg,conf},kubernetes-ca.crt,down-state,check.sh,check-node.sh,witnesses}
       done
+      echo /etc/sysctl.d/90-kubeadm-ha-virtual-ip.conf
       ;;
   esac
 }
@@ -62,7 +63,7 @@ baseline_holds() {
 
 # Prints one line per difference: "file PATH GROUP", "sysctl KEY" or "hold PACKAGE". Never prints a file's content.
 baseline_drift() {
-  local group file key value settings=$BASELINE/kernel/etc/sysctl.d/90-kubeadm-ha.conf
+  local group file key value
   for group in "${BASELINE_GROUPS[@]}"; do
     [ ! -d "$BASELINE/$group" ] || while read -r file; do
       if ! cmp -s "$BASELINE/$group$file" "$file" || compgen -G "$BASELINE_REPAIRING/*$file*" >/dev/null; then
@@ -70,8 +71,8 @@ baseline_drift() {
       fi
     done < <(find "$BASELINE/$group" -mindepth 2 -type f -printf '/%P\n' | sort)
   done
-  [ ! -f "$settings" ] || while read -r key _ value; do
+  while read -r key _ value; do
     [[ $key != net* ]] || [ "$(sysctl -n "$key" 2>/dev/null)" = "$value" ] || echo "sysctl $key"
-  done <"$settings"
+  done < <(cat "$BASELINE"/{kernel,balancer}/etc/sysctl.d/*.conf 2>/dev/null)
   [ ! -s "$BASELINE/runtime/holds" ] || grep -vxFf <(baseline_holds) "$BASELINE/runtime/holds" | sed 's/^/hold /' || true
 }

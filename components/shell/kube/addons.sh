@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Updates kubeadm's add-ons, kube-proxy and CoreDNS. An add-on that the user has deleted, such as kube-proxy when Cilium
 # replaces it, is not reinstalled. Sourced, never run.
-load shell/kube/api shell/kube/node shell/kube/applied-config
+load shell/kube/api shell/kube/node shell/kube/applied-config shell/kube/dns
 
 # A file with one "NAME IMAGE" line for each installed add-on (kube-proxy and CoreDNS).
 ADDONS=$INPUT/addons
 
 addons_read() {
-  kube_query -n kube-system get daemonset/kube-proxy deployment/coredns --ignore-not-found \
+  kube_query -n kube-system get daemonset/kube-proxy deployment/coredns "daemonset/$DNS_DAEMONSET" --ignore-not-found \
     -o 'jsonpath={range .items[*]}{.metadata.name} {.spec.template.spec.containers[0].image}{"\n"}{end}' >"$ADDONS"
 }
 
@@ -19,7 +19,13 @@ addons_image() {
 # Succeeds if the installed add-ons match the configured Kubernetes version.
 addons_are_current() {
   addons_read
-  addons_proxy_is_current && addons_dns_is_current
+  addons_proxy_is_current && addons_dns_is_current && addons_dns_copy_is_current
+}
+
+addons_dns_copy_is_current() {
+  local image
+  image=$(addons_image "$DNS_DAEMONSET")
+  [ -z "$image" ] || [ "$image" = "$(addons_image coredns)" ]
 }
 
 addons_proxy_is_current() {
@@ -39,39 +45,29 @@ addons_dns_is_current() {
     grep -qiE '^ *- (CoreDNSMigration|CoreDNSUnsupportedPlugins)$' "$INPUT/kubeadm.yaml"
 }
 
-# Creates a PodDisruptionBudget for CoreDNS, so that parallel drains cannot evict all replicas. kubeadm creates no such
-# budget. If another budget may match CoreDNS, deletes kubeadm-ha's budget instead, because a pod that matches two
-# budgets cannot be evicted at all.
-addons_guard_dns() {
-  local budgets own=kubeadm-ha-coredns
-  budgets=$(kube_query -n kube-system get poddisruptionbudgets \
-    -o 'jsonpath={range .items[*]}{.metadata.name} {.spec.selector.matchLabels}{"\n"}{end}' |
-    awk 'NF == 1 || /"k8s-app":"kube-dns"/ { print $1 }')
-  if grep -qvxE "($own)?" <<<"$budgets"; then
-    kube_retry -n kube-system delete poddisruptionbudget "$own" --ignore-not-found
-  elif [ -z "$budgets" ]; then
-    poll 120 "the API server to create the PodDisruptionBudget for CoreDNS" addons_create_budget "$own"
-  fi
-}
-
-addons_create_budget() {
-  kube -n kube-system get poddisruptionbudget "$1" || kube create -f - <<BUDGET
-{"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "$1", "namespace": "kube-system"},
- "spec": {"maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow",
-          "selector": {"matchLabels": {"k8s-app": "kube-dns"}}}}
-BUDGET
-}
-
 # Applies the kube-proxy configuration, and upgrades kube-proxy and CoreDNS.
 addons_publish() {
   addons_read
-  [ -z "$(addons_image coredns)" ] || addons_guard_dns
   [ -z "$(addons_image kube-proxy)" ] || addons_publish_proxy
+  [ -z "$(addons_image coredns)" ] || addons_publish_dns
+}
+
+addons_publish_dns() {
+  local replicas
+  replicas=$(dns_former_replicas)
+  [ -n "$replicas" ] || dns_guard_replicas
   addons_dns_is_current || {
     addons_phase coredns
     CAUSE="explain_pods kube-system -l k8s-app=kube-dns" \
       poll 300 "the CoreDNS rollout to finish" kube -n kube-system rollout status deployment/coredns --timeout=5s
   }
+  [ -n "$replicas" ] || return 0
+  # kubeadm updates only the Deployment, and removes trafficDistribution from the Service.
+  dns_install "$replicas"
+  # Do not wait if no upgrade was due, because a node without a pod network would then block a change of settings.
+  if addons_dns_is_current && addons_dns_copy_is_current; then return 0; fi
+  CAUSE="explain_pods kube-system -l k8s-app=kube-dns" \
+    poll 300 "the CoreDNS rollout to finish" addons_rolled_out kube-system "$DNS_DAEMONSET"
 }
 
 # addons_disables_proxy FILE: succeeds if the ClusterConfiguration in FILE disables kube-proxy.

@@ -121,8 +121,7 @@ kube_node_ready() {
 
 # kube_pods_ready NODE NAMESPACE: succeeds if the namespace's pods on the node are ready, and otherwise prints the
 # unready pods. Finished pods, such as those of a Job, are ignored. Also fails if there are no pods yet, or if a static
-# pod has no mirror pod yet. CoreDNS is skipped: its replicas move while nodes join, and reconcile.sh waits for them at
-# the end.
+# pod has no mirror pod yet. CoreDNS is skipped, because other nodes serve DNS until it is ready.
 kube_pods_ready() {
   local list pod ready='{.status.conditions[?(@.type=="Ready")].status}'
   local own=(--namespace "$2" --field-selector "spec.nodeName=$1" --selector 'k8s-app!=kube-dns')

@@ -51,6 +51,13 @@ pods_signal() {
   done
 }
 
+# Stops the static pods of a node whose kubelet is stopped. etcd stops last, because the API server needs it to finish
+# its requests and to remove itself from the `kubernetes` Service.
+pods_terminate() {
+  pods_signal TERM kube-controller-manager kube-scheduler kube-apiserver
+  [ ! -f "$MANIFESTS/etcd.yaml" ] || pods_signal TERM etcd
+}
+
 pods_port() {
   case $1 in
     etcd) echo 2379 ;;

@@ -23,7 +23,7 @@ reset_node() {
   reset_refuse_foreign "$(cat "$NODE_MARKER" 2>/dev/null || true)" "$PKI/ca.crt"
   if reset_is_node; then
     begin "resetting $(hostname)"
-    reset_renewal
+    reset_own_units
     reset_software_stop kubelet
     [ ! -f "$APPROVER_UNIT" ] || reset_software_stop "$APPROVER"
     [ ! -f "$BACKUP_UNITS/$BACKUP_TIMER" ] || reset_software_stop "$BACKUP_TIMER"
@@ -47,7 +47,7 @@ reset_etcd() {
   reset_refuse_foreign "$(head -n 1 "$MEMBER_OWNER" 2>/dev/null | cut -d' ' -f1)" "$ETCD_PKI/ca.crt"
   if [ -f "$MEMBER_OWNER" ]; then
     begin "resetting $(hostname)"
-    reset_renewal
+    reset_own_units
     reset_software_stop etcd
     [ ! -f "$BACKUP_UNITS/$BACKUP_TIMER" ] || reset_software_stop "$BACKUP_TIMER"
     data=$(tail -n 1 "$MEMBER_OWNER")
@@ -60,9 +60,13 @@ reset_etcd() {
   say "$(hostname) was reset in $SECONDS s"
 }
 
-reset_renewal() {
+reset_own_units() {
   local unit
-  for unit in kubeadm-ha-renew.{timer,service}; do [ ! -f "$BACKUP_UNITS/$unit" ] || reset_software_stop "$unit"; done
+  # Stopping the shutdown unit must not run its script, which would wait for an etcd that may have no quorum.
+  rm -rf /usr/local/lib/kubeadm-ha/shutdown
+  for unit in kubeadm-ha-{renew.timer,renew.service,shutdown.service}; do
+    [ ! -f "$BACKUP_UNITS/$unit" ] || reset_software_stop "$unit"
+  done
 }
 
 # Succeeds if the machine has any files from an init or a join.

@@ -19,9 +19,8 @@ export function isWhole(lab: Lab): void {
     expect(items.map(summary)).toEqual([...wanted(lab.controlPlanes, true), ...wanted(lab.workers, false)]);
   });
 
-  test("every system pod is ready, and the two CoreDNS replicas are on different nodes", async () => {
-    // Poll, because CoreDNS is scheduled only after the pod network is up, and `pulumi up` does not wait for every
-    // CoreDNS replica.
+  test("every system pod is ready, and CoreDNS runs on every node", async () => {
+    // Poll, because `pulumi up` does not wait for every CoreDNS pod.
     const each = (apps: string[], machines: string[]) => apps.flatMap((app) => machines.map(() => app));
     await poll("all pods to be ready", 60, async () => {
       const items = (
@@ -30,14 +29,15 @@ export function isWhole(lab: Lab): void {
       const waiting = items.filter((pod: Any) => pod.status.phase !== "Running" || !isReady(pod));
       expect(waiting.map((pod: Any) => pod.metadata.name)).toEqual([]);
       const dns = items.filter((pod: Any) => pod.metadata.labels["k8s-app"] === "kube-dns");
-      expect(new Set(dns.map((pod: Any) => pod.spec.nodeName)).size, "nodes with CoreDNS").toBe(2);
+      expect(new Set(dns.map((pod: Any) => pod.spec.nodeName)).size, "nodes with CoreDNS").toBe(
+        lab.controlPlanes.length + lab.workers.length,
+      );
       const apps = items.map(({ metadata }: Any) => metadata.labels["k8s-app"] ?? metadata.labels.component).sort();
       expect(apps).toEqual(
         [
           ...each(["kube-apiserver", "kube-controller-manager", "kube-scheduler"], lab.controlPlanes),
           ...each(["etcd"], lab.etcdMachines.length > 0 ? [] : lab.controlPlanes),
-          ...each(["kube-proxy", "flannel"], [...lab.controlPlanes, ...lab.workers]),
-          ...each(["kube-dns"], ["one", "another"]),
+          ...each(["kube-proxy", "flannel", "kube-dns"], [...lab.controlPlanes, ...lab.workers]),
         ].sort(),
       );
     });

@@ -31,5 +31,6 @@ export async function isOfVersion(lab: Lab, version: string): Promise<void> {
     expect(Status.version, name).toBe(etcd.replace(/-.*/, ""));
   }
   const dns = images.filter((image) => image.includes("coredns"));
-  expect(dns).toEqual(Array(2).fill(`registry.k8s.io/coredns/coredns:v${coredns}`));
+  expect(dns).toEqual(Array(count).fill(`registry.k8s.io/coredns/coredns:v${coredns}`));
+  expect((await lab.get("service", "kube-dns", "-n=kube-system")).spec.trafficDistribution).toBe("PreferSameNode");
 }

@@ -22,8 +22,6 @@ export interface Run {
   workers?: string;
   /** The names of the Nodes that belong to a worker pool, separated by spaces. They need not be in `found`. */
   inPools?: string;
-  /** The cluster DNS pods, one per line: the name and the status of the Ready condition. */
-  dns?: string;
   /**
    * Bash code that the fake kubectl runs first. `$words` holds the arguments, and `$there` is the sandbox directory.
    */
@@ -48,7 +46,6 @@ export function settle(run: Run) {
     ids = "",
     workers = "",
     inPools = "",
-    dns = "",
     kubectl = "",
     curl = "exit 1",
     answers = true,
@@ -74,7 +71,6 @@ export function settle(run: Run) {
     args: [workers, "1"],
     input: { ...files, "provider-ids": ids, ...(etcdctl === undefined ? {} : { "etcd-data-dir": "/var/lib/etcd\n" }) },
     files: {
-      dns,
       settled: settled.join(""),
       nodes: nodes.map((line) => `${line}\n`).join(""),
       ...Object.fromEntries(taints),
@@ -89,13 +85,11 @@ case $words in
 esac
 ${kubectl}
 case $words in
-  --for=condition=Ready\\ *) [ -s $there/dns ] && ! grep -qv ' True$' $there/dns ;;
   "get nodes -o"*) cat $there/nodes ;;
   "get node "*.spec.taints*) cat "$there/taints-$(cut -d' ' -f3 <<<"$words")" ;;
   "get node "*Ready*) echo True ;;
   "-n kube-system get configmap kubeadm-ha-nodes "*) ;;
   "-n kube-system get configmap kubeadm-ha-settled "*) cat $there/settled ;;
-  "get pods --namespace kube-system "*) cat $there/dns ;;
   "get pods "*) echo "1 default web" ;;
   apply*) cat "\${@: -1}"/*.yaml >$there/applied ;;
 esac`,

@@ -2,6 +2,7 @@ import { createServer, type Http2Server, type ServerHttp2Stream } from "node:htt
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
 import { aim, chosen, faults, type Target } from "../../../../cli/drill/faults";
+import { probesOf } from "../../../../cli/drill/observe";
 import { picture } from "../../../../cli/drill/picture";
 import { drillReport, table } from "../../../../cli/drill/report";
 import type { Run } from "../../../../cli/drill/run";
@@ -37,6 +38,7 @@ describe("the target of a fault", () => {
       "leader-frozen": "cp-3: frozen 20 22",
       address: expect.stringContaining("no virtual IP"),
       "address-leader": expect.stringContaining("not on a machine that runs etcd"),
+      partition: expect.stringContaining("no virtual IP"),
     });
   });
 
@@ -52,6 +54,7 @@ describe("the target of a fault", () => {
       expect(aims(target)).toMatchObject({
         address: killed,
         "address-leader": killed,
+        partition: `${holder}: link 20 ${holder === "cp-1" ? "10.0.0.12,10.0.0.13" : "10.0.0.11,10.0.0.12"}`,
         killed: `${other}: killed 20 22`,
       });
       expect(chosen("address,address-leader").map((fault) => aim(fault, target, 20).newLeader?.name)).toEqual(moves);
@@ -102,6 +105,11 @@ const runs: Run[] = [
     over: now + 3_000,
     requests: [...requestsOf(false, [0, 0]), ...requestsOf(true, [0, 0], 2)],
     lost: [],
+    pod: {
+      node: "cp-2",
+      localDns: true,
+      ...probesOf("dns 3 ok\nservice 1 failed\nservice 2 ok\nservice 3 failed", now + 3_000),
+    },
     after: report({ ...whole(), now: now + 5_000 }),
   },
   {
@@ -111,6 +119,7 @@ const runs: Run[] = [
     over: now,
     requests: [...requestsOf(false, [0, 700]), ...requestsOf(true, [0, 2_900])],
     lost: ["drill-7"],
+    pod: "cp-1: the pod did not start",
     after: report({ ...whole(), now: now + 5_000 }),
   },
   { fault: killed, leftOut: "cp-1: nftables is not installed" },
@@ -130,10 +139,31 @@ test("a gap lasts until the next response arrives, even if that request was sent
       lost: 0,
       promised: { read: 1, write: 1.5 },
       wholeAfter: 2,
+      pod: {
+        node: "cp-2",
+        dns: { sent: 1, failed: 0, seconds: 0 },
+        service: { sent: 3, failed: 2, seconds: 2.2 },
+        dnsLimit: 3,
+      },
     },
     expect.objectContaining({ kept: false, reads: { sent: 60, failed: 0, gap: 0.79 }, lost: 1, wholeAfter: 5 }),
     { name: "killed", what: killed.what, kept: true, leftOut: "cp-1: nftables is not installed" },
   ]);
+});
+
+const dnsFailing = (localDns: boolean, ...ages: number[]) => ({
+  pod: { node: "cp-2", localDns, ...probesOf(ages.map((age) => `dns ${age} failed`).join("\n"), now) },
+});
+
+test.each([
+  ["DNS queries that fail on and off for 4 s", dnsFailing(true, 1, 3, 5), false],
+  ["two failed queries that are far apart", dnsFailing(true, 1, 20), true],
+  ["failing queries if CoreDNS does not run on every node", dnsFailing(false, 1, 3, 5), true],
+  ["two holders of the virtual IP", { holders: ["cp-1", "cp-2"] }, false],
+  ["no holder", { holders: [] }, false],
+  ["one holder", { holders: ["cp-2"] }, true],
+])("the verdict on %s", (_, change, kept) => {
+  expect(drillReport("prod", [{ ...runs[0], ...change }]).kept).toBe(kept);
 });
 
 test("renders a drill as a table and as a picture", () => {

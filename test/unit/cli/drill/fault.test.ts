@@ -21,7 +21,7 @@ const programs = {
     is-active*) exit 3 ;;
     *) echo "systemctl $*" >>$there/events ;;
   esac`,
-  nft: `if [ "$1" = -f ]; then echo "drop" $(grep -oE '[ds](port|addr) [0-9.]+'); else echo "nft $*"; fi >>$there/events`,
+  nft: `if [ "$1" = -f ]; then echo "drop" $(tr -d { | grep -oE '[ds](port|addr) +[0-9.]+'); else echo "nft $*"; fi >>$there/events`,
   // SIGKILL and SIGTERM remove the fake process.
   kill: `echo "kill $*" >>$there/events
     case $1 in -KILL | -TERM) cd $there/proc && rm -r "\${@:2}" ;; esac`,

@@ -102,6 +102,7 @@ describe("the chosen configuration", () => {
   ) {
     const machine = (i: number) => ({
       ...{ host: `192.0.2.1${i}`, port: 22, user: "admin", hostKey: keys[i], hostname: `Node${i}.example.com` },
+      ...{ cpus: 4, memory: 8000 },
       ...{ kernel: "6.1.0-9", system: "debian 12", addresses: [`192.0.2.1${i}/24`], routes: [], hasContainerd: false },
       ...change(i),
     });

@@ -45,7 +45,12 @@ test("every step depends on exactly the resources that it needs", () => {
     "lab-init": ["lab-cp-1-stage", "lab-dissolve", "lab-lb-1-configure", ...machines, balancer],
     // flannel waits for the `-stage` resources, which install the software, because that determines the flannel image.
     "lab-network-flannel": ["lab-cp-1-stage", "lab-cp-2-stage", "lab-cp-3-stage", "lab-init", ...machines, balancer],
-    "lab-network-check-verify": [...machines, balancer, "lab-roster-depart", "lab-roster-settle"],
+    "lab-dns-place": [...machines, "lab-roster-depart", "lab-roster-settle"],
+    "lab-maintenance-cp-1-protect": ["lab-machines-cp-1", "lab-roster-depart", "lab-roster-settle"],
+    "lab-maintenance-cp-2-protect": ["lab-machines-cp-2", "lab-roster-depart", "lab-roster-settle"],
+    "lab-maintenance-cp-3-protect": ["lab-machines-cp-3", "lab-roster-depart", "lab-roster-settle"],
+    "lab-maintenance-lb-1-protect": ["lab-machines-lb-1", "lab-roster-depart", "lab-roster-settle"],
+    "lab-network-check-verify": ["lab-dns-place", ...machines, balancer, "lab-roster-depart", "lab-roster-settle"],
     "lab-maintenance-cp-1-renewal": ["lab-machines-cp-1", "lab-roster-depart", "lab-roster-settle"],
     "lab-maintenance-cp-2-renewal": ["lab-machines-cp-2", "lab-roster-depart", "lab-roster-settle"],
     "lab-maintenance-cp-3-renewal": ["lab-machines-cp-3", "lab-roster-depart", "lab-roster-settle"],

@@ -53,7 +53,7 @@ test("uses sudo for a non-root user, and connects to each machine's own SSH port
 
 test("every connection uses the bastion and pins the bastion's host key", () => {
   const steps = graph.filter((r) => r.type === "command:remote:Command");
-  expect(steps).toHaveLength(22);
+  expect(steps).toHaveLength(26);
   for (const { name, clear } of steps)
     expect(clear.connection, name).toMatchObject({ proxy: { ...proxy, port: 22, privateKey: sshKey } });
 });

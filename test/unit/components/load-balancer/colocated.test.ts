@@ -24,7 +24,7 @@ test.each([3, 5, 7])("each of %i nodes has all other nodes as peers, and shares 
   for (const { name } of machines.controlPlanes) {
     const peers = machines.controlPlanes.filter((each) => each.name !== name).map(({ address }) => `    ${address}\n`);
     expect(input(`${name}-configure`)).toContain(`unicast_peer {\n${peers.join("")}  }`);
-    expect(input(`${name}-configure`)).toContain("bind 10.89.40.10:6443 transparent");
+    expect(input(`${name}-configure`)).toContain("bind 10.89.40.10:6443\n");
     expect(input(`${name}-join`)).toContain("name: permit-port-sharing");
   }
 });

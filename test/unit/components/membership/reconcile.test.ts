@@ -112,16 +112,6 @@ describe("reconciling labels and taints", () => {
     expect(changed).toEqual([apply]);
   });
 
-  test("prints a note, but does not fail, if CoreDNS pods are not ready", () => {
-    const { status, stderr } = settle({ dns: "coredns-a True\ncoredns-b False\ncoredns-c \n" });
-    expect({ status, stderr }).toEqual({
-      status: 0,
-      stderr: expect.stringMatching(
-        /^reconciling .*\nnote: .*not ready.*: coredns-b coredns-c;.*'kubectl -n kube-system logs'\n$/,
-      ),
-    });
-  });
-
   test("does not treat the dots in a node name as wildcards", () => {
     const there = ["gpu=yes:NoSchedule"];
     const { status, stderr, changed } = settle({

@@ -38,7 +38,7 @@ test.each([
   const { status, stdout, stderr } = shell(
     `kube_query() { echo '${budgets}'; }
      kube() { case "$*" in *" get "*) return 1 ;; create*) echo created ;; *) echo "\${*:3}" ;; esac >>"$there/did"; }
-     : >"$there/did"; addons_guard_dns; cat "$there/did"`,
+     : >"$there/did"; dns_guard_replicas; cat "$there/did"`,
     { libraries: ["shell/kube/addons"] },
   );
   expect({ status, done: stdout.trim() }, stderr).toEqual({ status: 0, done });

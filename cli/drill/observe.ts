@@ -1,0 +1,70 @@
+// Measures what a pod on a healthy node sees during a fault.
+
+import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
+import { clientOf } from "../kubeconfig";
+import { failures, runOrThrow, runStep } from "../run-step";
+import { once } from "./traffic";
+
+/** One DNS query, or one connection to the `kubernetes` Service. */
+export interface Probe {
+  /** When it was sent, as Unix time in milliseconds. */
+  sent: number;
+  ok: boolean;
+}
+
+export interface PodView {
+  node: string;
+  /** Whether pods query the DNS server on their own node. */
+  localDns: boolean;
+  dns: Probe[];
+  service: Probe[];
+}
+
+/** Milliseconds between probes, as in observe.sh. */
+const interval = 200;
+
+/** Failures that are at most this many milliseconds apart are one disruption. Only a share of its probes may fail. */
+const quiet = 3_000;
+
+/**
+ * Starts probes in a pod on a node other than `victim`, for at most `seconds`. Returns a function that stops them, and
+ * that returns their results or the reason why the pod could not run.
+ */
+export async function observe(
+  cluster: ListedCluster,
+  victim: ListedMachine,
+  seconds: number,
+): Promise<() => Promise<PodView | string>> {
+  const nodes = ["worker", "control-plane"]
+    .flatMap((role) => cluster.machines.filter((each) => each.role === role && each !== victim))
+    .slice(0, 1);
+  const path = "/api/v1/namespaces/kube-system/services?fieldSelector=metadata.name=kube-dns";
+  const { items } = await once(clientOf(cluster.kubeconfig), { path });
+  const localDns = items[0]?.spec.trafficDistribution === "PreferSameNode";
+  const step = { kind: "observeFromPod", deadline: 120 } as const;
+  const [failure] = failures(nodes, await runStep(nodes, { ...step, args: ["start", `${seconds}`] }));
+  return async () => {
+    const [output] = await runOrThrow(nodes, { ...step, args: ["stop"] });
+    return failure ?? { node: nodes[0].name, localDns, ...probesOf(output, Date.now()) };
+  };
+}
+
+/** Parses what `observe.sh stop` printed at the time `now`. */
+export function probesOf(output: string, now: number): Pick<PodView, "dns" | "service"> {
+  const of = (kind: string): Probe[] =>
+    [...output.matchAll(new RegExp(`^${kind} (\\S+) (ok|failed)$`, "gm"))]
+      .map(([, age, result]) => ({ sent: now - Math.round(Number(age) * 1_000), ok: result === "ok" }))
+      .sort((a, b) => a.sent - b.sent);
+  return { dns: of("dns"), service: of("service") };
+}
+
+/** The periods in which probes failed, as Unix times in milliseconds. */
+export function disruptions(probes: Probe[]): [from: number, to: number][] {
+  const periods: [number, number][] = [];
+  for (const { sent } of probes.filter(({ ok }) => !ok)) {
+    const last = periods.at(-1);
+    if (last !== undefined && sent - last[1] <= quiet) last[1] = sent + interval;
+    else periods.push([sent, sent + interval]);
+  }
+  return periods;
+}

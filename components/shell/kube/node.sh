@@ -168,6 +168,8 @@ node_keyless_fix() {
 node_place_patches() {
   local file
   rm -rf "$NODE_PATCHES"
+  # kubeadm requires a configured directory, even on a worker to which none of the cluster's patches applies.
+  ! grep -qs '^patches:' "$INPUT"/*.yaml || mkdir -p "$NODE_PATCHES"
   [ -d "$INPUT/patches" ] || return 0
   for file in "$INPUT"/patches/*; do
     write_if_changed "$file" "$NODE_PATCHES/${file##*/}" 0600 || true

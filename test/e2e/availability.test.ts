@@ -91,8 +91,8 @@ test("pods without limits that use all CPUs neither move the virtual IP nor fail
   for (const service of ["haproxy", "keepalived"]) {
     const group = `system.slice/${service}.service`;
     const weight = `cd /sys/fs/cgroup; cat ${group}/cpu.weight 2>/dev/null || cat cpu/${group}/cpu.shares`;
-    expect(await lab.on(holder, weight)).toMatch(/^(1000|10240)$/);
-    expect(await lab.on(holder, `systemctl show --value -p OOMScoreAdjust ${service}`)).toBe("-999");
+    expect(await lab.on(holder, weight)).toMatch(/^(1000|10240)\n$/);
+    expect(await lab.on(holder, `systemctl show --value -p OOMScoreAdjust ${service}`)).toBe("-999\n");
   }
 });
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Lab } from "../support/cluster/lab";
 import { podViewDuring } from "../support/cluster/pod-view";
-import { trafficDuring } from "../support/cluster/traffic";
+import { type Traffic, trafficDuring } from "../support/cluster/traffic";
 import { kubernetes } from "../support/place";
 import { Belongings, isSettled } from "./interruptions/settled";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
@@ -24,9 +24,14 @@ afterAll(() => lab.end());
 
 test("upgrades all nodes to the next minor version without losing data or a DNS query", async () => {
   lab.configure({ cluster: { kubernetesVersion: kubernetes } });
-  const { dns } = await podViewDuring(lab, "worker-1", async () => {
-    expect((await trafficDuring(lab, () => lab.up(), { again: true })).lost).toEqual([]);
+  let upgrade: Promise<Traffic>;
+  // The worker is drained last, after CoreDNS was upgraded. Its new kubelet then recreates the probing pod.
+  const { dns } = await podViewDuring(lab, "worker-1", () => {
+    upgrade = trafficDuring(lab, () => lab.up(), { again: true });
+    const drained = "until test -e /var/lib/kubeadm-ha/emptied; do sleep 0.5; done";
+    return Promise.race([upgrade, lab.on("worker-1", drained, { deadline: 1400 })]);
   });
+  expect((await upgrade).lost).toEqual([]);
   expect(dns.failed).toBe(0);
   await isOfVersion(lab, kubernetes);
   await isSettled(lab);

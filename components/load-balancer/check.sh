@@ -9,7 +9,7 @@
 set -euo pipefail
 
 CA=/etc/keepalived/kubernetes-ca.crt
-# The first line has the addresses of the control-plane nodes. The second line has the other machine of a dedicated pair.
+# The first line has the addresses of the control-plane nodes. The second has the other machine of a dedicated pair.
 WITNESSES=/etc/keepalived/witnesses
 
 # An API server returns 401 if anonymous requests are disabled.
@@ -18,8 +18,8 @@ api_is_ready() {
     --resolve kubernetes:8405:127.0.0.1 https://kubernetes:8405/readyz | grep -qxE '200|401'
 }
 
-# reaches COUNT SECONDS ADDRESS…: succeeds as soon as COUNT machines have accepted or refused a connection. A kernel does
-# either even if its machine is busy or runs no API server, as before `kubeadm init` and during a restore.
+# reaches COUNT SECONDS ADDRESS…: succeeds as soon as COUNT machines have accepted or refused a connection. A kernel
+# does either even if its machine is busy or runs no API server, as before `kubeadm init` and during a restore.
 reaches() {
   local address count
   read -r count < <(grep -cm "$1" -E '^accepted|/6443: Connection refused' < <(

@@ -9,7 +9,8 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/host/priority shell/host/inotify shell/host/original-files shell/kube/health shell/kube/pods shell/etcd/client
+load shell/host/priority shell/host/inotify shell/host/original-files shell/kube/health
+load shell/kube/pods shell/etcd/client
 
 HOME_DIRECTORY=/usr/local/lib/kubeadm-ha/shutdown
 UNIT=kubeadm-ha-shutdown.service

@@ -60,9 +60,9 @@ dns_scale() {
   kube_retry -n kube-system scale deployment/coredns --replicas="$1"
 }
 
-# Creates a PodDisruptionBudget for the Deployment, so that parallel drains cannot evict all replicas. kubeadm creates no
-# such budget. If another budget may match CoreDNS, deletes kubeadm-ha's budget instead, because a pod that matches two
-# budgets cannot be evicted at all.
+# Creates a PodDisruptionBudget for the Deployment, so that parallel drains cannot evict all replicas. kubeadm creates
+# no such budget. If another budget may match CoreDNS, deletes kubeadm-ha's budget instead, because a pod that matches
+# two budgets cannot be evicted at all.
 dns_guard_replicas() {
   local budgets own=$DNS_BUDGET
   budgets=$(kube_query -n kube-system get poddisruptionbudgets \

@@ -17,7 +17,8 @@ MANIFEST=/etc/kubernetes/manifests/kubeadm-ha-drill.yaml
 start_pod() {
   local image
   image=$(containerd config dump 2>/dev/null | sed -nE "s/^ *sandbox(_image)? = ['\"](.+)['\"]$/\2/p")
-  cat >"$MANIFEST" <<POD
+  # The kubelet ignores hidden files, so it never reads a partial manifest.
+  cat >"${MANIFEST%/*}/.drill" <<POD
 apiVersion: v1
 kind: Pod
 metadata: {name: $1, namespace: kube-system}
@@ -25,6 +26,7 @@ spec:
   tolerations: [{operator: Exists}]
   containers: [{name: pause, image: "$image", args: [$1]}]
 POD
+  mv "${MANIFEST%/*}/.drill" "$MANIFEST"
   until pgrep -of "/pause $1$"; do
     [ "$SECONDS" -lt 60 ] || { echo "the pod $1 did not start; see 'journalctl -u kubelet'" >&2 && return 1; }
     sleep 0.2

@@ -111,6 +111,9 @@ async function injectFault(
     const over = Date.now();
     await pause(recoveryTime);
     return { begun, over, holders: await holders };
+  }).catch(async (error: unknown) => {
+    await stopObserving();
+    throw error;
   });
   const pod = await stopObserving();
   if ("leftOut" in outcome) return { fault, leftOut: outcome.leftOut };

@@ -14,7 +14,6 @@ NODE_STATE_ADDONS=(daemonset/kube-proxy deployment/coredns)
 node_state_save() {
   local settings addon
   poll 60 "the API to list the Nodes" node_state_save_nodes
-  mv "$RESTORE/nodes.yaml.new" "$RESTORE/nodes.yaml"
   for settings in "${NODE_STATE_SETTINGS[@]}"; do
     # shellcheck disable=SC2086  # two words
     kube get configmap -o yaml -n $settings 2>/dev/null | node_state_strip >"$RESTORE/${settings/ /_}.yaml" || true
@@ -24,6 +23,8 @@ node_state_save() {
       -o "jsonpath=$addon {range .spec.template.spec.containers[0]}{.name}={.image}{end}{\"\\n\"}" 2>/dev/null || true
   done >"$RESTORE/addons"
   dns_former_replicas >"$RESTORE/dns"
+  # A resumed restore takes this file as proof that everything was saved.
+  mv "$RESTORE/nodes.yaml.new" "$RESTORE/nodes.yaml"
 }
 
 node_state_save_nodes() {

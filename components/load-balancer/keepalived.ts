@@ -37,8 +37,9 @@ export function keepalivedConfig(router: VirtualRouter): string {
   const peers = router.peers.length > 0 ? router.peers : [ipv6 ? "fe80::6b:6861" : "127.0.0.1"];
   const check = router.colocated ? `check-node.sh ${ipv6 ? `[${router.address}]` : router.address}` : "check.sh proxy";
   // Several standby nodes may claim the address at the same moment. With this setting, a node that gives it up sends
-  // one more advertisement, so that the remaining holder announces the address again.
-  const afterConflict = router.colocated ? "  vrrp_higher_prio_send_advert true\n" : "";
+  // one more advertisement, so that the remaining holder announces the address again. In a partition, a node of the
+  // minority can claim the address for a moment, unseen by the majority, so the holder also repeats its announcement.
+  const afterConflict = router.colocated ? "  vrrp_higher_prio_send_advert true\n  vrrp_garp_master_refresh 2\n" : "";
   // Workloads can delay the checks on a control-plane node by seconds. That must not move the address, because a move
   // closes all connections. A dead node is detected by its missing advertisements, so its failover is not delayed.
   const { proxyTimeout, api } = router.colocated

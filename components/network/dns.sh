@@ -66,8 +66,7 @@ turn_off() {
   begin "returning to $1 CoreDNS replicas"
   dns_scale "$1"
   ready=$(dns_field "daemonset/$DNS_DAEMONSET" .status.numberReady)
-  [ "$ready" = 0 ] || CAUSE="explain_pods kube-system -l k8s-app=kube-dns" \
-    poll 300 "the CoreDNS replicas to be ready" kube -n kube-system rollout status deployment/coredns --timeout=5s
+  [ "$ready" = 0 ] || dns_await_replicas
   dns_uninstall
 }
 

@@ -92,7 +92,7 @@ export const samples = (ca: string): Sample[] => [
 
 /** The cluster options that `samples` does not set. Each value names what uses the option, or gives a reason. */
 export const elsewhere: Record<string, string> = {
-  dnsOnEveryNode: "test/e2e/availability.test.ts",
+  dnsOnEveryNode: "the DNS script",
   allowUntestedKubernetesVersion: "validation",
   loadBalancer: "HAProxy, NGINX and keepalived",
   controlPlaneEndpoint: "every configuration sets an endpoint",

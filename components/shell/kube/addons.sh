@@ -58,8 +58,7 @@ addons_publish_dns() {
   [ -n "$replicas" ] || dns_guard_replicas
   addons_dns_is_current || {
     addons_phase coredns
-    CAUSE="explain_pods kube-system -l k8s-app=kube-dns" \
-      poll 300 "the CoreDNS rollout to finish" kube -n kube-system rollout status deployment/coredns --timeout=5s
+    dns_await_replicas
   }
   [ -n "$replicas" ] || return 0
   # kubeadm updates only the Deployment, and removes trafficDistribution from the Service.

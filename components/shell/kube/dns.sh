@@ -82,3 +82,8 @@ dns_create_budget() {
           "selector": {"matchLabels": {"k8s-app": "kube-dns"}}}}
 BUDGET
 }
+
+dns_await_replicas() {
+  CAUSE="explain_pods kube-system -l k8s-app=kube-dns" \
+    poll 300 "the CoreDNS rollout to finish" kube -n kube-system rollout status deployment/coredns --timeout=5s
+}

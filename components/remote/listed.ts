@@ -4,16 +4,13 @@
 // temporary files for each of its machines, and listed.sh reads them. The name of their folder contains the TCP port of
 // the Pulumi process, so the files are valid only while that port is open. docs/architecture.md explains the design.
 
-import { spawn } from "node:child_process";
-import { mkdtempSync, renameSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, type MachineArgs } from "../machines/machine";
 import { fingerprint } from "../util/fingerprint";
 import { plainHostKey } from "../util/host-key";
 import { memoize } from "../util/memoize";
 import { enginePort, knownValue, urnOf } from "../util/sdk-internals";
+import { ListingFolder } from "./listing-folder";
 
 /**
  * Returns two hashes that identify a machine in a role: one includes its SSH host key, the other its address and
@@ -83,35 +80,8 @@ async function writeKeys(keys: pulumi.Output<string>[], line: string): Promise<v
   const engine = pulumi.runtime.getEngine();
   // The files are only for delete commands, which never run in a preview or with Pulumi's test mocks.
   if (engine === undefined || pulumi.runtime.isDryRun()) return;
-  await Promise.all(
-    keys.map(async (key) => {
-      const file = join(folderOf(engine), `${await knownValue(key)}`);
-      writeFileSync(`${file}.new`, `${line}\n`);
-      renameSync(`${file}.new`, file);
-    }),
-  );
+  await Promise.all(keys.map(async (key) => folderOf(engine).write(`${await knownValue(key)}`, line)));
 }
 
-/**
- * Returns the temporary folder of the current Pulumi operation. Each operation has its own folder, because one process
- * can run many operations through the Automation API.
- */
-const folderOf = memoize((_engine: object) => {
-  const port = `${enginePort()}`;
-  const folder = createFolder(`kubeadm-ha-listed.${port}.`);
-  // The program may exit before Pulumi deletes resources, so a separate process removes the folder afterwards.
-  const watch = 'while (exec 3<>"/dev/tcp/127.0.0.1/$1"); do sleep 1; done; rm -rf "$2"';
-  spawn("bash", ["-c", watch, "kubeadm-ha", port, folder], { cwd: "/", detached: true, stdio: "ignore" })
-    .on("error", ignore)
-    .unref();
-  return folder;
-});
-
-/** Prefers /tmp, because the Pulumi program and the command provider may have different values of TMPDIR. */
-function createFolder(prefix: string): string {
-  try {
-    return mkdtempSync(join("/tmp", prefix));
-  } catch {
-    return mkdtempSync(join(tmpdir(), prefix));
-  }
-}
+/** Each operation has its own folder, because one process can run many operations through the Automation API. */
+const folderOf = memoize((_engine: object) => new ListingFolder(`${enginePort()}`));

@@ -113,6 +113,13 @@ describe("a standalone load balancer", () => {
     expect(removals()).toEqual([]);
   });
 
+  test("keeps running if the temporary folder is cleaned during an update, and the next update resumes", async () => {
+    const renamed = { ...balancer(), name: "renamed" };
+    await expect(library.up({ ...renamed, cleanTemporary: true })).rejects.toThrow("is lost or unreadable");
+    expect(await library.up(renamed)).toContain(`lb-1 ${skipped}`);
+    expect(removals()).toEqual([]);
+  });
+
   test("stops when the component is removed from the program", async () => {
     await library.up({});
     expect(removals()).toEqual(["load-balancer/leave.sh"]);

@@ -22,6 +22,8 @@ export interface Edit {
   provider?: string;
   /** The component's former name, which is passed as a Pulumi alias. */
   alias?: string;
+  /** Whether the temporary list of machines is deleted when the program has registered all resources. */
+  cleanTemporary?: boolean;
 }
 
 /** Converts a machine from a stack configuration to the library's machine type. */

@@ -10,7 +10,9 @@ const names = ["cp-1", "cp-2", "cp-3", "cp-4"];
  * `$step` is the name of the remote command.
  */
 function run(script: string, lines: string, steps: string[]) {
+  // The fake ps hides the Pulumi operations of other tests.
   const sandbox = new Sandbox({
+    ps: "",
     ssh: `machine=$(basename "$PWD") step=\${*: -1}
 echo "$step $machine" >>$there/asked; cat >"$there/$step-$machine"\n${lines}`,
   });

@@ -50,7 +50,8 @@ describe("without a private key", () => {
 function runScript(script: string, input: Record<string, string>, socket: string, ...args: string[]): Promise<Ended> {
   return run(["bash", "-s", "--", ...args], {
     input: renderStep({ script, sources: shellSources(script), input, deadline: 30 }),
-    env: { ...process.env, ...sleepClock, SSH_AUTH_SOCK: socket },
+    // The fake ps hides the Pulumi operations of other tests.
+    env: { ...process.env, ...sleepClock, "BASH_FUNC_ps%%": "() { :; }", SSH_AUTH_SOCK: socket },
   });
 }
 

@@ -1,53 +1,83 @@
 import { once } from "node:events";
-import { createServer } from "node:net";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { rmSync, writeFileSync } from "node:fs";
+import { createServer, type Server } from "node:net";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { ListingFolder } from "../../../../components/remote/listing-folder";
 import { renderStep } from "../../../../components/remote/render";
 import { shellSources } from "../../../../components/remote/sources";
 import { Sandbox } from "../../../support/shell/sandbox";
 
 // A listening socket stands in for a Pulumi operation that is still running.
-const server = createServer((socket) => socket.destroy());
-const ports = { running: 0, finished: 0 };
+let servers: Server[];
+let ports: number[];
+let folder: ListingFolder;
 
-beforeAll(async () => {
-  for (const state of ["finished", "running"]) {
-    await once(server.listen(0, "127.0.0.1"), "listening");
-    ports[state] = server.address().port;
-    if (state === "finished") await once(server.close(), "close");
-  }
+beforeEach(async () => {
+  servers = [0, 1].map(() => createServer((socket) => socket.destroy()).listen(0, "127.0.0.1"));
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  ports = servers.map((server) => server.address().port);
+  folder = new ListingFolder(`${ports[0]}`);
 });
-afterAll(() => server.close());
+afterEach(() => {
+  for (const server of servers) server.close();
+});
 
-/**
- * Runs the delete command that removes a machine, and returns whether it opens an SSH connection. `line` is what the
- * Pulumi program wrote to a temporary file about the resource that now manages the machine `key`.
- */
-function connects(operation: string, key: string, line: string): boolean {
+/** Runs the delete command for the machine "machine", below a process that looks like the provider of an operation. */
+function remove(port = ports[0], programs = {}) {
   const script = "remote/run-on-delete.sh";
-  const sandbox = new Sandbox({ ssh: "cat >$there/step" });
-  sandbox.write(`kubeadm-ha-listed.${ports[operation]}.abc/${key}`, `${line}\n`);
-  const input = { ssh_config: "", step: "leave", listed: "key\n", owner: "mine" };
-  const { status, read } = sandbox.run(["-s", "--", "cp-1", "fix", "command"], {
-    input: renderStep({ script, sources: shellSources(script), input, deadline: 15 }),
-    env: { TMPDIR: sandbox.there },
-    timeout: 20_000,
+  const provider = { "pulumi-resource-command": "bash -s -- cp-1 fix command; exit" };
+  const sandbox = new Sandbox({ ssh: "cat >$there/step", ...provider, ...programs });
+  const input = { ssh_config: "", step: "leave", listed: "machine\n", owner: "mine" };
+  const { status, stderr, read } = sandbox.run(["-c", `pulumi-resource-command 127.0.0.1:${port}`], {
+    input: renderStep({ script, sources: shellSources(script), input, deadline: 60 }),
+    timeout: 60_000,
   });
-  expect(status).toBe(0);
-  return read("step") !== "";
+  return { status, stderr, removed: read("step") !== "" };
 }
 
 test.each([
-  ["Pulumi is replacing the resource", "running", "key", "mine registering"],
-  ["a different resource is about to take the machine over", "running", "key", "other registering"],
-  ["a different resource has taken the machine over", "running", "key", "other registered"],
-])("a machine is not removed if %s", (_, operation, key, line) => {
-  expect(connects(operation, key, line)).toBe(false);
+  ["Pulumi is replacing the resource", "mine registering"],
+  ["a different resource is about to take the machine over", "other registering"],
+  ["a different resource has taken the machine over", "other registered"],
+])("a machine is not removed if %s", (_, line) => {
+  folder.write("machine", line);
+  expect(remove()).toMatchObject({ status: 0, removed: false });
 });
 
 test.each([
-  ["the program lists only other machines", "running", "another-key", "mine registering"],
-  ["a destroy has run the program", "running", "key", "mine registered"],
-  ["only a finished or killed update listed it", "finished", "key", "mine registering"],
-])("a machine is removed if %s", (_, operation, key, line) => {
-  expect(connects(operation, key, line)).toBe(true);
+  ["the program lists only other machines", "another-machine", "mine registering"],
+  ["a destroy has run the program", "machine", "mine registered"],
+])("a machine is removed if %s", (_, key, line) => {
+  folder.write(key, line);
+  expect(remove()).toMatchObject({ status: 0, removed: true });
+});
+
+test("a machine is removed if only a finished update listed it", async () => {
+  folder.write("machine", "mine registering");
+  await once(servers[0].close(), "close");
+  expect(remove(ports[1])).toMatchObject({ status: 0, removed: true });
+});
+
+const lose = (...names: string[]) => {
+  for (const name of names) rmSync(join(folder.path, name), { recursive: true });
+};
+
+test.each(
+  [
+    ["the folder is lost", () => lose("")],
+    ["the folder is lost, on a computer without ps", () => lose(""), { ps: "exit 127" }],
+    ["its file is lost", () => lose("machine")],
+    ["its file is empty", () => writeFileSync(join(folder.path, "machine"), "")],
+    ["the folder was emptied before the program wrote more", () => [lose("machine", "index"), folder.write("b", "c")]],
+    ["Pulumi was killed", () => once(servers[0].close(), "close")],
+  ].map(([name, fault, programs]) => ({ name, fault, programs })),
+)("the removal fails if $name", async ({ fault, programs }) => {
+  folder.write("machine", "mine registering");
+  await fault();
+  expect(remove(ports[0], programs)).toMatchObject({
+    status: 1,
+    removed: false,
+    stderr: expect.stringContaining("nothing was removed"),
+  });
 });

@@ -26,7 +26,8 @@ function run(sources: Readonly<Record<string, string>>, lines: string, ...more: 
     deadline,
   });
   const words = ["-s", "--", "lb-2", "reset it", "bash -s # leave", ...more];
-  return new Sandbox({ ssh: lines }).run(words, { input, env, timeout: 20_000 });
+  // The fake ps hides the Pulumi operations of other tests.
+  return new Sandbox({ ps: "", ssh: lines }).run(words, { input, env, timeout: 20_000 });
 }
 
 test("runs the step on a reachable machine, with only the supplied files", () => {

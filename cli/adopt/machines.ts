@@ -1,5 +1,6 @@
 import { hostOf } from "../../components/kubeadm/cluster-configuration";
 import { releaseOf, supportedVersions } from "../../components/kubeadm/versions/supported";
+import { clusterSizes } from "../../components/util/quorum";
 import type { ClusterFacts, Json, NodeFacts } from "./facts";
 
 /** A machine of the cluster, as described by its Node object. */
@@ -65,7 +66,7 @@ export function problemsOf(
   const host = hostOf(endpoint);
   const behind = machines.find(({ address, name }) => host === address || host === name);
   const problems: string[] = [];
-  if (![3, 5, 7].includes(controlPlanes.length))
+  if (!clusterSizes.includes(controlPlanes.length))
     problems.push(
       `the number of control-plane nodes is ${controlPlanes.length}; expected: 3, 5 or 7; join or remove nodes first`,
     );

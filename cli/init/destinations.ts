@@ -3,6 +3,7 @@
 import { userInfo } from "node:os";
 import { loginFieldProblems } from "../../components/machines/checks";
 import { isHost, isIp } from "../../components/util/addresses";
+import { clusterSizes } from "../../components/util/quorum";
 import type { Flags } from "./flags";
 import { type Destination, type NamedHost, resolveHost } from "./ssh-config";
 
@@ -14,7 +15,7 @@ export interface Destinations {
 
 export function destinationsOf(flags: Pick<Flags, "ssh" | "workers" | "bastion">): Destinations {
   const named = parseList("--ssh", flags.ssh ?? []);
-  if (![3, 5, 7].includes(named.length))
+  if (!clusterSizes.includes(named.length))
     throw new Error(
       `--ssh must list 3, 5 or 7 control-plane nodes, but lists ${named.length}; example: ` +
         "--ssh admin@192.0.2.11,192.0.2.12,192.0.2.13",

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { isIp } from "../../util/addresses";
+import { seconds } from "../../util/duration";
 
 /** A field that passes `accepts`. The error message is the value, followed by `complaint`. */
 export function field(accepts: (value: unknown) => boolean, complaint: string): z.ZodType {
@@ -34,16 +35,6 @@ export function integer(min = -(2 ** 31), max = 2 ** 31 - 1): z.ZodType {
 
 export function oneOf(...values: string[]): z.ZodType {
   return textField((value) => values.includes(value), `is not a valid value; allowed: ${values.join(", ")}`);
-}
-
-const units: Record<string, number> = { ns: 1e-9, us: 1e-6, µs: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3600 };
-
-/** Converts a Go duration to seconds. Returns NaN if the value is not a duration or is negative. */
-export function seconds(value: unknown): number {
-  if (value === "0") return 0;
-  const part = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/g;
-  if (typeof value !== "string" || value === "" || value.replace(part, "") !== "") return Number.NaN;
-  return [...value.matchAll(part)].reduce((sum, [, count, unit]) => sum + Number(count) * units[unit], 0);
 }
 
 export function durationWhere(accepts: (seconds: number) => boolean, expected: string): z.ZodType {

@@ -2,6 +2,7 @@ import ipaddr from "ipaddr.js";
 import { z } from "zod";
 import type { ControlPlaneOptions } from "../../kubeadm/options";
 import { isIp, socketHost } from "../../util/addresses";
+import { seconds } from "../../util/duration";
 import type { Check } from "../../util/problems";
 import { versionStep } from "../../util/versions";
 import * as is from "./config-fields";
@@ -60,8 +61,8 @@ export function kubeProxyMode({ mode = "nftables" }: Fields): string {
 /** Checks the combinations with which kube-proxy exits at startup. `fields` must match `kubeProxySchema`. */
 export function kubeProxyRules(fields: Fields, check: Check, kubernetesVersion: string): void {
   const mode = kubeProxyMode(fields);
-  const longest = is.seconds(fields[mode]?.syncPeriod) || 30;
-  const shortest = is.seconds(fields[mode]?.minSyncPeriod) || (mode === "ipvs" ? 0 : 1);
+  const longest = seconds(fields[mode]?.syncPeriod) || 30;
+  const shortest = seconds(fields[mode]?.minSyncPeriod) || (mode === "ipvs" ? 0 : 1);
   check(shortest <= longest, `${mode}.minSyncPeriod`, `${shortest}s must not be longer than syncPeriod (${longest}s)`);
   const needs = { BridgeInterface: "bridgeInterface", InterfaceNamePrefix: "interfaceNamePrefix" };
   for (const [detection, name] of Object.entries(needs))

@@ -1,8 +1,9 @@
 // The combinations of KubeletConfiguration fields with which the kubelet exits at startup.
 
 import type { ControlPlaneOptions } from "../../kubeadm/options";
+import { seconds } from "../../util/duration";
 import type { Check } from "../../util/problems";
-import { seconds, shown } from "./config-fields";
+import { shown } from "./config-fields";
 
 type Fields = NonNullable<ControlPlaneOptions["kubelet"]>;
 

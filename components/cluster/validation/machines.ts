@@ -1,6 +1,7 @@
 import { nodeAddressProblems, placeProblems, reachProblems } from "../../machines/checks";
 import { machinesWithPaths } from "../../machines/machine-lists";
 import type { Problem } from "../../util/problems";
+import { clusterSizes } from "../../util/quorum";
 import type { ClusterPlan, Paths } from "./plan";
 
 /** Validates the number of control-plane nodes, and the names and addresses of all machines. */
@@ -9,7 +10,7 @@ export function machineProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const nodes = machinesWithPaths({ ...plan, loadBalancers: [], etcd: [] }, paths.machines);
   const all = machinesWithPaths(plan, paths.machines);
   const places = [...placeProblems(all), ...reachProblems(all), ...nodeAddressProblems(nodes)];
-  if ([3, 5, 7].includes(count)) return places;
+  if (clusterSizes.includes(count)) return places;
   return [
     {
       path: `${paths.machines}controlPlanes`,

@@ -1,5 +1,6 @@
 import { type LeaderElection, PatchType } from "../../kubeadm/options";
 import { isDnsName, isHost, isIp } from "../../util/addresses";
+import { seconds } from "../../util/duration";
 import { type Check, checks, type Problem } from "../../util/problems";
 import { isTree, parseYaml } from "../../util/yaml";
 import { type ClusterPlan, defaultDnsDomain, type Paths } from "./plan";
@@ -107,13 +108,13 @@ function isOperation(value: unknown): boolean {
  */
 function electionChecks(election: LeaderElection, check: Check): void {
   const given = { leaseDuration: "15s", renewDeadline: "10s", retryPeriod: "2s", ...election };
-  const seconds = Object.fromEntries(Object.entries(given).map(([key, text]) => [key, durationSeconds(text)]));
+  const lengths = Object.fromEntries(Object.entries(given).map(([key, text]) => [key, durationSeconds(text)]));
   for (const [key, text] of Object.entries(given)) {
     const message = `"${text}" is not a positive duration; examples: 15s, 1m30s`;
-    check(seconds[key] !== undefined, `leaderElection.${key}`, message);
+    check(lengths[key] !== undefined, `leaderElection.${key}`, message);
   }
   const less = (small: keyof LeaderElection, large: keyof LeaderElection, factor: number, why: string) => {
-    const [a, b] = [seconds[small], seconds[large]];
+    const [a, b] = [lengths[small], lengths[large]];
     const message = `"${given[small]}" is too long for ${large} "${given[large]}"; ${why}`;
     check(a === undefined || b === undefined || a * factor < b, `leaderElection.${small}`, message);
   };
@@ -121,12 +122,8 @@ function electionChecks(election: LeaderElection, check: Check): void {
   less("retryPeriod", "renewDeadline", 1.2, "1.2 times retryPeriod (for jitter) must be less than renewDeadline");
 }
 
-/**
- * Converts a duration such as `1m30s` to seconds. Returns undefined if the duration is malformed, uses a unit other
- * than h, m or s, is zero, or does not fit in an int32.
- */
+/** Converts a Go duration to seconds. Returns undefined if it is malformed, is zero, or does not fit in an int32. */
 export function durationSeconds(text: string): number | undefined {
-  const [match, hours, minutes, seconds] = /^(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?$/.exec(text) ?? [];
-  const total = Number(hours ?? 0) * 3600 + Number(minutes ?? 0) * 60 + Number(seconds ?? 0);
-  return match && total > 0 && total < 2 ** 31 ? total : undefined;
+  const total = seconds(text);
+  return total > 0 && total < 2 ** 31 ? total : undefined;
 }

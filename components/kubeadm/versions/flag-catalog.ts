@@ -1,3 +1,4 @@
+import { durationPattern } from "../../util/duration";
 import { minorOf } from "../../util/versions";
 import known135 from "./flags-1.35.json";
 import known136 from "./flags-1.36.json";
@@ -59,7 +60,7 @@ const number: [RegExp, string] = [/^[+-]?\d+(\.\d*)?(e[+-]?\d+)?$/i, "a number"]
 /** The flag types that can be validated, each with a pattern and a description for error messages. */
 const types: Record<string, [RegExp, string] | undefined> = {
   bool: [/^(1|0|t|f|true|false|T|F|True|False|TRUE|FALSE)$/, "true or false"],
-  duration: [/^-?(0|(\d+(\.\d*)?(ns|us|µs|ms|s|m|h))+)$/, "a duration, such as 30s or 1h30m"],
+  duration: [durationPattern, "a duration, such as 30s or 1h30m"],
   float: number,
   float32: number,
   int: integer,

@@ -8,6 +8,7 @@ import { pathText, shapeProblems } from "../../components/util/schema-errors";
 import { parseYaml } from "../../components/util/yaml";
 import type { Config } from "../../stacks/program/schema";
 import { secretKeys } from "../stack-config";
+import { defaultVersion } from "./default-version";
 
 export interface Flags {
   ssh?: string[];
@@ -19,18 +20,19 @@ export interface Flags {
   "known-hosts"?: string;
   "accept-new-host-keys"?: boolean;
   stack: string;
-  "kubernetes-version": string;
+  "kubernetes-version"?: string;
   settings?: string;
 }
 
 export type Settings = Partial<Config["cluster"]>;
 
-/** Returns the cluster settings that the user chose, with flags or in the `--settings` file. */
+/** Returns the cluster settings that the user chose, with flags or in the `--settings` file. Flags win. */
 export function settingsOf(flags: Pick<Flags, "settings" | "virtual-ip" | "kubernetes-version">): Settings {
   const { "virtual-ip": address, "kubernetes-version": version } = flags;
   const settings = {
-    kubernetesVersion: version.replace(/^v/, ""),
+    kubernetesVersion: defaultVersion,
     ...(flags.settings === undefined ? {} : readSettings(flags.settings)),
+    ...(version !== undefined && { kubernetesVersion: version.replace(/^v/, "") }),
   };
   if (address === undefined && (settings.controlPlaneEndpoint ?? settings.loadBalancer?.virtualAddress) !== undefined)
     return settings;

@@ -1,7 +1,6 @@
 import { parseArgs } from "node:util";
 import type { Command } from "../command";
-
-const defaultVersion = "1.37.2";
+import { defaultVersion } from "./default-version";
 
 const usage = `usage: kubeadm-ha init --ssh [USER@]HOST[:PORT],… --virtual-ip ADDRESS [FLAG…]
 
@@ -41,7 +40,7 @@ const options = {
   "known-hosts": text,
   "accept-new-host-keys": { type: "boolean" },
   stack: { ...text, short: "s", default: "prod" },
-  "kubernetes-version": { ...text, default: defaultVersion },
+  "kubernetes-version": text,
   settings: text,
 } as const;
 

@@ -51,6 +51,12 @@ describe("flags", () => {
   const settings = (text: string, address?: string) =>
     settingsOf({ settings: file(text), "virtual-ip": address, "kubernetes-version": "v1.37.2" });
 
+  test("--kubernetes-version overrides the settings, which override the default", () => {
+    const flags = { settings: file("kubernetesVersion: 1.35.4"), "virtual-ip": "192.0.2.10" };
+    expect(settingsOf(flags).kubernetesVersion).toBe("1.35.4");
+    expect(settingsOf({ ...flags, "kubernetes-version": "v1.36.3" }).kubernetesVersion).toBe("1.36.3");
+  });
+
   test("the virtual IP is required, unless the settings have an endpoint", () => {
     expect(() => settings("")).toThrow("--virtual-ip is missing");
     expect(() => settings("", "192.0.2.10/24")).toThrow('"192.0.2.10/24" is not an IP address');

@@ -13,7 +13,7 @@ set -euo pipefail
 load rollout/renewal/renewal rollout/renewal/report shell/kube/health shell/kube/node
 
 has_serving_certificate() {
-  ! expiry_has_passed "${EXPIRY_KUBELET/client/server}"
+  ! expiry_kubelet_serves || ! expiry_has_passed "${EXPIRY_KUBELET/client/server}"
 }
 
 main() {
@@ -32,6 +32,8 @@ main() {
       ;;
     place) while read -r file; do node_place_pki "$file"; done < <(find "$INPUT/pki" -type f -printf '%P\n') ;;
     await)
+      # The components stay stopped until the restore is resumed.
+      [ "$(operation_blocker renewal)" != restore ] || return 0
       health_use_own_credentials
       health_await "$2" 300
       CAUSE="explain_serving_certificate $2" \

@@ -14,7 +14,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/etcd/client shell/etcd/lock shell/kube/pods
+load shell/etcd/client shell/etcd/lock shell/kube/pods shell/host/operation
 
 # status_of URL KEY: prints a numeric field of the member's endpoint status.
 status_of() {
@@ -38,7 +38,9 @@ defragment() {
   etcd_refuse_lost_lock
   before=$(status_of "$3" dbSize)
   begin "defragmenting the database of $2"
-  etcd_at "$3" --command-timeout=10m defrag >/dev/null 2>"$INPUT/defrag" ||
+  # etcd cannot cancel a defragmentation. If the member dies, etcdctl's keepalive ends the request.
+  PROGRESS=progress_elapsed progress_run "the defragmentation of $(mib "$before") on $2" "$INPUT/defrag" \
+    etcd_at "$3" --command-timeout=24h defrag >/dev/null ||
     fail "$2 could not be defragmented: $(tail -n 1 "$INPUT/defrag" | cut -c1-300)" "" "check the etcd log on $2"
   poll 60 "$2 to be healthy again" etcd_is_healthy "$3"
   echo "$2: $(mib "$before") before, now $(mib "$(status_of "$3" dbSize)")"
@@ -51,7 +53,8 @@ cut_history() {
   say "etcd rejects writes because its database is full ($(mib "$(status_of "$(etcd_own_url)" dbSize)"))"
   begin "compacting the etcd history"
   revision=$(status_of "$(etcd_own_url)" revision)
-  etcd_ctl --command-timeout=10m compact --physical "$revision" >/dev/null 2>"$INPUT/compact" ||
+  PROGRESS=progress_elapsed progress_run "the compaction" "$INPUT/compact" \
+    etcd_ctl --command-timeout=24h compact --physical "$revision" >/dev/null ||
     grep -q 'has been compacted' "$INPUT/compact" ||
     fail "cannot compact the etcd history: $(tail -n 1 "$INPUT/compact")"
 }
@@ -63,18 +66,18 @@ take_writes() {
   quota=${quota:-$((2 << 30))}
   [ "$used" -lt $((quota * 98 / 100)) ] ||
     fail "etcd still uses $(mib "$used") of its $(mib "$quota") quota" "less than 98% of the quota" \
-      "delete data that you do not need (etcd still accepts deletes), then run this command again"
+      "increase etcd.quotaBackendBytes and run 'pulumi up'; or delete data that you do not need (etcd still accepts \
+deletes), then run this command again"
   # This clears all alarms. NOSPACE is the only alarm here, because main stops on a CORRUPT alarm.
   etcd_ctl alarm disarm >/dev/null
   echo "etcd accepts writes again"
-  # Suggest a higher quota only now. To change the quota, `pulumi up` must write a lock to etcd, which fails while the
-  # database is full.
   [ "$used" -lt $((quota * 9 / 10)) ] ||
     echo "$(mib "$used") of $(mib "$quota") are in use; increase etcd.quotaBackendBytes and run 'pulumi up' now"
 }
 
 main() {
   local list leader alarms full id name client order=""
+  operation_require defrag
   attempt poll 20 "the etcd member list" etcd_members
   [ "$attempted" = 0 ] || exit "$TRY_NEXT_MACHINE"
   list=$(etcd_members)

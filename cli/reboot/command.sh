@@ -17,7 +17,7 @@ command_run() {
     for program in apt apt-get dnf yum; do ! type -P "$program" >/dev/null || export -f "${program?}"; done
     export -f command_unlocked apt_lock_is_held dnf_lock_is_held proxied
     export APT_CONFIG=$INPUT/apt.conf KUBEADM_HA_INPUT=$INPUT PACKAGES_PATIENCE
-    logged reboot bash "$INPUT/command" 9>&-
+    logged reboot bash "$INPUT/command" 8>&- 9>&-
   )
 }
 

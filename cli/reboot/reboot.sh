@@ -6,6 +6,8 @@
 #   state     prints those of the following words that apply. pending: the machine is part of an unfinished reboot.
 #             started: it may be drained. rebooted: it has booted since. needed: an update needs a reboot. holder: it
 #             has the virtual IP. standby: it could serve the virtual IP.
+#   allowed   fails if a different operation is unfinished
+#   preview   like allowed, and prints what a drain would delete or wait for
 #   enqueue   marks the machine as pending
 #   reboot    drains the machine, runs the command, stops its components gracefully, and starts the reboot
 #   finish    waits until the machine and its pod network are healthy, uncordons it, and removes the marks
@@ -19,7 +21,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/health shell/kube/pods shell/kube/drain shell/kube/evict shell/etcd/lock shell/membership/allowlist
-load shell/host/virtual-ip shell/host/rollback shell/host/boot cli/reboot/command cli/reboot/network
+load shell/host/virtual-ip shell/host/operation shell/host/boot cli/reboot/command cli/reboot/network
 
 NAME=$(cat "$INPUT/name") TIMEOUT=$(cat "$INPUT/timeout")
 MARKS=$STATE/reboot
@@ -50,6 +52,15 @@ action_state() {
   if systemctl is-active --quiet keepalived && /etc/keepalived/check.sh api; then echo standby; fi
 }
 
+action_allowed() {
+  operation_require reboot
+}
+
+action_preview() {
+  action_allowed
+  [ ! -f "$NODE_MARKER" ] || disruption_list "$NAME"
+}
+
 action_enqueue() {
   mkdir -p "$MARKS"
 }
@@ -70,6 +81,7 @@ await_others() {
 drain() {
   local cordoned
   begin "draining $NAME"
+  disruption_announce "$NAME" say
   network_record "$NAME"
   cordoned=$(kube_query get node "$NAME" -o 'jsonpath={.spec.unschedulable}')
   [ "$cordoned" = true ] || : >"$MARKS/cordoned"
@@ -97,7 +109,7 @@ stop_components() {
 
 action_reboot() {
   local MEMBER=""
-  ! rollback_is_unverified || fail "an update of $NAME is running or unfinished" "" "finish it with 'pulumi up'"
+  operation_claim reboot
   expiry_refuse
   start_services
   if [ -n "$(pods_data)" ]; then
@@ -106,6 +118,7 @@ action_reboot() {
   fi
   await_others
   : >"$MARKS/started"
+  operation_record
   [ ! -f "$NODE_MARKER" ] || drain
   # Take the lock before the command runs, because a package upgrade may restart services.
   if [ -n "$MEMBER" ]; then
@@ -130,6 +143,7 @@ action_reboot() {
 }
 
 action_finish() {
+  operation_require reboot
   health_await "$NAME" "$TIMEOUT"
   network_await "$NAME" "$TIMEOUT"
   action_cancel
@@ -137,8 +151,10 @@ action_finish() {
 }
 
 action_cancel() {
+  [ ! -e "$MARKS/started" ] || operation_claim reboot
   start_services
   [ ! -e "$MARKS/cordoned" ] || kube_retry uncordon "$NAME"
+  operation_end reboot
   rm -rf "$MARKS" "$SAME_BOOT"
 }
 

@@ -4,8 +4,8 @@
 #   repair.sh ACTION NAME
 #
 #   show          prints "drift KIND NAME" for each difference. Also prints "reset" if the node has no kubelet.conf,
-#                 "busy" if an update, restore or reboot is unfinished, "unrecorded" if there is no baseline, and
-#                 "unready" if the API server is not ready. Changes nothing.
+#                 "busy OPERATION ADVICE" if a different operation is unfinished, "unrecorded" if there is no baseline,
+#                 and "unready" if the API server is not ready. Changes nothing.
 #   services      restores everything except the static pods
 #   static_pods   restores the static pod manifests
 #   accept        records the current files as the baseline
@@ -21,15 +21,13 @@ load shell/membership/allowlist
 
 ROLE=$(cat "$INPUT/role") ADDRESS=$(cat "$INPUT/address")
 
-is_busy() {
-  rollback_is_unverified || [ -n "$(ls "$PODS_STOPPED" 2>/dev/null)" ] || [ -e "$STATE/reboot/started" ]
-}
-
 show() {
+  local blocker
+  blocker=$(operation_blocker repair)
   if [[ $ROLE == control-plane || $ROLE == worker ]] && [ ! -f "${PKI%/*}/kubelet.conf" ]; then
     echo reset
-  elif is_busy; then
-    echo busy
+  elif [ -n "$blocker" ]; then
+    echo "busy $blocker $(operation_advice "$blocker")"
   else
     [ -d "$BASELINE" ] || echo unrecorded
     [ "$ROLE" != control-plane ] || kube_ready_at "$ADDRESS" 2>/dev/null || echo unready
@@ -46,8 +44,7 @@ guard() {
 # shellcheck disable=SC2034  # read by the libraries
 repair() {
   local part=$1 name=$2 copies
-  exec 8>"/run/kubeadm-ha/rollout-$ROLE.lock"
-  { flock -w 300 8 && ! is_busy; } || fail "an update of $name is running or unfinished" "" "finish it with 'pulumi up'"
+  operation_claim repair
   ROLLBACK=$BASELINE_REPAIRING/$part ROLLOUT_COMMAND="kubeadm-ha repair" STATIC_PODS_KNOWN=yes
   health_use_own_credentials
   if [ "$part" = static_pods ]; then
@@ -71,7 +68,9 @@ main() {
   case $1 in
     show) show ;;
     accept)
+      operation_claim repair
       baseline_record "${BASELINE_GROUPS[@]}"
+      operation_end
       rm -rf "$BASELINE_REPAIRING"
       ;;
     *) repair "$1" "$2" ;;

@@ -16,11 +16,11 @@ node_state_save() {
   poll 60 "the API to list the Nodes" node_state_save_nodes
   for settings in "${NODE_STATE_SETTINGS[@]}"; do
     # shellcheck disable=SC2086  # two words
-    kube get configmap -o yaml -n $settings 2>/dev/null | node_state_strip >"$RESTORE/${settings/ /_}.yaml" || true
+    kube_query get configmap --ignore-not-found -o yaml -n $settings | node_state_strip >"$RESTORE/${settings/ /_}.yaml"
   done
   for addon in "${NODE_STATE_ADDONS[@]}"; do
-    kube -n kube-system get "$addon" \
-      -o "jsonpath=$addon {range .spec.template.spec.containers[0]}{.name}={.image}{end}{\"\\n\"}" 2>/dev/null || true
+    kube_query -n kube-system get "$addon" --ignore-not-found \
+      -o "jsonpath=$addon {range .spec.template.spec.containers[0]}{.name}={.image}{end}{\"\\n\"}"
   done >"$RESTORE/addons"
   dns_former_replicas >"$RESTORE/dns"
   # A resumed restore takes this file as proof that everything was saved.
@@ -38,7 +38,7 @@ node_state_strip() {
 }
 
 node_state_restore() {
-  local node file addon image
+  local file
   mkdir -p "$RESTORE/nodes"
   # Write one file per Node, so that each Node is applied and retried separately.
   awk -v dir="$RESTORE/nodes" '/^items:/ { on = 1; next } /^kind: List/ { on = 0 } !on { next }
@@ -46,16 +46,38 @@ node_state_restore() {
   for file in "$RESTORE"/nodes/*.yaml "$RESTORE"/kube-*.yaml; do
     [ ! -s "$file" ] || poll 60 "the API to accept $(basename "$file")" node_state_restore_one "$file"
   done
+  node_state_unless_rejected node_state_restore_addons
+  node_state_unless_rejected node_state_restore_dns
+  node_state_unless_rejected node_state_delete_others
+  [ ! -s "$INPUT/rejected" ] || say "note: some Nodes or settings stay as they were in the backup, because an admission \
+webhook rejected their update: $(head -n 1 "$INPUT/rejected" | cut -c1-400)"
+}
+
+# node_state_unless_rejected COMMAND: no webhook can recover while the controllers are stopped, so its error must not
+# stop the restore.
+# shellcheck disable=SC2154  # load.sh sets `attempted`
+node_state_unless_rejected() {
+  attempt_logged "$INPUT/recall" "$1"
+  [ "$attempted" = 0 ] || grep -E "$EXPLAIN_WEBHOOK" "$INPUT/recall" >>"$INPUT/rejected"
+}
+
+node_state_restore_addons() {
+  local addon image found
   # Restart kube-proxy. It may have started with the ConfigMap from the backup, and it never rereads the API endpoint.
-  # Its forwarding rules stay in the kernel until the new pods run.
-  kube_retry delete pods -n kube-system -l k8s-app=kube-proxy --ignore-not-found --wait=false
+  # Its forwarding rules stay in the kernel until the new pods run. Keep the pods if they could not be recreated.
+  explain_rejected_pods kube-system >>"$INPUT/rejected" ||
+    kube_retry delete pods -n kube-system -l k8s-app=kube-proxy --ignore-not-found --wait=false
   while read -r addon image; do
-    [ -z "$image" ] || [ -z "$(kube_query get "$addon" -n kube-system --ignore-not-found -o name)" ] ||
-      kube_retry set image "$addon" "$image" -n kube-system
+    found=$(kube_query get "$addon" -n kube-system --ignore-not-found -o name)
+    [ -z "$image" ] || [ -z "$found" ] || kube_retry set image "$addon" "$image" -n kube-system
   done < <(cat "$RESTORE/addons" 2>/dev/null)
-  node_state_restore_dns
-  for node in $(kube_query get nodes -o 'jsonpath={.items[*].metadata.name}'); do
-    grep -qxE "    name: $node" "$RESTORE/nodes.yaml" || kube_retry delete node "$node" --ignore-not-found
+}
+
+node_state_delete_others() {
+  local node nodes
+  nodes=$(kube_query get nodes -o 'jsonpath={.items[*].metadata.name}')
+  for node in $nodes; do
+    grep -qxE "    name: $node" "$RESTORE/nodes.yaml" || kube_retry delete node "$node" --ignore-not-found --wait=false
   done
 }
 
@@ -77,6 +99,12 @@ node_state_restore_dns() {
 }
 
 # Recreates the object if an update fails. For example, the Node of a replaced machine differs in immutable fields.
+# shellcheck disable=SC2034  # read by `kube`
 node_state_restore_one() {
-  kube replace -f "$1" >/dev/null 2>&1 || kube replace --force --grace-period=0 -f "$1" 2>&1
+  local error KUBE_TIMEOUT=$EXPLAIN_WEBHOOK_TIMEOUT
+  ! error=$(kube replace --validate=false -f "$1" 2>&1) || return 0
+  [[ $error =~ $EXPLAIN_WEBHOOK ]] || ! error=$(kube replace --validate=false --force --grace-period=0 -f "$1" 2>&1) ||
+    return 0
+  echo "$error"
+  grep -E "$EXPLAIN_WEBHOOK" <<<"$error" >>"$INPUT/rejected"
 }

@@ -65,7 +65,7 @@ phase_room() {
 
 phase_check() {
   local unknown version
-  begin "validating the backup"
+  begin "validating the backup on $(hostname)"
   unpack
   check_format
   ca_has_checksum "$ETCD_PKI/ca.crt" "$(about ca)" ||
@@ -89,9 +89,13 @@ unpack() {
   local size archive=$RESTORE/backup.tar.gz
   rm -rf "$RESTORE/backup"
   mkdir "$RESTORE/backup"
-  size=$(tar -tvzf "$archive" 2>"$INPUT/tar" | awk '{ sum += $3 } END { printf "%.0f", sum }') || refuse_damaged
+  size=$(PROGRESS=progress_elapsed progress_run "the archive to be read on $(hostname)" "$INPUT/tar" \
+    tar -tvzf "$archive" | awk '{ sum += $3 } END { printf "%.0f", sum }') || refuse_damaged
   refuse_full "$RESTORE" "$size"
-  { tar -xzf "$archive" -C "$RESTORE/backup" 2>"$INPUT/tar" && [ -f "$RESTORE/backup/about" ]; } || refuse_damaged
+  PROGRESS="progress_written $RESTORE/backup $size" \
+    progress_run "the archive to be unpacked on $(hostname)" "$INPUT/tar" tar -xzf "$archive" -C "$RESTORE/backup" ||
+    refuse_damaged
+  [ -f "$RESTORE/backup/about" ] || refuse_damaged
 }
 
 refuse_damaged() {
@@ -156,6 +160,8 @@ phase_begin() {
 }
 
 phase_stop() {
+  operation_claim restore
+  operation_record
   begin "stopping the control-plane pods and etcd on $(hostname)"
   pods_stop kube-controller-manager kube-scheduler kube-apiserver
   pods_stop_etcd
@@ -170,9 +176,11 @@ phase_put() {
   name=$(pods_etcd_flag name) url=$(pods_etcd_flag initial-advertise-peer-urls) bump=$(($3 - $(about_number revision)))
   begin "replacing the etcd data with the backup on $name"
   rm -rf "$data/restored"
-  logged restore etcdutl snapshot restore "$RESTORE/backup/snapshot.db" --data-dir "$data/restored" --name "$name" \
+  PROGRESS=progress_elapsed progress_run "etcdutl to restore the snapshot on $name" "$INPUT/etcdutl" \
+    etcdutl snapshot restore "$RESTORE/backup/snapshot.db" --data-dir "$data/restored" --name "$name" \
     --initial-cluster "$1" --initial-cluster-token "$2" --initial-advertise-peer-urls "$url" \
-    --bump-revision "$bump" --mark-compacted || fail "etcdutl could not restore the snapshot on $name"
+    --bump-revision "$bump" --mark-compacted >/dev/null ||
+    fail "etcdutl could not restore the snapshot on $name: $(tail -n 1 "$INPUT/etcdutl" | cut -c1-300)"
   # Keep the original etcd data in "former" for a rollback. A repeated restore must not overwrite that directory,
   # because "member" then already contains restored data.
   if [ -e "$data/member" ] && [ ! -e "$data/former" ]; then mv "$data/member" "$data/former"; fi
@@ -191,7 +199,7 @@ phase_serve() {
 phase_answer() {
   begin "starting the API server on $(hostname)"
   pods_start kube-apiserver
-  CAUSE="cause_in kube-apiserver" poll 300 "the API server on $(hostname) to be ready" pods_api_ready
+  pods_await_api
   : >"$ANSWERED"
 }
 
@@ -212,6 +220,7 @@ phase_act() {
   pods_start kube-controller-manager kube-scheduler
   ! systemctl is-enabled --quiet kubelet 2>/dev/null || systemctl restart kubelet
   rm -rf "$RESTORE"
+  operation_end restore
 }
 
 phase_verify() {
@@ -234,11 +243,13 @@ phase_undoable() {
   [ ! -e "$ANSWERED" ] ||
     fail "the restore cannot be undone, because the API server on $(hostname) has served the restored data" "" \
       "run the same 'kubeadm-ha restore' command again; replace any machine that was unreachable and is still stopped"
-  ! ls "$PODS_STOPPED"/*.yaml >/dev/null 2>&1 || echo stopped
+  [[ $(operation_unfinished) != restore* ]] || echo stopped
 }
 
 phase_undo() {
   local data
+  operation_claim restore
+  operation_record
   begin "rolling $(hostname) back to its state before the restore"
   pods_stop kube-controller-manager kube-scheduler kube-apiserver
   pods_stop_etcd
@@ -250,13 +261,14 @@ phase_undo() {
   pods_start_etcd
   pods_start kube-apiserver
   if [ -e "$RESTORE/owed" ]; then
-    CAUSE="cause_in kube-apiserver" poll 300 "the API server on $(hostname) to be ready" pods_api_ready
+    pods_await_api
     phase_recall
   fi
   pods_start kube-controller-manager kube-scheduler
   # The kubelet may have cached objects from the restored data.
   ! systemctl is-enabled --quiet kubelet 2>/dev/null || systemctl restart kubelet
   rm -rf "$RESTORE"
+  operation_end
   [ -f "$(pods_manifest kube-apiserver)" ] || return 0
   attempt poll 60 "the API server on $(hostname) to be ready" pods_api_ready 2>/dev/null
   # shellcheck disable=SC2154  # set in load.sh

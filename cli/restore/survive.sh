@@ -12,7 +12,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/kube/pods
+load shell/kube/pods shell/host/operation
 
 ALONE=/run/systemd/system/etcd.service.d/alone.conf
 
@@ -30,7 +30,8 @@ keep_data() {
   local data=$1
   [ ! -e "$data/former" ] || return 0
   rm -rf "$data/former.new"
-  cp -a --reflink=auto "$data/member" "$data/former.new" ||
+  PROGRESS="progress_written $data/former.new" progress_run "the copy of the etcd data" "$INPUT/copy" \
+    cp -a --reflink=auto "$data/member" "$data/former.new" ||
     fail "the data in $data could not be copied on $(hostname)" "enough disk space for a second copy" \
       "free disk space, then run this command again"
   mv "$data/former.new" "$data/former"
@@ -51,7 +52,7 @@ start_alone() {
     sed 's/^\( *\)- etcd$/&\n\1- --force-new-cluster/' "$PODS_STOPPED/etcd.yaml" >"$INPUT/etcd.yaml"
     write_atomic "$INPUT/etcd.yaml" "$MANIFESTS/etcd.yaml" 0600
   fi
-  CAUSE="cause_in etcd" poll 120 "etcd to run with a single member" is_alone
+  CAUSE="cause_in etcd" PROGRESS="progress_loaded etcd" poll 120 "etcd to run with a single member" is_alone
   if [ -f "$MEMBER_UNIT" ]; then
     systemctl stop etcd
     allow_others
@@ -77,6 +78,8 @@ main() {
   data=$(pods_data)
   [ -n "$data" ] || fail "$(hostname) does not run an etcd member" "a machine that has the data of an etcd member"
   refuse_quorum
+  operation_claim restore
+  operation_record
   begin "stopping the control-plane pods and etcd on $(hostname)"
   pods_stop kube-controller-manager kube-scheduler kube-apiserver
   pods_stop_etcd
@@ -87,10 +90,11 @@ main() {
   etcd_ctl del --prefix /registry/masterleases/ >/dev/null
   if [ -f "$KUBE_CONFIG" ]; then
     pods_start kube-apiserver kube-controller-manager kube-scheduler
-    CAUSE="cause_in kube-apiserver" poll 300 "the API server on $(hostname) to be ready" pods_api_ready
+    pods_await_api
     systemctl restart kubelet
   fi
   rm -rf "$data/former"
+  operation_end
   say "$(hostname) is now the only etcd member, so etcd cannot tolerate a failure; replace the other machines"
 }
 

@@ -9,6 +9,7 @@
 # new one has been verified.
 set -euo pipefail
 
+DEADLINE=21600
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/backup/save
@@ -36,11 +37,10 @@ main() {
   exec 9>/run/kubeadm-ha/backup.lock
   flock 9
   log=/run/kubeadm-ha/backup.log
-  # systemd terminates the backup after one hour.
+  # systemd terminates the backup after six hours.
   trap 'backup_note "the backup was terminated after $SECONDS s"; backup_clear; exit 124' TERM
-  attempt backup_save 2>"$log"
+  attempt_logged "$log" backup_save
   backup_clear
-  cat "$log" >&2
   backup_note "$([ "$attempted" = 0 ] || reason "$log")"
   return "$attempted"
 }

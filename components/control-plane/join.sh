@@ -23,7 +23,7 @@ set -euo pipefail
 load shell/etcd/client shell/etcd/lock shell/kube/applied-config shell/kube/encryption shell/kube/approver
 load shell/software/install shell/membership/teardown control-plane/etcd-join-preflight control-plane/sign
 load shell/kube/addons control-plane/disk control-plane/handover shell/kube/foreign
-load shell/kube/ranges shell/host/virtual-ip
+load shell/kube/ranges shell/host/virtual-ip shell/host/operation
 
 # use_ready_server NODE: points kubeadm at a ready API server, because kubeadm does not retry some requests. A load
 # balancer that does not check /readyz may pick an API server that has just started. Such a server rejects all requests
@@ -254,6 +254,7 @@ main() {
     instance_refuse_other_name "$(node_own_name)" "$node" "in the cluster"
     refuse_other_address "$address"
     say "$node has already joined the cluster"
+    operation_require rollout
     kube_register "$node"
   else
     preflight "$node" "$namespaces"

@@ -7,7 +7,7 @@
 #   and serves no clients until then. This script first runs etcd once outside the pod to receive the data, so the pod
 #   serves immediately. See publishV3 in https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/server.go
 # - kubeadm promotes the learner as soon as its log has caught up. This script also waits until it serves clients.
-load shell/etcd/client shell/etcd/lock shell/software/images
+load shell/etcd/client shell/etcd/lock shell/software/images shell/progress
 
 # LEARNER is the directory into which kubeadm renders the etcd manifest. LEARNER_METRICS is the metrics URL of the
 # temporary etcd process that receives the cluster's data before the pod starts.
@@ -28,7 +28,8 @@ learner_join() {
   poll 60 "the etcd member list" learner_name_members "$node" "$url"
   learner_fill "$node"
   write_atomic "$LEARNER/etcd.yaml" "$MANIFESTS/etcd.yaml" 0600
-  CAUSE="cause_in etcd" poll 900 "$node to be promoted to a voting etcd member" learner_has_vote "$url"
+  CAUSE="cause_in etcd" PROGRESS="progress_written $NODE_ETCD_DATA" \
+    poll 900 "$node to be promoted to a voting etcd member" learner_has_vote "$url"
 }
 
 # learner_render: renders the etcd manifest from the kubeadm-config ConfigMap, as `kubeadm join` would.
@@ -68,7 +69,8 @@ learner_fill() {
   env -u GOGC setpriv --pdeathsig TERM "$WORK/etcd" "${flags[@]}" \
     --listen-metrics-urls="$LEARNER_METRICS" >"$LEARNER/log" 2>&1 </dev/null &
   filling=$!
-  CAUSE="tail -n 1 $LEARNER/log" PAUSE=0.1 poll 900 "$1 to receive the etcd data" learner_is_filled "$filling"
+  CAUSE="tail -n 1 $LEARNER/log" PAUSE=0.1 PROGRESS="progress_written $NODE_ETCD_DATA" \
+    poll "$PROGRESS_PATIENCE" "$1 to receive the etcd data" learner_is_filled "$filling"
   kill "$filling" 2>/dev/null || true
   wait "$filling" || true
 }

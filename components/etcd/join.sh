@@ -13,6 +13,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/instance shell/etcd/member shell/membership/teardown shell/etcd/software shell/etcd/lock
+load shell/host/operation shell/progress
 
 # initial_cluster NAME: prints the value for --initial-cluster while a new etcd cluster has no quorum yet. Succeeds only
 # if a different member lists this machine and no member has ever served clients. Such a cluster has no data, so
@@ -93,7 +94,8 @@ add_learner() {
   fi
   cluster=$(etcd_initial_cluster "$name" "$(member_peer_url "$name")")
   member_first_start existing "$cluster"
-  CAUSE="cause_in etcd" poll 300 "$name to catch up and be promoted to a voting member" member_is_voter "$name"
+  CAUSE="cause_in etcd" PROGRESS="progress_written $MEMBER_DATA" \
+    poll 300 "$name to catch up and be promoted to a voting member" member_is_voter "$name"
   etcd_release
 }
 
@@ -119,6 +121,7 @@ main() {
   local name=$1 mode
   begin "checking etcd on $name"
   member_refuse_foreign
+  operation_require rollout
   teardown_unmark
   member_place_files
   # shellcheck disable=SC2046  # names contain no spaces

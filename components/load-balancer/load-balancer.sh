@@ -16,6 +16,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
+load shell/host/operation
 load shell/host/original-files shell/host/boot shell/host/clock shell/host/firewall shell/host/instance shell/host/baseline
 load load-balancer/haproxy load-balancer/nginx load-balancer/keepalived load-balancer/ports shell/kube/node
 load shell/host/tools
@@ -37,6 +38,8 @@ main() {
   ports_refuse_taken "$kind"
   ports_refuse_used "$kind"
   [ -z "$virtual_address" ] || vrrp_refuse_used
+  # A reboot has stopped keepalived on purpose, and a repair may still roll these files back.
+  [[ $(operation_unfinished) != @(reboot|repair)* ]] || operation_require rollout
   # Check the CA before this Pulumi component is recorded as the owner of the load balancer. Otherwise a rejected
   # component would replace the real owner, and deleting the real owner would no longer stop the load balancer.
   [ "$kind" != haproxy ] || haproxy_refuse_other_ca

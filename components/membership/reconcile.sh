@@ -236,7 +236,8 @@ main() {
   set_ids
   managed_write "$INPUT/apply"
   [ -z "$(ls "$INPUT/apply")" ] ||
-    poll 120 "the API server to accept the Node updates" kube_apply --field-manager=kubeadm-ha -f "$INPUT/apply"
+    KUBE_TIMEOUT=15 CAUSE=explain_webhook \
+      poll 120 "the API server to accept the Node updates" kube_apply --field-manager=kubeadm-ha -f "$INPUT/apply"
   remove_control_planes
   remove_others "$workers" "$seconds"
   warn_missing_workers "$workers"

@@ -64,13 +64,17 @@ list_probes() {
 # start_probes: starts a test pod on each Ready node. Warns and returns 1 if an admission policy rejects the pods.
 start_probes() {
   local error pending end=$((SECONDS + 60))
+  if error=$(explain_rejected_pods "$PROBE_NAMESPACE"); then
+    warn "the pod network was not verified, because $error"
+    return 1
+  fi
   # An interrupted run may have left test pods behind.
   poll 120 "the API server to delete the pods of an earlier network check" probe_delete_all
   trap 'probe_delete_all || true' EXIT
   # shellcheck disable=SC2046  # one argument per node
   until error=$(probe_create $(names '$2 == "True"' "$NODES") 2>&1); do
-    if [[ $error =~ [Ff]orbidden|denied ]]; then
-      warn "the pod network was not verified, because the cluster rejects the test pods: ${error%%$'\n'*}"
+    if [[ $error =~ ([^[:cntrl:]]*([Ff]orbidden|denied|$EXPLAIN_WEBHOOK)[^[:cntrl:]]*) ]]; then
+      warn "the pod network was not verified, because the cluster rejects the test pods: ${BASH_REMATCH[1]}"
       return 1
     fi
     [ "$SECONDS" -lt "$end" ] || fail "cannot create the pods that verify the network: $error"

@@ -148,6 +148,7 @@ reconcile() {
 main() {
   local node=$1 namespaces=$2 address
   address=$(cat "$INPUT/address")
+  operation_claim rollout
   static_pods_repair
   node_is_member || fail "$node is no longer a control-plane node of this cluster" \
     "a node that has joined the cluster" \

@@ -80,7 +80,8 @@ start() {
   # Reset the restart counter, so that has_settled counts only crashes with the new settings.
   systemctl reset-failed etcd 2>/dev/null || true
   systemctl restart --no-block etcd
-  CAUSE="cause_in etcd" poll 360 "$1 to be a healthy voting member again" has_settled "$1"
+  CAUSE="cause_in etcd" PROGRESS="progress_loaded etcd" \
+    poll 360 "$1 to be a healthy voting member again" has_settled "$1"
   up_again "$1"
 }
 
@@ -106,6 +107,7 @@ roll_back() {
 main() {
   local name=$1 id
   member_refuse_foreign
+  operation_claim rollout
   teardown_unmark
   member_place_files
   install_binaries "$name"

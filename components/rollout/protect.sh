@@ -17,12 +17,8 @@ UNIT=kubeadm-ha-shutdown.service
 
 # Without this unit, systemd stops the network first and the containers last, which looks like a power loss to the other
 # machines. Units stop in the reverse of their start order.
-# shellcheck disable=SC2154  # load.sh sets `loaded`
 install_unit() {
-  local file
-  for file in $loaded shell/load rollout/protect; do
-    write_if_changed "$SCRIPT_ROOT/$file.sh" "$HOME_DIRECTORY/$file.sh" || true
-  done
+  install_script rollout/protect "$HOME_DIRECTORY"
   cat >"$INPUT/$UNIT" <<UNIT
 [Unit]
 Description=Hand over the Kubernetes control plane's work before a shutdown

@@ -10,9 +10,10 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/encryption
+load shell/kube/encryption shell/host/operation
 
 main() {
+  operation_claim rollout
   encryption_read_new "$1" "$(cat "$INPUT/address")"
 }
 

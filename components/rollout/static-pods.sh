@@ -2,7 +2,7 @@
 # Updates the static pods of a control-plane node, with the functions that rollout.sh calls. The pods are replaced one
 # at a time. The etcd pod is restarted only if etcd keeps quorum without it. Sourced, never run.
 load shell/kube/node shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/host/rollback
-load rollout/manifests rollout/upgrade-etcd
+load rollout/manifests rollout/upgrade-etcd shell/progress
 
 # A directory with progress files: `changed` lists the static pods to update, `last` names the most recently updated
 # pod, and `POD.before` holds the path of the pod's log directory from before the update.
@@ -89,7 +89,7 @@ static_pods_await() {
   echo "$4" >"$STATIC_PODS/$1.before"
   # A pod whose manifest was already in place may have restarted before, so count only new restarts.
   [ -n "$4" ] || starts=$(static_pods_starts "$1")
-  CAUSE="cause_in $1" \
+  CAUSE="cause_in $1" PROGRESS="progress_loaded $1" \
     poll 360 "$1 on $2 to be healthy with its new manifest" static_pods_has_settled "$1" "$3" "$4" "$starts"
   # If the pod is unhealthy, the subshell exits here. That releases the etcd lock, and the caller rolls back.
   static_pods_is_healthy "$1" "$3" "$4" >/dev/null

@@ -44,7 +44,6 @@ upgrade_begin() {
   space_refuse_full
   upgrade_refuse_expiring
   upgrade_warn_apis "$wanted"
-  ! upgrade_is_minor "$running" || upgrade_warn_lost
   upgrade_run_kubeadm_plan "$wanted"
   [ -z "$NODE_ETCD_DATA" ] || backup_now "$2" "$INSTALL_MODE"
 }
@@ -117,14 +116,6 @@ upgrade_warn_apis() {
     [ -z "$release" ] || [ "$(upgrade_minor "$release")" -gt "$(upgrade_minor "$1")" ] ||
       say "note: clients still request $resource from ${group:-core}/$version, which was removed in Kubernetes $release"
   done || true
-}
-
-# Warns about pods without a controller. The drain evicts them, and nothing recreates them.
-upgrade_warn_lost() {
-  local lost each='{{.metadata.namespace}}/{{.metadata.name}} '
-  lost=$(kube_query get pods --all-namespaces \
-    -o "go-template={{range .items}}{{if not .metadata.ownerReferences}}$each{{end}}{{end}}")
-  [ -z "$lost" ] || say "note: the upgrade permanently deletes these pods, because they have no controller: ${lost% }"
 }
 
 # upgrade_run_kubeadm_plan VERSION: runs kubeadm's own upgrade checks, which include running a test Job and checking the

@@ -39,6 +39,7 @@ upgrade_drain() {
   [ "$running" = "$(node_version)" ] || : >"$UPGRADE_HERE"
   upgrade_is_minor "$running" || return 0
   begin "draining $1 to upgrade its kubelet from $running to $(node_version)"
+  disruption_announce "$1" warn
   : >"$UPGRADE_EMPTIED"
   [ "$(kube_query get node "$1" -o 'jsonpath={.spec.unschedulable}')" = true ] || drain_mark "$1"
   drain_await_dns "$1"

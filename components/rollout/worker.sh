@@ -26,6 +26,7 @@ guard() {
 
 main() {
   local node=$1 namespaces=$2
+  operation_claim rollout
   kube_use /etc/kubernetes/kubelet.conf
   [ -f "$NODE_MARKER" ] ||
     fail "$node is not a worker of this cluster" "a node that has joined the cluster" \

@@ -94,8 +94,11 @@ fail() {
 # deadline. WHAT completes the phrase "waiting for …". Prints WHAT and the last output of COMMAND after 10 s, then every
 # 30 s, and in the error on timeout. At those times it also looks for the cause, and stops if that is permanent
 # (cause.sh). Set CAUSE unless the output of COMMAND explains its failure.
+#
+# For work that grows with the data, set PROGRESS to a command from progress.sh. LIMIT then counts from the last time
+# that its amount grew, and the amount is printed every 10 s.
 poll() {
-  local limit=$1 what=$2 begun=$SECONDS end now cause pause=0.1 tell=$((SECONDS + 10))
+  local limit=$1 what=$2 begun=$SECONDS end now cause pause=0.1 tell=$((SECONDS + 10)) amount best=0
   shift 2
   doing="waiting for $what" seen=""
   end=$((SECONDS + limit))
@@ -103,10 +106,17 @@ poll() {
   until now=$("$@" 2>&1); do
     seen=$now
     if [ "$SECONDS" -ge "$end" ] || [ "$SECONDS" -ge "$tell" ]; then
+      amount=$(${PROGRESS:-true} 2>/dev/null) || true
+      if [[ $amount =~ ^[0-9]+ ]] && ((BASH_REMATCH[0] > best && SECONDS < DEADLINE)); then
+        best=${BASH_REMATCH[0]} end=$((SECONDS + limit)) tell=$((SECONDS + 10))
+        say "waiting for $what: $amount"
+        continue
+      fi
       cause=$(cause_find "$seen") ||
         fail "stopped waiting for $what, because the error is permanent${seen:+; last seen: $(last_seen 3)}$cause"
       [ "$SECONDS" -lt "$end" ] ||
-        fail "waited $((SECONDS - begun)) s for $what${seen:+; last seen: $(last_seen 3)}$cause"
+        fail "waited $((SECONDS - begun)) s for $what${amount:+; stalled at $amount}\
+${seen:+; last seen: $(last_seen 3)}$cause"
       [ -z "$abort_check" ] || ! "$abort_check" || exit 1
       say "still waiting for $what${seen:+; last seen: $(last_seen 1)}$cause"
       tell=$((SECONDS + 30))
@@ -148,6 +158,14 @@ attempt() {
   set +e
   (set -e && "$@")
   attempted=$?
+  set -e
+}
+
+# attempt_logged FILE COMMAND…: like `attempt`, but writes the output to both FILE and standard error.
+attempt_logged() {
+  set +e
+  (set -e && "${@:2}") 2>&1 | tee -p "$1" >&2
+  attempted=${PIPESTATUS[0]}
   set -e
 }
 
@@ -220,6 +238,12 @@ is_in_place() {
 write_if_changed() {
   ! is_in_place "$1" "$2" "${3:-0644}" || return 1
   write_atomic "$1" "$2" "${3:-0644}"
+}
+
+# install_script SCRIPT DIRECTORY: copies the running script, given as for `load`, and its libraries to DIRECTORY.
+install_script() {
+  local file
+  for file in $loaded shell/load "$1"; do write_if_changed "$SCRIPT_ROOT/$file.sh" "$2/$file.sh" || true; done
 }
 
 # url_host ADDRESS: prints the address for use in a URL, with brackets around an IPv6 address.

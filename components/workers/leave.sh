@@ -53,6 +53,7 @@ move_pods() {
     say "note: the Kubernetes API is unreachable; continuing without evicting the pods on $node"
   elif [ -n "$found" ] && ! teardown_node "$node"; then
     begin "evicting the pods on $node"
+    disruption_announce "$node" warn
     drain_mark "$node"
     abort_check=is_dead
     attempt evict_node "$node" "$LIMIT"

@@ -60,6 +60,31 @@ test("defrag makes a full etcd accept writes again, and defragments the leader l
   await mustRun(`${etcd} put late 1`);
 });
 
+const library = (code: string) => `. /c/shell/load.sh; load shell/etcd/client shell/etcd/secrets; ${code}`;
+
+test("finds the key of each Secret across pages, and reads values only where the key changes", async () => {
+  const special = { 20: "key-10", 21: "key" };
+  const all = Array.from({ length: 700 }, (_, i) => [
+    special[i] ?? (i < 400 ? "key-1" : i < 520 ? "key-2" : "identity"),
+    `a/s-${1000 + i}`,
+  ]);
+  const value = (key) =>
+    key === "identity" ? "k8s\\x00\\nk8s:enc:x:v1:fake:" : `k8s:enc:secretbox:v1:${key}:\\xff\\n`;
+  for (let i = 0; i < all.length; i += 100) {
+    const puts = all.slice(i, i + 100).map(([key, name]) => `put /registry/secrets/${name} "${value(key)}"\n`);
+    await mustRun(`${etcd} txn`, `\n${puts.join("")}\n\n`);
+  }
+  const { stdout } = await on(library('logging() { echo "$*" >>/tmp/calls; etcd_ctl "$@"; }; secrets_list logging'));
+  expect(stdout).toBe(all.map((words) => `${words.join(" ")}\n`).join(""));
+  expect(await mustRun("grep -c fields /tmp/calls")).toBe("3\n");
+});
+
+test.each(["keys-only", "fields"])("a failed read of Secrets (%s) is not an empty result", async (word) => {
+  expect(
+    (await on(library(`failing() { [[ $* != *${word}* ]] && etcd_ctl "$@"; }; secrets_keys failing`))).status,
+  ).toBe(1);
+});
+
 test("recovery from one survivor requires a lost quorum, and removed members exit when they restart", async () => {
   const refused = await on(step("survive.sh"));
   expect(refused.status).toBe(1);

@@ -58,7 +58,12 @@ const approver = (cluster: string) => [
 ];
 const backup = [
   "prod-rollout-etcd-settings: trigger 0",
-  ...onEach([...controlPlanes, ...etcd], "prod-rollout-*", "removed file snapshots/backup.sh"),
+  ...onEach(
+    [...controlPlanes, ...etcd],
+    "prod-rollout-*",
+    "removed file snapshots/backup.sh",
+    "content of snapshots/kubeadm-ha-backup.service",
+  ),
   ...onEach(etcd, "prod-rollout-*", "trigger 3"),
 ];
 const checks = (cluster: string, machines: string[]) =>

@@ -6,13 +6,15 @@
 load shell/kube/expiry shell/kube/api shell/kube/node shell/kube/pods shell/kube/approver shell/etcd/lock
 load shell/host/rollback
 
+# These components read their kubeconfig only when they start.
+RENEWAL_CLIENTS=(kube-controller-manager kube-scheduler)
 RENEWAL_SETTINGS=/etc/kubeadm-ha/renewal
 # The defaults apply until `pulumi up` has written the settings.
 # shellcheck disable=SC2034  # also read by report.sh and renew.sh
 VALIDITY=8760h ALGORITHM=ECDSA-P256 METRICS=$STATE/metrics AUTOMATIC=true
 # shellcheck source=/dev/null
 [ ! -f "$RENEWAL_SETTINGS" ] || . "$RENEWAL_SETTINGS"
-# Separate from the copies of an unfinished `pulumi up`, which must not block a renewal.
+# Separate from the copies of an unfinished `pulumi up`, which an urgent renewal overtakes.
 # shellcheck disable=SC2034  # read by rollback.sh
 ROLLBACK=$STATE/renewing
 
@@ -37,16 +39,52 @@ renewal_any() {
 renewal_run() {
   [ -n "$(renewal_files)" ] && [ -f "$NODE_MARKER" ] || return 0
   [ "$1" = all ] || rollback_is_unverified || renewal_any expiry_is_near || expiry_has_passed "$EXPIRY_KUBELET" || return 0
-  mkdir -p /run/kubeadm-ha
-  exec 8>/run/kubeadm-ha/rollout-control-plane.lock
-  flock -w 300 8 || fail "an update of $(hostname) is still running" "" "renew the certificates after it has finished"
+  operation_lock renewal
+  renewal_is_urgent || operation_require renewal
   renewal_refuse_invalid_ca
-  # An interrupted renewal may have left a new key with an old certificate.
-  rollback_restore_all
-  if renewal_any expiry_has_passed || expiry_has_passed "$EXPIRY_KUBELET"; then renewal_recover; else renewal_roll; fi
+  renewal_mend
+  if renewal_has_expired; then renewal_recover; else renewal_roll; fi
+  renewal_update_copies
   rollback_drop
   systemctl try-restart "$APPROVER" 2>/dev/null || true
   say "renewed the certificates on $(hostname)"
+}
+
+renewal_has_expired() {
+  renewal_any expiry_has_passed || expiry_has_passed "$EXPIRY_KUBELET"
+}
+
+# A forgotten operation must not let the certificates expire, and cannot be resumed once they have. During a restore,
+# only the recovery of expired certificates works, because it needs no etcd.
+renewal_is_urgent() {
+  renewal_has_expired || { [ "$(operation_blocker renewal)" != restore ] && renewal_any expiry_is_imminent; }
+}
+
+# An interrupted renewal may have left a truncated file, or a new key with an old certificate. Only those files are
+# restored, because any other certificate may be newer than its copy.
+renewal_mend() {
+  local file
+  for file in $(renewal_files); do
+    ! rollback_has "$file" || renewal_is_intact "$file" || rollback_restore "$file" "${file%.crt}.key"
+  done
+  # Keep the operation unfinished: the components may not have loaded their new files yet.
+  for file in $(rollback_targets); do write_atomic "$file" "$ROLLBACK$file" "$(stat -c %a "$file")"; done
+}
+
+# renewal_is_intact FILE: succeeds if the certificate matches its private key.
+renewal_is_intact() {
+  local pem public
+  if [[ $1 == *.conf ]]; then pem=$(kube_identity "$1"); else pem=$(cat "$1" "${1%.crt}.key"); fi 2>/dev/null
+  public=$(openssl x509 -noout -pubkey <<<"$pem" 2>/dev/null) &&
+    [ "$public" = "$(openssl pkey -pubout <<<"$pem" 2>/dev/null)" ]
+}
+
+# The rollback of an overtaken rollout must not bring the old certificates back.
+renewal_update_copies() {
+  local file
+  for file in $(rollback_targets); do
+    [ ! -f "$STATE/backup$file" ] || write_atomic "$file" "$STATE/backup$file" "$(stat -c %a "$file")"
+  done
 }
 
 # This also keeps a machine with a very wrong clock from replacing certificates that work.
@@ -63,12 +101,15 @@ renewal_refuse_invalid_ca() {
 
 # shellcheck disable=SC2154  # load.sh sets `attempted`
 renewal_roll() {
+  local pod working=()
   if [ -n "$(pods_data)" ] || etcd_use_external; then etcd_hold 600; fi
-  attempt renewal_apply
+  # A component that is already broken must not block the renewal.
+  for pod in "${RENEWAL_CLIENTS[@]}"; do ! pods_is_healthy "$pod" 2>/dev/null || working+=("$pod"); done
+  attempt renewal_apply "${working[@]}"
   if [ "$attempted" != 0 ]; then
     rollback_restore_all
-    renewal_restart_clients
     rollback_drop
+    attempt renewal_restart_clients "${working[@]}"
     fail "the renewal failed on $(hostname), and the previous certificates were restored" "" \
       "see $LOGS/renewal.log on that machine, then run 'kubeadm-ha certs renew'"
   fi
@@ -77,7 +118,7 @@ renewal_roll() {
 
 renewal_apply() {
   renewal_sign
-  renewal_restart_clients
+  renewal_restart_clients "$@"
 }
 
 renewal_recover() {
@@ -87,7 +128,7 @@ renewal_recover() {
   # An API server that cannot reach etcd retries only every few minutes. Restarting the kubelet also ends its delays.
   systemctl stop kubelet
   pods_api_ready 2>/dev/null || pods_signal KILL kube-apiserver
-  pods_signal TERM kube-controller-manager kube-scheduler
+  pods_signal TERM "${RENEWAL_CLIENTS[@]}"
   systemctl start kubelet
 }
 
@@ -121,11 +162,11 @@ YAML
   kubeadm "$@" --config "$INPUT/renewal.yaml"
 }
 
-# These two components read their kubeconfig only when they start. The kubelet restarts them after they exit.
+# renewal_restart_clients POD…: stops both clients, and waits until the kubelet has restarted each POD.
 renewal_restart_clients() {
-  local pod pods=(kube-controller-manager kube-scheduler)
-  pods_signal TERM "${pods[@]}"
-  for pod in "${pods[@]}"; do
+  local pod
+  pods_signal TERM "${RENEWAL_CLIENTS[@]}"
+  for pod; do
     CAUSE="cause_in $pod" poll 330 "$pod on $(hostname) to restart" pods_is_healthy "$pod"
   done
 }

@@ -9,8 +9,7 @@ REPORT_ERROR=$STATE/renewal-error
 # shellcheck disable=SC2154  # load.sh sets `attempted`
 report_renewal() {
   local log=$INPUT/renewal.log
-  attempt renewal_run "$1" 2>"$log"
-  cat "$log" >&2
+  attempt_logged "$log" renewal_run "$1"
   rm -f "$REPORT_ERROR"
   [ "$attempted" = 0 ] ||
     { sed -n 's/^error: //p' "$log" && echo "exit status $attempted"; } | sed -n 1p >"$REPORT_ERROR"
@@ -28,6 +27,7 @@ report_metrics() {
       "# HELP ${name}_expiry_timestamp_seconds When the certificate expires." \
       "# TYPE ${name}_expiry_timestamp_seconds gauge"
     for file in "$PKI"/{,etcd/}*.crt "${PKI%/*}"/*.conf "${EXPIRY_KUBELET%/*}"/kubelet-*-current.pem; do
+      [[ $file != */kubelet-server-* ]] || expiry_kubelet_serves || continue
       ! period=$(expiry_period "$file") || echo "${name}_expiry_timestamp_seconds{file=\"$file\"} ${period#* }"
     done
   } >"$new"

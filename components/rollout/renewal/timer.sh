@@ -41,13 +41,10 @@ WantedBy=timers.target
 UNIT
 }
 
-# shellcheck disable=SC2154  # load.sh sets `loaded`
 install_timer() {
   local file
   command -v openssl >/dev/null || warn "$(hostname) cannot renew or monitor its certificates until you install openssl"
-  for file in $loaded shell/load rollout/renewal/timer; do
-    write_if_changed "$SCRIPT_ROOT/$file.sh" "$HOME_DIRECTORY/$file.sh" || true
-  done
+  install_script rollout/renewal/timer "$HOME_DIRECTORY"
   write_if_changed "$INPUT/settings" "$RENEWAL_SETTINGS" || true
   write_units
   for file in kubeadm-ha-renew.{service,timer}; do write_if_changed "$INPUT/$file" "$UNITS/$file" || true; done

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Retention, remote copies and status reporting of etcd backups. Sourced, never run.
 # Uses these variables from the machine's settings file: DIRECTORY, KEEP, KEEP_DAYS, COPY_TO, MOUNT, METRICS, NAME.
-load shell/kube/api
+load shell/kube/api shell/progress
 
 # The backup configuration directory. Its files are `settings` (shell variables), `recipients`, `rclone.conf`, `key`,
 # `known_hosts` and `proxy.env`.
@@ -50,7 +50,8 @@ backup_copy() {
   # Delete the copies beyond KEEP first, to free space if KEEP was lowered. The huge KEEP_DAYS prevents deletion by age
   # until the new copy exists.
   KEEP_DAYS=36500 backup_keep_there
-  backup_rclone copyto "$1" "$COPY_TO/${1##*/}" ||
+  PROGRESS=progress_elapsed progress_run "the copy of $(progress_written "$1") from $NAME" /dev/null \
+    backup_rclone copyto "$1" "$COPY_TO/${1##*/}" ||
     fail "the backup exists only on $NAME, because the copy to $COPY_TO failed: $(backup_rclone_error)" "" \
       "correct cluster.backup.copyTo, then run 'pulumi up'"
   echo "${1##*/}" >>"$BACKUP_COPIED"

@@ -6,7 +6,7 @@
 #   snapshot.db    the verified etcd snapshot
 #   kubeadm.yaml   kubeadm's ClusterConfiguration, if this is a control-plane node and the API responds
 #   pki/           the shared CAs and keys, if this is a control-plane node and only the nodes have the CA keys
-load shell/etcd/client shell/kube/api shell/backup/retention
+load shell/etcd/client shell/kube/api shell/backup/retention shell/etcd/secrets shell/progress shell/host/operation
 
 # The version of the backup format, stored in the metadata file `about` in each backup. Increase it if an earlier
 # release would restore a new backup incorrectly. Every earlier format must stay restorable (docs/integrations.md).
@@ -15,7 +15,8 @@ BACKUP_FORMAT=1
 # backup_save: saves a backup, copies it to the remote destination, and deletes old backups. The backup status shows the
 # local file even if the copy fails.
 backup_save() {
-  local work=$DIRECTORY/.new about file began
+  local work=$DIRECTORY/.new about file began size
+  operation_require backup
   began=$(date -u +%Y%m%dT%H%M%SZ)
   (umask 077 && mkdir -p "$DIRECTORY")
   backup_clear
@@ -25,7 +26,9 @@ backup_save() {
   backup_refuse_full
   (umask 077 && mkdir "$work")
   begin "backing up etcd on $NAME"
-  etcd_ctl --command-timeout=30m snapshot save "$work/snapshot.db" >"$work/log" 2>&1 ||
+  size=$(backup_size)
+  PROGRESS="progress_written $work $size" progress_run "the snapshot on $NAME" "$work/log" \
+    etcd_ctl --command-timeout=24h snapshot save "$work/snapshot.db" >/dev/null ||
     fail "cannot take an etcd snapshot on $NAME: $(tail -n 1 "$work/log" | cut -c1-300)" \
       "an etcd member that responds" "check the health of etcd on $NAME"
   about=$(backup_check "$work/snapshot.db")
@@ -33,8 +36,8 @@ backup_save() {
   backup_add_configuration "$work"
   file=$DIRECTORY/$NAME-$began-r$(backup_value revision <<<"$about").tar.gz
   [ ! -f "$BACKUP_SETTINGS/recipients" ] || file+=.age
-  (umask 077 && backup_pack "$work" >"$work.part")
-  sync "$work.part"
+  PROGRESS="progress_written $work.part" progress_run "the archive on $NAME" "$work/log" backup_pack "$work" ||
+    fail "cannot write the backup on $NAME: $(tail -n 1 "$work/log")" "" "check the free space in $DIRECTORY"
   mv "$work.part" "$file"
   rm -rf "$work"
   backup_note_saved "$file"
@@ -52,6 +55,10 @@ backup_query() {
   etcd_ctl endpoint status --write-out=json >"$DIRECTORY/.etcd"
 }
 
+backup_size() {
+  grep -oE '"dbSize":[0-9]+' "$DIRECTORY/.etcd" | head -n 1 | cut -d: -f2
+}
+
 # Fails if the backup could fill the disk that etcd writes to. 10% must stay free, because the kubelet evicts pods below
 # that. The snapshot and the archive exist at the same time, so a backup needs twice the database size.
 backup_refuse_full() {
@@ -60,11 +67,11 @@ backup_refuse_full() {
   # shellcheck disable=SC2154  # set in load.sh
   [ "$attempted" = 0 ] ||
     fail "etcd on $NAME does not respond" "an etcd member that responds" "check the health of etcd on $NAME"
-  size=$(grep -oE '"dbSize":[0-9]+' "$DIRECTORY/.etcd" | head -n 1)
+  size=$(backup_size)
   read -r total free < <(df --block-size=1 --output=size,avail "$DIRECTORY" | tail -n 1)
-  [ $((free - 2 * ${size#*:})) -ge $((total / 10)) ] ||
+  [ $((free - 2 * size)) -ge $((total / 10)) ] ||
     fail "$DIRECTORY on $NAME has $((free >> 20)) MiB free of $((total >> 20)) MiB, and the etcd database is \
-$((${size#*:} >> 20)) MiB" "free space for twice the database size, plus 10% of the file system" \
+$((size >> 20)) MiB" "free space for twice the database size, plus 10% of the file system" \
       "free disk space, keep fewer backups (backup.keep), or use a different directory (backup.directory)"
 }
 
@@ -74,7 +81,7 @@ backup_check() {
   local size status key expected found
   size=$(stat -c %s "$1")
   expected=$(tail -c 32 "$1" | od -An -v -tx1 | tr -d ' \n')
-  found=$(head -c -32 "$1" | sha256sum | cut -d' ' -f1)
+  found=$(PROGRESS=progress_elapsed progress_run "the checksum on $(hostname)" /dev/null backup_checksum "$1")
   [ "$((size % 512)) $found" = "32 $expected" ] ||
     fail "the snapshot is corrupt: its SHA-256 is ${found:0:16}…" "${expected:0:16}…" "take a new backup"
   command -v etcdutl >/dev/null || {
@@ -90,18 +97,30 @@ backup_check() {
   done
 }
 
+# OpenSSL is several times as fast as sha256sum, but an etcd machine may not have it.
+backup_checksum() {
+  local sum=(sha256sum)
+  ! command -v openssl >/dev/null || sum=(openssl dgst -sha256 -r)
+  head -c -32 "$1" | "${sum[@]}" | cut -d' ' -f1
+}
+
 # backup_about LINES: prints the backup's metadata file, `about`, which is validated before a restore. It contains LINES
 # (the snapshot status) and values that identify the cluster.
 backup_about() {
+  local kubernetes keys
+  # These reads need no quorum, like the snapshot itself.
+  { kubernetes=$(etcd_kubernetes --consistency=s) && keys=$(SECRETS_CONSISTENCY=s secrets_keys etcd_ctl); } ||
+    fail "cannot read the Kubernetes version and the encryption keys from etcd on $NAME" \
+      "an etcd member that responds" "check the health of etcd on $NAME"
   echo "format=$BACKUP_FORMAT"
   echo "$1"
   echo "machine=$NAME"
   echo "time=$(date -u +%FT%TZ)"
   echo "ca=$(sha256sum <"$ETCD_PKI/ca.crt" | cut -d' ' -f1)"
   echo "etcd=$(grep -oE '"version":"[^"]*' "$DIRECTORY/.etcd" | head -n 1 | cut -d'"' -f4)"
-  echo "kubernetes=$(etcd_kubernetes)"
+  echo "kubernetes=$kubernetes"
   # A restored cluster needs these keys to decrypt its Secrets.
-  echo "encryptionKeys=$(etcd_encryption_keys etcd_ctl | paste -sd,)"
+  echo "encryptionKeys=$(paste -sd, <<<"$keys")"
 }
 
 backup_add_configuration() {
@@ -117,12 +136,10 @@ backup_add_configuration() {
   done
 }
 
-# backup_pack DIRECTORY: writes the archive to standard output.
+# backup_pack DIRECTORY: writes the archive to DIRECTORY.part.
 backup_pack() {
-  rm -f "$1/log"
-  if [ -f "$BACKUP_SETTINGS/recipients" ]; then
-    tar -C "$1" --owner=0 --group=0 -c . | gzip -1 | age --recipients-file "$BACKUP_SETTINGS/recipients"
-  else
-    tar -C "$1" --owner=0 --group=0 -c . | gzip -1
-  fi
+  local encrypt=(cat)
+  [ ! -f "$BACKUP_SETTINGS/recipients" ] || encrypt=(age --recipients-file "$BACKUP_SETTINGS/recipients")
+  (umask 077 && tar -C "$1" --owner=0 --group=0 --exclude=./log -c . | gzip -1 | "${encrypt[@]}" >"$1.part") &&
+    sync "$1.part"
 }

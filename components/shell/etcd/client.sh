@@ -61,6 +61,11 @@ etcd_is_healthy() {
   [[ $said == *"Active Alarm(s): NOSPACE"* ]]
 }
 
+# Succeeds if etcd rejects writes because its database has reached the quota.
+etcd_is_full() {
+  [[ $(etcd_ctl alarm list 2>/dev/null) == *NOSPACE* ]]
+}
+
 # etcd_comes_up SECONDS: succeeds if this machine's member becomes healthy within SECONDS.
 etcd_comes_up() {
   local end=$((SECONDS + $1))
@@ -99,9 +104,10 @@ etcd_versions() {
   sed -n 's/^"Version" : "\(.*\)"$/\1/p' <<<"$status" | sort -V
 }
 
-# etcd_kubernetes: prints the Kubernetes version stored in this etcd, or nothing if the cluster is not initialized yet.
+# etcd_kubernetes [OPTION…]: prints the Kubernetes version stored in this etcd, or nothing before `kubeadm init`.
+# shellcheck disable=SC2120  # the options are optional
 etcd_kubernetes() {
-  etcd_ctl get /registry/configmaps/kube-system/kubeadm-config --print-value-only |
+  etcd_ctl get /registry/configmaps/kube-system/kubeadm-config --print-value-only "$@" |
     { LC_ALL=C grep -aoPm1 'kubernetesVersion: v\K[0-9.]+' || true; }
 }
 
@@ -147,14 +153,6 @@ etcd_member_id() {
 
 etcd_is_learner() {
   grep -q "^$1|.*|true$" < <(etcd_members 2>/dev/null)
-}
-
-# etcd_encryption_keys COMMAND…: prints the names of the keys that encrypt the stored Secrets. COMMAND runs etcdctl. An
-# encrypted value starts with its provider and key name. An unencrypted value starts with "k8s\x00", and is reported as
-# the key "identity".
-etcd_encryption_keys() {
-  "$@" get /registry/secrets/ --prefix --write-out=fields --command-timeout=60s 2>/dev/null |
-    sed -nE 's/^"Value" : "k8s(:enc:[a-z]+:v[0-9]+:([^:\\]+):|\\x00).*/\2/p' | sed 's/^$/identity/' | sort -u
 }
 
 # etcd_yield_leadership ID: if member ID is the leader, moves leadership to a healthy voting member, so that stopping

@@ -18,6 +18,9 @@ etcd_hold() {
     CAUSE="tail -n 1 $ETCD_HELD.log" poll "$1" "another machine to release the etcd lock" etcd_hold_settled
     [ ! -s "$ETCD_HELD" ] || return 0
   done
+  ! grep -q 'database space exceeded' "$ETCD_HELD.log" ||
+    fail "cannot acquire the etcd lock, because the etcd database is full" "a database below its quota" \
+      "run 'kubeadm-ha defrag', or increase etcd.quotaBackendBytes and run 'pulumi up'"
   fail "cannot acquire the etcd lock after $attempt attempts: $(tail -n 1 "$ETCD_HELD.log")" \
     "a healthy majority of etcd members" "check the etcd members, then run 'pulumi up' again"
 }

@@ -9,11 +9,16 @@ quota_refuse_small() {
   local next size
   next=$(quota_in "$2")
   [ "$next" -lt "$(quota_in "$1")" ] || return 0
-  size=$(etcd_ctl endpoint status --write-out=json | grep -oE '"dbSize":[0-9]+' | cut -d: -f2 | sort -n | tail -n 1)
+  size=$(quota_used)
   [ "$size" -lt "$next" ] ||
     fail "the etcd database is $((size >> 20)) MiB, and the new quota is only $((next >> 20)) MiB" \
       "a larger cluster.etcd.quotaBackendBytes" \
       "raise the quota, or try to shrink the database with 'kubeadm-ha defrag'; nothing was changed"
+}
+
+# Prints the size of the database in bytes.
+quota_used() {
+  etcd_ctl endpoint status --write-out=json | grep -oE '"dbSize":[0-9]+' | cut -d: -f2 | sort -n | tail -n 1
 }
 
 # quota_in FILE: prints the quota in bytes, or etcd's default if FILE does not set it.

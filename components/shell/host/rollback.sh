@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # Saves the files that a rollout replaces on a running machine, until the change is verified or rolled back.
 # Sourced, never run.
-# The copies are on disk, at their original paths under $ROLLBACK, so that they survive a crash.
+# The copies are on disk, at their original paths under $ROLLBACK, so that they survive a crash. The
+# claimed operation is recorded as unfinished while they exist.
+load shell/host/operation
 
 ROLLBACK=$STATE/backup
 
@@ -17,6 +19,7 @@ rollback_keep() {
     : >"$kept.absent"
   fi && sync -f "$ROLLBACK"; } || fail "cannot save a rollback copy of $1 on $(hostname)" "" \
     "check with df whether the file system of $ROLLBACK is full; $1 was not changed"
+  operation_record
 }
 
 # rollback_has TARGET: succeeds if the previous state of TARGET is saved for a rollback.
@@ -33,6 +36,7 @@ rollback_replace() {
 # rollback_forget TARGET: excludes TARGET from any rollback by deleting its saved copy.
 rollback_forget() {
   rm -f "$ROLLBACK$1" "$ROLLBACK$1.absent"
+  rollback_is_unverified || operation_end
 }
 
 # rollback_targets: prints the paths of all files whose previous state is saved for a rollback.
@@ -68,6 +72,7 @@ rollback_restore_all() {
 
 # Deletes all rollback copies. Call it after the machine has passed its health checks with the current files.
 rollback_drop() {
+  operation_end
   rm -rf "$ROLLBACK"
 }
 

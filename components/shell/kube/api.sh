@@ -17,9 +17,9 @@ kube_use() {
   KUBE_CONFIG=$1
 }
 
-# kube ARG…: runs kubectl with a request timeout of 10 s.
+# [KUBE_TIMEOUT=SECONDS] kube ARG…: runs kubectl, by default with a request timeout of 10 s.
 kube() {
-  kubectl --kubeconfig "$KUBE_CONFIG" --request-timeout=10s "$@"
+  kubectl --kubeconfig "$KUBE_CONFIG" "--request-timeout=${KUBE_TIMEOUT:-10}s" "$@"
 }
 
 # kube_apply ARG…: runs a server-side apply. Validation is off, because kubectl would have to download the OpenAPI
@@ -29,9 +29,9 @@ kube_apply() {
 }
 
 # kube_retry ARG…: retries an idempotent kubectl command, because the API may be briefly unavailable. Exits with an
-# error after 120 s.
+# error after 120 s. The timeout exceeds a webhook's default, so that the error names a webhook that does not respond.
 kube_retry() {
-  poll 120 "the API server to accept 'kubectl $1 $2 ${3:-}'" kube "$@"
+  KUBE_TIMEOUT=15 CAUSE=explain_webhook poll 120 "the API server to accept 'kubectl $1 $2 ${3:-}'" kube "$@"
 }
 
 # kube_query ARG…: like kube_retry, but prints the command's output. A failed request is never mistaken for an empty
@@ -66,6 +66,8 @@ kube_curl() {
   local server own=$INPUT/administrator.pem
   server=$(sed -n 's/^ *server: //p' "$KUBE_CONFIG" 2>/dev/null) || return 1
   (umask 077 && kube_identity "$KUBE_CONFIG" >"$own")
+  # The kubelet's kubeconfig only refers to its certificate.
+  [[ $KUBE_CONFIG != */kubelet.conf ]] || [ -s "$own" ] || own=$EXPIRY_KUBELET
   curl -q -sS --max-time 10 --cacert "$PKI/ca.crt" --cert "$own" "${@:2}" "$server$1"
 }
 
@@ -119,22 +121,31 @@ kube_node_ready() {
   [ "${status%% *}" = True ]
 }
 
-# kube_pods_ready NODE NAMESPACE: succeeds if the namespace's pods on the node are ready, and otherwise prints the
-# unready pods. Finished pods, such as those of a Job, are ignored. Also fails if there are no pods yet, or if a static
-# pod has no mirror pod yet. CoreDNS is skipped, because other nodes serve DNS until it is ready.
+# kube_system_pods NODE NAMESPACE: prints "pod/NAME PHASE READY" for the pods that make the node work: the static pods,
+# kube-proxy and flannel. The user's pods in these namespaces may be broken, and other nodes serve DNS.
+kube_system_pods() {
+  local own ready='{.status.conditions[?(@.type=="Ready")].status}'
+  printf -v own "%s-$1|" "${KUBE_PODS[@]}"
+  kube get pods --namespace "$2" --field-selector "spec.nodeName=$1" \
+    -o 'jsonpath={range .items[*]}pod/{.metadata.name} {.status.phase} '"$ready"'{"\n"}{end}' |
+    awk -v own="^pod/($own(kube-proxy|flannel)-[a-z0-9]+)$" '$1 ~ own'
+}
+
+# kube_pods_ready NODE NAMESPACE: succeeds if those pods are ready, and otherwise prints the unready pods. Also fails if
+# there are no pods yet, or if a static pod has no mirror pod yet.
 kube_pods_ready() {
-  local list pod ready='{.status.conditions[?(@.type=="Ready")].status}'
-  local own=(--namespace "$2" --field-selector "spec.nodeName=$1" --selector 'k8s-app!=kube-dns')
-  list=$(kube_await_ready pod "${own[@]}") ||
-    list=$(kube get pods "${own[@]}" \
-      -o 'jsonpath={range .items[*]}pod/{.metadata.name} {.status.phase} '"$ready"'{"\n"}{end}') || return 1
+  local list pod unready
+  list=$(kube_system_pods "$1" "$2") || return 1
   [ -n "$list" ] || { echo "no pods yet" && return 1; }
   for pod in "${KUBE_PODS[@]}"; do
     [ "$2" != kube-system ] || [ ! -f "$MANIFESTS/$pod.yaml" ] ||
       [[ $'\n'$list$'\n' == *$'\n'"pod/$pod-$1"[$' \n']* ]] || { echo "pod $pod-$1 does not exist yet" && return 1; }
   done
   # A pod that the kubelet rejected has no Ready condition.
-  ! grep ' ' <<<"$list" | grep -vE ' (True|(Succeeded|Failed) (False)?)$'
+  unready=$(grep -vE ' (True|(Succeeded|Failed) (False)?)$' <<<"$list") || return 0
+  echo "$unready"
+  # shellcheck disable=SC2046  # one argument per pod
+  kube_await_ready --namespace "$2" $(cut -d' ' -f1 <<<"$unready") >/dev/null
 }
 
 # kube_register NODE: restarts the kubelet if its Node was deleted, so that it registers again. Also enables and starts
@@ -159,13 +170,13 @@ kube_register() {
 kube_await_node() {
   local node=$1 namespaces=$2 namespace
   [ -n "$namespaces" ] || return 0
-  CAUSE="cause_in kubelet" poll 300 "node $node to be Ready" kube_node_ready "$node"
   [ "$namespaces" != NodeOnly ] || namespaces=""
+  CAUSE="explain_node $node ${namespaces//,/ }" poll 300 "node $node to be Ready" kube_node_ready "$node"
   for namespace in ${namespaces//,/ }; do
-    CAUSE="explain_pods $namespace --field-selector=spec.nodeName=$node" \
+    CAUSE="explain_node $node $namespace" \
       poll 300 "the $namespace pods on $node to be ready" kube_pods_ready "$node" "$namespace"
   done
-  ! grep -q '^serverTLSBootstrap: true' /var/lib/kubelet/config.yaml ||
+  ! expiry_kubelet_serves ||
     CAUSE="explain_serving_certificate $node" poll 300 "the kubelet on $node to receive its serving certificate" \
       test -s /var/lib/kubelet/pki/kubelet-server-current.pem
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Cordons, drains and deletes a node. Sourced, never run.
-load shell/kube/api
+load shell/kube/api shell/kube/disruption
 
 # The annotation on a Node that is being removed.
 DRAIN_MARK=kubeadm-ha/leaving
@@ -59,6 +59,7 @@ drain_spares_dns() {
 drain_node() {
   local node=$1 end=$((SECONDS + $2)) ready
   begin "draining $node"
+  disruption_announce "$node" warn
   drain_await_dns "$node"
   # Drain in short attempts: a Node stays Ready for 40 s after its machine fails, and one long drain would not notice
   # the failure. Do not wait for terminated pods that only a finalizer keeps.

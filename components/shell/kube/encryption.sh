@@ -6,7 +6,7 @@
 # lose a key that still encrypts a Secret. To keep these rules, new nodes join first, existing nodes are updated next,
 # and all Secrets are rewritten last (rollout.ts). These functions also check which file each API server has loaded, and
 # which keys the data in etcd uses. API servers reload a changed file within a minute, so no restart is needed.
-load shell/kube/node shell/etcd/client shell/kube/api shell/membership/allowlist
+load shell/kube/node shell/etcd/client shell/etcd/secrets shell/kube/api shell/membership/allowlist
 
 ENCRYPTION_FILE=$NODE_SECURITY/encryption.yaml
 # ENCRYPTION_TARGET is the desired EncryptionConfiguration. If it has several keys, ENCRYPTION_BEFORE is the same file
@@ -15,6 +15,8 @@ ENCRYPTION_FILE=$NODE_SECURITY/encryption.yaml
 ENCRYPTION_TARGET=$INPUT/security/encryption.yaml
 ENCRYPTION_BEFORE=$INPUT/security/encryption-before.yaml
 ENCRYPTION_IN_USE=$INPUT/keys-in-use
+# The output of secrets_list.
+ENCRYPTION_SECRETS=$INPUT/secrets
 
 # encryption_keys FILE: prints the key names in order. The first key is the write key, which encrypts new data.
 encryption_keys() {
@@ -28,7 +30,17 @@ encryption_without() {
 
 # Writes the names of the keys that encrypt the stored Secrets to $ENCRYPTION_IN_USE.
 encryption_read_in_use() {
-  etcd_encryption_keys encryption_etcd >"$ENCRYPTION_IN_USE"
+  encryption_read_secrets
+  awk '!seen[$1]++ { print $1 }' "$ENCRYPTION_SECRETS" >"$ENCRYPTION_IN_USE"
+}
+
+encryption_read_secrets() {
+  # `poll` captures standard error, so descriptor 3 passes the progress lines around it.
+  CAUSE="cause_in etcd" poll 60 "etcd to return the key names of the stored Secrets" encryption_try_read 3>&2
+}
+
+encryption_try_read() {
+  secrets_list encryption_etcd >"$ENCRYPTION_SECRETS" 2>&3
 }
 
 # Runs etcdctl against the etcd cluster that the API servers use.
@@ -110,7 +122,7 @@ encryption_begin() {
 # etcd.
 encryption_place() {
   local in_use first file=$ENCRYPTION_TARGET missing
-  poll 60 "etcd to return the key names of the stored Secrets" encryption_read_in_use
+  encryption_read_in_use
   in_use=$(cat "$ENCRYPTION_IN_USE")
   first=$(encryption_keys "$ENCRYPTION_TARGET" | head -n 1)
   missing=$(encryption_without "$in_use" "$(encryption_keys "$ENCRYPTION_TARGET")")
@@ -182,7 +194,7 @@ encryption_write_first() {
   now=$(encryption_keys "$ENCRYPTION_FILE")
   dropped=$(encryption_without "$now" "$(encryption_keys "$ENCRYPTION_TARGET")")
   if [ -n "$dropped" ]; then
-    poll 60 "etcd to return the key names of the stored Secrets" encryption_read_in_use
+    encryption_read_in_use
     left=$(grep -xF -f <(echo "$dropped") "$ENCRYPTION_IN_USE" | paste -sd,) || true
     [ -z "$left" ] ||
       encryption_refuse "stored Secrets still use the key $left" "a list with every key that is in use" \

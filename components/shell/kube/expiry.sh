@@ -24,10 +24,21 @@ expiry_has_passed() {
   [ -f "$1" ] && period=$(expiry_period "$1") && [ "${period#* }" -le "$(date +%s)" ]
 }
 
-# expiry_is_near FILE: succeeds if the certificate has expired or is in the last third of its lifetime.
+# expiry_is_near FILE [PARTS]: succeeds if the certificate has expired, or is in the last of PARTS (by default 3) equal
+# parts of its lifetime.
 expiry_is_near() {
   local period
-  period=$(expiry_period "$1") && [ $((3 * (${period#* } - $(date +%s)))) -le $((${period#* } - ${period% *})) ]
+  period=$(expiry_period "$1") &&
+    [ $((${2:-3} * (${period#* } - $(date +%s)))) -le $((${period#* } - ${period% *})) ]
+}
+
+expiry_is_imminent() {
+  expiry_is_near "$1" 12
+}
+
+# Succeeds if the kubelet uses a serving certificate from the cluster. The file stays after that is turned off.
+expiry_kubelet_serves() {
+  grep -qs '^serverTLSBootstrap: true' /var/lib/kubelet/config.yaml
 }
 
 # Fails if a certificate that the scripts depend on has expired. Otherwise they would wait minutes for the API.

@@ -3,6 +3,46 @@
 # never run.
 load shell/kube/api
 
+# The API server's errors for an admission webhook that is down or that denies a request.
+EXPLAIN_WEBHOOK='failed calling webhook|admission webhook .* denied'
+# A webhook may take 30 s. If the request times out earlier, the error does not name the webhook.
+EXPLAIN_WEBHOOK_TIMEOUT=35
+
+# explain_webhook [ERROR]: prints advice if a webhook caused ERROR, by default the error of the polled command. The
+# cause is permanent after 30 s, which is enough for a webhook whose pod is only moving to a different node.
+# shellcheck disable=SC2154,SC2120  # `poll` sets `seen` and `begun`
+explain_webhook() {
+  [[ ${1:-$seen} =~ $EXPLAIN_WEBHOOK ]] || return 0
+  echo "repair or delete that webhook, or exempt this object from it, then run the command again"
+  [ $((SECONDS - begun)) -lt 30 ] || return "$CAUSE_PERMANENT"
+}
+
+# explain_rejected_pods NAMESPACE: succeeds, and prints the error, if a webhook that is down blocks new pods. It tries a
+# dry run, because the events of a controller stay after the webhook has recovered.
+explain_rejected_pods() {
+  local error pod='{"metadata":{"generateName":"kubeadm-ha-"},"spec":{"containers":[{"name":"a","image":"a"}]}}'
+  error=$(KUBE_TIMEOUT=$EXPLAIN_WEBHOOK_TIMEOUT kube create --raw "/api/v1/namespaces/$1/pods?dryRun=All" -f - \
+    <<<"$pod" 2>&1) || true
+  error=$(grep -om 1 'failed calling webhook.*' <<<"$error") && echo "no pod can be created in $1: ${error:0:300}"
+}
+
+# explain_node NODE NAMESPACE…: prints why the node's system pods do not exist or do not start, or else the kubelet's
+# last error.
+explain_node() {
+  local namespace pods found reason=""
+  for namespace in "${@:2}"; do
+    pods=$(kube_system_pods "$1" "$namespace") || continue
+    if [[ -z $pods || $seen == *"does not exist yet"* ]] && found=$(explain_rejected_pods "$namespace"); then
+      printf '%s; ' "$found"
+      explain_webhook "$found"
+      return
+    fi
+    found=$(awk 'NF && $3 != "True" { print substr($1, 5); exit }' <<<"$pods")
+    [ -z "$found" ] || reason=$(explain_pods "$namespace" "--field-selector=metadata.name=$found")
+  done
+  if [ -n "$reason" ]; then echo "$reason"; else cause_in kubelet; fi
+}
+
 # explain_pods NAMESPACE OPTION…: prints why the first of the selected pods is not scheduled or does not start.
 # shellcheck disable=SC2016  # a variable of the template
 explain_pods() {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Stops and starts this machine's control-plane static pods and its etcd member. Sourced, never run.
-load shell/kube/api shell/etcd/member
+load shell/kube/api shell/etcd/member shell/progress
 
 # The manifests of stopped pods are moved here, so the pods stay stopped after a reboot.
 PODS_STOPPED=$STATE/stopped
@@ -26,6 +26,11 @@ pods_data() {
 # pods_api_ready: checks this node's own API server directly, without the load balancer.
 pods_api_ready() {
   kube_ready_at "$(pods_address)"
+}
+
+pods_await_api() {
+  CAUSE="cause_in kube-apiserver" PROGRESS="progress_loaded kube-apiserver" \
+    poll 300 "the API server on $(hostname) to be ready" pods_api_ready
 }
 
 pods_address() {
@@ -104,5 +109,6 @@ pods_stop_etcd() {
 pods_start_etcd() {
   [ -n "$(pods_data)" ] || return 0
   if [ -f "$MEMBER_UNIT" ]; then systemctl start --no-block etcd; else pods_start etcd; fi
-  CAUSE="cause_in etcd" poll 180 "etcd on $(hostname) to be healthy" etcd_is_healthy "$(etcd_own_url)"
+  CAUSE="cause_in etcd" PROGRESS="progress_loaded etcd" \
+    poll 180 "etcd on $(hostname) to be healthy" etcd_is_healthy "$(etcd_own_url)"
 }

@@ -32,7 +32,7 @@ case "$*" in
     pkill -f 'name=etcd-1 '
     while pgrep -f 'name=etcd-1 ' >/dev/null; do sleep 0.1; done
     ;;
-  "start --no-block etcd") setsid bash /t/etcd.sh member 1 >/dev/null 2>&1 9>&- </dev/null & ;;
+  "start --no-block etcd") setsid bash /t/etcd.sh member 1 >/dev/null 2>&1 8>&- 9>&- </dev/null & ;;
   daemon-reload) ;;
   *) exit 1 ;;
 esac

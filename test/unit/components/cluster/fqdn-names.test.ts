@@ -83,7 +83,9 @@ test("kube_pods_ready does not wait for a pod that the kubelet rejected, which h
   const ready = (line: string) =>
     shell("kube_await_ready() { false; }; MANIFESTS=$there; kube_pods_ready cp-1 kube-system", {
       libraries: ["shell/kube/api"],
-      programs: { kubectl: `printf 'pod/%s\\n' 'proxy Running True' '${line}'` },
+      programs: { kubectl: `printf 'pod/%s\\n' 'kube-proxy-b Running True' '${line}'` },
     }).status;
-  expect([ready("metrics Failed "), ready("metrics Failed False"), ready("metrics Running ")]).toEqual([0, 0, 1]);
+  expect([ready("kube-proxy-a Failed "), ready("kube-proxy-a Failed False"), ready("kube-proxy-a Running ")]).toEqual([
+    0, 0, 1,
+  ]);
 });

@@ -134,3 +134,10 @@ test("a cluster with the user's own working CNI gets no warning and no pods", ()
   expect({ status, applied }).toEqual({ status: 0, applied: "" });
   expect(reports).not.toContain("warning");
 });
+
+test.each(["*dryRun*", '*" apply "*'])("a webhook that is down causes only a warning (%s)", (call) => {
+  const { status, reports } = verify({
+    faults: when(call, "echo noise; echo 'failed calling webhook policy' >&2; false"),
+  });
+  expect([status, reports]).toEqual([0, expect.stringMatching(/^warning: .*not verified.*webhook policy\n$/)]);
+});

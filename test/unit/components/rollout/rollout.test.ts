@@ -9,7 +9,7 @@ import { shell } from "../../../support/shell/shell";
 /** Runs bash with these libraries and input files. `$there` is the test's temporary directory. */
 const bash = (libraries: string[], input: Record<string, string>, lines: string) => shell(lines, { libraries, input });
 
-const value = (key: string) => `"Value" : "k8s:enc:secretbox:v1:${key}:\\x01\\x02"\n`;
+const value = (key: string) => `${key} default/a\n`;
 const keysAs = (keys: string[]) => {
   const files = securityFiles(
     { encryption: { keys } },
@@ -22,8 +22,8 @@ describe("the encryption key that a joining node writes with", () => {
   const start = (keys: string[], secrets: string) =>
     bash(
       ["shell/kube/encryption"],
-      { ...keysAs(keys), secrets },
-      `encryption_etcd() { cat "$INPUT/secrets"; }; ENCRYPTION_FILE=$there/encryption.yaml; encryption_place; encryption_keys "$ENCRYPTION_FILE" | xargs`,
+      { ...keysAs(keys), stored: secrets },
+      `secrets_list() { cat "$INPUT/stored"; }; ENCRYPTION_FILE=$there/encryption.yaml; encryption_place; encryption_keys "$ENCRYPTION_FILE" | xargs`,
     );
 
   test.each([
@@ -31,12 +31,7 @@ describe("the encryption key that a joining node writes with", () => {
     ["is the only key if one key is configured", ["key-1"], value("key-1"), "key-1\n"],
     ["is the old key while no Secret uses the new key", ["key-2", "key-1"], value("key-1"), "key-1 key-2\n"],
     ["is the new key once a Secret uses it", ["key-2", "key-1"], value("key-1") + value("key-2"), "key-2 key-1\n"],
-    [
-      "is identity while no Secret is encrypted yet",
-      ["key-1", "identity"],
-      '"Value" : "k8s\\x00\\nk8s:enc:x:v1:gone:"\n',
-      "identity key-1\n",
-    ],
+    ["is identity while no Secret is encrypted yet", ["key-1", "identity"], value("identity"), "identity key-1\n"],
   ])("%s", (_, keys, secrets, order) => {
     expect(start(keys, secrets)).toMatchObject({ status: 0, stdout: order });
   });

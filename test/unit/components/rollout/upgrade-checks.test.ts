@@ -144,11 +144,12 @@ describe("the drain before a kubelet upgrade", () => {
     bash(`kube_query() { case "$*" in *kubeletVersion*) echo v${kubelet} ;; *unschedulable*) echo ${cordoned} ;; *) echo true ;; esac; }
       drain_mark() { echo "cordon $1"; }
       drain_unmark() { echo "uncordon $1"; }
+      disruption_announce() { echo "announce $1"; }
       evict_node() { echo "evict $1"; ${evict}; }
       upgrade_drain cp-1`);
 
   test("cordons the node and evicts its pods for a new minor version", () => {
-    expect(drain("1.36.3")).toMatchObject({ status: 0, stdout: "cordon cp-1\nevict cp-1\n" });
+    expect(drain("1.36.3")).toMatchObject({ status: 0, stdout: "announce cp-1\ncordon cp-1\nevict cp-1\n" });
   });
 
   test("is skipped for a patch release", () => {
@@ -156,13 +157,13 @@ describe("the drain before a kubelet upgrade", () => {
   });
 
   test("does not mark a node that is already cordoned", () => {
-    expect(drain("1.36.3", { cordoned: "true" }).stdout).toBe("evict cp-1\n");
+    expect(drain("1.36.3", { cordoned: "true" }).stdout).toBe("announce cp-1\nevict cp-1\n");
   });
 
   test("fails and uncordons the node if a disruption budget blocks an eviction", () => {
     const { status, stdout } = drain("1.36.3", { evict: 'fail "pods are left"' });
     expect(status).toBe(1);
-    expect(stdout).toBe("cordon cp-1\nevict cp-1\nuncordon cp-1\n");
+    expect(stdout).toBe("announce cp-1\ncordon cp-1\nevict cp-1\nuncordon cp-1\n");
   });
 });
 

@@ -1,0 +1,57 @@
+import { expect, test } from "vitest";
+import { runningMachine, runOn, unfinished } from "../../../support/shell/running-node";
+
+const reboot = (machine, ...actions) =>
+  actions.map((action) => runOn(machine, `cli/reboot/reboot.sh ${action}`)).at(-1);
+
+test("an etcd member stops under the lock, and its reboot is unfinished until it is healthy", () => {
+  const machine = runningMachine("etcd");
+  expect(reboot(machine, "enqueue", "reboot").status).toBe(0);
+  expect(machine.read("calls")).toMatch(/ lock .*systemctl stop etcd.*systemctl reboot/s);
+  expect(reboot(machine, "state").stdout).not.toContain("rebooted");
+  machine.remove("/run/kubeadm-ha-reboot");
+  expect(reboot(machine, "state").stdout).toContain("rebooted");
+  machine.note("down", "1");
+  expect([reboot(machine, "finish").status, unfinished(machine)]).toEqual([1, "reboot"]);
+  machine.note("down", "");
+  expect([reboot(machine, "finish").status, unfinished(machine)]).toEqual([0, ""]);
+});
+
+test("a member that etcd needs for quorum is not stopped", () => {
+  const machine = runningMachine("etcd");
+  machine.note("down", "3");
+  expect(reboot(machine, "enqueue", "reboot").stderr).toMatch(/error: .*cp-3 does not respond/);
+  expect(machine.read("calls")).not.toMatch(/systemctl (stop|reboot)/);
+  expect(unfinished(machine)).toBe("");
+});
+
+test.each([true, false])("a failed command stops the reboot, and cancel returns to cordoned=%s", (cordoned) => {
+  const machine = runningMachine("worker", { kubectl: `[[ $* != *unschedulable* ]] || echo ${cordoned}` });
+  machine.input("command", "false");
+  expect(reboot(machine, "enqueue", "reboot").stderr).toContain("the command failed");
+  expect(reboot(machine, "cancel").status).toBe(0);
+  expect(machine.read("calls")).not.toContain("systemctl reboot");
+  expect([machine.read("calls").includes("uncordon"), unfinished(machine)]).toEqual([!cordoned, ""]);
+});
+
+test("the preview and the drain name the same losses and budgets", () => {
+  const causes = [{ reason: "DisruptionBudget", message: "The disruption budget db needs 2 healthy pods" }];
+  const refusal = JSON.stringify({ status: "Failure", message: "Cannot evict pod", details: { causes }, code: 429 });
+  const machine = runningMachine("worker", {
+    kubectl:
+      "[[ $* != *emptyDir* ]] || printf '%s\\n' 'a bare' 'a db owned emptyDir' 'a web owned' 'a agent stays emptyDir'",
+    curl: `[[ $* != */db/eviction?dryRun=All ]] || echo '${refusal}'`,
+  });
+  const { stdout } = reboot(machine, "preview");
+  expect(stdout).toMatch(
+    /^.* a\/db: The disruption budget db.*\n.*no controller: a\/bare\n.*emptyDir data of: a\/db\n$/,
+  );
+  expect(machine.read("calls")).not.toContain("cordon");
+  expect(reboot(machine, "enqueue", "reboot").stderr).toContain(stdout);
+});
+
+test("a preview that cannot list the pods does not look like a harmless drain", () => {
+  expect(reboot(runningMachine("worker", { kubectl: "echo refused >&2; exit 1" }), "preview").stdout).toMatch(
+    /cannot list.*refused/,
+  );
+});

@@ -10,3 +10,10 @@ export interface Command {
    */
   run(args: string[]): Promise<number>;
 }
+
+/** Validates the flag `--output`. */
+export function isJson(output = "text"): boolean {
+  if (output !== "text" && output !== "json")
+    throw new Error(`--output "${output}" is unknown; expected: text or json`);
+  return output === "json";
+}

@@ -2,14 +2,16 @@ import type { ListedCluster, ListedMachine } from "../components/remote/inventor
 import { renderStep } from "../components/remote/render";
 import { shellSources } from "../components/remote/sources";
 import type { SshRoute } from "../components/remote/ssh-files";
-import { type ScriptKind, stepKinds } from "../components/remote/step-kinds";
-import { quote } from "../components/util/shell-words";
+import { type InputFiles, type ScriptKind, stepKinds, type WithInput } from "../components/remote/step-kinds";
 import { type CommandResult, type OwnLogin, onMachine, withEach } from "./ssh";
 import { hasMember } from "./status/facts";
 
 /** A script that a CLI command runs on machines as root. */
-export interface MachineStep<Machine = Reached> {
-  kind: ScriptKind;
+export type MachineStep<Kind extends ScriptKind, Machine = Reached> = StepSettings<Kind> &
+  WithInput<NoInfer<Kind>, (machine: Machine) => InputFiles<NoInfer<Kind>>>;
+
+interface StepSettings<Kind extends ScriptKind> {
+  kind: Kind;
   /** The script's arguments. They must not contain secrets. */
   args?: string[];
   /** The time limit on the machine, in seconds. */
@@ -18,8 +20,6 @@ export interface MachineStep<Machine = Reached> {
   limit?: number;
   /** Whether to print the script's progress lines while it runs. */
   verbose?: boolean;
-  /** Returns the script's input files for one machine. */
-  input?: (machine: Machine) => Record<string, string>;
 }
 
 /** A machine and its SSH login. */
@@ -34,9 +34,9 @@ export interface Reached {
  * Runs a script on machines over SSH, with the same wrapper and shell libraries that `pulumi up` uses. Returns the
  * results in the order of `machines`.
  */
-export function runStep<Machine extends Reached>(
+export function runStep<Kind extends ScriptKind, Machine extends Reached>(
   machines: Machine[],
-  { kind, args = [], deadline, limit = deadline + 20, input, verbose }: MachineStep<Machine>,
+  { kind, args = [], deadline, limit = deadline + 20, input, verbose }: MachineStep<Kind, Machine>,
 ): Promise<CommandResult[]> {
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);
@@ -49,7 +49,8 @@ export function runStep<Machine extends Reached>(
       remote: { id, instanceId: machine.name },
     });
     return onMachine(machine.ssh, {
-      text: `set -- ${args.map(quote).join(" ")}\n${step}`,
+      text: step,
+      args,
       limit,
       progress: verbose ? showProgress : undefined,
     });
@@ -82,7 +83,7 @@ export function failures(machines: Reached[], answers: CommandResult[]): string[
 }
 
 /** Errors are skipped, because the caller reports them. */
-function showProgress(line: string): void {
+export function showProgress(line: string): void {
   if (!/^(error:| {2}(expected|to do):)/.test(line)) say(line);
 }
 
@@ -91,9 +92,9 @@ export function say(text: string): void {
 }
 
 /** Runs a script on the machines and returns each machine's output. Throws with all errors if any machine fails. */
-export async function runOrThrow<Machine extends Reached>(
+export async function runOrThrow<Kind extends ScriptKind, Machine extends Reached>(
   machines: Machine[],
-  step: MachineStep<Machine>,
+  step: MachineStep<Kind, Machine>,
 ): Promise<string[]> {
   const answers = await runStep(machines, step);
   const errors = failures(machines, answers);

@@ -4,7 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import { asRoot, searchPath } from "../components/remote/render";
 import { type SshRoute, sshFiles } from "../components/remote/ssh-files";
+import { quote } from "../components/util/shell-words";
 import { printable } from "./printable";
 import { explainSshError, serverRefusal } from "./ssh-errors";
 
@@ -28,6 +30,7 @@ export interface CommandResult {
 export interface MachineScript {
   /** The script's source. It is sent on standard input and is not written to a file on the machine. */
   text: string;
+  args?: string[];
   /** The timeout in seconds, including the time to connect. */
   limit: number;
   /** Data that follows the script on standard input. */
@@ -69,6 +72,8 @@ const connectLimit = 5;
 
 /** Marks the start of the script's output, because a login shell may print other text first (`~/.bashrc`). */
 const outputMarker = "== kubeadm-ha";
+/** Scripts must not depend on the search path and the locale of the SSH session or of sudo. */
+const preamble = `echo '${outputMarker}'; export PATH=${searchPath} LC_ALL=C`;
 
 /**
  * Runs a script on a machine over SSH, with host key verification. Connection failures and timeouts do not reject the
@@ -76,10 +81,10 @@ const outputMarker = "== kubeadm-ha";
  */
 export function onMachine(
   login: SshRoute | OwnLogin,
-  { text, limit, content, progress }: MachineScript,
+  { text, args = [], limit, content, progress }: MachineScript,
 ): Promise<CommandResult> {
   const { user } = "login" in login ? login.login : login;
-  const command = `${user === "root" ? "" : "sudo -n "}timeout -k 1 ${limit} bash -s`;
+  const command = `${asRoot(user)}timeout -k 1 ${limit} bash -s`;
   const connect = ["-o", `ConnectTimeout=${connectLimit}`];
   return new Promise((resolve) => {
     const child =
@@ -108,7 +113,7 @@ export function onMachine(
     child.once("error", (error) => end(255, error.message));
     child.once("close", (status) => end(status ?? 255));
     // Ignore write errors: ssh exits without reading its input if the machine is unreachable.
-    child.stdin.on("error", () => {}).write(`echo '${outputMarker}'\n${text}`);
+    child.stdin.on("error", () => {}).write(`${preamble}\nset -- ${args.map(quote).join(" ")}\n${text}`);
     if (content) content.pipe(child.stdin);
     else child.stdin.end();
   });

@@ -9,8 +9,6 @@
 # Prints one line per fact, as KIND VALUE…. The last line is `end`. Never prints a private key.
 set -euo pipefail
 
-# Do not depend on the search path and the locale of the SSH session or of sudo.
-export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 PKI=/etc/kubernetes/pki MANIFESTS=/etc/kubernetes/manifests
 export KUBECONFIG=/etc/kubernetes/admin.conf
 

@@ -9,7 +9,6 @@
 #   sans             the names and addresses in the API server's certificate
 set -euo pipefail
 
-export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 MANIFESTS=/etc/kubernetes/manifests
 
 document() {

@@ -1,13 +1,11 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { parse } from "yaml";
 import type { SshRoute } from "../../components/remote/ssh-files";
+import { factLines, standalone } from "../facts";
 import { type CommandResult, type OwnLogin, onMachine } from "../ssh";
 
 /** Runs collect-facts.sh on a machine. `more` selects additional facts. */
 export function collectFacts(login: SshRoute | OwnLogin, more?: "cluster" | "host"): Promise<CommandResult> {
-  const script = readFileSync(join(__dirname, "collect-facts.sh"), "utf8");
-  return onMachine(login, { text: `set -- ${more ?? ""}\n${script}`, limit: 60 });
+  return onMachine(login, { text: standalone("cli/adopt/collect-facts.sh"), args: more && [more], limit: 60 });
 }
 
 /** Runs collect-facts.sh and collect-settings.sh on a node. Returns an error message if either fails. */
@@ -19,10 +17,7 @@ export async function inspectNode(login: OwnLogin): Promise<NodeFacts | string> 
   if (facts === undefined)
     return `${error(first)}; expected: SSH access with your own keys and known_hosts, as root or with sudo`;
   if (facts.missing.length > 0) return facts;
-  const second = await onMachine(login, {
-    text: readFileSync(join(__dirname, "collect-settings.sh"), "utf8"),
-    limit: 60,
-  });
+  const second = await onMachine(login, { text: standalone("cli/adopt/collect-settings.sh"), limit: 60 });
   const documents = documentsIn(second.stdout);
   return documents
     ? { ...facts, documents }
@@ -73,8 +68,7 @@ export type Json = any;
 
 /** Parses the output of collect-facts.sh. Returns undefined if the output is incomplete. */
 export function nodeFacts(text: string): NodeFacts | undefined {
-  const lines = text.split("\n").map((line) => line.split(" "));
-  const of = (word: string) => lines.filter(([first]) => first === word).map(([, ...values]) => values);
+  const of = factLines(text);
   const flags = (word: string) => Object.fromEntries(of(word).map(([name, ...value]) => [name, value.join(" ")]));
   if (of("end").length === 0) return undefined;
   return {

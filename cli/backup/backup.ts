@@ -1,8 +1,9 @@
 import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
 import { searchPath } from "../../components/remote/render";
+import { dataDeadline } from "../../components/remote/step-kinds";
 import type { Command } from "../command";
-import { failures, ownMembersOf } from "../run-step";
+import { failures, ownMembersOf, showProgress } from "../run-step";
 import { type CommandResult, onMachine } from "../ssh";
 import { clusterOfStack, clusterOptions } from "../stack";
 
@@ -31,15 +32,15 @@ export const backup: Command = {
     // affect the backup.
     const run = `env -i HOME=/root PATH=${searchPath} LC_ALL=C ${program}`;
     const now = values.list ? "" : `${run} || exit\n${resetFailed}\n`;
-    // Use the same PATH as the scripts that `pulumi up` runs, because sudo sets a different PATH on some systems.
-    const script = `export PATH=${searchPath}
-if ! [ -x ${program} ]; then
+    const script = `if ! [ -x ${program} ]; then
   echo "error: no backups are configured; set cluster.backup, then run 'pulumi up'" >&2
   exit 1
 fi
 ${now}${program} list`;
     const answers = await Promise.all(
-      machines.map((machine) => onMachine(machine.ssh, { text: `${script}\n`, limit: 3600 })),
+      machines.map((machine) =>
+        onMachine(machine.ssh, { text: `${script}\n`, limit: dataDeadline, progress: showProgress }),
+      ),
     );
     process.stdout.write(table(machines, answers, values.list ? Number.POSITIVE_INFINITY : 1));
     const errors = failures(machines, answers);

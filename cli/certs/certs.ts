@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import type { Command } from "../command";
+import { type Command, isJson } from "../command";
 import { clusterOfStack, clusterOptions } from "../stack";
 import { collectFacts } from "../status/collect-facts";
 import { listOf, listText } from "./list";
@@ -35,15 +35,14 @@ export const certs: Command = {
     const action = positionals.join(" ");
     if (action !== "" && action !== "renew")
       throw new Error(`unknown action "${action}"; expected: renew, or no action`);
-    if (output !== "text" && output !== "json")
-      throw new Error(`--output "${output}" is unknown; expected: text or json`);
+    const json = isJson(output);
     if (action === "renew" ? output !== "text" : kubeconfig !== undefined)
       throw new Error("--output applies only to 'certs', and --kubeconfig only to 'certs renew'");
     const cluster = await clusterOfStack(values);
     const facts = await collectFacts(cluster.machines.filter(({ role }) => role !== "load-balancer"));
     if (action === "renew") return renew(cluster, facts, kubeconfig);
     const list = listOf(cluster, facts, Date.now());
-    process.stdout.write(output === "json" ? `${JSON.stringify(list, undefined, 2)}\n` : listText(list));
+    process.stdout.write(json ? `${JSON.stringify(list, undefined, 2)}\n` : listText(list));
     return list.unreachable.length > 0 || list.certificates.some(({ days }) => days < 0) ? 1 : 0;
   },
 };

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import type { Command } from "../command";
+import { type Command, isJson } from "../command";
 import { clusterOptions } from "../stack";
 
 const usage = `usage: kubeadm-ha check [--stack STACK] [--cluster NAME] [--output text|json]
@@ -22,14 +22,12 @@ export const check: Command = {
   usage,
   async run(args) {
     const { values } = parseArgs({ args, options: { ...clusterOptions, output: { type: "string", short: "o" } } });
-    const { output = "text" } = values;
-    if (output !== "text" && output !== "json")
-      throw new Error(`--output "${output}" is unknown; expected: text or json`);
+    const json = isJson(values.output);
     // These modules load the Pulumi SDK, which would slow down the start of every other command.
     const { targetOfStack } = await import("./target.js");
     const { checkMachines, reportText } = await import("./report.js");
     const report = await checkMachines(await targetOfStack(values));
-    process.stdout.write(output === "json" ? `${JSON.stringify(report, undefined, 2)}\n` : reportText(report));
+    process.stdout.write(json ? `${JSON.stringify(report, undefined, 2)}\n` : reportText(report));
     return report.ok ? 0 : 1;
   },
 };

@@ -12,18 +12,23 @@ import { documents } from "../../components/kubeadm/configuration";
 import { defaultDataDir } from "../../components/kubeadm/etcd-flags";
 import { type Release, releaseOf, sandboxImage } from "../../components/kubeadm/versions/supported";
 import { keepalivedConfig } from "../../components/load-balancer/keepalived";
+import { checkScripts } from "../../components/load-balancer/load-balancer";
 import { LoadBalancerKind } from "../../components/load-balancer/options";
 import { Cni, cniOf } from "../../components/network/network";
+import { scriptFiles } from "../../components/remote/installed-scripts";
 import type { Role } from "../../components/remote/inventory";
+import type { Files, InputFiles } from "../../components/remote/step-kinds";
 import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort } from "../../components/util/ports";
 import { membersOf } from "../run-step";
 import { runsBalancer } from "../status/facts";
 import type { Target, TargetMachine } from "./target";
 
-type Files = Record<string, string>;
-
 /** Returns a function that builds the input files for one machine of the target. */
-export function inputOf({ machines, options }: Target): (machine: TargetMachine) => Files {
+export function inputOf({
+  machines,
+  options,
+  caCertificate = "",
+}: Target): (machine: TargetMachine) => InputFiles<"checkMachine"> {
   const withRole = (role: Role): TargetMachine[] => machines.filter((machine) => machine.role === role);
   const { install = { mode: InstallMode.Preinstalled }, kubernetesVersion, endpointName, imageRepository } = options;
   const colocated = isColocated({ loadBalancers: withRole("load-balancer"), options });
@@ -48,6 +53,8 @@ export function inputOf({ machines, options }: Target): (machine: TargetMachine)
       controlPlane: false,
     }),
     ...(endpointName === undefined ? {} : { "looks-up": endpointName }),
+    // A load balancer of this cluster may hold the virtual IP, even if it is no longer listed.
+    "ca.crt": caCertificate,
     version: kubernetesVersion,
     "kubeadm.yaml": documents(networking(options), ...kubeProxyDocuments(options)),
     registries: registryLines(
@@ -93,8 +100,7 @@ function balancerFiles(machine: TargetMachine, all: TargetMachine[], { loadBalan
   return {
     balancer: `${kind} ${virtualAddress} ${loadBalancer.interface ?? ""}`,
     "keepalived.conf": keepalivedConfig({ address: machine.address, peers, virtualAddress, virtualRouterId }),
-    // The scripts recognize a load balancer on a control-plane node by this file.
-    ...(machine.role === "control-plane" && { "check-node.sh": "" }),
+    ...scriptFiles(checkScripts(machine.role === "control-plane")),
   };
 }
 

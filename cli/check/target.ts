@@ -1,12 +1,16 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { clusterAddress } from "../../components/machines/machine";
+import { staticMachines } from "../../components/machines/static";
 import type { ListedMachine, Role } from "../../components/remote/inventory";
+import { routeOf } from "../../components/remote/login";
 import { withAddonPaths } from "../../stacks/program/addon-files";
 import { checkConfig, foreignKeys, parsed } from "../../stacks/program/config";
 import type { StaticConfig } from "../../stacks/program/machine-providers/static/schema";
 import { placeMachines } from "../../stacks/program/machines-file";
 import type { Config } from "../../stacks/program/schema";
 import { secretTexts, withoutTexts, writtenIn } from "../../stacks/program/secrets";
+import { clientOf } from "../kubeconfig";
 import { pulumi } from "../pulumi";
 import { type ClusterChoice, chooseCluster, clustersIn, requireAgent, stateOf } from "../stack";
 
@@ -18,6 +22,8 @@ export interface TargetMachine extends ListedMachine {
 export interface Target {
   machines: TargetMachine[];
   options: Config["cluster"];
+  /** The cluster's CA in PEM. Undefined before the first update. */
+  caCertificate?: string;
   /** Replaces the stack's secret values in a message. */
   mask(text: string): string;
 }
@@ -41,16 +47,25 @@ export async function targetOfStack(choice: ClusterChoice): Promise<Target> {
   const [values, unread] = parsed(own.map(({ key, value }) => [key, value]));
   const placed = placeMachines(withAddonPaths(values, directory), directory);
   const { source } = (placed.raw.machines ?? {}) as { source?: string };
-  if (source !== "static" && placed.unread.length === 0)
-    return targetOfState(await stateOf(stack, "--show-secrets"), choice);
+  const state = await stateOf(stack, "--show-secrets");
+  if (source !== "static" && placed.unread.length === 0) return targetOfState(state, choice);
+  const caCertificate = caOf(clustersIn(JSON.parse(state))[0]?.kubeconfig);
   const written = writtenIn(directory, name, project);
   const secrets = own.flatMap(({ key, secret }) => (secret ? secretTexts(key, values[key], written(key)) : []));
   const mask = (text: string): string => withoutTexts(text, secrets);
   try {
-    return { ...targetOfConfig(checkConfig(placed.raw, [...unread, ...placed.unread], {}, placed.file)), mask };
+    return {
+      ...targetOfConfig(checkConfig(placed.raw, [...unread, ...placed.unread], {}, placed.file)),
+      caCertificate,
+      mask,
+    };
   } catch (error) {
     throw new Error(mask((error as Error).message));
   }
+}
+
+function caOf(kubeconfig?: string): string | undefined {
+  return kubeconfig && clientOf(kubeconfig).tls.ca?.toString();
 }
 
 function projectDirectory(from: string): string {
@@ -66,12 +81,18 @@ export function targetOfConfig(config: Config): Target {
     ...ssh.proxy,
     ...(privateKey === undefined ? key : { privateKey, privateKeyPassphrase }),
   };
+  // A configuration has only plain values, so the results contain no Outputs.
   const withRole = (role: Role, list: StaticConfig["etcd"]): TargetMachine[] =>
-    list.map(({ name, address, privateAddress, secondAddress, hostKey, user = ssh.user, port = ssh.port }) => ({
-      ...{ name, role, secondAddress },
-      address: privateAddress ?? address,
-      ssh: { login: { host: address, user, port, hostKey, ...key }, proxy },
-    }));
+    staticMachines(list, { ...ssh, ...key, proxy }).map(
+      (each) =>
+        ({
+          name: each.name,
+          role,
+          secondAddress: each.secondAddress,
+          address: clusterAddress(each),
+          ssh: routeOf(each),
+        }) as TargetMachine,
+    );
   const machines = [
     ...withRole("control-plane", controlPlanes),
     ...workerPools.flatMap((pool) => withRole("worker", pool.machines)),
@@ -84,7 +105,7 @@ export function targetOfConfig(config: Config): Target {
 /** Reads a cluster from a state that was exported with `--show-secrets`. */
 export function targetOfState(text: string, { cluster }: ClusterChoice): Target {
   const state: { deployment: { resources: { type: string; urn: string; inputs?: object }[] } } = JSON.parse(text);
-  const { name, machines } = chooseCluster(clustersIn(state), cluster);
+  const { name, machines, kubeconfig } = chooseCluster(clustersIn(state), cluster);
   requireAgent(machines);
   const { inputs } = state.deployment.resources.find(({ urn }) => urn.endsWith(`:KubeadmCluster::${name}`)) ?? {};
   if (inputs === undefined) throw new Error(`the state has no settings for the cluster ${name}; run 'pulumi up'`);
@@ -95,5 +116,5 @@ export function targetOfState(text: string, { cluster }: ClusterChoice): Target 
     secrets.push(...secretTexts("cluster", { [key]: plain }, undefined));
     return plain;
   });
-  return { machines, options, mask: (message) => withoutTexts(message, secrets) };
+  return { machines, options, caCertificate: caOf(kubeconfig), mask: (message) => withoutTexts(message, secrets) };
 }

@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { dataDeadline } from "../../components/remote/step-kinds";
 import type { Command } from "../command";
 import { failures, ownMembersOf, runStep } from "../run-step";
 import { clusterOfStack, clusterOptions } from "../stack";
@@ -20,7 +21,7 @@ export const defrag: Command = {
   usage,
   async run(args) {
     const { values } = parseArgs({ args, options: clusterOptions });
-    const step = { kind: "defragment", deadline: 3000 } as const;
+    const step = { kind: "defragment", deadline: dataDeadline, verbose: true } as const;
     let errors: string[] = [];
     // defrag.sh can defragment all etcd members from any one machine. Try the next machine if the local etcd member
     // does not respond (exit status 75) or SSH fails (255).

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import type { Command } from "../command";
+import { type Command, isJson } from "../command";
 import { clusterOfStack, clusterOptions } from "../stack";
 import { chosen } from "./faults";
 import { picture } from "./picture";
@@ -63,7 +63,7 @@ export const drill: Command = {
     const faults = chosen(values.only);
     if (!/^\d+$/.test(seconds) || Number(seconds) < 5 || Number(seconds) > 600)
       throw new Error(`--seconds is "${seconds}"; expected: 5 to 600`);
-    if (output !== "text" && output !== "json") throw new Error(`--output is "${output}"; expected: text or json`);
+    const json = isJson(output);
     const cluster = await clusterOfStack(values);
     if (!values["break-this-cluster"])
       throw new Error(
@@ -72,7 +72,7 @@ export const drill: Command = {
     const runs = await runDrill({ cluster, faults, seconds: Number(seconds), tell: progress });
     if (values.picture !== undefined) writeFileSync(values.picture, picture(runs));
     const found = drillReport(cluster.name, runs);
-    process.stdout.write(output === "json" ? `${JSON.stringify(found, null, 2)}\n` : table(found));
+    process.stdout.write(json ? `${JSON.stringify(found, null, 2)}\n` : table(found));
     if (triedNone(found)) return 2;
     return found.kept ? 0 : 1;
   },

@@ -1,5 +1,6 @@
 import type { SshLogin, SshRoute } from "../../components/remote/ssh-files";
 import { collectFacts, nodeFacts } from "../adopt/facts";
+import { factLines } from "../facts";
 import { printable } from "../printable";
 import { withEach } from "../ssh";
 import { loginError, nameOf } from "./host-keys";
@@ -35,7 +36,7 @@ async function inspectOne(route: SshRoute): Promise<Inspected | string> {
   if (facts === undefined) return loginError(route, stderr);
   if (facts.node !== "" || facts.ours)
     return `${nameOf(route.login)}: the machine is already a Kubernetes node; remove it from its cluster, or use 'kubeadm-ha adopt'`;
-  const of = (word: string): string[] => stdout.match(new RegExp(`(?<=^${word} ).*`, "gm")) ?? [];
+  const of = (word: string): string[] => factLines(stdout)(word).map((values) => values.join(" "));
   const { host, port, user, hostKey } = route.login;
   return {
     ...{ host, port, user },

@@ -117,6 +117,7 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
 
   checkUpgrade: nothing,
   saveEtcd: nothing,
+  raiseQuota: nothing,
   readNewKey: nothing,
   rewriteSecrets: { again: "keys" },
   etcdSettings: nothing,

@@ -12,7 +12,7 @@ export interface Settings {
   proxy?: ProxyOptions;
 }
 
-export function stepOf(action: string, { timeout, command, proxy }: Settings): MachineStep<ListedMachine> {
+export function stepOf(action: string, { timeout, command, proxy }: Settings): MachineStep<"reboot", ListedMachine> {
   const verbose = action === "reboot" || action === "finish";
   return {
     kind: "reboot",

@@ -1,10 +1,11 @@
 import { parseArgs } from "node:util";
 import type { Command } from "../command";
+import { printable } from "../printable";
 import { runOrThrow, say } from "../run-step";
 import { withEach } from "../ssh";
 import { chooseCluster, clusterOptions, clustersIn, stateOf } from "../stack";
 import { observe, rebootMachine, stepOf } from "./machine";
-import { rebootOrder, select } from "./order";
+import { type Observed, rebootOrder, select } from "./order";
 import { proxyOf } from "./proxy";
 
 const usage = `usage: kubeadm-ha reboot [MACHINE…] [--role ROLE] [--pool POOL] [--if-needed] [--command TEXT] [--yes]
@@ -13,7 +14,8 @@ const usage = `usage: kubeadm-ha reboot [MACHINE…] [--role ROLE] [--pool POOL]
 Reboots all machines, or the selected machines, while the cluster keeps running. For each machine, it checks etcd's
 quorum, drains the node, moves the etcd leadership and the virtual IP away, reboots, waits until the machine is healthy,
 and uncordons it. It stops at the first failure. Run the same command again to resume. Without --yes, it only shows the
-order. A cluster's only load balancer is rebooted only if you name it, because the API is then unreachable.
+order, and what each drain would delete or wait for. A cluster's only load balancer is rebooted only if you name it,
+because the API is then unreachable.
 
   --role ROLE         only control-plane, etcd, load-balancer or worker machines
   --pool POOL         only the workers of this pool
@@ -70,9 +72,14 @@ export const reboot: Command = {
     const due =
       pending.length > 0 ? pending : observed.filter(({ states }) => !values["if-needed"] || states.includes("needed"));
     const order = rebootOrder(due, batchSize);
+    const effects = await runOrThrow(due, stepOf(values.yes ? "allowed" : "preview", settings));
     if (!values.yes || order.length === 0) {
+      const notes = (batch: Observed[]): string =>
+        printable(batch.map((each) => effects[due.indexOf(each)]).join("")).replaceAll(/^(?=.)/gm, "   ");
       const last = order.length === 0 ? "No machine to reboot." : "Add --yes to reboot the machines in this order.";
-      process.stdout.write(`${order.map((batch, i) => `${i + 1}. ${namesOf(batch)}\n`).join("")}${last}\n`);
+      process.stdout.write(
+        `${order.map((batch, i) => `${i + 1}. ${namesOf(batch)}\n${notes(batch)}`).join("")}${last}\n`,
+      );
       return 0;
     }
     await runOrThrow(due, stepOf("enqueue", settings));

@@ -80,24 +80,30 @@ function repairOrder(due: Inspection[]): [string, Inspection][] {
   ];
 }
 
-function stepOf(...args: string[]): MachineStep<ListedMachine> {
+function stepOf(...args: string[]): MachineStep<"repair", ListedMachine> {
   return { kind: "repair", args, input: ({ role, address }) => ({ role, address }), deadline: 30 };
 }
 
 async function inspect(machines: ListedMachine[]): Promise<Inspection[]> {
   const answers = printable(await runStep(machines, stepOf("show")));
+  const blockers = answers.map(({ stdout }, i) => {
+    const [, operation, advice] = /^busy (\S+) (.*)/m.exec(stdout) ?? [];
+    return operation && `a ${operation} is running or unfinished on ${machines[i].name}; ${advice}`;
+  });
+  // A restore affects the whole cluster, even a machine that it has not reached yet.
+  const restore = blockers.find((each) => each?.startsWith("a restore "));
   return machines.map((machine, i) => {
     const states = answers[i].stdout.split("\n");
-    const reasons: Record<string, string> = {
-      reset: `the node was reset or has not joined; to join it, run 'kubeadm-ha repair --rejoin ${machine.name}'`,
-      busy: "an update, a restore or a reboot is unfinished; run that command again first",
-    };
+    const reset =
+      states[0] === "reset"
+        ? `the node was reset or has not joined; to join it, run 'kubeadm-ha repair --rejoin ${machine.name}'`
+        : undefined;
     const [failure] = failures([machine], [answers[i]]);
     return {
       machine,
       states,
       drift: driftIn(answers[i].stdout),
-      skipped: failure?.replace(`${machine.name}: `, "") ?? reasons[states[0]],
+      skipped: failure?.replace(`${machine.name}: `, "") ?? reset ?? blockers[i] ?? restore,
     };
   });
 }

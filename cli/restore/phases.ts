@@ -1,8 +1,14 @@
 import type { ListedMachine } from "../../components/remote/inventory";
-import { failures, runOrThrow, runStep, say } from "../run-step";
+import { dataDeadline } from "../../components/remote/step-kinds";
+import { failures, type MachineStep, runOrThrow, runStep, say } from "../run-step";
 
-/** The time limit for one phase of restore.sh on one machine, in seconds. */
-const deadline = 900;
+/** The phases whose work grows with the data. They show their progress, and fail by themselves if they stall. */
+const longPhases = ["check", "put", "serve", "answer", "recall", "undo"];
+
+function stepOf(args: string[]): MachineStep<"restore"> {
+  const verbose = longPhases.includes(args[0]);
+  return { kind: "restore", args, deadline: verbose ? dataDeadline : 900, verbose };
+}
 
 /** Returns the machines that a restore changes. External etcd machines come first, because API servers need them. */
 export function affectedMachines(machines: ListedMachine[], members: ListedMachine[]) {
@@ -13,12 +19,12 @@ export function affectedMachines(machines: ListedMachine[], members: ListedMachi
 
 /** Runs a phase of restore.sh on machines. Returns the results, including failures, in the order of `machines`. */
 export function tryPhase(machines: ListedMachine[], ...args: string[]) {
-  return runStep(machines, { kind: "restore", args, deadline });
+  return runStep(machines, stepOf(args));
 }
 
 /** Runs a phase of restore.sh and returns each machine's output. Throws with all errors if any machine fails. */
 export function phase(machines: ListedMachine[], ...args: string[]): Promise<string[]> {
-  return runOrThrow(machines, { kind: "restore", args, deadline });
+  return runOrThrow(machines, stepOf(args));
 }
 
 /** Runs a phase of restore.sh and returns the machines on which it succeeded. Passes failures to `log`, if given. */

@@ -1,15 +1,14 @@
-import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { accessSync, constants, createReadStream, existsSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { statSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
+import { dataDeadline } from "../../components/remote/step-kinds";
 import type { Command } from "../command";
 import { failures, ownMembersOf, runOrThrow, say } from "../run-step";
-import { onMachine, privateDirectory, withEach } from "../ssh";
 import { clusterOfStack, clusterOptions } from "../stack";
 import { collectFacts } from "../status/collect-facts";
 import { isReachable } from "../status/facts";
+import { decryptedPath, upload } from "./archive";
 import { affectedMachines, phase, rollBackMachines, succeed, tryPhase, undo } from "./phases";
 
 const usage = `usage: kubeadm-ha restore FILE [--identity KEY] [--yes] [--stack STACK] [--cluster NAME]
@@ -76,7 +75,7 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
         "instead; nothing was changed",
     );
   say(`restarting etcd with ${name} as its only member`);
-  await runOrThrow(survivor, { kind: "survive", deadline: 900 });
+  await runOrThrow(survivor, { kind: "survive", deadline: dataDeadline, verbose: true });
   say("etcd is recovered; now replace the other machines with 'pulumi up' (see docs/backup.md)");
   return 0;
 }
@@ -95,7 +94,7 @@ async function restoreBackup(
   let initial: string[] | undefined;
   try {
     await phase(affected, "room", `${statSync(path).size}`);
-    await send(affected, path);
+    await upload(affected, path);
     initial = (await phase(affected, "check")).map((answer) => answer.trim()).filter(Boolean);
   } finally {
     if (!yes || initial === undefined) await tryPhase(affected, "forget");
@@ -168,32 +167,6 @@ async function restoreBackup(
   );
   say("the cluster is restored from the backup");
   return 0;
-}
-
-async function send(machines: ListedMachine[], path: string): Promise<void> {
-  const folder = "/var/lib/kubeadm-ha/restore";
-  // The backup file is sent on standard input after this script, and `cat` writes it to disk.
-  const text = `umask 077 && mkdir -p ${folder} && exec cat >${folder}/backup.tar.gz || exit\n`;
-  const answers = await withEach(machines, (machine) =>
-    onMachine(machine.ssh, { text, limit: 24 * 3600, content: createReadStream(path) }),
-  );
-  const errors = failures(machines, answers);
-  if (errors.length > 0)
-    throw new Error(`could not upload the backup to every machine; nothing was changed:\n${errors.join("\n")}`);
-}
-
-/** Returns the path of the unencrypted backup: `file` itself, or a decrypted copy that is deleted on exit. */
-function decryptedPath(file: string, identity?: string): string {
-  if (!existsSync(file)) throw new Error(`${file} does not exist`);
-  if (!statSync(file).isFile()) throw new Error(`${file} is not a regular file; expected: a backup archive`);
-  accessSync(file, constants.R_OK);
-  if (!file.endsWith(".age")) return file;
-  if (identity === undefined) throw new Error(`${file} is encrypted; pass the age private key file with --identity`);
-  const path = join(privateDirectory(), "backup.tar.gz");
-  const { status, stderr, error } = spawnSync("age", ["--decrypt", "--identity", identity, "--output", path, file]);
-  if (error) throw new Error("age was not found in PATH; it is needed to decrypt the backup");
-  if (status !== 0) throw new Error(`cannot decrypt ${file}: ${`${stderr}`.trim()}`);
-  return path;
 }
 
 const namesOf = (machines: ListedMachine[]) => machines.map(({ name }) => name).join(", ");

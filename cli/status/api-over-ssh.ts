@@ -1,7 +1,8 @@
 import { quote } from "../../components/util/shell-words";
 import type { Reached } from "../run-step";
 import { onMachine } from "../ssh";
-import { stored, tell } from "./api";
+import { objectOf, readState, stored } from "./api";
+import { extensionNotes } from "./extensions";
 import type { ApiFacts } from "./facts";
 
 /** The timeout in seconds for all requests together, including the SSH connection. */
@@ -13,12 +14,16 @@ const limit = 10;
  */
 export async function queryApiOverSsh(controlPlanes: Reached[]): Promise<Omit<ApiFacts, "endpoint"> | undefined> {
   const attempts = controlPlanes.map(async ({ name, ssh }) => {
-    const { stdout } = await onMachine(ssh, { text: script(["/readyz", ...stored]), limit });
-    const [ready, ...rest] = answersOf(stdout);
+    const request = async (paths: string[]): Promise<ReturnType<typeof answersOf>> =>
+      answersOf((await onMachine(ssh, { text: script(paths), limit })).stdout);
+    const [ready, ...rest] = await request(["/readyz", ...stored]);
     if (ready?.status !== 200) throw new Error(`${name} cannot reach the API endpoint`);
-    const answers = new Map(stored.map((path, i) => [path, rest[i]]));
-    const state = await tell(async (path) => answers.get(path) ?? { status: 0, body: "", date: 0 });
-    return { by: name, milliseconds: Math.round(ready.seconds * 1000), ...state };
+    const state = await readState(async () => rest.map(objectOf));
+    const extensions = await extensionNotes(async (paths) => {
+      const answers = await request(paths);
+      return paths.map((_, i) => answers[i] && objectOf(answers[i]));
+    });
+    return { by: name, milliseconds: Math.round(ready.seconds * 1000), ...state, extensions };
   });
   return Promise.any(attempts).catch(() => undefined);
 }

@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { socketAddress } from "../../components/util/addresses";
 import { apiPort } from "../../components/util/ports";
 import type { Client } from "../kubeconfig";
+import { extensionNotes, type GetAll } from "./extensions";
 import type { ApiFacts, NodeFacts } from "./facts";
 
 /** The timeout of one request, in milliseconds. */
@@ -33,18 +34,31 @@ export async function queryApi(client: Client, controlPlanes: string[]): Promise
   const { begins, expires } = client;
   const endpoint = client.server;
   try {
-    const [ready, state] = await Promise.all([ask(client, "/readyz"), tell((path) => ask(client, path))]);
+    const [ready, state, extensions] = await Promise.all([
+      ask(client, "/readyz"),
+      readState(getter(client)),
+      extensionNotes(getter(client)),
+    ]);
     const milliseconds = Math.round(ready.at - begun);
     const answered = state.nodes?.find(({ name }) => ready.names.includes(name))?.name;
     const facts = { endpoint, begins, expires, answered, ...state };
-    if (ready.status === 200) return { ...facts, milliseconds };
+    if (ready.status === 200) return { ...facts, milliseconds, extensions };
     return { ...facts, failure: `HTTP status ${ready.status} at /readyz`, refused: true };
   } catch (error) {
     const servers = controlPlanes.map((address) => `https://${socketAddress(address, apiPort)}`);
-    const others = servers.map((server) => tell((path) => ask({ ...client, server }, path)));
+    const others = servers.map((server) => readState(getter({ ...client, server })));
     const state = await Promise.any(others).catch(() => nothing);
     return { endpoint, begins, expires, failure: (error as Error).message, ...state };
   }
+}
+
+function getter(client: Client): GetAll {
+  return (paths) => Promise.all(paths.map(async (path) => objectOf(await ask(client, path))));
+}
+
+/** Returns the object in a successful response, with the server's time as `date`. */
+export function objectOf({ status, body, date }: Pick<ApiResponse, "status" | "body" | "date">): Json {
+  return status === 200 ? { ...JSON.parse(body), date } : undefined;
 }
 
 const nothing = { leaders: {} };
@@ -65,14 +79,8 @@ export const stored = [
 /**
  * Requests every API path in `stored`, and extracts the Nodes, the leaders, the CoreDNS state and the ConfigMap data.
  */
-export async function tell(
-  request: (path: string) => Promise<Pick<ApiResponse, "status" | "body" | "date">>,
-): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns"> & ApiRecords> {
-  const get = async (path: string) => {
-    const { status, body, date } = await request(path);
-    return status === 200 ? { ...JSON.parse(body), date } : undefined;
-  };
-  const [nodes, admitted, kubeadm, coredns, localDns, ...leases] = await Promise.all(stored.map(get));
+export async function readState(getAll: GetAll): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns"> & ApiRecords> {
+  const [nodes, admitted, kubeadm, coredns, localDns, ...leases] = await getAll(stored);
   const dnsPods = (coredns?.status?.readyReplicas ?? 0) + (localDns?.status.numberReady ?? 0);
   return {
     nodes: nodes?.items.map(nodeOf),

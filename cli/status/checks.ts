@@ -124,7 +124,9 @@ function etcdFindings(facts: Facts): Finding[] {
   const { voters, healthy, quorum, bytes, quotaBytes = Number.POSITIVE_INFINITY } = etcd;
   const broken: Found[] = [];
   const degraded: Found[] = [];
-  if (healthy === 0)
+  // A member forgets its leader within seconds of losing quorum.
+  const hasLeader = Object.values(facts.machines).some((each) => isReachable(each) && each.etcd?.overloaded);
+  if (healthy === 0 && !hasLeader)
     broken.push([
       "etcd-quorum-lost",
       `quorum is lost: ${healthy} of ${voters} members are healthy, ${quorum} are needed`,

@@ -5,11 +5,10 @@
 #
 # The script is sent on the standard input of a shell. It writes no file, because it must work on a
 # full disk. It prints one line per fact: a keyword, then the values. The last line is "end".
-# Guarantees: all checks run in parallel, and a command that hangs is stopped after 2 s.
+# Guarantees: all checks run in parallel, and a command that hangs is stopped after 2 s. etcd and the API server
+# get 6 s, because a large database can make them slow.
 set -euo pipefail
 
-# Do not depend on the search path and the locale of the SSH session or of sudo.
-export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 PKI=/etc/kubernetes/pki
 MANIFESTS=/etc/kubernetes/manifests
 STATE=/var/lib/kubeadm-ha
@@ -25,6 +24,11 @@ flag_of() {
 # in_time COMMAND…: runs COMMAND for at most 2 s, and ignores its errors.
 in_time() {
   timeout -k 1 2 "$@" 2>/dev/null || true
+}
+
+# patient_curl OPTION…: ignores errors, and prints the --write-out text even after a timeout.
+patient_curl() {
+  timeout -k 1 7 curl -sS --noproxy '*' --max-time 6 "$@" 2>/dev/null || true
 }
 
 # Prints "unit NAME LOADED ACTIVE ENABLED OURS" for the services that a cluster machine may run, and for all kubeadm-ha*
@@ -61,7 +65,7 @@ collect_api_server() {
   sed -n 's|^ *image: *\(.*/\([a-z-]*\):[^ ]*\).*|image \2 \1|p' "$MANIFESTS"/*.yaml
   address=$(flag_of "$MANIFESTS/kube-apiserver.yaml" advertise-address)
   [[ $address != *:* ]] || address="[$address]"
-  in_time curl -sS --noproxy '*' --max-time 2 --cacert "$PKI/ca.crt" -w '\napiserver %{http_code} %{time_total}\n' \
+  patient_curl --cacert "$PKI/ca.crt" -w '\napiserver %{http_code} %{time_total}\n' \
     "https://$address:6443/readyz?verbose" | sed -n 's/^\[-\]\([^ ]*\).*/failed \1/p; /^apiserver /p'
 }
 
@@ -84,10 +88,11 @@ collect_etcd() {
     <(query_etcd members "$url/v3/cluster/member/list" -d '{}') <(query_etcd health "$url/health")
 }
 
-# query_etcd WORD URL CURL_OPTION…: requests URL from etcd and prints the response as "etcd-WORD JSON".
+# query_etcd WORD URL CURL_OPTION…: requests URL from etcd and prints "etcd-WORD JSON" and "etcd-time WORD SECONDS".
 query_etcd() {
-  in_time curl -sS --noproxy '*' --max-time 2 --cacert "$PKI/etcd/ca.crt" --cert "$PKI/etcd/healthcheck-client.crt" \
-    --key "$PKI/etcd/healthcheck-client.key" -w '\n' "${@:2}" | sed -n "s/^{/etcd-$1 {/p"
+  patient_curl --cacert "$PKI/etcd/ca.crt" --cert "$PKI/etcd/healthcheck-client.crt" \
+    --key "$PKI/etcd/healthcheck-client.key" -w "\netcd-time $1 %{time_total}\n" "${@:2}" |
+    sed -n "s/^{/etcd-$1 {/p; /^etcd-time /p"
 }
 
 # Prints "certificate FILE BASE64" for the first certificate in each file. Never prints a private key.
@@ -95,6 +100,8 @@ collect_certificates() {
   local file files=()
   for file in "$PKI"/*.crt "$PKI"/etcd/*.crt /etc/kubernetes/*.conf \
     /var/lib/kubelet/pki/kubelet-{client,server}-current.pem; do
+    # The serving certificate stays on the machine after kubeletServingCertificates is turned off.
+    [[ $file != */kubelet-server-* ]] || grep -qs '^serverTLSBootstrap: true' /var/lib/kubelet/config.yaml || continue
     [ ! -r "$file" ] || files+=("$file")
   done
   [ "${#files[@]}" = 0 ] || awk '
@@ -123,12 +130,11 @@ collect_load_balancer() {
 # Prints:
 #   disk PATH KIB-FREE   once per file system
 #   swap DEVICE          unless the kubelet is configured to allow swap
-#   interrupted          if a rollout has not finished
-#   stopped              if a restore has not finished
+#   operation NAME FIX   for each unfinished operation
 #   backup KEY=VALUE     the result of the last backup
 #   renewal-error TEXT   if the last certificate renewal failed
 collect_host() {
-  local path paths=(/)
+  local name path paths=(/)
   for path in "$(flag_of "$ETCD" data-dir)" /var/lib/containerd /var/lib/kubelet; do
     [ ! -d "$path" ] || paths+=("$path")
   done
@@ -136,14 +142,13 @@ collect_host() {
   if [ -f /var/lib/kubelet/config.yaml ] && ! grep -q '^failSwapOn: false' /var/lib/kubelet/config.yaml; then
     awk 'NR > 1 { print "swap", $1 }' /proc/swaps
   fi
-  [ -z "$(find "$STATE/backup" -type f -print -quit 2>/dev/null)" ] || echo interrupted
-  [ -z "$(ls "$STATE/stopped" 2>/dev/null)" ] || echo stopped
+  for name in $(operation_unfinished); do echo "operation $name $(operation_advice "$name")"; done
   [ ! -f "$STATE/last-backup" ] || sed 's/^/backup /' "$STATE/last-backup"
   [ ! -f "$STATE/renewal-error" ] || sed 's/^/renewal-error /' "$STATE/renewal-error"
 }
 
-# collect-facts.ts replaces this line with the library's text.
-load shell/host/baseline
+# cli/facts.ts replaces this line with the text of the libraries.
+load shell/host/baseline shell/host/operation
 
 main() {
   cat <(collect_host) <(collect_units) <(collect_api_server) <(collect_etcd) <(collect_certificates) \

@@ -1,8 +1,6 @@
 import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { sourceFile } from "../../components/remote/sources";
 import type { SshRoute } from "../../components/remote/ssh-files";
+import { factLines, standalone } from "../facts";
 import { driftIn } from "../repair/drift";
 import { isProxied, type OwnLogin, onMachine, withEach } from "../ssh";
 import type { BackupFacts, EtcdFacts, MachineFacts, Unreachable } from "./facts";
@@ -10,17 +8,11 @@ import type { BackupFacts, EtcdFacts, MachineFacts, Unreachable } from "./facts"
 /** The timeout for one machine, in seconds. The checks in collect-facts.sh have shorter timeouts. */
 const limit = 10;
 
-/** Returns collect-facts.sh with its only library inserted, so that no file has to be written on the machine. */
-export function factsScript(): string {
-  const library = readFileSync(sourceFile("shell/host/baseline.sh"), "utf8");
-  return readFileSync(join(__dirname, "collect-facts.sh"), "utf8").replace("load shell/host/baseline", () => library);
-}
-
 /** Inspects the machines in parallel, so that a slow machine does not delay the others. */
 export async function collectFacts(
   machines: { name: string; ssh: SshRoute | OwnLogin }[],
 ): Promise<Record<string, MachineFacts | Unreachable>> {
-  const text = factsScript();
+  const text = standalone("cli/status/collect-facts.sh");
   const found = await withEach(machines, async ({ name, ssh }): Promise<[string, MachineFacts | Unreachable]> => {
     const { stdout, stderr } = await onMachine(ssh, { text, limit });
     // Accept partial output, even if the script failed. Search for lines that collect-facts.sh prints, because a login
@@ -46,8 +38,8 @@ export function reasonOf(stderr: string, proxied: boolean): string {
 
 /** Parses the output of collect-facts.sh. */
 export function factsOf(text: string): MachineFacts {
-  const lines = text.split("\n").map((line) => line.split(" "));
-  const of = (word: string) => lines.filter(([first]) => first === word).map(([, ...values]) => values);
+  const of = factLines(text);
+  const etcdSeconds = Math.max(0, ...of("etcd-time").map(([, seconds]) => Number(seconds)));
   const json = (word: string) => parsed(of(word)[0]?.join(" "));
   const [apiServer] = of("apiserver");
   const [virtual] = of("virtual-address");
@@ -67,6 +59,7 @@ export function factsOf(text: string): MachineFacts {
     },
     loops: Object.fromEntries(of("loop").map(([name, status]) => [name, Number(status)])),
     etcd: etcdOf(json("etcd-status"), json("etcd-members"), json("etcd-health")),
+    etcdSeconds,
     certificates: of("certificate").flatMap(([file, base64]) => certificateOf(file, base64)),
     renewalError: of("renewal-error")[0]?.join(" "),
     drift: driftIn(text),
@@ -75,8 +68,7 @@ export function factsOf(text: string): MachineFacts {
     disks: of("disk").map(([path, free]) => ({ path, free: Number(free) * 1024 })),
     swap: of("swap").map(([device]) => device),
     backup: backupOf(of("backup").map((words) => words.join(" "))),
-    interrupted: of("interrupted").length > 0,
-    stopped: of("stopped").length > 0,
+    operations: of("operation").map(([name, ...fix]) => ({ name, fix: fix.join(" ") })),
     whole: of("end").length > 0,
   };
 }
@@ -114,6 +106,7 @@ function etcdOf(status: Json, list: Json, health: Json): EtcdFacts | undefined {
     errors: status.errors ?? [],
     // A member with a NOSPACE alarm reports itself as unhealthy, but it is still part of the quorum.
     healthy: health?.health === "true" || /^ALARM NOSPACE/.test(health?.reason),
+    overloaded: health === undefined && (status.leader ?? "0") !== "0",
     members: (list?.members ?? []).map(({ ID, name = "", peerURLs = [], isLearner = false }: Json) => ({
       id: ID,
       name,

@@ -1,5 +1,6 @@
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import type { Drift } from "../repair/drift";
+import type { Note } from "./finding";
 
 /** A machine that the cluster should have, without its SSH credentials. */
 export type Listed = Pick<ListedMachine, "name" | "role" | "address">;
@@ -64,6 +65,8 @@ export interface ApiFacts {
   nodes?: NodeFacts[];
   /** The number of ready CoreDNS pods. Undefined if CoreDNS was not found or is scaled to zero. */
   dns?: number;
+  /** The admission webhooks and APIServices that are down. */
+  extensions?: Note[];
   /** The validity period of the admin client certificate, in milliseconds since 1970. */
   begins?: number;
   expires?: number;
@@ -90,6 +93,8 @@ export interface MachineFacts {
   /** The HTTP status of `/healthz` for this machine's controller manager and scheduler. 0 means no response. */
   loops: Record<string, number>;
   etcd?: EtcdFacts;
+  /** The duration of the slowest request to the etcd member, whether it succeeded or not. */
+  etcdSeconds?: number;
   certificates: { file: string; expires: number; begins: number; pem?: string }[];
   /** The error of the last certificate renewal, if it failed. */
   renewalError?: string;
@@ -101,10 +106,8 @@ export interface MachineFacts {
   swap: string[];
   /** Undefined if no backup has run on the machine. */
   backup?: BackupFacts;
-  /** Whether a rollout on the machine is in progress or was interrupted. */
-  interrupted: boolean;
-  /** Whether an unfinished restore has stopped the control-plane pods. */
-  stopped: boolean;
+  /** The running or unfinished operations, each with the command that resumes it. */
+  operations: { name: string; fix: string }[];
   /** Whether collect-facts.sh ran to its end. If not, some facts may be missing. */
   whole: boolean;
 }
@@ -131,6 +134,8 @@ export interface EtcdFacts {
   errors: string[];
   /** Whether the member is part of a working quorum. */
   healthy: boolean;
+  /** Whether the member responds and has a leader, but its health check timed out. */
+  overloaded?: boolean;
   members: { id: string; name: string; peer: string; learner: boolean }[];
 }
 

@@ -40,6 +40,7 @@ export type FindingKind =
   | "etcd-nearly-full"
   | "etcd-member-down"
   | "etcd-member-unhealthy"
+  | "etcd-member-slow"
   | "etcd-member-foreign"
   | "etcd-member-unlisted"
   | "etcd-learner"
@@ -61,6 +62,7 @@ export type FindingKind =
   | "backup-failed"
   | "rollout-unfinished"
   | "restore-interrupted"
+  | "operation-unfinished"
   // Load balancers
   | "load-balancer-misconfigured"
   | "load-balancer-down"
@@ -77,3 +79,15 @@ export type FindingKind =
 
 /** A finding without its severity and location. */
 export type Found = [kind: FindingKind, found: string, fix: string, certificate?: Finding["certificate"]];
+
+/** An observation that does not change the cluster's state or the exit status. It is part of the JSON output. */
+export interface Note {
+  /** The name of the machine, or `API`. */
+  on: string;
+  /** Later versions may add values. */
+  kind: "webhook-down" | "api-service-down" | "not-checked" | "etcd-slow";
+  /** A description of the observation. */
+  found: string;
+  /** What to do about it. */
+  fix: string;
+}

@@ -1,9 +1,10 @@
 import { versionIn } from "../../components/util/versions";
 import { describeDrift } from "../repair/drift";
 import { certificateFindings } from "./certificates";
-import { reportingMember } from "./etcd";
+import { memberFindings } from "./etcd-member";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts, runsBalancer } from "./facts";
 import type { Found } from "./finding";
+import { isRestoring, operationFindings } from "./operations";
 
 /** The static pods whose image tag is the Kubernetes version. Other static pods have their own versions. */
 const versionedPods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -28,8 +29,8 @@ export function machineFindings(facts: Facts, listed: Listed, machine: MachineFa
   // After an incomplete inspection, an absent fact does not mean that a component is missing.
   const components: Found[] = machine.whole
     ? [
-        ...(listed.role === "control-plane" ? controlPlane(facts, listed, machine) : []),
-        ...(hasMember(facts, listed) ? member(facts, machine) : []),
+        ...(listed.role === "control-plane" && !isRestoring(machine) ? controlPlane(facts, listed, machine) : []),
+        ...(hasMember(facts, listed) ? memberFindings(facts, machine) : []),
       ]
     : [
         [
@@ -39,10 +40,12 @@ export function machineFindings(facts: Facts, listed: Listed, machine: MachineFa
         ],
       ];
   return [
-    ...units(facts, listed, machine),
+    // Never advise starting an etcd member that a restore has stopped.
+    ...(isRestoring(machine) ? [] : units(facts, listed, machine)),
     ...components,
     ...(runsBalancer(facts, listed) ? backends(facts, machine) : []),
     ...host(machine),
+    ...operationFindings(facts, machine),
     ...drift(machine),
     ...certificateFindings(facts, machine),
   ];
@@ -111,22 +114,9 @@ function units(facts: Facts, { role }: Listed, machine: MachineFacts): Found[] {
 }
 
 function controlPlane(facts: Facts, listed: Listed, machine: MachineFacts): Found[] {
-  const { apiServer, images, etcd, stopped, loops } = machine;
+  const { apiServer, images, etcd, loops } = machine;
   const { kubernetesVersion } = facts;
   const found: Found[] = [];
-  if (stopped)
-    return [
-      [
-        "restore-interrupted",
-        "an interrupted restore left the control-plane pods stopped",
-        // A restore starts the controller managers last. If they have a leader, the restore finished on the other
-        // nodes.
-        facts.api.leaders["controller-manager"] !== undefined
-          ? "replace this machine (see docs/nodes.md); the other nodes are running again, so a second restore " +
-            "would lose their recent writes"
-          : "run the same 'kubeadm-ha restore' command again, or run 'kubeadm-ha restore --undo'",
-      ],
-    ];
   if (images["kube-apiserver"] === undefined)
     return [
       [
@@ -174,38 +164,6 @@ function controlPlane(facts: Facts, listed: Listed, machine: MachineFacts): Foun
   return found;
 }
 
-function member(facts: Facts, { etcd }: MachineFacts): Found[] {
-  const reference = reportingMember(facts);
-  if (etcd === undefined)
-    return [
-      [
-        "etcd-member-down",
-        "the etcd member does not respond",
-        "check the etcd log on the machine; etcd needs a fast disk with free space",
-      ],
-    ];
-  if (!reference?.members.some(({ id }) => id === etcd.id))
-    return [
-      [
-        "etcd-member-foreign",
-        "the etcd member does not belong to the same etcd cluster as the other members",
-        "replace the machine; see docs/nodes.md",
-      ],
-    ];
-  // If no member is healthy, the lost quorum is reported once for etcd, not for each member.
-  if (!etcd.healthy && etcd.leader === "0" && reference.healthy)
-    return [
-      [
-        "etcd-member-unhealthy",
-        "the etcd member is disconnected from the other members",
-        "check that the etcd members can reach each other on port 2380",
-      ],
-    ];
-  if (!etcd.healthy && etcd.leader !== "0")
-    return [["etcd-member-unhealthy", "the etcd member is not healthy", "check the etcd log on the machine"]];
-  return [];
-}
-
 /** Checks that a load balancer has exactly the control-plane nodes as backends, and marks the ready nodes as up. */
 function backends({ listed, machines }: Facts, { backends }: MachineFacts): Found[] {
   const controlPlanes = listed.filter(({ role }) => role === "control-plane").map(({ name }) => name);
@@ -233,12 +191,12 @@ function backends({ listed, machines }: Facts, { backends }: MachineFacts): Foun
   return found;
 }
 
-/** An unfinished rollout or restore changes the same files, and is reported separately. */
-function drift({ drift = [], interrupted, stopped }: MachineFacts): Found[] {
-  return interrupted || stopped ? [] : drift.map((each) => ["drift", describeDrift(each), repair]);
+/** An unfinished operation changes the same files, and is reported separately. */
+function drift({ drift = [], operations }: MachineFacts): Found[] {
+  return operations.length > 0 ? [] : drift.map((each) => ["drift", describeDrift(each), repair]);
 }
 
-function host({ disks, swap, interrupted, backup }: MachineFacts): Found[] {
+function host({ disks, swap, backup }: MachineFacts): Found[] {
   const found: Found[] = [];
   if (backup?.error)
     found.push([
@@ -257,12 +215,6 @@ function host({ disks, swap, interrupted, backup }: MachineFacts): Found[] {
       "swap-on",
       `swap is enabled: ${swap.join(", ")}`,
       "run 'swapoff -a' on the machine and remove swap from /etc/fstab; the kubelet does not start with swap enabled",
-    ]);
-  if (interrupted)
-    found.push([
-      "rollout-unfinished",
-      "a rollout is in progress or was interrupted",
-      "if no update is running, run 'pulumi up' to resume the rollout",
     ]);
   return found;
 }

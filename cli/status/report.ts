@@ -1,8 +1,9 @@
 import { daysUntil } from "./certificates";
 import { findProblems } from "./checks";
 import { type EtcdReport, etcdReport } from "./etcd";
+import { slowMembers } from "./etcd-member";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts } from "./facts";
-import type { Finding } from "./finding";
+import type { Finding, Note } from "./finding";
 import { virtualAddress } from "./virtual-address";
 
 /**
@@ -21,6 +22,8 @@ export interface Report {
   state: State;
   /** All findings, ungrouped, the most severe first. */
   findings: Finding[];
+  /** Observations that do not change `state`, such as an admission webhook that is down. */
+  notes: Note[];
   endpoint: {
     url: string;
     ready: boolean;
@@ -58,7 +61,7 @@ export interface MachineReport {
   /** The version of the kubelet. */
   kubernetesVersion?: string;
   apiServer?: "ready" | "not ready" | "no answer";
-  etcd?: "leader" | "follower" | "learner" | "not healthy" | "no answer";
+  etcd?: "leader" | "follower" | "learner" | "slow" | "not healthy" | "no answer";
   /** For a load balancer: the number of API servers that it marks as up, and the number of its backends. */
   backends?: { up: number; all: number };
 }
@@ -76,6 +79,7 @@ export function report(facts: Facts): Report {
     time: new Date(now).toISOString(),
     state: worst ?? "whole",
     findings,
+    notes: [...(api.extensions ?? []), ...slowMembers(facts)],
     endpoint: {
       url: api.endpoint,
       ready: api.failure === undefined,
@@ -160,6 +164,7 @@ function stateOf(apiServer: MachineFacts["apiServer"]): MachineReport["apiServer
 function memberStateOf(etcd: MachineFacts["etcd"]): MachineReport["etcd"] {
   if (etcd === undefined) return "no answer";
   if (etcd.members.find(({ id }) => id === etcd.id)?.learner) return "learner";
+  if (etcd.overloaded) return "slow";
   if (!etcd.healthy) return "not healthy";
   return etcd.leader === etcd.id ? "leader" : "follower";
 }

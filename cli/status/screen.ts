@@ -35,6 +35,7 @@ export function screen(report: Report, paint: Paint): string {
   return [
     paint(styleOf[state], `${cluster} ${headline[state]}.`) + paint("bold", verdict(report, problems.length)),
     ...problems.flatMap((problem) => ["", ...problemLines(problem, paint)]),
+    ...report.notes.flatMap(({ on, found, fix }) => ["", `note: ${on}: ${found}`, `  to do: ${fix}`]),
     "",
     ...columns(summary(report), (cell, i) => (i === 0 ? paint("dim", cell) : cell)),
     "",

@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import type { ListedCluster } from "../../components/remote/inventory";
 import type { SshRoute } from "../../components/remote/ssh-files";
-import type { Command } from "../command";
+import { type Command, isJson } from "../command";
 import { type Client, clientOf, clientOfFile } from "../kubeconfig";
 import { printable } from "../printable";
 import type { OwnLogin } from "../ssh";
@@ -49,11 +49,10 @@ export const status: Command = {
   usage,
   async run(args) {
     const { values: flags } = parseArgs({ args, options });
-    const { output } = flags;
-    if (output !== "text" && output !== "json") throw new Error(`--output is "${output}"; expected: text or json`);
+    const json = isJson(flags.output);
     const found = report(await (flags.kubeconfig === undefined ? ofStack(flags) : ofKubeconfig(flags)));
     const paint = process.stdout.isTTY && !process.env.NO_COLOR ? colours : plain;
-    process.stdout.write(output === "json" ? `${JSON.stringify(found, null, 2)}\n` : screen(printable(found), paint));
+    process.stdout.write(json ? `${JSON.stringify(found, null, 2)}\n` : screen(printable(found), paint));
     return { whole: 0, degraded: 1, broken: 2, unknown: 2 }[found.state];
   },
 };

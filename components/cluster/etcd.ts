@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { EtcdCluster, type EtcdClusterArgs, etcdFiles } from "../etcd/etcd";
+import { EtcdCluster, type EtcdClusterArgs, etcdFiles, sharedEtcdFiles } from "../etcd/etcd";
 import { EtcdMembers } from "../etcd/prune";
 import type { InstallOptions } from "../host/options";
 import { etcdSoftwareFiles } from "../host/software";
@@ -12,6 +12,7 @@ import type { Authority } from "../pki/authority";
 import { EtcdCertificates } from "../pki/etcd";
 import { changeToken } from "../remote/change-token";
 import type { Removal } from "../remote/run-on-delete";
+import type { InputName } from "../remote/step-kinds";
 import type { RolloutRole } from "../rollout/rollout";
 import { prepareEtcd } from "./hosts";
 
@@ -36,7 +37,7 @@ export interface EtcdOnMachines {
   /** Removes etcd members that are not in the list of machines. */
   members: EtcdMembers;
   /** The desired configuration of each etcd member. The `Rollout` component applies it to the running members. */
-  rollout: RolloutRole;
+  rollout: RolloutRole<InputName<"updateEtcd">>;
 }
 
 /** Prepares the machines and creates an etcd cluster on them. */
@@ -70,10 +71,13 @@ export function etcdOnMachines(
     { machines, dataDir: options?.dataDir, listed },
     { ...parent, dependsOn: cluster },
   );
-  const filesOf = (index?: number) =>
-    pulumi
-      .all([etcdFiles(clusterArgs, index), args.backup])
-      .apply(([files, backup]) => ({ ...files, ...etcdSoftwareFiles(install), ...backup }));
-  const rollout = { machines: machines.map((machine, i) => ({ machine, files: filesOf(i) })), shared: filesOf() };
+  const more = pulumi.output(args.backup).apply((backup) => ({ ...etcdSoftwareFiles(install), ...backup }));
+  const rollout = {
+    machines: machines.map((machine, i) => ({
+      machine,
+      files: pulumi.all([etcdFiles(clusterArgs, i), more]).apply(([files, more]) => ({ ...files, ...more })),
+    })),
+    shared: pulumi.all([sharedEtcdFiles(clusterArgs), more]).apply(([files, more]) => ({ ...files, ...more })),
+  };
   return { cluster, certificates, members, rollout };
 }

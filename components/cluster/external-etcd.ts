@@ -145,7 +145,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     guard.recordAfter(cluster.joined);
     new Rollout(
       `${name}-rollout`,
-      { etcd: rollout, pki: {}, encryptionKeys: [], namespaces: [] },
+      { etcd: rollout, etcdQuota: args.etcd?.quotaBackendBytes, pki: {}, encryptionKeys: [], namespaces: [] },
       { ...parent, dependsOn: [cluster, members] },
     );
 

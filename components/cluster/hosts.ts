@@ -7,6 +7,7 @@ import { softwareFiles } from "../host/software-files";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import { type Release, sandboxImage } from "../kubeadm/versions/supported";
 import type { MachineArgs } from "../machines/machine";
+import type { InputFiles } from "../remote/step-kinds";
 import { etcdRequirements } from "./requirements";
 
 export interface PrepareArgs {
@@ -23,7 +24,7 @@ export interface PrepareArgs {
 type Role = "controlPlane" | "worker";
 
 /** The files that are sent to a machine with a script, as a map from file path to content. */
-type Files = pulumi.Input<{ [path: string]: string }>;
+type Files = pulumi.Input<InputFiles<"installNode">>;
 
 /** Renders the files that the software installation script reads: one set for control-plane nodes, one for workers. */
 export function nodeSoftware({ release, install, imageRepository }: PrepareArgs): Record<Role, Files> {

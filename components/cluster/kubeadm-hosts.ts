@@ -12,6 +12,7 @@ import { agentProblems } from "../remote/agent";
 import { lifecycleOptions } from "../remote/lifecycle";
 import { childOptions } from "../remote/run-on";
 import { hideConfigSecrets } from "../remote/secrets";
+import type { InputFiles } from "../remote/step-kinds";
 import { userError } from "../util/errors";
 import { type Problem, problemText } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
@@ -92,8 +93,8 @@ export class KubeadmHosts extends pulumi.ComponentResource {
     for (const { path, message } of versionWarnings(args, argumentPaths)) pulumi.log.warn(`${path}: ${message}`, this);
     const prepared = { kubernetesVersion, release, install, imageRepository };
     const software = nodeSoftware(prepared);
-    const skipJoined = (files: Record<string, string>) => ({ ...files, "leave-nodes": "" });
-    const prepare = (machines: MachineArgs[], files: pulumi.Input<{ [path: string]: string }>) =>
+    const skipJoined = (files: InputFiles<"installNode">) => ({ ...files, "leave-nodes": "" });
+    const prepare = (machines: MachineArgs[], files: pulumi.Input<InputFiles<"installNode">>) =>
       prepareNodes(name, machines, pulumi.output(files).apply(skipJoined), prepared, childOptions(this, opts));
     const hosts = [...prepare(controlPlanes, software.controlPlane), ...prepare(workers, software.worker)];
     this.ready = pulumi

@@ -14,10 +14,10 @@ import { scriptFiles, serviceScripts, updateScripts } from "../remote/installed-
 import { childOptions, runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import type { BundledStep } from "../remote/ssh-bundle";
-import type { StepKind } from "../remote/step-kinds";
+import { dataDeadline, type Files, type InputFiles } from "../remote/step-kinds";
 import { withOldType } from "../util/aliases";
 import { chainFile } from "../util/certificates";
-import { prefixPaths } from "../util/shell-words";
+import { pkiFiles, prefixPaths } from "../util/shell-words";
 import { resolvedOptions } from "./resolve-options";
 
 /** The settings that all control-plane nodes share. */
@@ -35,7 +35,7 @@ export interface ControlPlaneArgs {
   /** The tag of the etcd image. Only stacked etcd uses it. */
   etcdTag: string;
   /** The input files for the software installation, from `softwareFiles`. */
-  software: pulumi.Input<{ [path: string]: string }>;
+  software: pulumi.Input<InputFiles<"installNode">>;
   /** The input files for backups of the node's etcd member, from `renderBackupFiles`. Absent if it takes no backups. */
   backup?: pulumi.Input<{ [path: string]: string }>;
   /** Whether a load balancer on each node also listens on the API server's port. */
@@ -91,7 +91,7 @@ export class Init extends pulumi.ComponentResource {
         args: [machine.name, args.namespaces.join(",")],
         input: pulumi
           .all([controlPlaneFiles(args, machine), args.pki, peers])
-          .apply(([files, pki, peers]) => ({ ...files, ...prefixPaths("pki", pki), peers: `${peers.join("\n")}\n` })),
+          .apply(([files, pki, peers]) => ({ ...files, ...pkiFiles(pki), peers: `${peers.join("\n")}\n` })),
         deadline: 1200,
         // Only a new `generation` reruns `kubeadm init`. A different first machine or a configuration change does not.
         replaceOn: [generation],
@@ -157,11 +157,11 @@ export class ControlPlane extends pulumi.ComponentResource {
           .all([controlPlaneFiles(args, machine), args.pki, nodeOf(machine)])
           .apply(([files, pki, node]) => ({
             ...files,
-            ...prefixPaths("pki", pki),
+            ...pkiFiles(pki),
             "join.yaml": joinConfiguration(node, args.sharesPort ? withoutPortCheck(options) : options),
           })),
         untracked: scriptFiles(serviceScripts),
-        deadline: 1200,
+        deadline: dataDeadline,
         // Only a different machine reruns the join. The `Rollout` component applies changes to a running node.
         replaceOn: [instanceOf(machine)],
       },
@@ -179,12 +179,12 @@ export function removalStep({
   pki,
   options,
   etcdEndpoints,
-}: Pick<ControlPlaneArgs, "pki" | "options" | "etcdEndpoints">): BundledStep & { kind: StepKind } {
+}: Pick<ControlPlaneArgs, "pki" | "options" | "etcdEndpoints">): BundledStep<"removeControlPlane"> {
   return {
     kind: "removeControlPlane",
     args: removalArgs,
     input: pulumi.output(pki).apply(
-      (files): Record<string, string> => ({
+      (files): InputFiles<"removeControlPlane"> => ({
         "pki/ca.crt": files["ca.crt"],
         ...(etcdEndpoints ? {} : { "etcd-data-dir": `${options.etcd?.dataDir ?? defaultDataDir}\n` }),
       }),
@@ -194,26 +194,32 @@ export function removalStep({
   };
 }
 
-/**
- * Returns the input files for the scripts on a control-plane node. If `machine` is omitted, returns only the content
- * that is the same for all control-plane nodes.
- */
+type SettingsFile = "kubeadm.yaml" | "software/way";
+
+/** The input files for the scripts on a control-plane node. */
 export function controlPlaneFiles(
   args: ControlPlaneArgs,
-  machine?: MachineArgs,
-): pulumi.Output<Record<string, string>> {
+  machine: MachineArgs,
+): pulumi.Output<Files<SettingsFile | "address">> {
+  return pulumi
+    .all([nodeOf(machine), settingsFiles(args, machine)])
+    .apply(([node, files]): Files<SettingsFile | "address"> => ({ address: `${node.address}\n`, ...files }));
+}
+
+/** If `machine` is omitted, returns only the content that is the same for all control-plane nodes. */
+export function settingsFiles(args: ControlPlaneArgs, machine?: MachineArgs): pulumi.Output<Files<SettingsFile>> {
   const api = pulumi.all([args.endpoint, pulumi.all(args.alsoAt ?? [])]);
   const later = [args.pki, args.encryptionKeys, args.etcdEndpoints, args.software, args.backup] as const;
   return pulumi
     .all([machine && nodeOf(machine), resolvedOptions(args.options), api, ...later])
-    .apply(([node, resolved, [endpoint, alsoAt], pki, keys, etcd, software, backup]): Record<string, string> => {
+    .apply(([node, resolved, [endpoint, alsoAt], pki, keys, etcd, software, backup]): Files<SettingsFile> => {
       const given = { ...args.options, ...resolved };
       const options = args.sharesPort ? withSharedPort(given) : given;
       const rootCa = chainFile in pki ? chainFile : undefined;
       const context = { etcd, etcdTag: args.etcdTag, rootCa, alsoAt };
       return {
         ...(node
-          ? { address: `${node.address}\n`, "kubeadm.yaml": initConfiguration(node, endpoint, options, context) }
+          ? { "kubeadm.yaml": initConfiguration(node, endpoint, options, context) }
           : { "kubeadm.yaml": documents(...sharedConfiguration(endpoint, options, context)) }),
         ...(etcd
           ? { "etcd-endpoints": `${etcd.join(",")}\n` }

@@ -6,8 +6,9 @@ import { updateScripts } from "../remote/installed-scripts";
 import { runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import { hideConfigSecrets, resolveOptions } from "../remote/secrets";
+import { dataDeadline, type Files, type InputFiles } from "../remote/step-kinds";
 import { withOldType } from "../util/aliases";
-import { prefixPaths } from "../util/shell-words";
+import { pkiFiles } from "../util/shell-words";
 import { clientUrl, etcdUnit } from "./unit";
 
 export interface EtcdClusterArgs {
@@ -98,7 +99,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
           machine,
           args: [machine.name],
           input: joinFiles(args, files[i]),
-          deadline: 900,
+          deadline: dataDeadline,
           // Only a different machine reruns the join. The `Rollout` component applies configuration changes.
           replaceOn: [instanceOf(machine)],
         },
@@ -111,35 +112,38 @@ export class EtcdCluster extends pulumi.ComponentResource {
   }
 }
 
-/**
- * Returns the input files for the scripts on the etcd member at `index`. If `index` is omitted, returns only the
- * content that is the same for all members.
- */
-export function etcdFiles(args: EtcdClusterArgs, index?: number): pulumi.Output<Record<string, string>> {
-  const member =
-    index === undefined
-      ? undefined
-      : {
-          name: args.machines[index].name,
-          address: clusterAddress(args.machines[index]),
-          pki: args.certificates[index],
-        };
-  return pulumi.all([member, resolveOptions(args.options)]).apply(
-    ([member, options]): Record<string, string> => ({
-      ...(member && { members: `${member.name} ${member.address}\n` }),
+type MemberFiles = InputFiles<"joinEtcd">;
+
+/** The input files for the scripts on the etcd member at `index`. */
+export function etcdFiles(args: EtcdClusterArgs, index: number): pulumi.Output<MemberFiles> {
+  const { name } = args.machines[index];
+  const later = [clusterAddress(args.machines[index]), args.certificates[index], resolveOptions(args.options)] as const;
+  return pulumi.all([...later]).apply(
+    ([address, pki, options]): MemberFiles => ({
+      members: `${name} ${address}\n`,
       "data-dir": `${options?.dataDir ?? defaultDataDir}\n`,
-      "etcd.service": etcdUnit(member, options, args.flags),
-      ...prefixPaths("pki", member?.pki ?? {}),
+      "etcd.service": etcdUnit({ name, address }, options, args.flags),
+      ...pkiFiles(pki),
+    }),
+  );
+}
+
+/** The content of the input files that is the same for all members. */
+export function sharedEtcdFiles(args: EtcdClusterArgs): pulumi.Output<Files> {
+  return resolveOptions(args.options).apply(
+    (options): Files => ({
+      "data-dir": `${options?.dataDir ?? defaultDataDir}\n`,
+      "etcd.service": etcdUnit(undefined, options, args.flags),
     }),
   );
 }
 
 /** Selects the input files for leave.sh, which identify the etcd member and its cluster. */
-function leaveFiles(files: Record<string, string>): Record<string, string> {
-  return Object.fromEntries(["members", "data-dir", "pki/ca.crt"].map((path) => [path, files[path]]));
+function leaveFiles(files: MemberFiles): InputFiles<"removeEtcd"> {
+  return { members: files.members, "data-dir": files["data-dir"], "pki/ca.crt": files["pki/ca.crt"] };
 }
 
 /** The input files for init.sh and join.sh: the etcd member's own files, and the list of all members. */
-function joinFiles({ machines }: EtcdClusterArgs, files: pulumi.Output<Record<string, string>>) {
+function joinFiles({ machines }: EtcdClusterArgs, files: pulumi.Output<MemberFiles>) {
   return pulumi.all([files, addressLines(machines)]).apply(([files, members]) => ({ ...files, members }));
 }

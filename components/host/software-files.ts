@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { InputFiles } from "../remote/step-kinds";
 import { proxyFiles, proxyUnit } from "../util/proxy";
 import { prefixPaths, quote } from "../util/shell-words";
 import { containerd1Config, containerdConfig } from "./containerd";
@@ -20,13 +21,13 @@ export interface SoftwareValues {
 }
 
 /** The input files of shell/software/install.sh, by path. */
-export function softwareFiles(values: SoftwareValues): Record<string, string> {
+export function softwareFiles(values: SoftwareValues): InputFiles<"installNode"> {
   const { install } = values;
   const { mode, proxy } = install;
   return {
     ...proxyFiles(proxy),
+    "software/way": `${mode}\n`,
     ...prefixPaths("software", {
-      way: `${mode}\n`,
       ...(proxy ? { "proxy.conf": proxyUnit(proxy) } : {}),
       ...prefixPaths("certs.d", registryFiles(install)),
       ...(mode === InstallMode.Bundle ? bundleFiles(values) : {}),

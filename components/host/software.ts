@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machines/machine";
 import { childOptions, runOn } from "../remote/run-on";
 import { hideConfigSecrets } from "../remote/secrets";
+import type { InputFiles } from "../remote/step-kinds";
 import { proxyFiles } from "../util/proxy";
 import { InstallMode, type InstallOptions } from "./options";
 import { withoutPasswords } from "./registries";
@@ -12,7 +13,7 @@ export interface SoftwareArgs {
   kubernetesVersion: string;
   install: InstallOptions;
   /** The input files of the install script, as returned by `softwareFiles`. */
-  files: pulumi.Input<{ [path: string]: string }>;
+  files: pulumi.Input<InputFiles<"installNode">>;
 }
 
 /**
@@ -78,7 +79,7 @@ function installArgs({ mode, source = "", sha256 = "" }: InstallOptions): string
 }
 
 /** The input files from which the rollout installs etcd on a member of an external etcd, by path. */
-export function etcdSoftwareFiles(install: InstallOptions): Record<string, string> {
+export function etcdSoftwareFiles(install: InstallOptions): InputFiles<"saveEtcd"> {
   return { ...proxyFiles(install.proxy), "etcd-software": `${etcdInstallArgs(install).join("\n")}\n` };
 }
 

@@ -53,7 +53,7 @@ class LoadBalancer extends pulumi.ComponentResource {
     const backends = clusterAddresses(args.controlPlanes);
     const address = virtualAddress === undefined ? [] : [virtualAddress];
     const owner = pulumi.all([machine.name, instanceOf(machine), virtualAddress ?? "", urnOf(this)]);
-    const checks = ["load-balancer/check.sh", ...(args.colocated ? ["load-balancer/check-node.sh"] : [])];
+    const checks = checkScripts(args.colocated);
     const configure = runOn(
       "configureBalancer",
       name,
@@ -82,6 +82,11 @@ class LoadBalancer extends pulumi.ComponentResource {
       this.leave = decommission(name, owned, { parent: this, dependsOn: configure });
     this.registerOutputs();
   }
+}
+
+/** keepalived's health checks. The other scripts recognize a control-plane node by check-node.sh. */
+export function checkScripts(colocated = false): string[] {
+  return ["load-balancer/check.sh", ...(colocated ? ["load-balancer/check-node.sh"] : [])];
 }
 
 export interface Balancers {

@@ -7,7 +7,7 @@ import { localStep } from "../remote/local-step";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { type BundledStep, sshBundle } from "../remote/ssh-bundle";
-import { stepName } from "../remote/step-kinds";
+import { type Files, stepName } from "../remote/step-kinds";
 import { fingerprint } from "../util/fingerprint";
 import { prefixPaths } from "../util/shell-words";
 import { controlPlaneTaint, nodeManifest } from "./node";
@@ -20,7 +20,7 @@ export interface MembershipArgs {
   schedulable: boolean;
   stackedEtcd: boolean;
   /** The script that removes a control-plane node from the cluster, with its arguments and input files. */
-  leave: BundledStep;
+  leave: BundledStep<"removeControlPlane">;
   /**
    * Changes each time the ConfigMap that lists the configured nodes is written. The Nodes are then reconciled again,
    * because an interrupted update may have joined a node that is in neither the Pulumi state nor the configuration.
@@ -111,7 +111,7 @@ function nodeFiles(controlPlanes: MachineArgs[], pools: WorkerPool[], schedulabl
   const nodes = (machines: MachineArgs[]) => pulumi.all(machines.map(nodeOf));
   return pulumi
     .all([nodes(controlPlanes), pulumi.all(pools.map((pool) => nodes(pool.machines)))])
-    .apply(([controlPlaneNodes, workers]): Record<string, string> => {
+    .apply(([controlPlaneNodes, workers]): Files<"provider-ids"> => {
       const taints = schedulable ? [] : [controlPlaneTaint];
       const manifests = workers.flatMap((list, i) => {
         const { name: pool, labels, taints = [] } = pools[i];

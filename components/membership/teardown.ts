@@ -34,7 +34,9 @@ export function teardown(
   const name = stepName(kind, cluster);
   const keys = machines.flatMap((machine) => listingKeys(listingRoles[kind], machine));
   const listed = listing(name, opts.parent, keys);
-  const input = caCertificate === undefined ? undefined : { "pki/ca.crt": caCertificate };
+  const input: Record<string, pulumi.Input<string>> = caCertificate === undefined
+    ? {}
+    : { "pki/ca.crt": caCertificate };
   const files = sshBundle(machines, { dissolve: { kind: "markTeardown", args: () => [], input, deadline: 30 } });
   const resource = localStep(
     name,

@@ -5,21 +5,18 @@ import { sshPort } from "../util/ports";
 import type { SshLogin, SshRoute } from "./ssh-files";
 
 /** The SSH login of a machine and of its bastion, with defaults applied. */
-export const loginOf = memoize(
-  ({ address, ssh }: MachineArgs): pulumi.Output<SshRoute> =>
-    pulumi.output({ login: login(address, ssh), proxy: ssh.proxy && login(ssh.proxy.host, ssh.proxy) }),
-);
+export const loginOf = memoize((machine: MachineArgs): pulumi.Output<SshRoute> => pulumi.output(routeOf(machine)));
+
+type Login = { [Key in keyof SshLogin]: pulumi.Input<Exclude<SshLogin[Key], undefined>> };
+
+/** Like `loginOf`, but plain values stay plain. */
+export function routeOf({ address, ssh }: MachineArgs): { login: Login; proxy?: Login } {
+  return { login: login(address, ssh), proxy: ssh.proxy && login(ssh.proxy.host, ssh.proxy) };
+}
 
 function login(
   host: pulumi.Input<string>,
   { user, port, privateKey, privateKeyPassphrase, hostKey }: SshArgs | SshProxyArgs,
-): pulumi.Output<SshLogin> {
-  return pulumi.output({
-    host,
-    user: user ?? "root",
-    port: port ?? sshPort,
-    privateKey,
-    privateKeyPassphrase,
-    hostKey,
-  });
+): Login {
+  return { host, user: user ?? "root", port: port ?? sshPort, privateKey, privateKeyPassphrase, hostKey };
 }

@@ -157,6 +157,10 @@ function backstop(deadline: number): string {
  * hash of its source files, so that a Pulumi diff shows them.
  */
 export function commandLine(user: string, deadline: number, [script, ...args]: string[], sources: string): string {
-  const sudo = user === "root" ? "" : "sudo -n ";
-  return `${sudo}${backstop(deadline)} bash -s -- ${args.map(quote).join(" ")} # ${script} ${sources}`;
+  return `${asRoot(user)}${backstop(deadline)} bash -s -- ${args.map(quote).join(" ")} # ${script} ${sources}`;
+}
+
+/** The prefix that runs a command as root. */
+export function asRoot(user: string): string {
+  return user === "root" ? "" : "sudo -n ";
 }

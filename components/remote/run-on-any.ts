@@ -3,11 +3,12 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machines/machine";
 import { localStep } from "./local-step";
 import { forwardWarnings } from "./reports";
+import type { StepInput } from "./run-on";
 import { sshBundle } from "./ssh-bundle";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
 
 /** The settings of a script that acts on the whole cluster, and that any available control-plane node can run. */
-export interface RunOnAnyArgs {
+export interface RunOnAnyArgs<Kind extends StepKind> {
   /** The machines, in the order in which they are tried. */
   machines: MachineArgs[];
   /** If a component has several steps of this kind, the name that distinguishes this step. */
@@ -15,7 +16,7 @@ export interface RunOnAnyArgs {
   /** The script's arguments. Keep them short and free of secrets, because previews and error messages show them. */
   args: string[];
   /** The script's input files, by name. Only root can read them. This is the only place for secrets. */
-  input: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  input: StepInput<Kind>;
   /** The time limit for the script on one machine, in seconds. */
   deadline: number;
   /** The script runs again only if one of these values changes. A change of `machines` does not rerun it. */
@@ -28,10 +29,10 @@ export interface RunOnAnyArgs {
  * Runs a script on the first machine that can run it. If a machine is unreachable or the script exits with status 75,
  * the next machine is tried. This uses the local ssh(1), because a `remote.Command` connects to only one fixed machine.
  */
-export function runOnAny(
-  kind: StepKind,
+export function runOnAny<Kind extends StepKind>(
+  kind: Kind,
   component: string,
-  args: RunOnAnyArgs,
+  args: RunOnAnyArgs<NoInfer<Kind>>,
   opts: pulumi.CustomResourceOptions,
 ): local.Command {
   const { deadline, machines, replaceOn, reads } = args;

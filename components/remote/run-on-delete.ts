@@ -6,17 +6,18 @@ import { listing, listingKeys, listWithoutCommand } from "./listed";
 import { localStep } from "./local-step";
 import { loginOf } from "./login";
 import { commandLine, renderStep } from "./render";
+import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
 import { refusal, refuseInPreview, type UnguardedCommand, unguardedCommands, updateOnly } from "./unguarded";
 
 /** The settings of a script that runs on a machine when the machine is removed from the stack. */
-export interface RunOnDeleteArgs {
+export interface RunOnDeleteArgs<Kind extends StepKind> {
   machine: MachineArgs;
   args: string[];
   /** The script's input files, by name. The file `instance-id` is added automatically. */
-  input?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  input: StepInput<Kind>;
   /** The time limit for the script, in seconds. */
   deadline: number;
   /** If true, the update fails if the script fails on a reachable machine. The next update runs the script again. */
@@ -61,11 +62,16 @@ export class Removals {
    * The `delete` of a `remote.Command` would fail on an unreachable machine, and block every later update. The local
    * ssh(1) therefore runs the script, and an unreachable machine only causes a message.
    */
-  runOnDelete(kind: StepKind, component: string, args: RunOnDeleteArgs, opts: pulumi.CustomResourceOptions): Removal {
+  runOnDelete<Kind extends StepKind>(
+    kind: Kind,
+    component: string,
+    args: RunOnDeleteArgs<NoInfer<Kind>>,
+    opts: pulumi.CustomResourceOptions,
+  ): Removal {
     const { machine, deadline, insists = false } = args;
     const name = stepName(kind, component, machine.name);
     const listed = listing(name, opts.parent, keysOf(kind, machine));
-    const { command, files } = remoteStep(kind, args);
+    const { command, files } = remoteStep(kind, args, args.input);
     const removal = this.storedCommand(kind, machine).then(async (stored) => {
       const resource = localStep(
         name,
@@ -131,14 +137,18 @@ function keysOf(kind: StepKind, machine: MachineArgs): pulumi.Output<string>[] {
 }
 
 /** Returns the command line to run on the machine, and the local files that ssh(1) needs: its config and stdin. */
-function remoteStep(kind: StepKind, { machine, deadline, ...args }: RunOnDeleteArgs) {
+function remoteStep(
+  kind: StepKind,
+  { machine, deadline, ...args }: Omit<RunOnDeleteArgs<StepKind>, "input">,
+  own: StepInput<never>,
+) {
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);
   const command = pulumi
     .output(machine.ssh.user ?? "root")
     .apply((user) => commandLine(user, deadline, [script, ...args.args], sourcesFingerprint(sources)));
   const files = pulumi
-    .all([loginOf(machine), instanceOf(machine), args.input ?? {}])
+    .all([loginOf(machine), instanceOf(machine), own])
     .apply(([{ login, proxy }, instanceId, files]) => {
       const input = { ...files, "instance-id": `${instanceId}\n` };
       const step = renderStep({ script, sources, input, deadline, remote: { id, instanceId } });

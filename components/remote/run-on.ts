@@ -9,10 +9,13 @@ import { commandLine, renderStep } from "./render";
 import { forwardWarnings } from "./reports";
 import { warnOfRsaHostKeys } from "./rsa-host-key";
 import { shellSources, sourcesFingerprint } from "./sources";
-import { type StepKind, stepKinds, stepName } from "./step-kinds";
+import { type InputFiles, type ScriptKind, type StepKind, stepKinds, stepName } from "./step-kinds";
+
+/** The input files of a kind of script, which may be Outputs. */
+export type StepInput<Kind extends ScriptKind> = pulumi.Input<InputFiles<Kind, pulumi.Input<string>>>;
 
 /** The settings of a script that runs on one machine, over one SSH connection. */
-export interface RunOnArgs {
+export interface RunOnArgs<Kind extends StepKind> {
   machine: MachineArgs;
   /** The script's arguments. Keep them short and free of secrets, because previews and error messages show them. */
   args: string[];
@@ -20,7 +23,7 @@ export interface RunOnArgs {
    * The script's input files, by name. Only root can read them. This is the only place for secrets. The files `name`
    * and `instance-id` are added automatically.
    */
-  input: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  input: StepInput<Kind>;
   /** More input files, for checks that matter only on a new machine. Changing them does not rerun the script. */
   untracked?: pulumi.Input<Record<string, string>>;
   /** The time limit for the script, in seconds. */
@@ -46,12 +49,18 @@ export interface RunOnArgs {
  * Previews and errors show the command line, so it is short and has no secrets. The script and its input are sent on
  * standard input. Environment variables cannot be used, because sshd rejects them by default.
  */
-export function runOn(kind: StepKind, component: string, args: RunOnArgs, opts: pulumi.CustomResourceOptions): Step {
+export function runOn<Kind extends StepKind>(
+  kind: Kind,
+  component: string,
+  args: RunOnArgs<NoInfer<Kind>>,
+  opts: pulumi.CustomResourceOptions,
+): Step {
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);
   const { user = "root" } = args.machine.ssh;
   const line = (user: string): string =>
     commandLine(user, args.deadline, [script, ...args.args], sourcesFingerprint(sources));
+  const tracked: StepInput<never> = args.input;
   const instanceId = instanceOf(args.machine);
   const command = new remote.Command(
     stepName(kind, component, args.machine.name),
@@ -59,16 +68,14 @@ export function runOn(kind: StepKind, component: string, args: RunOnArgs, opts: 
       connection: connectionOf(args.machine),
       create: typeof user === "string" ? line(user) : pulumi.output(user).apply(line),
       // Calling `secret` before `apply`, instead of after it, saves one Output per Command in a large stack.
-      stdin: pulumi
-        .secret([args.input, args.untracked, instanceId] as const)
-        .apply(([files, untracked, instanceId]) => {
-          const input = { ...files, ...untracked, name: `${args.machine.name}\n`, "instance-id": `${instanceId}\n` };
-          return renderStep({ script, sources, input, deadline: args.deadline, remote: { id, instanceId } });
-        }),
+      stdin: pulumi.secret([tracked, args.untracked, instanceId] as const).apply(([files, untracked, instanceId]) => {
+        const input = { ...files, ...untracked, name: `${args.machine.name}\n`, "instance-id": `${instanceId}\n` };
+        return renderStep({ script, sources, input, deadline: args.deadline, remote: { id, instanceId } });
+      }),
       triggers: args.replaceOn ?? [
         args.args.join(" "),
         instanceId,
-        pulumi.unsecret(pulumi.output(args.input)).apply(fingerprints),
+        pulumi.unsecret(pulumi.output(tracked)).apply(fingerprints),
         ...(args.also ?? []),
       ],
       // By default the command provider logs stdout and stderr while the script runs, even if they are secret outputs.

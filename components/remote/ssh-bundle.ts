@@ -3,17 +3,18 @@ import type { MachineArgs } from "../machines/machine";
 import { prefixPaths } from "../util/shell-words";
 import { loginOf } from "./login";
 import { commandLine, renderStep } from "./render";
+import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
-import { type ScriptKind, stepKinds } from "./step-kinds";
+import { type Files, type ScriptKind, stepKinds } from "./step-kinds";
 
 /** A script that runs on remote machines, and that a local script starts through ssh(1). */
-export interface BundledStep {
-  kind: ScriptKind;
+export interface BundledStep<Kind extends ScriptKind> {
+  kind: Kind;
   /** Returns the script's arguments for one machine. They must not contain secrets. */
   args: (machine: MachineArgs) => string[];
   /** The script's input files, by name. */
-  input?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  input: StepInput<NoInfer<Kind>>;
   /** The time limit on one machine, in seconds. */
   deadline: number;
 }
@@ -27,7 +28,10 @@ export interface BundledStep {
  *
  * `<script>` is the key under which the caller passes the remote script.
  */
-export function sshBundle(machines: MachineArgs[], steps: Record<string, BundledStep>): pulumi.Output<Files> {
+export function sshBundle<Kinds extends Record<string, ScriptKind>>(
+  machines: MachineArgs[],
+  steps: { [Name in keyof Kinds]: BundledStep<Kinds[Name]> },
+): pulumi.Output<Files> {
   const names = Object.keys(steps);
   const folders = machines.map((machine) =>
     loginOf(machine).apply(({ login, proxy }): Files => {
@@ -41,7 +45,8 @@ export function sshBundle(machines: MachineArgs[], steps: Record<string, Bundled
     }),
   );
   const texts = names.map((name) => {
-    const { kind, input = {}, deadline } = steps[name];
+    const { kind, deadline } = steps[name];
+    const input: StepInput<never> = steps[name].input;
     const { id, script } = stepKinds[kind];
     const remote = { id, instanceId: "any control plane" };
     const sources = shellSources(script);
@@ -55,5 +60,3 @@ export function sshBundle(machines: MachineArgs[], steps: Record<string, Bundled
     }),
   );
 }
-
-type Files = Record<string, string>;

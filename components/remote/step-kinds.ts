@@ -5,11 +5,13 @@
 // machines. An older version may have left a script running, and a new version must wait for the same lock.
 
 /** A shell script that runs on a machine. */
-export interface Script {
+export interface Script<Input extends string = string> {
   /** The name of the script's lock file and working folder in `/run/kubeadm-ha` on the machine. */
   id: string;
   /** The script's path, relative to `components/`. Paths in `cli/` and `lab/` are relative to the repository root. */
   script: string;
+  /** The input files that every caller must supply. The script's header also lists the optional files. */
+  input: Input[];
 }
 
 /** A child resource of a kubeadm-ha component. */
@@ -20,74 +22,120 @@ interface Resource {
   name: string;
 }
 
-const script = (id: string, path: string): Script => ({ id, script: path });
-const resource = (name: string, ...components: string[]): Resource => ({ name, components });
-const step = (component: string, name: string, id: string, path: string): Script & Resource => ({
-  ...resource(name, component),
-  ...script(id, path),
+const script = <Input extends string = never>(id: string, path: string, ...input: Input[]): Script<Input> => ({
+  id,
+  script: path,
+  input,
 });
-const sharing = (component: string, name: string, id: string, file: string): Script & Resource =>
-  step(component, name, `control-plane/kubeadm-certificates/${id}`, `control-plane/kubeadm-certificates/${file}`);
+const resource = (name: string, ...components: string[]): Resource => ({ name, components });
+const step = <Input extends string = never>(
+  component: string,
+  name: string,
+  id: string,
+  path: string,
+  ...input: Input[]
+): Script<Input> & Resource => ({
+  ...resource(name, component),
+  ...script(id, path, ...input),
+});
+const shared = "control-plane/kubeadm-certificates";
+const sharing: typeof step = (component, name, id, file, ...input) =>
+  step(component, name, `${shared}/${id}`, `${shared}/${file}`, ...input);
+
+const ca = "pki/ca.crt";
+const node = ["address", "kubeadm.yaml", "software/way", ca] as const;
+const member = ["members", "data-dir", "etcd.service", ca] as const;
+const joining = [...node, "join.yaml"] as const;
 
 export const stepKinds = {
   prepareHost: step("Host", "prepare", "host/prepare", "host/prepare.sh"),
-  installNode: step("Software", "stage", "software/stage", "host/install.sh"),
+  installNode: step("Software", "stage", "software/stage", "host/install.sh", "software/way"),
   installEtcd: step("EtcdSoftware", "stage", "software/etcd", "host/install-etcd.sh"),
 
-  createCa: sharing("ClusterCa", "make", "make-ca", "make-ca.sh"),
-  uploadCertificates: sharing("KubeadmCertificates", "upload", "upload", "upload.sh"),
-  downloadCertificates: sharing("KubeadmCertificates", "<machine>-download", "download", "download.sh"),
-  signAdministrator: sharing("KubeadmCertificates", "sign-admin", "sign-admin", "sign-admin.sh"),
-  revokeCredentials: sharing("RevokeCredentials", "revoke", "revoke", "revoke.sh"),
+  createCa: sharing("ClusterCa", "make", "make-ca", "make-ca.sh", "kubeadm.yaml"),
+  uploadCertificates: sharing("KubeadmCertificates", "upload", "upload", "upload.sh", "upload.yaml", ca),
+  downloadCertificates: sharing(
+    "KubeadmCertificates",
+    "<machine>-download",
+    "download",
+    "download.sh",
+    "download.yaml",
+    "discovery.conf",
+    ca,
+  ),
+  signAdministrator: sharing("KubeadmCertificates", "sign-admin", "sign-admin", "sign-admin.sh", "kubeadm.yaml", ca),
+  revokeCredentials: sharing("RevokeCredentials", "revoke", "revoke", "revoke.sh", "token", ca),
 
   balancerSettings: resource("balancers-settings", "KubeadmCluster", "LoadBalancers"),
-  configureBalancer: step("LoadBalancer", "configure", "load-balancer/load-balancer", "load-balancer/load-balancer.sh"),
-  removeBalancer: step("LoadBalancer", "leave", "load-balancer/leave", "load-balancer/leave.sh"),
-  releaseVirtualIp: step("VirtualAddress", "<machine>-farewell", "load-balancer/leave", "load-balancer/leave.sh"),
+  configureBalancer: step(
+    "LoadBalancer",
+    "configure",
+    "load-balancer/load-balancer",
+    "load-balancer/load-balancer.sh",
+    "ca.crt",
+  ),
+  removeBalancer: step("LoadBalancer", "leave", "load-balancer/leave", "load-balancer/leave.sh", "component"),
+  releaseVirtualIp: step(
+    "VirtualAddress",
+    "<machine>-farewell",
+    "load-balancer/leave",
+    "load-balancer/leave.sh",
+    "component",
+  ),
 
-  initEtcd: step("EtcdCluster", "etcd-init", "etcd/init", "etcd/init.sh"),
-  joinEtcd: step("EtcdCluster", "<machine>-join", "etcd/join", "etcd/join.sh"),
+  initEtcd: step("EtcdCluster", "etcd-init", "etcd/init", "etcd/init.sh", ...member),
+  joinEtcd: step("EtcdCluster", "<machine>-join", "etcd/join", "etcd/join.sh", ...member),
   updateEtcdScripts: step("EtcdCluster", "<machine>-scripts", "rollout/scripts", "rollout/update-scripts.sh"),
-  removeEtcd: step("EtcdCluster", "<machine>-leave", "etcd/leave", "etcd/leave.sh"),
+  removeEtcd: step("EtcdCluster", "<machine>-leave", "etcd/leave", "etcd/leave.sh", "members", "data-dir", ca),
   etcdList: resource("members-list", "KubeadmCluster", "ExternalEtcd"),
-  pruneEtcd: step("Members", "prune", "roster/members", "etcd/prune.sh"),
+  pruneEtcd: step("Members", "prune", "roster/members", "etcd/prune.sh", "members", "data-dir"),
 
-  initCluster: step("Init", "init", "control-plane/init", "control-plane/init.sh"),
-  joinControlPlane: step("ControlPlane", "join", "control-plane/join", "control-plane/join.sh"),
+  initCluster: step("Init", "init", "control-plane/init", "control-plane/init.sh", ...node, "peers"),
+  joinControlPlane: step("ControlPlane", "join", "control-plane/join", "control-plane/join.sh", ...joining),
   updateScripts: step("ControlPlane", "scripts", "rollout/scripts", "rollout/update-scripts.sh"),
-  removeControlPlane: step("ControlPlane", "leave", "control-plane/leave", "control-plane/leave.sh"),
-  deleteOldNode: step("Worker", "forget", "workers/forget", "workers/forget.sh"),
-  joinWorker: step("Worker", "join", "workers/join", "workers/join.sh"),
-  removeWorker: step("Worker", "leave", "workers/leave", "workers/leave.sh"),
-  applyNetwork: step("Network", "flannel", "network/apply", "network/apply.sh"),
+  removeControlPlane: step("ControlPlane", "leave", "control-plane/leave", "control-plane/leave.sh", ca),
+  deleteOldNode: step("Worker", "forget", "workers/forget", "workers/forget.sh", "provider-id", ca),
+  joinWorker: step("Worker", "join", "workers/join", "workers/join.sh", ...joining, "discovery.conf"),
+  removeWorker: step("Worker", "leave", "workers/leave", "workers/leave.sh", ca),
+  applyNetwork: step(
+    "Network",
+    "flannel",
+    "network/apply",
+    "network/apply.sh",
+    "manifest.yaml",
+    "endpoint",
+    "image",
+    ca,
+  ),
   dnsSettings: resource("settings", "ClusterDns"),
-  placeDns: step("ClusterDns", "place", "network/dns", "network/dns.sh"),
-  verifyNetwork: step("NetworkCheck", "verify", "network/verify", "network/verify.sh"),
+  placeDns: step("ClusterDns", "place", "network/dns", "network/dns.sh", ca),
+  verifyNetwork: step("NetworkCheck", "verify", "network/verify", "network/verify.sh", "nodes", "dns-domain", ca),
 
   addonList: resource("list", "Addons"),
-  applyAddon: step("Addons", "<addon>-apply", "addons/apply", "addons/apply.sh"),
-  awaitNodes: step("Addons", "nodes", "addons/await-nodes", "addons/await-nodes.sh"),
-  pruneAddons: step("Addons", "prune", "addons/prune", "addons/prune.sh"),
+  applyAddon: step("Addons", "<addon>-apply", "addons/apply", "addons/apply.sh", ca),
+  awaitNodes: step("Addons", "nodes", "addons/await-nodes", "addons/await-nodes.sh", "nodes", ca),
+  pruneAddons: step("Addons", "prune", "addons/prune", "addons/prune.sh", "listed", ca),
 
-  checkUpgrade: step("Rollout", "check", "rollout/check", "rollout/check.sh"),
-  saveEtcd: step("Rollout", "save", "rollout/save", "rollout/save.sh"),
-  readNewKey: step("Rollout", "<machine>-key", "rollout/read-new-key", "rollout/read-new-key.sh"),
-  rewriteSecrets: step("Rollout", "secrets", "rollout/rewrite-secrets", "rollout/rewrite-secrets.sh"),
+  checkUpgrade: step("Rollout", "check", "rollout/check", "rollout/check.sh", "kubeadm.yaml", "software/way", ca),
+  saveEtcd: step("Rollout", "save", "rollout/save", "rollout/save.sh", "etcd-software"),
+  raiseQuota: step("Rollout", "<machine>-etcd_quota", "rollout/raise-quota", "rollout/raise-quota.sh"),
+  readNewKey: step("Rollout", "<machine>-key", "rollout/read-new-key", "rollout/read-new-key.sh", "address"),
+  rewriteSecrets: step("Rollout", "secrets", "rollout/rewrite-secrets", "rollout/rewrite-secrets.sh", ca),
   etcdSettings: resource("etcd-settings", "Rollout"),
   controlPlaneSettings: resource("control-plane-settings", "Rollout"),
   workerSettings: resource("worker-settings", "Rollout"),
-  updateEtcd: step("Rollout", "<machine>", "rollout/etcd", "rollout/etcd.sh"),
-  updateControlPlane: step("Rollout", "<machine>", "rollout/control-plane", "rollout/control-plane.sh"),
-  updateWorker: step("Rollout", "<machine>", "rollout/worker", "rollout/worker.sh"),
-  scheduleRenewal: step("Maintenance", "<machine>-renewal", "rollout/renewal", "rollout/renewal/timer.sh"),
+  updateEtcd: step("Rollout", "<machine>", "rollout/etcd", "rollout/etcd.sh", ...member, "etcd-software"),
+  updateControlPlane: step("Rollout", "<machine>", "rollout/control-plane", "rollout/control-plane.sh", ...node),
+  updateWorker: step("Rollout", "<machine>", "rollout/worker", "rollout/worker.sh", ...node),
+  scheduleRenewal: step("Maintenance", "<machine>-renewal", "rollout/renewal", "rollout/renewal/timer.sh", "settings"),
   protectHost: step("Maintenance", "<machine>-protect", "rollout/protect", "rollout/protect.sh"),
   recordBaseline: step("Maintenance", "<machine>-baseline", "rollout/baseline", "rollout/record-baseline.sh"),
 
-  writeAllowlist: step("Admission", "admit", "roster/admit", "membership/write-allowlist.sh"),
-  readAllowlist: script("roster/admitted-names", "membership/read-allowlist.sh"),
+  writeAllowlist: step("Admission", "admit", "roster/admit", "membership/write-allowlist.sh", "nodes", ca),
+  readAllowlist: script("roster/admitted-names", "membership/read-allowlist.sh", ca),
   nodeList: resource("list", "Roster"),
   removeUnlisted: resource("depart", "Roster"),
-  reconcileNodes: step("Roster", "settle", "roster/roster", "membership/reconcile.sh"),
+  reconcileNodes: step("Roster", "settle", "roster/roster", "membership/reconcile.sh", "provider-ids", ca),
   teardown: resource("dissolve", "KubeadmCluster"),
   teardownEtcd: resource("etcd-dissolve", "KubeadmCluster", "ExternalEtcd"),
   teardownUnlisted: resource("roster-dissolve", "KubeadmCluster"),
@@ -99,10 +147,22 @@ export const stepKinds = {
   injectFault: script("drill/fault", "cli/drill/fault.sh"),
   observeFromPod: script("drill/observe", "cli/drill/observe.sh"),
   leadEtcd: script("drill/lead", "cli/drill/lead.sh"),
-  checkMachine: script("check/check", "cli/check/check.sh"),
+  checkMachine: script(
+    "check/check",
+    "cli/check/check.sh",
+    "name",
+    "role",
+    "address",
+    "version",
+    "targets",
+    "registries",
+    "kubeadm.yaml",
+    "software/way",
+    "ca.crt",
+  ),
   renewCertificates: script("certs/renew", "cli/certs/renew.sh"),
-  repair: script("repair/repair", "cli/repair/repair.sh"),
-  reboot: script("reboot/reboot", "cli/reboot/reboot.sh"),
+  repair: script("repair/repair", "cli/repair/repair.sh", "role", "address"),
+  reboot: script("reboot/reboot", "cli/reboot/reboot.sh", "name", "timeout"),
   restore: script("snapshots/restore", "cli/restore/restore.sh"),
   survive: script("snapshots/survive", "cli/restore/survive.sh"),
 };
@@ -116,6 +176,23 @@ export type ScriptKind = KindsWith<Script>;
 export type ResourceKind = KindsWith<Resource>;
 /** The name of a kind of Command resource that runs a script on a machine, such as `joinWorker`. */
 export type StepKind = ScriptKind & ResourceKind;
+
+/** Files by path, which include at least `Name`. */
+export type Files<Name extends string = never, Text = string> = Record<Name, Text> & Record<string, Text>;
+/** The names of the input files that a kind of script requires. */
+export type InputName<Kind extends ScriptKind> = Kinds[Kind]["input"][number];
+/** The input files of a kind of script. Omitting a required file is a type error. */
+export type InputFiles<Kind extends ScriptKind, Text = string> = Files<InputName<Kind>, Text>;
+/** The property `input`, which is optional only if the script requires no file. */
+export type WithInput<Kind extends ScriptKind, Value> = [InputName<Kind>] extends [never]
+  ? { input?: Value }
+  : { input: Value };
+
+/**
+ * The time limit in seconds for a script whose work grows with the cluster's data. It is only a last resort, because
+ * such a script fails as soon as it stalls (shell/progress.sh).
+ */
+export const dataDeadline = 6 * 3600;
 
 const placeholder = /<machine>|<addon>/;
 

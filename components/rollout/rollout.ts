@@ -4,38 +4,42 @@ import { changeToken } from "../remote/change-token";
 import { scriptFiles, serviceScripts } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
-import type { ResourceKind, StepKind } from "../remote/step-kinds";
+import { dataDeadline, type Files, type InputName, type ResourceKind, type StepKind } from "../remote/step-kinds";
 import { batches } from "../util/batches";
 import { secretFingerprint } from "../util/fingerprint";
-import { prefixPaths } from "../util/shell-words";
+import { pkiFiles } from "../util/shell-words";
 
-/** The input files of a script: a map from each file's path to its content. */
-type Files = pulumi.Input<{ [path: string]: string }>;
+type PemFiles = pulumi.Input<Files>;
+/** The rollout itself adds the CA to the files of a control-plane node. */
+type ControlPlaneRole = RolloutRole<Exclude<InputName<"updateControlPlane">, "pki/ca.crt">>;
+type EtcdRole = RolloutRole<InputName<"updateEtcd">>;
 type Options = pulumi.CustomResourceOptions;
 
 /** A running machine, and the input files of its script. */
-interface RolloutMachine {
+interface RolloutMachine<Name extends string> {
   machine: MachineArgs;
-  files: Files;
+  files: pulumi.OutputInstance<Files<Name>>;
 }
 
 /** The machines of one role: etcd members, control-plane nodes or workers. */
-export interface RolloutRole {
+export interface RolloutRole<Name extends string> {
   /** The machines, in the order in which they are updated. */
-  machines: RolloutMachine[];
+  machines: RolloutMachine<Name>[];
   /** The content of the input files that is the same for all of these machines. */
-  shared: Files;
+  shared: pulumi.Input<Files>;
 }
 
 export interface RolloutArgs {
   /** The members of an external etcd. */
-  etcd?: RolloutRole;
-  controlPlanes?: RolloutRole;
-  workers?: RolloutRole;
+  etcd?: EtcdRole;
+  controlPlanes?: ControlPlaneRole;
+  workers?: RolloutRole<InputName<"updateWorker">>;
+  /** `etcd.quotaBackendBytes`, if it is set and this stack manages etcd. */
+  etcdQuota?: number;
   /** Absent if only an etcd cluster is deployed, without Kubernetes. */
   kubernetesVersion?: string;
   /** The shared CAs and keys in PEM, by path below `/etc/kubernetes/pki`. */
-  pki: Files;
+  pki: PemFiles;
   /** The names of the keys that encrypt Secrets. New data is encrypted with the first key. */
   encryptionKeys: string[];
   /** The namespaces whose pods on a node must be ready before the next node is updated. Empty without a CNI. */
@@ -46,9 +50,6 @@ export interface RolloutArgs {
    */
   maxUnavailable?: number;
 }
-
-/** The time limit of one rollout script, in seconds. It is long because copying an etcd backup may take an hour. */
-const stepDeadline = 7200;
 
 /** The files that describe how a control-plane node reaches etcd. */
 const etcdAccess = ["etcd-endpoints", "etcd-data-dir"];
@@ -71,7 +72,7 @@ export class Rollout extends pulumi.ComponentResource {
     // `also` adds the Kubernetes version to each node's triggers. The Pulumi state then shows the version of each node,
     // even if an upgrade fails halfway.
     const node = { args: [args.namespaces.join(",")], also: [`Kubernetes ${args.kubernetesVersion}`] };
-    let after = childOptions(this, opts);
+    let after = raiseQuota(name, args, childOptions(this, opts));
     if (etcd && controlPlanes) after = checkUpgrade(name, { ...args, etcd, controlPlanes }, after);
     if (etcd) after = update("updateEtcd", "etcdSettings", name, { ...etcd, size: 1, args: [], also: [] }, after);
     if (controlPlanes) {
@@ -88,11 +89,11 @@ export class Rollout extends pulumi.ComponentResource {
 }
 
 /** Updates machines in batches of `size`. Returns resource options whose `dependsOn` is the last batch. */
-function update(
-  kind: StepKind,
+function update<Kind extends StepKind>(
+  kind: Kind,
   settingsKind: ResourceKind,
   name: string,
-  role: RolloutRole & { size?: number; args: string[]; also: string[] },
+  role: RolloutRole<InputName<NoInfer<Kind>>> & { size?: number; args: string[]; also: string[] },
   after: Options,
 ): Options {
   if (role.machines.length === 0) return after;
@@ -100,7 +101,7 @@ function update(
   const text = pulumi.output(role.shared).apply((files) => secretFingerprint(Object.entries(files).flat().join("\n")));
   const also = [changeToken(settingsKind, name, [pulumi.unsecret(text)], { parent }), ...role.also];
   const common = {
-    deadline: stepDeadline,
+    deadline: dataDeadline,
     also,
     untracked: kind === "updateWorker" ? undefined : scriptFiles(serviceScripts),
   };
@@ -118,36 +119,62 @@ function update(
  */
 function checkUpgrade(
   name: string,
-  { etcd, controlPlanes, kubernetesVersion = "", pki }: RolloutArgs & Record<"etcd" | "controlPlanes", RolloutRole>,
+  {
+    etcd,
+    controlPlanes,
+    kubernetesVersion = "",
+    pki,
+  }: RolloutArgs & { etcd: EtcdRole; controlPlanes: ControlPlaneRole },
   after: Options,
 ): Options {
   const version = { args: [kubernetesVersion], replaceOn: [kubernetesVersion] };
-  const software = ["way", "bundle.env", "sources.env", "images.env"].map((file) => `software/${file}`);
-  const input = clusterFiles(controlPlanes, pki, ["kubeadm.yaml", "proxy.env", ...etcdAccess, ...software]);
+  const software = ["bundle.env", "sources.env", "images.env"].map((file) => `software/${file}`);
+  const input = pulumi.all([controlPlanes.machines[0].files, pki]).apply(([all, pki]) => ({
+    ...pick(all, ["kubeadm.yaml", "software/way"], ["proxy.env", ...etcdAccess, ...software]),
+    "pki/ca.crt": pki["ca.crt"],
+  }));
   const check = { ...version, machines: machinesOf(controlPlanes), input, deadline: 600 };
   const checked = runOnAny("checkUpgrade", name, check, after);
-  const etcdInput = pulumi.output(etcd.shared).apply((all) => pick(all, ["etcd-software", "proxy.env"]));
-  const save = { ...version, machines: machinesOf(etcd), input: etcdInput, deadline: stepDeadline };
+  const etcdInput = etcd.machines[0].files.apply((all) => pick(all, ["etcd-software"], ["proxy.env"]));
+  const save = { ...version, machines: machinesOf(etcd), input: etcdInput, deadline: dataDeadline };
   const { parent } = after;
   return { parent, dependsOn: runOnAny("saveEtcd", name, save, { parent, dependsOn: checked }) };
 }
 
+/** A full etcd rejects the writes that a rollout needs, so its members get a larger quota first, one at a time. */
+function raiseQuota(name: string, { etcd, controlPlanes, etcdQuota }: RolloutArgs, after: Options): Options {
+  const role = etcd ?? controlPlanes;
+  if (etcdQuota === undefined || role === undefined) return after;
+  return machinesOf(role).reduce((previous: Options, machine, i, all): Options => {
+    const args = [machine.name, `${etcdQuota}`, ...(i === all.length - 1 ? ["last"] : [])];
+    const step = { machine, args, input: {}, deadline: dataDeadline, replaceOn: [`${etcdQuota}`] };
+    return { parent: after.parent, dependsOn: runOn("raiseQuota", name, step, previous) };
+  }, after);
+}
+
 /** Every API server must be able to decrypt with a new key before any API server encrypts with it. */
-function readNewKey(name: string, { machines }: RolloutRole, keys: string[], after: Options): Options {
+function readNewKey(name: string, { machines }: ControlPlaneRole, keys: string[], after: Options): Options {
   if (keys.length < 2) return after;
-  const paths = ["address", ...etcdAccess, "security/encryption.yaml", "security/encryption-before.yaml"];
+  const paths = [...etcdAccess, "security/encryption.yaml", "security/encryption-before.yaml"];
   const steps = machines.map(({ machine, files }) => {
-    const input = pulumi.output(files).apply((all) => pick(all, paths));
+    const input = files.apply((all) => pick(all, ["address"], paths));
     return runOn("readNewKey", name, { machine, args: [machine.name], input, deadline: 300 }, after);
   });
   return { parent: after.parent, dependsOn: steps };
 }
 
 /** Re-encrypts the Secrets after all API servers encrypt with the first key in `encryptionKeys`. */
-function rewriteSecrets(name: string, role: RolloutRole, { encryptionKeys, pki }: RolloutArgs, after: Options): void {
+function rewriteSecrets(
+  name: string,
+  role: ControlPlaneRole,
+  { encryptionKeys, pki }: RolloutArgs,
+  after: Options,
+): void {
   const keys = [encryptionKeys.join(",")];
-  const input = clusterFiles(role, pki, etcdAccess);
-  const args = { machines: machinesOf(role), args: keys, input, deadline: stepDeadline, replaceOn: keys };
+  const input = pulumi
+    .all([role.machines[0].files, pki])
+    .apply(([all, pki]) => ({ ...pick(all, [], etcdAccess), "pki/ca.crt": pki["ca.crt"] }));
+  const args = { machines: machinesOf(role), args: keys, input, deadline: dataDeadline, replaceOn: keys };
   runOnAny("rewriteSecrets", name, args, after);
 }
 
@@ -155,27 +182,29 @@ function rewriteSecrets(name: string, role: RolloutRole, { encryptionKeys, pki }
  * Adds certificates to each node's input files: the CA certificate, which identifies the cluster, and the API server's
  * etcd client certificate and key, so that a renewed certificate reaches the node.
  */
-function withCertificates({ machines, shared }: RolloutRole, pki: Files): RolloutRole {
+function withCertificates(
+  { machines, shared }: ControlPlaneRole,
+  pki: PemFiles,
+): RolloutRole<InputName<"updateControlPlane">> {
   const paths = ["ca.crt", "apiserver-etcd-client.crt", "apiserver-etcd-client.key"];
-  const add = (files: Files): Files =>
-    pulumi.all([files, pki]).apply(([files, pki]) => ({ ...files, ...prefixPaths("pki", pick(pki, paths)) }));
-  return { shared, machines: machines.map(({ machine, files }) => ({ machine, files: add(files) })) };
+  return {
+    shared,
+    machines: machines.map(({ machine, files }) => ({
+      machine,
+      files: pulumi.all([files, pki]).apply(([files, pki]) => ({ ...files, ...pkiFiles(pick(pki, [], paths)) })),
+    })),
+  };
 }
 
-/**
- * Returns the input files for a script that may run on any control-plane node: the CA certificate, and the first node's
- * files that are named in `paths`.
- */
-function clusterFiles({ machines }: RolloutRole, pki: Files, paths: string[]): Files {
-  return pulumi
-    .all([machines[0].files, pki])
-    .apply(([all, pki]) => ({ ...pick(all, paths), "pki/ca.crt": pki["ca.crt"] }));
-}
-
-function machinesOf({ machines }: RolloutRole): MachineArgs[] {
+function machinesOf({ machines }: { machines: { machine: MachineArgs }[] }): MachineArgs[] {
   return machines.map(({ machine }) => machine);
 }
 
-function pick(files: Record<string, string>, paths: string[]): Record<string, string> {
-  return Object.fromEntries(Object.entries(files).filter(([path]) => paths.includes(path)));
+function pick<All extends Files, const Name extends keyof All & string = never>(
+  files: All,
+  required: Name[],
+  optional: string[],
+): Pick<All, Name> {
+  const paths = [...required, ...optional];
+  return Object.fromEntries(Object.entries(files).filter(([path]) => paths.includes(path))) as Pick<All, Name>;
 }

@@ -9,6 +9,7 @@ import { childOptions, runOn, withDependencies } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { type Removals, removalArgs } from "../remote/run-on-delete";
 import { resolveOptions } from "../remote/secrets";
+import type { Files, InputFiles } from "../remote/step-kinds";
 import { withOldType } from "../util/aliases";
 import { memoize } from "../util/memoize";
 import { prefixPaths } from "../util/shell-words";
@@ -29,7 +30,7 @@ export interface WorkerArgs {
    */
   namespaces: string[];
   /** The input files for the software installation, from `softwareFiles`. */
-  software: pulumi.Input<{ [path: string]: string }>;
+  software: pulumi.Input<InputFiles<"installNode">>;
   options: ControlPlaneOptions;
   removals: Removals;
 }
@@ -38,7 +39,7 @@ export interface WorkerArgs {
 export class Worker extends pulumi.ComponentResource {
   readonly joined: pulumi.Resource;
   /** The input files for this worker's rollout, by path. */
-  readonly files: pulumi.Output<Record<string, string>>;
+  readonly files: pulumi.Output<InputFiles<"updateWorker">>;
 
   constructor(name: string, args: WorkerArgs, opts?: pulumi.ComponentResourceOptions) {
     const { machine, pool, options, caCertificate } = args;
@@ -56,7 +57,7 @@ export class Worker extends pulumi.ComponentResource {
       {
         machine,
         args: removalArgs(machine),
-        input: pulumi.output(args.caCertificate).apply((pem): Record<string, string> => ({ "pki/ca.crt": pem })),
+        input: { "pki/ca.crt": caCertificate },
         deadline: 600,
         insists: true,
         fix: "run 'kubeadm reset --force' on it",
@@ -108,21 +109,30 @@ export class Worker extends pulumi.ComponentResource {
   }
 }
 
-/**
- * Returns the input files for the scripts on a worker. If `machine` is omitted, returns only the content that is the
- * same for all workers.
- */
-export function workerFiles(
-  args: Pick<WorkerArgs, "endpoint" | "caCertificate" | "software" | "options">,
-  machine?: MachineArgs,
-): pulumi.Output<Record<string, string>> {
-  const { options } = args;
+type WorkerSettings = Pick<WorkerArgs, "endpoint" | "caCertificate" | "software" | "options">;
+
+/** The input files for the scripts on a worker. */
+function workerFiles(
+  { options, ...args }: WorkerSettings,
+  machine: MachineArgs,
+): pulumi.Output<InputFiles<"updateWorker">> {
   const later = [args.endpoint, args.caCertificate, args.software, patchesOf(options)] as const;
-  return pulumi.all([machine && nodeOf(registered(machine)), ...later]).apply(
-    ([node, endpoint, caCertificate, software, patches]): Record<string, string> => ({
-      ...(node && { address: `${node.address}\n` }),
+  return pulumi.all([nodeOf(registered(machine)), ...later]).apply(
+    ([node, endpoint, caCertificate, software, patches]): InputFiles<"updateWorker"> => ({
+      address: `${node.address}\n`,
       "kubeadm.yaml": workerKubeadm(node, endpoint, withPatches(options, patches)),
-      ...(node && { "pki/ca.crt": caCertificate }),
+      "pki/ca.crt": caCertificate,
+      ...prefixPaths("patches", workerPatches({ patches })),
+      ...software,
+    }),
+  );
+}
+
+/** The content of the input files that is the same for all workers. */
+export function sharedWorkerFiles({ options, ...args }: WorkerSettings): pulumi.Output<Files> {
+  return pulumi.all([args.endpoint, args.software, patchesOf(options), args.caCertificate]).apply(
+    ([endpoint, software, patches]): Files => ({
+      "kubeadm.yaml": workerKubeadm(undefined, endpoint, withPatches(options, patches)),
       ...prefixPaths("patches", workerPatches({ patches })),
       ...software,
     }),

@@ -40,8 +40,7 @@ const bare: MachineFacts = {
   backends: [],
   disks: [{ path: "/", free: 50 * 1024 ** 3 }],
   swap: [],
-  interrupted: false,
-  stopped: false,
+  operations: [],
   whole: true,
 };
 

@@ -16,8 +16,9 @@ import { Cni, Network } from "../../network/network";
 import { discovery } from "../../pki/discovery";
 import { EncryptionKeys } from "../../pki/encryption-keys";
 import { Inventory } from "../../remote/inventory";
+import type { InputName } from "../../remote/step-kinds";
 import type { RolloutRole } from "../../rollout/rollout";
-import { Worker, workerFiles } from "../../workers/workers";
+import { sharedWorkerFiles, Worker } from "../../workers/workers";
 import { backupFiles } from "../backup";
 import type { EtcdOnMachines } from "../etcd";
 import type { Cluster, ClusterPki, Hosts } from "./prepare";
@@ -38,7 +39,7 @@ export interface Created {
   joined: {
     /** Each Output resolves when its node has joined. */
     controlPlanes: pulumi.Output<string>[];
-    workers: RolloutRole;
+    workers: RolloutRole<InputName<"updateWorker">>;
     /** The resources of all nodes, for use in `dependsOn`. */
     nodes: pulumi.Resource[];
     allowlist: NodeAllowlist;
@@ -148,7 +149,7 @@ export function joinNodes(
   const machines = cluster.workers.map((machine, i) => ({ machine, files: workers[i].files }));
   return {
     controlPlanes: joined,
-    workers: { machines, shared: workerFiles(common) },
+    workers: { machines, shared: sharedWorkerFiles(common) },
     nodes: all,
     allowlist,
     kubeconfig,

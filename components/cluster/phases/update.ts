@@ -2,7 +2,7 @@
 // in the configuration, and verify the cluster.
 
 import * as pulumi from "@pulumi/pulumi";
-import { controlPlaneFiles, removalStep } from "../../control-plane/control-plane";
+import { controlPlaneFiles, removalStep, settingsFiles } from "../../control-plane/control-plane";
 import { CertificateMode } from "../../kubeadm/certificate-options";
 import { Membership } from "../../membership/membership";
 import { teardown } from "../../membership/teardown";
@@ -34,9 +34,10 @@ export function rollOut(
     `${cluster.name}-rollout`,
     {
       etcd: etcd?.rollout,
-      controlPlanes: { machines, shared: controlPlaneFiles(args) },
+      controlPlanes: { machines, shared: settingsFiles(args) },
       workers: joined.workers,
       kubernetesVersion: options.kubernetesVersion,
+      etcdQuota: etcd || cluster.stackedEtcd ? options.etcd?.quotaBackendBytes : undefined,
       pki: args.pki,
       encryptionKeys,
       namespaces,

@@ -52,7 +52,9 @@ describe("the output of the machines", () => {
 describe("the checks on a machine", () => {
   const install = { mode: "packages", registryMirrors: { "ghcr.io": "https://mirror.example.com" } };
   const target = targetOfConfig(checkConfig({ ...staticConfig, cluster: { ...staticConfig.cluster, install } }));
-  const files = Object.entries(inputOf(target)(target.machines[0])).map(([name, text]) => [name, `${text}\n`]);
+  const files = Object.entries(inputOf({ ...target, caCertificate: "ours" })(target.machines[0])).map(
+    ([name, text]) => [name, `${text}\n`],
+  );
   function check(name: string, programs: Record<string, string>, setup = "") {
     const { status, stdout } = shell(`${setup}\n${name} 2>&1`, {
       libraries: ["cli/check/sources", "cli/check/network"],
@@ -66,6 +68,16 @@ describe("the checks on a machine", () => {
     );
   }
   const curl = '[[ $* == *mirror.example.com* ]] || { echo "curl: (6) no such host" >&2; exit 6; }';
+
+  test.each([
+    ["ours", 0],
+    ["theirs", 1],
+  ])("a holder of the virtual IP whose CA is %s gives %i errors", (ca, errors) => {
+    const verify = `while [ "$1" != --cacert ]; do shift; done; grep -qs ${ca} "$2"`;
+    const setup =
+      'keepalived_hardware() { echo 02:00; }; : >"$INPUT/keepalived.conf"; taken() { keepalived_refuse_taken 192.0.2.10 eth0 eth0; }';
+    expect(check("taken", { curl: verify, ip: "" }, setup)).toHaveLength(errors);
+  });
 
   test("report an unreachable repository with its URL", () => {
     expect(check("sources_kubernetes_repository", { curl }).join()).toMatch(

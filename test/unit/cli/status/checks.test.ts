@@ -195,7 +195,7 @@ describe("findings and the resulting state", () => {
         Object.assign(c.machines["cp-1"], {
           swap: ["/dev/sda2"],
           disks: [{ path: "/var/lib/etcd", free: 12 * 1024 ** 2 }],
-          interrupted: true,
+          operations: [{ name: "rollout", fix: "run 'pulumi up' to resume it" }],
           backup: { error: "no space left" },
         }),
       [
@@ -208,7 +208,12 @@ describe("findings and the resulting state", () => {
     [
       "an interrupted restore, without the pods that it stopped",
       "degraded",
-      (c) => Object.assign(c.machines["cp-2"], { stopped: true, images: {}, apiServer: undefined }),
+      (c) =>
+        Object.assign(c.machines["cp-2"], {
+          operations: [{ name: "restore", fix: "" }],
+          images: {},
+          apiServer: undefined,
+        }),
       [["cp-2", "restore-interrupted"]],
     ],
     [

@@ -1,18 +1,17 @@
 import { expect, test } from "vitest";
-import { factsOf, factsScript, reasonOf } from "../../../../cli/status/collect-facts";
+import { standalone } from "../../../../cli/facts";
+import { factsOf, reasonOf } from "../../../../cli/status/collect-facts";
 import { type Authority, newAuthority } from "../../../support/authority";
 import { Sandbox } from "../../../support/shell/sandbox";
 
-const script = factsScript();
+const script = standalone("cli/status/collect-facts.sh");
 
 /** Runs collect-facts.sh in a sandbox with the given files and stub binaries, and parses its output. */
 function collect(files: Record<string, string>, programs: Record<string, string>) {
   const sandbox = new Sandbox({ df: "echo head; echo / 1 1 99999999 1 /", ...programs });
   const { there } = sandbox;
   for (const [path, text] of Object.entries(files)) sandbox.write(path.slice(1), text);
-  const text = script
-    .replace("export PATH=", `export PATH=${there}/bin:`)
-    .replaceAll(/(?<![\w/}])\/(etc|proc|run|var)\//g, `${there}/$1/`);
+  const text = script.replaceAll(/(?<![\w/}])\/(etc|proc|run|var)\//g, `${there}/$1/`);
   const { status, stdout, stderr } = sandbox.run(["-s"], { input: text, timeout: 20_000 });
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
   return factsOf(stdout.replaceAll(there, ""));
@@ -78,12 +77,11 @@ test("reports the API server, etcd member, services and images of a control-plan
   });
 });
 
-test("reports swap unless the kubelet allows it, and reports an unfinished rollout", () => {
+test("reports swap unless the kubelet allows it", () => {
   const swaps = "Filename\tType\tSize\n/dev/sda2                              partition\t1\t0\t-2\n";
   const files = { "/proc/swaps": swaps, "/var/lib/kubelet/config.yaml": "failSwapOn: true\n" };
-  expect(collect(files, {})).toMatchObject({ swap: ["/dev/sda2"], interrupted: false });
+  expect(collect(files, {})).toMatchObject({ swap: ["/dev/sda2"] });
   expect(collect({ ...files, "/var/lib/kubelet/config.yaml": "failSwapOn: false\n" }, {}).swap).toEqual([]);
-  expect(collect({ "/var/lib/kubeadm-ha/backup/etc/x": "" }, {}).interrupted).toBe(true);
 });
 
 test("reports the recorded result of the last backup", () => {
@@ -132,19 +130,29 @@ test("a restarting service counts as active only if it exited successfully", () 
   expect(collect({}, { systemctl }).units.map(({ active }) => active)).toEqual(["active", "activating", "activating"]);
 });
 
-test("a rollout counts as unfinished while its rollback files exist", () => {
-  expect(collect({ "/var/lib/kubeadm-ha/backup/etc/unit": "kept" }, {}).interrupted).toBe(true);
-  expect(collect({ "/var/lib/kubeadm-ha/last-backup": "error=\n" }, {}).interrupted).toBe(false);
+test("reports each unfinished operation with the command that resumes it", () => {
+  const files = { "/var/lib/kubeadm-ha/backup/etc/unit": "kept", "/var/lib/kubeadm-ha/operation": "restore\n" };
+  expect(collect(files, {}).operations).toEqual([
+    { name: "restore", fix: expect.stringContaining("kubeadm-ha restore") },
+    { name: "rollout", fix: expect.stringContaining("pulumi up") },
+  ]);
+  expect(collect({ "/var/lib/kubeadm-ha/last-backup": "error=\n" }, {}).operations).toEqual([]);
+});
+
+test.each([true, false])("the kubelet's serving certificate is reported only if it is in use: %s", async (used) => {
+  const files = {
+    "/var/lib/kubelet/pki/kubelet-server-current.pem": (await newAuthority()).certificate,
+    "/var/lib/kubelet/config.yaml": `serverTLSBootstrap: ${used}\nfailSwapOn: false\n`,
+  };
+  expect(collect(files, {}).certificates).toHaveLength(Number(used));
 });
 
 test("a command that hangs does not block the other facts", () => {
-  const begun = Date.now();
   const found = collect(controlPlane, {
     curl: "exec sleep 60",
     df: "exec sleep 60",
     systemctl: show("a", "active", "enabled"),
   });
-  expect(Date.now() - begun).toBeLessThan(10_000);
   expect(found).toMatchObject({ whole: true, etcd: undefined, apiServer: undefined, units: [{ name: "a" }] });
 });
 

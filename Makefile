@@ -52,7 +52,7 @@ e2e: $(MODULES) ## Run one suite from test/suites.txt (SUITE=upgrade)
 test-all: $(MODULES) ## Run every test, including all suites (several hours)
 	@test/run --all
 
-bench: lab $(MODULES) ## Compare the time to create a cluster with a manual kubeadm setup, and time previews
+bench: lab $(MODULES) ## Compare the time to create a cluster with a manual kubeadm setup, and time previews and a full cluster
 	@test/bench/run
 
 # Runs `npm ci` in parallel with the lab's setup.

@@ -18,3 +18,9 @@ export async function succeeds(lab: Lab, ...args: string[]): Promise<string> {
 export async function isHealthy(lab: Lab): Promise<void> {
   await poll("status to report a healthy cluster", 120, () => succeeds(lab, "status"));
 }
+
+/** Copies the backup of cp-1, which the output of `kubeadm-ha backup` names, to a local file. */
+export async function downloadBackup(lab: Lab, printed: string, file: string): Promise<void> {
+  const [, path] = /^cp-1 .* (\S+)$/m.exec(printed);
+  await lab.engine("cp", `${lab.container("cp-1")}:${path}`, file);
+}

@@ -75,7 +75,8 @@ test("a larger quota recovers an etcd that is full of live data", async () => {
 });
 
 test("backup works while a worker is unreachable, and records the encryption key", async () => {
-  await lab.kill("worker-1");
+  // The container keeps running, because the lab's `up` would start a stopped machine.
+  await lab.on("worker-1", "ip link set eth0 down; systemctl stop kubelet");
   await downloadBackup(lab, await succeeds(lab, "backup"), archive);
   expect(await backupKeys()).toBe("key-1");
 });
@@ -108,6 +109,7 @@ test("certs renew skips only the unreachable worker", async () => {
 
 test("reboot names the pod that it deletes, and every Secret is intact afterwards", async () => {
   expect(await succeeds(lab, "reboot", "--role", "control-plane", "--yes")).toContain("no controller: default/on-cp-1");
+  await lab.kill("worker-1");
   await lab.engine("container", "start", lab.container("worker-1"));
   await isHealthy(lab);
   expect(await damaged(lab, count)).toEqual([]);

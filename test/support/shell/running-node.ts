@@ -6,6 +6,8 @@ export const state = "/var/lib/kubeadm-ha";
 const etcdctl = `case $* in
   *" member list "*) for n in 1 2 3; do echo "a$n, started, cp-$n, https://10.0.0.$n:2380, https://10.0.0.$n:2379, false"; done ;;
   *" endpoint health") for n in $(cat $there/down); do [[ $1 != *0.0.$n:* ]] || exit 1; done ;;
+  *" alarm list") cat $there/alarms ;;
+  *" --write-out=json") echo '{"dbSize":1000}' ;;
   *" lock "*) echo held; exec tail -f /dev/null ;;
 esac`;
 
@@ -17,6 +19,7 @@ export function runningMachine(role: string, programs: Record<string, string> = 
   const systemctl = 'case $1 in is-active) [ "$2" = --quiet ] || echo active ;; is-failed) exit 1 ;; esac';
   const machine = new Elsewhere({ ...quiet, etcdctl, systemctl, ...programs });
   machine.note("down", "");
+  machine.note("alarms", "");
   machine.note("clock.sh", "unset SECONDS; SECONDS=0; sleep() { SECONDS=$((SECONDS + 10)); command sleep 0.05; }");
   for (const [name, text] of Object.entries({ role, name: "cp-1", address: "10.0.0.1", timeout: "60" }))
     machine.input(name, `${text}\n`);

@@ -1,0 +1,40 @@
+import { expect, test } from "vitest";
+import { own } from "../../../support/shell/own";
+import { shell } from "../../../support/shell/shell";
+
+const functions = ["rewrite_batch", "has_space", "rewrite_stale"].map((name) =>
+  own("rollout/rewrite-secrets.sh", name),
+);
+
+/** Rewrites 120 Secrets. `used` is an expression for the percentage of etcd's quota that is in use. */
+function rewrite(response: string, used = "10") {
+  const { status, stderr, read } = shell(
+    `${functions.join("\n")}
+    sleep() { SECONDS=$((SECONDS + 100)); }
+    encryption_etcd() { printf '"DBSizeInUse" : %s\\n"DBSizeQuota" : 100\\n' $((${used})); }
+    kube_curl() { echo "$SECONDS $1" >>$there/requests; cat $INPUT/response; }
+    STALE=$INPUT/stale; seq -f a/s-%g 120 >$STALE; rewrite_stale`,
+    { libraries: ["shell/kube/api"], input: { response } },
+  );
+  return { status, stderr, requests: read("requests") };
+}
+
+test("patches each Secret once, and ignores a Secret that was deleted meanwhile", () => {
+  const { status, requests } = rewrite("{}\n200 url\n{}\n404 url\n");
+  expect(status).toBe(0);
+  expect(requests.match(/a\/secrets\/s-\d+/g)).toEqual(Array.from({ length: 120 }, (_, i) => `a/secrets/s-${i + 1}`));
+});
+
+test("waits while the old revisions nearly fill etcd", () => {
+  expect(rewrite("200 url\n", "SECONDS < 300 ? 95 : 50")).toMatchObject({
+    status: 0,
+    requests: expect.stringMatching(/^300 /),
+  });
+});
+
+test("names the Secret and the webhook that rejects it", () => {
+  const body = JSON.stringify({ kind: "Status", status: "Failure", message: "failed calling webhook policy" });
+  expect(rewrite(`${body}\n500 /api/v1/namespaces/a/secrets/s-1\n`).stderr).toMatch(
+    /error: stopped .*a\/secrets\/s-1: .*webhook policy/,
+  );
+});

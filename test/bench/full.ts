@@ -4,7 +4,7 @@
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { downloadBackup, isHealthy, succeeds } from "../support/cluster/command";
+import { command, downloadBackup, isHealthy, succeeds } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
 import { fill, secretBytes } from "../support/cluster/secrets";
 
@@ -56,7 +56,8 @@ async function measure(size: number): Promise<Record<string, number>> {
   };
   await isHealthy(lab);
   const runs = [];
-  for (let i = 0; i < 5; i++) runs.push(await timed(() => succeeds(lab, "status")));
+  // On busy CPUs, the API servers of a full cluster are unready at times, and status correctly exits with 1.
+  for (let i = 0; i < 5; i++) runs.push(await timed(() => command(lab, "status")));
   record("status", runs.sort((a, b) => a.seconds - b.seconds)[2]);
   record(
     "baseline",

@@ -26,9 +26,10 @@ operation_recorded() {
 # Releases up to 0.3 wrote no record. The working files of their operations identify them.
 operation_unrecorded() {
   local entry
-  for entry in restore:stopped renewal:renewing rollout:backup rollout:former repair:repairing reboot:reboot/started; do
+  for entry in restore:stopped renewal:renewing rollout:backup rollout:former repair:repairing; do
     [ ! -e "$STATE/${entry#*:}" ] || [ -z "$(find "$STATE/${entry#*:}" -type f -print -quit)" ] || echo "${entry%:*}"
   done
+  [ ! -e "$STATE/reboot/started" ] || echo reboot
   # An external etcd member has no stopped manifests.
   [ ! -f "$STATE/etcd" ] || [ ! -d "$STATE/restore/backup" ] || systemctl is-active --quiet etcd || echo restore
 }
@@ -70,11 +71,21 @@ operation_require() {
 
 # operation_lock NAME: waits until no other script works on an operation. The lock is held until this shell exits.
 operation_lock() {
+  local former
+  # A script of release 0.3 that still runs holds one of these locks instead. A rollout's own step already has its lock.
+  for former in /run/kubeadm-ha/rollout-control-plane.lock /run/kubeadm-ha/rollout-{etcd,worker,load-balancer}.lock; do
+    [ "$1" = rollout ] || [ ! -e "$former" ] || operation_await "$former" true
+  done
   [ -d "$STATE" ] || mkdir -p "$STATE"
   # Locking the directory needs no free disk space.
   exec 8<"$STATE"
-  CAUSE=operation_unfinished poll 900 "another operation on $(hostname) to finish" flock -n 8
+  operation_await 8
   OPERATION=$1
+}
+
+# operation_await ARGUMENT…: waits until flock succeeds with these arguments.
+operation_await() {
+  CAUSE=operation_unfinished poll 900 "another operation on $(hostname) to finish" flock -n "$@"
 }
 
 # operation_claim NAME

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { searchPath } from "../../../components/remote/render";
 import { stepKinds } from "../../../components/remote/step-kinds";
 
 const paths = /(?<![\w./}-])(?:\$STATE|\/(?:etc|opt|run|usr\/local|var))\/[\w./@-]*[\w@]/g;
@@ -15,6 +16,7 @@ export function machineNames(checkout: string): string[] {
     .flatMap((folder) => readdirSync(join(checkout, folder), { recursive: true }).map((file) => `${folder}/${file}`))
     .filter((file) => /\.(sh|service)$/.test(file))
     .map((file) => readFileSync(join(checkout, file), "utf8").replaceAll(/^\s*#.*$/gm, ""))
+    .concat(searchPath)
     .join("\n");
   const found = [...(code.match(paths) ?? []), ...(code.replaceAll(paths, "").match(objects) ?? [])];
   return [...new Set(found.map((name) => name.replace("$STATE", "/var/lib/kubeadm-ha")))].sort();

@@ -61,8 +61,11 @@ test("an operation that a restore has overtaken is still unfinished afterwards",
   expect(unfinished(machine)).toBe("rollout");
 });
 
-test("a script waits for a running operation, even if that has changed nothing yet", () => {
-  const second = "sleep() { SECONDS=$((SECONDS + 500)); }; operation_claim rollout; (operation_claim renewal)";
+test.each([
+  ["this release", "operation_claim rollout"],
+  ["an earlier release", "exec 9>/run/kubeadm-ha/rollout-worker.lock; flock 9"],
+])("a script waits for a running operation of %s, even if that has changed nothing yet", (_, first) => {
+  const second = `sleep() { SECONDS=$((SECONDS + 500)); }; ${first}; (operation_claim renewal)`;
   expect(runningMachine("worker").run(["shell/host/operation"], second).stderr).toMatch(
     /error: waited .* another operation/,
   );

@@ -49,8 +49,8 @@ node_state_restore() {
   node_state_unless_rejected node_state_restore_addons
   node_state_unless_rejected node_state_restore_dns
   node_state_unless_rejected node_state_delete_others
-  [ ! -s "$INPUT/rejected" ] || say "note: some Nodes or settings stay as they were in the backup, because an admission \
-webhook rejected their update: $(head -n 1 "$INPUT/rejected" | cut -c1-400)"
+  [ ! -s "$INPUT/rejected" ] || say "note: some Nodes or settings stay as they were in the backup, because an \
+admission webhook rejected their update: $(head -n 1 "$INPUT/rejected" | cut -c1-400)"
 }
 
 # node_state_unless_rejected COMMAND: no webhook can recover while the controllers are stopped, so its error must not

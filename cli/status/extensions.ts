@@ -54,7 +54,9 @@ async function webhookNotes(getAll: GetAll, configurations: Json[]): Promise<Not
     .map(({ name, failurePolicy, owner, service }) => ({
       on: "API",
       kind: "webhook-down",
-      found: `the admission webhook ${name} is down, ${failurePolicy === "Ignore" ? "and is skipped" : "and blocks the requests that it matches"}`,
+      found:
+        `the admission webhook ${name} is down, and ` +
+        (failurePolicy === "Ignore" ? "is skipped" : "blocks the requests that it matches"),
       fix: `start the pods of the Service ${service}, or delete the webhook configuration ${owner}`,
     }));
 }

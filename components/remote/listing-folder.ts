@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { userError } from "../util/errors";
 
 /**
- * The temporary folder in which one Pulumi operation lists its machines for listed.sh. Stored delete commands of earlier
- * releases read it too, so its format can only be extended.
+ * The temporary folder in which one Pulumi operation lists its machines for listed.sh. Stored delete commands of
+ * earlier releases read it too, so its format can only be extended.
  */
 export class ListingFolder {
   readonly path: string;

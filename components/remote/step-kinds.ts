@@ -118,6 +118,7 @@ export const stepKinds = {
 
   checkUpgrade: step("Rollout", "check", "rollout/check", "rollout/check.sh", "kubeadm.yaml", "software/way", ca),
   saveEtcd: step("Rollout", "save", "rollout/save", "rollout/save.sh", "etcd-software"),
+  // No machine name has an underscore, so this name cannot collide with "<machine>" below.
   raiseQuota: step("Rollout", "<machine>-etcd_quota", "rollout/raise-quota", "rollout/raise-quota.sh"),
   readNewKey: step("Rollout", "<machine>-key", "rollout/read-new-key", "rollout/read-new-key.sh", "address"),
   rewriteSecrets: step("Rollout", "secrets", "rollout/rewrite-secrets", "rollout/rewrite-secrets.sh", ca),

@@ -49,7 +49,8 @@ operation_advice() {
 # operation_blocker NEW: prints the unfinished operation that prevents NEW, if there is one.
 operation_blocker() {
   local unfinished
-  unfinished=$(operation_unfinished) || fail "cannot read $OPERATION_RECORD on $(hostname)" "" "check the machine's disk"
+  unfinished=$(operation_unfinished) ||
+    fail "cannot read $OPERATION_RECORD on $(hostname)" "" "check the machine's disk"
   unfinished=${unfinished%%$'\n'*}
   case $unfinished:$1 in
     # No operation can finish without etcd, so a restore is always allowed.
@@ -105,5 +106,10 @@ operation_record() {
 operation_end() {
   local name=${1:-$OPERATION}
   grep -qsx "$name" "$OPERATION_RECORD" || return 0
-  if grep -qvx "$name" "$OPERATION_RECORD"; then sed -i "/^$name$/d" "$OPERATION_RECORD"; else rm "$OPERATION_RECORD"; fi
+  if grep -qvx "$name" "$OPERATION_RECORD"; then
+    sed -i "/^$name$/d" "$OPERATION_RECORD"
+  else
+    # Unlike an edit, this works on a full disk.
+    rm "$OPERATION_RECORD"
+  fi
 }

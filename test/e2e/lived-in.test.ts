@@ -109,8 +109,7 @@ test("certs renew skips only the unreachable worker", async () => {
 
 test("reboot names the pod that it deletes, and every Secret is intact afterwards", async () => {
   expect(await succeeds(lab, "reboot", "--role", "control-plane", "--yes")).toContain("no controller: default/on-cp-1");
-  await lab.kill("worker-1");
-  await lab.engine("container", "start", lab.container("worker-1"));
-  await isHealthy(lab);
   expect(await damaged(lab, count)).toEqual([]);
+  await lab.on("worker-1", `ip link set eth0 up; ip route replace default via ${lab.gateway}; systemctl start kubelet`);
+  await isHealthy(lab);
 });

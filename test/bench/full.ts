@@ -42,7 +42,7 @@ async function timed(work: () => Promise<unknown>): Promise<{ seconds: number; m
   let memory = 0;
   const sampler = setInterval(() => {
     memory = Math.max(memory, largestProcess());
-  }, 500);
+  }, 1_000);
   const begun = performance.now();
   await work().finally(() => clearInterval(sampler));
   return { seconds: Math.round((performance.now() - begun) / 100) / 10, memory };
@@ -54,7 +54,7 @@ async function measure(size: number): Promise<Record<string, number>> {
     times[name] = seconds;
     console.log(`${size} MiB, ${name}: ${seconds} s, largest process ${memory} MiB`);
   };
-  await isHealthy(lab);
+  await isHealthy(lab, 600);
   const runs = [];
   // On busy CPUs, the API servers of a full cluster are unready at times, and status correctly exits with 1.
   for (let i = 0; i < 5; i++) runs.push(await timed(() => command(lab, "status")));
@@ -66,7 +66,7 @@ async function measure(size: number): Promise<Record<string, number>> {
   record("backup", await timed(() => succeeds(lab, "backup")));
   await downloadBackup(lab, await succeeds(lab, "backup", "--list"), archive);
   record("restore", await timed(() => succeeds(lab, "restore", archive, "--yes")));
-  await isHealthy(lab);
+  await isHealthy(lab, 600);
   const urn = await lab.urn("machines-cp-3");
   await lab.lose("cp-3");
   record("replacement", await timed(() => lab.up("--replace", urn)));

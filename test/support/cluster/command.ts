@@ -15,8 +15,8 @@ export async function succeeds(lab: Lab, ...args: string[]): Promise<string> {
   return output;
 }
 
-export async function isHealthy(lab: Lab): Promise<void> {
-  await poll("status to report a healthy cluster", 120, () => succeeds(lab, "status"));
+export async function isHealthy(lab: Lab, deadline = 120): Promise<void> {
+  await poll("status to report a healthy cluster", deadline, () => succeeds(lab, "status"));
 }
 
 /** Copies the backup of cp-1, which the output of `kubeadm-ha backup` names, to a local file. */

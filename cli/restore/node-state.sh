@@ -103,6 +103,8 @@ node_state_restore_dns() {
 node_state_restore_one() {
   local error KUBE_TIMEOUT=$EXPLAIN_WEBHOOK_TIMEOUT
   ! error=$(kube replace --validate=false -f "$1" 2>&1) || return 0
+  # A webhook may reject only the creation, which would leave the object deleted.
+  [[ $error =~ $EXPLAIN_WEBHOOK ]] || error=$(kube create --validate=false --dry-run=server -f "$1" 2>&1) || true
   [[ $error =~ $EXPLAIN_WEBHOOK ]] || ! error=$(kube replace --validate=false --force --grace-period=0 -f "$1" 2>&1) ||
     return 0
   echo "$error"

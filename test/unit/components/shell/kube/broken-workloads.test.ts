@@ -23,8 +23,11 @@ test.each([
   expect(stderr).toMatch(/^still waiting.*policy.example.com.*\nerror: stopped waiting.*policy.example.com/);
 });
 
-test("a webhook that blocks all writes does not stop a restore, which deletes nothing that it cannot recreate", () => {
-  const machine = runningMachine("control-plane", { kubectl: `[[ $* == *" get "* ]] || { ${rejected}; }` });
+test.each([
+  ["all writes", `[[ $* == *" get "* ]] || { ${rejected}; }`],
+  ["creation", `case $* in *" create "* | *--force*) ${rejected} ;; *" replace "*) echo immutable; exit 1 ;; esac`],
+])("a webhook that blocks %s does not stop a restore, which deletes nothing that it cannot recreate", (_, kubectl) => {
+  const machine = runningMachine("control-plane", { kubectl });
   machine.write(`${state}/restore/nodes.yaml`, "items:\n- kind: Node\n");
   expect(runOn(machine, "cli/restore/restore.sh recall")).toMatchObject({
     status: 0,

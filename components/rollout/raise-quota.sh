@@ -42,6 +42,13 @@ restart_member() {
   pods_start_etcd
 }
 
+# A member that refuses connections (status 7 of curl) has no alarms here, because the rollout may be its repair.
+read_alarms() {
+  etcd_ctl alarm list >"$INPUT/alarms" && return
+  etcd_curl "$(etcd_own_url)/version" >/dev/null
+  [ $? = 7 ]
+}
+
 main() {
   local name=$1 bytes=$2 file=$MEMBER_UNIT size
   [ -f "$file" ] || file=$MANIFESTS/etcd.yaml
@@ -51,7 +58,8 @@ main() {
     # If the member stays down, the rollout deals with it.
     attempt pods_start_etcd
   fi
-  etcd_is_full || return 0
+  poll 60 "etcd on $name to list its alarms" read_alarms
+  grep -q NOSPACE "$INPUT/alarms" || return 0
   size=$(quota_used)
   [ "$bytes" -gt $((size * 11 / 10)) ] ||
     fail "the etcd database is full at $((size >> 20)) MiB, and etcd.quotaBackendBytes is $((bytes >> 20)) MiB" \
@@ -60,10 +68,11 @@ main() {
   restart_member "$name" "$INPUT/etcd.yaml"
   # A later rollback must not bring the small quota back. The copy makes the rollout verify this machine.
   with_quota "$ROLLBACK$file" "$bytes" >"$INPUT/copy"
-  write_atomic "$INPUT/copy" "$ROLLBACK$file" "$(stat -c %a "$file")"
+  rollback_amend "$file" "$INPUT/copy"
   if [ "${3:-}" = last ]; then
     # `alarm disarm` clears all alarms.
-    [[ $(etcd_ctl alarm list) != *CORRUPT* ]] ||
+    etcd_ctl alarm list >"$INPUT/alarms"
+    ! grep -q CORRUPT "$INPUT/alarms" ||
       fail "etcd has a CORRUPT alarm" "" "run 'kubeadm-ha status', and replace the machine of that member"
     etcd_ctl alarm disarm >/dev/null
     say "etcd accepts writes again"

@@ -26,8 +26,8 @@ find_stale() {
 rewrite_batch() {
   local paths
   printf -v paths '%s,' "${@/\///secrets/}"
-  kube_curl "/api/v1/namespaces/{${paths%,}}" --request PATCH --data '{}' --max-time 35 --fail-early -A kubeadm-ha \
-    -H 'Content-Type: application/merge-patch+json' -w '\n%{http_code} %{url_effective}\n' \
+  kube_curl "/api/v1/namespaces/{${paths%,}}" --request PATCH --data '{}' --max-time "$EXPLAIN_WEBHOOK_TIMEOUT" \
+    --fail-early -A kubeadm-ha -H 'Content-Type: application/merge-patch+json' -w '\n%{http_code} %{url_effective}\n' \
     -H 'Accept: application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json' |
     awk '/^[{]"kind":"Status"/ { error = $0; sub(/.*"Failure","message":/, "", error) }
       /^[0-9]+ / && $1 != 200 && $1 != 404 && !failed++ { sub(/.*namespaces./, "", $2); print $2 ": " $1 " " error }
@@ -41,6 +41,7 @@ has_space() {
   { encryption_etcd endpoint status --write-out=fields || true; } | awk '
     $1 == "\"DBSizeInUse\"" { used = $3 } $1 == "\"DBSizeQuota\"" { quota = $3 }
     END {
+      if (used == "") exit 1
       printf "%d of %d MiB are in use; if that stays so, increase etcd.quotaBackendBytes\n", used / 2^20, quota / 2^20
       exit quota > 0 && used > 0.9 * quota
     }'

@@ -68,7 +68,7 @@ renewal_mend() {
     ! rollback_has "$file" || renewal_is_intact "$file" || rollback_restore "$file" "${file%.crt}.key"
   done
   # Keep the operation unfinished: the components may not have loaded their new files yet.
-  for file in $(rollback_targets); do write_atomic "$file" "$ROLLBACK$file" "$(stat -c %a "$file")"; done
+  for file in $(rollback_targets); do rollback_amend "$file"; done
 }
 
 # renewal_is_intact FILE: succeeds if the certificate matches its private key.
@@ -83,7 +83,7 @@ renewal_is_intact() {
 renewal_update_copies() {
   local file
   for file in $(rollback_targets); do
-    [ ! -f "$STATE/backup$file" ] || write_atomic "$file" "$STATE/backup$file" "$(stat -c %a "$file")"
+    [ ! -f "$STATE/backup$file" ] || ROLLBACK=$STATE/backup rollback_amend "$file"
   done
 }
 

@@ -61,11 +61,6 @@ etcd_is_healthy() {
   [[ $said == *"Active Alarm(s): NOSPACE"* ]]
 }
 
-# Succeeds if etcd rejects writes because its database has reached the quota.
-etcd_is_full() {
-  [[ $(etcd_ctl alarm list 2>/dev/null) == *NOSPACE* ]]
-}
-
 # etcd_comes_up SECONDS: succeeds if this machine's member becomes healthy within SECONDS.
 etcd_comes_up() {
   local end=$((SECONDS + $1))

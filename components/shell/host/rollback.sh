@@ -33,6 +33,11 @@ rollback_replace() {
   write_atomic "$1" "$2" "${3:-0600}"
 }
 
+# rollback_amend TARGET [SOURCE]: replaces the saved copy of TARGET with SOURCE, by default with TARGET as it is now.
+rollback_amend() {
+  write_atomic "${2:-$1}" "$ROLLBACK$1" "$(stat -c %a "$1")"
+}
+
 # rollback_forget TARGET: excludes TARGET from any rollback by deleting its saved copy.
 rollback_forget() {
   rm -f "$ROLLBACK$1" "$ROLLBACK$1.absent"

@@ -19,6 +19,15 @@ test("a full external member restarts with the quota, which a rollback would kee
 });
 
 test.each([
+  ["fails if a running member does not return its alarms, so that the next update tries again", 0, 1],
+  ["leaves a stopped member to the rollout, which may repair it", 7, 0],
+])("%s", (_, curlStatus, status) => {
+  const machine = runningMachine("etcd", { etcdctl: "exit 1", curl: `exit ${curlStatus}` });
+  expect(runOn(machine, "rollout/raise-quota.sh cp-1 2000").status).toBe(status);
+  expect(machine.read("calls")).not.toContain("stop etcd");
+});
+
+test.each([
   ["the last member clears the alarm", "2000 last", {}, 0, ["stop etcd", "alarm disarm"]],
   ["a CORRUPT alarm is never cleared", "2000 last", { alarms: "NOSPACE CORRUPT" }, 1, ["stop etcd"]],
   ["nothing happens if etcd is not full", "2000 last", { alarms: "" }, 0, []],

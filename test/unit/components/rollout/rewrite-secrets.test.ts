@@ -6,12 +6,12 @@ const functions = ["rewrite_batch", "has_space", "rewrite_stale"].map((name) =>
   own("rollout/rewrite-secrets.sh", name),
 );
 
-/** Rewrites 120 Secrets. `used` is an expression for the percentage of etcd's quota that is in use. */
+/** Rewrites 120 Secrets. `used` is an expression for the percentage of etcd's quota in use, or 0 for an error. */
 function rewrite(response: string, used = "10") {
   const { status, stderr, read } = shell(
     `${functions.join("\n")}
     sleep() { SECONDS=$((SECONDS + 100)); }
-    encryption_etcd() { printf '"DBSizeInUse" : %s\\n"DBSizeQuota" : 100\\n' $((${used})); }
+    encryption_etcd() { ((${used})) && printf '"DBSizeInUse" : %s\\n"DBSizeQuota" : 100\\n' $((${used})); }
     kube_curl() { echo "$SECONDS $1" >>$there/requests; cat $INPUT/response; }
     STALE=$INPUT/stale; seq -f a/s-%g 120 >$STALE; rewrite_stale`,
     { libraries: ["shell/kube/api"], input: { response } },
@@ -25,8 +25,11 @@ test("patches each Secret once, and ignores a Secret that was deleted meanwhile"
   expect(requests.match(/a\/secrets\/s-\d+/g)).toEqual(Array.from({ length: 120 }, (_, i) => `a/secrets/s-${i + 1}`));
 });
 
-test("waits while the old revisions nearly fill etcd", () => {
-  expect(rewrite("200 url\n", "SECONDS < 300 ? 95 : 50")).toMatchObject({
+test.each([
+  ["the old revisions nearly fill etcd", 95],
+  ["no member reports its size", 0],
+])("waits while %s", (_, used) => {
+  expect(rewrite("200 url\n", `SECONDS < 300 ? ${used} : 50`)).toMatchObject({
     status: 0,
     requests: expect.stringMatching(/^300 /),
   });

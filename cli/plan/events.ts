@@ -10,6 +10,8 @@ export interface Event {
   machines: string[];
   /** The names of the changed files that are sent to the machines. Empty unless the action can restart etcd. */
   files: string[];
+  /** The names of the add-ons that the action applies. Only set if there are any. */
+  addons?: string[];
 }
 
 /** Returns the planned actions of a cluster in execution order, and the resources whose effects are unknown. */
@@ -25,10 +27,12 @@ export function eventsOf(steps: Step[], slots: Slot[]): { events: Event[]; unkno
       happens.flatMap((each) => (each.action === action ? each.machines : [])),
     );
     const files = same.flatMap(({ step }) => changedFiles(step.before, step.after));
+    const addons = same.flatMap(({ step }) => step.addon ?? []);
     return {
       action,
       machines: [...new Set(machines)].sort(),
       files: actions[action].member === "restarts" ? [...new Set(files)].sort() : [],
+      ...(addons.length > 0 && { addons }),
     };
   });
   return { events, unknown: found.flatMap(({ step, happens }) => (happens === undefined ? [step] : [])) };

@@ -104,9 +104,9 @@ function rowsOf(events: ClusterPlan["events"]): string[][] {
   const counted = events.some(({ etcd }) => etcd !== undefined);
   return [
     ["", "action", "machines", ...(counted ? ["etcd voters", "quorum", "failures tolerated"] : [])],
-    ...events.map(({ action, machines, files, etcd }, i) => [
+    ...events.map(({ action, machines, files, addons, etcd }, i) => [
       `${i + 1}`,
-      `${actions[action].says}${files.length > 0 ? `. Changed files: ${files.map(code).join(", ")}` : ""}`,
+      `${actions[action].says}${addons ? `: ${addons.map(code).join(", ")}` : ""}${files.length > 0 ? `. Changed files: ${files.map(code).join(", ")}` : ""}`,
       machinesText(machines),
       ...(etcd ? countsOf(etcd) : []),
     ]),

@@ -67,6 +67,7 @@ function stepOf(resource: Resource, owner: string, parent: string, resources: Ma
     type: type.split(":")[2],
     key: rest,
     kind: known?.kind,
+    addon: known?.addon,
     machine: perMachineComponents.includes(component)
       ? above.replace(`${parseUrn(owner).name}-`, "")
       : (known?.machine ?? container),

@@ -29,6 +29,8 @@ export interface Step extends Resource {
   kind?: ResourceKind;
   /** The name of the machine that the resource belongs to. Undefined if it does not belong to one specific machine. */
   machine?: string;
+  /** The name of the add-on that the Command applies. */
+  addon?: string;
   /**
    * Only set if Pulumi replaces the resource: whether its old and new `triggers` differ. For a Command that joins or
    * removes a machine or configures a load balancer, only the machine's instance ID is compared.

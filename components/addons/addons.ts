@@ -65,15 +65,21 @@ export class Addons extends pulumi.ComponentResource {
   finish(after: pulumi.Resource): pulumi.Resource {
     this.next = withDependencies(this.next, after);
     for (const each of this.remaining) this.apply(each, "after-rollout");
-    const { addons, controlPlanes: machines, caCertificate } = this.args;
-    const input = { listed: addons.map(({ name }) => name).join("\n"), "pki/ca.crt": caCertificate };
+    const { controlPlanes: machines, caCertificate } = this.args;
+    const input = { listed: this.listed(), "pki/ca.crt": caCertificate };
     const step = { machines, args: [], input, deadline: 900, replaceOn: [this.token] };
     return runOnAny("pruneAddons", this.name, step, this.next);
   }
 
+  private listed(): string {
+    return this.args.addons.map(({ name }) => name).join("\n");
+  }
+
   private apply({ addon: { name, timeoutSeconds = defaultTimeout }, files, revision }: Prepared, stage: string): void {
     const { controlPlanes: machines, caCertificate, generation } = this.args;
-    const input = pulumi.all([files, caCertificate]).apply(([own, ca]) => ({ ...own, "pki/ca.crt": ca }));
+    const input = pulumi
+      .all([files, revision, caCertificate])
+      .apply(([own, revision, ca]) => ({ ...own, revision, listed: this.listed(), "pki/ca.crt": ca }));
     const step = runOnAny(
       "applyAddon",
       this.name,
@@ -108,19 +114,27 @@ export class Addons extends pulumi.ComponentResource {
 }
 
 function prepare(addon: Addon, { proxy }: AddonsArgs): Prepared {
-  const { name, manifest, file, url, sha256 = "", cni = false, prune = false, wait = true } = addon;
+  const { name, namespace, manifest, file, url, sha256 = "", cni = false, prune = false, wait = true } = addon;
   const given = file === undefined ? manifest : requireText(`add-on ${name}:`, file);
   const content = resolveOptions(given).apply((text) =>
     url === undefined ? manifestFiles(name, text ?? "") : { url, sha256: sha256.toLowerCase(), ...proxyFiles(proxy) },
   );
   const switches = Object.entries({ cni, prune, wait }).flatMap(([key, on]) => (on ? [key] : []));
+  const settings = [
+    ...switches.map((key) => [key, ""]),
+    ...(namespace === undefined ? [] : [["namespace", namespace]]),
+  ];
   return {
     addon,
-    files: content.apply((files) => ({ ...files, ...Object.fromEntries(switches.map((key) => [key, ""])) })),
+    files: content.apply((files): Record<string, string> => ({ ...files, ...Object.fromEntries(settings) })),
     revision: pulumi
       .unsecret(content)
       .apply((files: Record<string, string>) =>
-        fingerprint(name, files.sha256 ?? secretFingerprint(files["manifest.yaml"]), ...switches),
+        fingerprint(
+          name,
+          files.sha256 ?? secretFingerprint(files["manifest.yaml"]),
+          ...settings.flat().filter(Boolean),
+        ),
       ),
   };
 }

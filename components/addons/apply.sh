@@ -4,19 +4,18 @@
 #   apply.sh NAME STAGE
 #
 # STAGE (before-rollout or after-rollout) is only for previews.
-# Input: pki/ca.crt; either manifest.yaml, or url, sha256 and optionally proxy.env; the empty files cni, prune, wait and
-# secret, each only if it applies.
-# Guarantees: nothing is deleted, and a download with a different checksum is not applied.
+# Input: pki/ca.crt, listed, revision; either manifest.yaml, or url, sha256 and optionally proxy.env; optionally
+# namespace; the empty files cni, prune, wait and secret, each only if it applies.
+# Guarantees: only Helm hooks and finished Jobs are deleted, and a download with a different checksum is not applied.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/api addons/inventory addons/ready
+load shell/kube/api addons/hooks addons/inventory addons/objects addons/ownership addons/ready addons/submit
 
 MANIFEST=$INPUT/manifest.yaml
-# Errors that a retry cannot fix. Other errors end when a new CRD, namespace or webhook becomes available.
-FINAL_ERRORS='is invalid|error parsing|unable to decode|failed to create typed patch'
-FINAL_ERRORS+='|denied (the )?request|no objects passed'
+# The objects that are not Helm hooks, in the format of inventory.sh.
+ORDINARY=$INPUT/ordinary
 
 download() {
   local found error
@@ -30,52 +29,87 @@ download() {
   [ "$found" = "$(cat "$INPUT/sha256")" ] ||
     fail "the download of the add-on $1 has the SHA-256 $found" "$(cat "$INPUT/sha256")" \
       "review the file at its url, then correct sha256; nothing was applied"
+  # kubectl keeps only the last of several objects that are not separated. manifest.ts checks the other manifests.
+  found=$(awk '/^---/ { kinds = bodies = 0 } /^kind:/ { kinds++ } /^(metadata|items):/ { bodies++ }
+    kinds > 1 && bodies > 1 { print NR; exit }' "$MANIFEST")
+  [ -z "$found" ] || fail "the download of the add-on $1 has a second object in one document, near line $found" \
+    "a line with --- between objects" "correct the file at its url; nothing was applied"
 }
 
 # Two CNIs would split the cluster into pods that cannot reach each other.
 refuse_flannel() {
-  local installed own
+  local installed
   installed=$(kube_query -n kube-flannel get daemonset flannel --ignore-not-found -o name)
-  [ -n "$installed" ] || return 0
-  # The add-on may be this flannel itself. kubectl fails for the objects that do not exist yet.
-  own=$(kube get -f "$MANIFEST" -o "$INVENTORY_FORMAT" 2>/dev/null | inventory_lines) || true
-  grep -qx 'DaemonSet.apps flannel kube-flannel' <<<"$own" ||
+  # The add-on may be this flannel itself.
+  [ -z "$installed" ] || grep -q ' DaemonSet.apps flannel kube-flannel ' "$OBJECTS_INDEX" ||
     fail "the add-on $1 is a CNI, but the cluster already runs flannel" "one pod network" \
       "remove the add-on, or remove flannel first (docs/networking.md#change-the-cni); nothing was applied"
 }
 
-# apply_has_ended NAME: applies the manifest. Succeeds if the API server has accepted it or has finally rejected it.
-apply_has_ended() {
-  if kube_apply --field-manager="kubeadm-ha-addon-$1" -f "$MANIFEST" -o "$INVENTORY_FORMAT" \
-    >"$INPUT/applied" 2>"$INPUT/errors"; then
-    rm "$INPUT/errors"
+# use_namespace NAME: kubectl's --namespace would reject objects of other namespaces, so a context sets the default.
+use_namespace() {
+  install -m 0600 "$KUBE_CONFIG" "$INPUT/admin.conf"
+  kube_use "$INPUT/admin.conf"
+  kube config set-context --current "--namespace=$1" >/dev/null
+  CAUSE=explain_webhook poll 120 "the API server to create the namespace $1" create_namespace "$1"
+}
+
+create_namespace() {
+  kube get namespace "$1" >/dev/null 2>&1 || kube create namespace "$1"
+}
+
+# helm_operation NAME: prints "install" until the add-on has been complete once, under this name or an earlier name, and
+# "upgrade" afterwards.
+helm_operation() {
+  local names revision inherited
+  names=$(inventory_names) && revision=$(inventory_read "$1" revision) || exit 1
+  inherited=$(grep -v '^[0-9]* Namespace ' "$OBJECTS_INDEX" | objects_recorded | cut -d' ' -f1 |
+    grep -vxFf "$INPUT/listed") || true
+  if [ "$revision" != install ] && { grep -qxF "$1" <<<"$names" || [ -n "$inherited" ]; }; then
+    echo upgrade
   else
-    errors
-    grep -qE "$FINAL_ERRORS" "$INPUT/errors"
+    echo install
   fi
 }
 
-# kubectl's errors quote values from the manifest.
-errors() {
-  if [ -f "$INPUT/secret" ]; then
-    echo "the error may contain secrets; read it in $INPUT/errors on $(hostname)"
-  else
-    { grep -v '^Warning: ' "$INPUT/errors" || true; } | sed "s|$INPUT/||; 6,\$d" | cut -c1-500
-  fi
+# record NAME REVISION: hooks of earlier updates stay in the record, so that they are not pruned.
+record() {
+  { cat "$ORDINARY" "$HOOKS_APPLIED" && awk '$5 != "-"' "$OBJECTS_INDEX" | objects_recorded | cut -d' ' -f2-; } |
+    awk '!seen[$0]++' >"$INPUT/objects"
+  inventory_record "$1" "$INPUT/objects" "$2"
+}
+
+# apply_ordinary NAME PATTERN: applies the objects that are not hooks, and whose kind matches PATTERN.
+apply_ordinary() {
+  awk -v kinds="$2" '$5 == "-" && $2 ~ kinds' "$OBJECTS_INDEX" | objects_write "$INPUT/ordinary.json"
+  submit_objects "$1" "$INPUT/ordinary.json"
+  inventory_lines <"$SUBMIT_APPLIED" >"$ORDINARY"
 }
 
 main() {
+  local name=$1 namespace=default operation
   kube_require_here
-  [ ! -f "$INPUT/url" ] || download "$1"
-  [ ! -f "$INPUT/cni" ] || refuse_flannel "$1"
-  begin "applying the add-on $1"
-  PAUSE=2 poll "$DEADLINE" "the API server to accept the add-on $1" apply_has_ended "$1"
-  [ ! -f "$INPUT/errors" ] ||
-    fail "the API server rejected the add-on $1: $(errors)" "" "correct its manifest, then run 'pulumi up'"
-  inventory_lines <"$INPUT/applied" >"$INPUT/objects"
-  inventory_record "$1" "$INPUT/objects"
-  [ ! -f "$INPUT/wait" ] || ready_await "$1" "$INPUT/objects"
-  say "applied the add-on $1"
+  [ ! -f "$INPUT/namespace" ] || namespace=$(cat "$INPUT/namespace")
+  [ ! -f "$INPUT/url" ] || download "$name"
+  objects_split "$name" "$MANIFEST" "$namespace"
+  [ ! -f "$INPUT/cni" ] || refuse_flannel "$name"
+  [ "$namespace" = default ] || use_namespace "$namespace"
+  inventory_load
+  operation=$(helm_operation "$name")
+  hooks_report_skipped "$name" "$operation"
+  : >"$HOOKS_APPLIED"
+  # Helm installs a chart's CRDs before its hooks.
+  [ "$operation" != install ] || [ -z "$(hooks_of pre-install)" ] ||
+    apply_ordinary "$name" '^(Namespace$|CustomResourceDefinition[.])'
+  hooks_run "$name" "pre-$operation"
+  begin "applying the add-on $name"
+  apply_ordinary "$name" .
+  record "$name" "$operation"
+  ownership_release "$name" "$SUBMIT_APPLIED"
+  [ ! -f "$INPUT/wait" ] || ready_await "$name" "$ORDINARY"
+  hooks_run "$name" "post-$operation"
+  record "$name" "$(cat "$INPUT/revision")"
+  say "applied the add-on $name"
 }
 
 main "$@" </dev/null

@@ -5,6 +5,11 @@ export interface Addon {
   /** A unique name for the add-on. It must be a DNS label. */
   name: string;
   /**
+   * The namespace of the objects that do not name a namespace. It is created if it does not exist, and is not pruned.
+   * @default "default"
+   */
+  namespace?: string;
+  /**
    * The manifests, as YAML or JSON. The value can be a secret.
    * @default The manifests come from `file` or `url`.
    */
@@ -44,7 +49,7 @@ export interface Addon {
   prune?: boolean;
   /**
    * Whether to wait until the add-on's Deployments, DaemonSets, StatefulSets, Jobs, CustomResourceDefinitions and
-   * APIServices are ready, before the next add-on is applied.
+   * APIServices are ready, before the next add-on is applied. Helm hooks are always awaited.
    * @default true
    */
   wait?: boolean;

@@ -14,13 +14,33 @@ load shell/kube/api addons/inventory
 
 WANTED=$INPUT/wanted
 
-# obsolete FILE: prints the lines of FILE whose objects are no longer needed.
+# obsolete FILE: prints the lines of FILE whose objects no add-on contains.
 obsolete() {
-  awk 'function group(name) { sub(/^[^.]*\.?/, "", name); return name }
-    FILENAME == ARGV[1] { wanted[$0]; namespaces[$3]; groups[group($1)]; next }
-    $1 == "Namespace" && ($2 in namespaces || $2 ~ /^(default|kube-(system|public|node-lease))$/) { next }
-    $1 ~ /^CustomResourceDefinition\./ && group($2) in groups { next }
-    !($0 in wanted)' "$WANTED" "$1"
+  awk 'FILENAME == ARGV[1] { wanted[$0]; next }
+    $1 == "Namespace" && $2 ~ /^(default|kube-(system|public|node-lease))$/ { next }
+    !($0 in wanted) && !seen[$0]++' "$WANTED" "$1"
+}
+
+# unused FILE: writes the lines of FILE to FILE.unused, except the namespaces and CRDs that wanted objects need.
+unused() {
+  local kind name namespace user
+  : >"$1.unused"
+  while read -r kind name namespace; do
+    case $kind in
+      Namespace) user=$(awk -v name="$name" '$3 "" == name { print $1, $2; exit }' "$WANTED") ;;
+      CustomResourceDefinition.*)
+        user=$(kube_query get "$kind/$name" --ignore-not-found -o 'jsonpath={.spec.names.kind}.{.spec.group}')
+        user=$(awk -v kind="$user" '$1 == kind { print $1, $2; exit }' "$WANTED")
+        ;;
+      *) user="" ;;
+    esac
+    if [ -z "$user" ]; then
+      echo "$kind $name $namespace" >>"$1.unused"
+    else
+      warn "the ${kind%%.*} $name was not pruned, because an add-on contains the $user; delete it yourself when it \
+is no longer needed"
+    fi
+  done <"$1"
 }
 
 # delete_object KIND NAME NAMESPACE: an object whose CRD was deleted is already gone.
@@ -45,12 +65,14 @@ delete_all() {
 
 # forget NAME: updates the add-on's inventory after the deletions.
 forget() {
+  local revision
   if ! grep -qxF "$1" "$INPUT/listed"; then
     [ -s "$INPUT/$1.prunable" ] ||
       warn "the add-on $1 was removed without prune: true, so its objects stay in the cluster"
     inventory_delete "$1"
   elif [ -s "$INPUT/$1.prunable" ] && ! cmp -s "$INPUT/$1.prunable" "$INPUT/$1.current"; then
-    inventory_write "$1" "$INPUT/$1.current" "$INPUT/$1.current"
+    revision=$(inventory_read "$1" revision)
+    inventory_write "$1" "$INPUT/$1.current" "$INPUT/$1.current" "$revision"
   fi
 }
 
@@ -58,16 +80,17 @@ main() {
   local name recorded
   kube_require_here
   : >"$WANTED"
-  for name in $(<"$INPUT/listed"); do
-    inventory_read "$name" current | tee "$INPUT/$name.current" >>"$WANTED"
-    [ -s "$INPUT/$name.current" ] ||
-      fail "the cluster has no record of the add-on $name, so nothing was pruned" \
-        "the ConfigMap kube-system/kubeadm-ha-addon-$name" "pulumi up --replace '**-addons-$name-apply'"
-  done
   recorded=$(inventory_names)
+  for name in $(<"$INPUT/listed"); do
+    grep -qxF "$name" <<<"$recorded" ||
+      fail "the cluster has no record of the add-on $name, so nothing was pruned" \
+        "the ConfigMap kube-system/$INVENTORY_PREFIX$name" "run 'kubeadm-ha repair --rerun addons --yes'"
+    inventory_read "$name" current | tee "$INPUT/$name.current" >>"$WANTED"
+  done
   for name in $recorded; do inventory_read "$name" prunable | tee "$INPUT/$name.prunable"; done >"$INPUT/prunable"
   obsolete "$INPUT/prunable" >"$INPUT/obsolete"
-  delete_all "$INPUT/obsolete"
+  unused "$INPUT/obsolete"
+  delete_all "$INPUT/obsolete.unused"
   for name in $recorded; do forget "$name"; done
 }
 

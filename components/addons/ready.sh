@@ -1,33 +1,51 @@
 #!/usr/bin/env bash
 # Waits until the objects of an add-on are ready. Sourced, never run.
-load shell/kube/api
+load shell/kube/api shell/kube/daemonset
+
+# The kinds that ready_is can check.
+READY_WORKLOADS='DaemonSet.apps|Deployment.apps|StatefulSet.apps|Job.batch'
+READY_KINDS="$READY_WORKLOADS|CustomResourceDefinition.apiextensions.k8s.io|APIService.apiregistration.k8s.io"
 
 # ready_await ADDON FILE: FILE lists the objects, in the format of inventory.sh.
 ready_await() {
-  local kind name namespace check
+  local kind name namespace
   while read -r kind name namespace; do
-    case $kind in
-      DaemonSet.apps) check=(ready_daemon_set) ;;
-      Deployment.apps | StatefulSet.apps) check=(ready_rollout) ;;
-      Job.batch) check=(ready_condition 'Complete|Failed') ;;
-      CustomResourceDefinition.apiextensions.k8s.io) check=(ready_condition Established) ;;
-      APIService.apiregistration.k8s.io) check=(ready_condition Available) ;;
-      *) continue ;;
-    esac
-    CAUSE="${namespace:+explain_pods $namespace}" \
-      PAUSE=1 poll "$DEADLINE" "the ${kind%%.*} ${namespace:+$namespace/}$name of the add-on $1 to be ready" \
-      "${check[@]}" "$kind/$name" "--namespace=$namespace"
-    [ "$kind" != Job.batch ] || ! grep -qw Failed "$INPUT/conditions" ||
-      fail "the Job $namespace/$name of the add-on $1 has failed" "" \
-        "read 'kubectl -n $namespace logs job/$name', delete the Job, then run 'pulumi up'"
+    [[ ! $kind =~ ^($READY_KINDS)$ ]] || ready_await_one "$1" "$kind" "$name" "$namespace"
   done <"$2"
 }
 
-# ready_condition PATTERN OBJECT…: succeeds if a true condition matches PATTERN. Also succeeds if the object is gone,
-# because a finished Job can delete itself.
+# [RETRY=TEXT] ready_await_one ADDON KIND NAME NAMESPACE: also accepts a Pod, which is ready when it has completed.
+# RETRY is the advice for a failed Job or Pod.
+# shellcheck disable=SC2034  # `poll` reads CAUSE
+ready_await_one() {
+  local what="the ${2%%.*} ${4:+$4/}$3 of the add-on $1" type=${2%%.*} CAUSE="${4:+explain_pods $4}"
+  if [ "$2" = DaemonSet.apps ]; then
+    daemonset_await "$DEADLINE" "$what to be ready" "$4" "$3"
+  else
+    PAUSE=1 poll "$DEADLINE" "$what to be ready" ready_is "${@:2}"
+  fi
+  [[ $2 != @(Job.batch|Pod) ]] || ! grep -qw Failed "$INPUT/conditions" ||
+    fail "$what has failed" "" "read 'kubectl -n $4 logs ${type,,}/$3', ${RETRY:-delete the Job}, then run 'pulumi up'"
+}
+
+# ready_is KIND NAME NAMESPACE: succeeds if the object is ready, or if its kind has no readiness.
+ready_is() {
+  local object=("$1/$2" "--namespace=$3")
+  case $1 in
+    DaemonSet.apps) daemonset_is_ready "$3" "$2" ;;
+    Deployment.apps | StatefulSet.apps) ready_rollout "${object[@]}" ;;
+    Job.batch | Pod) ready_condition 'Complete|Succeeded|Failed' "${object[@]}" ;;
+    CustomResourceDefinition.apiextensions.k8s.io) ready_condition Established "${object[@]}" ;;
+    APIService.apiregistration.k8s.io) ready_condition Available "${object[@]}" ;;
+  esac
+}
+
+# ready_condition PATTERN OBJECT…: succeeds if a true condition or the phase matches PATTERN. Also succeeds if the
+# object is gone, because a finished Job can delete itself.
 ready_condition() {
   kube get "${@:2}" --ignore-not-found \
-    -o 'jsonpath=conditions: {.status.conditions[?(@.status=="True")].type}' | tee "$INPUT/conditions" || return 1
+    -o 'jsonpath=conditions: {.status.conditions[?(@.status=="True")].type} {.status.phase}' |
+    tee "$INPUT/conditions" || return 1
   [ ! -s "$INPUT/conditions" ] || grep -qwE "$1" "$INPUT/conditions"
 }
 
@@ -37,18 +55,4 @@ ready_rollout() {
   status=$(kube rollout status --watch=false "$@" 2>&1) && [[ $status != Waiting* ]] && return
   echo "$status"
   [[ $status == *"only available for RollingUpdate"* ]]
-}
-
-# An unreachable node blocks the rollout of a DaemonSet, but must not block the update that removes the node.
-ready_daemon_set() {
-  local status strategy generation observed desired updated available unreachable
-  local format='{.spec.updateStrategy.type},{.metadata.generation},{.status.observedGeneration},'
-  format+='{.status.desiredNumberScheduled},{.status.updatedNumberScheduled},{.status.numberAvailable}'
-  status=$(kube get "$@" -o "jsonpath=$format") || return 1
-  IFS=, read -r strategy generation observed desired updated available <<<"$status"
-  status=$(kube get nodes -o 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}') || return 1
-  unreachable=$(tr ' ' '\n' <<<"$status" | grep -cx Unknown) || true
-  echo "of $desired pods, ${updated:-0} are updated and ${available:-0} are available"
-  [ "$observed" = "$generation" ] && ((available + unreachable >= desired)) &&
-    { ((updated >= desired || unreachable > 0)) || [ "$strategy" = OnDelete ]; }
 }

@@ -112,7 +112,7 @@ export const stepKinds = {
   verifyNetwork: step("NetworkCheck", "verify", "network/verify", "network/verify.sh", "nodes", "dns-domain", ca),
 
   addonList: resource("list", "Addons"),
-  applyAddon: step("Addons", "<addon>-apply", "addons/apply", "addons/apply.sh", ca),
+  applyAddon: step("Addons", "<addon>-apply", "addons/apply", "addons/apply.sh", "listed", "revision", ca),
   awaitNodes: step("Addons", "nodes", "addons/await-nodes", "addons/await-nodes.sh", "nodes", ca),
   pruneAddons: step("Addons", "prune", "addons/prune", "addons/prune.sh", "listed", ca),
 
@@ -206,7 +206,10 @@ export function stepName(kind: ResourceKind, component: string, subject = ""): s
  * Determines what a Command in a preview does, such as `joinEtcd`, and for which machine. `component` is the type of
  * the Command's parent, and `name` is the Command's name without the parent's name. The first match is returned.
  */
-export function identifyStep(component: string, name: string): { kind: ResourceKind; machine?: string } | undefined {
+export function identifyStep(
+  component: string,
+  name: string,
+): { kind: ResourceKind; machine?: string; addon?: string } | undefined {
   const kinds = (Object.keys(stepKinds) as ResourceKind[]).filter((kind) =>
     (stepKinds[kind] as Partial<Resource>).components?.includes(component),
   );
@@ -215,7 +218,7 @@ export function identifyStep(component: string, name: string): { kind: ResourceK
   for (const kind of kinds) {
     const suffix = stepKinds[kind].name.split(placeholder)[1];
     if (suffix !== undefined && name.endsWith(suffix))
-      return kind === "applyAddon" ? { kind } : { kind, machine: name.slice(0, name.length - suffix.length) };
+      return { kind, [kind === "applyAddon" ? "addon" : "machine"]: name.slice(0, name.length - suffix.length) };
   }
   return undefined;
 }

@@ -10,6 +10,7 @@ import { flannelManifest } from "../../components/network/flannel/flannel";
 import { isHealthy } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
 import { flannelImage, kubernetes, root } from "../support/place";
+import { installsCharts } from "./addons/charts";
 import { configMap, deployment, job, serviceProxy, widgets, yaml } from "./addons/manifests";
 import { readyNodes } from "./cluster/kubernetes";
 import { startedDuring } from "./maintenance/processes";
@@ -85,6 +86,8 @@ test("a failed Job or an invalid object stops the list, and the error shows no s
   expect(output + (await lab.pulumi("stack", "export")).stdout).not.toContain("918273645");
   expect(await exists("configmap/later")).toBe(false);
 });
+
+installsCharts(lab, list, failure);
 
 test("a URL is applied only if its checksum matches, and a removed add-on keeps its objects", async () => {
   await once(server.listen(0, lab.gateway), "listening");

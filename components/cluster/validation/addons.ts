@@ -26,13 +26,14 @@ export function addonProblems({ options }: ClusterPlan, paths: Paths): Problem[]
   );
   addons.forEach((addon, i) => {
     const own: Check = (ok, key, message) => check(ok, `addons[${i}]${key}`, message);
-    const { name, checkImage } = addon;
+    const { name, namespace, checkImage } = addon;
     const first = addons.findIndex((other) => other.name === name);
-    own(
-      isDnsLabel(name),
-      ".name",
-      `"${name}" is not a DNS label; allowed: up to 63 lowercase letters, digits and hyphens (not first or last)`,
-    );
+    for (const [key, value] of Object.entries({ name, namespace }))
+      own(
+        value === undefined || isDnsLabel(value),
+        `.${key}`,
+        `"${value}" is not a DNS label; allowed: up to 63 lowercase letters, digits and hyphens (not first or last)`,
+      );
     own(first === i, ".name", `"${name}" is already used by addons[${first}]; choose a unique name`);
     own(
       !addon.cni || cni === i,

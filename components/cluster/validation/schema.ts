@@ -138,6 +138,7 @@ export const clusterSchema = z.strictObject({
     .array(
       z.strictObject({
         name: text,
+        namespace: text.optional(),
         manifest: text.optional(),
         file: text.optional(),
         url: text.optional(),

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Updates kubeadm's add-ons, kube-proxy and CoreDNS. An add-on that the user has deleted, such as kube-proxy when Cilium
 # replaces it, is not reinstalled. Sourced, never run.
-load shell/kube/api shell/kube/node shell/kube/applied-config shell/kube/dns
+load shell/kube/api shell/kube/node shell/kube/applied-config shell/kube/dns shell/kube/daemonset
 
 # A file with one "NAME IMAGE" line for each installed add-on (kube-proxy and CoreDNS).
 ADDONS=$INPUT/addons
@@ -65,8 +65,7 @@ addons_publish_dns() {
   dns_install "$replicas"
   # Do not wait if no upgrade was due, because a node without a pod network would then block a change of settings.
   if addons_dns_is_current && addons_dns_copy_is_current; then return 0; fi
-  CAUSE="explain_pods kube-system -l k8s-app=kube-dns" \
-    poll 300 "the CoreDNS rollout to finish" addons_rolled_out kube-system "$DNS_DAEMONSET"
+  addons_await "the CoreDNS rollout to finish" "$DNS_DAEMONSET" kube-dns
 }
 
 # addons_disables_proxy FILE: succeeds if the ClusterConfiguration in FILE disables kube-proxy.
@@ -99,21 +98,14 @@ addons_publish_proxy() {
     [[ $settings > $(addons_proxy_began) ]] || return 0
     kube_retry -n kube-system rollout restart daemonset/kube-proxy
   fi
-  CAUSE="explain_pods kube-system -l k8s-app=kube-proxy" \
-    poll 300 "kube-proxy to run on every node" addons_rolled_out kube-system kube-proxy
+  addons_await "kube-proxy to run on every node" kube-proxy kube-proxy
 }
 
-# addons_rolled_out NAMESPACE DAEMONSET: succeeds if the updated pods run on every node, or on more than 10 nodes, which
-# shows that they work. Kubernetes updates the remaining nodes in the background. Also succeeds if any node is not
-# Ready, because the DaemonSet rollout stops at an unreachable node until that node is removed.
-addons_rolled_out() {
-  local told generation seen updated nodes ready='{.status.conditions[?(@.type=="Ready")].status}'
-  kube -n "$1" rollout status "daemonset/$2" --timeout=5s && return
-  told=$(kube -n "$1" get daemonset "$2" \
-    -o 'jsonpath={.metadata.generation} {.status.observedGeneration} {.status.updatedNumberScheduled}') || return 1
-  read -r generation seen updated <<<"$told"
-  nodes=$(kube get nodes -o "jsonpath={range .items[*]}{.metadata.name} $ready{\"\n\"}{end}") || return 1
-  { [ "$seen" = "$generation" ] && [ "${updated:-0}" -gt 10 ]; } || grep -qv ' True$' <<<"$nodes"
+# addons_await WHAT DAEMONSET APP: more than 10 updated pods show that the new version works. Nodes that are not Ready
+# are skipped too, because the cluster may have no CNI yet.
+addons_await() {
+  CAUSE="explain_pods kube-system -l k8s-app=$3" DAEMONSET_EXCUSED='Unknown|False' DAEMONSET_ENOUGH=10 \
+    daemonset_await 300 "$1" kube-system "$2"
 }
 
 addons_phase() {

@@ -38,6 +38,12 @@ export const job = (name: string, command: string) => ({
   spec: { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers: [container(command)] } } },
 });
 
+/** Makes an object a Helm hook. */
+export function hook(object, events: string, weight?: string, policy?: string) {
+  const annotations = { "helm.sh/hook": events, "helm.sh/hook-weight": weight, "helm.sh/hook-delete-policy": policy };
+  return { ...object, metadata: { ...object.metadata, annotations } };
+}
+
 /** A custom resource before its definition and its namespace, and a name that needs encoding. */
 export const widgets = [
   { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "one", namespace: "widgets" } },

@@ -33,11 +33,12 @@ test("the CNI replaces flannel and comes before the rollout, and later add-ons c
   expect(JSON.stringify(all.map(({ inputs }) => inputs))).not.toContain("hunter2");
 });
 
-test("only the content of a manifest decides whether it is applied again", async () => {
+test("only the content and the namespace of a manifest decide whether it is applied again", async () => {
   const triggers = async (addon) => (await graphOf([{ name: "a", ...addon }])).step("addons-a-apply").inputs.triggers;
   const inline = await triggers({ manifest });
   expect(await triggers({ file, timeoutSeconds: 60 })).toEqual(inline);
   expect(await triggers({ manifest: manifest.replace("2", "3") })).not.toEqual(inline);
+  expect(await triggers({ manifest, namespace: "demo" })).not.toEqual(inline);
 });
 
 const a = { name: "a", manifest };
@@ -47,6 +48,7 @@ test.each([
   [{ addons: [{ ...a, file }] }, /addons\[0\]: has manifest and file/],
   [{ addons: [a, a] }, /addons\[1\].name: "a" is already used/],
   [{ addons: [{ ...a, name: "My App" }] }, /addons\[0\].name: "My App" is not a DNS label/],
+  [{ addons: [{ ...a, namespace: "My App" }] }, /addons\[0\].namespace: "My App" is not a DNS label/],
   [{ addons: [{ ...a, manifest: "cilium.yaml" }] }, /addons\[0\].manifest: .*expected: Kubernetes objects/],
   [{ addons: [{ ...a, manifest: `${manifest}---\nkind: [` }] }, /addons\[0\].manifest: .*line 6.*not valid YAML/],
   [{ addons: [{ name: "a", file: `${file}.old` }] }, /addons\[0\].file: .*\.old does not exist/],

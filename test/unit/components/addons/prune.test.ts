@@ -5,10 +5,12 @@ import { runStep } from "../../../support/shell/run-step";
 const kubectl = `case "$*" in
   *"get configmaps"*) printf 'configmap/kubeadm-ha-addon-%s\\n' kept old ;;
   *"get configmap"*) [[ $* =~ addon-([a-z]+).*data.([a-z]+) ]]; cat $there/\${BASH_REMATCH[1]}.\${BASH_REMATCH[2]} || true ;;
+  *"get CustomResourceDefinition"*) [[ $* =~ /([a-z]+)s\\.example ]]; echo "\${BASH_REMATCH[1]^}.example.com" ;;
   *" delete "*" -- "*) echo "\${*: -2}" >>$there/deleted ;;
 esac 2>/dev/null`;
 
-const prune = (files) => runStep("addons/prune.sh", { input: { listed: "kept" }, files, programs: { kubectl } });
+const prune = (files, listed = "kept") =>
+  runStep("addons/prune.sh", { input: { listed }, files, programs: { kubectl } });
 
 test("keeps the namespaces and CRDs that other add-ons need, and deletes custom resources before their controller", () => {
   const old = [
@@ -23,8 +25,17 @@ test("keeps the namespaces and CRDs that other add-ons need, and deletes custom 
   expect([status, read("deleted")]).toEqual([0, "Widget.example.com old\nDeployment.apps operator\nNamespace own\n"]);
 });
 
+test("deletes a CRD whose group other add-ons still use, and names the CRD that stays", () => {
+  const crds = ["widgets", "gadgets"].map(
+    (name) => `CustomResourceDefinition.apiextensions.k8s.io ${name}.example.com\n`,
+  );
+  const { stdout, read } = prune({ "kept.current": "Widget.example.com one a\n", "old.prunable": crds.join("") });
+  expect(read("deleted")).toBe(crds[1]);
+  expect(stdout).toMatch(/warning: .*widgets.example.com was not pruned/);
+});
+
 test("deletes nothing if the objects of a configured add-on are unknown", () => {
-  const { status, stderr, read } = prune({ "old.prunable": "Namespace own\n" });
+  const { status, stderr, read } = prune({ "old.prunable": "Namespace own\n" }, "kept\nlost");
   expect([status, read("deleted")]).toEqual([1, ""]);
-  expect(stderr).toContain("no record of the add-on kept");
+  expect(stderr).toContain("no record of the add-on lost");
 });

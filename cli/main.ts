@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { refuseStaleBuild } from "../components/util/stale-build";
 import { adopt } from "./adopt/adopt";
 import { backup } from "./backup/backup";
+import { bundle } from "./bundle/bundle";
 import { certs } from "./certs/certs";
 import { check } from "./check/check";
 import type { Command } from "./command";
@@ -21,6 +22,7 @@ import { status } from "./status/status";
 const commands: Record<string, Command> = {
   init,
   check,
+  bundle,
   plan,
   picture,
   status,

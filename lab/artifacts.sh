@@ -39,23 +39,15 @@ bundle_make() {
   built_here "$CACHE/bin"/{"kubernetes-$KUBERNETES","etcd-$ETCD","containerd-$CONTAINERD","$CNI"} >"$dir/SUBSTITUTES"
   debian_get | tar -x -C "$dir/bin"
   images_make "$dir"
+  contents_require "$dir"
   (cd "$dir" && find bin cni images -type f | LC_ALL=C sort | xargs sha256sum >SHA256SUMS)
 }
 
 kubernetes_get() {
   local binaries=(kubeadm kubelet kubectl)
-  kubernetes_download "$1" "${binaries[@]}" && return
+  contents_download "$1" "${binaries[@]}" && return
   say "building kubeadm, kubelet and kubectl $KUBERNETES"
   kubernetes_build "$1" "${binaries[@]}"
-}
-
-# kubernetes_download DIR BINARY...: fails if any binary cannot be downloaded.
-kubernetes_download() {
-  local dir=$1 binary url=https://dl.k8s.io/release/v$KUBERNETES/bin/linux/$ARCH
-  for binary in "${@:2}"; do
-    download "$dir" "$url/$binary" "$url/$binary.sha256" || return
-    chmod 755 "$dir/$binary"
-  done
 }
 
 # kubernetes_build DIR BINARY...: builds from the Go module. Its go.mod refers to libraries in ./staging, which the
@@ -72,8 +64,8 @@ kubernetes_build() {
 }
 
 etcd_get() {
-  local name=etcd-v$ETCD-linux-$ARCH url=https://github.com/etcd-io/etcd/releases/download/v$ETCD module=go.etcd.io/etcd
-  unpack "$1" "$url/$name.tar.gz" "$url/SHA256SUMS" "$name"/etcd{,ctl,utl} && return
+  local module=go.etcd.io/etcd
+  contents_download "$1" etcd && return
   say "building etcd $ETCD"
   go_build "$1" $module/server/v3 "v$ETCD" etcd=$module/server/v3
   # Some Go proxies do not serve version 3.7.0 of the command-line tools. The server keeps its exact version.
@@ -83,20 +75,16 @@ etcd_get() {
 }
 
 containerd_get() {
-  local file=containerd-static-$CONTAINERD-linux-$ARCH.tar.gz \
-    url=https://github.com/containerd/containerd/releases/download/v$CONTAINERD
   local module=github.com/containerd/containerd/v2
-  unpack "$1" "$url/$file" "$url/$file.sha256sum" bin/{containerd,containerd-shim-runc-v2,ctr} && return
+  contents_download "$1" containerd && return
   say "building containerd $CONTAINERD"
   GO_LDFLAGS="-X $module/version.Version=v$CONTAINERD" go_build "$1" $module "v$CONTAINERD" \
     {containerd=$module/cmd/containerd,containerd-shim-runc-v2=$module/cmd/containerd-shim-runc-v2,ctr=$module/cmd/ctr}
 }
 
 cni_get() {
-  local file=cni-plugins-linux-$ARCH-v$CNI_PLUGINS.tgz \
-    url=https://github.com/containernetworking/plugins/releases/download/v$CNI_PLUGINS
   local module=github.com/containernetworking/plugins
-  if ! unpack "$1" "$url/$file" "$url/$file.sha256" bridge host-local loopback portmap; then
+  if ! contents_download "$1" cni; then
     say "building CNI plugins $CNI_PLUGINS"
     go_build "$1" $module "v$CNI_PLUGINS" {bridge=$module/plugins/main/bridge,loopback=$module/plugins/main/loopback} \
       {host-local=$module/plugins/ipam/host-local,portmap=$module/plugins/meta/portmap}

@@ -22,12 +22,12 @@ images_start_binaries() {
 # images_make BUNDLE: creates images/kubernetes.tar, images/flannel.tar, and cni/flannel. The CNI plugin is included
 # here because upstream ships it in an image.
 images_make() {
-  local dir=$1/images name plugin=ghcr.io/flannel-io/flannel-cni-plugin:v$FLANNEL_PLUGIN
+  local dir=$1/images name plugin path images
+  read -r plugin path _ < <(contents_of extract)
+  mapfile -t images < <(contents_of image | grep -vxF "$FLANNEL_IMAGE")
   if images_can_be_pulled && images_pull "$dir/flannel.tar" "$FLANNEL_IMAGE" &&
-    images_pull "$dir/kubernetes.tar" \
-      $REGISTRY/kube-{apiserver,controller-manager,scheduler,proxy}":v$KUBERNETES" \
-      $REGISTRY/{"etcd:$ETCD_IMAGE","pause:$PAUSE","coredns/coredns:v$COREDNS"} &&
-    "$ENGINE" run --rm --network none "$plugin" cat /flannel >"$1/cni/flannel" 2>>"$LOG"; then
+    images_pull "$dir/kubernetes.tar" "${images[@]}" &&
+    "$ENGINE" run --rm --network none "$plugin" cat "/$path" >"$1/cni/flannel" 2>>"$LOG"; then
     chmod 755 "$1/cni/flannel"
     return
   fi

@@ -1,8 +1,10 @@
 # shellcheck shell=bash disable=SC2034
-# The versions that the lab pins. Versions that depend on the Kubernetes release come from the product's releases.json.
+# The versions that the lab pins. Versions that depend on the Kubernetes release come from the product's releases.json,
+# and the other versions in a bundle from its contents.txt.
 # Changing a version changes the cache key of the artifacts that use it. Sourced.
 
 RELEASES=$ROOT/components/kubeadm/versions/releases.json
+CONTENTS=$ROOT/cli/bundle/contents.txt
 
 # release KEY: prints the value of KEY for the selected Kubernetes minor version. Relies on one key per line in
 # releases.json.
@@ -18,8 +20,8 @@ ETCD_IMAGE=$(release etcd) # the etcd version, followed by upstream's image revi
 ETCD=${ETCD_IMAGE%-*}
 COREDNS=$(release coredns)
 PAUSE=$(release pause)
-CONTAINERD=2.3.7
-CNI_PLUGINS=1.9.1
+CONTAINERD=$(awk '$1 == "release" && $2 == "containerd" { print $3 }' "$CONTENTS")
+CNI_PLUGINS=$(awk '$1 == "release" && $2 == "cni" { print $3 }' "$CONTENTS")
 FLANNEL=$(release flannel)
 FLANNEL_PLUGIN=$(release flannelPlugin)
 CNI_FLANNEL=0.9.1 # substitute for FLANNEL_PLUGIN: the last containernetworking/plugins release that includes flannel

@@ -9,12 +9,12 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load cli/check/host cli/check/network cli/check/sources host/preflight
+load cli/check/host cli/check/network cli/check/packages cli/check/sources host/preflight
 
 CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,fsync,reservations,shutdown,inotify}
   "${PREFLIGHT_CHECKS[@]/#/preflight_}"
   network_{cidrs,cni,dhcp,dns,reachability,balancer,virtual_ip,keepalived}
-  sources_{software,kubernetes_repository,docker_repository,registries})
+  sources_{software,kubernetes_repository,docker_repository,registries} packages_distribution)
 # The time limit for each check, in seconds.
 LIMIT=20
 

@@ -1,18 +1,14 @@
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
 import { clusterAddress } from "../../components/machines/machine";
 import { staticMachines } from "../../components/machines/static";
 import type { ListedMachine, Role } from "../../components/remote/inventory";
 import { routeOf } from "../../components/remote/login";
-import { withAddonPaths } from "../../stacks/program/addon-files";
-import { checkConfig, foreignKeys, parsed } from "../../stacks/program/config";
+import { checkConfig } from "../../stacks/program/config";
 import type { StaticConfig } from "../../stacks/program/machine-providers/static/schema";
-import { placeMachines } from "../../stacks/program/machines-file";
 import type { Config } from "../../stacks/program/schema";
-import { secretTexts, withoutTexts, writtenIn } from "../../stacks/program/secrets";
+import { secretTexts, withoutTexts } from "../../stacks/program/secrets";
 import { clientOf } from "../kubeconfig";
-import { pulumi } from "../pulumi";
 import { type ClusterChoice, chooseCluster, clustersIn, requireAgent, stateOf } from "../stack";
+import { stackValues } from "../stack-values";
 
 export interface TargetMachine extends ListedMachine {
   secondAddress?: string;
@@ -33,26 +29,11 @@ export interface Target {
  * machines are known only after the Pulumi program has run, so they are read from the state.
  */
 export async function targetOfStack(choice: ClusterChoice): Promise<Target> {
-  const stack = choice.stack ?? (await pulumi(["stack", "--show-name"])).trim();
-  const entries = Object.entries<{ value: string; secret: boolean }>(
-    JSON.parse(await pulumi(["config", "--json", "--show-secrets", "--stack", stack])),
-  );
-  const [project] = entries.find(([key]) => key.endsWith(":machines"))?.[0].split(":") ?? [];
-  const directory = join(projectDirectory(process.cwd()), "stacks");
-  const name = stack.replace(/.*\//, "");
-  const isForeign = foreignKeys(directory, name, project);
-  const own = entries.flatMap(([key, entry]) =>
-    key.startsWith(`${project}:`) && !isForeign(key) ? [{ key: key.slice(project.length + 1), ...entry }] : [],
-  );
-  const [values, unread] = parsed(own.map(({ key, value }) => [key, value]));
-  const placed = placeMachines(withAddonPaths(values, directory), directory);
+  const { stack, placed, unread, mask } = await stackValues(choice.stack);
   const { source } = (placed.raw.machines ?? {}) as { source?: string };
   const state = await stateOf(stack, "--show-secrets");
   if (source !== "static" && placed.unread.length === 0) return targetOfState(state, choice);
   const caCertificate = caOf(clustersIn(JSON.parse(state))[0]?.kubeconfig);
-  const written = writtenIn(directory, name, project);
-  const secrets = own.flatMap(({ key, secret }) => (secret ? secretTexts(key, values[key], written(key)) : []));
-  const mask = (text: string): string => withoutTexts(text, secrets);
   try {
     return {
       ...targetOfConfig(checkConfig(placed.raw, [...unread, ...placed.unread], {}, placed.file)),
@@ -66,10 +47,6 @@ export async function targetOfStack(choice: ClusterChoice): Promise<Target> {
 
 function caOf(kubeconfig?: string): string | undefined {
   return kubeconfig && clientOf(kubeconfig).tls.ca?.toString();
-}
-
-function projectDirectory(from: string): string {
-  return existsSync(join(from, "Pulumi.yaml")) || dirname(from) === from ? from : projectDirectory(dirname(from));
 }
 
 /** Converts a validated configuration with static machines. */

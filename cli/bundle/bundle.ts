@@ -1,0 +1,126 @@
+import { mkdirSync, readdirSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { isHttpAddress } from "../../components/util/addresses";
+import { withoutSecrets } from "../../components/util/problems";
+import type { Command } from "../command";
+import { say } from "../run-step";
+import { clusterOptions } from "../stack";
+import { buildBundle } from "./build";
+import { type Contents, contentsOf } from "./contents";
+import { fullName } from "./images";
+import type { Needs } from "./needs";
+import { runTool } from "./tool";
+
+const usage = `usage: kubeadm-ha bundle DIRECTORY|--list [--stack STACK] [--kubernetes-version VERSION] [--arch ARCH]
+                         [--image IMAGE]… [--mirror URL]
+
+Downloads the binaries and images for install.mode: bundle into the new DIRECTORY, verifies their checksums, and prints
+the configuration. Needs curl, tar and skopeo. To resume an interrupted download, run the same command again.
+
+  --list                         only print the URLs and the images
+  --stack STACK                  the stack whose version, imageRepository and add-ons are used (default: the selected
+                                 stack, or no stack with --kubernetes-version)
+  --kubernetes-version VERSION   the Kubernetes version (default: the stack's version)
+  --arch ARCH                    the machines' architecture, such as arm64 (default: amd64)
+  --image IMAGE                  an additional image; repeat the flag for more images
+  --mirror URL                   download each https://HOST/PATH from URL/HOST/PATH. For image mirrors, configure
+                                 skopeo's registries.conf
+
+Exit status: 0 on success, 2 on an error.
+`;
+
+export const bundle: Command = {
+  summary: "download the software for machines without internet access",
+  usage,
+  async run(args) {
+    const text = { type: "string" } as const;
+    const options = {
+      stack: clusterOptions.stack,
+      "kubernetes-version": text,
+      arch: text,
+      image: { type: "string", multiple: true },
+      mirror: text,
+      list: { type: "boolean" },
+    } as const;
+    const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
+    if (positionals.length !== (values.list ? 0 : 1))
+      throw new Error("expected either a directory or --list; see 'kubeadm-ha bundle --help'");
+    const arch = architectureOf(values.arch);
+    const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "kubeadm-ha/downloads");
+    mkdirSync(cache, { recursive: true, mode: 0o700 });
+    const needs = await needsOf(values.stack, values["kubernetes-version"], cache);
+    const version = needs.kubernetesVersion.replace(/^v/, "");
+    const standard = mirrored(contentsOf(version, arch, needs.imageRepository), values.mirror);
+    const images = [...new Set([...standard.images, ...needs.images, ...(values.image ?? [])].map(fullName))];
+    const contents = { ...standard, images };
+    if (values.list) {
+      process.stdout.write(listOf(contents));
+      return 0;
+    }
+    const directory = resolve(positionals[0]);
+    refuseUsed(directory);
+    await runTool("skopeo", ["--version"]);
+    const sha256 = await buildBundle(contents, arch, directory, cache);
+    say(`built the bundle for Kubernetes ${version} on ${arch}; the downloads are cached in ${cache}`);
+    process.stdout.write(instructions(directory, sha256, needs));
+    return 0;
+  },
+};
+
+function architectureOf(given = "amd64"): string {
+  const arch = { x86_64: "amd64", aarch64: "arm64" }[given] ?? given;
+  if (!/^[a-z][a-z0-9]+$/.test(arch))
+    throw new Error(`--arch "${given}" is not an architecture; examples: amd64, arm64`);
+  return arch;
+}
+
+async function needsOf(stack: string | undefined, version: string | undefined, cache: string): Promise<Needs> {
+  if (stack === undefined && version !== undefined)
+    return { kubernetesVersion: version, images: [], balancerPackages: ["haproxy", "socat", "keepalived"] };
+  // This module loads the Pulumi SDK, which would slow down the start of every other command.
+  const { needsOfStack } = await import("./needs.js");
+  const needs = await needsOfStack(stack, cache);
+  return { ...needs, kubernetesVersion: version ?? needs.kubernetesVersion };
+}
+
+function mirrored(contents: Contents, mirror?: string): Contents {
+  if (mirror === undefined) return contents;
+  if (!isHttpAddress(mirror)) throw new Error(`--mirror "${withoutSecrets(mirror)}" is not an http(s) URL`);
+  const moved = (url: string): string => `${mirror.replace(/\/+$/, "")}/${url.slice("https://".length)}`;
+  const releases = contents.releases.map((each) => ({
+    ...each,
+    url: moved(each.url),
+    checksums: moved(each.checksums),
+  }));
+  return { ...contents, releases };
+}
+
+function listOf({ releases, images, extracts }: Contents): string {
+  const urls = releases.flatMap(({ url, checksums }) => [url, checksums]).map(withoutSecrets);
+  return `${[...urls, ...images, ...extracts.map(({ image }) => image)].join("\n")}\n`;
+}
+
+function refuseUsed(directory: string): void {
+  const found = statSync(directory, { throwIfNoEntry: false });
+  if (found !== undefined && (!found.isDirectory() || readdirSync(directory).length > 0))
+    throw new Error(
+      `${directory} already exists; choose a new directory, because machines may use the existing bundle`,
+    );
+}
+
+function instructions(directory: string, sha256: string, { balancerPackages }: Needs): string {
+  const balancers = balancerPackages.length > 0 ? `#   load balancers: ${balancerPackages.join(" ")}\n` : "";
+  return `# Copy the directory to every machine, or serve it over HTTP and set source to its URL.
+# Add these keys to kubeadm-ha:cluster:
+install:
+  mode: bundle
+  source: ${JSON.stringify(directory)}
+  sha256: "${sha256}"
+# The machines also need these distribution packages (Debian's names), which 'kubeadm-ha check' verifies:
+#   all machines: curl iproute2 diffutils, and a time synchronization service
+#   nodes and etcd members: openssl ca-certificates tar
+#   nodes: procps kmod dbus nftables iptables
+${balancers}`;
+}

@@ -1,0 +1,37 @@
+import { spawn } from "node:child_process";
+import { withoutSecrets } from "../../components/util/problems";
+
+export interface ToolResult {
+  status: number | null;
+  stdout: Buffer;
+  /** The last line of standard error. */
+  error: string;
+}
+
+const packages: Record<string, string> = {
+  skopeo: "'apt-get install skopeo', 'dnf install skopeo' or 'brew install skopeo'",
+};
+
+/** Runs an installed binary. Throws only if it cannot be started. */
+export function runTool(name: string, args: string[], input = ""): Promise<ToolResult> {
+  return new Promise((resolve, reject) => {
+    const child = spawn(name, args);
+    child.stdin.on("error", () => {}).end(input);
+    const [out, errors]: Buffer[][] = [[], []];
+    child.stdout.on("data", (part) => out.push(part));
+    child.stderr.on("data", (part) => errors.push(part));
+    child.once("error", () =>
+      reject(new Error(`${name} was not found in PATH; install it with ${packages[name] ?? "your package manager"}`)),
+    );
+    child.once("close", (status) => {
+      const [error = ""] = `${Buffer.concat(errors)}`.trim().split("\n").slice(-1);
+      resolve({ status, stdout: Buffer.concat(out), error: withoutSecrets(error) });
+    });
+  });
+}
+
+/** Calls `report` every 10 s until `work` has finished. */
+export function withProgress<T>(work: Promise<T>, report: () => void): Promise<T> {
+  const timer = setInterval(report, 10_000);
+  return work.finally(() => clearInterval(timer));
+}

@@ -1,0 +1,112 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
+import { contentsOf } from "../../cli/bundle/contents";
+import { sha256, Upstream } from "../support/bundle/upstream";
+import { labBundle } from "../support/cluster/programs";
+import { kubernetes } from "../support/place";
+import { output } from "../support/process";
+
+// `kubeadm-ha bundle` with the real curl, skopeo and registry. test/e2e/bundle.test.ts creates a cluster from a bundle.
+
+const upstream = new Upstream();
+const { images, extracts } = contentsOf(kubernetes, "amd64");
+const kubelet = `dl.k8s.io/release/v${kubernetes}/bin/linux/amd64/kubelet`;
+let parent: string;
+
+const build = (...args) => upstream.bundle([join(parent, "bundle"), "--kubernetes-version", kubernetes, ...args]);
+const forget = (content) =>
+  rmSync(join(upstream.folder, "cache/kubeadm-ha/downloads", sha256(content)), { force: true });
+
+async function refusal(...args): Promise<string> {
+  const { status, output } = await build(...args);
+  expect([status, readdirSync(parent)], output).toEqual([2, []]);
+  return output.slice(output.indexOf("error: "));
+}
+
+beforeAll(async () => {
+  await upstream.start();
+  await upstream.publishReleases((path) => Buffer.from(`the binary ${path}`));
+  for (const image of [...images, extracts[0].image]) await upstream.pushSmall(image);
+});
+beforeEach(() => {
+  parent = mkdtempSync(join(upstream.folder, "out-"));
+});
+afterAll(() => upstream.stop());
+
+test("builds a bundle with the same binaries as the lab's, and prints its configuration", async () => {
+  const digest = await upstream.pushSmall("docker.io/library/app:1");
+  const { status, stdout, output: all } = await build("--image", `app:1@${digest}`);
+  expect(status, all).toBe(0);
+  const directory = join(parent, "bundle");
+  const sums = readFileSync(join(directory, "SHA256SUMS"));
+  expect(parse(stdout)).toEqual({ install: { mode: "bundle", source: directory, sha256: sha256(sums) } });
+  expect(stdout).toContain("haproxy socat keepalived");
+  await output(["sha256sum", "--check", "SHA256SUMS"], { cwd: directory });
+  for (const folder of ["bin", "cni"]) {
+    const lab = readdirSync(join(await labBundle(), folder)).filter((name) => name !== "age-keygen");
+    expect(readdirSync(join(directory, folder))).toEqual(lab);
+    for (const path of lab.map((name) => `${folder}/${name}`)) {
+      expect(`${readFileSync(join(directory, path))}`).toBe(
+        path === "cni/flannel" ? extracts[0].image : `the binary ${path}`,
+      );
+      expect(statSync(join(directory, path)).mode & 0o777).toBe(0o755);
+    }
+  }
+  const names = [];
+  for (const file of readdirSync(join(directory, "images"))) {
+    const index = JSON.parse(await output(["tar", "-xOf", join(directory, "images", file), "index.json"]));
+    names.push(index.manifests[0].annotations["org.opencontainers.image.ref.name"]);
+  }
+  expect(names.sort()).toEqual([...images, `docker.io/library/app@${digest}`].sort());
+  expect((await build()).output).toContain("already exists");
+});
+
+test.each([undefined, "registry.example.com/k8s"])("lists the images that kubeadm needs from %s", async (registry) => {
+  const flags = [`--kubernetes-version=v${kubernetes}`, ...(registry ? [`--image-repository=${registry}`] : [])];
+  const needed = await output([join(await labBundle(), "bin/kubeadm"), "config", "images", "list", ...flags]);
+  expect(contentsOf(kubernetes, "amd64", registry).images).toEqual(expect.arrayContaining(needed.trim().split("\n")));
+});
+
+test("--list prints every URL and image, and downloads nothing", async () => {
+  upstream.requests.length = 0;
+  const { stdout } = await upstream.bundle(["--list", "--kubernetes-version", kubernetes]);
+  const urls = [...upstream.files.keys()].map((path) => `${upstream.mirror}/${path}`);
+  expect(stdout.trim().split("\n").sort()).toEqual([...urls, ...images, extracts[0].image].sort());
+  expect(upstream.requests).toEqual([]);
+});
+
+test("a wrong checksum leaves no bundle", async () => {
+  const original = upstream.files.get(kubelet);
+  onTestFinished(() => void upstream.files.set(kubelet, original));
+  forget(original);
+  upstream.files.set(kubelet, "something else");
+  expect(await refusal()).toContain(
+    `kubelet has the SHA-256 ${sha256("something else")}; expected: ${sha256(original)}`,
+  );
+});
+
+test("an interrupted download resumes, and verified files are not downloaded again", async () => {
+  forget(upstream.files.get(kubelet));
+  upstream.interrupted = kubelet;
+  expect(await refusal()).toContain("run the same command to resume");
+  upstream.interrupted = undefined;
+  upstream.requests.length = 0;
+  expect((await build()).status).toBe(0);
+  expect(upstream.requests).toContain(`${kubelet} 11`);
+  expect(upstream.requests).not.toContain(`${kubelet.replace(/let$/, "adm")} 0`);
+});
+
+test("a missing architecture leaves no bundle", async () => {
+  expect(await refusal("--arch", "aarch64")).toMatch(/arm64\/kubeadm.*404.*exists for the architecture/);
+  await upstream.pushSmall("ghcr.io/team/arm:1", { architecture: "arm64", single: true });
+  expect(await refusal("--image", "ghcr.io/team/arm:1")).toContain("ghcr.io/team/arm:1 is only for arm64");
+});
+
+test("explains how to install skopeo before it downloads anything", async () => {
+  const directory = join(parent, "bundle");
+  const { output } = await upstream.bundle([directory, "--kubernetes-version", kubernetes], { PATH: parent });
+  expect(output).toMatch(/^error: skopeo was not found.*apt-get install skopeo/);
+  expect(existsSync(directory)).toBe(false);
+});

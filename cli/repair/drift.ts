@@ -24,3 +24,6 @@ export function driftIn(output: string): Drift[] {
 export function describeDrift({ kind, name }: Drift): string {
   return descriptions[kind](name);
 }
+
+/** The advice for an additional file that defines a control-plane pod. Moving the file restarts that pod. */
+export const duplicateFix = "move that file out of /etc/kubernetes/manifests, on one node at a time";

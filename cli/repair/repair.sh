@@ -5,7 +5,8 @@
 #
 #   show          prints "drift KIND NAME" for each difference. Also prints "reset" if the node has no kubelet.conf,
 #                 "busy OPERATION ADVICE" if a different operation is unfinished, "unrecorded" if there is no baseline,
-#                 and "unready" if the API server is not ready. Changes nothing.
+#                 "duplicate TEXT" for a second manifest of a pod, and "unready" if the API server is not ready.
+#                 Changes nothing.
 #   services      restores everything except the static pods
 #   static_pods   restores the static pod manifests
 #   accept        records the current files as the baseline
@@ -17,7 +18,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 load rollout/rollout rollout/static-pods cli/repair/services shell/host/baseline shell/kube/health shell/kube/pods
-load shell/membership/allowlist
+load shell/membership/allowlist shell/host/duplicates
 
 ROLE=$(cat "$INPUT/role") ADDRESS=$(cat "$INPUT/address")
 
@@ -30,6 +31,7 @@ show() {
     echo "busy $blocker $(operation_advice "$blocker")"
   else
     [ -d "$BASELINE" ] || echo unrecorded
+    duplicates_describe | sed 's/^/duplicate /'
     [ "$ROLE" != control-plane ] || kube_ready_at "$ADDRESS" 2>/dev/null || echo unready
     { services_drift && baseline_drift | sed -n '/ static_pods$/p'; } | sed 's/^/drift /'
   fi

@@ -4,11 +4,12 @@ import type { Command } from "../command";
 import { printable } from "../printable";
 import { failures, type MachineStep, runOrThrow, runStep, say } from "../run-step";
 import { clusterOfStack, clusterOptions, machinesNamed } from "../stack";
-import { type Drift, describeDrift, driftIn } from "./drift";
-import { rejoin } from "./rejoin";
+import { type Drift, describeDrift, driftIn, duplicateFix } from "./drift";
+import { rerunTask } from "./rerun";
 
 const usage = `usage: kubeadm-ha repair [MACHINE…] [--yes] [--accept] [--stack STACK] [--cluster NAME]
        kubeadm-ha repair --rejoin NODE [--yes] [--stack STACK] [--cluster NAME]
+       kubeadm-ha repair --rerun TASK [MACHINE…] [--yes] [--stack STACK] [--cluster NAME]
 
 Compares the machines with what the stack last applied: static pod manifests, service configuration, systemd units,
 kernel settings and package holds. With --yes, it restores them one machine at a time, restarts only the affected
@@ -16,10 +17,18 @@ components, and keeps a copy of each replaced file on the machine. Without --yes
 
   --yes            perform the repair
   --accept         instead of restoring files, record the current files as correct
-  --rejoin NODE    join a node again after 'kubeadm reset'. This runs 'pulumi up', and fails if the stack has other
-                   pending changes
+  --rejoin NODE    join a node again after 'kubeadm reset'
+  --rerun TASK     repeat a task that Pulumi has completed:
+                     addons    apply the add-ons
+                     network   apply flannel, and check the pod network
+                     software  install the software and refresh the signing keys, on all or the named machines
+                     secrets   re-encrypt the Secrets with the first key
+                     join      prepare the named machines, and join those that are not in the cluster
   --stack STACK    the stack (default: the selected stack)
   --cluster NAME   the cluster, if the stack has several
+
+--rejoin and --rerun run 'pulumi up'. If the stack has other pending changes, they fail and leave the task to your next
+'pulumi up'.
 
 Exit status: 0 if there is no drift or it was repaired, 1 if drift remains or a machine was skipped, 2 on an error.
 `;
@@ -38,8 +47,14 @@ export const repair: Command = {
   usage,
   async run(args) {
     const flag = { type: "boolean" } as const;
-    const options = { ...clusterOptions, yes: flag, accept: flag, rejoin: { type: "string" } } as const;
+    const text = { type: "string" } as const;
+    const options = { ...clusterOptions, yes: flag, accept: flag, rejoin: text, rerun: text } as const;
     const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
+    if (values.rerun !== undefined) {
+      if (values.accept || values.rejoin !== undefined)
+        throw new Error("--rerun cannot be combined with --accept or --rejoin");
+      return rerunTask(values.rerun, positionals, values);
+    }
     if (values.rejoin !== undefined && (values.accept || positionals.length > 0))
       throw new Error("--rejoin takes one node, and cannot be combined with --accept or other machines");
     const cluster = await clusterOfStack(values);
@@ -48,7 +63,7 @@ export const repair: Command = {
     if (values.rejoin !== undefined) {
       if (!found[0].states.includes("reset"))
         throw new Error(`cannot rejoin ${values.rejoin}: ${found[0].skipped ?? "it is not a node that was reset"}`);
-      return rejoin(cluster.name, values.rejoin, values);
+      return rerunTask("join", [values.rejoin], { ...values, cluster: cluster.name });
     }
     const usable = found.filter(({ skipped }) => skipped === undefined);
     const due = usable.filter(
@@ -98,12 +113,14 @@ async function inspect(machines: ListedMachine[]): Promise<Inspection[]> {
       states[0] === "reset"
         ? `the node was reset or has not joined; to join it, run 'kubeadm-ha repair --rejoin ${machine.name}'`
         : undefined;
+    const duplicates = states.flatMap((line) => /^duplicate (.*)/.exec(line)?.[1] ?? []);
+    const duplicate = duplicates.length > 0 ? [...duplicates, duplicateFix].join("; ") : undefined;
     const [failure] = failures([machine], [answers[i]]);
     return {
       machine,
       states,
       drift: driftIn(answers[i].stdout),
-      skipped: failure?.replace(`${machine.name}: `, "") ?? reset ?? blockers[i] ?? restore,
+      skipped: failure?.replace(`${machine.name}: `, "") ?? reset ?? blockers[i] ?? restore ?? duplicate,
     };
   });
 }

@@ -18,6 +18,8 @@
 #   restore.sh recall             on one node that ran "remember": reapply the saved Nodes and configuration
 #   restore.sh act                start the controller manager and the scheduler, and restart the kubelet
 #   restore.sh verify             wait until the controller manager and the scheduler are healthy and have a leader
+#   restore.sh applied            print "addon NAME REVISION" for each add-on, and "flannel-outdated" if flannel uses
+#                                 a different endpoint
 #
 # Other phases:
 #
@@ -237,6 +239,16 @@ phase_verify() {
 # lease_renewed_since NAME TIME: a restored Lease still names the old leader, so only a renewal proves a running leader.
 lease_renewed_since() {
   [[ $(kube -n kube-system get lease "$1" -o 'jsonpath={.spec.renewTime}') > $2 ]]
+}
+
+phase_applied() {
+  local variable='{.spec.template.spec.containers[0].env[?(@.name=="KUBERNETES_SERVICE_%s")].value}' format used
+  rm -rf "$RESTORE"
+  kube_query -n kube-system get configmaps -l kubeadm-ha/addon \
+    -o 'jsonpath={range .items[*]}addon {.metadata.labels.kubeadm-ha/addon} {.data.revision}{"\n"}{end}'
+  format=${variable/\%s/HOST}:${variable/\%s/PORT}
+  used=$(kube_query -n kube-flannel get daemonset flannel --ignore-not-found -o "jsonpath=$format")
+  [ "$(sed -n 's|^ *server: https://||p' "$KUBE_CONFIG" | tr -d '[]')" = "$used" ] || echo flannel-outdated
 }
 
 phase_undoable() {

@@ -5,11 +5,12 @@ import type { ListedMachine } from "../../components/remote/inventory";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import type { Command } from "../command";
 import { failures, ownMembersOf, runOrThrow, say } from "../run-step";
-import { clusterOfStack, clusterOptions } from "../stack";
+import { type ClusterChoice, clusterOfStack, clusterOptions } from "../stack";
 import { collectFacts } from "../status/collect-facts";
 import { isReachable } from "../status/facts";
 import { decryptedPath, upload } from "./archive";
 import { affectedMachines, phase, rollBackMachines, succeed, tryPhase, undo } from "./phases";
+import { reapply } from "./reapply";
 
 const usage = `usage: kubeadm-ha restore FILE [--identity KEY] [--yes] [--stack STACK] [--cluster NAME]
        kubeadm-ha restore --survivor MACHINE [--stack STACK] [--cluster NAME]
@@ -17,7 +18,8 @@ const usage = `usage: kubeadm-ha restore FILE [--identity KEY] [--yes] [--stack 
 
 Restores every etcd member from the backup FILE. All changes made after the backup are lost. Without --yes, the command
 only validates the backup on the machines and changes nothing. The API is unavailable during the restore, but pods keep
-running. To resume an interrupted restore, run the same command again.
+running. To resume an interrupted restore, run the same command again. If the backup has a different version of an
+add-on, or flannel has a different endpoint, the command then applies them again with 'pulumi up'.
 
   --identity KEY       the file with the age private key that decrypts FILE
   --yes                perform the restore
@@ -54,7 +56,10 @@ export const restore: Command = {
     const members = ownMembersOf(cluster);
     if (values.survivor !== undefined) return survive(members, values.survivor);
     if (values.undo) return undo(cluster.machines, members);
-    return restoreBackup(cluster.machines, members, decryptedPath(file, values.identity), values.yes ?? false);
+    return restoreBackup(cluster.machines, members, decryptedPath(file, values.identity), {
+      ...values,
+      cluster: cluster.name,
+    });
   },
 };
 
@@ -85,7 +90,7 @@ async function restoreBackup(
   machines: ListedMachine[],
   members: ListedMachine[],
   path: string,
-  yes: boolean,
+  { yes, ...choice }: ClusterChoice & { yes?: boolean },
 ): Promise<number> {
   const groups = affectedMachines(machines, members);
   const { external, controlPlanes, all: affected } = groups;
@@ -165,6 +170,7 @@ async function restoreBackup(
     "verify",
     say,
   );
+  await reapply(up[0], choice);
   say("the cluster is restored from the backup");
   return 0;
 }

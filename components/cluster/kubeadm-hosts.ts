@@ -59,7 +59,7 @@ export interface KubeadmHostsArgs {
  *
  * After a machine has joined a cluster, this component no longer changes its software or the software's configuration,
  * even if you change `kubernetesVersion`. Upgrade joined nodes yourself, with `kubeadm upgrade`. If you
- * later reset the node, apply the skipped changes with `pulumi up --replace '**-<machine>-stage'`.
+ * later reset the node, apply the skipped changes with `kubeadm-ha repair --rerun software MACHINE --yes`.
  */
 export class KubeadmHosts extends pulumi.ComponentResource {
   /** The names of the machines. This output resolves when all machines are ready, so you can use it as a dependency. */

@@ -37,7 +37,7 @@ refuse_moved() {
   [[ $there == *"|$(member_peer_url "$name")|"* ]] ||
     fail "the etcd member $name is at $url, but a different address is configured for it" \
       "the address that the member joined with" \
-      "restore its privateAddress; or join it again with: pulumi up --replace '**-$name-join'"
+      "restore its privateAddress; or $(node_again "$name")"
 }
 
 remove_unwanted() {

@@ -34,7 +34,7 @@ use_local_image() {
   sed -i "s|image: $wanted\$|image: $found|" "$INPUT/manifest.yaml"
   fix="add that image to the bundle"
   [ "$(cat "$INPUT/software/way")" = bundle ] ||
-    fix="load that image on every node and run: pulumi up --replace '**-network-flannel'"
+    fix="load that image on every node and run 'kubeadm-ha repair --rerun network --yes'"
   warn "using flannel ${found##*:}, because the nodes have that image. To use the default image $wanted, $fix"
 }
 

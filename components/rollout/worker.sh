@@ -30,7 +30,7 @@ main() {
   kube_use /etc/kubernetes/kubelet.conf
   [ -f "$NODE_MARKER" ] ||
     fail "$node is not a worker of this cluster" "a node that has joined the cluster" \
-      "to rejoin it, run: $(node_again "$node")"
+      "to rejoin it, $(node_again "$node")"
   expiry_refuse
   [ ! -f "$NODE_ADOPTED" ] || adopted_reconcile "$node" "$(cat "$INPUT/address")" kubelet
   if applied_own_is_current && ! rollback_is_unverified; then

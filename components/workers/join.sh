@@ -62,7 +62,7 @@ join_cluster() {
   attempt poll 120 "the cluster's configuration" applied_read
   [ "$attempted" = 0 ] ||
     fail "$node cannot read the kubeadm-config ConfigMap; its join credentials may have expired" "" \
-      "if the cluster is healthy and reachable, run: pulumi up --replace '**-upload' --replace '**-$node-join'"
+      "if the cluster is healthy and reachable, run 'pulumi up', which creates new credentials"
   if is_older "$(uname -r)" 5.13; then
     # Ignore errors, because reading this ConfigMap is forbidden in a cluster without kube-proxy.
     kube get configmap kube-proxy -n kube-system -o 'jsonpath={.data.config\.conf}' >"$INPUT/kube-proxy" 2>/dev/null ||

@@ -90,8 +90,6 @@ describe.each(releases.filter((version) => hasFixture(version, "backup-keys")))(
       console.error(await lab.kubectl(["get", "pods,endpointslices", "--all-namespaces", "--output=wide"]));
       console.error(await lab.kubectl(["describe", "pods", "--namespace=kube-system", "--selector=k8s-app=kube-dns"]));
     }, 120_000);
-    // Apply flannel again, because the restored flannel manifest contains the old cluster's API endpoint.
-    await lab.up("--replace", "**-network-flannel");
     await lab.kubectl(["create", "deployment", "restored", "--image=registry.k8s.io/pause:3.10.2", "--replicas=3"]);
     for (const workload of [
       ["--namespace=kube-flannel", "daemonset/flannel"],

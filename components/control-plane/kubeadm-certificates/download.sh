@@ -31,7 +31,7 @@ main() {
   logged download kubeadm join phase control-plane-prepare download-certs --config "$INPUT/download.yaml" ||
     fail "kubeadm could not download the certificates to $1" \
       "a valid bootstrap token and certificate key; both expire after two hours" \
-      "see $LOGS/download.log on $1; if the credentials have expired, run: pulumi up --replace '**-upload'"
+      "see $LOGS/download.log on $1; if the credentials have expired, run 'pulumi up', which creates new credentials"
   rm -f "$DISCOVERY"
 }
 

@@ -11,6 +11,7 @@ import { runOnAny } from "../../remote/run-on-any";
 import { withOldType } from "../../util/aliases";
 import { resolvedOptions } from "../resolve-options";
 import { type ClusterCaArgs, configuration } from "./cluster-ca";
+import { KubeconfigRenewal, UploadAttempt } from "./reruns";
 
 export interface KubeadmCertificatesArgs extends ClusterCaArgs {
   /** The resource that prepares each control-plane machine, in the order of `machines`. */
@@ -38,8 +39,8 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
   readonly downloads: pulumi.Resource[];
   /** The bootstrap token and the certificate key for the current set of machines. A secret. */
   readonly credentials: pulumi.Output<JoinCredentials>;
-  /** Identifies the current set of machines. When this value changes, new join credentials are created. */
-  readonly batch: pulumi.Output<string>;
+  /** Decides when the join credentials are created again. */
+  readonly attempt: UploadAttempt;
   /** The cluster CA's certificate in PEM. */
   readonly caCertificate: pulumi.Output<string>;
 
@@ -53,11 +54,10 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
     );
     this.caCertificate = pulumi.output(caCertificate);
     const ids = [...machines, ...workers].map(instanceOf);
-    this.batch = pulumi.all(ids).apply(batchOf);
+    const batch = pulumi.all(ids).apply(batchOf);
+    this.attempt = new UploadAttempt(name, batch, this);
     const seed = new tls.PrivateKey(`${name}-seed`, { algorithm: "ED25519" }, { parent: this }).privateKeyPem;
-    this.credentials = pulumi.secret(
-      pulumi.all([seed, this.batch]).apply(([seed, batch]) => credentialsOf(seed, batch)),
-    );
+    this.credentials = pulumi.secret(pulumi.all([seed, batch]).apply(([seed, batch]) => credentialsOf(seed, batch)));
     const [first] = machines;
     this.uploaded = runOnAny(
       "uploadCertificates",
@@ -76,7 +76,7 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
           "pki/ca.crt": caCertificate,
         },
         deadline: 400,
-        replaceOn: [this.batch],
+        replaceOn: [this.attempt.trigger],
       },
       childOptions(this, opts),
     );
@@ -100,6 +100,7 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
         { parent: this, dependsOn: [this.uploaded, hosts[i]] },
       ),
     );
+    const renewal = new KubeconfigRenewal(name, this);
     const administrator = runOnAny(
       "signAdministrator",
       name,
@@ -109,11 +110,12 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
         input: { "kubeadm.yaml": configuration(first, args), "pki/ca.crt": caCertificate },
         deadline: 120,
         reads: true,
-        replaceOn: [generation],
+        replaceOn: [renewal.trigger(generation)],
       },
       childOptions(this, opts),
     );
     this.kubeconfig = pulumi.secret(printed(administrator, "apiVersion:"));
+    renewal.store(this.kubeconfig);
     this.registerOutputs();
   }
 }
@@ -143,7 +145,7 @@ export interface RevokeCredentialsArgs {
 export class RevokeCredentials extends pulumi.ComponentResource {
   constructor(name: string, { machines, shared }: RevokeCredentialsArgs, opts: pulumi.ComponentResourceOptions) {
     super("kubeadm-ha:index:RevokeCredentials", name, {}, opts);
-    runOnAny(
+    const revoked = runOnAny(
       "revokeCredentials",
       name,
       {
@@ -154,10 +156,11 @@ export class RevokeCredentials extends pulumi.ComponentResource {
           "pki/ca.crt": shared.caCertificate,
         },
         deadline: 200,
-        replaceOn: [shared.batch],
+        replaceOn: [shared.attempt.trigger],
       },
       childOptions(this, opts),
     );
+    shared.attempt.finish(revoked.id);
     this.registerOutputs();
   }
 }

@@ -198,7 +198,7 @@ encryption_write_first() {
     left=$(grep -xF -f <(echo "$dropped") "$ENCRYPTION_IN_USE" | paste -sd,) || true
     [ -z "$left" ] ||
       encryption_refuse "stored Secrets still use the key $left" "a list with every key that is in use" \
-        "add the key back at the end of the list, and rewrite all Secrets: pulumi up --replace '**-rollout-secrets'"
+        "add the key back at the end of the list, then run 'kubeadm-ha repair --rerun secrets --yes'"
   fi
   write_if_changed "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" 0600 || true
 }

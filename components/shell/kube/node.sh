@@ -11,6 +11,7 @@ NODE_ETCD_DATA=$(cat "$INPUT/etcd-data-dir" 2>/dev/null || true)
 NODE_MARKER=$STATE/member
 # These files are used only if the CA keys are on the nodes and not in the Pulumi state. NODE_AUTHORITY exists if
 # kubeadm generated the CAs on this node. NODE_DOWNLOADED exists if this node downloaded them from another node.
+# shellcheck disable=SC2034  # used by the scripts that load this library
 NODE_AUTHORITY=$STATE/authority NODE_DOWNLOADED=$STATE/downloaded
 # This file exists from the adoption of an existing node until kubeadm-ha first updates the node.
 # shellcheck disable=SC2034
@@ -77,20 +78,9 @@ node_refuse_reset() {
       "$(node_again "$1")"
 }
 
-# node_again NODE: prints the `pulumi up` command that joins the machine again, although the Pulumi state shows that it
-# has already joined.
+# node_again NODE: prints how to join the machine again, although the Pulumi state shows that it has already joined.
 node_again() {
-  local step steps=("$1-prepare" "$1-stage" "$1-join" "rollout-$1")
-  ! node_has_authority || steps+=(upload "$1-download")
-  printf 'pulumi up'
-  for step in "${steps[@]}"; do printf " --replace '**-%s'" "$step"; done
-}
-
-# Succeeds if the CA keys come from kubeadm and not from Pulumi. That is the case if this control-plane node generated
-# or downloaded the keys, or is joining without a CA key in its input files.
-node_has_authority() {
-  [ -f "$NODE_AUTHORITY" ] || [ -f "$NODE_DOWNLOADED" ] ||
-    { [ -f "$INPUT/join.yaml" ] && [ -f "$INPUT/kubeadm.yaml" ] && [ ! -f "$INPUT/pki/ca.key" ]; }
+  echo "run 'kubeadm-ha repair --rerun join $1 --yes'"
 }
 
 # Succeeds if `kubeadm init` or `kubeadm join` has started on this machine, whether or not it finished. The API server

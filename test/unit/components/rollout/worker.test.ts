@@ -11,7 +11,5 @@ test("the rollout fails on a worker that has not joined, and prints the command 
   });
   expect({ status, calls: read("calls") }, stderr).toEqual({ status: 1, calls: "" });
   expect(stderr).toMatch(/^error: w-1 is not a worker/);
-  expect(/to do: .*(pulumi up.*)/.exec(stderr)?.[1]).toBe(
-    "pulumi up --replace '**-w-1-prepare' --replace '**-w-1-stage' --replace '**-w-1-join' --replace '**-rollout-w-1'",
-  );
+  expect(/to do: .*(pulumi up.*)/.exec(stderr)?.[1]).toBe("kubeadm-ha repair --rerun join w-1 --yes");
 });

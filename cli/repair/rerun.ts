@@ -1,0 +1,112 @@
+// Makes Pulumi repeat steps that its state shows as complete. Only the Pulumi program can create their input.
+
+import { spawnSync } from "node:child_process";
+import type { ResourceKind } from "../../components/remote/step-kinds";
+import { readState } from "../picture/state";
+import { partsOf } from "../plan/parts";
+import type { Step } from "../plan/step";
+import { parseUrn } from "../plan/urn";
+import { pulumi } from "../pulumi";
+import { say } from "../run-step";
+import { type ClusterChoice, chooseCluster, stateOf } from "../stack";
+
+interface Task {
+  /** The steps of the selected machines. */
+  own?: ResourceKind[];
+  /** The steps for the whole cluster. */
+  shared?: ResourceKind[];
+}
+
+const tasks: Record<string, Task> = {
+  addons: { shared: ["applyAddon"] },
+  join: {
+    own: [
+      "prepareHost",
+      "installNode",
+      "installEtcd",
+      "configureBalancer",
+      "downloadCertificates",
+      "joinControlPlane",
+      "joinWorker",
+      "joinEtcd",
+      "updateControlPlane",
+      "updateWorker",
+      "updateEtcd",
+      "scheduleRenewal",
+      "protectHost",
+    ],
+    shared: ["uploadCertificates", "revokeCredentials", "reconcileNodes", "verifyNetwork"],
+  },
+  network: { shared: ["applyNetwork", "verifyNetwork"] },
+  secrets: { shared: ["rewriteSecrets"] },
+  software: { own: ["installNode", "installEtcd"] },
+};
+
+/** Returns the steps in the stack's state that belong to a cluster, or to a different kubeadm-ha component. */
+export async function stepsOf({ stack, cluster }: ClusterChoice, kinds?: ResourceKind[]): Promise<Step[]> {
+  const { steps } = partsOf(readState(await stateOf(stack)));
+  const known = steps.filter(({ kind }) => kind !== undefined && (kinds?.includes(kind) ?? true));
+  const names = [...new Set(known.map(({ owner }) => parseUrn(owner).name))];
+  if (names.length === 0) return [];
+  const { name } = chooseCluster(
+    names.map((name) => ({ name })),
+    cluster,
+  );
+  return known.filter(({ owner }) => parseUrn(owner).name === name);
+}
+
+/** Performs `repair --rerun`, and returns the exit status. */
+export async function rerunTask(
+  name: string,
+  machines: string[],
+  choice: ClusterChoice & { yes?: boolean },
+): Promise<number> {
+  if (!Object.hasOwn(tasks, name))
+    throw new Error(`--rerun "${name}" is unknown; expected one of: ${Object.keys(tasks).join(", ")}`);
+  const { own = [], shared = [] } = tasks[name];
+  if (own.length === 0 && machines.length > 0)
+    throw new Error(`--rerun ${name} applies to the whole cluster; omit "${machines[0]}"`);
+  if (name === "join" && machines.length === 0) throw new Error("--rerun join needs the name of a machine");
+  const all = await stepsOf(choice, [...own, ...shared]);
+  const known = [...new Set(all.flatMap(({ machine }) => machine ?? []))];
+  const unknown = machines.find((machine) => !known.includes(machine));
+  if (unknown !== undefined)
+    throw new Error(`the cluster has no machine "${unknown}"; expected one of: ${known.join(", ")}`);
+  const steps = all.filter(
+    ({ machine }) => machine === undefined || machines.length === 0 || machines.includes(machine),
+  );
+  if (steps.length === 0) throw new Error(`the stack's state has no steps for --rerun ${name}; run 'pulumi up'`);
+  if (choice.yes) {
+    await rerun(steps, choice.stack);
+    return 0;
+  }
+  const names = steps.map(({ urn }) => `  ${parseUrn(urn).name}\n`).join("");
+  say(`${names}Nothing was changed. Add --yes to repeat these steps with 'pulumi up'.`);
+  return 1;
+}
+
+/**
+ * Marks the steps in the state, so that any later update repeats them, and then runs that update. Throws instead of
+ * applying other pending changes.
+ */
+export async function rerun(steps: Step[], stack?: string): Promise<void> {
+  const selected = stack === undefined ? [] : ["--stack", stack];
+  // The lab sets this variable, because its updates need a wrapper.
+  const { KUBEADM_HA_PULUMI: program = "pulumi" } = process.env;
+  const succeeds = (...args: string[]): boolean =>
+    spawnSync(program, [...args, "--suppress-outputs", ...selected], { stdio: "inherit" }).status === 0;
+  const isUnchanged = succeeds("preview", "--expect-no-changes");
+  const urns = steps.map(({ urn }) => urn);
+  await pulumi(["state", "taint", "--yes", ...selected, ...urns]).catch(({ message }) => {
+    throw new Error(
+      `cannot mark the steps with 'pulumi state taint'; if Pulumi lacks that command, upgrade it: ${message}`,
+    );
+  });
+  if (!isUnchanged)
+    throw new Error(
+      "the preview failed or shows other changes, so no machine was changed; the next 'pulumi up' applies those " +
+        "changes and repeats the steps",
+    );
+  if (!succeeds("up", "--yes", "--skip-preview"))
+    throw new Error("the update failed; fix the error above, then run 'pulumi up' to resume it");
+}

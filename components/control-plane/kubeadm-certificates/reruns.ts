@@ -1,0 +1,73 @@
+// Decides when a step must run again because its result has expired. Each class returns an additional trigger. There is
+// none until the first rerun, so that existing steps keep their triggers.
+
+import type * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { StateRecord } from "../../remote/record";
+import { readCertificates } from "../../util/certificates";
+
+const hour = 3_600_000;
+
+/** Creates the join credentials again if an update resumes the joins, because the credentials expire after two hours. */
+export class UploadAttempt {
+  /** The trigger of the upload and of the revocation. It is the batch, unless the joins were resumed. */
+  readonly trigger: pulumi.Output<string>;
+  private readonly finished: StateRecord<{ batch: string; trigger: string }>;
+
+  constructor(
+    name: string,
+    private readonly batch: pulumi.Output<string>,
+    parent: pulumi.Resource,
+  ) {
+    const begun = new StateRecord(`${name}-begun`, z.string(), parent);
+    this.finished = new StateRecord(`${name}-finished`, z.object({ batch: z.string(), trigger: z.string() }), parent);
+    begun.write(batch, []);
+    this.trigger = batch.apply(async (now) => uploadTrigger(now, await begun.previous, await this.finished.previous));
+  }
+
+  /** Records that all nodes have joined as soon as `after` resolves. */
+  finish(after: pulumi.Input<unknown>): void {
+    this.finished.write({ batch: this.batch, trigger: this.trigger }, [after]);
+  }
+}
+
+/** `begun` is the batch of the last update, and `finished` describes the last update in which all nodes joined. */
+export function uploadTrigger(batch: string, begun?: string, finished?: { batch: string; trigger: string }): string {
+  if (begun !== batch) return batch;
+  return finished?.batch === batch ? finished.trigger : `${batch} ${Math.floor(Date.now() / hour)}`;
+}
+
+const renewalSchema = z.object({ renewals: z.int(), due: z.number().optional() });
+type Renewal = z.infer<typeof renewalSchema>;
+
+/** Signs the administrator's certificate again in the last twelfth of its lifetime, as in the mode `pulumi`. */
+export class KubeconfigRenewal {
+  private readonly record: StateRecord<Renewal>;
+  private readonly renewals: Promise<number>;
+
+  constructor(name: string, parent: pulumi.Resource) {
+    this.record = new StateRecord(`${name}-renewal`, renewalSchema, parent);
+    this.renewals = this.record.previous.then(renewalsAfter);
+  }
+
+  /** Returns the trigger of the step, which is `generation` until the first renewal. */
+  trigger(generation: string): Promise<string> {
+    return this.renewals.then((count) => (count === 0 ? generation : `${generation} renewal ${count}`));
+  }
+
+  store(kubeconfig: pulumi.Output<string>): void {
+    this.record.write({ renewals: this.renewals, due: kubeconfig.apply(renewalTime) }, []);
+  }
+}
+
+export function renewalsAfter({ renewals, due = Number.POSITIVE_INFINITY }: Renewal = { renewals: 0 }): number {
+  return Date.now() < due ? renewals : renewals + 1;
+}
+
+export function renewalTime(kubeconfig: string): number | undefined {
+  const [, data = ""] = /client-certificate-data: (\S+)/.exec(kubeconfig) ?? [];
+  const [certificate] = readCertificates(Buffer.from(data, "base64").toString()) ?? [];
+  if (certificate === undefined) return undefined;
+  const [from, to] = [certificate.validFrom, certificate.validTo].map(Date.parse);
+  return Math.floor(to - (to - from) / 12);
+}

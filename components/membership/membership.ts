@@ -127,6 +127,7 @@ function nodeFiles(controlPlanes: MachineArgs[], pools: WorkerPool[], schedulabl
         ),
         ...prefixPaths("workers", Object.fromEntries(manifests)),
         "provider-ids": ids.join(""),
+        ...(schedulable && { schedulable: "" }),
       };
     });
 }

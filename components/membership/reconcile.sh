@@ -10,13 +10,14 @@
 # - control-planes/<name>.yaml and workers/<name>.yaml: the desired Nodes. Their annotations kubeadm-ha/taints and
 #   kubeadm-ha/labels list the taints and labels that kubeadm-ha manages.
 # - provider-ids: one line "NAME ID" for each machine that has a provider ID.
+# - schedulable: an empty file, if workloads may run on the control-plane nodes.
 # - pki/ca.crt, and etcd-data-dir with stacked etcd.
 # Runs on any control-plane node.
 #
 # Guarantees:
 # - Only two kinds of nodes are removed: workers with the label kubeadm-ha/pool, and control-plane nodes that were
 #   dropped from the configuration but could not remove themselves.
-# - Only labels and taints that kubeadm-ha has set are removed.
+# - Only labels and taints that kubeadm-ha or kubeadm has set are removed.
 # - A node is drained before it is deleted, respecting disruption budgets. If the drain times out, the Node is kept and
 #   the error lists the remaining pods. A node that is not Ready is deleted without a drain.
 # - A voting etcd member is removed only if quorum holds.
@@ -34,6 +35,8 @@ NODES=$INPUT/nodes
 NOTES=(kubeadm-ha/taints "$DRAIN_MARK")
 # kubeadm adds this taint to every control-plane node.
 CONTROL_PLANE_TAINT='node-role.kubernetes.io/control-plane=:NoSchedule'
+# kubeadm adds this label with an empty value. MetalLB and cloud controllers send no traffic to a Node that has it.
+EXCLUDED=node.kubernetes.io/exclude-from-external-load-balancers
 
 # Writes one line per Node to the file $NODES. The Ready status and the provider ID are escaped, because a kubelet
 # controls these values and could use them to inject lines about other Nodes.
@@ -80,6 +83,9 @@ reconcile_node() {
   fi
   # A control-plane Node that has never been reconciled still has the taint from kubeadm.
   [ -n "$settled" ] || [[ $file != */control-planes/* ]] || taints=$CONTROL_PLANE_TAINT
+  if [[ $file == */control-planes/* && -z $taints && -n $new_taints ]]; then
+    kube_retry label node "$node" --overwrite "$EXCLUDED="
+  fi
   reconcile_taints "$node" "$taints" "$new_taints" "$there"
   reconcile_labels "$node" "$labels" "$new_labels"
   cp "$file" "$INPUT/apply/$node.yaml"
@@ -124,6 +130,12 @@ reconcile_labels() {
     [[ ",$3," == *",$label,"* ]] || gone+=("$label-")
   done
   [ "${#gone[@]}" = 0 ] || kube_retry label node "$node" "${gone[@]}"
+}
+
+# Lets schedulable control-plane nodes serve LoadBalancer Services. A label to which the user has given a value stays.
+include_in_load_balancers() {
+  [ ! -f "$INPUT/schedulable" ] ||
+    kube_retry label nodes "--selector=node-role.kubernetes.io/control-plane,$EXCLUDED=" "$EXCLUDED-"
 }
 
 # Fails if a Node's provider ID differs from the configuration. A provider ID cannot be changed once it is set, so this
@@ -217,7 +229,7 @@ warn_missing_workers() {
   away=$(awk -F'|' -v workers=",$1," '$6 == "Unknown" && index(workers, "," $1 ",") { print $1 }' "$NODES" |
     paste -sd' ')
   [ -z "$away" ] ||
-    say "note: these workers are unreachable: $away; to rejoin a worker that was reset, run:" \
+    say "note: these workers are unreachable: $away; to rejoin a worker that was reset," \
       "$(node_again "${away%% *}")"
 }
 
@@ -234,6 +246,7 @@ main() {
     [ ! -f "$file" ] || reconcile_node "$file"
   done
   set_ids
+  include_in_load_balancers
   managed_write "$INPUT/apply"
   [ -z "$(ls "$INPUT/apply")" ] ||
     KUBE_TIMEOUT=15 CAUSE=explain_webhook \

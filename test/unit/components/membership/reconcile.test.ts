@@ -26,7 +26,7 @@ test("reports a listed control-plane node that has no Node, unless its API serve
   });
   expect({ status, changed }).toEqual({ status: 1, changed: [apply] });
   expect(stderr).toMatch(/^error: .*not in the cluster: cp-3$/m);
-  expect(stderr).toContain("to do: pulumi up --replace '**-cp-3-prepare' --replace '**-cp-3-stage' ");
+  expect(stderr).toContain("to do: run 'kubeadm-ha repair --rerun join cp-3 --yes'");
 });
 
 test("reports a partly removed control-plane node whose API server is down, and leaves it cordoned", () => {
@@ -233,4 +233,16 @@ esac`,
     expect({ status, stderr }).toEqual({ status: 0, stderr: expect.stringMatching(/^.*allowlist: cp-1, cp-2\n$/) });
     expect(read("applied")).toBe("cp-1 10.0.0.11\n");
   });
+});
+
+test("control-plane nodes serve LoadBalancer Services only while they are schedulable", () => {
+  const label = "node.kubernetes.io/exclude-from-external-load-balancers";
+  const changes = (taints, files) =>
+    settle({ found: { "cp-1": { taints } }, files }).changed.filter((line) => line.includes(label));
+  const tainted = controlPlane("cp-1", [controlPlaneTaint]);
+  expect(changes("", { ...controlPlane("cp-1", []), schedulable: "" })).toEqual([
+    expect.stringMatching(`${label}= ${label}-$`),
+  ]);
+  expect(changes("", tainted)).toEqual([`label node cp-1 --overwrite ${label}=`]);
+  expect(changes(`${controlPlaneTaint.key}=:NoSchedule`, tainted)).toEqual([]);
 });

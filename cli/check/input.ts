@@ -44,7 +44,7 @@ export function inputOf({
   const release = releaseOf(kubernetesVersion, options.allowUntestedKubernetesVersion) as Release;
   const sandbox = sandboxImage(release, imageRepository);
   const common = {
-    ...hostFiles(nodeHostOptions(install, options.kubelet)),
+    ...hostFiles(nodeHostOptions(install, options.kubelet, options.patches)),
     // No check needs the registry passwords.
     ...softwareFiles({
       install: { ...install, registries: [] },

@@ -37,7 +37,7 @@ function apiFindings(facts: Facts): Finding[] {
       finding(expires < now && api.by === undefined ? "unknown" : "degraded", "API", [
         expires < now ? "admin-certificate-expired" : "certificate-expiring",
         `the client certificate in the admin kubeconfig ${expiry}`,
-        "run 'pulumi up' to renew it; if certificates.mode is kubeadm, add --replace '**-sign-admin'",
+        "run 'pulumi up' to renew it",
       ]),
     );
   // The API rejects an expired client certificate, so the other checks would only report that rejection.

@@ -57,6 +57,17 @@ collect_units() {
     END { tell() }'
 }
 
+# Prints "idle-timer NAME" for each timer of kubeadm-ha that is active, but will never start its service again.
+collect_timers() {
+  local unit state
+  for unit in /etc/systemd/system/kubeadm-ha*.timer; do
+    [ -f "$unit" ] || continue
+    state=$(in_time systemctl show --property=ActiveState,LoadState,SubState "${unit##*/}")
+    [[ $state != *ActiveState=active* || ! $state =~ SubState=elapsed|LoadState=(bad-setting|error) ]] ||
+      echo "idle-timer ${unit##*/}"
+  done
+}
+
 # Prints "image COMPONENT IMAGE" for each static pod manifest, "apiserver STATUS SECONDS" for the local /readyz request,
 # and "failed CHECK" for each readiness check that failed.
 collect_api_server() {
@@ -148,12 +159,12 @@ collect_host() {
 }
 
 # cli/facts.ts replaces this line with the text of the libraries.
-load shell/host/baseline shell/host/operation
+load shell/host/baseline shell/host/operation shell/host/duplicates
 
 main() {
   cat <(collect_host) <(collect_units) <(collect_api_server) <(collect_etcd) <(collect_certificates) \
     <(collect_loop kube-controller-manager 10257) <(collect_loop kube-scheduler 10259) <(collect_load_balancer) \
-    <(baseline_drift | sed 's/^/drift /')
+    <(baseline_drift | sed 's/^/drift /') <(duplicates_describe | sed 's/^/duplicate /') <(collect_timers)
   echo end
 }
 

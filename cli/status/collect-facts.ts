@@ -63,6 +63,8 @@ export function factsOf(text: string): MachineFacts {
     certificates: of("certificate").flatMap(([file, base64]) => certificateOf(file, base64)),
     renewalError: of("renewal-error")[0]?.join(" "),
     drift: driftIn(text),
+    duplicates: of("duplicate").map((words) => words.join(" ")),
+    idleTimers: of("idle-timer").map(([name]) => name),
     backends: of("backend").map(([name, status, check = ""]) => ({ name, status, check })),
     virtualAddress: virtual && { address: virtual[0], here: virtual[1] === "here" },
     disks: of("disk").map(([path, free]) => ({ path, free: Number(free) * 1024 })),

@@ -100,6 +100,10 @@ export interface MachineFacts {
   renewalError?: string;
   /** The differences from what the stack last applied. */
   drift?: Drift[];
+  /** One sentence for each additional file that defines a control-plane pod. */
+  duplicates?: string[];
+  /** The timers of kubeadm-ha that are active but have no next run. */
+  idleTimers?: string[];
   backends: { name: string; status: string; check: string }[];
   virtualAddress?: { address: string; here: boolean };
   disks: { path: string; free: number }[];

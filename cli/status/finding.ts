@@ -59,6 +59,8 @@ export type FindingKind =
   | "component-down"
   | "version-mismatch"
   | "drift"
+  | "manifest-duplicate"
+  | "timer-idle"
   | "backup-failed"
   | "rollout-unfinished"
   | "restore-interrupted"

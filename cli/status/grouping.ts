@@ -23,6 +23,7 @@ const rootCauses: FindingKind[] = [
   "operation-unfinished",
   "disk-full",
   "swap-on",
+  "manifest-duplicate",
   "service-stopped",
   "kubelet-certificate-expired",
   "service-failed",
@@ -63,7 +64,7 @@ const rules: { effects: FindingKind[]; causes: FindingKind[]; scope: Scope }[] =
   },
   {
     effects: ["etcd-member-down", "etcd-member-unhealthy", "api-server-down", "component-down"],
-    causes: ["restore-interrupted", ...expired, "disk-full", ...serviceDown],
+    causes: ["restore-interrupted", ...expired, "disk-full", ...serviceDown, "manifest-duplicate"],
     scope: sameMachine,
   },
   {

@@ -1,5 +1,5 @@
 import { versionIn } from "../../components/util/versions";
-import { describeDrift } from "../repair/drift";
+import { describeDrift, duplicateFix } from "../repair/drift";
 import { certificateFindings } from "./certificates";
 import { memberFindings } from "./etcd-member";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts, runsBalancer } from "./facts";
@@ -196,8 +196,16 @@ function drift({ drift = [], operations }: MachineFacts): Found[] {
   return operations.length > 0 ? [] : drift.map((each) => ["drift", describeDrift(each), repair]);
 }
 
-function host({ disks, swap, backup }: MachineFacts): Found[] {
-  const found: Found[] = [];
+function host({ disks, swap, backup, duplicates = [], idleTimers = [] }: MachineFacts): Found[] {
+  const found = duplicates.map((text): Found => ["manifest-duplicate", text, duplicateFix]);
+  for (const name of idleTimers)
+    found.push([
+      "timer-idle",
+      `${name} has no next run`,
+      name === "kubeadm-ha-backup.timer"
+        ? "correct backup.schedule, then run 'pulumi up'"
+        : `run 'systemctl restart ${name}' on the machine`,
+    ]);
   if (backup?.error)
     found.push([
       "backup-failed",

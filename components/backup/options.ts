@@ -45,8 +45,8 @@ export interface BackupCopyOptions {
 /** Scheduled etcd backups. Every machine that runs an etcd member takes snapshots of its own member. */
 export interface BackupOptions {
   /**
-   * When to take backups, as a systemd calendar event. The default means every six hours. Each machine adds its own
-   * fixed delay of up to ten minutes. See
+   * When to take backups, as a systemd calendar event, not a cron schedule. The default means every six hours. Each
+   * machine adds its own fixed delay of up to ten minutes. See
    * https://www.freedesktop.org/software/systemd/man/latest/systemd.time.html#Calendar%20Events
    * @default "00/6:00"
    */

@@ -5,8 +5,11 @@ import type { Registry } from "../host/registries";
 import { EtcdSoftware, etcdInstallArgs, Software } from "../host/software";
 import { softwareFiles } from "../host/software-files";
 import type { ControlPlaneOptions } from "../kubeadm/options";
+import { patchesKubelet } from "../kubeadm/patches";
+import type { ResolvedPatch } from "../kubeadm/resolved-options";
 import { type Release, sandboxImage } from "../kubeadm/versions/supported";
 import type { MachineArgs } from "../machines/machine";
+import { plainValues } from "../machines/plain-values";
 import type { InputFiles } from "../remote/step-kinds";
 import { etcdRequirements } from "./requirements";
 
@@ -17,6 +20,7 @@ export interface PrepareArgs {
   install: InstallOptions;
   imageRepository?: string;
   kubelet?: ControlPlaneOptions["kubelet"];
+  patches?: ControlPlaneOptions["patches"];
   /** The DNS name of the API endpoint. If it is set, each node must be able to resolve it. */
   endpointName?: pulumi.Input<string>;
 }
@@ -56,11 +60,16 @@ export function prepareNodes(
   name: string,
   machines: MachineArgs[],
   files: Files,
-  { kubernetesVersion, install, endpointName, kubelet }: PrepareArgs,
+  { kubernetesVersion, install, endpointName, kubelet, patches }: PrepareArgs,
   parent: pulumi.ComponentResourceOptions,
   requirements?: HostRequirements,
 ): Prepared<Software>[] {
-  const hostArgs = { way: install.mode, looksUp: endpointName, requirements, ...nodeHostOptions(install, kubelet) };
+  const hostArgs = {
+    way: install.mode,
+    looksUp: endpointName,
+    requirements,
+    ...nodeHostOptions(install, kubelet, patches),
+  };
   return machines.map((machine) => {
     const id = `${name}-${machine.name}`;
     const host = new Host(id, { machine, ...hostArgs }, parent);
@@ -88,11 +97,17 @@ export function prepareEtcd(
 export function nodeHostOptions(
   install: InstallOptions,
   kubelet: PrepareArgs["kubelet"] = {},
+  patches: PrepareArgs["patches"] = [],
 ): Omit<HostArgs, "machine" | "way"> {
   const selinuxPermissive = install.mode === InstallMode.Packages ? (install.selinuxPermissive ?? false) : undefined;
   // `swapInContainers` also needs `failSwapOn: false`, but allows swap only on machines that are containers.
   const wantsSwap = !install.swapInContainers || kubelet.memorySwap?.swapBehavior === "LimitedSwap";
-  return { selinuxPermissive, keepSwap: kubelet.failSwapOn === false && wantsSwap, ...hostOptions(install) };
+  const keepSwap = kubelet.failSwapOn === false && wantsSwap;
+  // The content of a patch that is an Output is not known yet.
+  const known = (plainValues(patches) ?? []).filter((each): each is ResolvedPatch => typeof each?.patch === "string");
+  const protectKernelDefaults =
+    kubelet.protectKernelDefaults === true || patchesKubelet(known, "protectKernelDefaults");
+  return { selinuxPermissive, keepSwap, protectKernelDefaults, ...hostOptions(install) };
 }
 
 function hostOptions({ proxy, timeSync, swapInContainers }: InstallOptions) {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes the kubelet wait for the disk that holds the data of a stacked etcd member. Sourced, never run.
-load shell/kube/node
+load shell/kube/node shell/host/unit
 
 # disk_require: adds a systemd drop-in, so that the kubelet starts only after the etcd data disk is mounted. Without the
 # disk, etcd would find an empty directory, and would create a new cluster or start without its Raft log.
@@ -18,7 +18,7 @@ After=$(systemd-escape --path --suffix=mount ${above:+"$above"} "$data")
 $first
 ExecStartPre=/bin/sh -c "! findmnt -snM $data >/dev/null || mountpoint -q $data || mount $data"
 UNIT
-  if write_if_changed "$INPUT/etcd-data.conf" "$drop_in"; then systemctl daemon-reload; fi
+  if unit_install "$INPUT/etcd-data.conf" "$drop_in"; then systemctl daemon-reload; fi
 }
 
 # disk_above DIRECTORY: prints the nearest mount point above DIRECTORY. Prints nothing if that mount point also contains

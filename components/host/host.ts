@@ -29,6 +29,8 @@ export interface HostArgs {
   swapInContainers?: boolean;
   /** Whether the kubelet is configured to run with swap, which is then neither checked nor disabled. */
   keepSwap?: boolean;
+  /** Whether the kubelet requires its kernel settings instead of setting them. */
+  protectKernelDefaults?: boolean;
   /**
    * What to do if SELinux is enforcing: true sets it to permissive permanently, and false fails. If unset, SELinux is
    * not checked.
@@ -123,12 +125,13 @@ export function preflightFiles(
 }
 
 export function hostFiles(args: Omit<HostArgs, "machine" | "way">): Record<string, string> {
-  const { proxy, timeSync = true, swapInContainers, keepSwap, selinuxPermissive } = args;
+  const { proxy, timeSync = true, swapInContainers, keepSwap, protectKernelDefaults, selinuxPermissive } = args;
   return {
     ...proxyFiles(proxy),
     ...(timeSync ? {} : { "no-time-sync": "" }),
     ...(swapInContainers ? { "swap-in-containers": "" } : {}),
     ...(keepSwap ? { "keep-swap": "" } : {}),
+    ...(protectKernelDefaults ? { "protect-kernel-defaults": "" } : {}),
     ...(selinuxPermissive === undefined ? {} : { selinux: selinuxPermissive ? "permit" : "refuse" }),
   };
 }

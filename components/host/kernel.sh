@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Kernel modules and settings for pod networking. Sourced, never run.
-# Input: ipv6, if the machine has an IPv6 address; flannel-cidrs, if flannel will run on the machine.
+# Input: ipv6, if the machine has an IPv6 address; flannel-cidrs, if flannel will run on the machine;
+# protect-kernel-defaults, if the kubelet has that setting.
 load shell/host/boot shell/host/packages
 
 # kernel_settings WAY: loads the modules and applies the sysctls. If the install mode WAY is `packages`, it may also
@@ -18,6 +19,10 @@ kernel_settings() {
     sed -i '/bridge-nf/d' "$INPUT/sysctl.conf"
   fi
   [ ! -f "$INPUT/ipv6" ] || kernel_forward_ipv6 >>"$INPUT/sysctl.conf"
+  # With protectKernelDefaults, the kubelet exits unless these values are set (setupKernelTunables in its source).
+  [ ! -f "$INPUT/protect-kernel-defaults" ] ||
+    printf '%s = %s\n' vm.overcommit_memory 1 vm.panic_on_oom 0 kernel.panic 10 kernel.panic_on_oops 1 \
+      kernel.keys.root_maxkeys 1000000 kernel.keys.root_maxbytes 25000000 >>"$INPUT/sysctl.conf"
   write_if_changed "$INPUT/sysctl.conf" /etc/sysctl.d/90-kubeadm-ha.conf || true
   sysctl -q -p /etc/sysctl.d/90-kubeadm-ha.conf ||
     fail "cannot apply the kernel settings in /etc/sysctl.d/90-kubeadm-ha.conf"

@@ -8,7 +8,7 @@
 # `preinstalled`, swap and the system tools are only checked.
 # Input, each only if configured: proxy.env; no-time-sync; keep-swap; swap-in-containers; selinux (`refuse` fails if
 # SELinux is enforcing, `permit` sets it to permissive); looks-up (a DNS name that the machine must resolve); ipv6 (the
-# node has an IPv6 address). preflight.sh lists the input for the checks of a new machine.
+# node has an IPv6 address); protect-kernel-defaults. preflight.sh lists the input for the checks of a new machine.
 # Guarantees: settings that are already correct are not changed. The script does not depend on the Kubernetes version,
 # and restarts no Kubernetes component. Its last action writes the machine's instance ID to disk. If this host replaces
 # its own earlier configuration entry, the script that later removes the old entry sees the new ID and leaves the host

@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { unixLines } from "../util/text";
+import { isTree, parseYaml } from "../util/yaml";
 import type { ResolvedInputs, ResolvedPatch } from "./resolved-options";
 
 export const patchesDirectory = "/etc/kubernetes/patches";
@@ -29,4 +30,19 @@ export function patchFiles(list: ResolvedPatch[]): Record<string, string> {
       unixLines(patch),
     ]),
   );
+}
+
+/** Whether one of the patches sets or removes a top-level field of the KubeletConfiguration. */
+export function patchesKubelet(patches: ResolvedPatch[], field: string): boolean {
+  const touches = (operation: unknown): boolean =>
+    isTree(operation) &&
+    operation.op !== "test" &&
+    [operation.path, operation.op === "move" && operation.from].some(
+      (path) => path === "" || `${path}/`.startsWith(`/${field}/`),
+    );
+  return patches.some(({ target, patch }) => {
+    const parsed = target === "kubeletconfiguration" ? parseYaml(patch) : { documents: [] };
+    const documents = "documents" in parsed ? parsed.documents : [];
+    return documents.some((each) => (Array.isArray(each) ? each.some(touches) : isTree(each) && field in each));
+  });
 }

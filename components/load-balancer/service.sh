@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Manages the systemd services of the load balancer, which come from distribution packages. Sourced, never run.
-load shell/host/packages shell/host/original-files shell/host/selinux-mode shell/host/priority
+load shell/host/packages shell/host/original-files shell/host/selinux-mode shell/host/priority shell/host/unit
 
 # A file that identifies the Pulumi component that owns this load balancer. It has four lines: the machine's name, its
 # instance ID, the virtual IP (or an empty line), and the URN of the component.
@@ -50,7 +50,7 @@ service_allow() {
 # it calls the function SERVICE_reloads, if that exists.
 service_run() {
   local service=$1
-  write_if_changed "$INPUT/$service.service.conf" "$(service_drop_in "$service")" || true
+  unit_install "$INPUT/$service.service.conf" "$(service_drop_in "$service")" || true
   priority_raise "$service"
   systemctl enable --quiet "$service"
   if ! systemctl is-active --quiet "$service"; then

@@ -22,7 +22,7 @@ set -euo pipefail
 load shell/kube/node shell/kube/api shell/kube/applied-config shell/kube/encryption shell/kube/approver rollout/rollout
 load rollout/runtime rollout/certificates rollout/static-pods rollout/kubelet rollout/minor-version rollout/upgrade
 load rollout/upgrade-checks shell/kube/addons rollout/adopted shell/backup/schedule shell/etcd/quota
-load shell/membership/teardown shell/kube/expiry
+load shell/membership/teardown shell/kube/expiry shell/host/duplicates
 
 # repair_etcd_servers ADDRESS: updates --etcd-servers if it contains no current member of the external etcd. Such an API
 # server cannot serve requests, and the rest of the rollout needs a working API.
@@ -50,7 +50,16 @@ refuse_moved() {
       "restore its privateAddress; or remove the machine from controlPlanes, run 'pulumi up', and add it again"
 }
 
+# A second manifest of a pod can hide a change, and then makes the pod look unhealthy.
+refuse_duplicates() {
+  local found
+  found=$(duplicates_describe | paste -sd';')
+  [ -z "$found" ] || fail "on $1, $found" "one manifest for each control-plane pod" \
+    "move that file out of $MANIFESTS, then run 'pulumi up'; no component of $1 was restarted"
+}
+
 guard() {
+  refuse_duplicates "$1"
   [ ! -f "$ROLLOUT_WANTED/etcd.yaml" ] || quota_refuse_small "$MANIFESTS/etcd.yaml" "$ROLLOUT_WANTED/etcd.yaml"
   poll 120 "all other API servers to be ready before $1 is updated" allowlist_others_are_ready "$1"
   if [ "$(upgrade_kubelet "$1")" != "$(node_version)" ]; then
@@ -146,14 +155,15 @@ reconcile() {
 }
 
 main() {
-  local node=$1 namespaces=$2 address
+  local node=$1 namespaces=$2 address found
   address=$(cat "$INPUT/address")
   operation_claim rollout
   static_pods_repair
   node_is_member || fail "$node is no longer a control-plane node of this cluster" \
     "a node that has joined the cluster" \
-    "if the machine was reset, join it again with: pulumi up --replace '**-$node-join'"
+    "if the machine was reset, $(node_again "$node")"
   refuse_moved "$node" "$address"
+  duplicates_describe | while read -r found; do warn "on $node, $found"; done
   expiry_refuse
   teardown_unmark
   certificates_place_etcd

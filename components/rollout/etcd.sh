@@ -15,7 +15,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/member shell/host/rollback shell/etcd/software shell/backup/schedule shell/etcd/quota
-load shell/membership/teardown shell/etcd/lock shell/host/baseline
+load shell/membership/teardown shell/etcd/lock shell/host/baseline shell/host/unit
 
 # fits_the_others: fails if the newly installed etcd version is incompatible with a running member.
 fits_the_others() {
@@ -108,6 +108,7 @@ main() {
   local name=$1 id
   member_refuse_foreign
   operation_claim rollout
+  unit_verify "$INPUT/etcd.service" "$MEMBER_UNIT"
   teardown_unmark
   member_place_files
   install_binaries "$name"

@@ -10,7 +10,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/priority shell/host/inotify shell/host/original-files shell/kube/health
-load shell/kube/pods shell/etcd/client
+load shell/kube/pods shell/etcd/client shell/host/unit
 
 HOME_DIRECTORY=/usr/local/lib/kubeadm-ha/shutdown
 UNIT=kubeadm-ha-shutdown.service
@@ -35,7 +35,7 @@ TimeoutStopSec=60
 [Install]
 WantedBy=multi-user.target
 UNIT
-  write_if_changed "$INPUT/$UNIT" "/etc/systemd/system/$UNIT" || true
+  unit_install "$INPUT/$UNIT" "/etc/systemd/system/$UNIT" || true
   original_save_enabled "${UNIT%.*}"
   systemctl enable --quiet --now "$UNIT"
 }

@@ -33,8 +33,8 @@ export interface Hosts {
 /** Prepares the operating system and installs the software, on all nodes at once. */
 export function prepareHosts(cluster: Cluster): Hosts {
   const { name, release, install, opts } = cluster;
-  const { kubernetesVersion, imageRepository, endpointName, kubelet } = cluster.options;
-  const args = { kubernetesVersion, release, install, imageRepository, endpointName, kubelet };
+  const { kubernetesVersion, imageRepository, endpointName, kubelet, patches } = cluster.options;
+  const args = { kubernetesVersion, release, install, imageRepository, endpointName, kubelet, patches };
   const files = nodeSoftware(args);
   const needs = nodeRequirements(cluster);
   if (cluster.colocated) needs.controlPlane.vrrpAddresses = cluster.controlPlanes.map(clusterAddress);

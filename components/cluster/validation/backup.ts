@@ -1,5 +1,6 @@
 import { targetOf } from "../../backup/files";
 import type { BackupCopyOptions, BackupOptions } from "../../backup/options";
+import { scheduleProblem } from "../../backup/schedule";
 import type { PlainValues } from "../../machines/plain-values";
 import { isHttpAddress } from "../../util/addresses";
 import { hostKeyProblem } from "../../util/host-key";
@@ -14,11 +15,8 @@ export function backupProblems(plan: { options: { backup?: PlainValues<BackupOpt
   const { problems, check } = checks(`${paths.options}backup.`);
   if (backup === undefined) return problems;
   const { schedule, keep = 1, keepDays = 1, recipients = [], copyTo } = backup;
-  check(
-    schedule === undefined || /^[\w*.,:/~ +-]+$/.test(schedule),
-    "schedule",
-    `${JSON.stringify(schedule)} is not a systemd calendar expression; examples: hourly, 00/6:00, Mon..Fri 03:30`,
-  );
+  const scheduleError = schedule === undefined ? undefined : scheduleProblem(schedule);
+  check(scheduleError === undefined, "schedule", scheduleError ?? "");
   check(keep > 0, "keep", `${keep} must be greater than 0`);
   check(keepDays > 0, "keepDays", `${keepDays} must be greater than 0`);
   for (const key of ["directory", "metricsDirectory"] as const)

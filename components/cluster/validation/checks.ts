@@ -2,6 +2,7 @@ import type { Problem } from "../../util/problems";
 import { addonProblems } from "./addons";
 import { awsFitProblems } from "./aws";
 import { backupProblems } from "./backup";
+import { kubeletBindProblems } from "./bind-addresses";
 import { certificateProblems } from "./certificates";
 import { componentConfigProblems } from "./component-configs";
 import { endpointProblems } from "./endpoint";
@@ -34,6 +35,7 @@ const checks = [
   flagProblems,
   podProblems,
   componentConfigProblems,
+  kubeletBindProblems,
   securityProblems,
   networkProblems,
   addonProblems,

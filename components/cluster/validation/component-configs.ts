@@ -1,5 +1,7 @@
+import { patchesKubelet } from "../../kubeadm/patches";
 import { checks, type Problem } from "../../util/problems";
 import { type SchemaError, schemaErrors } from "../../util/schema-errors";
+import { kubeProxyBindWarnings } from "./bind-addresses";
 import { kubeProxyMode, kubeProxyRules, kubeProxySchema } from "./kube-proxy";
 import { kubeletRules } from "./kubelet-rules";
 import { kubeletSchema } from "./kubelet-schema";
@@ -8,8 +10,8 @@ import type { ClusterPlan, Paths } from "./plan";
 type Options = Pick<ClusterPlan["options"], "kubelet" | "kubeProxy">;
 
 const components = [
-  { key: "kubelet", schema: kubeletSchema, rules: kubeletRules },
-  { key: "kubeProxy", schema: kubeProxySchema, rules: kubeProxyRules },
+  { key: "kubelet", schema: kubeletSchema },
+  { key: "kubeProxy", schema: kubeProxySchema },
 ] as const;
 
 function parse(
@@ -35,18 +37,14 @@ export function componentConfigProblems({ options }: ClusterPlan, paths: Paths):
     const valid = Object.entries(options[component.key] ?? {}).filter(([name]) =>
       invalid.every(({ keys }) => keys[0] !== name),
     );
-    if (!isPatched(options, component.key))
-      component.rules(Object.fromEntries(valid), check, options.kubernetesVersion);
+    const fields = Object.fromEntries(valid);
+    if (component.key === "kubeProxy") kubeProxyRules(fields, check, options.kubernetesVersion);
+    else kubeletRules(fields, check, (field) => patchesKubelet(options.patches ?? [], field));
     return problems;
   });
 }
 
-/** A patch may supply the field that a rule requires. */
-function isPatched(options: ClusterPlan["options"], key: keyof Options): boolean {
-  return key === "kubelet" && (options.patches?.some(({ target }) => target === "kubeletconfiguration") ?? false);
-}
-
-/** Reports valid settings that have no effect. The messages contain no values, because a value may be a secret. */
+/** Reports valid settings that do not work as intended. The messages contain no values, because they may be secret. */
 export function componentConfigWarnings(options: Options, paths: Paths): Problem[] {
   const { problems, check } = checks(paths.options);
   for (const component of components)
@@ -68,5 +66,5 @@ export function componentConfigWarnings(options: Options, paths: Paths): Problem
       `kubeProxy.${section}`,
       `has no effect in ${mode} mode; set kubeProxy.mode to ${section}, or remove these settings`,
     );
-  return problems;
+  return [...problems, ...kubeProxyBindWarnings(options, paths)];
 }

@@ -1,6 +1,7 @@
 import { defaultDataDir } from "../../kubeadm/etcd-flags";
 import type { ResolvedEtcd } from "../../kubeadm/resolved-options";
 import { checks, type Problem } from "../../util/problems";
+import { etcdBindProblems } from "./bind-addresses";
 import { durationSeconds } from "./options";
 import type { ClusterPlan, Paths } from "./plan";
 import { variableProblems } from "./pods";
@@ -68,7 +69,11 @@ export function etcdProblems({ etcd: machines, options }: EtcdPlan, paths: Paths
     `"${dataDir}" is not writable for etcd's systemd unit (ProtectSystem=full, ProtectHome=yes); choose a different ` +
       "directory, such as /var/lib/etcd",
   );
-  return [...problems, ...tuningProblems(options.etcd ?? {}, `${paths.options}etcd.`)];
+  return [
+    ...problems,
+    ...tuningProblems(options.etcd ?? {}, `${paths.options}etcd.`),
+    ...etcdBindProblems(options, paths.options),
+  ];
 }
 
 /**

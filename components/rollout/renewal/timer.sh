@@ -9,7 +9,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load rollout/renewal/renewal rollout/renewal/report shell/host/baseline
+load rollout/renewal/renewal rollout/renewal/report shell/host/baseline shell/host/unit
 
 HOME_DIRECTORY=/usr/local/lib/kubeadm-ha/renewal
 UNITS=/etc/systemd/system
@@ -47,7 +47,7 @@ install_timer() {
   install_script rollout/renewal/timer "$HOME_DIRECTORY"
   write_if_changed "$INPUT/settings" "$RENEWAL_SETTINGS" || true
   write_units
-  for file in kubeadm-ha-renew.{service,timer}; do write_if_changed "$INPUT/$file" "$UNITS/$file" || true; done
+  for file in kubeadm-ha-renew.{service,timer}; do unit_install "$INPUT/$file" "$UNITS/$file" || true; done
   save_original "$UNITS/timers.target.wants/kubeadm-ha-renew.timer"
   systemctl enable --quiet --now kubeadm-ha-renew.timer
   baseline_complete

@@ -2,7 +2,7 @@
 # Sets up scheduled etcd backups on a machine that runs an etcd member: the systemd timer, its settings and the binaries
 # it needs. Sourced, never run.
 # Input: backup.sh, and snapshots/ (see backup/files.ts) unless backups are disabled.
-load shell/software/bundle shell/host/packages shell/software/images shell/backup/save
+load shell/software/bundle shell/host/packages shell/software/images shell/backup/save shell/host/unit
 
 BACKUP_UNITS=/etc/systemd/system
 BACKUP_TIMER=kubeadm-ha-backup.timer
@@ -17,6 +17,7 @@ backup_configure() {
     backup_remove
     return
   fi
+  unit_refuse_idle "$INPUT/snapshots/$BACKUP_TIMER" backup.schedule
   backup_install_tools
   { cat "$INPUT/snapshots/settings" && printf 'NAME=%q\n' "$1"; } >"$INPUT/snapshots-settings"
   write_if_changed "$INPUT/snapshots-settings" "$BACKUP_SETTINGS/settings" 0600 || true
@@ -29,7 +30,7 @@ backup_configure() {
   done
   backup_install_script
   for file in "$INPUT"/snapshots/kubeadm-ha-backup.*; do
-    if write_if_changed "$file" "$BACKUP_UNITS/${file##*/}"; then changed=1; fi
+    if unit_install "$file" "$BACKUP_UNITS/${file##*/}"; then changed=1; fi
   done
   if [ "$changed" = 0 ] && systemctl is-active --quiet "$BACKUP_TIMER"; then return 0; fi
   save_original "$BACKUP_UNITS/timers.target.wants/$BACKUP_TIMER"

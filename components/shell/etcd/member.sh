@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the files of an external etcd member, starts it, and checks which cluster it belongs to. Sourced, never run.
 # Input: members (one "NAME ADDRESS" line per member), data-dir, etcd.service, pki/.
-load shell/etcd/client shell/host/original-files shell/host/ca
+load shell/etcd/client shell/host/original-files shell/host/ca shell/host/unit
 
 MEMBER_UNIT=/etc/systemd/system/etcd.service
 MEMBER_KEEPS=$MEMBER_UNIT.d/kubeadm-ha-data.conf
@@ -91,7 +91,7 @@ member_place_files() {
 
 # member_place_unit FILE: installs FILE as etcd.service, and enables the service.
 member_place_unit() {
-  if write_if_changed "$1" "$MEMBER_UNIT"; then systemctl daemon-reload; fi
+  if unit_install "$1" "$MEMBER_UNIT"; then systemctl daemon-reload; fi
   original_save_enabled etcd
   systemctl enable --quiet etcd
 }

@@ -72,7 +72,7 @@ baseline_drift() {
     done < <(find "$BASELINE/$group" -mindepth 2 -type f -printf '/%P\n' | sort)
   done
   while read -r key _ value; do
-    [[ $key != net* ]] || [ "$(sysctl -n "$key" 2>/dev/null)" = "$value" ] || echo "sysctl $key"
+    [[ $key != @(net|vm|kernel)* ]] || [ "$(sysctl -n "$key" 2>/dev/null)" = "$value" ] || echo "sysctl $key"
   done < <(cat "$BASELINE"/{kernel,balancer}/etc/sysctl.d/*.conf 2>/dev/null)
   [ ! -s "$BASELINE/runtime/holds" ] || grep -vxFf <(baseline_holds) "$BASELINE/runtime/holds" | sed 's/^/hold /' || true
 }

@@ -2,6 +2,7 @@
 # Manages the service that approves kubelet serving certificate requests. It runs on the control-plane nodes if the
 # cluster CA signs those certificates. Sourced, never run.
 # Input: approve.sh, and approver/ unless kubelets use self-signed certificates.
+load shell/host/unit
 
 APPROVER=kubeadm-ha-approve.service
 APPROVER_SCRIPT=/usr/local/lib/kubeadm-ha/approve.sh
@@ -29,7 +30,7 @@ approver_run() {
       "install openssl, or set security.kubeletServingCertificates to false"
   ! approver_is_current || return 0
   write_if_changed "$INPUT/approve.sh" "$APPROVER_SCRIPT" 0755 || true
-  write_if_changed "$INPUT/approver/$APPROVER" "$APPROVER_UNIT" || true
+  unit_install "$INPUT/approver/$APPROVER" "$APPROVER_UNIT" || true
   systemctl enable --quiet "$APPROVER"
   systemctl restart "$APPROVER"
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs software files, and optionally saves the replaced files for a rollback. Sourced, never run.
-load shell/host/rollback
+load shell/host/rollback shell/host/unit
 
 # Non-empty if replaced files are saved for a rollback.
 software_keeps=
@@ -23,6 +23,7 @@ software_keep() {
 # software_put SOURCE TARGET MODE: installs the file if its content or mode differs.
 software_put() {
   if is_in_place "$@"; then return; fi
+  unit_verify "$1" "$2"
   software_keep "$2"
   write_atomic "$@"
 }

@@ -173,3 +173,12 @@ test.each([
 ])("extracts the reason from the SSH error: %s", (stderr, proxied, reason) => {
   expect(reasonOf(stderr, proxied)).toBe(reason);
 });
+
+test.each([
+  ["loaded", "waiting", []],
+  ["loaded", "elapsed", ["kubeadm-ha-backup.timer"]],
+  ["bad-setting", "waiting", ["kubeadm-ha-backup.timer"]],
+])("a timer that is %s and %s has no next run: %j", (load, state, idle) => {
+  const systemctl = `printf '%s\\n' LoadState=${load} ActiveState=active SubState=${state}`;
+  expect(collect({ "/etc/systemd/system/kubeadm-ha-backup.timer": "" }, { systemctl }).idleTimers).toEqual(idle);
+});

@@ -27,3 +27,10 @@ test.each(kernels.slice(1))("fails with any CNI if the modules of %s are unavail
     stderr: expect.stringContaining(`package kernel-modules-extra-${kernel}`),
   });
 });
+
+test.each([true, false])("sets the values that the kubelet requires only with protectKernelDefaults: %s", (on) => {
+  const machine = new Elsewhere({ modprobe: "" });
+  if (on) machine.input("protect-kernel-defaults", "");
+  machine.run(["host/kernel"], "kernel_settings bundle");
+  expect(machine.read("root/etc/sysctl.d/90-kubeadm-ha.conf").match(/^(vm|kernel)\./gm) ?? []).toHaveLength(on ? 6 : 0);
+});

@@ -48,3 +48,29 @@ test.each([
     { path, message: expect.stringContaining("no effect") },
   ]);
 });
+
+test.each([
+  [{ patch: "maxPods: 50" }, ["cpuManagerPolicy", "imageGCLowThresholdPercent"]],
+  [{ patch: "maxPods: 50\n---\nkubeReserved: {cpu: 1}" }, ["imageGCLowThresholdPercent"]],
+  [{ type: "json", patch: "[{op: add, path: /imageGCHighThresholdPercent, value: 95}]" }, ["cpuManagerPolicy"]],
+])("the patch %j skips only the rules for its fields", (patch, fields) => {
+  const kubelet = { cpuManagerPolicy: "static", imageGCLowThresholdPercent: 90 };
+  const patches = [{ target: "kubeletconfiguration", ...patch }];
+  expect(reported({ kubelet, patches })).toEqual(fields.map((field) => `cluster.kubelet.${field}`));
+});
+
+test.each([
+  ["192.0.2.11", true],
+  ["2001:db8::11", true],
+  ["0.0.0.0", false],
+  ["127.0.0.1", false],
+  ["::", false],
+])("only one machine can listen on %s: %s", (address, isOwn) => {
+  const socket = address.includes(":") ? `[${address}]:2381` : `${address}:2381`;
+  const etcd = { extraArgs: { "listen-metrics-urls": `http://localhost:2382,http://${socket}` } };
+  const paths = ["cluster.etcd.extraArgs.listen-metrics-urls", "cluster.kubelet.address"];
+  expect(reported({ etcd, kubelet: { address } })).toEqual(isOwn ? paths : []);
+  expect(componentConfigWarnings({ kubeProxy: { metricsBindAddress: socket } }, argumentPaths)).toHaveLength(
+    isOwn ? 1 : 0,
+  );
+});

@@ -17,7 +17,7 @@ objects_split() {
   template+='{{range $key, $value := .metadata.annotations}}'
   template+='{{if eq $key "helm.sh/hook" "helm.sh/hook-weight" "helm.sh/hook-delete-policy"}}'
   template+=' {{$key}} ={{urlquery $value}}{{end}}{{end}}{{"\n"}}'
-  ! grep -qE "kind[\"']? *: *[\"']?Secret" "$2" || : >"$INPUT/secret"
+  ! grep -qE "kind[\"']? *: *[\"']?Secret(List)?\b" "$2" || : >"$INPUT/secret"
   { "${parse[@]}" -o 'jsonpath={@}{"\n"}' >"$OBJECTS_JSON" &&
     "${parse[@]}" -o "go-template=$template" >"$INPUT/heads"; } 2>"$ERRORS" ||
     fail "kubectl cannot read the add-on $1: $(errors_print)" "" "correct its manifest; nothing was applied"

@@ -184,7 +184,7 @@ verify_network() {
   local server api skipped verified="pod traffic and cluster DNS work"
   begin "verifying pod traffic between nodes"
   [ "$1" != flannel ] ||
-    CAUSE="explain_pods kube-flannel" poll 600 "flannel to run on every node" addons_rolled_out kube-flannel flannel
+    CAUSE="explain_pods kube-flannel" addons_await 600 "flannel to run on every node" kube-flannel flannel
   read_nodes
   start_probes || return 0
   if [ -n "$(names "\$3 == $PROBE_NO_TOOLS" "$PROBES")" ]; then

@@ -65,7 +65,8 @@ addons_publish_dns() {
   dns_install "$replicas"
   # Do not wait if no upgrade was due, because a node without a pod network would then block a change of settings.
   if addons_dns_is_current && addons_dns_copy_is_current; then return 0; fi
-  addons_await "the CoreDNS rollout to finish" "$DNS_DAEMONSET" kube-dns
+  CAUSE="explain_pods kube-system -l k8s-app=kube-dns" \
+    addons_await 300 "the CoreDNS rollout to finish" kube-system "$DNS_DAEMONSET"
 }
 
 # addons_disables_proxy FILE: succeeds if the ClusterConfiguration in FILE disables kube-proxy.
@@ -98,14 +99,14 @@ addons_publish_proxy() {
     [[ $settings > $(addons_proxy_began) ]] || return 0
     kube_retry -n kube-system rollout restart daemonset/kube-proxy
   fi
-  addons_await "kube-proxy to run on every node" kube-proxy kube-proxy
+  CAUSE="explain_pods kube-system -l k8s-app=kube-proxy" \
+    addons_await 300 "kube-proxy to run on every node" kube-system kube-proxy
 }
 
-# addons_await WHAT DAEMONSET APP: more than 10 updated pods show that the new version works. Nodes that are not Ready
-# are skipped too, because the cluster may have no CNI yet.
+# Like daemonset_await, for the cluster's own DaemonSets. More than 10 updated pods show that the new version works.
+# Nodes that are not Ready are skipped too, because the cluster may have no CNI yet.
 addons_await() {
-  CAUSE="explain_pods kube-system -l k8s-app=$3" DAEMONSET_EXCUSED='Unknown|False' DAEMONSET_ENOUGH=10 \
-    daemonset_await 300 "$1" kube-system "$2"
+  DAEMONSET_EXCUSED='Unknown|False' DAEMONSET_ENOUGH=10 daemonset_await "$@"
 }
 
 addons_phase() {

@@ -25,8 +25,8 @@ daemonset_is_ready() {
   local counts excused ready current unready
   local format='{.metadata.uid}|{.spec.updateStrategy.type}|{.metadata.generation}|{.status.observedGeneration}|'
   format+='{.status.desiredNumberScheduled}|{.status.updatedNumberScheduled}|{.status.numberAvailable}|'
-  format+='{.status.numberMisscheduled}|{..rollingUpdate.maxUnavailable}|{..rollingUpdate.maxSurge}|'
-  format+='{.spec.selector.matchLabels}'
+  format+='{.status.numberMisscheduled}|{.spec.updateStrategy.rollingUpdate.maxUnavailable}|'
+  format+='{.spec.updateStrategy.rollingUpdate.maxSurge}|{.spec.selector.matchLabels}'
   status=$(kube -n "$1" get "daemonset/$2" -o "jsonpath=$format") || return 1
   IFS='|' read -r uid strategy generation observed desired updated available misscheduled unavailable surge selector \
     <<<"$status"

@@ -13,6 +13,7 @@ const kubectl = `echo "$*" >>$there/calls
 case "$*" in
   *"get nodes -o go-template"*) cat $there/nodes ;;
   *"get pods --selector"*) cat $there/probes ;;
+  *"get daemonset/flannel"*) echo 'uid|RollingUpdate|1|1|3|3|3' ;;
   *"get daemonset flannel"*) echo -n flannel:running ;;
   *" apply "*) cat >$there/applied ;;
   *"get service kube-dns"*) echo -n 10.96.0.10 ;;

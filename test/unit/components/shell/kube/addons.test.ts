@@ -15,6 +15,7 @@ function published(proxy: string, dns: string, { settings = "2026-12-17T03:00:00
        esac
      }
      kube() { echo "\${*:3:3}" >>"$there/did"; }
+     daemonset_await() { echo "await $4" >>"$there/did"; }
      logged() { echo "\${*:5:2}" >>"$there/did"; echo ${settings} >"$there/settings"; }
      kubeadm() { echo registry.k8s.io/coredns/coredns:v1.14.6; }
      : >"$there/did"; addons_publish; cat "$there/did"`,
@@ -51,7 +52,7 @@ describe("with kube-proxy", () => {
   test("upgrades kube-proxy and CoreDNS for a new Kubernetes version", () => {
     expect(published(proxy("1.36.5"), dns("1.14.2"))).toEqual([
       "addon kube-proxy",
-      "rollout status daemonset/kube-proxy",
+      "await kube-proxy",
       "addon coredns",
       "rollout status deployment/coredns",
     ]);
@@ -59,11 +60,7 @@ describe("with kube-proxy", () => {
 
   test("restarts kube-proxy only if its ConfigMap changed after it started, and does not touch CoreDNS", () => {
     const changed = published(proxy("1.37.2"), dns("1.14.6"), { settings: "2026-12-17T03:00:02Z" });
-    expect(changed).toEqual([
-      "addon kube-proxy",
-      "rollout restart daemonset/kube-proxy",
-      "rollout status daemonset/kube-proxy",
-    ]);
+    expect(changed).toEqual(["addon kube-proxy", "rollout restart daemonset/kube-proxy", "await kube-proxy"]);
     expect(published(proxy("1.37.2"), dns("1.14.6"))).toEqual(["addon kube-proxy"]);
   });
 
@@ -73,7 +70,7 @@ describe("with kube-proxy", () => {
 
   test("does not upgrade CoreDNS if the CoreDNSMigration preflight check is ignored", () => {
     const done = published(proxy("1.36.5"), dns("1.14.5"), { ignored: "CoreDNSMigration" });
-    expect(done).toEqual(["addon kube-proxy", "rollout status daemonset/kube-proxy"]);
+    expect(done).toEqual(["addon kube-proxy", "await kube-proxy"]);
   });
 
   test("does not reinstall CoreDNS if the user deleted it", () => {

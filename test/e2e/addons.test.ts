@@ -11,7 +11,7 @@ import { isHealthy } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
 import { flannelImage, kubernetes, root } from "../support/place";
 import { installsCharts } from "./addons/charts";
-import { configMap, deployment, job, serviceProxy, widgets, yaml } from "./addons/manifests";
+import { configMap, deployment, job, serviceProxy, widgets, workload, yaml } from "./addons/manifests";
 import { readyNodes } from "./cluster/kubernetes";
 import { startedDuring } from "./maintenance/processes";
 import { provideVersions } from "./upgrade/versions";
@@ -111,10 +111,27 @@ test("prune deletes removed objects, but not the objects of a renamed add-on", a
   ).toBe(false);
 });
 
+test("an unreachable node neither hides a broken DaemonSet nor blocks a working DaemonSet", async () => {
+  await lab.lose("cp-1");
+  const unknown = "--for=condition=Ready=Unknown";
+  await lab.kubectl(["wait", unknown, "--timeout=180s", "node/cp-1"], { deadline: 190 });
+  const agent = (image: string, spec: object, timeoutSeconds = 120) => {
+    const pod = { ...deployment(image).spec.template.spec, tolerations: [{ operator: "Exists" }], ...spec };
+    return { name: "agent", manifest: yaml(workload("DaemonSet", { name: "agent" }, pod)), timeoutSeconds };
+  };
+  const undo = list(agent("missing:1", { nodeSelector: { "kubernetes.io/hostname": "cp-2" } }, 15));
+  expect(await failure()).toMatch(/waited .* DaemonSet default\/agent/);
+  list(agent(flannelImage, {}));
+  expect(await lab.up()).not.toContain("old pods");
+  expect((await lab.get("daemonset/agent")).status).toMatchObject({ desiredNumberScheduled: 3, numberReady: 2 });
+  list(agent(flannelImage, { hostname: "changed" }));
+  expect(await lab.up()).toContain("the DaemonSet default/agent keeps some of its old pods");
+  undo();
+});
+
 test("one update replaces a lost first node and adds a worker, and keeps a CNI's taint", async () => {
   const taint = { key: "node.cilium.io/agent-not-ready", effect: "PreferNoSchedule" };
   await lab.kubectl(["taint", "node", "cp-2", `${taint.key}:${taint.effect}`]);
-  await lab.lose("cp-1");
   lab.controlPlanes.splice(0, 1, "cp-4");
   lab.workers.push("worker-1");
   const controlPlanes = [lab.another("cp-4", 14), ...lab.configured.controlPlanes.slice(1)];

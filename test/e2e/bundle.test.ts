@@ -25,6 +25,7 @@ const server = createServer(({ url }, response) =>
 );
 const port = () => (server.address() as AddressInfo).port;
 let install: object;
+let gateway: string;
 
 /** Publishes the lab's binaries and images, and returns the names of two images that only an add-on needs. */
 async function publish(): Promise<string[]> {
@@ -43,11 +44,12 @@ async function publish(): Promise<string[]> {
 beforeAll(async () => {
   await upstream.start();
   await lab.begin();
+  gateway = lab.gateway;
   await provideMachines(lab, []);
-  await once(server.listen(0, lab.gateway), "listening");
+  await once(server.listen(0, gateway), "listening");
   const rules = `table inet isolated { chain output { type filter hook output priority 0;
-    oif lo accept; ct state established accept; ip daddr ${lab.gateway} tcp dport ${port()} accept
-    ip daddr ${lab.gateway} reject; ip daddr { ${lab.gateway}/24, 10.96.0.0/12, 10.244.0.0/16 } accept; reject; }; }`;
+    oif lo accept; ct state established accept; ip daddr ${gateway} tcp dport ${port()} accept
+    ip daddr ${gateway} reject; ip daddr { ${gateway}/24, 10.96.0.0/12, 10.244.0.0/16 } accept; reject; }; }`;
   for (const machine of lab.machines) await lab.on(machine, "nft -f -", { input: `${rules}\n` });
   const containers = (await publish()).map((image, i) => ({
     name: `c${i}`,
@@ -69,7 +71,7 @@ test("builds a bundle for a stack whose install settings are not complete yet", 
   expect(status, output).toBe(0);
   expect(stdout).toContain("load balancers: haproxy socat keepalived");
   lab.configure({
-    cluster: { install: { ...install, ...parse(stdout).install, source: `http://${lab.gateway}:${port()}` } },
+    cluster: { install: { ...install, ...parse(stdout).install, source: `http://${gateway}:${port()}` } },
   });
 });
 

@@ -2,8 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { parse } from "yaml";
 import { command, downloadBackup, isHealthy, succeeds } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
+import { textOf } from "../support/docs";
 import { poll } from "../support/process";
 import { configMap, yaml } from "./addons/manifests";
 import { isSettled } from "./interruptions/settled";
@@ -22,6 +24,7 @@ const scratch = mkdtempSync(join(tmpdir(), "maintenance-"));
 beforeAll(async () => {
   await lab.begin();
   lab.configure({ cluster: { backup: {}, kubelet: { protectKernelDefaults: true }, addons: [addon("1")] } });
+  lab.configure({ cluster: parse(/kubeadm-ha:cluster:\n([^`]*)/.exec(textOf("docs/next-steps.md"))[1]) });
   await lab.up();
 });
 afterAll(async () => {
@@ -143,4 +146,21 @@ test("every node has the kernel settings for protectKernelDefaults, and serves L
     expect(await lab.on(metadata.name, "cat /etc/sysctl.d/90-kubeadm-ha.conf")).toContain("kernel.panic = 10\n");
     expect(metadata.labels).not.toHaveProperty(["node.kubernetes.io/exclude-from-external-load-balancers"]);
   }
+});
+
+test("the documented settings expose the control plane's metrics to other machines", async () => {
+  const { address } = lab.configured.controlPlanes[1];
+  await lab.kubectl([
+    "create",
+    "clusterrolebinding",
+    "metrics",
+    "--clusterrole=system:monitoring",
+    "--serviceaccount=default:default",
+  ]);
+  const token = await lab.kubectl(["create", "token", "default"]);
+  const metrics = (url: string) =>
+    lab.on("cp-1", `curl -fsSk -H @- ${url}/metrics`, { input: `Authorization: Bearer ${token}` });
+  expect(await metrics(`http://${address}:2381`)).toContain("etcd_server_has_leader 1");
+  for (const port of [10257, 10259])
+    expect(await metrics(`https://${address}:${port}`)).toContain("leader_election_master_status");
 });

@@ -27,7 +27,7 @@ describe("test/run", () => {
     home = new LabHome();
     clone = join(home.path, "clone");
     const copied = ["test/run", "test/support/totals.ts", "lab/lib.sh", "lab/versions.sh"];
-    for (const file of [...copied, "components/kubeadm/versions/releases.json"])
+    for (const file of [...copied, "components/kubeadm/versions/releases.json", "cli/bundle/contents.txt"])
       cpSync(join(root, file), join(clone, file));
     mkdirSync(join(clone, "test/e2e"));
     symlinkSync(join(root, "node_modules"), join(clone, "node_modules"));

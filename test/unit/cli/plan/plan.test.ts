@@ -217,6 +217,18 @@ test("summarizes other resources in one line and shows their names as code, not 
   expect(text).toBe("Other resources: delete `aws:s3/bucket:Bucket logs | **x** `; create 1.\n");
 });
 
+test("names the add-ons that change", async () => {
+  const manifest = "{apiVersion: v1, kind: Namespace, metadata: {name: a}}";
+  const addons = ["storage", "web"].map((name) => ({ name, manifest }));
+  const all = await recordCreation("Pulumi.lab.yaml", (config) => ({
+    ...config,
+    cluster: { ...config.cluster, addons },
+  }));
+  const preview = previewOf(all, { "lab-addons-web-apply": "create" });
+  expect(plan(preview).clusters[0].events).toMatchObject([{ action: "addons", addons: ["web"] }]);
+  expect(page(preview)).toContain("add-ons: `web` |");
+});
+
 test("the example in docs/cli.md matches the golden plan", () => {
   expect(textOf("docs/cli.md")).toContain(textOf("test/fixtures/golden/5-to-3.md"));
 });

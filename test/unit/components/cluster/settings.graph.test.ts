@@ -39,3 +39,10 @@ test("nodes keep their swap only if the kubelet allows swap", async () => {
   expect(await files({ failSwapOn: false, memorySwap: { swapBehavior: "LimitedSwap" } })).toHaveProperty("keep-swap");
   expect(await files({})).not.toHaveProperty("keep-swap");
 });
+
+test("nodes get the kubelet's kernel settings if an option or a patch sets protectKernelDefaults", async () => {
+  const files = async (options) => inputs(await stack({ ...usual, ...options }), "test-cp-1-prepare").triggers[2];
+  const patches = [{ target: "kubeletconfiguration", patch: "protectKernelDefaults: true" }];
+  for (const options of [{ kubelet: { protectKernelDefaults: true } }, { patches }])
+    expect(await files(options)).toHaveProperty("protect-kernel-defaults");
+});

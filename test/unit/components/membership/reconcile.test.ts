@@ -99,7 +99,11 @@ describe("reconciling labels and taints", () => {
     expect(settle({ found: { "cp-1": { taints: "", there } }, files }).changed).toEqual([apply]);
     expect(
       settle({ found: { "cp-1": { taints: "" } }, files: controlPlane("cp-1", [controlPlaneTaint]) }).changed,
-    ).toEqual(["taint node cp-1 --overwrite node-role.kubernetes.io/control-plane=:NoSchedule", apply]);
+    ).toEqual([
+      "label node cp-1 --overwrite node.kubernetes.io/exclude-from-external-load-balancers=",
+      "taint node cp-1 --overwrite node-role.kubernetes.io/control-plane=:NoSchedule",
+      apply,
+    ]);
   });
 
   test("removes no label from a Node of an earlier version, which has no record of managed labels", () => {

@@ -11,5 +11,5 @@ test("the rollout fails on a worker that has not joined, and prints the command 
   });
   expect({ status, calls: read("calls") }, stderr).toEqual({ status: 1, calls: "" });
   expect(stderr).toMatch(/^error: w-1 is not a worker/);
-  expect(/to do: .*(pulumi up.*)/.exec(stderr)?.[1]).toBe("kubeadm-ha repair --rerun join w-1 --yes");
+  expect(/to do: .*'(.*)'/.exec(stderr)?.[1]).toBe("kubeadm-ha repair --rerun join w-1 --yes");
 });

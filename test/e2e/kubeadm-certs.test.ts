@@ -1,5 +1,7 @@
+import { writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { type Any, Lab } from "../support/cluster/lab";
+import { readyNodes } from "./cluster/kubernetes";
 import { refusesMode } from "./cluster/mode";
 import { aCluster } from "./cluster/suite";
 
@@ -47,6 +49,34 @@ function keepsAuthorities(lab: Lab): void {
           await lab.on(machine, "find /etc/kubernetes /run/kubeadm-ha -name '*discovery*' -o -name download.yaml")
         ).trim(),
       ).toBe("");
+  });
+
+  test("an update that resumes a join replaces the expired credentials", async () => {
+    const workerPools = [...lab.configured.workerPools, { name: "late", machines: [lab.another("late-1", 39)] }];
+    const undo = lab.configure({ machines: { workerPools } });
+    await lab.up("--exclude", "**-late-1-join", "--exclude-dependents");
+    const tokens = ["secrets", "-n=kube-system", "--field-selector=type=bootstrap.kubernetes.io/token"];
+    expect(await lab.kubectl(["delete", ...tokens])).toContain("deleted");
+    await lab.up();
+    expect(await readyNodes(lab)).toContain("late-1");
+    expect((await lab.get(...tokens)).items).toEqual([]);
+    await lab.up("--expect-no-changes");
+    undo();
+    await lab.up();
+  });
+
+  test("an update renews the kubeconfig when it is due", async () => {
+    const before = lab.client.cert;
+    const { stdout } = await lab.pulumi("stack", "export", "--show-secrets");
+    const file = `${lab.kubeconfig}.state`;
+    writeFileSync(
+      file,
+      stdout.replace(/(\\"due\\":)[\d.e+]+/, (_, key) => `${key}1`),
+    );
+    expect((await lab.pulumi("stack", "import", "--file", file)).status).toBe(0);
+    await lab.up();
+    expect(lab.client.cert).not.toEqual(before);
+    await lab.up("--expect-no-changes");
   });
 
   refusesMode(lab, "pulumi");

@@ -160,7 +160,7 @@ export class RevokeCredentials extends pulumi.ComponentResource {
       },
       childOptions(this, opts),
     );
-    shared.attempt.finish(revoked.id);
+    shared.attempt.finish(revoked);
     this.registerOutputs();
   }
 }

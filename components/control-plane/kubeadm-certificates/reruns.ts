@@ -1,5 +1,5 @@
-// Decides when a step must run again because its result has expired. Each class returns an additional trigger. There is
-// none until the first rerun, so that existing steps keep their triggers.
+// Decides when a step must run again because its result has expired. Each class provides the step's trigger, which stays
+// as it was in earlier releases until the first rerun.
 
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
@@ -12,29 +12,28 @@ const hour = 3_600_000;
 export class UploadAttempt {
   /** The trigger of the upload and of the revocation. It is the batch, unless the joins were resumed. */
   readonly trigger: pulumi.Output<string>;
-  private readonly finished: StateRecord<{ batch: string; trigger: string }>;
+  private readonly finished: StateRecord<string>;
 
-  constructor(
-    name: string,
-    private readonly batch: pulumi.Output<string>,
-    parent: pulumi.Resource,
-  ) {
+  constructor(name: string, batch: pulumi.Output<string>, parent: pulumi.Resource) {
     const begun = new StateRecord(`${name}-begun`, z.string(), parent);
-    this.finished = new StateRecord(`${name}-finished`, z.object({ batch: z.string(), trigger: z.string() }), parent);
+    this.finished = new StateRecord(`${name}-finished`, z.string(), parent);
     begun.write(batch, []);
     this.trigger = batch.apply(async (now) => uploadTrigger(now, await begun.previous, await this.finished.previous));
   }
 
-  /** Records that all nodes have joined as soon as `after` resolves. */
-  finish(after: pulumi.Input<unknown>): void {
-    this.finished.write({ batch: this.batch, trigger: this.trigger }, [after]);
+  /** Records that all nodes have joined. The step's output keeps its old trigger if `--target` skips the step. */
+  finish(revocation: { triggers: pulumi.Output<unknown[] | undefined> }): void {
+    this.finished.write(
+      revocation.triggers.apply((triggers) => `${triggers?.[0] ?? ""}`),
+      [],
+    );
   }
 }
 
-/** `begun` is the batch of the last update, and `finished` describes the last update in which all nodes joined. */
-export function uploadTrigger(batch: string, begun?: string, finished?: { batch: string; trigger: string }): string {
+/** `begun` is the batch of the last update, and `finished` is the trigger of the last completed revocation. */
+export function uploadTrigger(batch: string, begun?: string, finished = ""): string {
   if (begun !== batch) return batch;
-  return finished?.batch === batch ? finished.trigger : `${batch} ${Math.floor(Date.now() / hour)}`;
+  return finished.startsWith(batch) ? finished : `${batch} ${Math.floor(Date.now() / hour)}`;
 }
 
 const renewalSchema = z.object({ renewals: z.int(), due: z.number().optional() });

@@ -11,12 +11,12 @@ afterEach(() => vi.useRealTimers());
 
 test("the join credentials are created again only while the joins are unfinished", () => {
   expect(uploadTrigger("b", undefined, undefined)).toBe("b");
-  expect(uploadTrigger("b", "a", { batch: "a", trigger: "a" })).toBe("b");
-  const resumed = uploadTrigger("b", "b", { batch: "a", trigger: "a" });
+  expect(uploadTrigger("b", "a", "a")).toBe("b");
+  const resumed = uploadTrigger("b", "b", "a");
   expect(resumed).not.toBe("b");
   vi.setSystemTime(Date.now() + 2 * 3_600_000);
   expect(uploadTrigger("b", "b", undefined)).not.toBe(resumed);
-  expect(uploadTrigger("b", "b", { batch: "b", trigger: resumed })).toBe(resumed);
+  expect(uploadTrigger("b", "b", resumed)).toBe(resumed);
 });
 
 test("the kubeconfig is renewed in the last twelfth of its lifetime", async () => {

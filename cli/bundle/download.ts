@@ -29,7 +29,7 @@ function refuseFailure(what: string, { status, error }: ToolResult): void {
   throw new Error(`cannot download ${withoutSecrets(what)}: ${error}; ${fix}`);
 }
 
-/** Returns the path of a file with this checksum in `cache`, and downloads it if needed. `what` names it in messages. */
+/** Downloads a file unless `cache` has a file with this checksum, and returns its path. `what` names it in messages. */
 export async function download(what: string, url: string, sha256: string, cache: string): Promise<string> {
   const file = join(cache, sha256);
   if (existsSync(file) && (await sha256Of(file)) === sha256) return file;

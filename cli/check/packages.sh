@@ -24,7 +24,9 @@ packages_distribution() {
 packages_missing() {
   local kind address tool tools=() role=$HOST_ROLE
   ! host_is_node || role=node
-  for tool in $(tools_missing "$role" bundle); do [[ " ${TOOLS_REQUIRED[*]} " != *" $tool "* ]] || tools+=("$tool"); done
+  for tool in $(tools_missing "$role" bundle); do
+    [[ " ${TOOLS_REQUIRED[*]} " != *" $tool "* ]] || tools+=("$tool")
+  done
   tools_packages "${tools[@]}"
   [ -f "$INPUT/balancer" ] || return 0
   read -r kind address _ <"$INPUT/balancer" || true
@@ -32,13 +34,14 @@ packages_missing() {
   [ -z "$address" ] || tools_has keepalived || echo keepalived
   if [ "$kind" = haproxy ]; then
     tools_has socat || echo socat
-  elif ! compgen -G '/usr/lib*/nginx/modules/ngx_stream_module.so' >/dev/null && [[ "$(nginx -V 2>&1) " != *"--with-stream "* ]]; then
+  elif ! compgen -G '/usr/lib*/nginx/modules/ngx_stream_module.so' >/dev/null &&
+    [[ "$(nginx -V 2>&1) " != *"--with-stream "* ]]; then
     if tools_has apt-get; then echo libnginx-mod-stream; else echo nginx-mod-stream; fi
   fi
 }
 
-# packages_are_offered PACKAGE…: downloads the package lists to a temporary folder, because the machine's own lists may
-# name packages in a repository that is unreachable. Returns 124 after a timeout.
+# packages_are_offered PACKAGE…: downloads the package lists to a temporary folder, because the machine's own lists
+# may name packages in a repository that is unreachable. Returns 124 after a timeout.
 packages_are_offered() {
   local found package options=(-qq -o "Dir::State::lists=$WORK" -o Dir::Cache::{pkg,srcpkg}cache= -o Acquire::Retries=0)
   if tools_has apt-get; then

@@ -106,11 +106,15 @@ function rowsOf(events: ClusterPlan["events"]): string[][] {
     ["", "action", "machines", ...(counted ? ["etcd voters", "quorum", "failures tolerated"] : [])],
     ...events.map(({ action, machines, files, addons, etcd }, i) => [
       `${i + 1}`,
-      `${actions[action].says}${addons ? `: ${addons.map(code).join(", ")}` : ""}${files.length > 0 ? `. Changed files: ${files.map(code).join(", ")}` : ""}`,
+      `${actions[action].says}${namesText(": ", addons)}${namesText(". Changed files: ", files)}`,
       machinesText(machines),
       ...(etcd ? countsOf(etcd) : []),
     ]),
   ];
+}
+
+function namesText(prefix: string, names: string[] = []): string {
+  return names.length > 0 ? `${prefix}${names.map(code).join(", ")}` : "";
 }
 
 /** Formats machine names, and shortens a list of more than 20 names. The JSON output has all names. */

@@ -22,9 +22,14 @@ INVENTORY_FORMAT+='.name (or .namespace "") .uid}}{{end}}{{end}}{{end}}{{end}}'
 # kubectl prints a single object as itself, and several objects as a List.
 INVENTORY_FORMAT+='{{if eq .kind "List"}}{{range .items}}{{template "o" .}}{{end}}{{else}}{{template "o" .}}{{end}}'
 
-# Converts the output of INVENTORY_FORMAT to lines. An object stays the same if only its API version changes.
+# Converts the output of INVENTORY_FORMAT to lines.
 inventory_lines() {
-  awk '!/^\t/ { print $1 (sub(/\/.*/, "", $2) ? "." $2 : ""), $3 ($4 == "" ? "" : " " $4) }'
+  inventory_convert | sed '/^\t/d'
+}
+
+# Like inventory_lines, but keeps the lines of the managers. An object stays the same if only its API version changes.
+inventory_convert() {
+  awk '/^\t/ { print; next } { print $1 (sub(/\/.*/, "", $2) ? "." $2 : ""), $3 ($4 == "" ? "" : " " $4) }'
 }
 
 # Writes the current objects of all recorded add-ons to INVENTORY_ALL. Each line starts with the add-on's name.

@@ -13,7 +13,8 @@ OBJECTS_INDEX=$INPUT/index
 # shellcheck disable=SC2016  # variables of the template
 objects_split() {
   local parse=(kubectl patch --local --type=merge '--patch={}' -f "$2")
-  local template='{{urlquery .kind}} {{.apiVersion}} {{urlquery .metadata.name}} {{urlquery (or .metadata.namespace "-")}}'
+  local template='{{urlquery .kind}} {{.apiVersion}} {{urlquery .metadata.name}} '
+  template+='{{urlquery (or .metadata.namespace "-")}}'
   template+='{{range $key, $value := .metadata.annotations}}'
   template+='{{if eq $key "helm.sh/hook" "helm.sh/hook-weight" "helm.sh/hook-delete-policy"}}'
   template+=' {{$key}} ={{urlquery $value}}{{end}}{{end}}{{"\n"}}'
@@ -22,7 +23,8 @@ objects_split() {
     "${parse[@]}" -o "go-template=$template" >"$INPUT/heads"; } 2>"$ERRORS" ||
     fail "kubectl cannot read the add-on $1: $(errors_print)" "" "correct its manifest; nothing was applied"
   [ -s "$OBJECTS_JSON" ] || fail "the add-on $1 is empty" "Kubernetes objects" "correct its manifest"
-  awk -v fallback="$3" 'function list(text) { gsub(/%2C/, ",", text); gsub(/^=|\+|%0[9A]/, "", text); return tolower(text) }
+  awk -v fallback="$3" '
+    function list(text) { gsub(/%2C/, ",", text); gsub(/^=|\+|%0[9A]/, "", text); return tolower(text) }
     { hooks = "-"; weight = 0; policies = "-"
       for (i = 5; i < NF; i += 2)
         if ($i == "helm.sh/hook") hooks = list($(i + 1)) == "" ? "none" : list($(i + 1))

@@ -4,8 +4,8 @@
 # that field even if the new add-on omits it.
 load shell/kube/api addons/inventory
 
-# ownership_release ADDON APPLIED: APPLIED has ADDON's objects in INVENTORY_FORMAT. Call it after inventory_record, while
-# INVENTORY_ALL still has ADDON's previous record.
+# ownership_release ADDON APPLIED: APPLIED has ADDON's objects in INVENTORY_FORMAT. Call it after inventory_record,
+# while INVENTORY_ALL still has ADDON's previous record.
 ownership_release() {
   local former=$INPUT/former owners=$INPUT/owners kind name namespace manager
   sed -n "s/^$1 //p" "$INVENTORY_ALL" >"$former"
@@ -19,8 +19,8 @@ ownership_release() {
   mkdir -p "$INPUT/stale"
   inventory_listed | sed "s/^/$INVENTORY_PREFIX/" | awk -F'\t' -v prefix="$INVENTORY_PREFIX" -v to="$INPUT/stale/" '
     FILENAME != ARGV[2] { current[$0]; next }
-    !/^\t/ { split($0, f, " "); object = f[1] (sub(/\/.*/, "", f[2]) ? "." f[2] : "") " " f[3] (f[4] == "" ? "" : " " f[4]) }
-    /^\t/ && index($2, prefix) == 1 && !(($2 " " object) in current) { print $3 >(to $2) }' - "$owners"
+    !/^\t/ { object = $0 }
+    /^\t/ && index($2, prefix) == 1 && !(($2 " " object) in current) { print $3 >(to $2) }' - <(inventory_convert <"$owners")
   # An apply without fields releases all fields. Those that no other manager owns are removed.
   for manager in "$INPUT"/stale/*; do
     [ ! -f "$manager" ] ||

@@ -18,7 +18,8 @@ submit_objects() {
 
 # submit_has_ended ADDON FILE: succeeds if the API server has accepted the objects or has finally rejected them.
 submit_has_ended() {
-  if kube_apply --field-manager="$INVENTORY_PREFIX$1" -f "$2" -o "$INVENTORY_FORMAT" >"$SUBMIT_APPLIED" 2>"$ERRORS"; then
+  if kube_apply --field-manager="$INVENTORY_PREFIX$1" -f "$2" -o "$INVENTORY_FORMAT" \
+    >"$SUBMIT_APPLIED" 2>"$ERRORS"; then
     rm "$ERRORS"
     return
   fi

@@ -1,5 +1,5 @@
-// Decides when a step must run again because its result has expired. Each class provides the step's trigger, which stays
-// as it was in earlier releases until the first rerun.
+// Decides when a step must run again because its result has expired. Each class provides the step's trigger, which
+// stays as it was in earlier releases until the first rerun.
 
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
@@ -8,7 +8,7 @@ import { readCertificates } from "../../util/certificates";
 
 const hour = 3_600_000;
 
-/** Creates the join credentials again if an update resumes the joins, because the credentials expire after two hours. */
+/** Creates new join credentials if an update resumes the joins, because the credentials expire after two hours. */
 export class UploadAttempt {
   /** The trigger of the upload and of the revocation. It is the batch, unless the joins were resumed. */
   readonly trigger: pulumi.Output<string>;

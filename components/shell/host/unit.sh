@@ -13,7 +13,8 @@ unit_verify() {
   # Only errors in a line count, because the unit's binary may not be installed yet. An older systemd may not know a
   # setting. The rejected value is cut off, because it may be a secret.
   errors=$(SYSTEMD_UNIT_PATH=${copy%/*} systemd-analyze verify --man=no "$copy" 2>&1 | sed -n "s|^$copy:|line |p" |
-    grep -E 'Failed to parse|Invalid|Unbalanced|Missing|Unknown escape' | cut -d: -f1,2 | head -n 3 | paste -sd';') || true
+    grep -E 'Failed to parse|Invalid|Unbalanced|Missing|Unknown escape' |
+    cut -d: -f1,2 | head -n 3 | paste -sd';') || true
   [ -z "$errors" ] || fail "systemd on $(hostname) rejects the new ${2##*/}: $errors" "" \
     "correct the stack configuration, then run 'pulumi up'; $2 was not changed"
 }

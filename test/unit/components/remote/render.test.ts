@@ -165,14 +165,15 @@ function whileLocked(folder: string, command: string, input = "") {
 }
 
 describe("a failed step", () => {
-  const script = `# Header.\nset -u\n# A comment.\n\necho "$LINENO|$#|$*|$DEADLINE|\${https_proxy:-}|$(cat "\${0%/*}/../input/word")"; exit 3\n`;
+  // DEADLINE is what remains of 30 s, so its exact value depends on the clock.
+  const script = `# Header.\nset -u\n# A comment.\n\necho "$LINENO|$#|$*|$((DEADLINE > 10 && DEADLINE <= 30))|\${https_proxy:-}|$(cat "\${0%/*}/../input/word")"; exit 3\n`;
   const options = { encoding: "utf8", timeout: 20_000, env: { ...process.env, https_proxy: "http://proxy" } } as const;
 
   test.each([[[]], [["", "it's $HOME", "two\nlines"]]])(
     "is rerun with its arguments %j, environment and line numbers",
     (args) => {
       const { text, folder } = machineStep(script);
-      const expected = { status: 3, stdout: `5|${args.length}|${args.join(" ")}|30||in\n` };
+      const expected = { status: 3, stdout: `5|${args.length}|${args.join(" ")}|1||in\n` };
       expect(spawnSync("bash", ["-s", "--", ...args], { ...options, input: text })).toMatchObject(expected);
       expect(spawnSync("bash", [join(folder, "rerun")], options)).toMatchObject(expected);
     },

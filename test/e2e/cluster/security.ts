@@ -83,7 +83,7 @@ export function isSecure(lab: Lab): void {
     const elsewhere = await privilegedPod(lab, "default");
     expect(elsewhere.output).toContain('Warning: would violate PodSecurity "baseline:latest": privileged');
     expect(elsewhere.status).toBe(0);
-    const [line] = await auditLines(lab, "dryRun=All", "privileged");
+    const [line] = await auditLines(lab, "dryRun=All", '"name":"privileged"');
     expect(line.annotations).toHaveProperty(["pod-security.kubernetes.io/audit-violations"]);
     const system = await privilegedPod(lab, "kube-system");
     expect(system.output).not.toContain("violate");

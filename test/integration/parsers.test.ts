@@ -2,8 +2,11 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { scheduleProblem } from "../../components/backup/schedule";
+import { etcdUnit } from "../../components/etcd/unit";
+import { proxyUnit } from "../../components/util/proxy";
 import { configMap, hook, job, yaml } from "../e2e/addons/manifests";
 import { labBundle } from "../support/cluster/programs";
+import { filesLike, textOf } from "../support/docs";
 import { readable } from "../support/manifests";
 import { schedules } from "../support/schedules";
 import { shell } from "../support/shell/shell";
@@ -82,6 +85,16 @@ describe.skipIf(spawnSync("systemd-analyze", ["--version"]).error)("systemd (nee
     expect([status, read(`systemd/system/${name}`)], stderr).toEqual([1, "[Unit]\n"]);
     expect(stderr).toContain("line 2");
     expect(stderr).not.toContain("hunter2");
+  });
+
+  test("our own units are accepted, also with special characters in their settings", () => {
+    const special = { A: '50% of "$HOME" \\' };
+    const units = [
+      etcdUnit({ name: "etcd-1", address: "2001:db8::21" }, { extraArgs: special, extraEnvs: special }),
+      proxyUnit({ http: "http://proxy.example.com:3128/%20", noProxy: [".example.com"] }),
+      ...filesLike("components/*.service", "components/*.conf").map(textOf),
+    ];
+    expect(units.map((text) => install("a.service", text).stderr).filter(Boolean)).toEqual([]);
   });
 
   test("a unit may name a binary that is not installed yet, and a setting of a newer systemd", () => {

@@ -13,12 +13,12 @@ import { keepSecret, keepSecretInStack } from "./stacks/program/secret-propagati
 async function program(directory?: string): Promise<Record<string, unknown>> {
   const stack = pulumi.getStack();
   const config = readConfig(directory);
-  const { machines, cluster: options, authorities, giveUp, secrets } = config;
+  const { machines, cluster: options, authorities, importedKeys, giveUp, secrets } = config;
   const kept = keepSecret(secrets);
   keepSecretInStack(secrets);
   const { defaults, bastion, ...sourced } = sourceOf(machines).machines(stack, machines, config);
-  const args = { ...withDefaults(options, defaults), authorities, giveUp, ...sourced };
-  const cluster = new KubeadmCluster(stack, inStack(args, config));
+  const args = { ...withDefaults(options, defaults), authorities, importedKeys, giveUp, ...sourced };
+  const cluster = new KubeadmCluster(stack, inStack(args, config, secrets));
 
   const { controlPlanes, etcdMachines = [], workerPools = [] } = sourced;
   return {

@@ -11,6 +11,7 @@ export * from "./deprecated";
 export * from "./host/options";
 export * from "./kubeadm/certificate-options";
 export * from "./kubeadm/etcd-options";
+export * from "./kubeadm/imported-keys";
 export * from "./kubeadm/options";
 export * from "./kubeadm/security-options";
 export type { LoadBalancersArgs } from "./load-balancer/args";

@@ -129,6 +129,9 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   scheduleRenewal: { done: "schedule-renewal" },
   protectHost: { done: "protect" },
   recordBaseline: nothing,
+  sealNodeKeys: nothing,
+  storeKeys: nothing,
+  storeSettings: nothing,
 
   // Report nothing for the ConfigMap that lists the cluster's Nodes. It changes only when nodes join or leave, and both
   // of those are already reported.

@@ -7,6 +7,7 @@ import { resolveOptions } from "../remote/secrets";
 import { userError } from "../util/errors";
 import { requireText } from "../util/files";
 import { fingerprint, hasGuessableSecret, registerGuessableSecret, secretFingerprint } from "../util/fingerprint";
+import { notRecovered } from "../util/problems";
 import { type ProxyOptions, proxyFiles } from "../util/proxy";
 import { unixLines } from "../util/text";
 import { hasSecretObject, manifestProblem } from "./manifest";
@@ -140,6 +141,7 @@ function prepare(addon: Addon, { proxy }: AddonsArgs): Prepared {
 }
 
 function manifestFiles(name: string, given: string): Record<string, string> {
+  if (given === notRecovered) return { "manifest.yaml": "", "not-recovered": "" };
   // An Output was not known when the arguments were validated.
   const problem = manifestProblem(given);
   if (problem !== undefined) throw userError(`the manifest of the add-on ${name}${problem}`);

@@ -5,7 +5,7 @@
 #
 # STAGE (before-rollout or after-rollout) is only for previews.
 # Input: pki/ca.crt, listed, revision; either manifest.yaml, or url, sha256 and optionally proxy.env; optionally
-# namespace; the empty files cni, prune, wait and secret, each only if it applies.
+# namespace; the empty files cni, prune, wait, secret and not-recovered, each only if it applies.
 # Guarantees: only Helm hooks and finished Jobs are deleted, and a download with a different checksum is not applied.
 set -euo pipefail
 
@@ -86,9 +86,25 @@ apply_ordinary() {
   inventory_lines <"$SUBMIT_APPLIED" >"$ORDINARY"
 }
 
+# stays_as_it_is NAME: a takeover must not run the hooks and Jobs of a running add-on again.
+stays_as_it_is() {
+  local revision names
+  if [ -f "$INPUT/not-recovered" ]; then
+    warn "the manifest of the add-on $1 was not recovered, so its objects stay as they are (docs/recovery.md)"
+    # Pruning needs a record of every add-on, and new machines have none until a backup is restored.
+    names=$(inventory_names) || exit 1
+    grep -qxF "$1" <<<"$names" || inventory_write "$1" /dev/null /dev/null install
+    return
+  fi
+  [ -f "$STATE/taking-over" ] || return 1
+  revision=$(inventory_read "$1" revision) || exit 1
+  [ "$revision" = "$(cat "$INPUT/revision")" ]
+}
+
 main() {
   local name=$1 namespace=default operation
   kube_require_here
+  ! stays_as_it_is "$name" || return 0
   [ ! -f "$INPUT/namespace" ] || namespace=$(cat "$INPUT/namespace")
   [ ! -f "$INPUT/url" ] || download "$name"
   objects_split "$name" "$MANIFEST" "$namespace"

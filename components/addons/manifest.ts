@@ -1,3 +1,4 @@
+import { notRecovered } from "../util/problems";
 import { isTree } from "../util/yaml";
 import { documentsIn, ManifestError } from "./documents";
 
@@ -13,6 +14,7 @@ const expected = "expected: Kubernetes objects, each with apiVersion, kind and m
  * manifest. It quotes no value, because manifests may contain secrets.
  */
 export function manifestProblem(text: string): string | undefined {
+  if (text === notRecovered) return undefined;
   if (!checked.has(text)) checked.set(text, firstProblem(text));
   return checked.get(text);
 }

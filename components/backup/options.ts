@@ -40,6 +40,17 @@ export interface BackupCopyOptions {
    * @default None
    */
   secretAccessKey?: pulumi.Input<string>;
+  /**
+   * The CA certificates that verify `endpoint`, in PEM format. Only for an `s3://` URL.
+   * @default The machine's trusted CAs are used
+   */
+  caCertificate?: pulumi.Input<string>;
+  /**
+   * Set to true if the credentials may only upload. The machines then never list, read or delete a copy, so the bucket
+   * needs its own expiry rule. On AWS machines, this also limits the instance role. Only for an `s3://` URL.
+   * @default false
+   */
+  writeOnly?: boolean;
 }
 
 /** Scheduled etcd backups. Every machine that runs an etcd member takes snapshots of its own member. */

@@ -3,6 +3,7 @@ import type { Addon } from "../addons/options";
 import type { BackupOptions } from "../backup/options";
 import type { InstallOptions } from "../host/options";
 import type { CustomCas } from "../kubeadm/certificate-options";
+import type { ImportedKeys } from "../kubeadm/imported-keys";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import type { LoadBalancerOptions } from "../load-balancer/options";
 import type { MachineArgs } from "../machines/machine";
@@ -99,6 +100,17 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    * @default All CAs are generated.
    */
   authorities?: CustomCas;
+  /**
+   * The service account key and the encryption keys of an existing cluster. Pass its CAs in `authorities`.
+   * @default All keys are generated.
+   */
+  importedKeys?: ImportedKeys;
+  /**
+   * How many times a new stack has taken over the cluster. `kubeadm-ha adopt` increases this number and writes it to the
+   * machines, which then refuse a stack with a lower number. Do not change it yourself.
+   * @default 0
+   */
+  takeovers?: number;
   /**
    * Whether to protect the CAs and the service account key from deletion and replacement. While this is `true`, `pulumi
    * destroy` fails.

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { lifecycleOptions } from "../remote/lifecycle";
+import { setTakeovers } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import type { KubeadmClusterArgs } from "./args";
 import { withoutSecretOptions } from "./backup";
@@ -9,6 +10,7 @@ import { oldClusterType, oldEtcdPkiUrns, retireWorkerPools } from "./migrations"
 import { startAddons } from "./phases/addons";
 import { initControlPlane, installNetwork, joinNodes } from "./phases/create";
 import { type Cluster, createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
+import { startRecovery } from "./phases/recovery";
 import { maintain, placeDns, reconcileMembership, rollOut, verify } from "./phases/update";
 import { canonical } from "./validation/canonical";
 import { clusterSpec } from "./validation/cluster-spec";
@@ -37,12 +39,14 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       workerPools,
       etcdMachines,
       authorities,
+      importedKeys,
       giveUp,
       addons: _,
       ...settings
     } = args;
     const ownOpts = withOldType(lifecycleOptions(opts), oldClusterType);
     super("kubeadm-ha:index:KubeadmCluster", name, { ...withoutSecretOptions(settings), cni: spec.cni }, ownOpts);
+    setTakeovers([...spec.nodes, ...spec.loadBalancers, ...spec.etcdMachines], args.takeovers);
     const { endpoint, alsoAt } = endpointOf(args);
     const guard = clusterGuard(spec, endpoint, this);
     const { removals } = guard;
@@ -58,11 +62,13 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const migrated = retireWorkerPools(name, { machine: controlPlanes[0], removals }, this, opts);
     guard.recordAfter([...joined.controlPlanes, ...(etcd?.cluster.joined ?? []), migrated.then(({ urn }) => urn)]);
     const addons = startAddons(cluster, { pki, joined }, guard.hadAddons());
-    const rollout = rollOut(cluster, { etcd, controlPlane, joined, addons });
+    const recovery = startRecovery(cluster, { pki, etcd, controlPlane });
+    const rollout = rollOut(cluster, { etcd, controlPlane, joined, addons }, recovery.keys);
     const membership = reconcileMembership(cluster, { pki, controlPlane, joined, rollout });
     maintain(cluster, { controlPlane, membership });
     const dns = placeDns(cluster, { pki, membership });
     const updated = addons.finish(membership).then((steps) => [membership, dns, ...steps]);
+    recovery.finish(updated);
     const { kubeconfig, checked } = verify(cluster, { pki, controlPlane, network, joined, addons, updated }, this);
 
     this.endpoint = endpoint;

@@ -4,6 +4,7 @@ import { EtcdMembers } from "../etcd/prune";
 import type { InstallOptions } from "../host/options";
 import { etcdSoftwareFiles } from "../host/software";
 import type { SigningOptions } from "../kubeadm/certificate-options";
+import type { ImportedEtcdClient } from "../kubeadm/imported-keys";
 import { etcdFlags } from "../kubeadm/security";
 import type { TlsVersion } from "../kubeadm/security-options";
 import { addressLines } from "../machines/machine";
@@ -22,6 +23,7 @@ export interface EtcdOnMachinesArgs extends Pick<EtcdClusterArgs, "machines" | "
   certificates?: SigningOptions;
   /** The etcd CA. If it is omitted, a new CA is created. */
   authority?: Authority;
+  imported?: ImportedEtcdClient;
   protect?: boolean;
   /** The backup files for each etcd machine, as a map from file path to content. */
   backup: pulumi.Input<{ [path: string]: string }>;
@@ -50,7 +52,7 @@ export function etcdOnMachines(
   const ready = prepareEtcd(name, machines, install, parent);
   const certificates = new EtcdCertificates(
     `${name}-etcd-pki`,
-    { authority, certificates: args.certificates, protect, machines },
+    { authority, imported: args.imported, certificates: args.certificates, protect, machines },
     pulumi.mergeOptions(parent, { aliases: args.former }),
   );
   const clusterArgs = {

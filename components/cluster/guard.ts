@@ -7,6 +7,7 @@ import type { MachineArgs } from "../machines/machine";
 import {
   checkColocation,
   checkEndpoint,
+  checkKeylessEtcd,
   checkMembers,
   checkNewNodes,
   checkVersion,
@@ -14,6 +15,7 @@ import {
 } from "../membership/change-guards";
 import { type Members, membersSchema } from "../membership/members";
 import { isReplacedAlready, plainMembers, resolvedMembers } from "../membership/resolved-members";
+import { refuseTakenOver } from "../recovery/owner";
 import { StateRecord } from "../remote/record";
 import { Removals } from "../remote/run-on-delete";
 import { refuseProblems } from "../util/errors";
@@ -48,6 +50,8 @@ export type ClusterRecord = z.infer<typeof recordSchema>;
 export interface StackContext {
   /** The prefixes that turn an argument name into its key in the stack configuration, for error messages. */
   paths: Paths;
+  /** Whether a string contains a secret of the stack configuration. */
+  isSecret(text: string): boolean;
   /** Reads the data about the previous update from the stack outputs, where kubeadm-ha 0.2 saved it. */
   formerRecord(): Promise<ClusterRecord | undefined>;
 }
@@ -77,6 +81,8 @@ export interface GuardArgs {
   /** Whether the load balancers run on the control-plane nodes. */
   colocated?: { path: string; value: boolean };
   hasAddons?: boolean;
+  /** Whether the CA key of the external etcd is lost. */
+  etcdKeyIsLost?: boolean;
   /** This promise is rejected if an option that is a Pulumi Output resolves to an invalid value. */
   validated: Promise<void>;
   /** Reads the data that kubeadm-ha 0.2 saved about the last update. Used if the state has no `StateRecord` value. */
@@ -126,6 +132,7 @@ export class Guard {
     this.refuse(this.compare(previous, plain));
     const results = this.compare(previous, previous === undefined ? plain : this.preventable(await this.resolved()));
     this.refuse(results);
+    if (previous !== undefined && controlPlanes.length > 0) await refuseTakenOver(controlPlanes);
     for (const note of results.flatMap(({ notes }) => notes)) await pulumi.log.warn(note);
   }
 
@@ -142,6 +149,7 @@ export class Guard {
   private compare(previous: ClusterRecord | undefined, wanted: Members & Partial<ClusterRecord>): GuardResult[] {
     const { giveUp, paths, version, endpoint, colocated } = this.args;
     const results = [checkMembers(previous, wanted, giveUp, paths)];
+    if (this.args.etcdKeyIsLost && previous) results.push(checkKeylessEtcd(previous.etcd, wanted.etcd, paths.etcd));
     if (previous?.generation !== wanted.generation) return results;
     if (colocated) results.push(checkColocation(previous.colocated ?? false, colocated.value, colocated.path));
     if (endpoint && previous.endpoint && wanted.endpoint)
@@ -196,6 +204,7 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
     },
     endpoint: { path: endpointPath(args, paths), value: endpoint },
     colocated: { path: `${paths.machines}loadBalancers`, value: spec.colocated },
+    etcdKeyIsLost: args.importedKeys?.etcdClient !== undefined,
     hasAddons: (args.addons ?? []).length > 0,
     validated,
     formerRecord: stack?.formerRecord,

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { sharedConfiguration } from "../kubeadm/cluster-configuration";
 import { documents, initConfiguration, joinConfiguration } from "../kubeadm/configuration";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
+import type { ImportedEncryptionKey } from "../kubeadm/imported-keys";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import { controlPlanePatches, patchFiles } from "../kubeadm/patches";
 import { securityFiles } from "../kubeadm/security";
@@ -30,6 +31,8 @@ export interface ControlPlaneArgs {
   pki: pulumi.Input<{ [path: string]: string }>;
   /** The keys for encryption at rest, by name. Each key is 32 bytes in base64. */
   encryptionKeys: pulumi.Input<{ [name: string]: string }>;
+  /** An imported key may have a different provider than the generated keys. */
+  importedEncryption?: ImportedEncryptionKey[];
   /** The client URLs of an external etcd. Absent with stacked etcd. */
   etcdEndpoints?: pulumi.Input<string[]>;
   /** The tag of the etcd image. Only stacked etcd uses it. */
@@ -225,7 +228,7 @@ export function settingsFiles(args: ControlPlaneArgs, machine?: MachineArgs): pu
           ? { "etcd-endpoints": `${etcd.join(",")}\n` }
           : { "etcd-data-dir": `${options.etcd?.dataDir ?? defaultDataDir}\n` }),
         ...prefixPaths("patches", patchFiles(controlPlanePatches(options, !etcd))),
-        ...prefixPaths("security", securityFiles(options.security, keys)),
+        ...prefixPaths("security", securityFiles(options.security, keys, args.importedEncryption)),
         ...(options.security?.kubeletServingCertificates === false ? {} : approver),
         ...software,
         ...backup,

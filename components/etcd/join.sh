@@ -124,6 +124,8 @@ main() {
   operation_require rollout
   teardown_unmark
   member_place_files
+  [ -f "$ETCD_PKI/server.crt" ] ||
+    fail "$name has no etcd certificate, and the stack has no etcd CA key to sign one" "" "see docs/recovery.md"
   # shellcheck disable=SC2046  # names contain no spaces
   etcd_use "$(member_client_urls $(member_others "$name"))"
   if member_has_data && was_removed "$name"; then

@@ -7,6 +7,11 @@ import { containerd1Config, containerdConfig } from "./containerd";
 import { InstallMode, type InstallOptions } from "./options";
 import { type Registry, registryFiles } from "./registries";
 
+export const defaultRepositories = {
+  repository: "https://pkgs.k8s.io/core:/stable:",
+  containerdRepository: "https://download.docker.com/linux",
+};
+
 export interface SoftwareValues {
   install: Omit<InstallOptions, "registries"> & { registries?: Registry[] };
   sandboxImage: string;
@@ -74,11 +79,11 @@ function unitFiles(...names: string[]): Record<string, string> {
  */
 export function packageSources(install: SoftwareValues["install"]): string {
   const values = {
-    KUBERNETES_REPOSITORY: trimmed(install.repository ?? "https://pkgs.k8s.io/core:/stable:"),
+    KUBERNETES_REPOSITORY: trimmed(install.repository ?? defaultRepositories.repository),
     KUBERNETES_KEY: fingerprint(install.keyFingerprint ?? "DE15B14486CD377B9E876E1A234654DA9A296436"),
     CONTAINERD: install.containerd ?? "",
     CONTAINERD_VERSION: install.containerdVersion ?? "",
-    DOCKER_REPOSITORY: trimmed(install.containerdRepository ?? "https://download.docker.com/linux"),
+    DOCKER_REPOSITORY: trimmed(install.containerdRepository ?? defaultRepositories.containerdRepository),
     DOCKER_KEY_APT: fingerprint(install.containerdKeyFingerprint ?? "9DC858229FC7DD38854AE2D88D81803C0EBFCD88"),
     DOCKER_KEY_DNF: fingerprint(install.containerdKeyFingerprint ?? "060A61C51B558A7F742B77AAC52FEB6B621E9F35"),
     // Omit these variables if unset. An added line in sources.env would make Pulumi update every existing node.

@@ -2,6 +2,7 @@ import { stringify } from "yaml";
 import { fingerprint } from "../util/fingerprint";
 import { unixLines } from "../util/text";
 import { auditPolicy } from "./audit-policy";
+import { EncryptionProvider, type ImportedEncryptionKey } from "./imported-keys";
 import { type ExtraVolume, HostPathType } from "./options";
 import type { ResolvedSecurity } from "./resolved-options";
 import { PodSecurityLevel, type SecurityOptions, TlsVersion } from "./security-options";
@@ -44,6 +45,8 @@ export function activeFeatures(
     tls: hardening || security.tlsMinVersion !== undefined,
   };
 }
+
+type KeyProviders = Pick<ImportedEncryptionKey, "name" | "provider">[];
 
 type Feature = "hardening" | "anonymousPaths" | "authentication" | "podSecurity" | "audit" | "tls";
 
@@ -124,14 +127,15 @@ export function apiServerVolumes(security: Pick<SecurityOptions, "audit" | "hard
 export function securityFiles(
   security: ResolvedSecurity | undefined,
   keys: Record<string, string>,
+  imported: KeyProviders = [],
 ): Record<string, string> {
   const [first, second, ...rest] = encryptionKeys(security);
   return {
     ...Object.fromEntries(contentFiles(security ?? {}).map(({ name, text }) => [name, text])),
-    "encryption.yaml": encryption([first, ...(second ? [second] : []), ...rest], keys),
+    "encryption.yaml": encryptionConfiguration(encryptionKeys(security), keys, imported),
     // A key rotation applies this file first. It lists the new key second, so that every API server can decrypt with
     // the new key before any API server encrypts with it.
-    ...(second ? { "encryption-before.yaml": encryption([second, first, ...rest], keys) } : {}),
+    ...(second ? { "encryption-before.yaml": encryptionConfiguration([second, first, ...rest], keys, imported) } : {}),
   };
 }
 
@@ -139,7 +143,13 @@ export function securityFiles(
  * Renders the EncryptionConfiguration. Each key gets its own provider entry, so that the `identity` provider (no
  * encryption) can be at any position in the list.
  */
-function encryption(names: string[], keys: Record<string, string>): string {
+export function encryptionConfiguration(
+  names: string[],
+  keys: Record<string, string>,
+  imported: KeyProviders = [],
+): string {
+  const providerOf = (name: string): string =>
+    imported.find((key) => key.name === name)?.provider ?? EncryptionProvider.Secretbox;
   return yaml({
     apiVersion: "apiserver.config.k8s.io/v1",
     kind: "EncryptionConfiguration",
@@ -147,7 +157,7 @@ function encryption(names: string[], keys: Record<string, string>): string {
       {
         resources: ["secrets"],
         providers: names.map((name) =>
-          name === identity ? { identity: {} } : { secretbox: { keys: [{ name, secret: keys[name] }] } },
+          name === identity ? { identity: {} } : { [providerOf(name)]: { keys: [{ name, secret: keys[name] }] } },
         ),
       },
     ],

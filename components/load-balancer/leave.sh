@@ -53,7 +53,7 @@ main() {
     service_disable "$service"
   done
   [ ! -f "$SERVICE_OWNER" ] || put_back
-  [ ! -f "$SERVICE_OWNER" ] || rm -rf "$STATE"/{baseline,repairing,reboot}
+  [ ! -f "$SERVICE_OWNER" ] || rm -rf "$STATE"/{baseline,repairing,reboot,takeovers}
   rm -f "$SERVICE_OWNER"
   # If the machine has no other role, restore all remaining files and delete the state directory.
   if [ -z "$(find "$STATE" ! -type d ! -path "$STATE/before*" -print -quit 2>/dev/null)" ]; then

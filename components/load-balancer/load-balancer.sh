@@ -46,6 +46,7 @@ main() {
   if ! service_is_colocated; then
     [ -e "$SERVICE_OWNER" ] || firewall_require 6443/tcp
     write_if_changed "$INPUT/owner" "$SERVICE_OWNER" || true
+    instance_note_takeovers
   fi
   # Record which services were enabled before kubeadm-ha. Do this first, because installing a package enables its
   # service.

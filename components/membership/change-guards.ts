@@ -183,3 +183,14 @@ function lineOf({ name, address }: Member): string {
 const withoutAddress = (entry: string) => `${entry.split(" ")[0]} ${hidden}`;
 const namesOf = (members: readonly Member[]) => members.map(({ name }) => name).join(", ");
 const quoted = (text: string) => `"${text}"`;
+
+/** Without the CA key, a new etcd member would get no certificate, and its predecessor would already be removed. */
+export function checkKeylessEtcd(present: Member[], listed: Member[], path: string): GuardResult {
+  const isNew = ({ name, instance }: Member): boolean =>
+    !present.some((each) => each.name === name && (instance === undefined || each.instance === instance));
+  const problems = listed.filter(isNew).map(({ name }) => ({
+    path,
+    message: `${name} cannot be added or replaced, because the key of the etcd CA is lost; see docs/recovery.md`,
+  }));
+  return { problems, notes: [] };
+}

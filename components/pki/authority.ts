@@ -1,10 +1,12 @@
+import { createPublicKey } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { type CustomCa, KeyAlgorithm, type SigningOptions } from "../kubeadm/certificate-options";
+import type { ImportedEtcdClient } from "../kubeadm/imported-keys";
 import { validity } from "../kubeadm/validity";
 import { certificatesIn } from "../util/certificates";
 import { userError } from "../util/errors";
-import { type CaProblem, caProblems, traditionalKey } from "./custom-ca";
+import { type CaProblem, caProblems, keyMessage, traditionalKey } from "./custom-ca";
 
 /** A certificate authority (CA) with its private key. */
 export interface Authority {
@@ -79,6 +81,23 @@ export function customCa({ certificate, privateKey }: CustomCa): Authority {
     chainPem: chain.apply((all) => all.join("")),
     privateKeyPem: pulumi.secret(privateKeyPem),
   };
+}
+
+/** The CA of an external etcd whose key is lost. It cannot sign anything. */
+export function keylessCa({ caCertificate }: ImportedEtcdClient): Authority {
+  const certPem = pulumi.output(caCertificate).apply((text) => certificatesIn(text).join(""));
+  return { certPem, chainPem: certPem, privateKeyPem: pulumi.secret("") };
+}
+
+/** Returns the outputs that `newKey` would have for an existing private key. */
+export function existingKey(pem: pulumi.Input<string>): Pick<tls.PrivateKey, "privateKeyPem" | "publicKeyPem"> {
+  const privateKeyPem = pulumi.secret(pem).apply((text) => {
+    const message = keyMessage(text);
+    if (message !== undefined) throw userError(`importedKeys.serviceAccount: ${message}`);
+    return traditionalKey(text);
+  });
+  const publicKeyPem = privateKeyPem.apply((key) => `${createPublicKey(key).export({ type: "spki", format: "pem" })}`);
+  return { privateKeyPem, publicKeyPem };
 }
 
 function refuse([problem]: CaProblem[]): void {

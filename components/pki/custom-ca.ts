@@ -71,7 +71,8 @@ function issuerMessages(certificate: X509Certificate, next?: X509Certificate): s
     : [`${nameOf(certificate)} ends the chain but is not a root CA; append its issuers, including the root CA`];
 }
 
-function keyMessage(text: string, certificate?: X509Certificate): string | undefined {
+/** Describes what is wrong with a private key, without quoting it. */
+export function keyMessage(text: string, certificate?: X509Certificate): string | undefined {
   let key: KeyObject;
   if (isPath(text))
     return `"${text}" is a file path; expected: the contents of the key file (-----BEGIN PRIVATE KEY----- …)`;

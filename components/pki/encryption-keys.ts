@@ -1,10 +1,12 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+import type { ImportedEncryptionKey } from "../kubeadm/imported-keys";
 import { withOldType } from "../util/aliases";
 
 export interface EncryptionKeysArgs {
   names: string[];
+  imported?: ImportedEncryptionKey[];
 }
 
 /**
@@ -22,6 +24,8 @@ export class EncryptionKeys extends pulumi.ComponentResource {
       withOldType(opts, "kubeadm-ha:pki:EncryptionKeys"),
     );
     const keys = args.names.map((key) => {
+      const imported = args.imported?.find((each) => each.name === key);
+      if (imported) return [key, pulumi.output(imported.secret)] as const;
       const source = new tls.PrivateKey(`${name}-${key}`, { algorithm: "ED25519" }, { parent: this });
       // The PEM contains the 32 random bytes of the private key, so its SHA-256 hash is as hard to guess as the key.
       const bytes = source.privateKeyPem.apply((pem) => createHash("sha256").update(pem).digest("base64"));

@@ -2,14 +2,17 @@ import { isIP } from "node:net";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import type { SigningOptions } from "../kubeadm/certificate-options";
+import type { ImportedEtcdClient } from "../kubeadm/imported-keys";
 import { leafHours } from "../kubeadm/validity";
 import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { withOldType } from "../util/aliases";
-import { type Authority, newAuthority, newKey } from "./authority";
+import { type Authority, keylessCa, newAuthority, newKey } from "./authority";
 
 export interface EtcdCertificatesArgs {
   /** The etcd CA. If unset, a new CA is generated. */
   authority?: Authority;
+  /** Set if the CA key is lost. Nothing is signed, and the members keep their certificates. */
+  imported?: ImportedEtcdClient;
   certificates?: SigningOptions;
   /** Protects a generated CA from deletion and replacement. Defaults to true. */
   protect?: boolean;
@@ -51,7 +54,20 @@ export class EtcdCertificates extends pulumi.ComponentResource {
       { machines: args.machines.map((machine) => machine.name) },
       withOldType(opts, "kubeadm-ha:pki:EtcdCertificates"),
     );
-    const { certificates: options = {} } = args;
+    const { certificates: options = {}, imported } = args;
+    if (imported) {
+      this.authority = keylessCa(imported);
+      const { certPem } = this.authority;
+      const client = {
+        "etcd/ca.crt": certPem,
+        "apiserver-etcd-client.crt": imported.certificate,
+        "apiserver-etcd-client.key": imported.privateKey,
+      };
+      this.client = pulumi.secret(pulumi.all<string>(client));
+      this.members = args.machines.map(() => pulumi.all<string>({ "ca.crt": certPem }));
+      this.registerOutputs();
+      return;
+    }
     const authority =
       args.authority ?? newAuthority(`${name}-ca`, "etcd-ca", { ...options, protect: args.protect }, this);
     this.authority = authority;

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import type { CustomCas, SigningOptions } from "../kubeadm/certificate-options";
+import type { ImportedKeys } from "../kubeadm/imported-keys";
 import { kubeconfig } from "../kubeadm/kubeconfig";
 import { leafHours } from "../kubeadm/validity";
 import { type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
@@ -13,7 +14,7 @@ import { refuseProblems } from "../util/errors";
 import { apiPort } from "../util/ports";
 import type { Problem } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
-import { type Authority, customCa, newAuthority, newKey } from "./authority";
+import { type Authority, customCa, existingKey, keylessCa, newAuthority, newKey } from "./authority";
 import { authorityProblems, signingProblems } from "./checks";
 import { pkiSchema } from "./schema";
 
@@ -45,6 +46,9 @@ export interface PkiArgs extends SigningOptions {
   authorities?: CustomCas;
 }
 
+/** Maps the arguments of a `Pki` to the settings that only `KubeadmCluster` can pass. */
+export const pkiContexts = new WeakMap<PkiArgs, { importedKeys?: ImportedKeys }>();
+
 /**
  * Creates the certificate authorities (CAs) and the service account key that all control-plane nodes share, and an
  * administrator kubeconfig. kubeadm uses these CAs to sign each node's certificates on the node itself, so Pulumi does
@@ -71,6 +75,7 @@ export class Pki extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
 
   constructor(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions) {
+    const { importedKeys } = pkiContexts.get(args) ?? {};
     const component = named(name, args, opts);
     const problems = [...pkiProblems(args), ...nameConflicts(component)];
     refuseProblems(problems, `Pki "${name}"`);
@@ -89,8 +94,10 @@ export class Pki extends pulumi.ComponentResource {
     };
     const ca = authority("cluster", "kubernetes");
     const frontProxy = authority("frontProxy", "front-proxy-ca");
-    const etcd = authority("etcd", "etcd-ca");
-    const serviceAccount = newKey(`${name}-service-account`, keyAlgorithm, { parent: this, protect });
+    const etcd = importedKeys?.etcdClient ? keylessCa(importedKeys.etcdClient) : authority("etcd", "etcd-ca");
+    const serviceAccount = importedKeys?.serviceAccount
+      ? existingKey(importedKeys.serviceAccount)
+      : newKey(`${name}-service-account`, keyAlgorithm, { parent: this, protect });
     this.caCertificate = ca.certPem;
     this.trusted = ca.chainPem;
     this.caKey = pulumi.secret(ca.privateKeyPem);

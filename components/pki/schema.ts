@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { KeyAlgorithm } from "../kubeadm/certificate-options";
+import { EncryptionProvider } from "../kubeadm/imported-keys";
 
 const text = z.string();
 
@@ -36,4 +37,12 @@ export const pkiSchema = z.strictObject({
   keyAlgorithm: z.enum(KeyAlgorithm).optional(),
   validityDays: z.int().optional(),
   authorityValidityDays: z.int().optional(),
+});
+
+export const importedKeysSchema = z.strictObject({
+  serviceAccount: text.optional(),
+  encryption: z
+    .array(z.strictObject({ name: text, secret: text, provider: z.enum(EncryptionProvider).optional() }))
+    .optional(),
+  etcdClient: z.strictObject({ caCertificate: text, certificate: text, privateKey: text }).optional(),
 });

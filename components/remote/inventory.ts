@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { loginOf } from "./login";
 import type { SshRoute } from "./ssh-files";
+import { takeoversOf } from "./takeovers";
 
 export type Role = "control-plane" | "worker" | "load-balancer" | "etcd";
 
@@ -12,6 +13,8 @@ export interface ListedMachine {
   /** The address at which the cluster's other machines reach this machine. */
   address: string;
   ssh: SshRoute;
+  /** The cluster's `takeovers`. */
+  takeovers?: number;
 }
 
 /** The description of a cluster that the kubeadm-ha CLI reads from the Pulumi state. */
@@ -29,6 +32,8 @@ export interface ListedCluster {
   tokenJoin?: boolean;
   /** The CA of a managed external etcd. No machine has its key. */
   etcdAuthority?: { certificate: string; privateKey: string };
+  /** The cluster's `backup.copyTo`. */
+  copyTo?: { url: string };
   /** The names of the workers, by pool. */
   pools?: Record<string, string[]>;
   machines: ListedMachine[];
@@ -41,6 +46,7 @@ export interface InventoryArgs
   /** The client URLs of an existing etcd that this cluster does not manage. */
   etcdEndpoints?: pulumi.Input<string[]>;
   etcdAuthority?: Record<"certificate" | "privateKey", pulumi.Input<string>>;
+  copyTo?: { url: pulumi.Input<string> };
   machines: Record<Role, MachineArgs[]>;
 }
 
@@ -60,6 +66,7 @@ export class Inventory extends pulumi.ComponentResource {
         role,
         address: clusterAddress(machine),
         ssh: loginOf(machine),
+        takeovers: takeoversOf(machine) || undefined,
       })),
     );
     this.registerOutputs({ cluster: pulumi.secret({ ...plain, machines: listed }) });

@@ -14,6 +14,8 @@ export interface StepText {
   deadline: number;
   /** Set only if the script runs over SSH. `id` names the script's lock file and folder on the machine. */
   remote?: { id: string; instanceId: string };
+  /** If set, the script runs only if the machine's takeover count is not higher. */
+  takeovers?: number;
 }
 
 /**
@@ -25,8 +27,8 @@ export interface StepText {
  * waits if an interrupted update left the same script running. Different scripts must not share a lock, because one
  * script may be waiting for the other's result.
  */
-export function renderStep({ script, sources, input, deadline, remote }: StepText): string {
-  const files = prefixPaths("input", input);
+export function renderStep({ script, sources, input, deadline, remote, takeovers }: StepText): string {
+  const files = prefixPaths("input", takeovers ? { ...input, takeovers: `${takeovers}` } : input);
   const paths = [...Object.keys(sources), ...Object.keys(files)];
   const folders = [...new Set(["input/", ...paths.map((path) => path.replace(/[^/]*$/, ""))])];
   const mkdir = `mkdir -p ${folders.map((folder) => `"$dir"/${quote(folder)}`).join(" ")}`;
@@ -37,7 +39,7 @@ export function renderStep({ script, sources, input, deadline, remote }: StepTex
     return [...strict, ...temporaryFolder, remaining, mkdir, ...plainSources(sources), ...written(files), run, ""].join(
       "\n",
     );
-  const start = [...strict, ...lock(remote.id, script, deadline), remaining];
+  const start = [...strict, ...ownerCheck(takeovers), ...lock(remote.id, script, deadline), remaining];
   const rerun = [...start, `exec ${backstop(deadline)} ${cleanEnvironment} ${run}`];
   return [
     `# on ${remote.instanceId.replaceAll(/\s/g, " ")}`,
@@ -81,6 +83,17 @@ const temporaryFolder = [
   '(while kill -0 $$ 2>/dev/null; do sleep 1; done; rm -rf "$dir") </dev/null >/dev/null 2>&1 &',
   "set +m",
 ];
+
+export const takenOverError = "error: a different stack has taken over";
+
+function ownerCheck(takeovers?: number): string[] {
+  if (takeovers === undefined) return [];
+  const file = "/var/lib/kubeadm-ha/takeovers";
+  const message =
+    `${takenOverError} $HOSTNAME: ${file} is $(<${file}), but this stack has takeovers: ` +
+    `${takeovers}. Use the stack that 'kubeadm-ha adopt' created, and discard this one (docs/recovery.md)`;
+  return [`[ ! -s ${file} ] || [ "$(<${file})" -le ${takeovers} ] || { echo "${message}" >&2; exit 1; }`];
+}
 
 function lock(id: string, script: string, deadline: number): string[] {
   return [

@@ -35,17 +35,39 @@ export function runOnAny<Kind extends StepKind>(
   args: RunOnAnyArgs<NoInfer<Kind>>,
   opts: pulumi.CustomResourceOptions,
 ): local.Command {
+  return runWith("remote/run-on-any.sh", {}, kind, component, args, opts);
+}
+
+/** Runs a script on every reachable machine. `skipped` ends the warning about an unreachable machine. */
+export function runOnEach<Kind extends StepKind>(
+  kind: Kind,
+  component: string,
+  { skipped, ...args }: RunOnAnyArgs<NoInfer<Kind>> & { skipped: string },
+  opts: pulumi.CustomResourceOptions,
+): local.Command {
+  return runWith("remote/run-on-each.sh", { skipped }, kind, component, args, opts);
+}
+
+function runWith<Kind extends StepKind>(
+  runner: string,
+  runnerInput: Record<string, string>,
+  kind: Kind,
+  component: string,
+  args: RunOnAnyArgs<NoInfer<Kind>>,
+  opts: pulumi.CustomResourceOptions,
+): local.Command {
   const { deadline, machines, replaceOn, reads } = args;
   const { script } = stepKinds[kind];
   const step = { kind, args: () => args.args, input: args.input, deadline };
   const input = sshBundle(machines, { command: step }).apply((files) => ({
     ...files,
+    ...runnerInput,
     // The script's deadline, plus time to connect.
     limit: `${deadline + 60}\n`,
   }));
   const command = localStep(
     stepName(kind, component, args.subject),
-    { script: "remote/run-on-any.sh", args: [script, ...args.args], input, deadline: deadline + 180, replaceOn, reads },
+    { script: runner, args: [script, ...args.args], input, deadline: deadline + 180, replaceOn, reads },
     { ...opts, additionalSecretOutputs: ["stdout", "stderr"], ignoreChanges: ["create", "stdin"] },
   );
   return forwardWarnings(command);

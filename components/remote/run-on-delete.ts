@@ -10,6 +10,7 @@ import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
+import { takeoversOf } from "./takeovers";
 import { refusal, refuseInPreview, type UnguardedCommand, unguardedCommands, updateOnly } from "./unguarded";
 
 /** The settings of a script that runs on a machine when the machine is removed from the stack. */
@@ -151,7 +152,8 @@ function remoteStep(
     .all([loginOf(machine), instanceOf(machine), own])
     .apply(([{ login, proxy }, instanceId, files]) => {
       const input = { ...files, "instance-id": `${instanceId}\n` };
-      const step = renderStep({ script, sources, input, deadline, remote: { id, instanceId } });
+      const takeovers = takeoversOf(machine);
+      const step = renderStep({ script, sources, input, deadline, remote: { id, instanceId }, takeovers });
       return { ...sshFiles(login, proxy), step };
     });
   return { command, files };

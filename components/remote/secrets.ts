@@ -17,6 +17,11 @@ function mapLeaves(tree: unknown, change: (leaf: unknown, key: string) => unknow
   return Object.fromEntries(Object.entries(tree).map(([name, each]) => [name, mapLeaves(each, change, name)]));
 }
 
+/** Copies nested objects and arrays. Outputs and Promises are shared. */
+export function copyTree<T>(tree: T): T {
+  return mapLeaves(tree, (leaf) => leaf) as T;
+}
+
 function leavesOf(tree: unknown): unknown[] {
   const leaves: unknown[] = [];
   mapLeaves(tree, (leaf) => leaves.push(leaf));

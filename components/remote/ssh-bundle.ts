@@ -7,6 +7,7 @@ import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
 import { type Files, type ScriptKind, stepKinds } from "./step-kinds";
+import { takeoversOf } from "./takeovers";
 
 /** A script that runs on remote machines, and that a local script starts through ssh(1). */
 export interface BundledStep<Kind extends ScriptKind> {
@@ -44,13 +45,14 @@ export function sshBundle<Kinds extends Record<string, ScriptKind>>(
       return prefixPaths(machine.name, { ...sshFiles(login, proxy), ...Object.fromEntries(commands) });
     }),
   );
+  const takeovers = takeoversOf(machines[0]);
   const texts = names.map((name) => {
     const { kind, deadline } = steps[name];
     const input: StepInput<never> = steps[name].input;
     const { id, script } = stepKinds[kind];
     const remote = { id, instanceId: "any control plane" };
     const sources = shellSources(script);
-    return pulumi.output(input).apply((input) => renderStep({ script, sources, input, deadline, remote }));
+    return pulumi.output(input).apply((input) => renderStep({ script, sources, input, deadline, remote, takeovers }));
   });
   return pulumi.all([pulumi.all(folders), pulumi.all(texts)]).apply(
     ([folders, texts]): Files => ({

@@ -132,6 +132,10 @@ export const stepKinds = {
   protectHost: step("Maintenance", "<machine>-protect", "rollout/protect", "rollout/protect.sh"),
   recordBaseline: step("Maintenance", "<machine>-baseline", "rollout/baseline", "rollout/record-baseline.sh"),
 
+  sealNodeKeys: step("Recovery", "node-keys", "recovery/seal", "recovery/node-keys.sh", "recipients", "way", ca),
+  storeKeys: step("Recovery", "keys", "recovery/store", "recovery/store.sh"),
+  storeSettings: step("Recovery", "settings", "recovery/store", "recovery/store.sh"),
+  checkOwner: script("recovery/owner", "recovery/check-owner.sh"),
   writeAllowlist: step("Admission", "admit", "roster/admit", "membership/write-allowlist.sh", "nodes", ca),
   readAllowlist: script("roster/admitted-names", "membership/read-allowlist.sh", ca),
   nodeList: resource("list", "Roster"),
@@ -144,6 +148,8 @@ export const stepKinds = {
   retiredWorkerPools: resource("former", "KubeadmCluster"),
 
   adopt: script("adoption/mark", "cli/adopt/mark.sh"),
+  takeOver: script("adoption/take-over", "cli/adopt/own/take-over.sh", "role"),
+  placeKeys: script("init/place-keys", "cli/init/place-keys.sh", ca),
   defragment: script("snapshots/defrag", "cli/defrag/defrag.sh"),
   injectFault: script("drill/fault", "cli/drill/fault.sh"),
   observeFromPod: script("drill/observe", "cli/drill/observe.sh"),

@@ -111,6 +111,14 @@ main() {
   unit_verify "$INPUT/etcd.service" "$MEMBER_UNIT"
   teardown_unmark
   member_place_files
+  if [ -f "$STATE/adopted" ] && ! rollback_is_unverified; then
+    backup_configure "$name"
+    member_runs_as_configured ||
+      say "note: etcd on $name differs from the configuration; the next change to etcd's settings applies it"
+    rm "$STATE/adopted"
+    return
+  fi
+  rm -f "$STATE/adopted"
   install_binaries "$name"
   backup_configure "$name"
   if member_runs_as_configured && ! rollback_is_unverified; then

@@ -61,6 +61,8 @@ rewrite_stale() {
 main() {
   local keys=$1 first=${1%%,*}
   kube_require_here
+  # An adoption does not rewrite the Secrets.
+  encryption_is_read || return 0
   begin "checking which keys the Secrets are encrypted with"
   if [ "$keys" = "$first" ]; then
     find_stale "$first"

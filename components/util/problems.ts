@@ -1,3 +1,5 @@
+import { type Keys, leavesOf } from "./tree";
+
 /** A validation error. It is printed as `path: message`. */
 export interface Problem {
   /** The path of the value in the component arguments or the stack configuration. */
@@ -8,6 +10,9 @@ export interface Problem {
 
 /** Replaces a secret in a message. */
 export const hidden = "[secret]";
+
+/** Stands for a value that a recovery could not read from the machines. */
+export const notRecovered = "<not recovered>";
 
 /** Records a problem if `ok` is false. */
 export type Check = (ok: boolean, path: string, message: string) => void;
@@ -61,4 +66,15 @@ export function withoutSecrets(text: string): string {
       .replace(/b3BlbnNzaC1rZXktdjE[^"]*/g, "<a private key>")
       .replace(/(\w:\/\/)[^"\n]*@/g, "$1…@")
   );
+}
+
+/** Finds passwords, access keys, private keys, and URLs with credentials. Returns the keys that lead to each value. */
+export function secretKeys(tree: unknown): Keys[] {
+  const secretName = /(password|passphrase|secret|token|(private|access)_?key)$/i;
+  return leavesOf(tree)
+    .filter(
+      ({ keys, value }) =>
+        typeof value === "string" && (secretName.test(`${keys.at(-1)}`) || withoutSecrets(value) !== value),
+    )
+    .map(({ keys }) => keys);
 }

@@ -31,7 +31,7 @@ function isPresentButUndefined(value: unknown, path: PropertyKey[]): boolean {
 
 /** Whether the value at a path is a secret that messages must not show. */
 export function isSecret(path: string): boolean {
-  return /(privateKey|passphrase|password)$/i.test(path);
+  return /(privateKey|passphrase|password|secret|serviceAccount)$/i.test(path);
 }
 
 /** Translates zod's type names to the names that YAML authors use. */

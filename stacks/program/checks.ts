@@ -1,8 +1,11 @@
 import { validate } from "../../components/cluster/validation/checks";
 import { placeholderEndpoint } from "../../components/cluster/validation/plan";
+import { isManifest } from "../../components/recovery/format";
 import { agentProblems } from "../../components/remote/agent";
-import type { Problem } from "../../components/util/problems";
-import type { SchemaError } from "../../components/util/schema-errors";
+import { notRecovered, type Problem } from "../../components/util/problems";
+import { pathText, type SchemaError } from "../../components/util/schema-errors";
+import { quote } from "../../components/util/shell-words";
+import { leavesOf, propertyPath } from "../../components/util/tree";
 import { sourceOf } from "./machine-providers";
 import { configPaths } from "./machine-providers/lists";
 import { byRole } from "./machine-providers/source";
@@ -18,7 +21,7 @@ export function environmentProblems(): SchemaError[] {
  * they already have a schema error.
  */
 export function semanticProblems(config: Config, reported: string[] = []): Problem[] {
-  const { machines, cluster, authorities } = config;
+  const { machines, cluster, authorities, importedKeys } = config;
   const source = sourceOf(machines);
   const controlPlaneEndpoint =
     cluster.controlPlaneEndpoint ?? (source.bringsEndpoint?.(machines) ? placeholderEndpoint : undefined);
@@ -26,10 +29,26 @@ export function semanticProblems(config: Config, reported: string[] = []): Probl
   const placed = (list: { name: string }[]) => list.map((machine) => ({ ...machine, aws: placements[machine.name] }));
   const { etcdMachines: etcd, ...lists } = byRole(machines, placed);
   const problems = [
-    ...validate({ ...lists, etcd, options: { ...cluster, controlPlaneEndpoint, authorities } }, configPaths),
+    ...validate(
+      { ...lists, etcd, options: { ...cluster, controlPlaneEndpoint, authorities, importedKeys } },
+      configPaths,
+    ),
     ...source.checks(machines, config),
   ];
-  return problems.filter(
-    (problem) => !reported.some((path) => problem.path === path || problem.path.startsWith(`${path}.`)),
+  const missing = unrecoveredProblems(config);
+  const skipped = [...reported, ...missing.map(({ path }) => path)];
+  const others = problems.filter(
+    (problem) => !skipped.some((path) => problem.path === path || problem.path.startsWith(`${path}.`)),
   );
+  return [...missing, ...others];
+}
+
+/** Reports the placeholders that a recovery has left. An add-on can do without its manifest. */
+function unrecoveredProblems({ cluster }: Config): Problem[] {
+  return leavesOf({ cluster })
+    .filter(({ keys, value }) => value === notRecovered && !isManifest(keys))
+    .map(({ keys }) => ({
+      path: pathText(keys),
+      message: `could not be recovered; set it with: pulumi config set --secret --path ${quote(propertyPath(keys))}`,
+    }));
 }

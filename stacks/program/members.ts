@@ -7,6 +7,7 @@ import { versionPattern } from "../../components/util/versions";
 import { sourceOf } from "./machine-providers";
 import { configPaths } from "./machine-providers/lists";
 import type { Config } from "./schema";
+import { hasSecret, type SecretText } from "./secrets";
 
 type Lists = Pick<Config, "machines" | "cluster">;
 
@@ -14,9 +15,10 @@ type Lists = Pick<Config, "machines" | "cluster">;
  * Makes the cluster's checks for unsafe changes name stack configuration keys in their messages. Also lets those checks
  * read the previous machines from the stack outputs, where version 0.2 stored them.
  */
-export function inStack(args: KubeadmClusterArgs, config: Lists): KubeadmClusterArgs {
+export function inStack(args: KubeadmClusterArgs, config: Lists, secrets: SecretText[] = []): KubeadmClusterArgs {
   stackContexts.set(args, {
     paths: configPaths,
+    isSecret: hasSecret(secrets),
     formerRecord: () => recordFromOutputs(config, args.generation ?? "1"),
   });
   return args;

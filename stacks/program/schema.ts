@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { clusterSchema } from "../../components/cluster/validation/schema";
 import { giveUpSchema } from "../../components/membership/members";
+import { importedKeysSchema } from "../../components/pki/schema";
 import { machinesSchema } from "./machine-providers";
 
 const authority = z.strictObject({ certificate: z.string(), privateKey: z.string() });
@@ -12,6 +13,9 @@ export const configSchema = z.strictObject({
     .strictObject({ cluster: authority.optional(), etcd: authority.optional(), frontProxy: authority.optional() })
     .optional()
     .describe("Your own CAs, each as a certificate and its private key. Default: All CAs are generated."),
+  importedKeys: importedKeysSchema
+    .optional()
+    .describe("The keys of a recovered or adopted cluster, other than its CAs. Default: All keys are generated."),
   giveUp: giveUpSchema
     .optional()
     .describe(

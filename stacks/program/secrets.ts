@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { visible, withoutSecrets } from "../../components/util/problems";
 import { pathText, type SchemaError } from "../../components/util/schema-errors";
+import { type Keys, leavesOf } from "../../components/util/tree";
 
 /** A secret string in the stack configuration. */
 export interface SecretText {
@@ -94,11 +95,8 @@ function formsOf({ text }: SecretText): string[] {
   return [...new Set([plain, visible(plain), JSON.stringify(plain).slice(1, -1), plain.replaceAll("'", "'\\''")])];
 }
 
-function textsIn(value: unknown, keys: PropertyKey[]): SecretText[] {
-  if (typeof value === "string") return [{ keys, text: value }];
-  if (typeof value !== "object" || value === null) return [];
-  const below = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
-  return below.flatMap(([key, each]) => textsIn(each, [...keys, key]));
+function textsIn(tree: unknown, keys: Keys): SecretText[] {
+  return leavesOf(tree, keys).flatMap(({ keys, value }) => (typeof value === "string" ? [{ keys, text: value }] : []));
 }
 
 /** The paths of the `secure:` entries in `written`, or undefined if its other values do not match `value`. */
@@ -120,7 +118,9 @@ function isSecure(written: unknown): boolean {
 }
 
 function isAlwaysSecret(keys: PropertyKey[]): boolean {
-  return /^authorities\.\w+\.privateKey$|^cluster\.install\.registries\[\d+\]\.password$/.test(pathText(keys));
+  return /^importedKeys\.|^authorities\.\w+\.privateKey$|^cluster\.install\.registries\[\d+\]\.password$/.test(
+    pathText(keys),
+  );
 }
 
 /** Whether a configuration path holds the name of a machine, a worker pool, an add-on or an encryption key. */

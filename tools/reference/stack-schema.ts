@@ -39,12 +39,13 @@ interface Place {
 
 /**
  * The interfaces whose JSDoc describes the top-level configuration keys (`top`), and the keys nested in `cluster`,
- * `authorities` and `ssh` (`below`).
+ * `authorities`, `importedKeys` and `ssh` (`below`).
  */
 const top: Place = { types: ["SshKeys"] };
 const below: Record<string, Place> = {
   cluster: { types: ["KubeadmClusterArgs"] },
   authorities: { types: ["CustomCas"] },
+  importedKeys: { types: ["ImportedKeys"] },
   ssh: { types: ["StaticSsh"] },
 };
 

@@ -58,6 +58,7 @@ export function initControlPlane(
 ): Created["controlPlane"] {
   const { name, options, controlPlanes: machines, endpoint, alsoAt, namespaces, generation, removals, opts } = cluster;
   const names = cluster.encryptionKeys.filter((key) => key !== identity);
+  const imported = options.importedKeys?.encryption;
   const args: ControlPlaneArgs = {
     ...{ endpoint, alsoAt, options },
     backup: backupFiles(options.backup, cluster.install, options.certificates),
@@ -66,7 +67,8 @@ export function initControlPlane(
     etcdEndpoints: etcd?.cluster.endpoints ?? options.etcdEndpoints,
     etcdTag: cluster.release.etcd,
     sharesPort: cluster.colocated,
-    encryptionKeys: new EncryptionKeys(`${name}-pki-encryption`, { names }, opts).keys,
+    encryptionKeys: new EncryptionKeys(`${name}-pki-encryption`, { names, imported }, opts).keys,
+    importedEncryption: imported,
   };
   const members = machines.map((machine, i) => {
     const { host } = hosts.controlPlanes[i];
@@ -195,12 +197,13 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, et
   const pools = Object.fromEntries(
     cluster.workerPools.map((pool) => [pool.name, pool.machines.map(({ name }) => name)]),
   );
-  const ca = etcd?.certificates.authority;
+  const ca = cluster.options.importedKeys?.etcdClient ? undefined : etcd?.certificates.authority;
+  const copyTo = cluster.options.backup?.copyTo;
   const etcdAuthority = ca && { certificate: ca.certPem, privateKey: ca.privateKeyPem };
   const modes = { colocated: cluster.colocated || undefined, tokenJoin: cluster.options.security?.tokenJoin };
   new Inventory(
     `${name}-inventory`,
-    { name, kubernetesVersion, kubeconfig, etcdEndpoints, etcdAuthority, machines, pools, ...modes },
+    { name, kubernetesVersion, kubeconfig, etcdEndpoints, etcdAuthority, copyTo, machines, pools, ...modes },
     cluster.opts,
   );
 }

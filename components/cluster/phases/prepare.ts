@@ -6,8 +6,8 @@ import type { Software } from "../../host/software";
 import { CertificateMode, type CertificateOptions } from "../../kubeadm/certificate-options";
 import { type Balancers, createBalancers, createColocatedBalancers } from "../../load-balancer/load-balancer";
 import { clusterAddress } from "../../machines/machine";
-import type { Authority } from "../../pki/authority";
-import { Pki } from "../../pki/pki";
+import { type Authority, customCa } from "../../pki/authority";
+import { Pki, pkiContexts } from "../../pki/pki";
 import type { Removals } from "../../remote/run-on-delete";
 import { backupFiles } from "../backup";
 import type { Endpoint } from "../endpoint";
@@ -61,17 +61,19 @@ export interface ClusterPki {
 /** Creates the CAs, either in the Pulumi program or with kubeadm on the first control-plane node. */
 export function createPki(cluster: Cluster, hosts: Hosts): ClusterPki {
   const { name, options, endpoint, generation, opts } = cluster;
+  const { protect, authorities, importedKeys } = options;
   const { mode, autoRenew, ...signing }: CertificateOptions = options.certificates ?? {};
   if (mode === CertificateMode.Kubeadm) {
     const args = { machines: cluster.controlPlanes, endpoint, options, generation };
     const ready = { ...opts, dependsOn: hosts.controlPlanes[0].software };
     const { caCertificate } = new ClusterCa(`${name}-authority`, args, ready);
     const files = caCertificate.apply((pem): Record<string, string> => ({ "ca.crt": pem }));
-    return { caCertificate, trusted: caCertificate, files };
+    return { caCertificate, trusted: caCertificate, files, etcd: authorities?.etcd && customCa(authorities.etcd) };
   }
-  const { protect, authorities } = options;
+
   const externalEtcd = cluster.etcdMachines.length > 0;
   const args = { endpoint, clusterName: name, ...signing, protect, externalEtcd, authorities };
+  pkiContexts.set(args, { importedKeys });
   const signer = new Pki(`${name}-pki`, args, opts);
   const { caCertificate, trusted, files, etcd } = signer;
   return { caCertificate, trusted, files, etcd, signer };
@@ -92,7 +94,7 @@ export function createEtcd(
   const settings = { options: etcd, tlsMinVersion: security?.tlsMinVersion, certificates, protect, generation };
   const files = backupFiles(backup, install, certificates);
   const args = { ...settings, machines, install, backup: files, authority: pki.etcd, former, removals };
-  return etcdOnMachines(cluster.name, args, cluster.opts);
+  return etcdOnMachines(cluster.name, { ...args, imported: cluster.options.importedKeys?.etcdClient }, cluster.opts);
 }
 
 /** Configures the load balancers. `kubeadm init` reaches its own API server through them. */

@@ -25,6 +25,7 @@ export function rollOut(
     joined,
     addons: { network },
   }: Pick<Created, "etcd" | "controlPlane" | "joined"> & { addons: StartedAddons },
+  after: pulumi.Resource[],
 ): Rollout {
   const { options, encryptionKeys } = cluster;
   // The namespaces of an add-on are not known, so the rollout waits only for each Node.
@@ -45,7 +46,7 @@ export function rollOut(
     },
     {
       ...cluster.opts,
-      dependsOn: [...joined.nodes, ...(etcd ? [etcd.members] : []), ...(network ? [network.ready] : [])],
+      dependsOn: [...joined.nodes, ...after, ...(etcd ? [etcd.members] : []), ...(network ? [network.ready] : [])],
     },
   );
 }

@@ -1,14 +1,27 @@
-import { targetOf } from "../../backup/files";
+import { targetOf } from "../../backup/destination";
 import type { BackupCopyOptions, BackupOptions } from "../../backup/options";
 import { scheduleProblem } from "../../backup/schedule";
 import type { PlainValues } from "../../machines/plain-values";
 import { isHttpAddress } from "../../util/addresses";
+import { noCertificate, readCertificates } from "../../util/certificates";
 import { hostKeyProblem } from "../../util/host-key";
 import { bareSshKeyProblem } from "../../util/private-key";
 import { type Check, checks, type Problem } from "../../util/problems";
 import type { Paths } from "./plan";
 
 const absolutePath = /^(\/[\w.-]+)+$/;
+
+/** The options of `copyTo` that apply to only one kind of destination. */
+const kindByKey = {
+  hostKey: "sftp",
+  privateKey: "sftp",
+  endpoint: "s3",
+  region: "s3",
+  accessKeyId: "s3",
+  secretAccessKey: "s3",
+  caCertificate: "s3",
+  writeOnly: "s3",
+};
 
 export function backupProblems(plan: { options: { backup?: PlainValues<BackupOptions> } }, paths: Paths): Problem[] {
   const { backup } = plan.options;
@@ -53,7 +66,7 @@ export function backupProblems(plan: { options: { backup?: PlainValues<BackupOpt
  * operator is used to check whether an option is set.
  */
 function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): void {
-  const { url, endpoint, hostKey, privateKey } = copyTo;
+  const { url, endpoint, hostKey, privateKey, caCertificate } = copyTo;
   if (url === undefined) return;
   const kind = kindOf(url);
   check(
@@ -63,8 +76,7 @@ function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): voi
       "or an SFTP URL with a user, a host and a path",
   );
   if (kind === undefined) return;
-  const kindByKey = { hostKey: "sftp", privateKey: "sftp", endpoint: "s3", region: "s3", accessKeyId: "s3" } as const;
-  for (const [key, wanted] of Object.entries({ ...kindByKey, secretAccessKey: "s3" }))
+  for (const [key, wanted] of Object.entries(kindByKey))
     check(
       kind === wanted || !(key in copyTo),
       key,
@@ -80,6 +92,8 @@ function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): voi
   }
   if (kind === "s3") {
     check(endpoint === undefined || isHttpAddress(endpoint), "endpoint", `"${endpoint}" is not an http(s) URL`);
+    if (caCertificate !== undefined)
+      check(readCertificates(caCertificate) !== undefined, "caCertificate", noCertificate(caCertificate));
     const pair = ["accessKeyId", "secretAccessKey"] as const;
     check(
       pair[0] in copyTo === pair[1] in copyTo,

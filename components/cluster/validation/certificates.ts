@@ -4,9 +4,11 @@ import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
 /** Validates the custom CAs and the validity periods of certificates. */
-export function certificateProblems({ options }: ClusterPlan, paths: Paths): Problem[] {
+export function certificateProblems({ etcd, options }: ClusterPlan, paths: Paths): Problem[] {
   const { certificates, authorities } = options;
-  const misplaced = certificates?.mode === CertificateMode.Kubeadm ? Object.keys(authorities ?? {}) : [];
+  // The CA key of an external etcd is in the Pulumi state in both modes.
+  const onNodes = Object.keys(authorities ?? {}).filter((name) => name !== "etcd" || etcd.length === 0);
+  const misplaced = certificates?.mode === CertificateMode.Kubeadm ? onNodes : [];
   return [
     ...signingProblems(certificates, `${paths.options}certificates.`),
     ...misplaced.map((name) => ({

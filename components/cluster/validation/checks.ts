@@ -11,6 +11,7 @@ import { etcdEndpointProblems } from "./etcd-endpoints";
 import { familyProblems } from "./families";
 import { unknownNameProblems } from "./flag-names";
 import { flagProblems } from "./flags";
+import { importedKeyProblems } from "./imported-keys";
 import { installProblems } from "./install";
 import { machineProblems } from "./machines";
 import { networkProblems } from "./network";
@@ -42,6 +43,7 @@ const checks = [
   familyProblems,
   workerProblems,
   certificateProblems,
+  importedKeyProblems,
   awsFitProblems,
 ];
 

@@ -11,13 +11,14 @@ import { deferredProblems, plainValues } from "../../machines/plain-values";
 import { machineShapeProblems } from "../../machines/schema";
 import { giveUpSchema } from "../../membership/members";
 import { cniOf, namespacesOf } from "../../network/network";
-import { customCasSchema } from "../../pki/schema";
+import { customCasSchema, importedKeysSchema } from "../../pki/schema";
 import { agentProblems } from "../../remote/agent";
 import { userError } from "../../util/errors";
 import { type Problem, problemText } from "../../util/problems";
 import { shapeProblems } from "../../util/schema-errors";
 import type { KubeadmClusterArgs } from "../args";
 import { validate } from "./checks";
+import { checkImportedKeys } from "./imported-keys";
 import { argumentPaths, defaultDnsDomain, isColocated, placeholderEndpoint } from "./plan";
 import { clusterNames } from "./resource-names";
 import { clusterSchema, deferredOptions } from "./schema";
@@ -63,7 +64,9 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
   const cni = cniOf(options);
   const workers = workerPools.flatMap((pool) => pool.machines);
   return {
-    validated: checkDeferredOptions(title, options, problemsOf),
+    validated: checkDeferredOptions(title, options, problemsOf).then(() =>
+      checkImportedKeys(title, options.importedKeys),
+    ),
     ...{ name, options, controlPlanes, loadBalancers, etcdMachines, workerPools, workers, cni, release },
     nodes: [...controlPlanes, ...workers],
     install: options.install ?? { mode: InstallMode.Preinstalled },
@@ -83,11 +86,16 @@ const inputs = [
   /^(controlPlaneEndpoint|etcdEndpoints)$/,
   ...deferredOptions,
   /^authorities\.\w+\.(certificate|privateKey)$/,
+  /^importedKeys\.(serviceAccount|encryption\[\d+\]\.secret|etcdClient\.\w+)$/,
   // The fields of each machine are validated separately.
   /^(controlPlanes|loadBalancers|etcdMachines|workerPools)\[/,
 ];
 
-const optionsSchema = clusterSchema.extend({ authorities: customCasSchema, giveUp: giveUpSchema.optional() });
+const optionsSchema = clusterSchema.extend({
+  authorities: customCasSchema,
+  importedKeys: importedKeysSchema.optional(),
+  giveUp: giveUpSchema.optional(),
+});
 
 /**
  * Returns every validation error in the arguments. If there are no errors, it also reserves the cluster's resource

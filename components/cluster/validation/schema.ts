@@ -94,6 +94,8 @@ export const clusterSchema = z.strictObject({
           region: text.optional(),
           accessKeyId: text.optional(),
           secretAccessKey: text.optional(),
+          caCertificate: text.optional(),
+          writeOnly: z.boolean().optional(),
         })
         .optional(),
       metricsDirectory: text.optional(),
@@ -162,4 +164,5 @@ export const clusterSchema = z.strictObject({
     .optional(),
   protect: z.boolean().optional(),
   generation: text.optional(),
+  takeovers: z.int().min(0).optional(),
 });

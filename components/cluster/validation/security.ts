@@ -38,7 +38,7 @@ export function securityProblems({ options }: ClusterPlan, paths: Paths): Proble
   keys.forEach((key, i) => {
     const path = `security.encryption.keys[${i}]`;
     check(
-      isDnsLabel(key),
+      isDnsLabel(key) || (options.importedKeys?.encryption ?? []).some(({ name }) => name === key),
       path,
       `"${key}" is not a valid key name; allowed: lowercase letters, digits and hyphens (not first or last)`,
     );

@@ -67,7 +67,13 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
     const roles = [...new Set(placed.map(({ role }) => role))];
     const { names: profiles } = new AwsProfiles(
       `${name}-profiles`,
-      { roles, cloudProvider: args.cloudProvider ?? false, backupsTo: args.backupsTo, tags },
+      {
+        roles,
+        cloudProvider: args.cloudProvider ?? false,
+        backupsTo: args.backupsTo,
+        backupsWriteOnly: args.backupsWriteOnly,
+        tags,
+      },
       parent,
     );
     // Instances need their routes and security group rules at boot. A destroy deletes them in reverse order.

@@ -177,6 +177,11 @@ export interface AwsMachinesArgs {
    */
   backupsTo?: string;
   /**
+   * Whether the machines may only upload to `backupsTo`. Also set `backup.copyTo.writeOnly` in the cluster.
+   * @default false
+   */
+  backupsWriteOnly?: boolean;
+  /**
    * Protects the resource that provides the cluster's endpoint from deletion and replacement. That resource is the
    * Network Load Balancer, or the network interface of the HAProxy machine.
    * @default true

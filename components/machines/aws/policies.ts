@@ -68,14 +68,15 @@ export function cloudControllerPolicy(): string {
 }
 
 /** Lets machines store backups in `location` (`bucket` or `bucket/path`): https://rclone.org/s3/#s3-permissions */
-export function backupPolicy(location: string): string {
+export function backupPolicy(location: string, writeOnly = false): string {
   const [bucket] = location.split("/");
+  const Resource = [`arn:aws:s3:::${location.replace(/\/+$/, "")}/*`];
+  // rclone uploads a large file in parts, and deletes them if the upload fails.
+  const upload = ["s3:AbortMultipartUpload", "s3:PutObject", "s3:PutObjectAcl"];
+  if (writeOnly) return policy([{ Action: upload, Resource }]);
   return policy([
     { Action: ["s3:GetBucketLocation", "s3:ListBucket"], Resource: [`arn:aws:s3:::${bucket}`] },
-    {
-      Action: ["s3:DeleteObject", "s3:GetObject", "s3:PutObject", "s3:PutObjectAcl"],
-      Resource: [`arn:aws:s3:::${location.replace(/\/$/, "")}/*`],
-    },
+    { Action: ["s3:DeleteObject", "s3:GetObject", ...upload], Resource },
   ]);
 }
 

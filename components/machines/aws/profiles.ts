@@ -11,6 +11,7 @@ export interface AwsProfilesArgs {
   cloudProvider: boolean;
   /** The S3 location, `bucket` or `bucket/path`, in which machines that run etcd may store backups. */
   backupsTo?: string;
+  backupsWriteOnly?: boolean;
   tags: { [key: string]: string };
 }
 
@@ -45,7 +46,11 @@ export class AwsProfiles extends pulumi.ComponentResource {
           );
         }
         if (backupsTo !== undefined && each === withEtcd)
-          new iam.RolePolicy(`${name}-${each}-backups`, { role: role.name, policy: backupPolicy(backupsTo) }, parent);
+          new iam.RolePolicy(
+            `${name}-${each}-backups`,
+            { role: role.name, policy: backupPolicy(backupsTo, args.backupsWriteOnly) },
+            parent,
+          );
         const profile = new iam.InstanceProfile(`${name}-${each}`, { role: role.name, tags }, parent);
         return [each, profile.name];
       }),

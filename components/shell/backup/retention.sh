@@ -1,14 +1,19 @@
 #!/usr/bin/env bash
 # Retention, remote copies and status reporting of etcd backups. Sourced, never run.
-# Uses these variables from the machine's settings file: DIRECTORY, KEEP, KEEP_DAYS, COPY_TO, MOUNT, METRICS, NAME.
+# Uses these variables from the machine's settings file: DIRECTORY, KEEP, KEEP_DAYS, COPY_TO, MOUNT, METRICS, NAME,
+# and WRITE_ONLY, which may be unset.
 load shell/kube/api shell/progress
 
 # The backup configuration directory. Its files are `settings` (shell variables), `recipients`, `rclone.conf`, `key`,
-# `known_hosts` and `proxy.env`.
+# `known_hosts`, `ca.crt` and `proxy.env`.
 BACKUP_SETTINGS=/etc/kubeadm-ha/backup
 # The backup status, as KEY=VALUE lines. `tried` (UTC) and `error` (empty on success) describe the last attempt. `saved`
 # (UTC), `file`, `revision` and `size` (bytes) describe the last backup that was saved on this machine.
 BACKUP_REPORT=$STATE/last-backup
+# The last backup that was saved and, if configured, copied. The keys are `saved` (UTC), and `copied` and `complete`
+# (backup_is_complete), which are "yes" or empty.
+BACKUP_SUCCEEDED=$STATE/last-successful-backup
+BACKUP_RCLONE_FIX="install rclone 1.54 or later in /usr/local/bin"
 BACKUP_CONDITION=EtcdBackupFailed
 # A file that lists the backups that this machine has copied to the remote destination, COPY_TO.
 BACKUP_COPIED=$STATE/copied-backups
@@ -42,7 +47,10 @@ backup_keep_here() {
 # backup_copy FILE: copies the backup to COPY_TO, if that is set, and applies the same retention there. Copies from an
 # earlier machine with the same name are never deleted, because they may be the only backups of a lost cluster.
 backup_copy() {
+  local problem
   [ -n "$COPY_TO" ] || return 0
+  ! problem=$(backup_rclone_problem) ||
+    fail "the backup exists only on $NAME, because $problem" "" "$BACKUP_RCLONE_FIX"
   [ -z "$MOUNT" ] || backup_is_mounted ||
     fail "nothing is mounted at $MOUNT on $NAME; the backup exists only on this machine" \
       "a file system other than those of / and $DIRECTORY" "mount the file system at $MOUNT"
@@ -51,16 +59,16 @@ backup_copy() {
   # until the new copy exists.
   KEEP_DAYS=36500 backup_keep_there
   PROGRESS=progress_elapsed progress_run "the copy of $(progress_written "$1") from $NAME" /dev/null \
-    backup_rclone copyto "$1" "$COPY_TO/${1##*/}" ||
+    backup_rclone copyto ${WRITE_ONLY:+--no-check-dest --s3-no-head} "$1" "$COPY_TO/${1##*/}" ||
     fail "the backup exists only on $NAME, because the copy to $COPY_TO failed: $(backup_rclone_error)" "" \
       "correct cluster.backup.copyTo, then run 'pulumi up'"
-  echo "${1##*/}" >>"$BACKUP_COPIED"
+  [ -n "${WRITE_ONLY:-}" ] || echo "${1##*/}" >>"$BACKUP_COPIED"
   backup_keep_there
 }
 
 backup_keep_there() {
   local name there
-  [ -s "$BACKUP_COPIED" ] || return 0
+  [ -s "$BACKUP_COPIED" ] && [ -z "${WRITE_ONLY:-}" ] || return 0
   there=$(backup_rclone lsf "$COPY_TO" | grep -xF -f "$BACKUP_COPIED") || return 0
   echo "$there" >"$BACKUP_COPIED"
   for name in $(backup_stale <<<"$there"); do
@@ -78,10 +86,26 @@ backup_is_mounted() {
   ! stat -c %d "$DIRECTORY" / | grep -qx "$(stat -c %d "$place/")"
 }
 
+# Succeeds, and prints the reason, if the installed rclone is too old for the settings.
+backup_rclone_problem() {
+  local lack version
+  if [ -f "$BACKUP_SETTINGS/known_hosts" ]; then
+    lack="ignores the host key of the SFTP server"
+  elif grep -qs '^WRITE_ONLY=' "$BACKUP_SETTINGS/settings"; then
+    lack="cannot use write-only credentials"
+  else
+    return 1
+  fi
+  version=$(rclone version 2>/dev/null | sed -n 's/^rclone v\{0,1\}\([0-9.]*\).*/\1/p')
+  is_older "${version:-0}" 1.54 && echo "rclone ${version:-of an unknown version} on $(hostname) $lack"
+}
+
 # Runs rclone with few retries and short timeouts, because the next scheduled backup tries again.
 backup_rclone() {
+  local ca=()
+  [ ! -f "$BACKUP_SETTINGS/ca.crt" ] || ca=(--ca-cert "$BACKUP_SETTINGS/ca.crt")
   proxied rclone --config "$BACKUP_SETTINGS/rclone.conf" --contimeout 20s --timeout 2m --retries 2 \
-    --low-level-retries 2 "$@" 2>"$DIRECTORY/.rclone.log"
+    --low-level-retries 2 "${ca[@]}" "$@" 2>"$DIRECTORY/.rclone.log"
 }
 
 # Prints rclone's last log message. A message starts with a timestamp and may span several lines.
@@ -97,22 +121,29 @@ backup_note_saved() {
     "$(stat -c %s "$1")" >"$BACKUP_REPORT.saved"
 }
 
+# backup_note_succeeded COMPLETE
+backup_note_succeeded() {
+  printf 'saved=%s\ncopied=%s\ncomplete=%s\n' "$(date -u +%FT%TZ)" "${COPY_TO:+yes}" "$1" >"$BACKUP_SUCCEEDED.new"
+  mv "$BACKUP_SUCCEEDED.new" "$BACKUP_SUCCEEDED"
+}
+
 # backup_note ERROR: writes the result of a backup to the status file $BACKUP_REPORT, to a metrics file for the
 # Prometheus node exporter, and to a Node condition. ERROR is empty on success.
 backup_note() {
   local saved=0 failed=0 status=False reason=Saved
   [ -z "$1" ] || failed=1 status=True reason=Failed
   touch "$BACKUP_REPORT.saved"
+  # Releases up to 0.3 recorded a success only in the report.
+  [ -f "$BACKUP_SUCCEEDED" ] || ! grep -qsx 'error=' "$BACKUP_REPORT" || cp "$BACKUP_REPORT" "$BACKUP_SUCCEEDED"
   { printf 'tried=%s\nerror=%s\n' "$(date -u +%FT%TZ)" "$1" && cat "$BACKUP_REPORT.saved"; } >"$BACKUP_REPORT.new"
   mv "$BACKUP_REPORT.new" "$BACKUP_REPORT"
-  [ ! -s "$BACKUP_REPORT.saved" ] ||
-    saved=$(date -d "$(backup_value saved <"$BACKUP_REPORT")" +%s)
+  [ ! -s "$BACKUP_SUCCEEDED" ] || saved=$(date -d "$(backup_value saved <"$BACKUP_SUCCEEDED")" +%s)
   mkdir -p "$METRICS"
   cat >"$METRICS/.kubeadm-ha-backup" <<METRICS
 # HELP kubeadm_ha_backup_failed Whether the last backup of this member of etcd failed.
 # TYPE kubeadm_ha_backup_failed gauge
 kubeadm_ha_backup_failed $failed
-# HELP kubeadm_ha_backup_last_success_timestamp_seconds When one was last saved; 0 for never.
+# HELP kubeadm_ha_backup_last_success_timestamp_seconds When a backup was last saved and, if configured, copied; 0 for never.
 # TYPE kubeadm_ha_backup_last_success_timestamp_seconds gauge
 kubeadm_ha_backup_last_success_timestamp_seconds $saved
 METRICS

@@ -5,7 +5,11 @@
 #   about          metadata, as KEY=VALUE lines (backup_about)
 #   snapshot.db    the verified etcd snapshot
 #   kubeadm.yaml   kubeadm's ClusterConfiguration, if this is a control-plane node and the API responds
-#   pki/           the shared CAs and keys, if this is a control-plane node and only the nodes have the CA keys
+#   pki/           the shared CAs and keys, on a control-plane node. An unencrypted archive has them only if they are
+#                  not in the Pulumi state
+# An encrypted archive also contains:
+#   encryption.yaml  the keys of the Secrets, on a control-plane node
+#   recovery/        the settings, and the secrets that this machine may not read (recovery/store.sh)
 load shell/etcd/client shell/kube/api shell/backup/retention shell/etcd/secrets shell/progress shell/host/operation
 
 # The version of the backup format, stored in the metadata file `about` in each backup. Increase it if an earlier
@@ -15,7 +19,7 @@ BACKUP_FORMAT=1
 # backup_save: saves a backup, copies it to the remote destination, and deletes old backups. The backup status shows the
 # local file even if the copy fails.
 backup_save() {
-  local work=$DIRECTORY/.new about file began size
+  local work=$DIRECTORY/.new about file began size complete=""
   operation_require backup
   began=$(date -u +%Y%m%dT%H%M%SZ)
   (umask 077 && mkdir -p "$DIRECTORY")
@@ -34,6 +38,8 @@ backup_save() {
   about=$(backup_check "$work/snapshot.db")
   backup_about "$about" >"$work/about"
   backup_add_configuration "$work"
+  backup_add_keys "$work"
+  ! backup_is_complete "$work" || complete=yes
   file=$DIRECTORY/$NAME-$began-r$(backup_value revision <<<"$about").tar.gz
   [ ! -f "$BACKUP_SETTINGS/recipients" ] || file+=.age
   PROGRESS="progress_written $work.part" progress_run "the archive on $NAME" "$work/log" backup_pack "$work" ||
@@ -44,6 +50,7 @@ backup_save() {
   say "saved $file"
   backup_keep_here
   backup_copy "$file"
+  backup_note_succeeded "$complete"
 }
 
 # Removes what a failed backup leaves behind: an unencrypted snapshot and keys, which also use disk space.
@@ -124,15 +131,34 @@ backup_about() {
 }
 
 backup_add_configuration() {
-  local file
   [ -f "$KUBE_CONFIG" ] || return 0
   # The kubeadm configuration is optional. A restore does not need it, and a backup must work while the API is down.
   kube -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' >"$1/kubeadm.yaml" ||
     { say "note: the backup omits the kubeadm configuration, because the API does not respond on $NAME" &&
       rm -f "$1/kubeadm.yaml"; }
-  [ -z "$WITH_PKI" ] || for file in {ca,front-proxy-ca,etcd/ca}.{crt,key} sa.{key,pub}; do
-    mkdir -p "$1/pki/etcd"
-    cp -p "$PKI/$file" "$1/pki/$file"
+}
+
+backup_add_keys() {
+  local file with_pki=$WITH_PKI
+  if [ -f "$BACKUP_SETTINGS/recipients" ]; then
+    with_pki=yes
+    for file in "$STATE/recovery" "${PKI%/*}/security/encryption.yaml"; do [ ! -e "$file" ] || cp -pr "$file" "$1/"; done
+  fi
+  [ -n "$with_pki" ] && [ -f "$KUBE_CONFIG" ] || return 0
+  mkdir -p "$1/pki/etcd"
+  for file in {ca,front-proxy-ca,etcd/ca}.{crt,key} sa.{key,pub}; do cp -p "$PKI/$file" "$1/pki/$file"; done
+}
+
+# backup_is_complete DIRECTORY: succeeds if the archive and its key can rebuild the cluster without the Pulumi state.
+backup_is_complete() {
+  local key
+  cmp -s "$BACKUP_SETTINGS/recipients" "$1/recovery/settings/recipients" || return 1
+  [ ! -f "$1/pki/ca.key" ] || return 0
+  cmp -s "$BACKUP_SETTINGS/recipients" "$1/recovery/keys/recipients" || return 1
+  # This file is empty if no control-plane node could encrypt its keys.
+  [ ! -f "$1/recovery/keys/nodes.age" ] || grep -q . "$1/recovery/keys/nodes.age" || return 1
+  for key in $(backup_value encryptionKeys <"$1/about" | tr , ' '); do
+    grep -qxF -- "$key" "$1/recovery/keys/names" || return 1
   done
 }
 

@@ -12,7 +12,7 @@ BACKUP_PROGRAM=$BACKUP_HOME/snapshots/backup.sh
 
 # backup_configure NAME: installs or updates the backup timer, or removes it if backups are disabled.
 backup_configure() {
-  local file changed=0
+  local file problem changed=0
   if [ ! -d "$INPUT/snapshots" ]; then
     backup_remove
     return
@@ -21,13 +21,14 @@ backup_configure() {
   backup_install_tools
   { cat "$INPUT/snapshots/settings" && printf 'NAME=%q\n' "$1"; } >"$INPUT/snapshots-settings"
   write_if_changed "$INPUT/snapshots-settings" "$BACKUP_SETTINGS/settings" 0600 || true
-  for file in snapshots/{recipients,rclone.conf,key,known_hosts} proxy.env; do
+  for file in snapshots/{recipients,rclone.conf,key,known_hosts,ca.crt} proxy.env; do
     if [ -f "$INPUT/$file" ]; then
       write_if_changed "$INPUT/$file" "$BACKUP_SETTINGS/${file##*/}" 0600 || true
     else
       rm -f "$BACKUP_SETTINGS/${file##*/}"
     fi
   done
+  ! problem=$(backup_rclone_problem) || warn "backups will not be copied, because $problem; $BACKUP_RCLONE_FIX"
   backup_install_script
   for file in "$INPUT"/snapshots/kubeadm-ha-backup.*; do
     if unit_install "$file" "$BACKUP_UNITS/${file##*/}"; then changed=1; fi
@@ -96,6 +97,6 @@ backup_remove() {
   # shellcheck source=/dev/null
   (. "$BACKUP_SETTINGS/settings" && backup_forget)
   rm -rf "$BACKUP_UNITS"/kubeadm-ha-backup.* "$BACKUP_SETTINGS" "$BACKUP_HOME/snapshots" \
-    "$BACKUP_HOME/shell" "$BACKUP_REPORT"
+    "$BACKUP_HOME/shell" "$BACKUP_REPORT" "$BACKUP_SUCCEEDED"
   systemctl daemon-reload
 }

@@ -10,6 +10,12 @@ INSTANCE=$STATE/instance
 instance_note() {
   mkdir -p "$STATE"
   write_atomic "$INPUT/instance-id" "$INSTANCE" 0644
+  instance_note_takeovers
+}
+
+# Makes the machine refuse the steps of the stacks that managed the cluster before this stack (remote/takeovers.ts).
+instance_note_takeovers() {
+  [ ! -f "$INPUT/takeovers" ] || write_atomic "$INPUT/takeovers" "$STATE/takeovers" 0644
 }
 
 # instance_refuse_other_name OWN NAME WHAT [RESET]: fails if the machine's current name OWN differs from its configured

@@ -20,7 +20,7 @@ ENCRYPTION_SECRETS=$INPUT/secrets
 
 # encryption_keys FILE: prints the key names in order. The first key is the write key, which encrypts new data.
 encryption_keys() {
-  awk '$1 == "-" && $2 == "name:" { print $3 } $1 == "-" && $2 == "identity:" { print "identity" }' "$1"
+  awk '$1 == "-" && $2 == "name:" { print $3 } $1 == "-" && $2 == "identity:" { print "identity" }' "$1" | tr -d '"'
 }
 
 # encryption_without A B: prints the lines of string A that are not in string B.
@@ -107,9 +107,10 @@ encryption_refuse() {
     "$3; no key was changed"
 }
 
-# encryption_begin: writes the first encryption configuration of an adopted cluster. Only the provider `identity` (no
-# encryption) is allowed, because the other API servers could not read Secrets that this API server encrypts.
+# encryption_begin: writes the first encryption configuration of an adopted cluster, unless the node has keys already.
+# Only `identity` (no encryption) is allowed, because the other API servers could not read encrypted Secrets.
 encryption_begin() {
+  [ ! -f "$ENCRYPTION_FILE" ] || return 0
   [ "$(encryption_keys "$ENCRYPTION_TARGET")" = identity ] ||
     encryption_refuse "this cluster was created without encryption keys" "only identity in the first update" \
       "set 'keys: [identity]'; docs/adopt.md explains how to enable encryption later"
@@ -141,11 +142,19 @@ encryption_place() {
   write_if_changed "$file" "$ENCRYPTION_FILE" 0600 || true
 }
 
-# Succeeds if this node's API server uses an encryption configuration. On an adopted node, the API server has no such
-# configuration until kubeadm-ha first updates the node.
+# Succeeds if this node's API server uses $ENCRYPTION_FILE. On an adopted node, it does not until the first change.
 encryption_is_read() {
   [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] ||
-    grep -q -- '--encryption-provider-config=' "$MANIFESTS/kube-apiserver.yaml"
+    grep -qF -- "--encryption-provider-config=$ENCRYPTION_FILE" "$MANIFESTS/kube-apiserver.yaml"
+}
+
+# encryption_require_read NODE
+encryption_require_read() {
+  encryption_is_read ||
+    encryption_refuse "the API server on $1 does not read kubeadm-ha's encryption configuration yet" \
+      "the keys that the cluster was adopted with, until a different change has been rolled out to this node" \
+      "set 'keys: [$(encryption_keys "$ENCRYPTION_FILE" | paste -sd,)]' and roll out a different change first \
+(see docs/adopt.md)"
 }
 
 # encryption_read_new NODE ADDRESS: the first phase of a key rotation. Adds the new key for decryption only, and waits
@@ -157,10 +166,7 @@ encryption_read_new() {
   wanted=$(encryption_keys "$ENCRYPTION_TARGET")
   first=${wanted%%$'\n'*}
   [ "${now%%$'\n'*}" != "$first" ] || return 0
-  encryption_is_read ||
-    encryption_refuse "the API server on $1 has no encryption configuration yet" \
-      "only identity, until a different change has been rolled out to this node" \
-      "set 'keys: [identity]' and roll out a different change first (see docs/adopt.md)"
+  encryption_require_read "$1"
   dropped=$(encryption_without "$now" "$wanted")
   [ -z "$dropped" ] ||
     encryption_refuse "stored Secrets may still use the key $(paste -sd, <<<"$dropped")" \
@@ -183,6 +189,7 @@ encryption_write_first() {
   local now dropped left first file loaded=()
   ! cmp -s "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" || return 0
   encryption_refuse_others
+  encryption_require_read "$(hostname)"
   first=$(encryption_keys "$ENCRYPTION_TARGET" | head -n 1)
   encryption_keys "$ENCRYPTION_FILE" | grep -qxF -- "$first" ||
     encryption_refuse "no API server has loaded $first yet" "$first, followed by the existing keys" \

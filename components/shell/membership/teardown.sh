@@ -8,6 +8,8 @@ load shell/kube/api shell/etcd/client
 # longer configured read the key, because they get no file. The timestamp expires after 15 minutes, so that an aborted
 # `pulumi destroy` does not disable the safety checks permanently.
 TEARDOWN_FILE=$STATE/dissolving
+# After a takeover, that path is a directory (cli/adopt/own/take-over.sh).
+[ ! -d "$TEARDOWN_FILE" ] || TEARDOWN_FILE+=/since
 TEARDOWN_MARK=kubeadm-ha/dissolving
 
 # Records that the cluster is being destroyed: writes the current time to a local file, to an annotation on every Node,

@@ -59,7 +59,9 @@ export class YesMachines {
     });
     client.on("session", (accept) => {
       accept().on("exec", (accept, _reject, { command }) => {
-        this.scripts.push(command.split(" # ")[1]?.split(" ")[0] ?? command);
+        const script = command.split(" # ")[1]?.split(" ")[0] ?? command;
+        // Every update runs this read-only check.
+        if (script !== "recovery/check-owner.sh") this.scripts.push(script);
         const channel = accept();
         // Read all of stdin before exiting. Otherwise the SSH client reports a failure.
         channel.on("end", () => {

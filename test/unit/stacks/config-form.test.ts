@@ -39,7 +39,7 @@ describe("schema validation", () => {
     [
       "an unknown top-level key",
       { ...labConfig, color: "blue" },
-      problemAt("color", "unknown key", "machines, cluster, authorities, giveUp, sshPrivateKey"),
+      problemAt("color", "unknown key", "machines, cluster, authorities, importedKeys, giveUp, sshPrivateKey"),
     ],
   ])("rejects %s", (_, raw, problem) => expect(only(raw)).toEqual(problem));
 });

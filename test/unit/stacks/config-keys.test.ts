@@ -44,7 +44,7 @@ test("the configuration schema has the same keys and value types as the componen
   type Pools = Plain<Required<KubeadmClusterArgs>["workerPools"][number]>;
   agree<Omit<LabConfig["workerPools"][number], "machines">, Omit<Pools, "machines">>("none", "none", "same");
   type Lists = "controlPlanes" | "etcd" | "loadBalancers";
-  type Given = "cluster" | "workers" | "proxy" | "cloudProvider" | "protect" | "backupsTo";
+  type Given = "cluster" | "workers" | "proxy" | "cloudProvider" | "protect" | "backupsTo" | "backupsWriteOnly";
   type OnAws = Plain<AwsMachinesArgs>;
   agree<Omit<AwsConfig, "source" | "ssh" | "workerPools" | Lists>, Omit<OnAws, Given | Lists>>("none", "none", "same");
   agree<AwsConfig["controlPlanes"], OnAws["controlPlanes"]>("none", "none", "same");

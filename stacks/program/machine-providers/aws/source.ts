@@ -29,6 +29,7 @@ export const awsSource: MachineSource<typeof awsSchema> = {
       generation: cluster.generation,
       giveUp,
       backupsTo: backupsTo(plainValues(cluster.backup?.copyTo)),
+      backupsWriteOnly: cluster.backup?.copyTo?.writeOnly,
     });
     return { ...byRole(aws, named(machines)), defaults: { controlPlaneEndpoint: endpoint }, bastion };
   },

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { table } from "../../../../cli/backup/backup";
-import { renderBackupFiles, targetOf } from "../../../../components/backup/files";
+import { targetOf } from "../../../../components/backup/destination";
+import { renderBackupFiles } from "../../../../components/backup/files";
 import type { BackupOptions } from "../../../../components/backup/options";
 import { checkConfig } from "../../../../stacks/program/config";
 import { labConfig } from "../../../support/fixtures";

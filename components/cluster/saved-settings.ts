@@ -1,0 +1,66 @@
+// Converts a cluster's arguments into the stack configuration that a recovery starts from.
+import * as pulumi from "@pulumi/pulumi";
+import { hasSecretObject } from "../addons/manifest";
+import type { MachineArgs } from "../machines/machine";
+import { isDeferred } from "../machines/plain-values";
+import { isManifest, type SavedSettings } from "../recovery/format";
+import { copyTree, hideConfigSecrets } from "../remote/secrets";
+import { requireText } from "../util/files";
+import { secretKeys } from "../util/problems";
+import { type Keys, leavesOf, replaceAt } from "../util/tree";
+import type { KubeadmClusterArgs } from "./args";
+import { stackContexts } from "./guard";
+
+export function savedSettings(args: KubeadmClusterArgs): pulumi.Output<SavedSettings> {
+  const given = configOf(args);
+  const deferred = leavesOf(given).filter(({ value }) => isDeferred(value));
+  const outputs = deferred.map(({ value }) => pulumi.output(value));
+  const isSecretText = stackContexts.get(args)?.isSecret;
+  // `pulumi.output(given)` would be slow for hundreds of machines, and would not show which values are secret.
+  return pulumi
+    .all([pulumi.all(outputs), Promise.all(outputs.map(pulumi.isSecret))])
+    .apply(([values, areSecret]): SavedSettings => {
+      for (const [i, { keys }] of deferred.entries()) replaceAt(given, keys, values[i]);
+      const secretOutputs = deferred.flatMap(({ keys }, i) => (areSecret[i] ? leavesOf(values[i], keys) : []));
+      const known = new Set(
+        [...secretOutputs.map(({ keys }) => keys), ...secretKeys(given).filter((keys) => !isManifest(keys))].map(
+          String,
+        ),
+      );
+      const isSecret = (keys: Keys, text: string): boolean =>
+        known.has(`${keys}`) || isSecretText?.(text) || (isManifest(keys) && hasSecretObject(text));
+      const secrets = leavesOf(given)
+        .filter(({ keys, value }) => typeof value === "string" && !isName(keys) && isSecret(keys, value))
+        .map(({ keys }) => keys);
+      return { format: 1, config: given, secrets };
+    });
+}
+
+/** Names are part of URNs, so a stack configuration cannot have them as secrets. */
+function isName(keys: Keys): boolean {
+  return keys.at(-1) === "name" || keys[2] === "encryption";
+}
+
+/** Returns a copy that shares no object with `args`. */
+function configOf(args: KubeadmClusterArgs): SavedSettings["config"] {
+  const { controlPlanes, loadBalancers, etcdMachines, workerPools, authorities, importedKeys, giveUp, ...options } =
+    args;
+  const addons = options.addons?.map(({ file, ...addon }) =>
+    file === undefined ? addon : { ...addon, manifest: requireText(`add-on ${addon.name}:`, file) },
+  );
+  const chains = Object.entries(authorities ?? {}).map(([name, ca]) => [name, { certificate: ca?.certificate }]);
+  return copyTree({
+    machines: {
+      controlPlanes: controlPlanes.map(staticMachine),
+      loadBalancers: loadBalancers?.map(staticMachine),
+      etcd: etcdMachines?.map(staticMachine),
+      workerPools: workerPools?.map((pool) => ({ ...pool, machines: pool.machines.map(staticMachine) })),
+    },
+    cluster: hideConfigSecrets({ ...options, addons }),
+    authorities: Object.fromEntries(chains),
+  });
+}
+
+function staticMachine({ instanceId, incarnation, disposable, aws, ssh, ...machine }: MachineArgs): object {
+  return { ...machine, user: ssh.user, port: ssh.port, hostKey: ssh.hostKey };
+}

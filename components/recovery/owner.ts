@@ -1,0 +1,29 @@
+import { execFile } from "node:child_process";
+import * as pulumi from "@pulumi/pulumi";
+import type { MachineArgs } from "../machines/machine";
+import { renderStep, takenOverError } from "../remote/render";
+import { shellSources } from "../remote/sources";
+import { sshBundle } from "../remote/ssh-bundle";
+import { userError } from "../util/errors";
+import { visible } from "../util/problems";
+import { enginePort, knownValue } from "../util/sdk-internals";
+
+/**
+ * Fails if a different stack has taken over one of the machines. Each step checks that too, but an update could first
+ * prepare a new machine, or run a delete command that an earlier release has stored. This is not a resource, because
+ * it must run in every update. Other errors are left to the steps, so that an update can replace a broken machine.
+ */
+export async function refuseTakenOver(machines: MachineArgs[]): Promise<void> {
+  if (pulumi.runtime.isDryRun() || enginePort() === undefined) return;
+  const command = { kind: "checkOwner", args: (): string[] => [], input: {}, deadline: 10 } as const;
+  const files = await knownValue(sshBundle(machines, { command }));
+  if (files === undefined) return;
+  const script = "remote/run-on-each.sh";
+  const input = { ...files, limit: "10", skipped: "" };
+  const errors = await new Promise<string>((resolve) => {
+    const { stdin } = execFile("bash", ["-s"], (_error, _stdout, stderr) => resolve(stderr));
+    stdin?.on("error", () => {}).end(renderStep({ script, sources: shellSources(script), input, deadline: 60 }));
+  });
+  const refusal = errors.split("\n").find((line) => line.startsWith(takenOverError));
+  if (refusal !== undefined) throw userError(visible(refusal.replace("error: ", "")));
+}

@@ -28,6 +28,8 @@ export interface Reached {
   name: string;
   /** Either the credentials from the stack, or the user's own SSH configuration. */
   ssh: SshRoute | OwnLogin;
+  /** If set, the machine refuses the script after a later takeover. */
+  takeovers?: number;
 }
 
 /**
@@ -47,6 +49,7 @@ export function runStep<Kind extends ScriptKind, Machine extends Reached>(
       input: input?.(machine) ?? {},
       deadline,
       remote: { id, instanceId: machine.name },
+      takeovers: machine.takeovers,
     });
     return onMachine(machine.ssh, {
       text: step,

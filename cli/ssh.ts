@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { Readable } from "node:stream";
+import type { Readable, Writable } from "node:stream";
 import { asRoot, searchPath } from "../components/remote/render";
 import { type SshRoute, sshFiles } from "../components/remote/ssh-files";
 import { quote } from "../components/util/shell-words";
@@ -16,6 +16,9 @@ export interface OwnLogin {
   user: string;
   /** The path of the private key. If omitted, ssh uses its default keys. */
   identity?: string;
+  port?: number;
+  /** The path of the trusted host keys. If omitted, ssh uses its default files. */
+  knownHosts?: string;
 }
 
 export interface CommandResult {
@@ -35,6 +38,8 @@ export interface MachineScript {
   limit: number;
   /** Data that follows the script on standard input. */
   content?: Readable;
+  /** Receives the standard output, which may then be large and binary. The caller ends the stream. */
+  sink?: Writable;
   /** Called with each line of standard error as soon as it arrives. */
   progress?: (line: string) => void;
 }
@@ -81,7 +86,7 @@ const preamble = `echo '${outputMarker}'; export PATH=${searchPath} LC_ALL=C`;
  */
 export function onMachine(
   login: SshRoute | OwnLogin,
-  { text, args = [], limit, content, progress }: MachineScript,
+  { text, args = [], limit, content, sink, progress }: MachineScript,
 ): Promise<CommandResult> {
   const { user } = "login" in login ? login.login : login;
   const command = `${asRoot(user)}timeout -k 1 ${limit} bash -s`;
@@ -92,7 +97,8 @@ export function onMachine(
         ? spawn("bash", ["-c", stepLogin, library, `${limit}`, ...connect, "machine", command], { cwd: filesOf(login) })
         : spawn("ssh", [...connect, ...ownLoginArgs(login), command]);
     const answer = { stdout: "", stderr: "" };
-    for (const stream of ["stdout", "stderr"] as const)
+    if (sink) pipeAfterMarker(child.stdout, sink);
+    for (const stream of sink ? (["stderr"] as const) : (["stdout", "stderr"] as const))
       child[stream].setEncoding("utf8").on("data", (part) => {
         answer[stream] += part;
       });
@@ -117,6 +123,19 @@ export function onMachine(
     if (content) content.pipe(child.stdin);
     else child.stdin.end();
   });
+}
+
+function pipeAfterMarker(source: Readable, sink: Writable): void {
+  let head = Buffer.alloc(0);
+  const search = (part: Buffer): void => {
+    head = Buffer.concat([head, part]);
+    const start = head.indexOf(`${outputMarker}\n`);
+    if (start < 0) return;
+    sink.write(head.subarray(start + outputMarker.length + 1));
+    source.off("data", search).pipe(sink, { end: false });
+  };
+  source.on("data", search);
+  sink.once("error", () => source.destroy());
 }
 
 /**
@@ -151,22 +170,29 @@ const library = join(__dirname, "../components/remote/ssh.sh");
 
 /** Writes the SSH configuration and keys for one machine to a temporary directory, and returns its path. */
 function filesOf({ login, proxy }: SshRoute): string {
-  keys ??= privateDirectory();
-  const directory = mkdtempSync(join(keys, "machine-"));
+  const directory = privateDirectory();
   for (const [name, text] of Object.entries(sshFiles(login, proxy)))
     writeFileSync(join(directory, name), text, { mode: 0o600 });
   return directory;
 }
 
-function ownLoginArgs({ host, user, identity }: OwnLogin): string[] {
+function ownLoginArgs({ host, user, identity, port, knownHosts }: OwnLogin): string[] {
   const key = identity === undefined ? [] : ["-i", identity];
-  return ["-o", "BatchMode=yes", "-o", "LogLevel=ERROR", ...key, "-l", user, "--", host];
+  const trust =
+    knownHosts === undefined ? [] : ["-o", `UserKnownHostsFile="${knownHosts}"`, "-o", "StrictHostKeyChecking=yes"];
+  const at = port === undefined ? [] : ["-p", `${port}`];
+  return ["-o", "BatchMode=yes", "-o", "LogLevel=ERROR", ...key, ...trust, ...at, "-l", user, "--", host];
 }
 
-let keys: string | undefined;
+let scratch: string | undefined;
 
 /** Creates a temporary directory that only this user can read. It is deleted on exit, including exit on a signal. */
 export function privateDirectory(): string {
+  scratch ??= createScratch();
+  return mkdtempSync(join(scratch, "d-"));
+}
+
+function createScratch(): string {
   const directory = mkdtempSync(join(tmpdir(), "kubeadm-ha-"));
   process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(130));

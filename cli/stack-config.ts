@@ -3,7 +3,7 @@
 import { lstatSync } from "node:fs";
 import { join } from "node:path";
 import { Document } from "yaml";
-import { withoutSecrets } from "../components/util/problems";
+import { visible } from "../components/util/problems";
 
 /** Returns the path of a new stack's configuration. Throws if the name is invalid or the file exists. */
 export function newStackPath(stack: string): string {
@@ -30,21 +30,21 @@ export function staticMachinesConfig(ssh: object, controlPlanes: object[], worke
 export interface StackConfig {
   machines: object;
   cluster: object;
+  authorities?: object;
+  importedKeys?: object;
 }
 
 /** Renders the file. `schema` is the path of schema.json, relative to the file. Undefined values are omitted. */
-export function renderStackConfig({ machines, cluster }: StackConfig, comment: string, schema = "schema.json"): string {
-  const document = new Document({ config: { "kubeadm-ha:machines": machines, "kubeadm-ha:cluster": cluster } });
+export function renderStackConfig(
+  config: StackConfig,
+  comment: string,
+  schema = "schema.json",
+  warnings: string[] = [],
+): string {
+  const entries = Object.entries(config).map(([key, value]) => [`kubeadm-ha:${key}`, value]);
+  const document = new Document({ config: Object.fromEntries(entries) }, { aliasDuplicateObjects: false });
   document.commentBefore = ` yaml-language-server: $schema=${schema}
  ${comment} Some settings are immutable; see docs/concepts.md for the list.`;
-  return document.toString({ lineWidth: 0 });
-}
-
-/** Finds passwords, access keys, private keys, and URLs with credentials. Returns the keys that lead to each value. */
-export function secretKeys(value: unknown, keys: (string | number)[] = []): (string | number)[][] {
-  const isSecretName = /(password|passphrase|secret|token|(private|access)_?key)$/i.test(`${keys.at(-1)}`);
-  if (typeof value === "string") return isSecretName || withoutSecrets(value) !== value ? [keys] : [];
-  return Object.entries(value ?? {}).flatMap(([key, each]) =>
-    secretKeys(each, [...keys, Array.isArray(value) ? Number(key) : key]),
-  );
+  const review = warnings.map((warning) => `# Review: ${visible(warning)}\n`).join("");
+  return document.toString({ lineWidth: 0 }).replace(/^config:/m, () => `${review}config:`);
 }

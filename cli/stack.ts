@@ -20,7 +20,7 @@ export const clusterOptions = { stack: { type: "string", short: "s" }, cluster: 
 export async function clusterOfStack({ stack, cluster }: ClusterChoice): Promise<ListedCluster> {
   const chosen = chooseCluster(clustersIn(JSON.parse(await stateOf(stack, "--show-secrets"))), cluster);
   requireAgent(chosen.machines);
-  return chosen;
+  return { ...chosen, machines: chosen.machines.map((machine) => ({ takeovers: 0, ...machine })) };
 }
 
 /** Throws if a login needs the SSH agent and the agent has no key. The machines would otherwise appear to be down. */

@@ -9,7 +9,7 @@
 # Prints one line per fact, as KIND VALUE…. The last line is `end`. Never prints a private key.
 set -euo pipefail
 
-PKI=/etc/kubernetes/pki MANIFESTS=/etc/kubernetes/manifests
+PKI=/etc/kubernetes/pki MANIFESTS=/etc/kubernetes/manifests STATE=/var/lib/kubeadm-ha
 export KUBECONFIG=/etc/kubernetes/admin.conf
 
 # Prints:
@@ -30,7 +30,7 @@ collect_software() {
   tr -d '"' 2>/dev/null </var/lib/kubelet/kubeadm-flags.env | sed 's/^[A-Z_]*=//' | tr ' ' '\n' |
     sed -n 's/^--\([a-z-]*\)=\{0,1\}/kubelet-flag \1 /p' || true
   [ ! -S /run/containerd/containerd.sock ] || echo socket
-  [ ! -e /var/lib/kubeadm-ha/member ] || [ -e /var/lib/kubeadm-ha/adopted ] || echo ours
+  if [ -e "$STATE/member" ] && { [ ! -e "$STATE/adopted" ] || [ -e "$STATE/takeovers" ]; }; then echo ours; fi
 }
 
 # Prints "host-key TYPE KEY" for one of sshd's host keys, preferably Ed25519. RSA is the last choice, because Pulumi's
@@ -67,7 +67,8 @@ collect_control_plane() {
   done
 }
 
-# Prints "document NAME BASE64" for the Nodes, the three ConfigMaps that kubeadm maintains, and kube-proxy's DaemonSet.
+# Prints "document NAME BASE64" for the Nodes, the three ConfigMaps that kubeadm maintains, kube-proxy's DaemonSet,
+# and what kubeadm-ha has installed.
 collect_cluster() {
   local name field
   document nodes nodes -o json
@@ -76,6 +77,11 @@ collect_cluster() {
     document "${name%:*}" configmap "${name%:*}" -o "jsonpath={.data.${field//./\\.}}"
   done
   document kube-proxy-pod daemonset kube-proxy -o 'jsonpath={.spec.template.spec}'
+  document allowlist configmap kubeadm-ha-nodes -o json
+  document managed-labels configmap kubeadm-ha-settled -o json
+  document addons configmaps -l kubeadm-ha/addon -o 'jsonpath={range .items[*]}- {.metadata.name}{"\n"}{end}'
+  document flannel daemonset flannel -n kube-flannel -o name
+  document dns daemonset coredns-local -o name
 }
 
 # document NAME ARGUMENT…: fails if the request fails, so that an error is not mistaken for a missing object.

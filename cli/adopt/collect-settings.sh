@@ -7,6 +7,7 @@
 #   POD              on a control-plane node: the manifest of each static pod
 #   kubeadm-POD      the manifest that kubeadm generates from the kubeadm-config ConfigMap
 #   sans             the names and addresses in the API server's certificate
+#   encryption       the API server's EncryptionConfiguration, which contains keys
 set -euo pipefail
 
 MANIFESTS=/etc/kubernetes/manifests
@@ -50,6 +51,18 @@ collect_control_plane() {
   done
   openssl x509 -noout -ext subjectAltName -in /etc/kubernetes/pki/apiserver.crt | tr , '\n' |
     sed -nE 's/^ *(DNS|IP Address):(.*)/- "\2"/p' | document sans
+  collect_encryption
+}
+
+# The flag has the path inside the container.
+collect_encryption() {
+  local process file
+  for process in $(pgrep -x kube-apiserver); do
+    # A workload may run an API server too, but not in the machine's network namespace.
+    [ "/proc/$process/ns/net" -ef /proc/self/ns/net ] || continue
+    file=$(tr '\0' ' ' <"/proc/$process/cmdline" | sed -n 's/.* --encryption-provider-config[= ]\([^ ]*\).*/\1/p')
+    [ ! -f "/proc/$process/root$file" ] || document encryption <"/proc/$process/root$file"
+  done
 }
 
 main() {

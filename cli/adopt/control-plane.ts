@@ -15,6 +15,7 @@ export function controlPlaneOptions(configuration: Json, nodes: NodeFacts[], war
   const scheduler = podSettings("kube-scheduler", configuration.scheduler, nodes, warn);
   const pods = [apiServer, controllerManager, scheduler];
   adjustApiServer(apiServer.extraArgs, warn);
+  dropEncryptionFile(apiServer);
   adjustControllerManager(controllerManager.extraArgs, configuration);
   for (const path of pods.flatMap(ownFiles))
     warn(`${path} stays on the existing control-plane nodes; copy it to each new node before the node joins`);
@@ -44,6 +45,17 @@ function adjustApiServer(flags: Flags, warn: Warn): void {
       "kube-apiserver: NodeRestriction is off and stays off; to enable it, remove it from disable-admission-plugins",
     );
   }
+}
+
+/** The stack imports the keys, and writes its own file. A new node could not mount the user's file. */
+function dropEncryptionFile(pod: PodSettings): void {
+  const file = take(pod.extraArgs, "encryption-provider-config");
+  take(pod.extraArgs, "encryption-provider-config-automatic-reload");
+  const others = Object.values({ ...pod.extraArgs, ...pod.extraEnvs });
+  pod.extraVolumes = pod.extraVolumes.filter(({ mountPath }) => {
+    const isInside = (path?: string): boolean => `${path}/`.startsWith(mountPath.replace(/\/*$/, "/"));
+    return !isInside(file) || others.some(isInside);
+  });
 }
 
 function adjustControllerManager(flags: Flags, { clusterName = "kubernetes" }: Json): void {

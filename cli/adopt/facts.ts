@@ -61,6 +61,8 @@ export interface ClusterFacts {
   kubeProxy: Json;
   /** The pod spec of the kube-proxy DaemonSet. Undefined if the cluster runs without kube-proxy. */
   kubeProxyPod?: Json;
+  /** All documents that collect-facts.sh prints, by name. */
+  documents?: Record<string, Json>;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: untyped Kubernetes objects
@@ -97,6 +99,7 @@ export function clusterFacts(text: string): ClusterFacts | undefined {
     kubelet: kubelet ?? {},
     kubeProxy: kubeProxy ?? {},
     kubeProxyPod: documents["kube-proxy-pod"],
+    documents,
   };
 }
 

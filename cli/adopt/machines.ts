@@ -1,6 +1,7 @@
 import { hostOf } from "../../components/kubeadm/cluster-configuration";
 import { releaseOf, supportedVersions } from "../../components/kubeadm/versions/supported";
 import { clusterSizes } from "../../components/util/quorum";
+import { encryptionOf } from "../recovery/encryption";
 import type { ClusterFacts, Json, NodeFacts } from "./facts";
 
 /** A machine of the cluster, as described by its Node object. */
@@ -100,6 +101,11 @@ export function problemsOf(
   }
   if (behind)
     problems.push(`the endpoint ${endpoint} points directly to the node ${behind.name}; expected: a load balancer`);
+  const encryptions = controlPlanes
+    .map(({ name }) => inspected[name])
+    .flatMap((facts) => (typeof facts === "string" ? [] : [JSON.stringify(encryptionOf(facts.documents.encryption))]));
+  if (new Set(encryptions).size > 1)
+    problems.push("the API servers have different encryption keys; finish the key rotation first");
   return [...problems, ...machines.flatMap((machine) => ofMachine(machine, inspected[machine.name], configuration))];
 }
 
@@ -130,11 +136,9 @@ function ofMachine({ name, controlPlane, ready }: Machine, facts: NodeFacts | st
   if (!controlPlane) return withName();
   const { "secure-port": port = "6443", "encryption-provider-config": keys } = facts.flags;
   if (port !== "6443") problems.push(`the API server listens on port ${port}; expected: 6443`);
-  if (keys !== undefined)
-    problems.push(
-      `the API server uses the encryption configuration ${keys}, whose keys cannot be imported; ` +
-        "expected: no encryption at rest during adoption",
-    );
+  const { encryption } = facts.documents;
+  const found = keys === undefined && encryption === undefined ? undefined : encryptionOf(encryption);
+  if (typeof found === "string") problems.push(`the encryption configuration ${keys ?? "of the API server"} ${found}`);
   if (facts.keyless.length > 0)
     problems.push(
       `missing from /etc/kubernetes/pki: ${facts.keyless.join(", ")}; nodes that join later need the keys of all CAs`,

@@ -3,6 +3,7 @@
 #
 #   mark.sh control-plane|worker
 #
+# Input: encryption.yaml, if the Secrets are encrypted. The API server keeps its own file until the first change.
 # Guarantees: no running process and no cluster file is changed. The first `pulumi up` afterwards changes nothing
 # either (see components/rollout/adopted.sh). The script is idempotent.
 set -euo pipefail
@@ -12,6 +13,10 @@ set -euo pipefail
 load shell/kube/node shell/software/images shell/software/containerd
 
 main() {
+  if [ -f "$INPUT/encryption.yaml" ]; then
+    (umask 077 && mkdir -p "$NODE_SECURITY")
+    write_atomic "$INPUT/encryption.yaml" "$NODE_SECURITY/encryption.yaml" 0600
+  fi
   if [ -f "$NODE_MARKER" ]; then
     say "$(hostname) is already marked as a cluster member"
     return

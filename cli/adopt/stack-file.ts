@@ -1,15 +1,18 @@
-import { visible } from "../../components/util/problems";
-import { pathText, shapeProblems, without } from "../../components/util/schema-errors";
-import { semanticProblems } from "../../stacks/program/checks";
-import { configSchema } from "../../stacks/program/schema";
-import { renderStackConfig, type StackConfig, secretKeys, staticMachinesConfig } from "../stack-config";
+import { secretKeys, visible } from "../../components/util/problems";
+import { pathText, without } from "../../components/util/schema-errors";
+import { type Encryption, encryptionOf } from "../recovery/encryption";
+import { configProblems } from "../recovery/validate";
+import { renderStackConfig, type StackConfig, staticMachinesConfig } from "../stack-config";
 import { clusterOptions } from "./cluster-options";
 import { withoutEmpty } from "./compare";
 import type { ClusterFacts, NodeFacts } from "./facts";
 import type { Machine } from "./machines";
 
 export interface StackFile {
+  config: StackConfig;
+  /** The configuration without its imported keys. */
   text: string;
+  encryption?: Encryption;
   /** The settings of the running cluster that the file does not reproduce exactly. */
   warnings: string[];
   /** The errors that a preview of the file would report. */
@@ -34,25 +37,16 @@ export function stackFile(
     machines: staticMachinesConfig(ssh, controlPlanes.map(listed), workers.map(listed)),
     cluster: clusterOptions(cluster, machines, inspected, (message) => warnings.add(message)),
   };
+  const read = encryptionOf(inspected[controlPlanes[0].name].documents.encryption);
+  const encryption = typeof read === "string" ? undefined : read;
+  if (encryption) found.cluster.security.encryption.keys = encryption.names;
   const secrets = secretKeys(found);
   for (const keys of secrets)
     warnings.add(`a possible secret was left out; set it with: pulumi config set --secret --path ${pathText(keys)}`);
   const config = without(found, secrets) as StackConfig;
-  const comments = [...warnings].map((warning) => `# Review: ${visible(warning)}\n`).join("");
-  return {
-    text: renderStackConfig(config, `The cluster ${name} as 'kubeadm-ha adopt' found it.`).replace(
-      /^config:/m,
-      () => `${comments}config:`,
-    ),
-    warnings: [...warnings].map(visible),
-    problems: problemsOf(config),
-  };
-}
-
-function problemsOf(config: StackConfig): string[] {
-  const { data } = configSchema.safeParse(config);
-  const problems = data
-    ? semanticProblems({ ...data, providers: {} }, ["sshPrivateKey"])
-    : shapeProblems(configSchema, config);
-  return problems.map(({ path, message }) => visible(`${path}: ${message}`));
+  const text = renderStackConfig(config, `The cluster ${name} as 'kubeadm-ha adopt' found it.`, undefined, [
+    ...warnings,
+  ]);
+  if (encryption?.keys.length) config.importedKeys = { encryption: encryption.keys };
+  return { config, text, encryption, warnings: [...warnings].map(visible), problems: configProblems(config) };
 }

@@ -1,19 +1,26 @@
+import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
 import { searchPath } from "../../components/remote/render";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import type { Command } from "../command";
+import { columns } from "../printable";
 import { failures, ownMembersOf, showProgress } from "../run-step";
 import { type CommandResult, onMachine } from "../ssh";
 import { clusterOfStack, clusterOptions } from "../stack";
+import { backupsAt, download, findBackup, isUrl } from "./locate";
+import { type StoredBackup, timeOf } from "./stored";
 
 const program = "/usr/local/lib/kubeadm-ha/snapshots/backup.sh";
-const usage = `usage: kubeadm-ha backup [--list] [--stack STACK] [--cluster NAME]
+const usage = `usage: kubeadm-ha backup [--list [remote|URL]] [--stack STACK] [--cluster NAME]
+       kubeadm-ha backup --fetch BACKUP [--stack STACK] [--cluster NAME]
 
 Backs up etcd now on every machine that runs an etcd member, and prints the newest backup of each machine. Each backup
 is verified and copied as configured in cluster.backup.
 
-  --list            list all existing backups instead of creating a backup
+  --list            list the backups on the machines instead of creating a backup. With 'remote', list the copies in
+                    cluster.backup.copyTo. An s3:// or sftp:// URL needs no stack (see docs/backup.md)
+  --fetch BACKUP    download a backup to the current directory; see 'kubeadm-ha restore --help' for BACKUP
   --stack STACK     the stack (default: the selected stack)
   --cluster NAME    the cluster, if the stack has several
 
@@ -21,10 +28,24 @@ Exit status: 0 if the command succeeded on every machine, 1 if it failed on any 
 `;
 
 export const backup: Command = {
-  summary: "back up etcd now, or list the existing backups",
+  summary: "back up etcd now, or list or download backups",
   usage,
   async run(args) {
-    const { values } = parseArgs({ args, options: { list: { type: "boolean" }, ...clusterOptions } });
+    const options = { list: { type: "boolean" }, fetch: { type: "string" }, ...clusterOptions } as const;
+    const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
+    if (positionals.length > (values.list ? 1 : 0) || (values.list && values.fetch !== undefined))
+      throw new Error(
+        "expected no argument, --list with at most one place, or --fetch; see 'kubeadm-ha backup --help'",
+      );
+    const wanted = values.fetch ?? positionals[0];
+    if (wanted !== undefined) {
+      const cluster = isUrl(wanted) ? undefined : await clusterOfStack(values);
+      const result = values.list
+        ? listOf(await backupsAt(wanted, cluster))
+        : await fetch(await findBackup(wanted, cluster));
+      process.stdout.write(`${result}\n`);
+      return 0;
+    }
     const machines = ownMembersOf(await clusterOfStack(values));
     // If the last scheduled backup failed, systemd would otherwise report the unit as failed until the next run.
     const resetFailed = "systemctl reset-failed kubeadm-ha-backup 2>/dev/null || true";
@@ -48,6 +69,22 @@ ${now}${program} list`;
     return errors.length === 0 ? 0 : 1;
   },
 };
+
+function listOf(backups: StoredBackup[]): string {
+  const rows = new Map(
+    backups.map(({ name, bytes }) => [name, [`${timeOf(name)}`, `${Math.ceil(bytes / 1024)}K`, name]]),
+  );
+  return columns([["TIME", "SIZE", "NAME"], ...rows.values()]).join("\n");
+}
+
+/** An interrupted download must not look like a backup, so the file gets its name last. */
+async function fetch(found: StoredBackup): Promise<string> {
+  if (existsSync(found.name)) throw new Error(`${found.name} already exists; move it, or use a different directory`);
+  const directory = mkdtempSync(".kubeadm-ha-");
+  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
+  renameSync(await download(found, directory), found.name);
+  return found.name;
+}
 
 /** Merges the backup lists of all machines into one table. `most` limits the rows per machine, newest first. */
 export function table(machines: Pick<ListedMachine, "name">[], answers: CommandResult[], most: number): string {

@@ -7,11 +7,11 @@ import { withoutSecrets } from "../../components/util/problems";
 import type { Command } from "../command";
 import { say } from "../run-step";
 import { clusterOptions } from "../stack";
+import { runTool } from "../tool";
 import { buildBundle } from "./build";
 import { type Contents, contentsOf } from "./contents";
 import { fullName } from "./images";
 import type { Needs } from "./needs";
-import { runTool } from "./tool";
 
 const usage = `usage: kubeadm-ha bundle DIRECTORY|--list [--stack STACK] [--kubernetes-version VERSION] [--arch ARCH]
                          [--image IMAGE]… [--mirror URL]

@@ -6,8 +6,8 @@ import { join, posix } from "node:path";
 import { unzipSync } from "fflate";
 import { withoutSecrets } from "../../components/util/problems";
 import { say } from "../run-step";
+import { runTool, type ToolResult, withProgress } from "../tool";
 import type { Release } from "./contents";
-import { runTool, type ToolResult, withProgress } from "./tool";
 
 export async function sha256Of(file: string): Promise<string> {
   const hash = createHash("sha256");

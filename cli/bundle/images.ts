@@ -5,9 +5,9 @@ import { existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fingerprint } from "../../components/util/fingerprint";
 import { say } from "../run-step";
+import { runTool, withProgress } from "../tool";
 import type { Extract } from "./contents";
 import { tarMember } from "./download";
-import { runTool, withProgress } from "./tool";
 
 /** Returns the name under which containerd looks up an image. A digest overrides the tag. */
 export function fullName(image: string): string {

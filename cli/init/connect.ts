@@ -1,11 +1,11 @@
 // Finds the SSH keys that the bastion and the machines accept.
 
 import { agentFix } from "../../components/machines/ssh-agent";
-import type { SshLogin } from "../../components/remote/ssh-files";
+import type { SshLogin, SshRoute } from "../../components/remote/ssh-files";
 import { loginProblem } from "../check/problems";
 import { offeredHostKey } from "../ssh";
 import { isBastionError, isKeyError } from "../ssh-errors";
-import type { Destinations } from "./destinations";
+import { allMachines, type Destinations } from "./destinations";
 import type { Flags } from "./flags";
 import { refuseMachines, trustedRoutes } from "./host-keys";
 import { type Inspected, inspect } from "./inspect";
@@ -19,25 +19,32 @@ import {
   type SshKey,
 } from "./ssh-keys";
 
-type LoginFlags = Pick<Flags, "identity" | "passphrase-file" | "known-hosts" | "accept-new-host-keys">;
+export type LoginFlags = Pick<Flags, "identity" | "passphrase-file" | "known-hosts" | "accept-new-host-keys">;
 
 interface ChosenKey extends Pick<Candidate, "name"> {
   key: SshKey;
 }
 
-export interface Connected {
-  /** The control-plane nodes, followed by the workers. */
-  inspected: Inspected[];
+export interface Connected<Result = Inspected> {
+  /** In the order of `allMachines`. */
+  inspected: Result[];
   key: SshKey;
   proxy?: SshLogin;
 }
 
 /** Logs in to all machines and inspects them. Throws one error that lists every machine that cannot be used. */
-export async function connect(
-  { controlPlanes, workers, bastion }: Destinations,
+export function connect(destinations: Destinations, flags: LoginFlags): Promise<Connected> {
+  return connectWith(destinations, flags, inspect);
+}
+
+/** Like `connect`. `read` returns a result or an error message for each machine. */
+export async function connectWith<Result extends object>(
+  destinations: Destinations,
   flags: LoginFlags,
-): Promise<Connected> {
-  const machines = [...controlPlanes, ...workers];
+  read: (routes: SshRoute[]) => Promise<(Result | string)[]>,
+): Promise<Connected<Result>> {
+  const { bastion } = destinations;
+  const machines = allMachines(destinations);
   const identity = flags.identity === undefined ? [] : [identityCandidate(flags.identity, flags["passphrase-file"])];
   const candidates = identity.length > 0 ? { usable: identity, skipped: [] } : findCandidates(machines, flags);
   if (candidates.usable.length === 0)
@@ -46,15 +53,15 @@ export async function connect(
     );
   const jump = bastion && (await connectBastion(bastion, machines, identity, flags));
   const routes = await trustedRoutes(machines, flags, jump?.proxy);
-  let results: (Inspected | string)[] = [];
+  let results: (Result | string)[] = [];
   const { name, key } = await chooseKey(jump ? behindBastion(candidates, jump) : candidates, async (key) => {
-    results = await inspect(routes.map(({ login, proxy }) => ({ login: { ...login, ...key }, proxy })));
+    results = await read(routes.map(({ login, proxy }) => ({ login: { ...login, ...key }, proxy })));
     return results.filter((result) => typeof result === "string");
   });
   process.stderr.write(
     `Logged in with ${name}${jump && jump.name !== name ? `, and to the bastion with ${jump.name}` : ""}.\n`,
   );
-  return { inspected: results as Inspected[], key, proxy: jump?.proxy };
+  return { inspected: results as Result[], key, proxy: jump?.proxy };
 }
 
 async function connectBastion(

@@ -1,4 +1,4 @@
-// Converts --ssh, --workers and --bastion into the addresses, ports and users of the machines.
+// Converts the lists of machines and --bastion into the addresses, ports and users of the machines.
 
 import { userInfo } from "node:os";
 import { loginFieldProblems } from "../../components/machines/checks";
@@ -10,29 +10,61 @@ import { type Destination, type NamedHost, resolveHost } from "./ssh-config";
 export interface Destinations {
   controlPlanes: Destination[];
   workers: Destination[];
+  loadBalancers?: Destination[];
+  etcd?: Destination[];
   bastion?: Destination;
 }
 
-export function destinationsOf(flags: Pick<Flags, "ssh" | "workers" | "bastion">): Destinations {
+type Lists = Pick<Flags, "ssh" | "workers" | "load-balancers" | "etcd" | "bastion">;
+type Role = Exclude<keyof Destinations, "bastion">;
+
+export function allMachines({ controlPlanes, workers, loadBalancers = [], etcd = [] }: Destinations): Destination[] {
+  return [...controlPlanes, ...workers, ...loadBalancers, ...etcd];
+}
+
+/** Groups results that are in the order of `allMachines`. */
+export function byRole<Result>(destinations: Destinations, results: Result[]): Record<Role, Result[]> {
+  const rest = [...results];
+  const take = (role: Role): Result[] => rest.splice(0, destinations[role]?.length ?? 0);
+  return {
+    controlPlanes: take("controlPlanes"),
+    workers: take("workers"),
+    loadBalancers: take("loadBalancers"),
+    etcd: take("etcd"),
+  };
+}
+
+export function destinationsOf(flags: Lists): Destinations {
   const named = parseList("--ssh", flags.ssh ?? []);
   if (!clusterSizes.includes(named.length))
     throw new Error(
       `--ssh must list 3, 5 or 7 control-plane nodes, but lists ${named.length}; example: ` +
         "--ssh admin@192.0.2.11,192.0.2.12,192.0.2.13",
     );
+  return resolveAll(named, flags);
+}
+
+/** `named` has the control-plane nodes. */
+export function resolveAll(named: NamedHost[], flags: Lists): Destinations {
   const options = flags.bastion === undefined ? [] : ["-o", "ProxyJump=none"];
   const controlPlanes = named.map((host) => resolve(host, "root", options));
   const [{ user }] = controlPlanes;
-  const workers = parseList("--workers", flags.workers ?? [], named[0].user).map((host) =>
-    resolve(host, user, options),
+  const [workers, loadBalancers, etcd] = (["workers", "load-balancers", "etcd"] as const).map((flag) =>
+    parseList(`--${flag}`, flags[flag] ?? [], named[0].user).map((host) => resolve(host, user, options)),
   );
-  const machines = [...controlPlanes, ...workers];
+  const lists = {
+    controlPlanes,
+    workers,
+    ...(flags["load-balancers"] && { loadBalancers }),
+    ...(flags.etcd && { etcd }),
+  };
+  const machines = allMachines(lists);
   const all = machines.map(({ host, port }) => `${host} port ${port}`);
   const twice = all.find((each, i) => all.indexOf(each) !== i);
   if (twice !== undefined) throw new Error(`${twice} is listed twice; list each machine once`);
   const bastion =
     flags.bastion === undefined ? jumpHostOf(machines) : resolve(parseHost("--bastion", flags.bastion), user, options);
-  return { controlPlanes, workers, bastion };
+  return { ...lists, bastion };
 }
 
 function jumpHostOf(machines: Destination[]): Destination | undefined {
@@ -72,7 +104,7 @@ function parseList(flag: string, values: string[], user?: string): NamedHost[] {
   return list;
 }
 
-function parseHost(source: string, text: string, inheritedUser?: string): NamedHost {
+export function parseHost(source: string, text: string, inheritedUser?: string): NamedHost {
   const [, user = inheritedUser, rest] = /^(?:(.*)@)?(.*)$/s.exec(text) as string[];
   const [, name = "", port]: string[] = isIp(rest)
     ? [rest, rest]

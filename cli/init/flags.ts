@@ -3,17 +3,21 @@
 import { clusterSchema } from "../../components/cluster/validation/schema";
 import { isIp, plainHost } from "../../components/util/addresses";
 import { requireText } from "../../components/util/files";
-import { problemText } from "../../components/util/problems";
+import { problemText, secretKeys } from "../../components/util/problems";
 import { pathText, shapeProblems } from "../../components/util/schema-errors";
 import { parseYaml } from "../../components/util/yaml";
 import type { Config } from "../../stacks/program/schema";
-import { secretKeys } from "../stack-config";
+
 import { defaultVersion } from "./default-version";
 
 export interface Flags {
   ssh?: string[];
   "virtual-ip"?: string;
   workers?: string[];
+  "load-balancers"?: string[];
+  etcd?: string[];
+  backup?: string;
+  "backup-key"?: string;
   bastion?: string;
   identity?: string;
   "passphrase-file"?: string;
@@ -26,15 +30,26 @@ export interface Flags {
 
 export type Settings = Partial<Config["cluster"]>;
 
-/** Returns the cluster settings that the user chose, with flags or in the `--settings` file. Flags win. */
-export function settingsOf(flags: Pick<Flags, "settings" | "virtual-ip" | "kubernetes-version">): Settings {
+/**
+ * Returns the cluster settings that the user chose, with flags or in the `--settings` file. Flags win, and both
+ * override the top-level keys of `recovered`.
+ */
+export function settingsOf(
+  flags: Pick<Flags, "settings" | "virtual-ip" | "kubernetes-version" | "load-balancers">,
+  recovered: Settings = {},
+): Settings {
   const { "virtual-ip": address, "kubernetes-version": version } = flags;
-  const settings = {
+  const settings: Settings = {
     kubernetesVersion: defaultVersion,
+    ...recovered,
+    ...(recovered.controlPlaneEndpoint && (address ?? flags["load-balancers"]) && { controlPlaneEndpoint: undefined }),
     ...(flags.settings === undefined ? {} : readSettings(flags.settings)),
     ...(version !== undefined && { kubernetesVersion: version.replace(/^v/, "") }),
   };
-  if (address === undefined && (settings.controlPlaneEndpoint ?? settings.loadBalancer?.virtualAddress) !== undefined)
+  if (
+    address === undefined &&
+    (settings.controlPlaneEndpoint ?? settings.loadBalancer?.virtualAddress ?? flags["load-balancers"]) !== undefined
+  )
     return settings;
   if (address === undefined || !isIp(address))
     throw new Error(

@@ -77,7 +77,7 @@ export function nameOf({ host, port }: Destination): string {
   return port === sshPort ? host : `[${host}]:${port}`;
 }
 
-function knownHostsFiles({ "known-hosts": file }: Trust): string[] {
+export function knownHostsFiles({ "known-hosts": file }: Trust): string[] {
   if (file === undefined)
     return [join(homeDirectory(), ".ssh/known_hosts"), "/etc/ssh/ssh_known_hosts"].filter(existsSync);
   if (!existsSync(file)) throw new Error(`--known-hosts: ${file} does not exist; check the path`);

@@ -3,6 +3,7 @@ import type { Command } from "../command";
 import { defaultVersion } from "./default-version";
 
 const usage = `usage: kubeadm-ha init --ssh [USER@]HOST[:PORT],… --virtual-ip ADDRESS [FLAG…]
+       kubeadm-ha init --ssh [USER@]HOST[:PORT],… --backup BACKUP --backup-key FILE [FLAG…]
 
 Inspects your machines over SSH, and creates a Pulumi stack for a new cluster on them. In a clone of kubeadm-ha, the
 command writes stacks/Pulumi.STACK.yaml. In a folder without a Pulumi project, it also writes the project. It runs
@@ -14,6 +15,12 @@ A HOST can be a name from ~/.ssh/config. A key file is stored as a Pulumi secret
                                 User in ~/.ssh/config, or root). The user needs passwordless sudo
   --virtual-ip ADDRESS          an unused address in their subnet, which becomes the API endpoint
   --workers LIST                the worker nodes (default: none, so workloads run on the control-plane nodes)
+  --load-balancers LIST         one or two load balancer machines (default: the control-plane nodes)
+  --etcd LIST                   the 3, 5 or 7 machines of an external etcd (default: the control-plane nodes)
+  --backup-key FILE             the age private key of the backups. Without --backup, it is created if it does not exist
+  --backup BACKUP               take the keys and the settings from the encrypted backup of a lost cluster: a file, or
+                                the s3:// or sftp:// URL of a backup or its folder (see docs/recovery.md). In the
+                                certificate mode kubeadm, this copies the CA keys to the control-plane nodes
   --bastion [USER@]HOST[:PORT]  an SSH jump host (default: ProxyJump in ~/.ssh/config)
   --identity FILE               the SSH private key (default: the first that works of IdentityFile in ~/.ssh/config;
                                 id_ed25519, id_ecdsa and id_rsa in ~/.ssh; and the SSH agent)
@@ -30,15 +37,23 @@ error.
 `;
 
 const text = { type: "string" } as const;
-const options = {
-  ssh: { ...text, multiple: true },
-  "virtual-ip": text,
-  workers: { ...text, multiple: true },
+/** The flags that `adopt` has too. */
+export const sharedOptions = {
+  "load-balancers": { ...text, multiple: true },
+  backup: text,
+  "backup-key": text,
   bastion: text,
   identity: text,
   "passphrase-file": text,
   "known-hosts": text,
   "accept-new-host-keys": { type: "boolean" },
+} as const;
+const options = {
+  ssh: { ...text, multiple: true },
+  "virtual-ip": text,
+  workers: { ...text, multiple: true },
+  etcd: { ...text, multiple: true },
+  ...sharedOptions,
   stack: { ...text, short: "s", default: "prod" },
   "kubernetes-version": text,
   settings: text,

@@ -4,7 +4,7 @@ import type { Settings } from "./flags";
 import type { Inspected } from "./inspect";
 
 /** Returns the user's `kubelet` and `patches`, with reservations and shutdown periods unless the user has set any. */
-export function protectionSettings(machines: Inspected[], given: Settings): Settings {
+export function protectionSettings(machines: Inspected[], given: Settings, externalEtcd = false): Settings {
   const sets = (pattern: RegExp): boolean => Object.keys(given.kubelet ?? {}).some((key) => pattern.test(key));
   const addsShutdown = !sets(/^shutdownGracePeriod/);
   return {
@@ -14,7 +14,8 @@ export function protectionSettings(machines: Inspected[], given: Settings): Sett
       ...(addsShutdown && { shutdownGracePeriod: "30s", shutdownGracePeriodCriticalPods: "15s" }),
       ...given.kubelet,
     },
-    patches: addsShutdown && !given.etcdEndpoints ? [etcdStopsLast, ...(given.patches ?? [])] : given.patches,
+    patches:
+      addsShutdown && !externalEtcd && !given.etcdEndpoints ? [etcdStopsLast, ...(given.patches ?? [])] : given.patches,
   };
 }
 

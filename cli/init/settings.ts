@@ -18,12 +18,17 @@ const containerdLts = "2.3";
 export interface Machines {
   controlPlanes: Inspected[];
   workers: Inspected[];
+  loadBalancers?: Inspected[];
+  etcd?: Inspected[];
   bastion?: SshLogin;
 }
 
-/** `given` has the user's own settings, which take precedence. */
-export function chooseConfig({ controlPlanes, workers, bastion }: Machines, given: Settings): StackConfig {
-  const all = [...controlPlanes, ...workers];
+/** Returns the `machines` key of the configuration. */
+export function machinesConfig(
+  { controlPlanes, workers, loadBalancers = [], etcd = [], bastion }: Machines,
+  given: Settings,
+): object {
+  const all = [...controlPlanes, ...workers, ...loadBalancers, ...etcd];
   const [{ user }] = all;
   const hostnames = all.map(({ hostname }) => hostname.split(".")[0].toLowerCase());
   const usable = hostnames.every(
@@ -39,32 +44,46 @@ export function chooseConfig({ controlPlanes, workers, bastion }: Machines, give
       port: unless(machine.port, sshPort),
       hostKey: machine.hostKey,
     }));
-  const proxy = bastion && {
-    host: bastion.host,
-    user: bastion.user,
-    port: unless(bastion.port, sshPort),
-    hostKey: bastion.hostKey,
+  return {
+    ...staticMachinesConfig(
+      { user, proxy: proxyConfig(bastion) },
+      listed(controlPlanes, "cp"),
+      listed(workers, "worker"),
+    ),
+    ...(loadBalancers.length > 0 && { loadBalancers: listed(loadBalancers, "lb") }),
+    ...(etcd.length > 0 && { etcd: listed(etcd, "etcd") }),
   };
+}
+
+export function proxyConfig(bastion?: SshLogin): object | undefined {
+  return (
+    bastion && { host: bastion.host, user: bastion.user, port: unless(bastion.port, sshPort), hostKey: bastion.hostKey }
+  );
+}
+
+/** `given` has the user's own settings, which take precedence. */
+export function chooseConfig(machines: Machines, given: Settings): StackConfig {
+  const { controlPlanes, workers, etcd = [] } = machines;
+  const all = [...controlPlanes, ...workers];
   const { mode = InstallMode.Packages } = given.install ?? {};
   const { containerd = mode === InstallMode.Packages ? containerdSource(all) : undefined } = given.install ?? {};
   const containerdVersion = containerd === ContainerdSource.Docker ? containerdLts : undefined;
   const cluster: Settings = {
     kubernetesVersion: given.kubernetesVersion,
-    ...(familyOf(addressOf(all[0])) === "IPv6" ? uniqueLocalCidrs() : freeCidrs(all, given)),
+    ...(familyOf(clusterAddress(all[0], given.loadBalancer?.virtualAddress)) === "IPv6"
+      ? uniqueLocalCidrs()
+      : freeCidrs(all, given)),
     schedulable: workers.length === 0 || undefined,
     backup: {},
     ...given,
-    ...protectionSettings(all, given),
+    ...protectionSettings(all, given, etcd.length > 0),
     install: { mode, containerd, containerdVersion, ...given.install },
     kubeProxy: all.every(supportsNftables) ? given.kubeProxy : { mode: "iptables", ...given.kubeProxy },
   };
-  return {
-    machines: staticMachinesConfig({ user, proxy }, listed(controlPlanes, "cp"), listed(workers, "worker")),
-    cluster,
-  };
+  return { machines: machinesConfig(machines, given), cluster };
 }
 
-function unless<Value>(value: Value, usual: Value): Value | undefined {
+export function unless<Value>(value: Value, usual: Value): Value | undefined {
   return value === usual ? undefined : value;
 }
 

@@ -23,6 +23,7 @@ components, and keeps a copy of each replaced file on the machine. Without --yes
                      network   apply flannel, and check the pod network
                      software  install the software and refresh the signing keys, on all or the named machines
                      secrets   re-encrypt the Secrets with the first key
+                     recovery  store the settings for a recovery on the machines
                      join      prepare the named machines, and join those that are not in the cluster
   --stack STACK    the stack (default: the selected stack)
   --cluster NAME   the cluster, if the stack has several

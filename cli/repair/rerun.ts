@@ -35,24 +35,32 @@ const tasks: Record<string, Task> = {
       "scheduleRenewal",
       "protectHost",
     ],
-    shared: ["uploadCertificates", "revokeCredentials", "reconcileNodes", "verifyNetwork"],
+    shared: [
+      "uploadCertificates",
+      "revokeCredentials",
+      "reconcileNodes",
+      "verifyNetwork",
+      "storeKeys",
+      "storeSettings",
+    ],
   },
   network: { shared: ["applyNetwork", "verifyNetwork"] },
+  recovery: { shared: ["sealNodeKeys", "storeKeys", "storeSettings"] },
   secrets: { shared: ["rewriteSecrets"] },
   software: { own: ["installNode", "installEtcd"] },
 };
 
 /** Returns the steps in the stack's state that belong to a cluster, or to a different kubeadm-ha component. */
-export async function stepsOf({ stack, cluster }: ClusterChoice, kinds?: ResourceKind[]): Promise<Step[]> {
+export async function stepsOf({ stack, cluster }: ClusterChoice, kinds: ResourceKind[]): Promise<Step[]> {
   const { steps } = partsOf(readState(await stateOf(stack)));
-  const known = steps.filter(({ kind }) => kind !== undefined && (kinds?.includes(kind) ?? true));
+  const known = steps.filter(({ kind }) => kind !== undefined);
   const names = [...new Set(known.map(({ owner }) => parseUrn(owner).name))];
   if (names.length === 0) return [];
   const { name } = chooseCluster(
     names.map((name) => ({ name })),
     cluster,
   );
-  return known.filter(({ owner }) => parseUrn(owner).name === name);
+  return known.filter(({ owner, kind }) => parseUrn(owner).name === name && kinds.some((each) => each === kind));
 }
 
 /** Performs `repair --rerun`, and returns the exit status. */

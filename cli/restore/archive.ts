@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { accessSync, constants, createReadStream, existsSync, statSync } from "node:fs";
+import { closeSync, createReadStream, existsSync, openSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { ListedMachine } from "../../components/remote/inventory";
 import { failures, say } from "../run-step";
@@ -26,12 +26,23 @@ export async function upload(machines: ListedMachine[], path: string): Promise<v
 export function decryptedPath(file: string, identity?: string): string {
   if (!existsSync(file)) throw new Error(`${file} does not exist`);
   if (!statSync(file).isFile()) throw new Error(`${file} is not a regular file; expected: a backup archive`);
-  accessSync(file, constants.R_OK);
-  if (!file.endsWith(".age")) return file;
+
+  if (!file.endsWith(".age") && !startsWithAgeHeader(file)) return file;
   if (identity === undefined) throw new Error(`${file} is encrypted; pass the age private key file with --identity`);
   const path = join(privateDirectory(), "backup.tar.gz");
   const { status, stderr, error } = spawnSync("age", ["--decrypt", "--identity", identity, "--output", path, file]);
   if (error) throw new Error("age was not found in PATH; it is needed to decrypt the backup");
-  if (status !== 0) throw new Error(`cannot decrypt ${file}: ${`${stderr}`.trim()}`);
+  if (status !== 0)
+    throw new Error(
+      `cannot decrypt ${file}: ${`${stderr}`.split("\n")[0]}; expected: an intact backup, and the private key of one of its recipients; nothing was changed`,
+    );
   return path;
+}
+
+function startsWithAgeHeader(file: string): boolean {
+  const header = "age-encryption.org/";
+  const [descriptor, start] = [openSync(file, "r"), Buffer.alloc(header.length)];
+  readSync(descriptor, start);
+  closeSync(descriptor);
+  return `${start}` === header;
 }

@@ -70,7 +70,7 @@ phase_check() {
   begin "validating the backup on $(hostname)"
   unpack
   check_format
-  ca_has_checksum "$ETCD_PKI/ca.crt" "$(about ca)" ||
+  ca_has_checksum "$ETCD_PKI/ca.crt" "$(about ca)" || lost_its_etcd_ca ||
     refuse_other "etcd CA, so it belongs to another cluster; SHA-256 of its CA" "$(about ca)" \
       "$(sha256sum <"$ETCD_PKI/ca.crt" | cut -d' ' -f1)"
   if [ -n "$(pods_data)" ]; then
@@ -85,6 +85,13 @@ phase_check() {
   [ -z "$unknown" ] || fail "the backup's Secrets are encrypted with keys that $(hostname) does not have: $unknown" \
     "all of $(about encryptionKeys)" \
     "choose a newer backup; a key that was removed from security.encryption.keys cannot be recovered"
+}
+
+# Succeeds if the backup is from this cluster, whose etcd got a new CA because the old CA key was lost.
+lost_its_etcd_ca() {
+  local keys=$RESTORE/backup/recovery/keys own=$PKI/ca.crt
+  [ -f "$own" ] || own=$STATE/recovery/keys/ca.crt
+  [ -f "$keys/etcd-key-lost" ] && cmp -s "$keys/ca.crt" "$own"
 }
 
 unpack() {

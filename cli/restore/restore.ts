@@ -3,6 +3,7 @@ import { statSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
 import { dataDeadline } from "../../components/remote/step-kinds";
+import { localBackup } from "../backup/locate";
 import type { Command } from "../command";
 import { failures, ownMembersOf, runOrThrow, say } from "../run-step";
 import { type ClusterChoice, clusterOfStack, clusterOptions } from "../stack";
@@ -12,16 +13,19 @@ import { decryptedPath, upload } from "./archive";
 import { affectedMachines, phase, rollBackMachines, succeed, tryPhase, undo } from "./phases";
 import { reapply } from "./reapply";
 
-const usage = `usage: kubeadm-ha restore FILE [--identity KEY] [--yes] [--stack STACK] [--cluster NAME]
+const usage = `usage: kubeadm-ha restore BACKUP [--identity KEY] [--yes] [--stack STACK] [--cluster NAME]
        kubeadm-ha restore --survivor MACHINE [--stack STACK] [--cluster NAME]
        kubeadm-ha restore --undo [--stack STACK] [--cluster NAME]
 
-Restores every etcd member from the backup FILE. All changes made after the backup are lost. Without --yes, the command
+Restores every etcd member from a backup. All changes made after the backup are lost. Without --yes, the command
 only validates the backup on the machines and changes nothing. The API is unavailable during the restore, but pods keep
 running. To resume an interrupted restore, run the same command again. If the backup has a different version of an
 add-on, or flannel has a different endpoint, the command then applies them again with 'pulumi up'.
 
-  --identity KEY       the file with the age private key that decrypts FILE
+BACKUP is a local file, or the name of a backup on a machine or in cluster.backup.copyTo, or its s3:// or sftp:// URL.
+For the newest backup, pass 'latest'. For the newest in one place, pass a machine's name, 'remote' or a folder's URL.
+
+  --identity KEY       the file with the age private key that decrypts BACKUP
   --yes                perform the restore
   --survivor MACHINE   recover without a backup after most etcd members are permanently lost: restart etcd with only
                        the member on MACHINE; writes that this member had not received are lost
@@ -51,12 +55,12 @@ export const restore: Command = {
     const [file] = positionals;
     const modes = [...positionals, values.survivor, values.undo].filter((each) => each !== undefined);
     if (modes.length !== 1)
-      throw new Error("expected exactly one of: a backup file, --survivor or --undo; see 'kubeadm-ha restore --help'");
+      throw new Error("expected exactly one of: a backup, --survivor or --undo; see 'kubeadm-ha restore --help'");
     const cluster = await clusterOfStack(values);
     const members = ownMembersOf(cluster);
     if (values.survivor !== undefined) return survive(members, values.survivor);
     if (values.undo) return undo(cluster.machines, members);
-    return restoreBackup(cluster.machines, members, decryptedPath(file, values.identity), {
+    return restoreBackup(cluster.machines, members, decryptedPath(await localBackup(file, cluster), values.identity), {
       ...values,
       cluster: cluster.name,
     });

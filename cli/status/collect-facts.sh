@@ -143,6 +143,7 @@ collect_load_balancer() {
 #   swap DEVICE          unless the kubelet is configured to allow swap
 #   operation NAME FIX   for each unfinished operation
 #   backup KEY=VALUE     the result of the last backup
+#   last-success KEY=VALUE   the last backup that succeeded
 #   renewal-error TEXT   if the last certificate renewal failed
 collect_host() {
   local name path paths=(/)
@@ -155,6 +156,7 @@ collect_host() {
   fi
   for name in $(operation_unfinished); do echo "operation $name $(operation_advice "$name")"; done
   [ ! -f "$STATE/last-backup" ] || sed 's/^/backup /' "$STATE/last-backup"
+  [ ! -f "$STATE/last-successful-backup" ] || sed 's/^/last-success /' "$STATE/last-successful-backup"
   [ ! -f "$STATE/renewal-error" ] || sed 's/^/renewal-error /' "$STATE/renewal-error"
 }
 

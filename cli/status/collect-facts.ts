@@ -70,6 +70,7 @@ export function factsOf(text: string): MachineFacts {
     disks: of("disk").map(([path, free]) => ({ path, free: Number(free) * 1024 })),
     swap: of("swap").map(([device]) => device),
     backup: backupOf(of("backup").map((words) => words.join(" "))),
+    lastSuccess: of("last-success").flat(),
     operations: of("operation").map(([name, ...fix]) => ({ name, fix: fix.join(" ") })),
     whole: of("end").length > 0,
   };

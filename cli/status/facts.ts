@@ -110,6 +110,8 @@ export interface MachineFacts {
   swap: string[];
   /** Undefined if no backup has run on the machine. */
   backup?: BackupFacts;
+  /** The KEY=VALUE lines that describe the last successful backup. */
+  lastSuccess?: string[];
   /** The running or unfinished operations, each with the command that resumes it. */
   operations: { name: string; fix: string }[];
   /** Whether collect-facts.sh ran to its end. If not, some facts may be missing. */

@@ -4,6 +4,7 @@ import { type EtcdReport, etcdReport } from "./etcd";
 import { slowMembers } from "./etcd-member";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts } from "./facts";
 import type { Finding, Note } from "./finding";
+import { type RecoveryReport, recoveryReport } from "./recovery";
 import { virtualAddress } from "./virtual-address";
 
 /**
@@ -45,6 +46,8 @@ export interface Report {
   nextCertificate?: { machine?: string; file: string; expires: string; days: number };
   /** The newest etcd backup on any reachable machine. */
   lastBackup?: { machine: string; file: string; saved: string; bytes: number };
+  /** What the user could recover from today. It does not change `state`. */
+  recovery?: RecoveryReport;
   machines: MachineReport[];
 }
 
@@ -93,6 +96,7 @@ export function report(facts: Facts): Report {
     virtualAddress: virtualAddress(facts),
     nextCertificate: nextCertificate(facts),
     lastBackup: lastBackup(facts),
+    recovery: recoveryReport(facts),
     machines: machinesOf(facts),
   };
 }

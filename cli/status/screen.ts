@@ -144,6 +144,7 @@ function summary({
       "last backup",
       backup ? `${age(backup.saved, report.time)} ago on ${backup.machine}, ${mebibytes(backup.bytes)}` : "none",
     ],
+    ["recovery", report.recovery?.summary],
   ];
   return rows.filter((row): row is [string, string] => Boolean(row[1]));
 }

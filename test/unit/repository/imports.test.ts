@@ -20,9 +20,8 @@ function reachable(file: string, found = new Set<string>()): Set<string> {
   return found;
 }
 
-const subjects = "addons backup control-plane etcd host load-balancer membership network pki rollout workers".split(
-  " ",
-);
+const subjects =
+  "addons backup control-plane etcd host load-balancer membership network pki recovery rollout workers".split(" ");
 
 /**
  * The layers of the source folders, lowest first. A folder may import from lower layers, but not from its own layer.

@@ -190,7 +190,7 @@ test("reports all problems that prevent adoption, and names the affected machine
     master-1: the node name in the kubelet's certificate is other; expected: master-1
     master-1: containerd is not listening on /run/containerd/containerd.sock; no other runtime or socket is supported
     master-1: the API server listens on port 443; expected: 6443
-    master-1: the API server uses the encryption configuration /etc/enc.yaml, whose keys cannot be imported; expected: no encryption at rest during adoption
+    master-1: the encryption configuration /etc/enc.yaml cannot be read; expected: a file in a hostPath volume of the API server
     master-1: missing from /etc/kubernetes/pki: ca.key; nodes that join later need the keys of all CAs
     master-1: the node runs no etcd member, and the cluster has no external etcd
     master-2: Permission denied (publickey).

@@ -1,0 +1,84 @@
+// Adopts a cluster that was created with kubeadm. The user's own ssh connects to its machines.
+import { writeFileSync } from "node:fs";
+import type { Connected } from "../init/connect";
+import { printNextSteps, saveStack, sshKeysOf } from "../init/new-stack";
+import { proxyConfig } from "../init/settings";
+import { renderEncryption } from "../recovery/encryption";
+import { failures, runStep, say } from "../run-step";
+import type { OwnLogin } from "../ssh";
+import { exists, newStackPath } from "../stack-config";
+import { clusterFacts, collectFacts, inspectNode, type NodeFacts } from "./facts";
+import { type InspectedMachine, type Machine, machinesOf, problemsOf } from "./machines";
+import { type StackFile, stackFile } from "./stack-file";
+
+/** `connect` finds the SSH key for a new stack. Returns the exit status. */
+export async function adoptHandMade(
+  stack: string,
+  login: OwnLogin,
+  connect: () => Promise<Connected<unknown>>,
+): Promise<number> {
+  const first = await collectFacts(login, "cluster");
+  const cluster = clusterFacts(first.stdout);
+  if (cluster === undefined)
+    throw new Error(
+      `cannot read the cluster from ${login.host}: ${first.stderr || "it is not a control-plane node"}; expected: a ` +
+        "control-plane node with a working API, and SSH access as root or with sudo",
+    );
+  const machines = machinesOf(cluster);
+  const inspected: InspectedMachine = Object.fromEntries(
+    await Promise.all(
+      machines.map(async ({ name, address }) => [name, await inspectNode({ ...login, host: address })]),
+    ),
+  );
+  const problems = problemsOf(cluster, machines, inspected);
+  if (problems.length > 0) return refuse(problems);
+  const ssh = { user: login.user, port: login.port };
+  const written = stackFile(stack, cluster, machines, inspected as Record<string, NodeFacts>, ssh);
+  if (written.problems.length > 0)
+    return refuse(written.problems, "These keys stand for settings of the running cluster. Change them there first.\n");
+  const { config, warnings } = written;
+  // Scripts for earlier releases create the stack themselves, so do that only where those releases failed.
+  const connected = exists("stacks") && config.importedKeys === undefined ? undefined : await connect();
+  const errors = await mark(machines, login, written);
+  if (errors.length > 0) {
+    say(`some machines could not be adopted; fix the errors and run the command again:\n- ${errors.join("\n- ")}`);
+    return 1;
+  }
+  for (const warning of warnings) say(`warning: ${warning}`);
+  if (connected) {
+    config.machines = { ...config.machines, ssh: { ...ssh, proxy: proxyConfig(connected.proxy) } };
+    await saveStack({ name: stack, config, warnings, sshKeys: sshKeysOf(connected) });
+    printNextSteps("Review the stack configuration", ["pulumi up"]);
+    return 0;
+  }
+  const file = newStackPath(stack);
+  writeFileSync(file, written.text, { flag: "wx" });
+  printNextSteps(`Wrote ${file} with the ${machines.length} machines of the cluster. Review it`, [
+    `pulumi stack init ${stack}`,
+    `pulumi config set --secret sshPrivateKey <${login.identity ?? "~/.ssh/id_ed25519"}`,
+    "pulumi up",
+  ]);
+  return 0;
+}
+
+function refuse(problems: string[], advice = ""): number {
+  process.stderr.write(`the cluster cannot be adopted; nothing was written:\n- ${problems.join("\n- ")}\n${advice}`);
+  return 1;
+}
+
+/** Marks all machines as adopted. Returns the error messages of the machines that failed. */
+async function mark(machines: Machine[], login: OwnLogin, { encryption }: StackFile): Promise<string[]> {
+  const listed = machines.map(({ name, address, controlPlane }) => ({
+    name,
+    ssh: { ...login, host: address },
+    controlPlane,
+  }));
+  const errors = [true, false].map(async (role) => {
+    const some = listed.filter(({ controlPlane }) => controlPlane === role);
+    const args = [role ? "control-plane" : "worker"];
+    const input = (): Record<string, string> =>
+      role && encryption ? { "encryption.yaml": renderEncryption(encryption) } : {};
+    return failures(some, await runStep(some, { kind: "adopt", args, input, deadline: 120 }));
+  });
+  return (await Promise.all(errors)).flat();
+}

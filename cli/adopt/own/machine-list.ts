@@ -1,0 +1,112 @@
+// Lists the machines of a cluster that kubeadm-ha created, from the copy of its settings and from its API.
+import { hostOf } from "../../../components/kubeadm/cluster-configuration";
+import { poolLabel } from "../../../components/kubeadm/worker-configuration";
+import type { SavedSettings } from "../../../components/recovery/format";
+import type { Role } from "../../../components/remote/inventory";
+import { withoutEmpty } from "../compare";
+import type { ClusterFacts, Json } from "../facts";
+import { machinesOf } from "../machines";
+
+export interface Listed {
+  role: Role;
+  /** The machine in a stack configuration. Unless it comes from the copy, it has no host key, and may have no name. */
+  entry: Json;
+  /** A worker's pool, without its machines. */
+  pool?: Json;
+}
+
+export const clusterAddress = ({ entry }: Listed): string => entry.privateAddress ?? entry.address;
+
+/**
+ * The copy describes the last complete update. If a later update failed, the cluster has different machines, and a
+ * stack without them would remove them.
+ */
+export function listMachines(copy?: SavedSettings, cluster?: ClusterFacts): Listed[] {
+  const { controlPlanes = [], loadBalancers = [], etcd = [], workerPools = [] } = copy?.config.machines ?? {};
+  const withRole = (role: Role, list: Json[], pool?: Json): Listed[] => list.map((entry) => ({ role, entry, pool }));
+  const nodes: Listed[] = [
+    ...withRole("control-plane", controlPlanes),
+    ...workerPools.flatMap(({ machines, ...pool }: Json) => withRole("worker", machines, pool)),
+  ];
+  const members = withRole("etcd", etcd);
+  const balancers = withRole("load-balancer", loadBalancers);
+  if (cluster === undefined) return [...nodes, ...members, ...balancers];
+
+  const allowed = linesOf(cluster.documents?.allowlist, " ");
+  const kept = nodes.filter(
+    (each) => allowed.get(each.entry.name)?.includes(clusterAddress(each)) ?? allowed.size === 0,
+  );
+  const added = nodesOf(cluster).filter(({ entry }) => !kept.some((each) => each.entry.name === entry.name));
+  const urls: string[] = copy?.config.cluster.etcdEndpoints
+    ? []
+    : (cluster.configuration.etcd?.external?.endpoints ?? []);
+  const running = urls
+    .map((url) => hostOf(url.replace("https://", "")))
+    .map(
+      (address): Listed =>
+        members.find((each) => clusterAddress(each) === address) ?? { role: "etcd", entry: { address } },
+    );
+  return [...kept, ...added, ...running, ...balancers];
+}
+
+/** Parses a ConfigMap that has one line for each node. */
+function linesOf(configMap: Json, separator: string): Map<string, string[]> {
+  const lines: string[] = configMap?.data?.nodes?.match(/.+/g) ?? [];
+  return new Map(lines.map((line) => line.split(separator)).map(([name, ...values]) => [name, values]));
+}
+
+/** Workers that joined by token are not on the allowlist, and stay unmanaged. */
+function nodesOf(cluster: ClusterFacts): Listed[] {
+  const allowed = linesOf(cluster.documents?.allowlist, " ");
+  const managed = linesOf(cluster.documents?.["managed-labels"], "|");
+  const objects = new Map(cluster.nodes.map((node) => [node.metadata.name, node]));
+  return machinesOf(cluster).flatMap(({ name, address: internal, secondAddress, controlPlane }): Listed[] => {
+    const names = allowed.get(name);
+    if (names === undefined) return [];
+    const { metadata, spec } = objects.get(name);
+    const [taints = [], keys = []] = (managed.get(name) ?? []).map((list) => list.split(",").filter(Boolean));
+    const all = Object.fromEntries(Object.entries(metadata.labels).filter(([key]) => keys.includes(key)));
+    const {
+      [poolLabel]: _,
+      "topology.kubernetes.io/zone": zone,
+      "topology.kubernetes.io/region": region,
+      ...labels
+    } = all;
+    // A kubelet may not set these labels, so they came from the pool.
+    const ofPool = ([key]: [string, unknown]): boolean => !controlPlane && /(kubernetes|k8s)\.io\//.test(key);
+    const entry = withoutEmpty({
+      ...{
+        name,
+        address: names[0],
+        privateAddress: names.slice(1).includes(internal) ? internal : undefined,
+        secondAddress,
+      },
+      ...{ zone, region, providerId: spec.providerID },
+      labels: Object.fromEntries(Object.entries(labels).filter((label) => !ofPool(label))),
+      dnsNames: names.flatMap((each) => /^DNS:(.*)/.exec(each)?.[1] ?? []),
+    });
+    if (controlPlane) return [{ role: "control-plane", entry }];
+    const pool = withoutEmpty({
+      name: metadata.labels[poolLabel] ?? "general",
+      labels: Object.fromEntries(Object.entries(labels).filter(ofPool)),
+      taints: taints
+        .map((taint) => taint.split(/[=:]/))
+        .map(([key, value, effect]) => ({ key, value: value || undefined, effect })),
+    });
+    return [{ role: "worker", entry, pool }];
+  });
+}
+
+/** Returns the machine lists of a stack configuration. */
+export function machineLists(machines: Listed[]): Json {
+  const entries = (role: Role, pool?: string): Json[] =>
+    machines.filter((each) => each.role === role && each.pool?.name === pool).map(({ entry }) => entry);
+  const pools = new Map<string, Json>();
+  for (const { pool } of machines) if (pool && !pools.has(pool.name)) pools.set(pool.name, pool);
+  return withoutEmpty({
+    controlPlanes: entries("control-plane"),
+    loadBalancers: entries("load-balancer"),
+    etcd: entries("etcd"),
+    workerPools: [...pools.values()].map((pool) => ({ ...pool, machines: entries("worker", pool.name) })),
+  });
+}

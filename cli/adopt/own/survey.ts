@@ -1,0 +1,152 @@
+// Finds and reads all machines of a cluster that kubeadm-ha created, starting at one control-plane node.
+import { hostKeyProblems, loginFieldProblems } from "../../../components/machines/checks";
+import type { SavedSettings } from "../../../components/recovery/format";
+import type { SshRoute } from "../../../components/remote/ssh-files";
+import { isHost } from "../../../components/util/addresses";
+import { sshPort } from "../../../components/util/ports";
+import { visible } from "../../../components/util/problems";
+import { factLines, standalone } from "../../facts";
+import type { LoginFlags } from "../../init/connect";
+import { knownHostsFiles, knownKeys, loginError, refuseMachines, trustedRoutes } from "../../init/host-keys";
+import { unless } from "../../init/settings";
+import { parseSettings, type Texts } from "../../recovery/archive";
+import { isSameCertificate } from "../../recovery/keys";
+import { onMachine, withEach } from "../../ssh";
+import { isKeyError } from "../../ssh-errors";
+import { type ClusterFacts, clusterFacts, collectFacts, type NodeFacts } from "../facts";
+import { type Listed, listMachines } from "./machine-list";
+
+/** A machine that the user has named. */
+export interface Contact {
+  ssh: SshRoute;
+  facts: NodeFacts;
+}
+
+export interface Surveyed extends Listed {
+  ssh: SshRoute;
+  /** The output of collect-files.sh. Empty if the machine is absent. */
+  files: Texts;
+  /** The reason why the machine cannot be taken over now. */
+  absent?: string;
+}
+
+export interface Survey {
+  machines: Surveyed[];
+  /** The files of the node that the user has named. */
+  files: Texts;
+  /** The newest copy of the settings. */
+  copy?: SavedSettings;
+  /** Undefined if the API does not respond. */
+  cluster?: ClusterFacts;
+}
+
+const copyFile = "recovery/settings/settings.json";
+
+export function newestFirst(all: Texts[]): Texts[] {
+  const timeOf = (files: Texts): number => Number(files["recovery/settings/time"] ?? 0);
+  return [...all].sort((a, b) => timeOf(b) - timeOf(a));
+}
+
+/** `contacts` has a control-plane node, followed by the machines of --load-balancers. */
+export async function survey(contacts: Contact[], flags: LoginFlags): Promise<Survey> {
+  const [{ ssh }] = contacts;
+  const [{ files, absent }, answer] = await Promise.all([readFiles(ssh), collectFacts(ssh, "cluster")]);
+  if (absent !== undefined) throw new Error(absent);
+  if (files["pki/apiserver.crt"] === undefined)
+    throw new Error(`${ssh.login.host} is a worker; expected: the address of a control-plane node`);
+  const cluster = clusterFacts(answer.stdout);
+  const from = async (text?: string): Promise<Survey> => {
+    const copy = text === undefined ? undefined : parseSettings(text, `/var/lib/kubeadm-ha/${copyFile}`);
+    if (copy === undefined && cluster === undefined)
+      throw new Error(
+        `${ssh.login.host} has no copy of the settings, and the API does not respond there: ${answer.stderr}`,
+      );
+    // Only this certificate mode allows an etcd that the user manages, to which there may be no SSH access.
+    const mayBeForeign = copy === undefined && files["pki/ca.key"] === undefined;
+    const isKnown = ({ entry }: Listed): boolean =>
+      flags["accept-new-host-keys"] ||
+      knownKeys({ ...ssh.login, host: entry.address }, knownHostsFiles(flags)).keys.length > 0;
+    const withEtcdIf = <Each extends Listed>(all: Each[], test: (each: Each) => boolean): Each[] =>
+      !mayBeForeign || all.some((each) => each.role === "etcd" && test(each))
+        ? all
+        : all.filter(({ role }) => role !== "etcd");
+    const routed = await withRoutes(withEtcdIf(listMachines(copy, cluster), isKnown), contacts, flags);
+    const all = await withEach(routed, (machine) => readMachine(machine, files));
+    const machines = withEtcdIf(all, (each) => each.absent === undefined);
+    refuseMachines(machines.flatMap(({ absent = "" }) => (isKeyError(absent) ? [absent] : [])));
+    return { machines, files, copy, cluster };
+  };
+  const first = await from(files[copyFile]);
+  const [newest] = newestFirst([files, ...first.machines.map((machine) => machine.files)]);
+  return newest[copyFile] === files[copyFile] ? first : from(newest[copyFile]);
+}
+
+/** A host key from the copy is trusted, because the copy was read over a verified connection. */
+async function withRoutes(
+  found: Listed[],
+  [first, ...balancers]: Contact[],
+  flags: LoginFlags,
+): Promise<(Listed & { ssh: SshRoute })[]> {
+  const { login, proxy } = first.ssh;
+  const listed: Listed[] = [
+    ...found.filter(({ role }) => role !== "load-balancer" || balancers.length === 0),
+    ...balancers.map(
+      ({
+        ssh: {
+          login: { host, user, port, hostKey },
+        },
+      }): Listed => ({ role: "load-balancer", entry: { address: host, user, port, hostKey } }),
+    ),
+  ];
+  // The user's login replaces the recorded one, whose account may be lost with the state.
+  const { user: former = "root" } = found.find(({ entry }) => entry.name === first.facts.node)?.entry ?? {};
+  const logins = listed.map(({ entry: { address: host, hostKey, user = "root", port = sshPort } }) => {
+    const own = hostKey === undefined ? {} : { port, user: user === former ? login.user : user };
+    // These values become lines of an ssh_config.
+    if (!isHost(host) || [...loginFieldProblems(own, ""), ...(hostKey ? hostKeyProblems("", hostKey) : [])].length > 0)
+      throw new Error(
+        `the cluster lists an invalid SSH login for "${visible(`${host}`)}"; try a different control-plane node`,
+      );
+    return { ...login, ...own, host, hostKey };
+  });
+  const unknown = logins.filter(({ hostKey }) => hostKey === undefined);
+  for (const [i, route] of (await trustedRoutes(unknown, flags, proxy)).entries())
+    unknown[i].hostKey = route.login.hostKey;
+  return listed.map((machine, i) => {
+    const { user, port, hostKey } = logins[i];
+    const entry = {
+      ...machine.entry,
+      user: unless(user, login.user),
+      port: unless(port, sshPort),
+      hostKey: hostKey.trim(),
+    };
+    return { ...machine, entry, ssh: { login: logins[i], proxy } };
+  });
+}
+
+async function readMachine(machine: Listed & { ssh: SshRoute }, own: Texts): Promise<Surveyed> {
+  const { role, entry, ssh } = machine;
+  const { files, absent } = await readFiles(ssh);
+  const has = (marker: string, ca: string): boolean => marker in files && isSameCertificate(files[ca], own[ca]);
+  const belongs = {
+    "control-plane": has("member", "pki/ca.crt"),
+    worker: has("member", "pki/ca.crt"),
+    etcd: has("etcd", "pki/etcd/ca.crt"),
+    "load-balancer": "load-balancer" in files,
+  }[role];
+  const name =
+    entry.name ?? /--name=(\S+)/.exec(files["etcd.service"] ?? "")?.[1] ?? files["load-balancer"]?.split("\n")[0];
+  const named = { ...machine, entry: { name, ...entry } };
+  return belongs
+    ? { ...named, files }
+    : { ...named, files: {}, absent: absent ?? "the machine is not part of this cluster" };
+}
+
+async function readFiles(ssh: SshRoute): Promise<Pick<Surveyed, "files" | "absent">> {
+  const { stdout, stderr } = await onMachine(ssh, { text: standalone("cli/adopt/own/collect-files.sh"), limit: 120 });
+  const lines = factLines(stdout);
+  if (lines("end").length === 0) return { files: {}, absent: loginError(ssh, stderr) };
+  return {
+    files: Object.fromEntries(lines("file").map(([name, data = ""]) => [name, `${Buffer.from(data, "base64")}`])),
+  };
+}

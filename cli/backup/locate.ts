@@ -1,0 +1,90 @@
+// Finds and downloads the backup that a command-line argument names.
+import { chmodSync, existsSync, readdirSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import type { ListedCluster } from "../../components/remote/inventory";
+import { ownMembersOf, say } from "../run-step";
+import { onMachine, privateDirectory } from "../ssh";
+import { withProgress } from "../tool";
+import { machineBackups } from "./on-machines";
+import { destinationAt, remoteBackups } from "./remote";
+import { newestFirst, type StoredBackup, timeOf } from "./stored";
+
+export const isUrl = (text: string): boolean => /^(s3|sftp):\/\//.test(text);
+
+/** Lists the backups at a URL, or at a place of the cluster: `remote`, or the name of a machine. */
+export async function backupsAt(place: string, cluster?: ListedCluster): Promise<StoredBackup[]> {
+  if (isUrl(place)) return remoteBackups(destinationAt(place));
+  if (cluster === undefined) throw new Error(`${place} does not exist; expected: a file, or an s3:// or sftp:// URL`);
+  const members = ownMembersOf(cluster);
+  const named = members.filter(({ name }) => name === place);
+  if (named.length > 0) return machineBackups(named);
+  if (place !== "remote")
+    throw new Error(
+      `${place} does not exist; expected: a file, a URL, a backup's name, latest, remote, or one of ${members.map(({ name }) => name).join(", ")}`,
+    );
+  const { copyTo } = cluster;
+  if (copyTo === undefined)
+    throw new Error(
+      "the stack's state has no remote destination; pass its URL, or set cluster.backup.copyTo and run 'pulumi up'",
+    );
+  return isUrl(copyTo.url) || existsSync(copyTo.url) ? remoteBackups(copyTo) : machineBackups(members, "MOUNT");
+}
+
+export async function findBackup(wanted: string, cluster?: ListedCluster): Promise<StoredBackup> {
+  const name = basename(wanted);
+  const isName = timeOf(name) !== undefined;
+  let all: StoredBackup[];
+  if (cluster && (wanted === "latest" || (isName && wanted === name))) {
+    all = await machineBackups(ownMembersOf(cluster));
+    if (cluster.copyTo && !all.some((each) => each.name === name)) {
+      const copies = await backupsAt("remote", cluster).catch(({ message }) => {
+        throw new Error(`${message}\nto use a backup on a machine instead, pass its name or the machine's name`);
+      });
+      all = newestFirst([...all, ...copies]);
+    }
+  } else all = await backupsAt(isName && isUrl(wanted) ? dirname(wanted) : wanted, cluster);
+  const found = isName ? all.find((each) => each.name === name) : all[0];
+  if (found === undefined) throw new Error(`found no backup for "${wanted}"; see 'kubeadm-ha backup --list'`);
+  if (cluster && !isName) refuseAmbiguous(all, await creationTime(cluster));
+  return found;
+}
+
+/** A cluster that was created for a recovery takes backups too, so the newest backup may be that of an empty cluster. */
+export function refuseAmbiguous([newest, ...others]: StoredBackup[], created: string): void {
+  const isEarlier = ({ name }: StoredBackup): boolean => `${timeOf(name)}` < created;
+  const earlier = others.find(isEarlier);
+  if (earlier !== undefined && !isEarlier(newest))
+    throw new Error(
+      `the cluster was created at ${created}, and there are backups from before and after that; ` +
+        `pass ${earlier.name} for the previous cluster, or ${newest.name} for the current one`,
+    );
+}
+
+/** Empty if the API does not respond. */
+async function creationTime({ machines }: ListedCluster): Promise<string> {
+  const [{ ssh }] = machines.filter(({ role }) => role === "control-plane");
+  const query = "get namespace kube-system -o 'jsonpath={.metadata.creationTimestamp}'";
+  const text = `kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=5s ${query}\n`;
+  return /^[\dT:-]+Z$/.exec((await onMachine(ssh, { text, limit: 10 })).stdout)?.[0] ?? "";
+}
+
+/** Downloads a backup into an empty, private directory, and returns the file's path. */
+export async function download(backup: StoredBackup, directory: string = privateDirectory()): Promise<string> {
+  const path = join(directory, backup.name);
+  const mib = (bytes = 0): number => Math.floor(bytes / 2 ** 20);
+  say(`downloading ${backup.name} from ${backup.place}`);
+  await withProgress(backup.download(path), () => {
+    // rclone may write to a temporary name.
+    const [file = backup.name] = readdirSync(directory);
+    say(
+      `downloaded ${mib(statSync(join(directory, file), { throwIfNoEntry: false })?.size)} of ${mib(backup.bytes)} MiB`,
+    );
+  });
+  chmodSync(path, 0o600);
+  return path;
+}
+
+/** Returns the path of a local file with the backup. A download is deleted on exit. */
+export async function localBackup(wanted: string, cluster?: ListedCluster): Promise<string> {
+  return existsSync(wanted) ? wanted : download(await findBackup(wanted, cluster));
+}

@@ -30,17 +30,27 @@ const editedFlags = [
   "--oidc-client-id=k8s",
   "--service-node-port-range=20000-22767",
 ];
-const manualEdits = `
+const manualEdits = (more: string) => `
   sed 's|^    - kube-apiserver$|&${editedFlags.map((flag) => `\\n    - ${flag}`).join("")}|; s/cpu: 250m/cpu: 200m/' ${manifest} >/tmp/edited
-  mv /tmp/edited ${manifest}
+  ${more}
+mv /tmp/edited ${manifest}
   echo 'resolvConf: /etc/../etc/resolv.conf' >>/var/lib/kubelet/config.yaml`;
+const encrypted = `
+mkdir /etc/kubernetes/enc
+cat >/etc/kubernetes/enc/keys.yaml <<END
+{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [
+  {aescbc: {keys: [{name: Key_1, secret: ${btoa("sixteen byte key")}}]}}, {identity: {}}]}]}
+END
+sed -e 's|^    - kube-apiserver$|&\\n    - --encryption-provider-config=/enc/keys.yaml|' \\
+  -e 's|^    volumeMounts:$|&\\n    - {name: enc, mountPath: /enc}|' \\
+  -e 's|^  volumes:$|&\\n  - {name: enc, hostPath: {path: /etc/kubernetes/enc, type: Directory}}|' -i /tmp/edited`;
 const runsEdited = `grep -q oidc /proc/$(pidof kube-apiserver)/cmdline
   curl -fsk https://127.0.0.1:6443/readyz
   curl -fsk https://127.0.0.1:10257/healthz
   curl -fsk https://127.0.0.1:10259/readyz`;
 
 describe.each([
-  ["stacked etcd", "adopt"],
+  ["stacked etcd and encrypted Secrets", "adopt"],
   ["external etcd", "adopt-etcd"],
 ])("a manually created cluster with %s", (_, name) => {
   const lab = new Lab(name);
@@ -51,9 +61,10 @@ describe.each([
 
   beforeAll(async () => {
     await byHand.make({ externalEtcd });
-    await Promise.all(lab.controlPlanes.map((node) => lab.on(node, manualEdits)));
+    await Promise.all(lab.controlPlanes.map((node) => lab.on(node, manualEdits(externalEtcd ? "" : encrypted))));
     for (const node of lab.controlPlanes) await poll("the edited API server", 120, () => lab.on(node, runsEdited));
     await poll("the echo servers", 120, () => deployEcho(lab));
+    await lab.kubectl(["create", "secret", "generic", "early", "--from-literal=word=first"]);
   });
   afterAll(() => byHand.end());
 
@@ -97,7 +108,7 @@ describe.each([
       ) as unknown as typeof keys;
       expect(cluster).toMatchObject({ kubernetesVersion: kubernetes, controlPlaneEndpoint: endpoint });
       expect(cluster.etcdEndpoints ?? []).toHaveLength(externalEtcd ? 3 : 0);
-      lab.config = { ...keys, machines, cluster };
+      lab.config = { ...keys, machines, cluster, ...(!externalEtcd && { importedKeys: await byHand.importedKeys() }) };
       lab.configure({ cluster: { protect: false } });
       const printed = await lab.up();
       expect(printed).toMatch(
@@ -136,6 +147,8 @@ describe.each([
     lab.configure({ machines: { controlPlanes: [machine, ...others] } });
     await lab.up();
     await hasVoters(lab, lab.members);
+    const read = `kubectl --kubeconfig /etc/kubernetes/admin.conf -s https://${machine.address}:6443 get secret early -o yaml`;
+    expect(await lab.on("cp-1", read)).toContain(btoa("first"));
     expect((await readyNodes(lab)).sort()).toEqual(lab.controlPlanes);
     await lab.up("--expect-no-changes");
     await belongings.areThere(lab);

@@ -104,9 +104,12 @@ describe("backup and restore", () => {
   });
 
   test("a failed copy to S3 is reported; later backups are copied, and old backups are deleted", async () => {
+    const succeeded = () => lab.on("cp-1", "grep ^kubeadm_ha_backup_last /var/lib/kubeadm-ha/metrics/*backup.prom");
+    const before = await succeeded();
     await s3.stop();
     const failed = await command("backup");
     expect(failed.status).toBe(1);
+    expect(await succeeded()).toBe(before);
     expect(failed.output).toMatch(/cp-1: the backup exists only on cp-1\b.* copy to copy:backups\S* failed/);
     expect(await condition("cp-1")).toMatchObject({ status: "True", reason: "Failed" });
     expect(await reported("cp-1")).toMatch(/\nerror=the backup exists only on cp-1/);

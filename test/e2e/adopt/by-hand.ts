@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { parseAllDocuments } from "yaml";
@@ -45,15 +45,9 @@ export class MadeByHand {
     const etcdctl = `cp /opt/kubeadm-ha/bundles/${basename(bundle.path)}/bin/etcdctl /usr/local/bin/`;
     await Promise.all(lab.controlPlanes.map((name) => lab.on(name, etcdctl)));
     lab.trust(await lab.on("cp-1", "cat /etc/kubernetes/admin.conf"));
-    // A wrapper around ssh supplies the known hosts, so the test does not touch ~/.ssh.
+
     const known = [...controlPlanes, ...loadBalancers].map(({ address, hostKey }) => `${address} ${hostKey}\n`);
     writeFileSync(join(files, "known_hosts"), known.join(""));
-    mkdirSync(join(files, "bin"));
-    writeFileSync(
-      join(files, "bin/ssh"),
-      `#!/bin/sh\nexec /usr/bin/ssh -F none -o UserKnownHostsFile=${files}/known_hosts "$@"\n`,
-    );
-    chmodSync(join(files, "bin/ssh"), 0o755);
   }
 
   /** The load balancer's address. */
@@ -64,11 +58,22 @@ export class MadeByHand {
   /** Runs `kubeadm-ha adopt` against the control-plane node at `host`. */
   adopt(host: string): Promise<Ended> {
     const words = ["adopt", "--stack", this.lab.stack, "--identity", join(this.files, "client"), host];
+    words.push("--known-hosts", join(this.files, "known_hosts"));
     return run(["node", "dist/cli/main.js", ...words], {
       cwd: root,
-      env: { ...this.env, PATH: `${join(this.files, "bin")}:${this.env.PATH}` },
+      env: this.ownBackend,
       deadline: 200,
     });
+  }
+
+  /** The lab's backend already has this stack, which `adopt` creates if it imports keys. */
+  private get ownBackend(): NodeJS.ProcessEnv {
+    return { ...this.env, PULUMI_BACKEND_URL: `file://${this.files}` };
+  }
+
+  async importedKeys(): Promise<Any> {
+    const get = ["pulumi", "config", "get", "importedKeys", "--stack", this.lab.stack];
+    return JSON.parse(await output(get, { cwd: root, env: this.ownBackend }));
   }
 
   async end(): Promise<void> {

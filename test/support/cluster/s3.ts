@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { backupPolicy } from "../../../components/machines/aws/policies";
 import { root } from "../place";
-import { output, Running } from "../process";
+import { output, poll, Running } from "../process";
 
 /** S3-compatible storage on this machine: the Versity S3 Gateway over a directory, with one bucket. */
 export class S3 {
@@ -16,14 +17,39 @@ export class S3 {
   constructor(readonly port: number) {}
 
   /** Starts the server on all interfaces. */
-  async start(): Promise<void> {
+  async start(...flags: string[]): Promise<void> {
     this.program ||= (await output([join(root, "test/support/cluster/versitygw.sh")], { deadline: 600 })).trim();
     mkdirSync(join(this.directory, this.bucket), { recursive: true });
     const login = { ROOT_ACCESS_KEY: this.accessKeyId, ROOT_SECRET_KEY: this.secretAccessKey };
-    this.server = new Running([this.program, "--port", `:${this.port}`, "posix", this.directory], {
+    this.server = new Running([this.program, "--port", `:${this.port}`, ...flags, "posix", this.directory], {
       deadline: 7200,
       env: { ...process.env, ...login },
     });
+  }
+
+  /** Starts the server with a private CA, and returns a `copyTo` whose credentials can only upload. */
+  async startPrivate(address: string) {
+    const files = mkdtempSync(join(tmpdir(), "s3-settings-"));
+    const [certificate, key] = [join(files, "ca.crt"), join(files, "key")];
+    const request = `req -x509 -newkey rsa:2048 -nodes -days 1 -subj /CN=s3 -addext subjectAltName=IP:${address}`;
+    await output(["openssl", ...request.split(" "), "-out", certificate, "-keyout", key]);
+    const user = { access: "uploader", secret: "Only-Uploads-Allowed", role: "user" };
+    writeFileSync(join(files, "users.json"), JSON.stringify({ accessAccounts: { uploader: user } }));
+    await this.start("--cert", certificate, "--key", key, "--iam-dir", files);
+    const endpoint = `https://${address}:${this.port}`;
+    const { Statement } = JSON.parse(backupPolicy(this.bucket, true));
+    const policy = JSON.stringify({ Statement: [{ ...Statement[0], Principal: user.access }] });
+    const curl = ["curl", "-sS", "--fail-with-body", "--cacert", certificate, "--aws-sigv4", "aws:amz:us-east-1:s3"];
+    const put = [
+      "-XPUT",
+      "-Hx-amz-content-sha256: UNSIGNED-PAYLOAD",
+      "-d",
+      policy,
+      `${endpoint}/${this.bucket}?policy=`,
+    ];
+    await poll("the S3 server", 20, () => output([...curl, `-u${this.accessKeyId}:${this.secretAccessKey}`, ...put]));
+    const caCertificate = readFileSync(certificate, "utf8");
+    return { endpoint, caCertificate, accessKeyId: user.access, secretAccessKey: user.secret, writeOnly: true };
   }
 
   /** Stops the server and keeps the stored objects. */

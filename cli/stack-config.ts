@@ -42,7 +42,9 @@ export function renderStackConfig(
   warnings: string[] = [],
 ): string {
   const entries = Object.entries(config).map(([key, value]) => [`kubeadm-ha:${key}`, value]);
-  const document = new Document({ config: Object.fromEntries(entries) }, { aliasDuplicateObjects: false });
+  // Pulumi reads an unquoted date, such as the name of a key, as a YAML 1.1 timestamp.
+  const options = { aliasDuplicateObjects: false, compat: "yaml-1.1" };
+  const document = new Document({ config: Object.fromEntries(entries) }, options);
   document.commentBefore = ` yaml-language-server: $schema=${schema}
  ${comment} Some settings are immutable; see docs/concepts.md for the list.`;
   const review = warnings.map((warning) => `# Review: ${visible(warning)}\n`).join("");

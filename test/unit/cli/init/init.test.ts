@@ -8,7 +8,7 @@ import { settingsOf } from "../../../../cli/init/flags";
 import { knownKeys, loginError } from "../../../../cli/init/host-keys";
 import { chooseConfig } from "../../../../cli/init/settings";
 import { identityCandidate } from "../../../../cli/init/ssh-keys";
-import { newStackPath } from "../../../../cli/stack-config";
+import { newStackPath, renderStackConfig } from "../../../../cli/stack-config";
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { problems } from "../../../support/problems";
 import { newSshKey } from "../../../support/ssh-key";
@@ -168,4 +168,8 @@ describe("the chosen configuration", () => {
     const { cluster } = chosen((i) => (i === 2 ? { kernel: "5.4.0-1", hasContainerd: true } : {}));
     expect([cluster.kubeProxy, cluster.install]).toEqual([{ mode: "iptables" }, { mode: "packages" }]);
   });
+});
+
+test("a stack file quotes a string that Pulumi would read as a date", () => {
+  expect(renderStackConfig({ machines: {}, cluster: { keys: ["2026-12-01"] } }, "")).toContain('- "2026-12-01"');
 });

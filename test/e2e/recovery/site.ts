@@ -75,6 +75,8 @@ export class Site {
     lab.configure({ machines: { controlPlanes: [] } });
     lab.controlPlanes.length = 0;
     this.provide = await provideMachines(lab, names);
+    // The engine removes the bridge with the last machine. Requests to the S3 server would then leave this computer.
+    await this.provide({ name: "bystander", address: `${this.network}99` });
     for (const folder of [".ssh", "bin"]) mkdirSync(join(home, folder));
     symlinkSync(join(root, "dist/cli/main.js"), join(home, "bin/kubeadm-ha"));
     writeFileSync(join(home, ".ssh/id_ed25519"), `${lab.config.sshPrivateKey}`, { mode: 0o600 });

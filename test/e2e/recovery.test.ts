@@ -49,6 +49,16 @@ test("the copy of the settings has no secret", async () => {
   for (const secret of ["PRIVATE KEY", "hunter22", site.copyTo.secretAccessKey]) expect(copy).not.toContain(secret);
 });
 
+test("the archive of another cluster is refused before a takeover", async () => {
+  const empty = site.project();
+  await empty.run(`cd; mkdir -p other/pki; echo format=1 >other/about; cp s3.crt other/pki/ca.crt
+    tar -C other -cz . | age -r "$(age-keygen -y backup.key)" >other.age`);
+  const [adopt] = site.commands("From running nodes", "--backup ~/other.age --backup-key ~/backup.key");
+  await empty.fails(adopt, "belongs to another cluster");
+  expect(readdirSync(empty.folder)).toEqual([]);
+  await lab.on("cp-1", "test ! -e /var/lib/kubeadm-ha/takeovers");
+});
+
 test("three commands take over the cluster after its project and state are deleted", async () => {
   for (const folder of [project.folder, project.backend]) rmSync(folder, { recursive: true });
   const taken = await site.takeOver();

@@ -38,8 +38,11 @@ mv /tmp/edited ${manifest}
 const encrypted = `
 mkdir /etc/kubernetes/enc
 cat >/etc/kubernetes/enc/keys.yaml <<END
-{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [
-  {aescbc: {keys: [{name: Key_1, secret: ${btoa("sixteen byte key")}}]}}, {identity: {}}]}]}
+apiVersion: apiserver.config.k8s.io/v1
+kind: EncryptionConfiguration
+resources:
+- resources: [secrets]
+  providers: [{aescbc: {keys: [{name: Key_1, secret: ${btoa("sixteen byte key")}}]}}, {identity: {}}]
 END
 sed -e 's|^    - kube-apiserver$|&\\n    - --encryption-provider-config=/enc/keys.yaml|' \\
   -e 's|^    volumeMounts:$|&\\n    - {name: enc, mountPath: /enc}|' \\

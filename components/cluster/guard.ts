@@ -15,7 +15,7 @@ import {
 } from "../membership/change-guards";
 import { type Members, membersSchema } from "../membership/members";
 import { isReplacedAlready, plainMembers, resolvedMembers } from "../membership/resolved-members";
-import { refuseTakenOver } from "../recovery/owner";
+import { machinesRevision, refuseTakenOver } from "../recovery/owner";
 import { StateRecord } from "../remote/record";
 import { Removals } from "../remote/run-on-delete";
 import { refuseProblems } from "../util/errors";
@@ -38,6 +38,7 @@ const recordSchema = membersSchema.extend({
   endpoint: endpointSchema.optional(),
   colocated: z.boolean().optional(),
   addons: z.boolean().optional(),
+  machines: z.string().optional(),
 });
 
 /**
@@ -81,6 +82,8 @@ export interface GuardArgs {
   /** Whether the load balancers run on the control-plane nodes. */
   colocated?: { path: string; value: boolean };
   hasAddons?: boolean;
+  /** A hash of all machines of a cluster. */
+  machines?: Promise<string>;
   /** Whether the CA key of the external etcd is lost. */
   etcdKeyIsLost?: boolean;
   /** This promise is rejected if an option that is a Pulumi Output resolves to an invalid value. */
@@ -115,7 +118,11 @@ export class Guard {
    * before that, the state keeps the old values.
    */
   recordAfter(joined: pulumi.Input<unknown>[]): void {
-    this.record.write(this.resolved(), [this.passed, ...joined, ...this.removals.updated()]);
+    const record = Promise.all([this.resolved(), this.args.machines]).then(([rest, machines]) => ({
+      ...rest,
+      machines,
+    }));
+    this.record.write(record, [this.passed, ...joined, ...this.removals.updated()]);
   }
 
   /** Whether any earlier update of the cluster had add-ons. */
@@ -132,7 +139,8 @@ export class Guard {
     this.refuse(this.compare(previous, plain));
     const results = this.compare(previous, previous === undefined ? plain : this.preventable(await this.resolved()));
     this.refuse(results);
-    if (previous !== undefined && controlPlanes.length > 0) await refuseTakenOver(controlPlanes);
+    if (previous !== undefined && previous.machines !== (await this.args.machines))
+      await refuseTakenOver(controlPlanes);
     for (const note of results.flatMap(({ notes }) => notes)) await pulumi.log.warn(note);
   }
 
@@ -206,6 +214,7 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
     colocated: { path: `${paths.machines}loadBalancers`, value: spec.colocated },
     etcdKeyIsLost: args.importedKeys?.etcdClient !== undefined,
     hasAddons: (args.addons ?? []).length > 0,
+    machines: machinesRevision([...spec.nodes, ...spec.loadBalancers, ...etcdMachines]),
     validated,
     formerRecord: stack?.formerRecord,
   };

@@ -1,17 +1,18 @@
 import { execFile } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
+import { instanceOf, type MachineArgs } from "../machines/machine";
 import { renderStep, takenOverError } from "../remote/render";
 import { shellSources } from "../remote/sources";
 import { sshBundle } from "../remote/ssh-bundle";
 import { userError } from "../util/errors";
+import { fingerprint } from "../util/fingerprint";
 import { visible } from "../util/problems";
 import { enginePort, knownValue } from "../util/sdk-internals";
 
 /**
  * Fails if a different stack has taken over one of the machines. Each step checks that too, but an update could first
- * prepare a new machine, or run a delete command that an earlier release has stored. This is not a resource, because
- * it must run in every update. Other errors are left to the steps, so that an update can replace a broken machine.
+ * prepare a new machine, or run a delete command that an earlier release has stored. An update without such work needs no
+ * check. Other errors are left to the steps, so that an update can replace a broken machine.
  */
 export async function refuseTakenOver(machines: MachineArgs[]): Promise<void> {
   if (pulumi.runtime.isDryRun() || enginePort() === undefined) return;
@@ -26,4 +27,10 @@ export async function refuseTakenOver(machines: MachineArgs[]): Promise<void> {
   });
   const refusal = errors.split("\n").find((line) => line.startsWith(takenOverError));
   if (refusal !== undefined) throw userError(visible(refusal.replace("error: ", "")));
+}
+
+/** Returns a hash that changes when a machine is added, removed or replaced. */
+export async function machinesRevision(machines: MachineArgs[]): Promise<string> {
+  const instances = await knownValue(pulumi.all(machines.map(instanceOf)));
+  return fingerprint(JSON.stringify([machines.map(({ name }) => name), instances]));
 }

@@ -80,6 +80,7 @@ test("a cluster without a copy of its settings is taken over, and the previous s
   expect(taken.printed).toContain("cluster.install was not recovered");
   const { install, ignorePreflightErrors } = lab.config.cluster;
   project.edit(({ cluster }) => Object.assign(cluster, { install, ignorePreflightErrors, addons, protect: false }));
+  old.edit(({ cluster }) => Object.assign(cluster.apiServer.extraArgs, { "event-ttl": "3h" }));
   const started = await startedDuring(lab, async () => {
     for (const command of ["pulumi up", "kubeadm-ha certs renew", "pulumi destroy"])
       await old.fails(command, "a different stack has taken over");

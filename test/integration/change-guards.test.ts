@@ -57,6 +57,15 @@ test("a new generation may replace every control-plane node, because it is a new
   );
 });
 
+test("an update checks for a takeover only if its machines change", async () => {
+  const same = config(["cp-1", "cp-2", "cp-3"]);
+  await plans.up(same);
+  expect(machines.ownerChecks).toBe(0);
+  const workerPools = [{ name: "general", machines: [known.get("new")] }];
+  await plans.up({ ...same, machines: { ...same.machines, workerPools } });
+  expect(machines.ownerChecks).toBe(3);
+});
+
 test("a new instanceId reruns all steps of that machine, and no other machine leaves or joins", async () => {
   const reinstalled = config(["cp-1", "cp-2", "cp-3"]);
   Object.assign(reinstalled.machines.controlPlanes[1], { instanceId: "2" });

@@ -20,6 +20,8 @@ export class YesMachines {
   readonly scripts: string[] = [];
   /** The public keys that clients logged in with, in authorized_keys format. */
   readonly logins = new Set<string>();
+  /** How often the read-only check for a takeover ran. It is not in `scripts`. */
+  ownerChecks = 0;
   private readonly servers: Server[] = [];
   private readonly protocol: ssh2.Server;
 
@@ -60,8 +62,8 @@ export class YesMachines {
     client.on("session", (accept) => {
       accept().on("exec", (accept, _reject, { command }) => {
         const script = command.split(" # ")[1]?.split(" ")[0] ?? command;
-        // Every update runs this read-only check.
-        if (script !== "recovery/check-owner.sh") this.scripts.push(script);
+        if (script === "recovery/check-owner.sh") this.ownerChecks++;
+        else this.scripts.push(script);
         const channel = accept();
         // Read all of stdin before exiting. Otherwise the SSH client reports a failure.
         channel.on("end", () => {

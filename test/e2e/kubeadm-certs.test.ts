@@ -10,7 +10,7 @@ describe("a cluster with certificates.mode: kubeadm", () => {
     // The expected SSH logins per machine, one for each Command resource. Compared with cluster.test.ts, every
     // control-plane node also downloads the certificates. cp-1 also creates the CA, uploads the certificates, signs the
     // admin certificate and revokes the upload. The worker runs prepare, software, join and rollout.
-    dials: { "cp-1": 19, "cp-2": 8, "cp-3": 8, "lb-1": 3, "worker-1": 4 },
+    dials: { "cp-1": 20, "cp-2": 9, "cp-3": 9, "lb-1": 3, "worker-1": 4 },
     keys: 6,
     besides: keepsAuthorities,
   });

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { refuseStaleBuild } from "../components/util/stale-build";
+import { kubeconfig } from "./access/command";
 import { adopt } from "./adopt/adopt";
 import { backup } from "./backup/backup";
 import { bundle } from "./bundle/bundle";
@@ -25,6 +26,7 @@ const commands: Record<string, Command> = {
   bundle,
   plan,
   picture,
+  kubeconfig,
   status,
   repair,
   certs,

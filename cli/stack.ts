@@ -1,6 +1,7 @@
 import { agentFailure, agentFix } from "../components/machines/ssh-agent";
 import type { ListedCluster, ListedMachine } from "../components/remote/inventory";
 import { pulumi } from "./pulumi";
+import { type RotationReport, rotationReport } from "./status/rotation";
 
 /** Selects the cluster that a command operates on. */
 export interface ClusterChoice {
@@ -10,6 +11,10 @@ export interface ClusterChoice {
   cluster?: string;
 }
 
+export interface StackCluster extends ListedCluster {
+  rotation?: RotationReport;
+}
+
 /** The command-line flags for a `ClusterChoice`. */
 export const clusterOptions = { stack: { type: "string", short: "s" }, cluster: { type: "string" } } as const;
 
@@ -17,7 +22,7 @@ export const clusterOptions = { stack: { type: "string", short: "s" }, cluster: 
  * Reads a cluster from the stack's state: its machines, their SSH credentials, and a kubeconfig. The result contains
  * secrets, and this function keeps it in memory only.
  */
-export async function clusterOfStack({ stack, cluster }: ClusterChoice): Promise<ListedCluster> {
+export async function clusterOfStack({ stack, cluster }: ClusterChoice): Promise<StackCluster> {
   const chosen = chooseCluster(clustersIn(JSON.parse(await stateOf(stack, "--show-secrets"))), cluster);
   requireAgent(chosen.machines);
   return { ...chosen, machines: chosen.machines.map((machine) => ({ takeovers: 0, ...machine })) };
@@ -38,14 +43,25 @@ export function stateOf(stack?: string, ...flags: string[]): Promise<string> {
 /** The fields of an exported resource that this module reads. */
 interface StateResource {
   type: string;
-  outputs?: { cluster?: { plaintext?: string } };
+  urn?: string;
+  outputs?: Partial<Record<"cluster" | "record", { plaintext?: string }>>;
 }
 
 /** Returns the clusters in a state that was exported with `--show-secrets`. */
-export function clustersIn(state: { deployment?: { resources?: StateResource[] } }): ListedCluster[] {
-  return (state.deployment?.resources ?? []).flatMap(({ type, outputs }) => {
+export function clustersIn(state: { deployment?: { resources?: StateResource[] } }): StackCluster[] {
+  const resources = state.deployment?.resources ?? [];
+  return resources.flatMap(({ type, urn, outputs }) => {
     const text = type === "kubeadm-ha:index:Inventory" ? outputs?.cluster?.plaintext : undefined;
-    return text === undefined ? [] : [JSON.parse(text)];
+    if (text === undefined) return [];
+    const [begun, finished] = ["begun", "finished"].map((name) => {
+      const record = urn?.replace(
+        /Inventory::(.*)-inventory$/,
+        (_, cluster) => `KeyRotation$kubeadm-ha:index:StateRecord::${cluster}-rotation-${name}-record`,
+      );
+      const value = resources.find((each) => each.urn === record)?.outputs?.record?.plaintext;
+      return value && JSON.parse(value);
+    });
+    return [{ ...JSON.parse(text), rotation: rotationReport(begun, finished) }];
   });
 }
 

@@ -1,8 +1,7 @@
-import { existsSync, realpathSync, renameSync, writeFileSync } from "node:fs";
 import { stringify } from "yaml";
-import { requireText } from "../../components/util/files";
 import { unixLines } from "../../components/util/text";
-import { isPlaceholder, type Kubeconfig, parseKubeconfig } from "../kubeconfig";
+import { existingConfig, writePrivate } from "../access/file";
+import { type Kubeconfig, parseKubeconfig } from "../kubeconfig";
 
 /**
  * Writes the stack's kubeconfig to `file`, with the client certificate and key in the PEM text `identity`. An existing
@@ -10,8 +9,7 @@ import { isPlaceholder, type Kubeconfig, parseKubeconfig } from "../kubeconfig";
  */
 export function writeKubeconfig(file: string, stack: string, identity: string): void {
   const own = parseKubeconfig(stack);
-  const path = existsSync(file) ? realpathSync(file) : file;
-  const config = existingConfig(path) ?? own;
+  const config = existingConfig(file) ?? own;
   if (!config.users || summary(config) !== summary(own))
     throw new Error(
       `the cluster's certificates were renewed, but ${file} was not changed, because it is not a kubeconfig ` +
@@ -19,19 +17,7 @@ export function writeKubeconfig(file: string, stack: string, identity: string): 
     );
   const [certificate, key] = identity.split(/(?=-----BEGIN )/).map((pem) => Buffer.from(pem).toString("base64"));
   config.users[0].user = { "client-certificate-data": certificate, "client-key-data": key };
-  const temporary = `${path}.${process.pid}`;
-  writeFileSync(temporary, stringify(config, { version: "1.1", lineWidth: 0 }), { mode: 0o600, flag: "wx" });
-  renameSync(temporary, path);
-}
-
-/** Returns undefined if the file has nothing to keep, and an empty configuration if it is not a kubeconfig. */
-function existingConfig(path: string): Kubeconfig | undefined {
-  const text = existsSync(path) ? requireText("the kubeconfig", path) : "";
-  try {
-    return isPlaceholder(text) ? undefined : parseKubeconfig(text);
-  } catch {
-    return {};
-  }
+  writePrivate(file, stringify(config, { version: "1.1", lineWidth: 0 }));
 }
 
 function summary({ clusters, users }: Kubeconfig): string {

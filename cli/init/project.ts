@@ -39,7 +39,7 @@ export function missingProjectFiles(): Record<string, () => string | Buffer> {
   const files = {
     "Pulumi.yaml": () => stringify(project),
     "index.js": () => program,
-    ...(exists(".gitignore") ? {} : { ".gitignore": () => "node_modules/\nkubeconfig.yaml\n" }),
+    ...(exists(".gitignore") ? {} : { ".gitignore": () => "node_modules/\nkubeconfig.yaml\n*.kubeconfig.yaml\n" }),
     ...(installed ? {} : { "package.json": manifest, [tarball]: pack }),
   };
   const taken = [...Object.keys(files), "Pulumi.yml"].filter(exists);

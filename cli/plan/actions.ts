@@ -66,6 +66,17 @@ const all = {
     drains: true,
     precedes: "machine-anew",
   },
+  "rotation-trust": { says: "Rotation, phase 1 of 3: trust both key sets" },
+  "rotation-switch": {
+    says: "Rotation, phase 2 of 3: check the workloads, then sign with the new key set",
+    clients: "Kubeconfigs from before phase 1 stop working.",
+  },
+  "rotation-retire": {
+    says: "Rotation, phase 3 of 3: check the workloads, then retire the old key set permanently",
+    clients: "Certificates and tokens of the old key set are rejected.",
+  },
+  "rotation-switch-back": { says: "Rotation, revert phase 2: sign with the old key set again" },
+  "rotation-cancel": { says: "Rotation, revert phase 1: check the workloads, then delete the new key set" },
   authorities: { says: "Create CAs, keys and certificates" },
   renew: { says: "Renew certificates" },
   machine: { says: "Create the machine" },
@@ -137,6 +148,10 @@ const all = {
   addons: { says: "Apply new or changed add-ons" },
   "prune-addons": { says: "Delete removed objects, only for add-ons that have prune enabled" },
   "place-dns": { says: "Apply dnsOnEveryNode; new CoreDNS pods start before the old pods stop" },
+  "rotate-kubelets": { says: "Restart kubelets with the new CAs and certificates; pods keep running" },
+  "publish-cas": {
+    says: "Publish the CAs; if a key set was added or removed, restart kube-proxy, flannel and CoreDNS",
+  },
   "verify-network": { says: "Verify pod traffic and cluster DNS" },
   "end-balancer": { says: "Stop the load balancer and release its virtual IP, if any", clients: balancerStops },
   reset: { says: "Reset the removed machine, unless the machine is destroyed" },

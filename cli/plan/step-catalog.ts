@@ -1,5 +1,5 @@
 import { type ResourceKind, type Script, stepKinds } from "../../components/remote/step-kinds";
-import type { ActionName } from "./actions";
+import { type ActionName, actions } from "./actions";
 import type { Slot } from "./slots";
 import type { Step } from "./step";
 import { position, triggerOf } from "./triggers";
@@ -126,6 +126,9 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   updateEtcd: { done: rolledOut },
   updateControlPlane: { done: rolledOut },
   updateWorker: { done: rolledOut },
+  checkRotation: { done: rotationPhase },
+  rotateKubelet: { done: (_step, slot) => (slot?.joins ? undefined : "rotate-kubelets") },
+  finishRotation: { done: "publish-cas" },
   scheduleRenewal: { done: "schedule-renewal" },
   protectHost: { done: "protect" },
   recordBaseline: nothing,
@@ -180,8 +183,14 @@ const resources: Partial<Record<string, Partial<Record<string, CatalogEntry>>>> 
 /** Looks up the actions to report for a resource. Returns undefined if this kubeadm-ha version does not know it. */
 export function catalogEntries({ kind, component, type, key }: Step): CatalogEntry[] | undefined {
   const own = resources[component.name];
-  const found = kind ? steps[kind] : (own?.[`${type} ${key}`] ?? own?.[type] ?? own?.["*"]);
+  const inAnySet = key.replace(/^set_.*-(?=service-account-key$)/, "");
+  const found = kind ? steps[kind] : (own?.[`${type} ${inAnySet}`] ?? own?.[type] ?? own?.["*"]);
   return found && [found].flat();
+}
+
+function rotationPhase({ after }: Step): ActionName | "unknown" {
+  const action = `rotation-${triggerOf(after, 1)}`;
+  return action in actions ? (action as ActionName) : "unknown";
 }
 
 function appliedAddon({ after }: Step): ActionName {

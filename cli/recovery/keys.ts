@@ -1,5 +1,7 @@
 // Converts the key files of a cluster into `authorities` and `importedKeys`.
+
 import { CertificateMode } from "../../components/kubeadm/certificate-options";
+import { identityFile } from "../../components/kubeadm/key-sets";
 import type { SavedSettings } from "../../components/recovery/format";
 import { certificatesIn, chainFile, readCertificates } from "../../components/util/certificates";
 import { withoutEmpty } from "../adopt/compare";
@@ -7,7 +9,10 @@ import type { StackConfig } from "../stack-config";
 import type { Texts } from "./archive";
 import { ownEncryption } from "./encryption";
 
-/** Without the CA key of an external etcd, the result has the API servers' etcd credentials if `files` has them. */
+/**
+ * The signing key set becomes `initial`. Without the CA key of an external etcd, the result has the API servers' etcd
+ * credentials if `files` has them.
+ */
 export function withKeys({ machines, cluster, authorities }: SavedSettings["config"], files: Texts): StackConfig {
   const file = (name: string): string => requireKeyFile(files, name);
   const authority = (key: string, name: string): object => ({
@@ -15,13 +20,18 @@ export function withKeys({ machines, cluster, authorities }: SavedSettings["conf
     privateKey: file(`${name}.key`),
   });
   const inState = cluster.certificates?.mode !== CertificateMode.Kubeadm;
-  const external = machines.etcd?.length > 0;
+  const external = machines.etcd?.length > 0 || (inState && cluster.etcdEndpoints !== undefined);
   const hasEtcdKey = files["pki/etcd/ca.key"] !== undefined;
   const client = "apiserver-etcd-client";
+  const { keySets, ...certificates } = cluster.certificates ?? {};
   const { names, keys } = ownEncryption(files["encryption.yaml"]);
   return withoutEmpty({
     machines,
-    cluster: { ...cluster, security: { ...cluster.security, encryption: { keys: names } } },
+    cluster: {
+      ...cluster,
+      ...(keySets && { certificates }),
+      security: { ...cluster.security, encryption: { keys: names } },
+    },
     authorities: {
       ...(inState && { cluster: authority("cluster", "ca"), frontProxy: authority("frontProxy", "front-proxy-ca") }),
       ...((external ? hasEtcdKey : inState) && { etcd: authority("etcd", "etcd/ca") }),
@@ -29,6 +39,7 @@ export function withKeys({ machines, cluster, authorities }: SavedSettings["conf
     importedKeys: withoutEmpty({
       serviceAccount: inState ? file("sa.key") : undefined,
       encryption: keys,
+      identity: files[`pki/${identityFile}`],
       etcdClient:
         external && !hasEtcdKey && files[`pki/${client}.key`]
           ? {

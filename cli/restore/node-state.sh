@@ -6,7 +6,8 @@ load shell/kube/api shell/kube/dns
 
 # The ConfigMaps to preserve, as "NAMESPACE NAME".
 NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "kube-system kube-proxy"
-  "kube-system kubeadm-ha-nodes" "kube-system kubeadm-ha-settled" "kube-public cluster-info")
+  "kube-system kubeadm-ha-nodes" "kube-system kubeadm-ha-settled" "kube-public cluster-info"
+  "kube-system kubeadm-ha-key-sets")
 # These add-ons keep their current image after a restore. The older image that the backup refers to may no longer be on
 # the machines.
 NODE_STATE_ADDONS=(daemonset/kube-proxy deployment/coredns)

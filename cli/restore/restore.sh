@@ -4,6 +4,7 @@
 #
 #   restore.sh room BYTES         check that there is disk space for the backup
 #   restore.sh check              validate the backup for this cluster; print NAME=PEER_URL of the local etcd member
+#   restore.sh revoked            print the bindings of issued kubeconfigs that the backup has and this member lacks
 #   restore.sh remember           on control-plane nodes: save the current Nodes and cluster configuration
 #   restore.sh answered           print "answered" if the API server has served the data of an earlier restore;
 #                                 the caller then runs "seen" and "begin"
@@ -34,7 +35,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member cli/restore/node-state
+load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member cli/restore/node-state shell/kube/trust
 
 RESTORE=$STATE/restore
 # This file is created when the local API server becomes ready with restored data. The next restore deletes it.
@@ -70,9 +71,9 @@ phase_check() {
   begin "validating the backup on $(hostname)"
   unpack
   check_format
-  ca_has_checksum "$ETCD_PKI/ca.crt" "$(about ca)" || lost_its_etcd_ca ||
+  ca_has_checksum "$(ca_identity)" "$(about ca)" || lost_its_etcd_ca ||
     refuse_other "etcd CA, so it belongs to another cluster; SHA-256 of its CA" "$(about ca)" \
-      "$(sha256sum <"$ETCD_PKI/ca.crt" | cut -d' ' -f1)"
+      "$(sha256sum <"$(ca_identity)" | cut -d' ' -f1)"
   if [ -n "$(pods_data)" ]; then
     check_snapshot
     echo "$(pods_etcd_flag name)=$(pods_etcd_flag initial-advertise-peer-urls)"
@@ -148,6 +149,14 @@ refuse_full() {
     "more than $((2 * $2 >> 20)) MiB, twice the size of the data" "free disk space; nothing was changed"
 }
 
+phase_revoked() {
+  local saved current binding
+  saved=$(about kubeconfigs | tr -cd 'a-z0-9@._: -')
+  [ -n "$saved" ] || return 0
+  current=$(backup_kubeconfigs 2>/dev/null) || echo unknown
+  for binding in $saved; do grep -qxF -- "$binding" <<<"$current" || echo "binding $binding"; done
+}
+
 phase_remember() {
   if [ -f "$PODS_STOPPED/kube-controller-manager.yaml" ]; then
     # An earlier restore attempt stopped this node's pods, so the API may already serve the backup's data. Do not
@@ -203,6 +212,16 @@ phase_serve() {
   pods_start_etcd
   # Delete the backup's API server leases. An old address would otherwise stay an endpoint of the `kubernetes` Service.
   [ -z "$(pods_data)" ] || etcd_ctl del --prefix /registry/masterleases/ >/dev/null
+  [ -z "$(pods_data)" ] || ! ca_was_rotated || delete_stored_cas
+}
+
+# The backup may have retired CAs. They must be gone before a pod or an aggregated API server can read them. The control
+# plane creates these ConfigMaps again.
+delete_stored_cas() {
+  local namespaces key
+  etcd_ctl del /registry/configmaps/kube-system/extension-apiserver-authentication >/dev/null
+  namespaces=$(etcd_ctl get --prefix --keys-only /registry/namespaces/)
+  for key in $namespaces; do etcd_ctl del "/registry/configmaps/${key##*/}/kube-root-ca.crt" >/dev/null; done
 }
 
 phase_answer() {
@@ -241,6 +260,7 @@ phase_verify() {
       pods_is_healthy "$pod"
     CAUSE="cause_in $pod" poll 120 "$pod to elect a leader" lease_renewed_since "$pod" "$started"
   done
+  ! ca_was_rotated || trust_publish
 }
 
 # lease_renewed_since NAME TIME: a restored Lease still names the old leader, so only a renewal proves a running leader.

@@ -12,6 +12,7 @@ import { isReachable } from "../status/facts";
 import { decryptedPath, upload } from "./archive";
 import { affectedMachines, phase, rollBackMachines, succeed, tryPhase, undo } from "./phases";
 import { reapply } from "./reapply";
+import { revokedWarnings } from "./revoked";
 
 const usage = `usage: kubeadm-ha restore BACKUP [--identity KEY] [--yes] [--stack STACK] [--cluster NAME]
        kubeadm-ha restore --survivor MACHINE [--stack STACK] [--cluster NAME]
@@ -101,10 +102,13 @@ async function restoreBackup(
 
   say(`uploading the backup to ${namesOf(affected)}`);
   let initial: string[] | undefined;
+  let revoked: string[];
   try {
     await phase(affected, "room", `${statSync(path).size}`);
     await upload(affected, path);
     initial = (await phase(affected, "check")).map((answer) => answer.trim()).filter(Boolean);
+    revoked = revokedWarnings(await phase(members, "revoked"));
+    revoked.forEach(say);
   } finally {
     if (!yes || initial === undefined) await tryPhase(affected, "forget");
   }
@@ -175,6 +179,7 @@ async function restoreBackup(
     say,
   );
   await reapply(up[0], choice);
+  revoked.forEach(say);
   say("the cluster is restored from the backup");
   return 0;
 }

@@ -13,7 +13,7 @@ export type Renewer = "timer" | "kubelet" | "pulumi" | "operator" | "none";
 
 export function renewerOf({ listed, etcdEndpoints }: Pick<Facts, "listed" | "etcdEndpoints">, file: string): Renewer {
   if (file.startsWith("/var/lib/kubelet/")) return "kubelet";
-  if (/(^|-|\/)ca(-chain)?\.crt$/.test(file)) return "none";
+  if (/(^|-|\/)ca(-chain|-signer)?\.crt$/.test(file)) return "none";
   if (!/\/pki\/(etcd\/|apiserver-etcd-client)/.test(file)) return "timer";
   if (etcdEndpoints) return "operator";
   return listed.some(({ role }) => role === "etcd") ? "pulumi" : "timer";
@@ -44,7 +44,7 @@ const expiredKinds: Partial<Record<Renewer, FindingKind>> = {
 };
 
 function adviceOf({ stackless }: Facts, renewer: Renewer, expired: boolean): string {
-  if (renewer === "none") return "a CA is not renewed automatically; see docs/certificates.md";
+  if (renewer === "none") return "a CA is not renewed automatically; see docs/rotation.md";
   if (renewer === "operator") return "ask the operator of your etcd cluster for a new certificate; see docs/etcd.md";
   if (renewer === "kubelet" && (stackless || !expired))
     return "run 'journalctl -u kubelet' on the machine to find out why the kubelet did not renew its certificate";

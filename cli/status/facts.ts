@@ -1,6 +1,7 @@
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import type { Drift } from "../repair/drift";
 import type { Note } from "./finding";
+import type { RotationReport } from "./rotation";
 
 /** A machine that the cluster should have, without its SSH credentials. */
 export type Listed = Pick<ListedMachine, "name" | "role" | "address">;
@@ -19,6 +20,7 @@ export interface Facts extends Pick<ListedCluster, "colocated" | "tokenJoin"> {
   stackless?: boolean;
   /** The client URLs of an existing etcd cluster that the stack does not manage. */
   etcdEndpoints?: string[];
+  rotation?: RotationReport;
   api: ApiFacts;
   /** The result of inspecting each machine, by name. Empty if SSH is not used. */
   machines: Record<string, MachineFacts | Unreachable>;

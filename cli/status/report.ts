@@ -5,6 +5,7 @@ import { slowMembers } from "./etcd-member";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts } from "./facts";
 import type { Finding, Note } from "./finding";
 import { type RecoveryReport, recoveryReport } from "./recovery";
+import type { RotationReport } from "./rotation";
 import { virtualAddress } from "./virtual-address";
 
 /**
@@ -48,6 +49,8 @@ export interface Report {
   lastBackup?: { machine: string; file: string; saved: string; bytes: number };
   /** What the user could recover from today. It does not change `state`. */
   recovery?: RecoveryReport;
+  /** The rotation of the CAs that is under way. It does not change `state`. */
+  rotation?: RotationReport;
   machines: MachineReport[];
 }
 
@@ -97,6 +100,7 @@ export function report(facts: Facts): Report {
     nextCertificate: nextCertificate(facts),
     lastBackup: lastBackup(facts),
     recovery: recoveryReport(facts),
+    rotation: facts.rotation,
     machines: machinesOf(facts),
   };
 }

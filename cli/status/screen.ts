@@ -3,6 +3,7 @@ import { describeExpiry } from "./certificates";
 import type { Finding } from "./finding";
 import { groupBy, groupFindings, type Problem } from "./grouping";
 import type { MachineReport, Report, State } from "./report";
+import { rotationLines } from "./rotation";
 
 /** Styles a string for the terminal, or returns it unchanged if colours are off. */
 export type Paint = (style: Style, text: string) => string;
@@ -35,6 +36,7 @@ export function screen(report: Report, paint: Paint): string {
   return [
     paint(styleOf[state], `${cluster} ${headline[state]}.`) + paint("bold", verdict(report, problems.length)),
     ...problems.flatMap((problem) => ["", ...problemLines(problem, paint)]),
+    ...rotationLines(report.rotation),
     ...report.notes.flatMap(({ on, found, fix }) => ["", `note: ${on}: ${found}`, `  to do: ${fix}`]),
     "",
     ...columns(summary(report), (cell, i) => (i === 0 ? paint("dim", cell) : cell)),

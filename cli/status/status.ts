@@ -1,11 +1,11 @@
 import { parseArgs } from "node:util";
-import type { ListedCluster } from "../../components/remote/inventory";
+
 import type { SshRoute } from "../../components/remote/ssh-files";
 import { type Command, isJson } from "../command";
 import { type Client, clientOf, clientOfFile } from "../kubeconfig";
 import { printable } from "../printable";
 import type { OwnLogin } from "../ssh";
-import { clusterOfStack, clusterOptions } from "../stack";
+import { clusterOfStack, clusterOptions, type StackCluster } from "../stack";
 import { queryApi } from "./api";
 import { queryApiOverSsh } from "./api-over-ssh";
 import { collectFacts } from "./collect-facts";
@@ -66,7 +66,7 @@ async function ofStack({ stack, cluster, ssh, identity }: Flags): Promise<Facts>
 }
 
 /** Collects the facts about a stack's cluster from its API and its machines. */
-export async function factsOfCluster(cluster: ListedCluster): Promise<Facts> {
+export async function factsOfCluster(cluster: StackCluster): Promise<Facts> {
   const { name, kubernetesVersion, kubeconfig, machines, etcdEndpoints, colocated, tokenJoin } = cluster;
   const controlPlanes = machines.filter(({ role }) => role === "control-plane");
   const addresses = controlPlanes.map(({ address }) => address);
@@ -83,6 +83,7 @@ export async function factsOfCluster(cluster: ListedCluster): Promise<Facts> {
     etcdEndpoints,
     colocated,
     tokenJoin,
+    rotation: cluster.rotation,
     api,
     machines: found,
     now: Date.now(),

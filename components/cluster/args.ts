@@ -39,8 +39,8 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
   etcdMachines?: MachineArgs[];
   /**
    * The client URLs of an existing etcd cluster that you manage, each as `https://host:port`. Requires
-   * `certificates.mode` to be `kubeadm`. Before you create the cluster, copy the etcd CA certificate and the API
-   * servers' client certificate and key to the first control-plane node (see docs/etcd.md).
+   * `certificates.mode` to be `kubeadm`, or `importedKeys.etcdClient`. For `kubeadm`, copy the etcd CA certificate and
+   * the API servers' client certificate and key to the first control-plane node beforehand (see docs/etcd.md).
    * @default kubeadm-ha creates and manages etcd.
    */
   etcdEndpoints?: pulumi.Input<string[]>;
@@ -96,7 +96,7 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   addons?: Addon[];
   /**
-   * Your own certificate authorities (CAs), each given as a certificate and its private key.
+   * Your own certificate authorities (CAs) for the key set `initial`, each given as a certificate and its private key.
    * @default All CAs are generated.
    */
   authorities?: CustomCas;

@@ -11,6 +11,7 @@ import { startAddons } from "./phases/addons";
 import { initControlPlane, installNetwork, joinNodes } from "./phases/create";
 import { type Cluster, createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
 import { startRecovery } from "./phases/recovery";
+import { startRotation } from "./phases/rotation";
 import { maintain, placeDns, reconcileMembership, rollOut, verify } from "./phases/update";
 import { canonical } from "./validation/canonical";
 import { clusterSpec } from "./validation/cluster-spec";
@@ -21,7 +22,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
   readonly endpoint: pulumi.Output<string>;
   /**
    * The PEM-encoded certificate of the cluster CA, followed by its issuers if it is an intermediate CA. Clients use it
-   * to verify the API servers.
+   * to verify the API servers. During a rotation, it has the CAs of both key sets.
    */
   readonly caCertificate: pulumi.Output<string>;
   /**
@@ -50,10 +51,17 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const { endpoint, alsoAt } = endpointOf(args);
     const guard = clusterGuard(spec, endpoint, this);
     const { removals } = guard;
-    const cluster: Cluster = { ...spec, endpoint, alsoAt, removals, opts: { parent: this, dependsOn: guard.passed } };
+    const rotation = startRotation(spec, guard, this);
+    const cluster: Cluster = {
+      ...spec,
+      endpoint,
+      alsoAt,
+      removals,
+      opts: { parent: this, dependsOn: rotation.passed },
+    };
 
     const hosts = prepareHosts(cluster);
-    const pki = createPki(cluster, hosts);
+    const pki = createPki(cluster, hosts, rotation);
     const etcd = createEtcd(cluster, pki, oldEtcdPkiUrns(name, this, opts));
     const balancers = createLoadBalancers(cluster, pki, hosts);
     const controlPlane = initControlPlane(cluster, { hosts, pki, etcd, balancers });
@@ -67,7 +75,8 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const membership = reconcileMembership(cluster, { pki, controlPlane, joined, rollout });
     maintain(cluster, { controlPlane, membership });
     const dns = placeDns(cluster, { pki, membership });
-    const updated = addons.finish(membership).then((steps) => [membership, dns, ...steps]);
+    const later = [addons.finish(membership), rotation.finish(pki.caCertificate, dns)];
+    const updated = Promise.all(later).then((steps) => [membership, dns, ...steps.flat()]);
     recovery.finish(updated);
     const { kubeconfig, checked } = verify(cluster, { pki, controlPlane, network, joined, addons, updated }, this);
 

@@ -5,19 +5,22 @@ import type { InstallOptions } from "../host/options";
 import { etcdSoftwareFiles } from "../host/software";
 import type { SigningOptions } from "../kubeadm/certificate-options";
 import type { ImportedEtcdClient } from "../kubeadm/imported-keys";
+import { keyRevisions } from "../kubeadm/key-sets";
 import { etcdFlags } from "../kubeadm/security";
 import type { TlsVersion } from "../kubeadm/security-options";
 import { addressLines } from "../machines/machine";
 import { teardown } from "../membership/teardown";
 import type { Authority } from "../pki/authority";
-import { EtcdCertificates } from "../pki/etcd";
+import { EtcdCertificates, type EtcdCertificatesArgs } from "../pki/etcd";
 import { changeToken } from "../remote/change-token";
 import type { Removal } from "../remote/run-on-delete";
 import type { InputName } from "../remote/step-kinds";
 import type { RolloutRole } from "../rollout/rollout";
 import { prepareEtcd } from "./hosts";
 
-export interface EtcdOnMachinesArgs extends Pick<EtcdClusterArgs, "machines" | "options" | "generation" | "removals"> {
+export interface EtcdOnMachinesArgs
+  extends Pick<EtcdClusterArgs, "machines" | "options" | "generation" | "removals">,
+    Pick<EtcdCertificatesArgs, "pki" | "elsewhere"> {
   install: InstallOptions;
   tlsMinVersion?: TlsVersion;
   certificates?: SigningOptions;
@@ -48,11 +51,11 @@ export function etcdOnMachines(
   args: EtcdOnMachinesArgs,
   parent: pulumi.ComponentResourceOptions,
 ): EtcdOnMachines {
-  const { machines, install, options, generation, authority, protect } = args;
+  const { machines, install, options, generation, authority, protect, pki, elsewhere } = args;
   const ready = prepareEtcd(name, machines, install, parent);
   const certificates = new EtcdCertificates(
     `${name}-etcd-pki`,
-    { authority, imported: args.imported, certificates: args.certificates, protect, machines },
+    { authority, pki, elsewhere, imported: args.imported, certificates: args.certificates, protect, machines },
     pulumi.mergeOptions(parent, { aliases: args.former }),
   );
   const clusterArgs = {
@@ -79,7 +82,9 @@ export function etcdOnMachines(
       machine,
       files: pulumi.all([etcdFiles(clusterArgs, i), more]).apply(([files, more]) => ({ ...files, ...more })),
     })),
-    shared: pulumi.all([sharedEtcdFiles(clusterArgs), more]).apply(([files, more]) => ({ ...files, ...more })),
+    shared: pulumi
+      .all([sharedEtcdFiles(clusterArgs), more, pki])
+      .apply(([files, more, all = {}]) => ({ ...files, ...more, ...keyRevisions(all)?.components })),
   };
   return { cluster, certificates, members, rollout };
 }

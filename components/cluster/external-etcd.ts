@@ -165,8 +165,9 @@ const preinstalled: InstallOptions = { mode: InstallMode.Preinstalled };
 const inputs = [/^machines\[/, ...deferredOptions, /^authority\.(certificate|privateKey)$/];
 
 const optionsSchema = clusterSchema
-  .pick({ install: true, etcd: true, backup: true, certificates: true, protect: true, generation: true })
+  .pick({ install: true, etcd: true, backup: true, protect: true, generation: true })
   .extend({
+    certificates: clusterSchema.shape.certificates.unwrap().omit({ keySets: true }).optional(),
     tlsMinVersion: securitySchema.shape.tlsMinVersion,
     authority: customCaSchema.optional(),
     giveUp: giveUpSchema.optional(),

@@ -3,6 +3,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { InstallMode } from "../host/options";
+import { initialKeySet, keySetNames } from "../kubeadm/key-sets";
 import type { MachineArgs } from "../machines/machine";
 import {
   checkColocation,
@@ -38,6 +39,7 @@ const recordSchema = membersSchema.extend({
   endpoint: endpointSchema.optional(),
   colocated: z.boolean().optional(),
   addons: z.boolean().optional(),
+  keySets: z.boolean().optional(),
   machines: z.string().optional(),
 });
 
@@ -82,6 +84,7 @@ export interface GuardArgs {
   /** Whether the load balancers run on the control-plane nodes. */
   colocated?: { path: string; value: boolean };
   hasAddons?: boolean;
+  hasKeySets?: boolean;
   /** A hash of all machines of a cluster. */
   machines?: Promise<string>;
   /** Whether the CA key of the external etcd is lost. */
@@ -101,6 +104,7 @@ export class Guard {
   readonly passed: Promise<pulumi.Resource[]>;
   /** Registers the resources that clean up a machine when the machine is removed from the stack. */
   readonly removals: Removals;
+  readonly previous: Promise<ClusterRecord | undefined>;
   private readonly record: StateRecord<ClusterRecord>;
 
   constructor(
@@ -109,6 +113,7 @@ export class Guard {
     parent: pulumi.Resource,
   ) {
     this.record = new StateRecord(name, recordSchema, parent);
+    this.previous = this.record.previous.then((found) => found ?? args.formerRecord?.());
     this.removals = new Removals(this.record.previous, args.giveUp);
     this.passed = Promise.all([args.validated, this.check()]).then(() => []);
   }
@@ -130,9 +135,14 @@ export class Guard {
     return (await this.record.previous)?.addons ?? false;
   }
 
+  /** Whether this update or any earlier update has a key set other than the initial set. */
+  async usesKeySets(): Promise<boolean> {
+    return this.args.hasKeySets || ((await this.record.previous)?.keySets ?? false);
+  }
+
   private async check(): Promise<void> {
-    const { generation, controlPlanes, etcd, formerRecord } = this.args;
-    const previous = (await this.record.previous) ?? (await formerRecord?.());
+    const { generation, controlPlanes, etcd } = this.args;
+    const previous = await this.previous;
     // First check the values that are not Outputs, such as machine names. By the time an instance ID Output resolves,
     // the cloud provider may already have replaced the instance.
     const plain = { generation, controlPlanes: plainMembers(controlPlanes), etcd: plainMembers(etcd) };
@@ -187,6 +197,7 @@ export class Guard {
       version: version?.value,
       ...(this.args.colocated?.value && { colocated: true }),
       ...((this.args.hasAddons || (await this.hadAddons())) && { addons: true }),
+      ...((await this.usesKeySets()) && { keySets: true }),
       endpoint: endpoint && address ? { address, secret: await pulumi.isSecret(endpoint.value) } : undefined,
     };
   }
@@ -212,7 +223,8 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
     },
     endpoint: { path: endpointPath(args, paths), value: endpoint },
     colocated: { path: `${paths.machines}loadBalancers`, value: spec.colocated },
-    etcdKeyIsLost: args.importedKeys?.etcdClient !== undefined,
+    etcdKeyIsLost: spec.etcdKeyIsLost,
+    hasKeySets: `${keySetNames(args.certificates)}` !== initialKeySet,
     hasAddons: (args.addons ?? []).length > 0,
     machines: machinesRevision([...spec.nodes, ...spec.loadBalancers, ...etcdMachines]),
     validated,

@@ -1,5 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { CertificateMode } from "../kubeadm/certificate-options";
 import type { MachineArgs } from "../machines/machine";
+import type { CaOptions } from "../pki/authority";
 import type { Removals } from "../remote/run-on-delete";
 import { stepName } from "../remote/step-kinds";
 import { refuseInPreview, replacedMark, retiredStep } from "../remote/unguarded";
@@ -49,4 +51,17 @@ export async function retireWorkerPools(
   const former = retiredStep(stepName("retiredWorkerPools", name), machine, { parent: cluster, aliases }, mark);
   if (isStored) await refuseInPreview(former.triggers, settle[0], "every worker");
   return former;
+}
+
+/** The CA of an external etcd has a different parent in each certificate mode. Returns an alias for each mode. */
+export function etcdCaAliases(
+  name: string,
+  cluster?: pulumi.Resource,
+): Record<CertificateMode, CaOptions["elsewhere"]> {
+  const parent = (suffix: string, type: string): pulumi.Output<string> =>
+    pulumi.createUrn(`${name}-${suffix}`, `kubeadm-ha:index:${type}`, cluster);
+  return {
+    pulumi: { name: `${name}-pki-etcd-ca`, parent: parent("pki", "Pki") },
+    kubeadm: { name: `${name}-etcd-pki-ca`, parent: parent("etcd-pki", "EtcdCertificates") },
+  };
 }

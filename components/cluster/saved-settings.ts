@@ -1,6 +1,9 @@
 // Converts a cluster's arguments into the stack configuration that a recovery starts from.
+
 import * as pulumi from "@pulumi/pulumi";
 import { hasSecretObject } from "../addons/manifest";
+import type { CustomCa } from "../kubeadm/certificate-options";
+import { keySetNames } from "../kubeadm/key-sets";
 import type { MachineArgs } from "../machines/machine";
 import { isDeferred } from "../machines/plain-values";
 import { isManifest, type SavedSettings } from "../recovery/format";
@@ -38,7 +41,7 @@ export function savedSettings(args: KubeadmClusterArgs): pulumi.Output<SavedSett
 
 /** Names are part of URNs, so a stack configuration cannot have them as secrets. */
 function isName(keys: Keys): boolean {
-  return keys.at(-1) === "name" || keys[2] === "encryption";
+  return keys.at(-1) === "name" || keys[2] === "encryption" || keys[2] === "keySets";
 }
 
 /** Returns a copy that shares no object with `args`. */
@@ -48,7 +51,13 @@ function configOf(args: KubeadmClusterArgs): SavedSettings["config"] {
   const addons = options.addons?.map(({ file, ...addon }) =>
     file === undefined ? addon : { ...addon, manifest: requireText(`add-on ${addon.name}:`, file) },
   );
-  const chains = Object.entries(authorities ?? {}).map(([name, ca]) => [name, { certificate: ca?.certificate }]);
+  // A recovery imports the signing key set as `initial`.
+  const [signer] = keySetNames(options.certificates);
+  const { name, ...imported } = importedKeys?.keySets?.find((each) => each.name === signer) ?? {};
+  const chains = Object.entries<CustomCa | undefined>({ ...authorities, ...imported }).map(([name, ca]) => [
+    name,
+    { certificate: ca?.certificate },
+  ]);
   return copyTree({
     machines: {
       controlPlanes: controlPlanes.map(staticMachine),

@@ -5,6 +5,7 @@ import { sharedConfiguration } from "../kubeadm/cluster-configuration";
 import { documents, initConfiguration, joinConfiguration } from "../kubeadm/configuration";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
 import type { ImportedEncryptionKey } from "../kubeadm/imported-keys";
+import { keyRevisions } from "../kubeadm/key-sets";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import { controlPlanePatches, patchFiles } from "../kubeadm/patches";
 import { securityFiles } from "../kubeadm/security";
@@ -219,7 +220,7 @@ export function settingsFiles(args: ControlPlaneArgs, machine?: MachineArgs): pu
       const given = { ...args.options, ...resolved };
       const options = args.sharesPort ? withSharedPort(given) : given;
       const rootCa = chainFile in pki ? chainFile : undefined;
-      const context = { etcd, etcdTag: args.etcdTag, rootCa, alsoAt };
+      const context = { etcd, etcdTag: args.etcdTag, rootCa, alsoAt, rotation: keyRevisions(pki) };
       return {
         ...(node
           ? { "kubeadm.yaml": initConfiguration(node, endpoint, options, context) }

@@ -151,6 +151,7 @@ join_cluster() {
   poll 60 "the stale Node $node to be deleted" forget_node "$node"
   sign_discovery "$node"
   sign_kubelet
+  sign_with_bundle
   [ -z "$NODE_ETCD_DATA" ] || etcd_join_lock
   use_ready_server "$node"
   handover_begin "$(cat "$INPUT/ready")"

@@ -12,6 +12,7 @@ sign_user() {
   (umask 077 && kubeadm kubeconfig user --config "$INPUT/kubeadm.yaml" --client-name "$2" --org "$3" \
     --validity-period 1h >"$1" 2>"$LOGS/sign.log") ||
     fail "kubeadm could not sign a certificate for $2: $(tail -n 1 "$LOGS/sign.log")"
+  ca_embed "$1"
 }
 
 # Writes a discovery kubeconfig for `kubeadm join`. Its client certificate has the same group as a bootstrap token, so
@@ -42,8 +43,21 @@ sign_kubelet() {
   local first=${SIGN_KUBELET_PEM%/*}/kubelet-client-first.pem
   logged join kubeadm init phase kubeconfig kubelet --config "$INPUT/kubeadm.yaml" ||
     fail "kubeadm could not sign the kubelet's certificate" "" "see $LOGS/join.log on $(hostname)"
+  ca_embed "$SIGN_KUBELET_CONF"
   mkdir -p "${first%/*}"
   (umask 077 && kube_identity "$SIGN_KUBELET_CONF" >"$first")
   ln -sfn "$first" "$SIGN_KUBELET_PEM"
   sed -i -E "s|^( *client-(certificate\|key))-data: .*|\1: $SIGN_KUBELET_PEM|" "$SIGN_KUBELET_CONF"
+}
+
+# `kubeadm join` keeps existing kubeconfigs. Its own would trust only one of the two CAs of a rotation.
+sign_with_bundle() {
+  local name
+  ca_is_bundle || return 0
+  for name in admin controller-manager scheduler; do
+    rm -f "${PKI%/*}/$name.conf"
+    logged join kubeadm init phase kubeconfig "$name" --config "$INPUT/kubeadm.yaml" ||
+      fail "kubeadm could not sign $name.conf" "" "see $LOGS/join.log on $(hostname)"
+    ca_embed "${PKI%/*}/$name.conf"
+  done
 }

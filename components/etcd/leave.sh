@@ -70,7 +70,7 @@ main() {
     return
   elif [ ! -f "$MEMBER_OWNER" ]; then
     say "$(hostname) no longer has an etcd member of this cluster"
-  elif [ "$(head -n 1 "$MEMBER_OWNER")" != "$(member_owner | head -n 1)" ]; then
+  elif ! member_is_own; then
     say "$(hostname) now belongs to a different etcd cluster; leaving it unchanged"
     return
   elif [ "${own:-$name}" != "$name" ]; then

@@ -23,8 +23,8 @@ export type CertificateMode = (typeof CertificateMode)[keyof typeof CertificateM
 export interface SigningOptions {
   /**
    * The algorithm of the private keys that are generated for CAs, certificates and service account tokens. Choose it
-   * before you create the cluster. If Pulumi manages the CAs, a new value would replace them, and the CAs of a running
-   * cluster cannot be replaced.
+   * before you create the cluster. If Pulumi manages the CAs, a new value would replace all of them at once, which a
+   * running cluster refuses.
    * @default KeyAlgorithm.EcdsaP256
    */
   keyAlgorithm?: KeyAlgorithm;
@@ -46,7 +46,7 @@ export interface SigningOptions {
 export interface CertificateOptions extends SigningOptions {
   /**
    * Which tool creates the CAs. With `pulumi`, the CA keys are stored as secrets in the Pulumi state. With `kubeadm`,
-   * they exist only on the control-plane nodes. The mode cannot be changed after the cluster is created.
+   * they exist only on the control-plane nodes. Only a rotation can change the mode, from `kubeadm` to `pulumi`.
    * @default CertificateMode.Pulumi
    */
   mode?: CertificateMode;
@@ -56,6 +56,13 @@ export interface CertificateOptions extends SigningOptions {
    * @default true
    */
   autoRenew?: boolean;
+  /**
+   * The names of the trusted key sets. A key set consists of the cluster, etcd and front-proxy CAs and the service
+   * account key. The first set signs. A rotation takes three updates: `[initial, next]`, `[next, initial]` and `[next]`.
+   * It needs the mode `pulumi`. See docs/rotation.md.
+   * @default ["initial"]
+   */
+  keySets?: string[];
 }
 
 /** A certificate authority (CA) that you provide. It can be a root CA or an intermediate CA. */
@@ -74,8 +81,8 @@ export interface CustomCa {
 }
 
 /**
- * Certificate authorities (CAs) that you provide instead of generated CAs. They cannot be changed after the cluster is
- * created. See https://kubernetes.io/docs/setup/best-practices/certificates/
+ * Certificate authorities (CAs) that you provide instead of generated CAs. Only a rotation can replace them in a
+ * running cluster. See https://kubernetes.io/docs/setup/best-practices/certificates/
  */
 export interface CustomCas {
   /**

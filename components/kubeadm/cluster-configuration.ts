@@ -1,6 +1,7 @@
 import { KeyAlgorithm } from "./certificate-options";
 import { defaultDataDir, tuningFlags } from "./etcd-flags";
 import { omitsEvictionDefaults, withApiServerDefaults, withControllerDefaults } from "./kept-defaults";
+import { type KeyRevisions, signerFile } from "./key-sets";
 import type { ControlPlaneOptions, ExtraVolume } from "./options";
 import { clusterRanges } from "./ranges";
 import type { ResolvedComponent, ResolvedOptions } from "./resolved-options";
@@ -31,19 +32,22 @@ export function sharedConfiguration(
   { etcd, etcdTag, ...context }: SharedContext & { etcd?: string[]; etcdTag?: string },
 ): object[] {
   return [
-    { ...clusterConfiguration(endpoint, options, context), etcd: etcdConfiguration(options, etcd, etcdTag) },
+    {
+      ...clusterConfiguration(endpoint, options, context),
+      etcd: etcdConfiguration(options, etcd, etcdTag, context.rotation),
+    },
     kubeletConfiguration(options),
     ...kubeProxyDocuments(options),
   ];
 }
 
 /** The fields of `JoinContext` that `clusterConfiguration` needs. */
-type SharedContext = { rootCa?: string; alsoAt?: string[] };
+type SharedContext = { rootCa?: string; alsoAt?: string[]; rotation?: KeyRevisions };
 
 function clusterConfiguration(
   endpoint: string,
   options: ResolvedOptions,
-  { rootCa, alsoAt = [] }: SharedContext,
+  { rootCa, alsoAt = [], rotation }: SharedContext,
 ): object {
   const election = {
     "leader-elect-lease-duration": options.leaderElection?.leaseDuration ?? "15s",
@@ -56,6 +60,7 @@ function clusterConfiguration(
   const signing = {
     ...(certificates.validityDays ? { "cluster-signing-duration": `${24 * certificates.validityDays}h` } : {}),
     ...(rootCa ? { "root-ca-file": `${pki}/${rootCa}` } : {}),
+    ...(rotation && { "cluster-signing-cert-file": `${pki}/${signerFile}` }),
   };
   return {
     apiVersion: "kubeadm.k8s.io/v1beta4",
@@ -76,7 +81,7 @@ function clusterConfiguration(
         ...gates,
         ...withApiServerDefaults(options.apiServer?.extraArgs),
       }),
-      ...podOptions(options.apiServer, apiServerVolumes(security)),
+      ...podOptions(options.apiServer, rotation, apiServerVolumes(security)),
     },
     controllerManager: {
       extraArgs: named({
@@ -86,11 +91,11 @@ function clusterConfiguration(
         ...signing,
         ...withControllerDefaults(options.controllerManager?.extraArgs),
       }),
-      ...podOptions(options.controllerManager),
+      ...podOptions(options.controllerManager, rotation),
     },
     scheduler: {
       extraArgs: named({ ...common, ...election, ...gates, ...options.scheduler?.extraArgs }),
-      ...podOptions(options.scheduler),
+      ...podOptions(options.scheduler, rotation),
     },
   };
 }
@@ -101,14 +106,19 @@ export function networking(options: ControlPlaneOptions): object {
   return { podSubnet: podCidr, serviceSubnet: serviceCidr, dnsDomain: options.dnsDomain ?? "cluster.local" };
 }
 
-function etcdConfiguration({ etcd, security }: ResolvedOptions, endpoints?: string[], imageTag?: string): object {
+function etcdConfiguration(
+  { etcd, security }: ResolvedOptions,
+  endpoints?: string[],
+  imageTag?: string,
+  rotation?: KeyRevisions,
+): object {
   if (endpoints) return { external: { endpoints, caFile: `${pki}/etcd/ca.crt`, ...etcdClient } };
   return {
     local: {
       imageTag,
       dataDir: etcd?.dataDir ?? defaultDataDir,
       extraArgs: named({ ...etcdFlags(security), ...tuningFlags(etcd) }),
-      extraEnvs: named(etcd?.extraEnvs),
+      extraEnvs: named({ ...etcd?.extraEnvs, ...rotation?.etcd }),
     },
   };
 }
@@ -155,9 +165,16 @@ function featureGates(gates: Record<string, boolean> = {}): Record<string, strin
 }
 
 /** The extra volumes and environment variables of a component's static pod. */
-function podOptions({ extraVolumes = [], extraEnvs }: ResolvedComponent = {}, ours: ExtraVolume[] = []): object {
+function podOptions(
+  { extraVolumes = [], extraEnvs }: ResolvedComponent = {},
+  rotation?: KeyRevisions,
+  ours: ExtraVolume[] = [],
+): object {
   const volumes = [...ours, ...extraVolumes];
-  return { extraVolumes: volumes.length > 0 ? volumes : undefined, extraEnvs: named(extraEnvs) };
+  return {
+    extraVolumes: volumes.length > 0 ? volumes : undefined,
+    extraEnvs: named({ ...extraEnvs, ...rotation?.components }),
+  };
 }
 
 /** Converts a map to kubeadm's list of `{ name, value }`. The list is sorted, so reordering the map causes no diff. */

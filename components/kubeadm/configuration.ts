@@ -3,6 +3,7 @@ import type { Node } from "../machines/node";
 import { apiPort } from "../util/ports";
 import { sharedConfiguration } from "./cluster-configuration";
 import type { JoinCredentials } from "./join-credentials";
+import type { KeyRevisions } from "./key-sets";
 import { CloudProvider, type ControlPlaneOptions } from "./options";
 import { patchesDirectory } from "./patches";
 import type { ResolvedOptions } from "./resolved-options";
@@ -19,6 +20,8 @@ export interface JoinContext {
   rootCa?: string;
   /** More hosts for the API server certificate, such as the load balancer addresses behind the endpoint's DNS name. */
   alsoAt?: string[];
+  /** Set while two key sets are trusted. */
+  rotation?: KeyRevisions;
 }
 
 const criSocket = "unix:///run/containerd/containerd.sock";

@@ -11,6 +11,7 @@ export interface KubeconfigValues {
   certificate?: string;
   privateKey?: string;
   token?: string;
+  namespace?: string;
 }
 
 /** Renders a self-contained kubeconfig, with the certificates and credentials embedded. */
@@ -39,7 +40,9 @@ export function kubeconfig(values: KubeconfigValues): string {
           },
         },
       ],
-      contexts: [{ name: context, context: { cluster: values.clusterName, user: values.user } }],
+      contexts: [
+        { name: context, context: { cluster: values.clusterName, user: values.user, namespace: values.namespace } },
+      ],
       "current-context": context,
     },
     { version: "1.1", lineWidth: 0 },

@@ -23,8 +23,8 @@ haproxy_refuse_other_ca() {
   [ -z "$up" ] || curl -q -s -o /dev/null --noproxy '*' --max-time 2 --cacert "$INPUT/ca.crt" \
     --resolve kubernetes:8405:127.0.0.1 https://kubernetes:8405/readyz ||
     fail "the load balancer $(hostname) serves a running cluster with a different CA (its API server $up is up)" \
-      "the CA that the cluster was created with" \
-      "revert your change to the certificate authorities; they cannot be changed after the cluster is created"
+      "the CA that the cluster uses" \
+      "revert your change to the certificate authorities; only a rotation can replace a CA (docs/rotation.md)"
 }
 
 haproxy_run() {

@@ -21,6 +21,8 @@ export interface Authority {
 export interface CaOptions extends SigningOptions {
   /** Protects the CA from deletion and replacement. Defaults to true. */
   protect?: boolean;
+  /** The name and parent that the CA of an external etcd has in the other certificate mode. */
+  elsewhere?: { name: string; parent: pulumi.Input<pulumi.URN> };
 }
 
 const keyKinds: Record<KeyAlgorithm, tls.PrivateKeyArgs> = {
@@ -43,10 +45,12 @@ export function newKey(
 export function newAuthority(
   name: string,
   commonName: string,
-  { keyAlgorithm, protect = true, ...options }: CaOptions,
+  { keyAlgorithm, protect = true, elsewhere, ...options }: CaOptions,
   parent: pulumi.Resource,
 ): Authority {
-  const { privateKeyPem } = newKey(name, keyAlgorithm, { parent, protect });
+  const aliases = (suffix: string): pulumi.Alias[] | undefined =>
+    elsewhere && [{ ...elsewhere, name: elsewhere.name + suffix }];
+  const { privateKeyPem } = newKey(name, keyAlgorithm, { parent, protect, aliases: aliases("-key") });
   const { certPem } = new tls.SelfSignedCert(
     name,
     {
@@ -58,7 +62,7 @@ export function newAuthority(
       validityPeriodHours: 24 * validity(options).authorityValidityDays,
     },
     // A new validity period would replace the CA, which would break the cluster.
-    { parent, protect, ignoreChanges: ["validityPeriodHours"] },
+    { parent, protect, aliases: aliases(""), ignoreChanges: ["validityPeriodHours"] },
   );
   return { certPem, chainPem: certPem, privateKeyPem };
 }

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { kubeconfig } from "../kubeadm/kubeconfig";
+import { certificatesIn } from "../util/certificates";
 import type { Pki } from "./pki";
 import { signClient } from "./sign";
 
@@ -17,12 +18,16 @@ export function discovery(
 ): (machine: string) => pulumi.Output<string> {
   const joining = pulumi
     .all([endpoint, pki.caCertificate, pulumi.secret(pki.caKey)])
-    .apply(([endpoint, certificate, privateKey]) => ({ endpoint, authority: { certificate, privateKey } }));
+    .apply(([endpoint, certificate, privateKey]) => ({
+      endpoint,
+      caCertificate: certificate,
+      authority: { certificate: certificatesIn(certificate)[0], privateKey },
+    }));
   return (machine) =>
-    joining.apply(async ({ endpoint, authority }) => {
+    joining.apply(async ({ endpoint, caCertificate, authority }) => {
       const user = `system:bootstrap:${machine}`;
       const group = "system:bootstrappers:kubeadm:default-node-token";
       const identity = await signClient(authority, { name: user, group }, 4 * 3600);
-      return kubeconfig({ clusterName, endpoint, caCertificate: authority.certificate, user, ...identity });
+      return kubeconfig({ clusterName, endpoint, caCertificate, user, ...identity });
     });
 }

@@ -1,14 +1,18 @@
 import { isIP } from "node:net";
+import { basename } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import type { SigningOptions } from "../kubeadm/certificate-options";
 import type { ImportedEtcdClient } from "../kubeadm/imported-keys";
+import { identityFile } from "../kubeadm/key-sets";
 import { leafHours } from "../kubeadm/validity";
 import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { withOldType } from "../util/aliases";
-import { type Authority, keylessCa, newAuthority, newKey } from "./authority";
+import { type Authority, type CaOptions, keylessCa, newAuthority, newKey } from "./authority";
 
-export interface EtcdCertificatesArgs {
+export interface EtcdCertificatesArgs extends Pick<CaOptions, "elsewhere"> {
+  /** The shared files of the Kubernetes cluster, if they determine which CAs etcd trusts. */
+  pki?: pulumi.Output<Record<string, string>>;
   /** The etcd CA. If unset, a new CA is generated. */
   authority?: Authority;
   /** Set if the CA key is lost. Nothing is signed, and the members keep their certificates. */
@@ -57,20 +61,22 @@ export class EtcdCertificates extends pulumi.ComponentResource {
     const { certificates: options = {}, imported } = args;
     if (imported) {
       this.authority = keylessCa(imported);
-      const { certPem } = this.authority;
+      const trust = trustFiles(this.authority, args.pki);
       const client = {
-        "etcd/ca.crt": certPem,
+        "etcd/ca.crt": trust["ca.crt"],
         "apiserver-etcd-client.crt": imported.certificate,
         "apiserver-etcd-client.key": imported.privateKey,
       };
       this.client = pulumi.secret(pulumi.all<string>(client));
-      this.members = args.machines.map(() => pulumi.all<string>({ "ca.crt": certPem }));
+      this.members = args.machines.map(() => trust);
       this.registerOutputs();
       return;
     }
     const authority =
-      args.authority ?? newAuthority(`${name}-ca`, "etcd-ca", { ...options, protect: args.protect }, this);
+      args.authority ??
+      newAuthority(`${name}-ca`, "etcd-ca", { ...options, protect: args.protect, elsewhere: args.elsewhere }, this);
     this.authority = authority;
+    const trust = trustFiles(authority, args.pki);
     const pair = (suffix: string, file: string, leaf: Leaf) =>
       this.pair(`${name}-${suffix}`, file, leaf, authority, options);
     const healthcheck = pair("healthcheck-client", "healthcheck-client", {
@@ -82,7 +88,7 @@ export class EtcdCertificates extends pulumi.ComponentResource {
       uses: ["client_auth"],
     });
     this.client = pulumi
-      .all([authority.certPem, client])
+      .all([trust["ca.crt"], client])
       .apply(([ca, files]): Record<string, string> => ({ "etcd/ca.crt": ca, ...files }));
     this.members = args.machines.map((machine) => {
       const address = pulumi.output(clusterAddress(machine));
@@ -95,8 +101,8 @@ export class EtcdCertificates extends pulumi.ComponentResource {
       const own = ["server", "peer"].map((file) => pair(`${machine.name}-${file}`, file, leaf));
       return pulumi.secret(
         pulumi
-          .all([authority.certPem, pulumi.all([healthcheck, ...own])])
-          .apply(([ca, files]): Record<string, string> => Object.assign({ "ca.crt": ca }, ...files)),
+          .all([trust, pulumi.all([healthcheck, ...own])])
+          .apply(([ca, files]): Record<string, string> => Object.assign({}, ca, ...files)),
       );
     });
     this.registerOutputs();
@@ -132,4 +138,14 @@ export class EtcdCertificates extends pulumi.ComponentResource {
     );
     return pulumi.secret(pulumi.all({ [`${file}.crt`]: certPem, [`${file}.key`]: privateKeyPem }));
   }
+}
+
+/** The files that all members share. */
+function trustFiles({ certPem }: Authority, pki?: EtcdCertificatesArgs["pki"]): pulumi.Output<Record<string, string>> {
+  return pulumi.all([certPem, pki]).apply(
+    ([own, files = {}]): Record<string, string> => ({
+      "ca.crt": files["etcd/ca.crt"] ?? own,
+      ...(identityFile in files && { [basename(identityFile)]: files[identityFile] }),
+    }),
+  );
 }

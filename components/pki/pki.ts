@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import type { CustomCas, SigningOptions } from "../kubeadm/certificate-options";
-import type { ImportedKeys } from "../kubeadm/imported-keys";
+import { keySetNames } from "../kubeadm/key-sets";
 import { kubeconfig } from "../kubeadm/kubeconfig";
 import { leafHours } from "../kubeadm/validity";
 import { type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
@@ -9,13 +9,13 @@ import { deferredProblems, plainValues } from "../machines/plain-values";
 import { lifecycleOptions } from "../remote/lifecycle";
 import { isSocketAddress, normalizeEndpoint } from "../util/addresses";
 import { withOldType } from "../util/aliases";
-import { certificatesIn, chainFile } from "../util/certificates";
 import { refuseProblems } from "../util/errors";
 import { apiPort } from "../util/ports";
 import type { Problem } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
-import { type Authority, customCa, existingKey, keylessCa, newAuthority, newKey } from "./authority";
+import { type Authority, newKey } from "./authority";
 import { authorityProblems, signingProblems } from "./checks";
+import { bundleOf, caSuffixes, type KeySet, type KeySetArgs, newKeySet, sharedFiles } from "./key-set";
 import { pkiSchema } from "./schema";
 
 /** The arguments of {@link Pki}. */
@@ -47,7 +47,10 @@ export interface PkiArgs extends SigningOptions {
 }
 
 /** Maps the arguments of a `Pki` to the settings that only `KubeadmCluster` can pass. */
-export const pkiContexts = new WeakMap<PkiArgs, { importedKeys?: ImportedKeys }>();
+export const pkiContexts = new WeakMap<PkiArgs, KeySetArgs & { keySets?: string[] }>();
+
+/** The key sets of each `Pki`, which are not part of its public outputs. */
+export const pkiKeySets = new WeakMap<Pki, KeySet[]>();
 
 /**
  * Creates the certificate authorities (CAs) and the service account key that all control-plane nodes share, and an
@@ -75,7 +78,7 @@ export class Pki extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
 
   constructor(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { importedKeys } = pkiContexts.get(args) ?? {};
+    const context = pkiContexts.get(args) ?? {};
     const component = named(name, args, opts);
     const problems = [...pkiProblems(args), ...nameConflicts(component)];
     refuseProblems(problems, `Pki "${name}"`);
@@ -86,41 +89,20 @@ export class Pki extends pulumi.ComponentResource {
       { algorithm: args.keyAlgorithm },
       withOldType(lifecycleOptions(opts), "kubeadm-ha:pki:Pki"),
     );
-    const { keyAlgorithm, protect = true, authorities = {} } = args;
+    const { keyAlgorithm, protect = true } = args;
     const leaf = { parent: this };
-    const authority = (which: keyof CustomCas, commonName: string) => {
-      const own = authorities[which];
-      return own ? customCa(own) : newAuthority(`${name}-${suffixes[which]}`, commonName, args, this);
-    };
-    const ca = authority("cluster", "kubernetes");
-    const frontProxy = authority("frontProxy", "front-proxy-ca");
-    const etcd = importedKeys?.etcdClient ? keylessCa(importedKeys.etcdClient) : authority("etcd", "etcd-ca");
-    const serviceAccount = importedKeys?.serviceAccount
-      ? existingKey(importedKeys.serviceAccount)
-      : newKey(`${name}-service-account`, keyAlgorithm, { parent: this, protect });
-    this.caCertificate = ca.certPem;
-    this.trusted = ca.chainPem;
+    // A set that does not sign is unprotected, so that the next update can retire it.
+    const sets = keySetNames(context).map((set, i) =>
+      newKeySet(name, set, { ...args, ...context, protect: protect && i === 0 }, this),
+    );
+    pkiKeySets.set(this, sets);
+    const [{ cluster: ca, etcd }] = sets;
+
+    this.caCertificate = bundleOf(sets, ({ cluster }) => cluster.certPem);
+    this.trusted = bundleOf(sets, ({ cluster }) => cluster.chainPem);
     this.caKey = pulumi.secret(ca.privateKeyPem);
     this.etcd = etcd;
-    this.files = pulumi.secret(
-      pulumi
-        .all({
-          "ca.crt": ca.certPem,
-          "ca.key": ca.privateKeyPem,
-          [chainFile]: ca.chainPem,
-          "front-proxy-ca.crt": frontProxy.certPem,
-          "front-proxy-ca.key": frontProxy.privateKeyPem,
-          "etcd/ca.crt": etcd.certPem,
-          ...(args.externalEtcd ? {} : { "etcd/ca.key": etcd.privateKeyPem }),
-          "sa.key": serviceAccount.privateKeyPem,
-          "sa.pub": serviceAccount.publicKeyPem,
-        })
-        // Only an intermediate CA needs the chain file. For a root CA, it would be the same as ca.crt.
-        .apply(
-          ({ [chainFile]: chain, ...files }): Record<string, string> =>
-            certificatesIn(chain).length > 1 ? { ...files, [chainFile]: chain } : files,
-        ),
-    );
+    this.files = sharedFiles(sets, args.externalEtcd);
 
     const adminKey = newKey(`${name}-admin`, keyAlgorithm, leaf);
     // `kubeadm init` binds the group `kubeadm:cluster-admins` to the role cluster-admin. That binding can be revoked.
@@ -149,7 +131,7 @@ export class Pki extends pulumi.ComponentResource {
       pulumi
         .all([
           pulumi.output(args.endpoint).apply(normalizeEndpoint),
-          ca.chainPem,
+          this.trusted,
           admin.certPem,
           adminKey.privateKeyPem,
         ])
@@ -168,12 +150,9 @@ export class Pki extends pulumi.ComponentResource {
   }
 }
 
-/** The resources of each CA are named `<component name>-<suffix>`. */
-const suffixes = { cluster: "ca", frontProxy: "front-proxy-ca", etcd: "etcd-ca" };
-
 function named(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
   const own = Object.keys(plainValues(args).authorities ?? {});
-  const made = Object.entries(suffixes).filter(([which]) => !own.includes(which));
+  const made = Object.entries(caSuffixes).filter(([which]) => !own.includes(which));
   const names = made.map(([, suffix]) => ({ kind: "Ca", name: `${name}-${suffix}`, path: "name", given: name }));
   return { word: "PKI", name, parent: opts?.parent, names };
 }

@@ -39,10 +39,16 @@ export const pkiSchema = z.strictObject({
   authorityValidityDays: z.int().optional(),
 });
 
+const importedCa = z.strictObject({ certificate: text, privateKey: text }).optional();
+
 export const importedKeysSchema = z.strictObject({
   serviceAccount: text.optional(),
   encryption: z
     .array(z.strictObject({ name: text, secret: text, provider: z.enum(EncryptionProvider).optional() }))
     .optional(),
   etcdClient: z.strictObject({ caCertificate: text, certificate: text, privateKey: text }).optional(),
+  keySets: z
+    .array(z.strictObject({ name: text, cluster: importedCa, etcd: importedCa, frontProxy: importedCa }))
+    .optional(),
+  identity: text.optional(),
 });

@@ -24,6 +24,8 @@ export interface ListedCluster {
   kubernetesVersion: string;
   /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: string;
+  /** The address in exported kubeconfigs, if it is not the endpoint. */
+  kubeconfigEndpoint?: string;
   /** The client URLs of an existing etcd. Unset if this cluster manages its etcd. */
   etcdEndpoints?: string[];
   /** Set if the load balancers run on the control-plane nodes. */
@@ -43,6 +45,7 @@ export interface InventoryArgs
   extends Pick<ListedCluster, "name" | "kubernetesVersion" | "colocated" | "tokenJoin" | "pools"> {
   /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: pulumi.Input<string>;
+  kubeconfigEndpoint?: pulumi.Input<string>;
   /** The client URLs of an existing etcd that this cluster does not manage. */
   etcdEndpoints?: pulumi.Input<string[]>;
   etcdAuthority?: Record<"certificate" | "privateKey", pulumi.Input<string>>;

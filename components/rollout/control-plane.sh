@@ -5,7 +5,7 @@
 #
 # NAMESPACES: the namespaces whose pods on this node must be ready, comma-separated. Empty without a CNI.
 # Input: address, kubeadm.yaml, pki/ca.crt, and either etcd-data-dir or etcd-endpoints. Optional: software/, patches/,
-# security/, approver/, snapshots/.
+# security/, approver/, snapshots/, keys/.
 #
 # The script renders the desired files, compares them with the node's files, and updates only the components that differ
 # (rollout.sh). The caller must update one node at a time.
@@ -22,7 +22,7 @@ set -euo pipefail
 load shell/kube/node shell/kube/api shell/kube/applied-config shell/kube/encryption shell/kube/approver rollout/rollout
 load rollout/runtime rollout/certificates rollout/static-pods rollout/kubelet rollout/minor-version rollout/upgrade
 load rollout/upgrade-checks shell/kube/addons rollout/adopted shell/backup/schedule shell/etcd/quota
-load shell/membership/teardown shell/kube/expiry shell/host/duplicates
+load shell/membership/teardown shell/kube/expiry shell/host/duplicates rollout/keys
 
 # repair_etcd_servers ADDRESS: updates --etcd-servers if it contains no current member of the external etcd. Such an API
 # server cannot serve requests, and the rest of the rollout needs a working API.
@@ -125,15 +125,15 @@ needs_images() {
 }
 
 reconcile() {
-  local node=$1 address=$2 namespaces=$3 parts=(runtime certificates static_pods kubelet) running pods
+  local node=$1 address=$2 namespaces=$3 parts=(runtime certificates keys static_pods kubelet) running pods
   begin "comparing $node with the configuration"
   node_place_security
   node_place_patches
   running=$(upgrade_kubelet "$node")
   # In an upgrade, update the static pods before the kubelet. The kubelet connects to the local API server, and must not
   # be newer than that server.
-  [ "$running" = "$(node_version)" ] || parts=(certificates static_pods runtime kubelet)
-  ! upgrade_is_minor "$running" || parts=(certificates minor_version)
+  [ "$running" = "$(node_version)" ] || parts=(certificates keys static_pods runtime kubelet)
+  ! upgrade_is_minor "$running" || parts=(certificates keys minor_version)
   rollout_run "$node" "$address" "${parts[@]}"
   # With package installation, extract etcdctl from the image that the etcd manifest names now. An interrupted update
   # may have changed that manifest after it installed the packages.
@@ -150,6 +150,7 @@ reconcile() {
   publish
   software_forget_kubeadm
   node_tidy_security
+  keys_tidy
   applied_save_own
   say "$node is up to date; restarted pods: ${pods:-none}"
 }
@@ -158,6 +159,7 @@ main() {
   local node=$1 namespaces=$2 address found
   address=$(cat "$INPUT/address")
   operation_claim rollout
+  keys_repair
   static_pods_repair
   node_is_member || fail "$node is no longer a control-plane node of this cluster" \
     "a node that has joined the cluster" \
@@ -175,7 +177,7 @@ main() {
   encryption_write_first
   # Configuring backups restarts nothing, so it does not need to wait for the other API servers.
   [ -z "$NODE_ETCD_DATA" ] || backup_configure "$node"
-  if applied_own_is_current && ! rollback_is_unverified; then
+  if applied_own_is_current && keys_are_current && ! rollback_is_unverified; then
     upgrade_revert "$node"
     say "$node is up to date"
     return

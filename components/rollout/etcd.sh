@@ -7,7 +7,7 @@
 # etcd. Also etcd-software (the arguments of etcd_software_install, one per line), and proxy.env if there is a proxy.
 # Guarantees:
 # - New certificates need no restart, because etcd reads them at each TLS handshake.
-# - etcd is restarted only if its unit or its binary has changed.
+# - etcd is restarted only if its unit, its binary or its trusted CAs have changed.
 # - Only one member restarts at a time (under the etcd lock), and only if etcd keeps quorum without it.
 # - If the member does not become healthy, it is rolled back and the script fails.
 set -euo pipefail
@@ -74,7 +74,26 @@ has_settled() {
   up_again "$1" || [ "$(systemctl show --property=NRestarts --value etcd)" -ge 3 ] || systemctl is-failed --quiet etcd
 }
 
+# Succeeds if etcd must restart to trust the configured CAs. Their order does not matter to etcd.
+trust_differs() {
+  [ "$(ca_blocks "$INPUT/pki/ca.crt" | sort)" != "$(ca_blocks "$ETCD_PKI/ca.crt" | sort)" ]
+}
+
+# Installs the certificates, which need no restart. Afterwards, the input has the CAs of a new phase of a rotation.
+place_certificates() {
+  if [ ! -f "$CA_GIVEN/ca.crt" ]; then
+    member_place_files
+    return
+  fi
+  ca_require_phase "$ETCD_PKI/ca.crt" "$CA_GIVEN/ca.crt"
+  ca_remember "$ETCD_PKI/ca.crt" "$CA_GIVEN/ca.crt"
+  member_place_files
+  ca_use_given
+  trust_differs || write_atomic "$INPUT/pki/ca.crt" "$ETCD_PKI/ca.crt" 0644
+}
+
 start() {
+  ! trust_differs || rollback_replace "$INPUT/pki/ca.crt" "$ETCD_PKI/ca.crt" 0644
   rollback_replace "$INPUT/etcd.service" "$MEMBER_UNIT" 0644
   systemctl daemon-reload
   # Reset the restart counter, so that has_settled counts only crashes with the new settings.
@@ -110,7 +129,7 @@ main() {
   operation_claim rollout
   unit_verify "$INPUT/etcd.service" "$MEMBER_UNIT"
   teardown_unmark
-  member_place_files
+  place_certificates
   if [ -f "$STATE/adopted" ] && ! rollback_is_unverified; then
     backup_configure "$name"
     member_runs_as_configured ||
@@ -121,7 +140,7 @@ main() {
   rm -f "$STATE/adopted"
   install_binaries "$name"
   backup_configure "$name"
-  if member_runs_as_configured && ! rollback_is_unverified; then
+  if member_runs_as_configured && ! trust_differs && ! rollback_is_unverified; then
     member_keep_data
     baseline_record etcd
     say "$name is up to date"

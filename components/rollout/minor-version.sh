@@ -72,10 +72,7 @@ minor_version_trap() {
 
 # Stops the API server before etcd. Without its etcd member, the API server would leave client requests hanging.
 minor_version_end() {
-  static_pods_end kube-controller-manager &
-  static_pods_end kube-scheduler &
-  static_pods_end kube-apiserver
-  wait
+  static_pods_end_components
   [ -z "$NODE_ETCD_DATA" ] || static_pods_end etcd
 }
 

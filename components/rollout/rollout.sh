@@ -82,10 +82,12 @@ rollout_back() {
     say "${words:-none}"
   fi
   begin "rolling back $node to its previous settings"
+  # The components must find the previous keys when they restart.
+  for part; do [ "$part" != keys ] || "${part}_undo"; done
   # Roll back the failed component first, because the other components may not become healthy without it.
   "${culprit}_undo" "$node" "$address"
   for part; do
-    [ "$part" = "$culprit" ] || "${part}_undo" "$node" "$address"
+    [[ $part == @("$culprit"|keys) ]] || "${part}_undo" "$node" "$address"
   done
   rollback_drop
   upgrade_revert "$node"

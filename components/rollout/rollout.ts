@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { identityFile } from "../kubeadm/key-sets";
 import type { MachineArgs } from "../machines/machine";
 import { changeToken } from "../remote/change-token";
 import { scriptFiles, serviceScripts } from "../remote/installed-scripts";
@@ -7,7 +8,7 @@ import { runOnAny } from "../remote/run-on-any";
 import { dataDeadline, type Files, type InputName, type ResourceKind, type StepKind } from "../remote/step-kinds";
 import { batches } from "../util/batches";
 import { secretFingerprint } from "../util/fingerprint";
-import { pkiFiles } from "../util/shell-words";
+import { pkiFiles, prefixPaths } from "../util/shell-words";
 
 type PemFiles = pulumi.Input<Files>;
 /** The rollout itself adds the CA to the files of a control-plane node. */
@@ -180,7 +181,8 @@ function rewriteSecrets(
 
 /**
  * Adds certificates to each node's input files: the CA certificate, which identifies the cluster, and the API server's
- * etcd client certificate and key, so that a renewed certificate reaches the node.
+ * etcd client certificate and key, so that a renewed certificate reaches the node. From the first rotation on, it also
+ * adds all shared files.
  */
 function withCertificates(
   { machines, shared }: ControlPlaneRole,
@@ -191,7 +193,11 @@ function withCertificates(
     shared,
     machines: machines.map(({ machine, files }) => ({
       machine,
-      files: pulumi.all([files, pki]).apply(([files, pki]) => ({ ...files, ...pkiFiles(pick(pki, [], paths)) })),
+      files: pulumi.all([files, pki]).apply(([files, pki]) => ({
+        ...files,
+        ...pkiFiles(pick(pki, [], paths)),
+        ...(identityFile in pki && prefixPaths("keys", pki)),
+      })),
     })),
   };
 }

@@ -16,10 +16,9 @@ runtime_differs() {
   software_differs "$(node_version)" || [ -n "$(runtime_replaced)" ] || [ -f "$SOFTWARE_VERSIONS" ]
 }
 
-# Prints the files that this update has replaced, except static pod manifests, certificates and files in
-# /var/lib/kubelet.
+# Prints the files that this update has replaced, except those in /etc/kubernetes and /var/lib/kubelet.
 runtime_replaced() {
-  rollback_targets | grep -vE "^($MANIFESTS|$PKI|/var/lib/kubelet)/" || true
+  rollback_targets | grep -vE "^($MANIFESTS|${PKI%/*}|/var/lib/kubelet)/" || true
 }
 
 runtime_apply() {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Updates the static pods of a control-plane node, with the functions that rollout.sh calls. The pods are replaced one
-# at a time. The etcd pod is restarted only if etcd keeps quorum without it. Sourced, never run.
+# at a time, except in a rotation. The etcd pod is restarted only if etcd keeps quorum without it. Sourced, never run.
 load shell/kube/node shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/host/rollback
 load rollout/manifests rollout/upgrade-etcd shell/progress
 
@@ -53,9 +53,11 @@ static_pods_apply() {
   local pod
   mkdir -p "$STATIC_PODS"
   static_pods_differing "$1" >"$STATIC_PODS/changed"
-  for pod in $(static_pods_changed); do
-    static_pods_change "$pod" "$1" "$2"
-  done
+  if rollback_has "$PKI/ca.crt"; then
+    static_pods_change_together "$1" "$2"
+  else
+    for pod in $(static_pods_changed); do static_pods_change "$pod" "$1" "$2"; done
+  fi
   # An etcd restart also restarts the API server, even if the API server's manifest is unchanged.
   CAUSE="cause_in kube-apiserver" poll 300 "the API server on $1 to be ready" kube_ready_at "$2"
 }
@@ -80,6 +82,32 @@ static_pods_change() {
   fi
   static_pods_await "$pod" "$node" "$3" "$before"
 }
+
+# static_pods_change_together NODE ADDRESS: new CAs affect every pod, and the old manifest of the controller manager
+# cannot start with them.
+static_pods_change_together() {
+  local pod
+  local -A logs=()
+  begin "restarting the control plane on $1"
+  for pod in $(static_pods_changed); do
+    cmp -s "$ROLLOUT_WANTED/$pod.yaml" "$MANIFESTS/$pod.yaml" || logs[$pod]=$(static_pods_logs "$pod")
+  done
+  if [ "${#logs[@]}" != 0 ]; then
+    [ -z "${logs[etcd]+changed}" ] || static_pods_spare_etcd "$1"
+    static_pods_end_components
+    [ -z "${logs[etcd]+changed}" ] || static_pods_replace etcd
+    for pod in "${KUBE_PODS[@]:1}"; do write_atomic "$ROLLOUT_WANTED/$pod.yaml" "$MANIFESTS/$pod.yaml" 0600; done
+  fi
+  for pod in $(static_pods_changed); do static_pods_await "$pod" "$1" "$2" "${logs[$pod]:-}"; done
+}
+
+# Stops all pods except etcd. The subshell keeps `wait` from waiting for the holder of the etcd lock.
+static_pods_end_components() (
+  static_pods_end kube-controller-manager &
+  static_pods_end kube-scheduler &
+  static_pods_end kube-apiserver
+  wait
+)
 
 # static_pods_await POD NODE ADDRESS LOGS: waits until POD is healthy with its new manifest, and fails if it keeps
 # crashing. LOGS is the pod's previous log directory, or empty if the manifest was already in place.

@@ -26,7 +26,7 @@ KUBELET=/etc/kubernetes/kubelet.conf
 
 # Succeeds if this machine has already completed a join to this cluster.
 is_worker() {
-  [ -f "$NODE_MARKER" ] && [ "$(cat "$NODE_MARKER")" = "$(node_fingerprint "$INPUT/pki/ca.crt")" ] && [ -f "$KUBELET" ]
+  [ -f "$NODE_MARKER" ] && ca_has_checksum "$INPUT/pki/ca.crt" "$(cat "$NODE_MARKER")" && [ -f "$KUBELET" ]
 }
 
 refuse_control_plane() {

@@ -15,7 +15,7 @@ export const configSchema = z.strictObject({
     .describe("Your own CAs, each as a certificate and its private key. Default: All CAs are generated."),
   importedKeys: importedKeysSchema
     .optional()
-    .describe("The keys of a recovered or adopted cluster, other than its CAs. Default: All keys are generated."),
+    .describe("Existing keys, other than the CAs in `authorities`. Default: All keys are generated."),
   giveUp: giveUpSchema
     .optional()
     .describe(

@@ -4,6 +4,7 @@ import { labEnvironment } from "../support/place";
 import { makeEtcd } from "./adopt/by-hand";
 import { readyNodes } from "./cluster/kubernetes";
 import { hasVoters } from "./cluster/members";
+import { importCommands, leak, phases, setKeySets } from "./rotation/checks";
 import { provideMachines } from "./static-up/machines";
 
 // A new cluster that uses an existing etcd cluster, which the stack does not manage.
@@ -40,4 +41,24 @@ test("status reports a healthy cluster, and a lost control-plane node can be rep
   await lab.up();
   expect((await readyNodes(lab)).sort()).toEqual(lab.controlPlanes);
   await hasVoters(lab, lab.etcdMachines);
+});
+
+test("a rotation replaces all CAs except the CA of the existing etcd", async () => {
+  const oldCredentialsWork = await leak(lab, { etcd: false });
+  const keys: Any = {};
+  for (const [, file, parents, key] of importCommands("etcdEndpoints").matchAll(/^copy (\S+) (\S+)\.(\w+)/gm)) {
+    const parent = parents
+      .split(".")
+      .reduce((tree, name) => Object.assign(tree, { [name]: tree[name] ?? {} })[name], keys);
+    parent[key] = await lab.on("cp-1", `cat /etc/kubernetes/pki/${file}`);
+  }
+  lab.configure(keys);
+  for (const keySets of phases) {
+    if (keySets.length === 1)
+      lab.configure({ authorities: undefined, importedKeys: { etcdClient: keys.importedKeys.etcdClient } });
+    setKeySets(lab, keySets);
+    await lab.up();
+  }
+  await oldCredentialsWork(false);
+  await lab.make("status");
 });

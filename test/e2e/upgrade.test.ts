@@ -4,6 +4,7 @@ import { podViewDuring } from "../support/cluster/pod-view";
 import { type Traffic, trafficDuring } from "../support/cluster/traffic";
 import { kubernetes } from "../support/place";
 import { Belongings, isSettled } from "./interruptions/settled";
+import { timed } from "./rotation/checks";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
 // upgrade-chain.test.ts covers the previous minor version and interruptions. upgrade-faults.test.ts covers an external
@@ -27,7 +28,7 @@ test("upgrades all nodes to the next minor version without losing data or a DNS 
   let upgrade: Promise<Traffic>;
   // The worker is drained last, after CoreDNS was upgraded. Its new kubelet then recreates the probing pod.
   const { dns } = await podViewDuring(lab, "worker-1", () => {
-    upgrade = trafficDuring(lab, () => lab.up(), { again: true });
+    upgrade = trafficDuring(lab, () => timed(() => lab.up()), { again: true });
     const drained = "until test -e /var/lib/kubeadm-ha/emptied; do sleep 0.5; done";
     return Promise.race([upgrade, lab.on("worker-1", drained, { deadline: 1400 })]);
   });

@@ -105,6 +105,7 @@ export const elsewhere: Record<string, string> = {
   cni: "the pod network",
   addons: "the add-on scripts",
   "certificates.mode": "selects whether Pulumi or kubeadm creates the CAs",
+  "certificates.keySets": "selects the CAs",
   "certificates.autoRenew": "the renewal timer",
   protect: "Pulumi",
   generation: "Pulumi",

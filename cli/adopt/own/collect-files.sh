@@ -17,7 +17,7 @@ files() (
 )
 
 collect_control_plane() {
-  files /etc/kubernetes 'pki/*.crt' pki/apiserver-etcd-client.key 'security/*.yaml' 'patches/*'
+  files /etc/kubernetes 'pki/*.crt' pki/etcd/identity.pem pki/apiserver-etcd-client.key 'security/*.yaml' 'patches/*'
   # In the certificate mode `kubeadm`, these keys never leave the nodes.
   [ -e "$STATE/authority" ] || [ -e "$STATE/downloaded" ] || files /etc/kubernetes pki/{ca,front-proxy-ca,etcd/ca,sa}.key
   files /etc/containerd config.toml 'certs.d/*/*'

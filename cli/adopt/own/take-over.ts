@@ -1,5 +1,7 @@
 // Rebuilds the stack of a running cluster that kubeadm-ha created, without its Pulumi state.
+
 import { CertificateMode } from "../../../components/kubeadm/certificate-options";
+import { signerFile } from "../../../components/kubeadm/key-sets";
 import { readCertificates } from "../../../components/util/certificates";
 import { visible } from "../../../components/util/problems";
 import { localBackup } from "../../backup/locate";
@@ -45,6 +47,11 @@ export async function takeOver(connected: Connected<Contact>, flags: Flags): Pro
   secrets.push(...machineSecrets(found.copy, machines));
 
   if (machines.etcd && keys["pki/etcd/ca.key"] === undefined) warn(keylessEtcd(found.files));
+  if (`pki/${signerFile}` in found.files)
+    warn(
+      "a rotation is unfinished. The stack has only the signing key set, so its first update restarts the control plane " +
+        "without the other set. Afterwards, run a complete rotation (docs/rotation.md)",
+    );
   for (const { entry, absent } of found.machines)
     if (absent)
       warn(
@@ -92,7 +99,9 @@ async function sealedFiles({ machines, files }: Survey, { backup, "backup-key": 
       `${backup} has no keys; expected: an encrypted backup from kubeadm-ha 0.4 or later; nothing was changed`,
     );
   if (!["pki/ca.crt", "pki/etcd/ca.crt"].every((ca) => isSameCertificate(archive[ca], files[ca])))
-    throw new Error(`${backup} belongs to another cluster; choose a different backup; nothing was changed`);
+    throw new Error(
+      `${backup} belongs to another cluster, or is older than the last rotation; choose a different backup; nothing was changed`,
+    );
   // The settings of a backup may be outdated, and the machines may have a newer age key.
   const current = await unseal(newest ?? {}, identity).catch((error: Error): Texts => {
     say(`note: skipping the secrets on the machines: ${error.message}`);

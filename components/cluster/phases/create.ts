@@ -187,7 +187,7 @@ function joinCredentials(
 /** Saves the list of machines in the Pulumi state, so that the `kubeadm-ha` CLI can read it. */
 function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, etcd?: EtcdOnMachines): void {
   const { name, controlPlanes, workers, loadBalancers, etcdMachines } = cluster;
-  const { kubernetesVersion, etcdEndpoints } = cluster.options;
+  const { kubernetesVersion, etcdEndpoints, kubeconfigEndpoint } = cluster.options;
   const machines = {
     "control-plane": controlPlanes,
     worker: workers,
@@ -197,13 +197,24 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, et
   const pools = Object.fromEntries(
     cluster.workerPools.map((pool) => [pool.name, pool.machines.map(({ name }) => name)]),
   );
-  const ca = cluster.options.importedKeys?.etcdClient ? undefined : etcd?.certificates.authority;
+  const ca = cluster.etcdKeyIsLost ? undefined : etcd?.certificates.authority;
   const copyTo = cluster.options.backup?.copyTo;
   const etcdAuthority = ca && { certificate: ca.certPem, privateKey: ca.privateKeyPem };
   const modes = { colocated: cluster.colocated || undefined, tokenJoin: cluster.options.security?.tokenJoin };
   new Inventory(
     `${name}-inventory`,
-    { name, kubernetesVersion, kubeconfig, etcdEndpoints, etcdAuthority, copyTo, machines, pools, ...modes },
+    {
+      name,
+      kubernetesVersion,
+      kubeconfig,
+      kubeconfigEndpoint,
+      etcdEndpoints,
+      etcdAuthority,
+      copyTo,
+      machines,
+      pools,
+      ...modes,
+    },
     cluster.opts,
   );
 }

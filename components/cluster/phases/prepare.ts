@@ -1,20 +1,23 @@
 // The phases that run before `kubeadm init`: they set up the machines, the CAs, external etcd and the load balancers.
 
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { ClusterCa } from "../../control-plane/kubeadm-certificates/cluster-ca";
 import type { Software } from "../../host/software";
 import { CertificateMode, type CertificateOptions } from "../../kubeadm/certificate-options";
+import { identityFile } from "../../kubeadm/key-sets";
 import { type Balancers, createBalancers, createColocatedBalancers } from "../../load-balancer/load-balancer";
 import { clusterAddress } from "../../machines/machine";
 import { type Authority, customCa } from "../../pki/authority";
-import { Pki, pkiContexts } from "../../pki/pki";
+import { Pki, pkiContexts, pkiKeySets } from "../../pki/pki";
 import type { Removals } from "../../remote/run-on-delete";
 import { backupFiles } from "../backup";
 import type { Endpoint } from "../endpoint";
 import { type EtcdOnMachines, etcdOnMachines } from "../etcd";
 import { nodeSoftware, type Prepared, prepareNodes } from "../hosts";
+import { etcdCaAliases } from "../migrations";
 import { nodeRequirements } from "../requirements";
 import type { ClusterSpec } from "../validation/cluster-spec";
+import type { StartedRotation } from "./rotation";
 
 /** The validated cluster settings and shared objects that are passed to every function in phases/. */
 export interface Cluster extends ClusterSpec, Endpoint {
@@ -46,7 +49,7 @@ export function prepareHosts(cluster: Cluster): Hosts {
 }
 
 export interface ClusterPki {
-  /** The cluster CA's certificate in PEM. */
+  /** The cluster CA's certificate in PEM. During a rotation, the certificate of the second key set follows. */
   caCertificate: pulumi.Output<string>;
   /** The CA certificate, followed by its issuers if it is an intermediate CA. */
   trusted: pulumi.Output<string>;
@@ -59,10 +62,10 @@ export interface ClusterPki {
 }
 
 /** Creates the CAs, either in the Pulumi program or with kubeadm on the first control-plane node. */
-export function createPki(cluster: Cluster, hosts: Hosts): ClusterPki {
+export function createPki(cluster: Cluster, hosts: Hosts, rotation: Pick<StartedRotation, "identity">): ClusterPki {
   const { name, options, endpoint, generation, opts } = cluster;
   const { protect, authorities, importedKeys } = options;
-  const { mode, autoRenew, ...signing }: CertificateOptions = options.certificates ?? {};
+  const { mode, autoRenew, keySets, ...signing }: CertificateOptions = options.certificates ?? {};
   if (mode === CertificateMode.Kubeadm) {
     const args = { machines: cluster.controlPlanes, endpoint, options, generation };
     const ready = { ...opts, dependsOn: hosts.controlPlanes[0].software };
@@ -71,11 +74,29 @@ export function createPki(cluster: Cluster, hosts: Hosts): ClusterPki {
     return { caCertificate, trusted: caCertificate, files, etcd: authorities?.etcd && customCa(authorities.etcd) };
   }
 
-  const externalEtcd = cluster.etcdMachines.length > 0;
+  const externalEtcd = !cluster.stackedEtcd;
+  const existingEtcd = options.etcdEndpoints !== undefined;
+  const elsewhere = externalEtcd ? etcdCaAliases(name, opts.parent).kubeadm : undefined;
   const args = { endpoint, clusterName: name, ...signing, protect, externalEtcd, authorities };
-  pkiContexts.set(args, { importedKeys });
+  pkiContexts.set(args, { importedKeys, keySets, existingEtcd, elsewhere });
   const signer = new Pki(`${name}-pki`, args, opts);
-  const { caCertificate, trusted, files, etcd } = signer;
+  const { caCertificate, trusted, etcd } = signer;
+  const files = pulumi
+    .all([
+      signer.files,
+      rotation.identity(pkiKeySets.get(signer) ?? []),
+      existingEtcd ? importedKeys?.etcdClient : undefined,
+    ])
+    .apply(
+      ([shared, identity, client]): Record<string, string> => ({
+        ...shared,
+        ...(identity && { [identityFile]: identity }),
+        ...(client && {
+          "apiserver-etcd-client.crt": client.certificate,
+          "apiserver-etcd-client.key": client.privateKey,
+        }),
+      }),
+    );
   return { caCertificate, trusted, files, etcd, signer };
 }
 
@@ -94,7 +115,9 @@ export function createEtcd(
   const settings = { options: etcd, tlsMinVersion: security?.tlsMinVersion, certificates, protect, generation };
   const files = backupFiles(backup, install, certificates);
   const args = { ...settings, machines, install, backup: files, authority: pki.etcd, former, removals };
-  return etcdOnMachines(cluster.name, { ...args, imported: cluster.options.importedKeys?.etcdClient }, cluster.opts);
+  const imported = cluster.etcdKeyIsLost ? cluster.options.importedKeys?.etcdClient : undefined;
+  const elsewhere = etcdCaAliases(cluster.name, cluster.opts.parent).pulumi;
+  return etcdOnMachines(cluster.name, { ...args, imported, elsewhere, pki: pki.signer && pki.files }, cluster.opts);
 }
 
 /** Configures the load balancers. `kubeadm init` reaches its own API server through them. */

@@ -38,7 +38,7 @@ export function startRecovery(
 /** With stacked etcd, a backup reads the keys from its own node instead. */
 function storeKeys(
   recovery: Recovery,
-  { options: { backup, importedKeys }, encryptionKeys: names }: Cluster,
+  { options: { backup, importedKeys }, encryptionKeys: names, etcdKeyIsLost }: Cluster,
   { pki, etcd, controlPlane: { args, init } }: Pick<Created, "pki" | "etcd" | "controlPlane">,
 ): pulumi.Resource[] {
   const { recipients = [] } = backup ?? {};
@@ -51,7 +51,7 @@ function storeKeys(
         names: names.join("\n"),
         "ca.crt": shared["ca.crt"],
         ...(sealed !== undefined && { "nodes.age": sealed }),
-        ...(importedKeys?.etcdClient && { "etcd-key-lost": "" }),
+        ...(etcdKeyIsLost && { "etcd-key-lost": "" }),
       },
       secret: {
         ...prefixPaths("pki", { ...shared, "etcd/ca.crt": certificate, ...(key && { "etcd/ca.key": key }) }),

@@ -1,6 +1,7 @@
 import { CertificateMode } from "../../kubeadm/certificate-options";
 import { authorityProblems, signingProblems } from "../../pki/checks";
 import type { Problem } from "../../util/problems";
+import { keySetProblems } from "./key-sets";
 import type { ClusterPlan, Paths } from "./plan";
 
 /** Validates the custom CAs and the validity periods of certificates. */
@@ -18,5 +19,6 @@ export function certificateProblems({ etcd, options }: ClusterPlan, paths: Paths
         "remove this CA, or set certificates.mode to pulumi",
     })),
     ...authorityProblems(authorities, "authorities"),
+    ...keySetProblems({ etcd, options }, paths),
   ];
 }

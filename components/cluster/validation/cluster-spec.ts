@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { InstallMode } from "../../host/options";
+import { initialKeySet, keySetNames } from "../../kubeadm/key-sets";
 import { clusterRanges } from "../../kubeadm/ranges";
 import { encryptionKeys } from "../../kubeadm/security";
 import { type Release, releaseOf } from "../../kubeadm/versions/supported";
@@ -40,6 +41,8 @@ export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, "controlP
   nodes: MachineArgs[];
   /** Whether the control-plane nodes run etcd. */
   stackedEtcd: boolean;
+  /** Whether the CA that signs for the etcd machines has no key. */
+  etcdKeyIsLost: boolean;
   /** Whether the control-plane nodes run the load balancers. */
   colocated: boolean;
   podCidr: string;
@@ -74,6 +77,10 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
     schedulable: options.schedulable ?? false,
     dnsDomain: options.dnsDomain ?? defaultDnsDomain,
     stackedEtcd: etcdMachines.length === 0 && options.etcdEndpoints === undefined,
+    etcdKeyIsLost:
+      etcdMachines.length > 0 &&
+      options.importedKeys?.etcdClient !== undefined &&
+      keySetNames(options.certificates)[0] === initialKeySet,
     colocated: isColocated({ loadBalancers, options }),
     podCidr: clusterRanges(options).podCidr,
     namespaces: namespacesOf[cni],
@@ -85,7 +92,7 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
 const inputs = [
   /^(controlPlaneEndpoint|etcdEndpoints)$/,
   ...deferredOptions,
-  /^authorities\.\w+\.(certificate|privateKey)$/,
+  /^(authorities|importedKeys\.keySets\[\d+\])\.\w+\.(certificate|privateKey)$/,
   /^importedKeys\.(serviceAccount|encryption\[\d+\]\.secret|etcdClient\.\w+)$/,
   // The fields of each machine are validated separately.
   /^(controlPlanes|loadBalancers|etcdMachines|workerPools)\[/,

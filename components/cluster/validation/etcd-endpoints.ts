@@ -19,10 +19,10 @@ export function etcdEndpointProblems({ etcd, options }: ClusterPlan, paths: Path
     `cannot be combined with etcd machines (${paths.machines}etcd); remove one of the two settings`,
   );
   check(
-    certificates?.mode === CertificateMode.Kubeadm,
+    certificates?.mode === CertificateMode.Kubeadm || options.importedKeys?.etcdClient !== undefined,
     "certificates.mode",
     "must be kubeadm when etcdEndpoints is set, because kubeadm copies your etcd client certificate from the first " +
-      "control-plane node to the others",
+      "control-plane node to the others; or supply that certificate in importedKeys.etcdClient",
   );
   for (const key of [...misplaced, ...etcdPatches])
     check(false, key, "does not apply with etcdEndpoints, because you manage that etcd yourself; remove it");

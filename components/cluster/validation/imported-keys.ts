@@ -13,15 +13,16 @@ import type { ClusterPlan } from "./plan";
 export function importedKeyProblems({ etcd, options }: ClusterPlan): Problem[] {
   const { importedKeys: keys = {}, certificates, authorities } = options;
   const { problems, check } = checks("importedKeys.");
+  const needsClient = "etcdEndpoints" in options && certificates?.mode !== CertificateMode.Kubeadm;
   check(
     !("serviceAccount" in keys) || certificates?.mode !== CertificateMode.Kubeadm,
     "serviceAccount",
     "cannot be used with certificates.mode kubeadm, because that mode keeps this key on the nodes; remove it",
   );
   check(
-    keys.etcdClient === undefined || (etcd.length > 0 && authorities?.etcd === undefined),
+    keys.etcdClient === undefined || ((etcd.length > 0 || needsClient) && authorities?.etcd === undefined),
     "etcdClient",
-    "applies only to etcd machines whose CA is not in authorities.etcd; remove it",
+    "applies only to etcd machines whose CA is not in authorities.etcd, and to etcdEndpoints with certificates.mode pulumi; remove it",
   );
   return [...problems, ...valueProblems(keys)];
 }
@@ -31,7 +32,12 @@ export async function checkImportedKeys(title: string, keys?: ImportedKeys): Pro
   if (keys !== undefined) refuseProblems(valueProblems(await knownValue(pulumi.output(keys))), title);
 }
 
-function valueProblems({ serviceAccount, encryption = [], etcdClient }: PlainValues<ImportedKeys> = {}): Problem[] {
+function valueProblems({
+  serviceAccount,
+  encryption = [],
+  etcdClient,
+  identity: first,
+}: PlainValues<ImportedKeys> = {}): Problem[] {
   const { problems, check } = checks("importedKeys.");
   const checkKey = (path: string, key?: string, certificate = ""): void => {
     const message = key === undefined ? undefined : keyMessage(key, readCertificates(certificate)?.[0]);
@@ -43,6 +49,7 @@ function valueProblems({ serviceAccount, encryption = [], etcdClient }: PlainVal
     const text = etcdClient?.[key];
     if (text !== undefined) check(readCertificates(text) !== undefined, `etcdClient.${key}`, noCertificate(text));
   }
+  if (first !== undefined) check(readCertificates(first) !== undefined, "identity", noCertificate(first));
   encryption.forEach(({ name, secret, provider = EncryptionProvider.Secretbox }, i) => {
     check(
       /^\w[\w.-]*$/.test(name) && name !== identity && encryption.findIndex((each) => each.name === name) === i,

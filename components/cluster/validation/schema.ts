@@ -157,6 +157,7 @@ export const clusterSchema = z.strictObject({
     .strictObject({
       mode: z.enum(CertificateMode).optional(),
       autoRenew: z.boolean().optional(),
+      keySets: z.array(text).optional(),
       keyAlgorithm: z.enum(KeyAlgorithm).optional(),
       validityDays: z.int().optional(),
       authorityValidityDays: z.int().optional(),

@@ -4,7 +4,7 @@
 # because all other components reload their certificates. If they do not become healthy, the old files are restored.
 # If a certificate has already expired, etcd may be unreachable, so neither the lock nor the rollback applies.
 load shell/kube/expiry shell/kube/api shell/kube/node shell/kube/pods shell/kube/approver shell/etcd/lock
-load shell/host/rollback
+load shell/host/rollback rollout/renewal/sign
 
 # These components read their kubeconfig only when they start.
 RENEWAL_CLIENTS=(kube-controller-manager kube-scheduler)
@@ -17,16 +17,6 @@ VALIDITY=8760h ALGORITHM=ECDSA-P256 METRICS=$STATE/metrics AUTOMATIC=true
 # Separate from the copies of an unfinished `pulumi up`, which an urgent renewal overtakes.
 # shellcheck disable=SC2034  # read by rollback.sh
 ROLLBACK=$STATE/renewing
-
-# Prints the certificate files whose CA key is on this machine.
-renewal_files() {
-  local file files=()
-  [ ! -f "$PKI/ca.key" ] ||
-    files+=("$PKI"/apiserver{,-kubelet-client}.crt "${PKI%/*}"/{admin,super-admin,controller-manager,scheduler}.conf)
-  [ ! -f "$PKI/front-proxy-ca.key" ] || files+=("$PKI/front-proxy-client.crt")
-  [ ! -f "$PKI/etcd/ca.key" ] || files+=("$PKI"/{apiserver-etcd-client,etcd/{server,peer,healthcheck-client}}.crt)
-  for file in "${files[@]}"; do [ ! -f "$file" ] || echo "$file"; done
-}
 
 # renewal_any TEST: succeeds if the function TEST succeeds for any of those files.
 renewal_any() {
@@ -117,12 +107,12 @@ renewal_roll() {
 }
 
 renewal_apply() {
-  renewal_sign
+  renewal_sign renewal_kubeadm
   renewal_restart_clients "$@"
 }
 
 renewal_recover() {
-  renewal_sign
+  renewal_sign renewal_kubeadm
   ! expiry_has_passed "$EXPIRY_KUBELET" ||
     renewal_identity "system:node:$(node_own_name)" system:nodes | renewal_place_kubelet
   # An API server that cannot reach etcd retries only every few minutes. Restarting the kubelet also ends its delays.
@@ -130,19 +120,6 @@ renewal_recover() {
   pods_api_ready 2>/dev/null || pods_signal KILL kube-apiserver
   pods_signal TERM "${RENEWAL_CLIENTS[@]}"
   systemctl start kubelet
-}
-
-renewal_sign() {
-  local file name
-  begin "renewing the certificates on $(hostname)"
-  for file in $(renewal_files); do
-    rollback_keep "$file"
-    [[ $file != *.crt ]] || rollback_keep "${file%.crt}.key"
-    # kubeadm's name for etcd/peer.crt is etcd-peer.
-    name=${file#"$PKI"/} name=${name#"${PKI%/*}"/} name=${name%.crt}
-    logged renewal renewal_kubeadm certs renew "${name/\//-}" || fail "kubeadm could not renew $file on $(hostname)"
-  done
-  sync -f "$PKI"
 }
 
 # renewal_kubeadm ARGUMENT…: runs kubeadm with a minimal configuration, so that it does not need the API.

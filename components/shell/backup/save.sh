@@ -19,7 +19,7 @@ BACKUP_FORMAT=1
 # backup_save: saves a backup, copies it to the remote destination, and deletes old backups. The backup status shows the
 # local file even if the copy fails.
 backup_save() {
-  local work=$DIRECTORY/.new about file began size complete=""
+  local work=$DIRECTORY/.new about file began size issued complete=""
   operation_require backup
   began=$(date -u +%Y%m%dT%H%M%SZ)
   (umask 077 && mkdir -p "$DIRECTORY")
@@ -31,12 +31,16 @@ backup_save() {
   (umask 077 && mkdir "$work")
   begin "backing up etcd on $NAME"
   size=$(backup_size)
+  issued=$(backup_kubeconfigs)
   PROGRESS="progress_written $work $size" progress_run "the snapshot on $NAME" "$work/log" \
     etcd_ctl --command-timeout=24h snapshot save "$work/snapshot.db" >/dev/null ||
     fail "cannot take an etcd snapshot on $NAME: $(tail -n 1 "$work/log" | cut -c1-300)" \
       "an etcd member that responds" "check the health of etcd on $NAME"
   about=$(backup_check "$work/snapshot.db")
   backup_about "$about" >"$work/about"
+  # A kubeconfig may be issued or revoked while the snapshot is taken.
+  issued+=" $(backup_kubeconfigs)"
+  echo "kubeconfigs=$(tr ' ' '\n' <<<"$issued" | sort -u | paste -sd' ')" >>"$work/about"
   backup_add_configuration "$work"
   backup_add_keys "$work"
   ! backup_is_complete "$work" || complete=yes
@@ -123,11 +127,21 @@ backup_about() {
   echo "$1"
   echo "machine=$NAME"
   echo "time=$(date -u +%FT%TZ)"
-  echo "ca=$(sha256sum <"$ETCD_PKI/ca.crt" | cut -d' ' -f1)"
+  echo "ca=$(sha256sum <"$(ca_identity)" | cut -d' ' -f1)"
   echo "etcd=$(grep -oE '"version":"[^"]*' "$DIRECTORY/.etcd" | head -n 1 | cut -d'"' -f4)"
   echo "kubernetes=$kubernetes"
   # A restored cluster needs these keys to decrypt its Secrets.
   echo "encryptionKeys=$(paste -sd, <<<"$keys")"
+}
+
+# Prints the names of the bindings that `kubeadm-ha kubeconfig issue` has created. This needs no quorum.
+backup_kubeconfigs() {
+  local prefix
+  for prefix in clusterrolebindings/kubeadm-ha: rolebindings/; do
+    etcd_ctl get --prefix --keys-only --consistency=s "/registry/$prefix" |
+      sed -n 's|.*/\(kubeadm-ha:[a-z0-9@._:-]*\)$|\1|p' ||
+      fail "cannot read the role bindings from etcd on $(hostname)" "an etcd member that responds"
+  done
 }
 
 backup_add_configuration() {
@@ -147,6 +161,7 @@ backup_add_keys() {
   [ -n "$with_pki" ] && [ -f "$KUBE_CONFIG" ] || return 0
   mkdir -p "$1/pki/etcd"
   for file in {ca,front-proxy-ca,etcd/ca}.{crt,key} sa.{key,pub}; do cp -p "$PKI/$file" "$1/pki/$file"; done
+  ! ca_was_rotated || cp -p "$(ca_identity)" "$1/pki/etcd/"
 }
 
 # backup_is_complete DIRECTORY: succeeds if the archive and its key can rebuild the cluster without the Pulumi state.

@@ -20,6 +20,10 @@ member_owner() {
   printf '%s\n%s\n' "$(sha256sum <"$INPUT/pki/ca.crt")" "$MEMBER_DATA"
 }
 
+member_is_own() {
+  ca_has_checksum "$INPUT/pki/ca.crt" "$(head -n 1 "$MEMBER_OWNER" | cut -d' ' -f1)"
+}
+
 # member_own_name: prints the name of this machine's member, or nothing if there is no member.
 member_own_name() {
   sed -n 's/^ *--name=\([^ ]*\).*/\1/p' "$MEMBER_UNIT" 2>/dev/null || true
@@ -61,7 +65,7 @@ member_refuse_foreign() {
   local remove
   if [ -f "$MEMBER_OWNER" ]; then
     remove="rm -rf $(tail -n 1 "$MEMBER_OWNER")/member $MEMBER_OWNER"
-    [ "$(head -n 1 "$MEMBER_OWNER")" = "$(member_owner | head -n 1)" ] ||
+    member_is_own ||
       fail "$(hostname) has an etcd member of a different cluster" \
         "no etcd member, or a member that uses this cluster's etcd CA" \
         "to delete that member's data, run 'systemctl disable --now etcd && $remove' on $(hostname), \

@@ -93,15 +93,21 @@ applied_upload() {
 }
 
 # Succeeds if this machine cannot join with the current kubeadm-config ConfigMap. That is the case if no node has run
-# with that configuration yet, or if it refers to files that this machine does not have.
+# with that configuration yet, or if it refers to files or key sets that this machine does not have.
 applied_is_unusable() {
   local name
   # Without the annotation, kubeadm-ha did not upload the configuration, so it may refer to any file.
   case $(head -n 1 "$APPLIED") in "" | "$APPLIED_UNVERIFIED") return 0 ;; esac
+  [ "$(applied_key_sets "$APPLIED")" = "$(applied_key_sets "$INPUT/kubeadm.yaml")" ] || return 0
   while read -r name; do
     [ -f "$name" ] || return 0
   done < <(grep -oE "$NODE_SECURITY/[a-z0-9.-]+\.yaml" "$APPLIED")
   return 1
+}
+
+# applied_key_sets FILE: prints the hashes that a configuration has during a rotation (kubeadm/key-sets.ts).
+applied_key_sets() {
+  sed -n '/name: KUBEADM_HA_KEY_SETS$/{n;s/[" ]//g;p;}' "$1" | sort -u
 }
 
 # Prints the immutable fields of the ClusterConfiguration on standard input, one per line.

@@ -19,7 +19,7 @@ foreign_refuse_cluster() {
 
 foreign_fix() {
   printf '%s' \
-    "if you changed the CA settings, revert them, because a cluster's CAs are immutable. Otherwise, remove the " \
+    "if you changed the CA settings, revert them, because only a rotation can replace a CA. Otherwise, remove the " \
     "machine from the other cluster's configuration, which resets it. If that stack no longer exists, run " \
     "'kubeadm reset --force && rm -rf /etc/kubernetes /var/lib/kubeadm-ha' on $(hostname), then run 'pulumi up' again"
 }

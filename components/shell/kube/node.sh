@@ -35,7 +35,7 @@ node_fingerprint() {
 
 # Succeeds if this machine has completed an init or a join as a control-plane node of this cluster.
 node_is_member() {
-  [ -f "$NODE_MARKER" ] && [ "$(cat "$NODE_MARKER")" = "$(node_fingerprint "$INPUT/pki/ca.crt")" ] &&
+  [ -f "$NODE_MARKER" ] && ca_has_checksum "$INPUT/pki/ca.crt" "$(cat "$NODE_MARKER")" &&
     [ -f /etc/kubernetes/kubelet.conf ] && [ -f "$MANIFESTS/kube-apiserver.yaml" ]
 }
 
@@ -132,6 +132,7 @@ node_place_pki() {
 node_place_shared() {
   local file
   node_restore_shared
+  ca_use_given
   while read -r file; do
     node_place_pki "$file"
   done < <(cd "$INPUT/pki" && find . -type f -printf '%P\n')

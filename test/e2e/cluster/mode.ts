@@ -9,7 +9,7 @@ export function refusesMode(lab: Lab, other: string): void {
     undo();
     expect(status).not.toBe(0);
     // The new mode creates a new CA. Either a node or the load balancer rejects it first, each with its own error.
-    expect(output).toMatch(/CAs are immutable|certificate authorities.* cannot be changed/);
+    expect(output).toMatch(/only a rotation can replace a CA/);
     expect(await lab.request("/api/v1/namespaces/kube-system", 5_000)).toBe(200);
     await lab.up();
   });

@@ -22,6 +22,8 @@ export class YesMachines {
   readonly logins = new Set<string>();
   /** How often the read-only check for a takeover ran. It is not in `scripts`. */
   ownerChecks = 0;
+  /** The name of a script that fails. */
+  failing?: string;
   private readonly servers: Server[] = [];
   private readonly protocol: ssh2.Server;
 
@@ -67,7 +69,7 @@ export class YesMachines {
         const channel = accept();
         // Read all of stdin before exiting. Otherwise the SSH client reports a failure.
         channel.on("end", () => {
-          channel.exit(0);
+          channel.exit(script === this.failing ? 1 : 0);
           channel.end();
         });
         channel.resume();

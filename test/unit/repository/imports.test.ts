@@ -21,7 +21,9 @@ function reachable(file: string, found = new Set<string>()): Set<string> {
 }
 
 const subjects =
-  "addons backup control-plane etcd host load-balancer membership network pki recovery rollout workers".split(" ");
+  "addons backup control-plane etcd host load-balancer membership network pki recovery rollout rotation workers".split(
+    " ",
+  );
 
 /**
  * The layers of the source folders, lowest first. A folder may import from lower layers, but not from its own layer.

@@ -33,11 +33,12 @@ await_namespaces() {
   done
 }
 
+# One workload at a time: while kube-proxy restarts, its rules would keep sending queries to a stopped CoreDNS pod.
 restart_workloads() {
   local each
   begin "restarting the system pods with the new CAs"
-  for each in "${WORKLOADS[@]}"; do kube_retry rollout restart "${each#* }" -n "${each% *}"; done
   for each in "${WORKLOADS[@]}"; do
+    kube_retry rollout restart "${each#* }" -n "${each% *}"
     case $each in
       *deployment/coredns) dns_await_replicas ;;
       *) CAUSE="explain_pods ${each% *}" addons_await 300 "${each#*/} to restart" "${each% *}" "${each#*/}" ;;

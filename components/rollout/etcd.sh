@@ -17,6 +17,10 @@ set -euo pipefail
 load shell/etcd/member shell/host/rollback shell/etcd/software shell/backup/schedule shell/etcd/quota
 load shell/membership/teardown shell/etcd/lock shell/host/baseline shell/host/unit
 
+# The configured CAs. During a rotation, pki/ca.crt has the installed CAs instead (shell/host/ca.sh).
+WANTED_CA=$CA_GIVEN/ca.crt
+[ -f "$WANTED_CA" ] || WANTED_CA=$INPUT/pki/ca.crt
+
 # fits_the_others: fails if the newly installed etcd version is incompatible with a running member.
 fits_the_others() {
   local version
@@ -76,24 +80,23 @@ has_settled() {
 
 # Succeeds if etcd must restart to trust the configured CAs. Their order does not matter to etcd.
 trust_differs() {
-  [ "$(ca_blocks "$INPUT/pki/ca.crt" | sort)" != "$(ca_blocks "$ETCD_PKI/ca.crt" | sort)" ]
+  [ "$(ca_blocks "$WANTED_CA" | sort)" != "$(ca_blocks "$ETCD_PKI/ca.crt" | sort)" ]
 }
 
-# Installs the certificates, which need no restart. Afterwards, the input has the CAs of a new phase of a rotation.
+# Installs the certificates, which need no restart. The CAs are installed here only if just their order changes.
 place_certificates() {
   if [ ! -f "$CA_GIVEN/ca.crt" ]; then
     member_place_files
     return
   fi
-  ca_require_phase "$ETCD_PKI/ca.crt" "$CA_GIVEN/ca.crt"
-  ca_remember "$ETCD_PKI/ca.crt" "$CA_GIVEN/ca.crt"
+  ca_require_phase "$ETCD_PKI/ca.crt" "$WANTED_CA"
+  ca_remember "$ETCD_PKI/ca.crt" "$WANTED_CA"
   member_place_files
-  ca_use_given
-  trust_differs || write_atomic "$INPUT/pki/ca.crt" "$ETCD_PKI/ca.crt" 0644
+  trust_differs || write_atomic "$WANTED_CA" "$ETCD_PKI/ca.crt" 0644
 }
 
 start() {
-  ! trust_differs || rollback_replace "$INPUT/pki/ca.crt" "$ETCD_PKI/ca.crt" 0644
+  ! trust_differs || rollback_replace "$WANTED_CA" "$ETCD_PKI/ca.crt" 0644
   rollback_replace "$INPUT/etcd.service" "$MEMBER_UNIT" 0644
   systemctl daemon-reload
   # Reset the restart counter, so that has_settled counts only crashes with the new settings.

@@ -20,11 +20,13 @@ export async function timed(update: () => Promise<unknown>) {
   console.log(`the update took ${Math.round((Date.now() - started) / 1000)} s`);
 }
 
+export async function apiStaysAvailable(lab: Lab, update: () => Promise<unknown>) {
+  expect(await trafficDuring(lab, () => timed(update), { again: true })).toMatchObject({ failed: [], lost: [] });
+}
+
 /** Runs an update under API traffic, and with DNS queries from a pod on `node`. */
 export async function staysAvailable(lab: Lab, node: string, update: () => Promise<unknown>) {
-  const { dns } = await podViewDuring(lab, node, async () => {
-    expect(await trafficDuring(lab, () => timed(update), { again: true })).toMatchObject({ failed: [], lost: [] });
-  });
+  const { dns } = await podViewDuring(lab, node, () => apiStaysAvailable(lab, update));
   expect(dns.failed).toBe(0);
 }
 

@@ -49,7 +49,7 @@ test: $(MODULES) ## Run the linters, the unit and integration tests, and the smo
 e2e: $(MODULES) ## Run one suite from test/suites.txt (SUITE=upgrade)
 	@test/run $(SUITE)
 
-test-all: $(MODULES) ## Run every test, including all suites (several hours)
+test-all: $(MODULES) ## Run every suite that has not passed at this commit, or since SINCE=commit (many hours)
 	@test/run --all
 
 bench: lab $(MODULES) ## Compare the time to create a cluster with a manual kubeadm setup, and time previews and a full cluster

@@ -1,4 +1,5 @@
-import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { LabHome } from "../../support/lab-home";
@@ -19,12 +20,14 @@ test("every test file outside of test/unit is in exactly one suite", () => {
 describe("test/run", () => {
   let home: LabHome;
   let clone: string;
+  let since: string;
   const write = (file: string, text: string) => writeFileSync(join(clone, file), text, { mode: 0o755 });
   const keptRuns = () => readdirSync(join(home.cache, "runs"));
 
   // Create a minimal copy of the repository: the real test/run script and vitest reporter, and three tiny test suites.
   beforeEach(() => {
     home = new LabHome();
+    since = "";
     clone = join(home.path, "clone");
     const copied = ["test/run", "test/support/totals.ts", "lab/lib.sh", "lab/versions.sh"];
     for (const file of [...copied, "components/kubeadm/versions/releases.json", "cli/bundle/contents.txt"])
@@ -40,7 +43,12 @@ describe("test/run", () => {
   });
 
   async function runTiers(...names: string[]) {
-    const env = { PATH: `${home.path}/bin:${process.env.PATH}`, HOME: home.path, XDG_CACHE_HOME: home.path };
+    const env = {
+      PATH: `${home.path}/bin:${process.env.PATH}`,
+      HOME: home.path,
+      XDG_CACHE_HOME: home.path,
+      SINCE: since,
+    };
     return run([join(clone, "test/run"), ...names], { env, deadline: 110 });
   }
 
@@ -65,6 +73,73 @@ describe("test/run", () => {
     );
     home.program("npm", "echo bad style; exit 2");
     expect((await runTiers("check", "good")).output).toMatch(/\nFAILED check .*\nbad style\n0 passed, 1 failed\n$/);
+  });
+
+  describe("--all", () => {
+    const git = (...args) =>
+      execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.com", ...args], {
+        cwd: clone,
+        encoding: "utf8",
+      }).trim();
+    const commit = () => {
+      git("add", ".");
+      git("commit", "--allow-empty", "--no-gpg-sign", "-m", "change");
+      return git("rev-parse", "--short=12", "HEAD");
+    };
+    const started = ({ output }) => [...output.matchAll(/^== (\w+)$/gm)].map((match) => match[1]);
+    const all = ["check", "unit", "good", "bad", "hook"];
+    const vitest = (onBad) =>
+      write(
+        "node_modules/.bin/vitest",
+        `#!/bin/sh\ncase "$*" in *bad*) ${onBad};; esac\necho 2 0 >"$KUBEADM_HA_RESULTS/totals"\n`,
+      );
+    let first: string;
+
+    beforeEach(() => {
+      home.program("npm", "true");
+      unlinkSync(join(clone, "node_modules"));
+      mkdirSync(join(clone, "node_modules/.bin"), { recursive: true });
+      vitest("true");
+      write(".gitignore", "node_modules\n");
+      git("init", "--quiet");
+      first = commit();
+    });
+
+    test("continues after the suites that passed, and reports all of them", async () => {
+      await runTiers("check", "unit", "good");
+      vitest("exit 1");
+      const failed = await runTiers("--all");
+      expect([failed.status, started(failed)]).toEqual([1, ["bad", "hook"]]);
+      expect(failed.output).toContain(`| bad | ${first} | failed |`);
+      vitest("true");
+      const passed = await runTiers("--all");
+      expect([passed.status, started(passed)]).toEqual([0, ["bad"]]);
+      expect(passed.output).toContain(`| good | ${first} | passed |`);
+      expect(passed.output).toMatch(/\n8 passed, 0 failed\n$/);
+    });
+
+    test("accepts the passes of earlier commits only with SINCE", async () => {
+      await runTiers("check");
+      since = commit();
+      await runTiers("unit");
+      commit();
+      expect(started(await runTiers("--all"))).toEqual(["check", "good", "bad", "hook"]);
+      since = "";
+      expect(started(await runTiers("--all"))).toEqual(["unit"]);
+      since = "nothing";
+      expect(await runTiers("--all")).toMatchObject({
+        status: 1,
+        output: expect.stringContaining("SINCE is 'nothing'"),
+      });
+    });
+
+    test("reuses no result for, or from, uncommitted changes", async () => {
+      await runTiers("--all");
+      write("new.txt", "");
+      expect(started(await runTiers("--all"))).toEqual(all);
+      unlinkSync(join(clone, "new.txt"));
+      expect(started(await runTiers("--all"))).toEqual(all);
+    });
   });
 
   test.each([[["nothing"]], [[]]])("fails and lists the suites if the arguments are %j", async (names) => {

@@ -1,4 +1,5 @@
 import type { Any, Lab } from "../../support/cluster/lab";
+import { configMap, deployment, hook, job, yaml } from "../addons/manifests";
 import { connectionCut, diskFull, engineKilled, type Fault, machineKilled, memoryFull, packetsDropped } from "./faults";
 import { begun, halfDone, joined, type Moment, shows } from "./interrupt";
 import type { Interrupted, Interruption } from "./run";
@@ -166,3 +167,34 @@ export const few = exchange(
   at(join, "middle", halfDone("cp-4"), connectionCut, "cp-4"),
   at(leave, "middle", apiServerStopping("cp-3"), engineKilled, "cp-3"),
 );
+
+/** Configures an add-on with two hooks, a Deployment and numbered ConfigMaps. */
+const setAddon =
+  (...parts: number[]) =>
+  (lab: Lab) => {
+    const hooks = ["pre-install", "post-install"].map((event) => hook(job(event, "true"), event));
+    const manifest = yaml(...hooks, deployment(), ...parts.map((part) => configMap(`part-${part}`)));
+    lab.configure({ cluster: { addons: [{ name: "web", manifest, prune: true }] } });
+  };
+
+export const addonInstalled: Interrupted = {
+  name: "installing an add-on",
+  edit: setAddon(1, 2, 3),
+  interruptions: [
+    at("add-on", "beginning", shows(/running the pre-install hook/), engineKilled, "cp-1"),
+    at("add-on", "middle", shows(/applying the add-on web/), engineKilled, "cp-1"),
+    at("add-on", "end", shows(/running the post-install hook/), connectionCut, "cp-1"),
+  ],
+};
+
+export const addonChanged: Interrupted = {
+  name: "changing an add-on",
+  edit: setAddon(3, 4, 5),
+  interruptions: [at("pruning", "middle", shows(/deleting the ConfigMap/), engineKilled, "cp-1")],
+};
+
+export const addonRemoved: Interrupted = {
+  name: "removing an add-on",
+  edit: (lab) => lab.configure({ cluster: { addons: [] } }),
+  interruptions: [at("pruning", "beginning", shows(/deleting the /), engineKilled, "cp-1")],
+};

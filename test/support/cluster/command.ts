@@ -1,11 +1,19 @@
 import { join } from "node:path";
 import { root } from "../place";
-import { type Ended, poll, run } from "../process";
+import { type Ended, poll, Running } from "../process";
 import type { Lab } from "./lab";
+
+/** Starts `kubeadm-ha` on a lab stack. */
+export function startCommand(lab: Lab, ...args: string[]): Running {
+  return new Running([join(root, "lab/kubeadm-ha"), ...args], {
+    env: { ...process.env, STACK: lab.stack },
+    deadline: 900,
+  });
+}
 
 /** Runs `kubeadm-ha` on a lab stack and waits for it to exit. */
 export function command(lab: Lab, ...args: string[]): Promise<Ended> {
-  return run([join(root, "lab/kubeadm-ha"), ...args], { env: { ...process.env, STACK: lab.stack }, deadline: 900 });
+  return startCommand(lab, ...args).ended;
 }
 
 /** Runs `kubeadm-ha`, which must exit with status 0, and returns all of its output. */

@@ -72,8 +72,7 @@ minor_version_trap() {
 
 # Stops the API server before etcd. Without its etcd member, the API server would leave client requests hanging.
 minor_version_end() {
-  static_pods_end_components
-  [ -z "$NODE_ETCD_DATA" ] || static_pods_end etcd
+  static_pods_end_components ${NODE_ETCD_DATA:+etcd}
 }
 
 minor_version_undo() {

@@ -94,18 +94,19 @@ static_pods_change_together() {
   done
   if [ "${#logs[@]}" != 0 ]; then
     [ -z "${logs[etcd]+changed}" ] || static_pods_spare_etcd "$1"
-    static_pods_end_components
-    [ -z "${logs[etcd]+changed}" ] || static_pods_replace etcd
+    static_pods_end_components ${logs[etcd]+etcd}
+    [ -z "${logs[etcd]+changed}" ] || write_atomic "$ROLLOUT_WANTED/etcd.yaml" "$MANIFESTS/etcd.yaml" 0600
     for pod in "${KUBE_PODS[@]:1}"; do write_atomic "$ROLLOUT_WANTED/$pod.yaml" "$MANIFESTS/$pod.yaml" 0600; done
   fi
   for pod in $(static_pods_changed); do static_pods_await "$pod" "$1" "$2" "${logs[$pod]:-}"; done
 }
 
-# Stops all pods except etcd. The subshell keeps `wait` from waiting for the holder of the etcd lock.
+# static_pods_end_components [etcd]: stops the other pods, and optionally etcd after the API server. The subshell keeps
+# `wait` from waiting for the holder of the etcd lock.
 static_pods_end_components() (
   static_pods_end kube-controller-manager &
   static_pods_end kube-scheduler &
-  static_pods_end kube-apiserver
+  static_pods_end kube-apiserver "$@"
   wait
 )
 
@@ -132,21 +133,23 @@ static_pods_await() {
 
 # static_pods_replace POD…: stops the pods in the given order, and starts them in reverse order.
 static_pods_replace() {
-  local pod i
-  for pod; do static_pods_end "$pod"; done
+  local i
+  static_pods_end "$@"
   for ((i = $#; i > 0; i--)); do write_atomic "$ROLLOUT_WANTED/${!i}.yaml" "$MANIFESTS/${!i}.yaml" 0600; done
 }
 
-# static_pods_end POD: removes the manifest of POD, and waits until the pod is gone. If the new manifest were written
+# static_pods_end POD…: removes each manifest in turn, and waits until its pod is gone. If the new manifest were written
 # earlier, the kubelet would delay the new pod by 10 to 15 s (allowPodStart in pod_workers.go).
 # This function must not print anything. If the SSH connection is lost, printing would terminate the script, and the
 # node would be without the pod until the next update.
 static_pods_end() {
-  local uid end=$((SECONDS + 60))
-  uid=$(static_pods_logs "$1") uid=${uid%/*}
-  rollback_keep "$MANIFESTS/$1.yaml"
-  rm -f "$MANIFESTS/$1.yaml"
-  until static_pods_has_ended "${uid##*_}" || [ "$SECONDS" -ge "$end" ]; do sleep 0.2; done
+  local pod uid end
+  for pod; do
+    uid=$(static_pods_logs "$pod") uid=${uid%/*} end=$((SECONDS + 60))
+    rollback_keep "$MANIFESTS/$pod.yaml"
+    rm -f "$MANIFESTS/$pod.yaml"
+    until static_pods_has_ended "${uid##*_}" || [ "$SECONDS" -ge "$end" ]; do sleep 0.2; done
+  done
   # The kubelet needs another 0.1 to 0.4 s to clean up the pod. There is no way to check for that, so wait.
   sleep 1
 }

@@ -25,10 +25,16 @@ dns_install() {
   template=$(dns_field deployment/coredns .spec.template)
   [ -n "$template" ] || return 0
   dns_distribute '"PreferSameNode"'
-  dns_manifest "$1" "$template" >"$INPUT/dns.json"
+  dns_manifest "$1" "$(dns_probe_often <<<"$template")" >"$INPUT/dns.json"
   poll 120 "the API server to accept the CoreDNS DaemonSet" kube_apply --field-manager=kubeadm-ha -f "$INPUT/dns.json"
   # A budget with maxUnavailable allows no eviction at all if it also matches the pods of a DaemonSet.
   kube_retry -n kube-system delete poddisruptionbudget "$DNS_BUDGET" --ignore-not-found
+}
+
+# A new pod that misses its first readiness probe delays a rollout by one probe period, on each node in turn. This filter
+# shortens the default period in a pod template. A pod still becomes unready only after 30 s of failures.
+dns_probe_often() {
+  sed -E 's/("readinessProbe":\{"failureThreshold":)3(,"httpGet":\{[^{}]*\},"periodSeconds":)10,/\115\22,/'
 }
 
 # dns_manifest REPLICAS TEMPLATE: an update starts the new pod on a node before it stops the old pod, so the rules that

@@ -32,5 +32,7 @@ export async function isOfVersion(lab: Lab, version: string): Promise<void> {
   }
   const dns = images.filter((image) => image.includes("coredns"));
   expect(dns).toEqual(Array(count).fill(`registry.k8s.io/coredns/coredns:v${coredns}`));
+  const { template } = (await lab.get("daemonset", "coredns-local", "-n=kube-system")).spec;
+  expect(template.spec.containers[0].readinessProbe).toMatchObject({ periodSeconds: 2, failureThreshold: 15 });
   expect((await lab.get("service", "kube-dns", "-n=kube-system")).spec.trafficDistribution).toBe("PreferSameNode");
 }

@@ -52,7 +52,7 @@ e2e: $(MODULES) ## Run one suite from test/suites.txt (SUITE=upgrade)
 test-all: $(MODULES) ## Run every suite that has not passed at this commit, or since SINCE=commit (many hours)
 	@test/run --all
 
-bench: lab $(MODULES) ## Compare the time to create a cluster with a manual kubeadm setup, and time previews and a full cluster
+bench: lab $(MODULES) ## Compare creation and upgrades with plain kubeadm, and time previews and a full cluster
 	@test/bench/run
 
 # Runs `npm ci` in parallel with the lab's setup.

@@ -62,6 +62,13 @@ by_hand() { bounded 1500 "$here/by-hand.sh" "$engine" bench "$files/hand" "$(bas
 
 by_pulumi() { STACK=bench-pulumi bounded 1500 "$LAB/pulumi" up --yes --skip-preview --non-interactive; }
 
+# cluster_up METHOD: creates the machines and a cluster, with the METHOD `hand` or `pulumi`.
+cluster_up() {
+  machines_up
+  [[ $1 != pulumi ]] || stack_up
+  "by_$1" >"$LOGS/$1.log" 2>&1 || die "method '$1' failed: $(tail -n 15 "$LOGS/$1.log")"
+}
+
 # begin CLEANUP: loads the lab's environment and creates $files. On exit, CLEANUP runs and $files is deleted.
 begin() {
   local environment

@@ -1,5 +1,5 @@
+import assert from "node:assert/strict";
 import https from "node:https";
-import { expect } from "vitest";
 import { pause } from "../process";
 import type { Any, Lab } from "./lab";
 
@@ -22,8 +22,8 @@ export interface Traffic {
  * warning.
  */
 export function expectUnnoticed({ failed, repeated, lost }: Traffic): void {
-  expect({ failed, lost }).toEqual({ failed: [], lost: [] });
-  expect(repeated.length, repeated.join("\n")).toBeLessThanOrEqual(2);
+  assert.deepEqual({ failed, lost }, { failed: [], lost: [] });
+  assert.ok(repeated.length <= 2, `more than two requests were retried:\n${repeated.join("\n")}`);
 }
 
 const objects = "/api/v1/namespaces/default/configmaps";

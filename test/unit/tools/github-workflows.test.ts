@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { textOf } from "../../support/docs";
+import { root } from "../../support/place";
 import { Sandbox } from "../../support/shell/sandbox";
 
 const jobs = (workflow) => parse(textOf(`.github/workflows/${workflow}.yml`)).jobs;
@@ -48,4 +49,9 @@ test("the default AWS session fits a default role, and a release needs no token"
   const aws = jobs("up").up.steps.find(({ uses }) => uses?.startsWith("aws-actions/"));
   expect(aws.with["role-duration-seconds"]).toContain("|| 3600");
   expect(JSON.stringify(jobs("release"))).not.toContain("secrets.");
+});
+
+test("the scheduled workflow has a job for each suite", () => {
+  const { read } = run({ steps: [{ run: `ln -s '${root}/test' test` }, ...jobs("suites").list.steps] }, {});
+  expect(JSON.parse(read("output").replace("suites=", ""))).toEqual(textOf("test/suites.txt").match(/^[a-z]\S+/gm));
 });

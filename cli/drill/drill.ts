@@ -19,7 +19,7 @@ Each fault ends automatically. The next fault starts only when the cluster is he
   --only NAME[,NAME…]   inject only these faults, from the list below
   --seconds N           the duration of each fault, from 5 to 600 (default: 20)
   --picture FILE        write a timeline of the results to FILE, as SVG
-  --output json         print the report as one JSON object; see docs/cli.md
+  --output json         print the report as one JSON object; see docs/reference/cli.md
   --stack STACK         the stack (default: the selected stack)
   --cluster NAME        the cluster, if the stack has several
 

@@ -29,7 +29,7 @@ Without Pulumi, the command needs an admin kubeconfig. It checks only the API, u
   --ssh USER[@HOST,…]  also log in to the nodes as USER with your own SSH configuration; HOSTs are the load balancers
   --identity FILE      the private key for --ssh
 
-  --output json        print one JSON object that lists every finding; see docs/cli.md
+  --output json        print one JSON object that lists every finding; see docs/reference/cli.md
 
 Exit status: 0 healthy ("whole" in JSON), 1 degraded (the API works, but there are problems), 2 broken or unknown.
 `;

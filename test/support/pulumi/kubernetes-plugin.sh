@@ -14,7 +14,7 @@ SDK=v4.22.2 # later SDK versions need newer Pulumi modules, with which the provi
 
 build() {
   local source=$CACHE/tmp/pulumi-kubernetes folder=cmd/pulumi-resource-kubernetes
-  say "building Pulumi's provider for Kubernetes from its Go module (5 to 10 min)"
+  say "building Pulumi's provider for Kubernetes from its Go module (20 min on two cores)"
   logged plain_go mod download "$MODULE/provider/v4@$COMMIT"
   cp -r "$(plain_go env GOMODCACHE)/$MODULE/provider/v4@$COMMIT" "$source"
   chmod -R u+w "$source"

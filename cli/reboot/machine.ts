@@ -47,7 +47,11 @@ export async function rebootMachine(cluster: ListedCluster, machine: Observed, s
   try {
     if (!machine.states.includes("rebooted")) {
       await requireStandby(cluster, machine, settings);
-      await runOrThrow([machine], stepOf("reboot", settings));
+      const answers = await runStep([machine], stepOf("reboot", settings));
+      if (answers[0].status === 255)
+        state = "may still reboot, because its script continues without the SSH connection";
+      const [error] = failures([machine], answers);
+      if (error !== undefined) throw new Error(error);
       state = `did not return from its reboot${cordoned}; check its console`;
       await awaitBoot(machine, settings);
     }

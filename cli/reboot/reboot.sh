@@ -42,10 +42,19 @@ has_virtual_ip() {
   [[ $(health_services) == *keepalived* ]]
 }
 
+has_rebooted() {
+  [ -e "$MARKS/stopped" ] && [ ! -e "$SAME_BOOT" ]
+}
+
+# A reboot that has not begun after a minute was refused, for example by an inhibitor lock.
+is_about_to_reboot() {
+  [ -s "$SAME_BOOT" ] && [ -n "$(find "$SAME_BOOT" -mmin -1)" ]
+}
+
 action_state() {
   [ ! -d "$MARKS" ] || echo pending
   [ ! -e "$MARKS/started" ] || echo started
-  [ ! -e "$MARKS/stopped" ] || [ -e "$SAME_BOOT" ] || echo rebooted
+  ! has_rebooted || echo rebooted
   ! is_needed || echo needed
   has_virtual_ip || return 0
   ! virtual_ip_is_here "$(virtual_ip_address)" || echo holder
@@ -109,6 +118,8 @@ stop_components() {
 
 action_reboot() {
   local MEMBER=""
+  # This run may have waited for an earlier run, which continued after it had lost its SSH connection.
+  if has_rebooted || is_about_to_reboot; then return; fi
   operation_claim reboot
   expiry_refuse
   start_services
@@ -140,6 +151,7 @@ action_reboot() {
   sync -f "$MARKS"
   # The delay lets this SSH command exit first.
   systemd-run --quiet --on-active=2 --timer-property=AccuracySec=100ms systemctl reboot
+  echo scheduled >"$SAME_BOOT"
 }
 
 action_finish() {

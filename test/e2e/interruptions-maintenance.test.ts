@@ -28,6 +28,7 @@ async function interrupt(args: string[], at: Moment, fault: Fault, machine: stri
     expect(running.over, running.output).toBe(false);
     await fault.strike(lab, machine, running);
     expect((await running.ended).status, running.output).not.toBe(0);
+    return running.output;
   } finally {
     running.crash();
   }
@@ -66,7 +67,9 @@ test("reboot resumes after it is interrupted in its command and after the boot, 
   const command = "touch /root/begun; until [ -e /root/continue ]; do sleep 0.2; done";
   const args = ["reboot", "cp-3", "--yes", "--command", command];
   await lab.on("cp-3", "touch /run/first-boot");
-  await interrupt(args, holds("cp-3", "test -e /root/begun"), connectionCut, "cp-3");
+  expect(await interrupt(args, holds("cp-3", "test -e /root/begun"), connectionCut, "cp-3")).toContain(
+    "cp-3 may still reboot",
+  );
   await lab.on("cp-3", "touch /root/continue");
   await interrupt(args, holds("cp-3", "test ! -e /run/first-boot; touch /run/second-boot"), engineKilled, "cp-3");
   expect((await lab.get("node/cp-3")).spec.unschedulable).toBe(true);

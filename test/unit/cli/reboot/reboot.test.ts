@@ -17,6 +17,18 @@ test("an etcd member stops under the lock, and its reboot is unfinished until it
   expect([reboot(machine, "finish").status, unfinished(machine)]).toEqual([0, ""]);
 });
 
+test.each([
+  ["has just scheduled the reboot", () => {}, 1],
+  ["has rebooted the machine", (machine) => machine.remove("/run/kubeadm-ha-reboot"), 1],
+  ["could not schedule the reboot", (machine) => machine.write("/run/kubeadm-ha-reboot", ""), 2],
+])("a run that waited for a disconnected run, which %s", (_, then, reboots) => {
+  const machine = runningMachine("etcd");
+  reboot(machine, "enqueue", "reboot");
+  then(machine);
+  expect(reboot(machine, "reboot").status).toBe(0);
+  expect(machine.read("calls").match(/systemctl reboot/g)).toHaveLength(reboots);
+});
+
 test("a member that etcd needs for quorum is not stopped", () => {
   const machine = runningMachine("etcd");
   machine.note("down", "3");

@@ -59,7 +59,7 @@ test("external-etcd plans three etcd members and no Kubernetes components", asyn
     "StateRecord store-etcd-record",
   ]);
   const perMember = members.flatMap((name) =>
-    ["join", "leave", "prepare", "stage"].map((step) => `store-${name}-${step}`),
+    ["join", "leave", "prepare", "scripts", "stage"].map((step) => `store-${name}-${step}`),
   );
   expect(steps(planned)).toEqual([
     ...perMember,

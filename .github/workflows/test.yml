@@ -68,4 +68,6 @@ jobs:
         with:
           node-version: 24
       - run: sudo env "PATH=$PATH" make lab
+      - name: Check that the providers, binaries and images are upstream releases, not lab substitutes
+        run: sudo env "PATH=$PATH" lab/substitutes
       - run: sudo env "PATH=$PATH" test/cni-example ${{ matrix.cni }}

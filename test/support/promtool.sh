@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lab/lib.sh"
 unpack() (
   local package=prometheus
   cd "$CACHE/tmp"
-  logged apt-get -o DPkg::Lock::Timeout=300 update
+  logged flock "$CACHE/apt.lock" apt-get -o DPkg::Lock::Timeout=300 update
   [[ -z $(apt-cache madison promtool) ]] || package=promtool
   logged apt-get download "$package"
   dpkg-deb --extract "$package"_*.deb unpacked

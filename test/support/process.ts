@@ -1,4 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { existsSync, writeFileSync } from "node:fs";
 
 /** The result of a command. */
 export interface Ended {
@@ -54,6 +55,17 @@ export class Running {
       });
     });
     this.ended.catch(() => {});
+  }
+
+  /**
+   * Gives the command about the CPU share of one lab machine. With Linux's autogroups, its session would weigh as much
+   * as all machines together, and could starve etcd until every API server fails its health check.
+   */
+  lowerPriority(): this {
+    const file = `/proc/${this.child.pid}/autogroup`;
+    // The kernel limits how often users other than root may write this file.
+    if (process.getuid?.() === 0 && existsSync(file)) writeFileSync(file, "7");
+    return this;
   }
 
   /** Sends a signal to the command's process group, as a terminal does for Ctrl-C. */

@@ -127,7 +127,7 @@ export class Lab {
     return new Running([join(root, "lab/pulumi"), ...args], {
       deadline: UP,
       env: { ...process.env, STACK: this.stack },
-    });
+    }).lowerPriority();
   }
 
   /** Runs `lab/pulumi` and waits for it to exit. */

@@ -129,16 +129,23 @@ mount --make-rshared /
 [ ! -f /sys/fs/cgroup/cgroup.controllers ] || exec /sbin/init
 exec /sbin/init systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1'
 
-# hardware_address: derives the MAC address from the IP address. With a new MAC address, a replaced machine would be
-# unreachable for about 30 seconds, until its peers' ARP caches expire.
+# hardware_address TEXT: derives a MAC address from TEXT, such as the IP address. With a new MAC address, a replaced
+# machine would be unreachable for about 30 seconds, until its peers' ARP caches expire.
 hardware_address() {
-  sha256sum <<<"$address" | sed -E 's/^(..)(..)(..)(..).*/02:42:\1:\2:\3:\4/'
+  sha256sum <<<"$1" | sed -E 's/^(..)(..)(..)(..).*/02:42:\1:\2:\3:\4/'
+}
+
+# pin_bridge_address: podman's bridge borrows the lowest MAC address of its ports. When that port's machine stops, the
+# other machines could not reply to this computer until their ARP caches expire. The bridge exists while a machine runs.
+pin_bridge_address() {
+  [[ $engine == *podman ]] || return 0
+  ip link set dev "$(ask network inspect --format '{{.NetworkInterface}}' "$lab")" address "$(hardware_address "$lab")"
 }
 
 create_machine() {
   local container=$1 spec=$2 volume flags
   mapfile -t flags < <(machine_flags && address_flags "$address")
-  flags+=("--mac-address=$(hardware_address)")
+  flags+=("--mac-address=$(hardware_address "$address")")
   for volume in "${volumes[@]}"; do
     ask volume create "${labels[@]}" "$container-$volume" >/dev/null
     flags+=("--volume=$container-$volume:/var/lib/$volume")
@@ -171,6 +178,7 @@ machine_up() {
       ask start "$container" >/dev/null
       ;;
   esac
+  pin_bridge_address
   poll 120 "sshd on $name to respond" ssh_banner
   inspect "$container" '{{.Id}}'
 }

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { mountsOf } from "../support/cluster/container";
 import { Lab } from "../support/cluster/lab";
-import { poll } from "../support/process";
+import { output, poll } from "../support/process";
 import { isDone } from "./cluster/again";
 import { savesEtcd } from "./cluster/backup";
 import { deployEcho, type EchoPod } from "./cluster/echo";
@@ -33,6 +33,12 @@ describe("after creation", () => {
   test("the run verified the network on every node, and printed no warnings", () => {
     expect(created).toContain("pod traffic and cluster DNS work on 4 nodes");
     expect(created).not.toContain("warning: ");
+  });
+
+  test("the lab's gateway has a MAC address that does not disappear with a machine", async () => {
+    const [{ lladdr }] = JSON.parse(await lab.on("lb-1", `ip -json neighbour show ${lab.gateway}`));
+    expect(await output(["ip", "link", "show", "type", "bridge"])).toContain(lladdr);
+    expect(await output(["ip", "link", "show", "type", "veth"])).not.toContain(lladdr);
   });
 
   test("neither the output nor the state shows a private key", async () => {

@@ -22,7 +22,8 @@ describe("the package, installed in a user's project", () => {
   afterAll(() => project.end());
 
   test("contains the compiled code, scripts and documents, but not the tests or the lab's tools", async () => {
-    const files = (await project.run(["find", project.package, "-type", "f", "-printf", "%P\n"])).trim().split("\n");
+    const listing = await project.run(["bash", "-c", "tar -tf kubeadm-ha-*.tgz | cut -d/ -f2-"]);
+    const files = listing.trim().split("\n");
     const others = files
       .filter((file) => !/^dist\/(cli|components|lab\/machines|plugin|policies|stacks)\//.test(file))
       .sort();

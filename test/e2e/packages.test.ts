@@ -109,7 +109,7 @@ describe("machines", () => {
     ]);
     const upgrade = await lab.on(machine, "apt-get -s dist-upgrade");
     expect(upgrade).toMatch(/kept back:\n\s+containerd\.io kubeadm kubectl kubelet\n/);
-    expect(await lab.on(machine, "ls /usr/local/bin")).toBe("etcdctl\n");
+    expect(await lab.on(machine, "ls /usr/local/bin")).toBe("etcdctl\netcdutl\n");
     expect(await lab.on(machine, "readlink /proc/$(pidof kubelet)/exe")).toBe("/usr/bin/kubelet\n");
   });
 

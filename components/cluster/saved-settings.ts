@@ -10,6 +10,7 @@ import { isManifest, type SavedSettings } from "../recovery/format";
 import { copyTree, hideConfigSecrets } from "../remote/secrets";
 import { requireText } from "../util/files";
 import { secretKeys } from "../util/problems";
+import { unixLines } from "../util/text";
 import { type Keys, leavesOf, replaceAt } from "../util/tree";
 import type { KubeadmClusterArgs } from "./args";
 import { stackContexts } from "./guard";
@@ -35,8 +36,20 @@ export function savedSettings(args: KubeadmClusterArgs): pulumi.Output<SavedSett
       const secrets = leavesOf(given)
         .filter(({ keys, value }) => typeof value === "string" && !isName(keys) && isSecret(keys, value))
         .map(({ keys }) => keys);
+      // Convert only now, because secrets are recognized by their original text.
+      convertLineEndings(given);
       return { format: 1, config: given, secrets };
     });
+}
+
+/** The fields that contain a PEM or YAML file. Machines get these files with LF line endings. */
+const fileFields: Keys = ["ca", "caCertificate", "certificate", "manifest", "patch", "policy"];
+
+/** Keeps a checkout with CRLF line endings from showing a change in the preview. */
+function convertLineEndings(config: SavedSettings["config"]): void {
+  for (const { keys, value } of leavesOf(config))
+    if (typeof value === "string" && fileFields.includes(keys[keys.length - 1]))
+      replaceAt(config, keys, unixLines(value));
 }
 
 /** Names are part of URNs, so a stack configuration cannot have them as secrets. */

@@ -26,12 +26,21 @@ test.each(["KubeadmCluster", "KubeadmHosts"])("%s accepts them too", async (type
   expect(inputs(graph, "a")).toMatchObject(usual);
 });
 
-test("a CA with Windows line endings is the same CA", async () => {
-  const { certificate, privateKey } = await newAuthority();
-  const triggers = async (text) =>
-    inputs(await stack(usual, { authorities: { cluster: { certificate: text, privateKey } } }), "test-lb-1-configure")
-      .triggers;
-  expect(await triggers(certificate.replaceAll("\n", "\r\n"))).toEqual(await triggers(certificate));
+test("Windows line endings in a CA, a manifest, a patch or an audit policy rerun no step", async () => {
+  const ca = await newAuthority();
+  const cluster = {
+    ...usual,
+    addons: [{ name: "team", manifest: "apiVersion: v1\nkind: Namespace\nmetadata: { name: team }\n" }],
+    patches: [{ target: "etcd", patch: "metadata:\n  labels: { team: a }\n" }],
+    security: { audit: { policy: "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: None }]\n" } },
+  };
+  const triggers = async (json) => {
+    const config = JSON.parse(json);
+    const graph = await stack(config.cluster, config);
+    return Object.fromEntries(graph.map(({ type, name, inputs }) => [`${type} ${name}`, inputs.triggers]));
+  };
+  const json = JSON.stringify({ cluster, authorities: { cluster: ca } });
+  expect(await triggers(json.replaceAll("\\n", "\\r\\n"))).toEqual(await triggers(json));
 });
 
 test("nodes keep their swap only if the kubelet allows swap", async () => {

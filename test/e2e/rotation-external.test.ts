@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Project, Site } from "./recovery/site";
-import { apiStaysAvailable, importCommands, isSignedBy, leak, phases } from "./rotation/checks";
+import { importCommands, isSignedBy, leak, phases, staysAvailable } from "./rotation/checks";
 
 // Follows docs/rotation.md with external etcd and the certificate mode `kubeadm`, and then loses the state.
 
@@ -15,8 +15,7 @@ let oldCredentialsWork: (works: boolean) => Promise<void>;
 
 async function rotateTo(keySets: string[]) {
   project.edit(({ cluster }) => Object.assign(cluster.certificates, { keySets }));
-  // rotation.test.ts checks DNS. With six machines on two cores, its probes time out even during the preview.
-  await apiStaysAvailable(lab, () => project.run("pulumi up"));
+  await staysAvailable(lab, "cp-3", () => project.run("pulumi up"));
   lab.trust(await project.run("kubeadm-ha kubeconfig 2>/dev/null; cat kubeconfig.yaml"));
 }
 

@@ -8,7 +8,7 @@ import { S3 } from "../../support/cluster/s3";
 import { trafficDuring } from "../../support/cluster/traffic";
 import { textOf } from "../../support/docs";
 import { labEnvironment, root } from "../../support/place";
-import { poll, run } from "../../support/process";
+import { poll, Running } from "../../support/process";
 import { startedDuring } from "../maintenance/processes";
 import { provideMachines } from "../static-up/machines";
 
@@ -22,7 +22,7 @@ export class Project {
 
   try(line: string) {
     const env = { ...this.env, PULUMI_BACKEND_URL: `file://${this.backend}` };
-    return run(["bash", "-ec", line], { cwd: this.folder, env, deadline: 1200 });
+    return new Running(["bash", "-ec", line], { cwd: this.folder, env, deadline: 1200 }).lowerPriority().ended;
   }
 
   async run(line: string): Promise<string> {

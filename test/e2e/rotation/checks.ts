@@ -20,7 +20,7 @@ export async function timed(update: () => Promise<unknown>) {
   console.log(`the update took ${Math.round((Date.now() - started) / 1000)} s`);
 }
 
-export async function apiStaysAvailable(lab: Lab, update: () => Promise<unknown>) {
+async function apiStaysAvailable(lab: Lab, update: () => Promise<unknown>) {
   expect(await trafficDuring(lab, () => timed(update), { again: true })).toMatchObject({ failed: [], lost: [] });
 }
 

@@ -32,10 +32,11 @@ install_node() {
     systemctl enable -q --now containerd
     systemctl enable -q kubelet
     for archive in images/*.tar; do ctr -n k8s.io images import --all-platforms "$archive" >/dev/null; done
-    # The bundle may have a later patch release of etcd than kubeadm expects.
+    # The bundle may have a later patch release of etcd than kubeadm expects. With an external etcd, it expects none.
     etcd=$(ctr -n k8s.io images list -q | grep /etcd:)
-    expected=$(kubeadm config images list --config /root/kubeadm.yaml | grep /etcd:)
-    [ "$etcd" = "$expected" ] || ctr -n k8s.io images tag "$etcd" "$expected"' "$bundle"
+    for expected in $(kubeadm config images list --config /root/kubeadm.yaml | grep /etcd:); do
+      [ "$etcd" = "$expected" ] || ctr -n k8s.io images tag "$etcd" "$expected"
+    done' "$bundle"
 }
 
 install_load_balancer() {

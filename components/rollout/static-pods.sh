@@ -144,6 +144,7 @@ static_pods_replace() {
 # node would be without the pod until the next update.
 static_pods_end() {
   local pod uid end
+  static_pods_await_first_sync
   for pod; do
     uid=$(static_pods_logs "$pod") uid=${uid%/*} end=$((SECONDS + 60))
     rollback_keep "$MANIFESTS/$pod.yaml"
@@ -152,6 +153,25 @@ static_pods_end() {
   done
   # The kubelet needs another 0.1 to 0.4 s to clean up the pod. There is no way to check for that, so wait.
   sleep 1
+}
+
+# If a manifest is removed while a restarted kubelet still sets up the pod's volumes, the pod stops only after a timeout
+# of two minutes. This waits until the kubelet has passed that step or is 15 s old, because the pods may be broken.
+static_pods_await_first_sync() {
+  local started now age end
+  started=$(systemctl show --property=ActiveEnterTimestampMonotonic --value kubelet 2>/dev/null) || return 0
+  read -r now _ </proc/uptime
+  age=$((${now%.*} - started / 1000000))
+  # The age is negative in a container that has its own /proc/uptime.
+  end=$((SECONDS + 15 - (age < 0 ? 0 : age)))
+  until [ "$SECONDS" -ge "$end" ] || static_pods_are_probed; do sleep 0.2; done
+}
+
+# The kubelet starts a pod's probes after it has set up the pod's volumes (SyncPod in kubelet.go).
+static_pods_are_probed() {
+  local client=$PKI/apiserver-kubelet-client
+  curl -q -fsk --max-time 2 --cert "$client.crt" --key "$client.key" https://127.0.0.1:10250/metrics/probes |
+    grep -E '^prober_probe_total\{container="(etcd|kube-apiserver)"' >/dev/null
 }
 
 # static_pods_has_ended UID: succeeds if the pod's cgroup is gone. The kubelet removes the cgroup last.

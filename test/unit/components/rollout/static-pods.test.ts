@@ -57,3 +57,28 @@ describe("a change to only the etcd manifest", () => {
     expect(stdout.trimEnd().split("\n")).toEqual([...stopped, "etcd.yaml: same", "kube-apiserver.yaml: same"]);
   });
 });
+
+test.each([
+  { kubelet: "has just started", age: 0, failures: 3, requests: 4 },
+  { kubelet: "has run for a minute", age: 60, failures: 3, requests: 0 },
+  { kubelet: "never reports a probe", age: 0, failures: 99, requests: expect.toSatisfy((n) => n > 4 && n <= 15) },
+])("a manifest is kept until the pod's first sync, for at most 15 s: the kubelet $kubelet", (given) => {
+  const { status, stdout, stderr } = shell(
+    `MANIFESTS=$there/manifests ROLLBACK=$there/backup
+     mkdir -p "$MANIFESTS"; touch "$MANIFESTS/kube-apiserver.yaml" "$there/requests"
+     systemctl() { echo "$(($(cut -d. -f1 /proc/uptime) - ${given.age}))000000"; }
+     sleep() { SECONDS=$((SECONDS + 1)); }
+     curl() {
+       ls "$MANIFESTS" >>"$there/requests"
+       echo 'prober_probe_total{container="coredns",probe_type="Readiness"} 1'
+       [ "$(wc -l <"$there/requests")" -le ${given.failures} ] ||
+         echo 'prober_probe_total{container="kube-apiserver",probe_type="Readiness"} 1'
+     }
+     static_pods_end kube-apiserver
+     test ! -e "$MANIFESTS/kube-apiserver.yaml"
+     wc -l <"$there/requests"`,
+    { libraries: ["rollout/rollout", "rollout/static-pods"], input: { "etcd-data-dir": "/var/lib/etcd\n" } },
+  );
+  expect(status, stderr).toBe(0);
+  expect(Number(stdout)).toEqual(given.requests);
+});

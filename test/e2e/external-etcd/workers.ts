@@ -97,7 +97,8 @@ export function sparesWorkers(lab: Lab): void {
   const [worker] = lab.workers;
 
   test("a kubelet setting that fails on a control-plane node is not applied to workers", async () => {
-    const undo = lab.configure({ cluster: { kubelet: { evictionHard: { memory: "5%" } } } });
+    // The preview cannot know that the machines lack this CPU.
+    const undo = lab.configure({ cluster: { kubelet: { reservedSystemCPUs: "4095" } } });
     const config = await lab.on(worker, "cat /var/lib/kubelet/config.yaml");
     const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
     undo();

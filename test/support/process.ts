@@ -119,7 +119,10 @@ export function pause(milliseconds: number): Promise<void> {
 
 function descendants(ancestor: number): number[] {
   const children = new Map<number, number[]>();
-  for (const line of execFileSync("ps", ["-e", "-o", "pid=,ppid="], { encoding: "utf8" }).trim().split("\n")) {
+  const processes = execFileSync("ps", ["-eww", "-o", "pid=,ppid=,args="], { encoding: "utf8", maxBuffer: Infinity });
+  for (const line of processes.trim().split("\n")) {
+    // Leave out the process of listing-folder.ts. It only removes its temporary folder and exits once Pulumi is gone.
+    if (/ kubeadm-ha-listing \d+ /.test(line)) continue;
     const [pid, parent] = line.trim().split(/\s+/).map(Number);
     children.set(parent, [...(children.get(parent) ?? []), pid]);
   }

@@ -85,9 +85,13 @@ main() {
     grep -qxF "$name" <<<"$recorded" ||
       fail "the cluster has no record of the add-on $name, so nothing was pruned" \
         "the ConfigMap kube-system/$INVENTORY_PREFIX$name" "run 'kubeadm-ha repair --rerun addons --yes'"
-    inventory_read "$name" current | tee "$INPUT/$name.current" >>"$WANTED"
+    inventory_read "$name" current >"$INPUT/$name.current"
+    cat "$INPUT/$name.current" >>"$WANTED"
   done
-  for name in $recorded; do inventory_read "$name" prunable | tee "$INPUT/$name.prunable"; done >"$INPUT/prunable"
+  for name in $recorded; do
+    inventory_read "$name" prunable >"$INPUT/$name.prunable"
+    cat "$INPUT/$name.prunable"
+  done >"$INPUT/prunable"
   obsolete "$INPUT/prunable" >"$INPUT/obsolete"
   unused "$INPUT/obsolete"
   delete_all "$INPUT/obsolete.unused"

@@ -45,7 +45,7 @@ ready_is() {
 ready_condition() {
   kube get "${@:2}" --ignore-not-found \
     -o 'jsonpath=conditions: {.status.conditions[?(@.status=="True")].type} {.status.phase}' |
-    tee "$INPUT/conditions" || return 1
+    copy_lines "$INPUT/conditions" || return 1
   [ ! -s "$INPUT/conditions" ] || grep -qwE "$1" "$INPUT/conditions"
 }
 

@@ -85,7 +85,7 @@ ssh_attempt() {
     ssh_limited "$1" machine "$2"
     return
   fi
-  { ssh_limited "$1" machine "$2" 2>&1 >&3 | tee ssh.errors >&2; } 3>&1 || status=$?
+  { ssh_limited "$1" machine "$2" 2>&1 >&3 | copy_lines ssh.errors >&2; } 3>&1 || status=$?
   if [ "$status" = 255 ] && reason=$(grep -E 'Permission denied \(|Too many authentication failures' ssh.errors); then
     ssh_fail_agent "the SSH login was refused: ${reason%$'\r'}"
   fi

@@ -164,10 +164,21 @@ attempt() {
 # attempt_logged FILE COMMAND…: like `attempt`, but writes the output to both FILE and standard error.
 attempt_logged() {
   set +e
-  (set -e && "${@:2}") 2>&1 | tee -p "$1" >&2
+  (set -e && "${@:2}") 2>&1 | copy_lines "$1" >&2
   attempted=${PIPESTATUS[0]}
   set -e
 }
+
+# copy_lines FILE: copies each line of standard input to FILE and to standard output. If one of them cannot be written,
+# it continues with the other. It replaces tee, which exits after its first short read in Rust coreutils 0.8.0.
+copy_lines() (
+  trap '' PIPE
+  true >"$1" || true
+  while IFS= read -r line || [ -n "$line" ]; do
+    printf '%s\n' "$line" 2>/dev/null >>"$1" || true
+    printf '%s\n' "$line" 2>/dev/null || true
+  done
+)
 
 # save_original PATH: call this before the first change to PATH, so that resetting the machine can restore the file
 # (original-files.sh). Copies the file to the same path under $STATE/before. If PATH does not exist, creates the empty

@@ -178,5 +178,5 @@ bundle_import() {
 
 # bundle_unpack FILE: imports an archive with --local, which is twice as fast as containerd's default transfer service.
 bundle_unpack() {
-  ctr -n k8s.io images import --local --all-platforms "$1" | tee "$WORK/unpacked"
+  ctr -n k8s.io images import --local --all-platforms "$1" | copy_lines "$WORK/unpacked"
 }

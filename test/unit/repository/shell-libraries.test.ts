@@ -46,6 +46,10 @@ describe("shell scripts", () => {
     }
   });
 
+  test("no script runs tee, which loses input in Rust coreutils 0.8.0", () => {
+    expect(scripts.filter((file) => /^[^#\n]*\btee\b/m.test(text(file)))).toEqual([]);
+  });
+
   test("the script of every step kind exists", () => {
     for (const kind of Object.values(stepKinds))
       if ("script" in kind) expect(scripts).toContain(relative(root, sourceFile(kind.script)));

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { runStep } from "../../../support/shell/run-step";
+import { shortTee } from "../../../support/shell/short-tee";
 
 /** A fake kubectl that serves each add-on's inventory from the files NAME.current and NAME.prunable. */
 const kubectl = `case "$*" in
@@ -9,8 +10,8 @@ const kubectl = `case "$*" in
   *" delete "*" -- "*) echo "\${*: -2}" >>$there/deleted ;;
 esac 2>/dev/null`;
 
-const prune = (files, listed = "kept") =>
-  runStep("addons/prune.sh", { input: { listed }, files, programs: { kubectl } });
+const prune = (files, listed = "kept", programs = {}) =>
+  runStep("addons/prune.sh", { input: { listed }, files, programs: { kubectl, ...programs } });
 
 test("keeps the namespaces and CRDs that other add-ons need, and deletes custom resources before their controller", () => {
   const old = [
@@ -38,4 +39,10 @@ test("deletes nothing if the objects of a configured add-on are unknown", () => 
   const { status, stderr, read } = prune({ "old.prunable": "Namespace own\n" }, "kept\nlost");
   expect([status, read("deleted")]).toEqual([1, ""]);
   expect(stderr).toContain("no record of the add-on lost");
+});
+
+test("keeps every object that an add-on still has, even if tee stops early", () => {
+  const files = { "kept.current": "Secret a own\nSecret b own\n", "old.prunable": "Secret b own\nSecret c own\n" };
+  const { status, read } = prune(files, "kept", shortTee);
+  expect([status, read("deleted")]).toEqual([0, "Secret c\n"]);
 });

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { ListedCluster } from "../../components/remote/inventory";
 import { ownMembersOf, say } from "../run-step";
-import { onMachine, privateDirectory } from "../ssh";
+import { onMachine, privateDirectory, withEach } from "../ssh";
 import { withProgress } from "../tool";
 import { machineBackups } from "./on-machines";
 import { destinationAt, remoteBackups } from "./remote";
@@ -60,12 +60,13 @@ export function refuseAmbiguous([newest, ...others]: StoredBackup[], created: st
     );
 }
 
-/** Empty if the API does not respond. */
+/** Empty if no control-plane node can reach the API. */
 async function creationTime({ machines }: ListedCluster): Promise<string> {
-  const [{ ssh }] = machines.filter(({ role }) => role === "control-plane");
   const query = "get namespace kube-system -o 'jsonpath={.metadata.creationTimestamp}'";
   const text = `kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=5s ${query}\n`;
-  return /^[\dT:-]+Z$/.exec((await onMachine(ssh, { text, limit: 10 })).stdout)?.[0] ?? "";
+  const nodes = machines.filter(({ role }) => role === "control-plane");
+  const answers = await withEach(nodes, ({ ssh }) => onMachine(ssh, { text, limit: 10 }));
+  return answers.find(({ stdout }) => /^[\dT:-]+Z$/.test(stdout))?.stdout ?? "";
 }
 
 /** Downloads a backup into an empty, private directory, and returns the file's path. */

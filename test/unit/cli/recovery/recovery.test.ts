@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
-import { refuseAmbiguous } from "../../../../cli/backup/locate";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { findBackup, refuseAmbiguous } from "../../../../cli/backup/locate";
 import { newestFirst } from "../../../../cli/backup/stored";
 import { inPools, openBackup } from "../../../../cli/init/from-backup";
 import { contentsOf } from "../../../../cli/init/new-stack";
@@ -23,6 +23,16 @@ test("the newest backup is not chosen if it may be that of an empty replacement 
   expect(() => refuseAmbiguous(backups(older, newer), "2026-02-01T00:00:00Z")).toThrow(`${older} for the previous`);
   for (const created of ["", "2025-01-01T00:00:00Z", "2027-01-01T00:00:00Z"])
     expect(() => refuseAmbiguous(backups(older, newer), created)).not.toThrow();
+});
+
+test("the cluster's creation time is found although the first control-plane node is unreachable", async () => {
+  const ssh = `[[ $* != *cp-1* ]] || exit 255
+    echo '== kubeadm-ha'
+    if grep -q creationTimestamp; then printf 2026-02-01T00:00:00Z; else printf 'file 1 /%s\\n' ${older} ${newer}; fi`;
+  vi.stubEnv("PATH", `${new Sandbox({ ssh }).there}/bin:${process.env.PATH}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const machines = ["cp-1", "cp-2"].map((name) => ({ name, role: "control-plane", ssh: { host: name, user: "root" } }));
+  await expect(findBackup("latest", { machines } as Any)).rejects.toThrow(`${older} for the previous`);
 });
 
 test("init refuses an archive without keys", async () => {

@@ -10,7 +10,7 @@ adopted_reconcile() {
   shift 2
   begin "comparing the adopted node $node with the configuration"
   if [ -d "$NODE_PATCHES" ] && [ ! -e "$NODE_PATCHES.before" ] && [ ! -e "$STATE/takeovers" ]; then
-    cp -a "$NODE_PATCHES" "$NODE_PATCHES.before"
+    mv "$NODE_PATCHES" "$NODE_PATCHES.before"
     say "note: saved the existing kubeadm patches to $NODE_PATCHES.before on $node;" \
       "from now on only cluster.patches is applied"
   fi

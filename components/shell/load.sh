@@ -180,6 +180,12 @@ copy_lines() (
   done
 )
 
+# copy_file SOURCE TARGET: copies a file with its owner and mode, or a symlink as a symlink. If the cp of Rust coreutils
+# 0.8.0 copies a symlink, it changes the mode of the link's target, such as /dev/null for a masked unit.
+copy_file() {
+  if [ -L "$1" ]; then ln -sfn -- "$(readlink "$1")" "$2"; else cp -a "$1" "$2"; fi
+}
+
 # save_original PATH: call this before the first change to PATH, so that resetting the machine can restore the file
 # (original-files.sh). Copies the file to the same path under $STATE/before. If PATH does not exist, creates the empty
 # file PATH.absent there instead, and does the same for each missing parent directory. Skips paths that a reset always
@@ -193,7 +199,7 @@ save_original() {
     # An earlier version of kubeadm-ha may have written this file, so it may not be the original.
     [ ! -e "$STATE/before-unknown" ] || return 0
     # Sync before the rename, so that a crash cannot leave an empty file that looks like the original.
-    mkdir -p "${kept%/*}" && cp -a "$1" "$kept.new" && sync -f "$STATE" && mv -f "$kept.new" "$kept"
+    mkdir -p "${kept%/*}" && copy_file "$1" "$kept.new" && sync -f "$STATE" && mv -f "$kept.new" "$kept"
   else
     { [ -d "${kept%/*}" ] || mkdir -p "${kept%/*}"; } && save_missing "$directory" && : >"$kept.absent"
   fi || fail "cannot save the original state of $1 on $(hostname)" "" \

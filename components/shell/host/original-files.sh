@@ -42,7 +42,7 @@ original_restore_one() {
   local note=$STATE/before$1 target=${1%.absent} new
   if [[ $1 != *.absent ]]; then
     new=${target%/*}/.${target##*/}.new
-    { mkdir -p "${target%/*}" && cp -a "$note" "$new" && mv -fT "$new" "$target"; } ||
+    { mkdir -p "${target%/*}" && copy_file "$note" "$new" && mv -fT "$new" "$target"; } ||
       fail "cannot restore $target on $(hostname)" "the original file, which is saved at $note" \
         "check with df and mount whether the file system is full or read-only"
   elif [ -d "$target" ] && [ ! -L "$target" ]; then

@@ -36,6 +36,19 @@ describe("the original of a file that kubeadm-ha writes", () => {
     expect(machine.files()).toContain("/etc/systemd/system/containerd.service -> /dev/null");
   });
 
+  test("keeps the mode of a symlink's target, even with the cp of Rust coreutils 0.8.0", () => {
+    const machine = new Elsewhere({ cp: '/bin/cp "$@"; for copy; do :; done; [ ! -L "$copy" ] || chmod 755 "$copy"' });
+    machine.write("/etc/private", "theirs\n", 0o600);
+    const { status, stderr } = run(
+      machine,
+      'ln -s /etc/private /etc/a; write_if_changed "$INPUT/a" /etc/a; original_restore',
+    );
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+    expect(machine.files()).toEqual(
+      expect.arrayContaining([`/etc/a -> ${machine.root}/etc/private`, "/etc/private 600 theirs|"]),
+    );
+  });
+
   test("is restored only once, so that later changes are kept", () => {
     const machine = new Elsewhere();
     machine.write("/etc/a", "theirs\n");

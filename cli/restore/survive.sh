@@ -31,7 +31,7 @@ keep_data() {
   [ ! -e "$data/former" ] || return 0
   rm -rf "$data/former.new"
   PROGRESS="progress_written $data/former.new" progress_run "the copy of the etcd data" "$INPUT/copy" \
-    cp -aL --reflink=auto "$data/member" "$data/former.new" ||
+    cp -RLp --reflink=auto "$data/member" "$data/former.new" ||
     fail "the data in $data could not be copied on $(hostname)" "enough disk space for a second copy" \
       "free disk space, then run this command again"
   mv "$data/former.new" "$data/former"

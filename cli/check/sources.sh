@@ -26,11 +26,11 @@ sources_are_checked() {
 }
 
 sources_kubernetes_repository() {
-  local url
+  local urls
   sources_are_checked || return 0
   software_use
-  url=$(software_packages kubernetes_key_url "$KUBERNETES_REPOSITORY/v${SOURCES_VERSION%.*}")
-  sources_key "the Kubernetes packages" "$url" "$KUBERNETES_KEY" "$(software_packages key_file kubernetes)"
+  urls=$(software_packages kubernetes_key_urls "$KUBERNETES_REPOSITORY/v${SOURCES_VERSION%.*}")
+  sources_key "the Kubernetes packages" "$urls" "$KUBERNETES_KEY" "$(software_packages key_file kubernetes)"
 }
 
 sources_docker_repository() {
@@ -43,10 +43,10 @@ sources_docker_repository() {
   sources_key "Docker's packages" "$url" "${!key}" "$(software_packages key_file docker)"
 }
 
-# sources_key NAME URL FINGERPRINT FILE: checks a repository through its signing key.
+# sources_key NAME URLS FINGERPRINT FILE: checks a repository through its signing key. See software_keys_verify.
 sources_key() {
-  local error status=0
-  error=$(proxied curl -fsSL --max-time 5 -o /dev/null "$2" 2>&1) || status=$?
+  local error status=0 url=${2%%$'\n'*}
+  error=$(proxied curl -fsSL --max-time 5 -o /dev/null "$url" 2>&1) || status=$?
   # With these two statuses, curl has reached the server but cannot verify its certificate.
   if [[ $status =~ ^(60|77)$ ]] && ! tools_has ca-certificates; then
     host_advise "the signing key of $1 was not checked, because $(hostname) has no CA certificates" \
@@ -54,7 +54,7 @@ sources_key() {
     return
   fi
   [ "$status" = 0 ] ||
-    fail "cannot download the signing key of $1 from $2: $error" "a reachable repository" \
+    fail "cannot download the signing key of $1 from $url: $error" "a reachable repository" \
       "check that $(hostname) can reach this URL; if it needs a proxy, set install.proxy"
   use_work
   ! command -v gpg >/dev/null || software_keys_verify "$@"

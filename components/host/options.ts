@@ -89,8 +89,8 @@ export interface InstallOptions {
    */
   keyFingerprint?: string;
   /**
-   * The URL of the key that signs the Kubernetes package repository. Set it if the repository serves an expired copy of
-   * the key. The fingerprint is still checked. Only for mode `packages`.
+   * The URL of the key that signs the Kubernetes package repository. Set it if neither that repository nor a repository
+   * of a newer minor version has a valid copy of the key. The fingerprint is still checked. Only for mode `packages`.
    * @default The key in the repository of the cluster's minor version
    */
   keyUrl?: string;

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type Any, Lab } from "../support/cluster/lab";
 import { kubernetes, minor } from "../support/place";
 import { poll } from "../support/process";
@@ -17,16 +17,18 @@ const lab = new Lab("packages");
 const root = mkdtempSync(join(tmpdir(), "kubeadm-ha-packages-"));
 let mirror: Mirror;
 let address: string;
+let extendedKey: string;
 let install: Record<string, unknown>;
 
 beforeAll(async () => {
   await lab.begin();
   const bundle = lab.facts.bundle.path;
-  const { fingerprint } = await makeRepositories(root, { [kubernetes]: bundle });
+  const repository = await makeRepositories(root, { [kubernetes]: bundle });
+  extendedKey = repository.extendedKey;
   mkdirSync(join(root, "images"));
   mirror = new Mirror(root, await readImages(join(root, "images"), bundle));
   address = `http://${lab.gateway}:${await mirror.start()}`;
-  install = installBy(address, fingerprint, lab.config.machines.subnet);
+  install = installBy(address, repository.fingerprint, lab.config.machines.subnet);
 });
 afterAll(async () => {
   await lab.end();
@@ -51,7 +53,9 @@ test("refuses a signing key with an unexpected fingerprint before anything is in
   }
 });
 
-test("refuses an expired signing key, and reports its expiry date and the install.keyUrl setting", async () => {
+test("refuses a signing key that has expired everywhere, and reports its date and the install.keyUrl setting", async () => {
+  renameSync(extendedKey, `${extendedKey}.hidden`);
+  onTestFinished(() => renameSync(`${extendedKey}.hidden`, extendedKey));
   lab.configure({ cluster: { install: { ...install, keyUrl: "http://packages.test/expired.key" } } });
   const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
   expect(status, output).not.toBe(0);

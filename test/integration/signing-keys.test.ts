@@ -73,6 +73,62 @@ test("the key at keyUrl still needs the pinned fingerprint", async () => {
   expect(stderr).toContain(`expected: ${key.fingerprint}`);
 });
 
+describe("if the repository's own copy of the key has expired", () => {
+  const copyAt = (minor: number) => `repository/v1.${minor}/deb/Release.key`;
+
+  test.each([
+    ["the next minor version", () => ({ [copyAt(38)]: key.valid })],
+    ["a mirror that lacks some versions", () => ({ [copyAt(41)]: key.valid })],
+    [
+      "the version after an expired copy and an error page",
+      () => ({ [copyAt(38)]: key.expired, [copyAt(39)]: "<html>Not found</html>", [copyAt(40)]: key.valid }),
+    ],
+  ])("the valid copy of %s is installed, and the source keeps its version", (_, copies) => {
+    const { status, stderr, isValid, read } = machine(add, { [served]: key.expired, ...copies() });
+    expect(status, stderr).toBe(0);
+    expect(isValid(ours)).toBe(true);
+    expect(read("input/sources/kubeadm-ha-kubernetes.sources")).toContain("/v1.37/deb/\n");
+  });
+
+  test("dnf gets the valid copy without a warning", () => {
+    const { status, stdout, stderr, isValid } = machine(
+      `rpm() { false; }; DNF_KEYS=$INPUT/keys DNF_REPOSITORIES=$INPUT/sources
+       software_packages_use; PACKAGES=dnf; software_packages_add kubernetes 1.37.2`,
+      {
+        "repository/v1.37/rpm/repodata/repomd.xml.key": key.expired,
+        "repository/v1.38/rpm/repodata/repomd.xml.key": key.valid,
+      },
+    );
+    expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: "", stderr: "" });
+    expect(isValid("keys/kubeadm-ha-kubernetes")).toBe(true);
+  });
+
+  test("a keyUrl that names the same copy does not prevent the search", () => {
+    const files = { [served]: key.expired, [copyAt(38)]: key.valid };
+    const { status, stderr, isValid } = machine(add, files, { keyUrl: `file://HERE/${served}` });
+    expect(status, stderr).toBe(0);
+    expect(isValid(ours)).toBe(true);
+  });
+
+  test("a different key in a newer repository is never installed", async () => {
+    const other = await newSigningKey();
+    const refused = machine(add, { [served]: key.expired, [copyAt(38)]: other.valid });
+    expect(refused.status).toBe(1);
+    expect(refused.stderr).toMatch(/expired on 2024-01-02\n.*\n.*no repository from .*v1\.38.* to .*v1\.46/);
+    expect(refused.read(`input/${ours}`)).toBe("");
+
+    const list = `${add} >&2; software_keys_fingerprint $INPUT/${ours}`;
+    const mixed = machine(list, { [served]: key.expired, [copyAt(38)]: other.valid + key.valid });
+    expect(mixed.stdout).toBe(`${key.fingerprint}\n`);
+    expect(mixed.isValid(ours)).toBe(true);
+  });
+
+  test("an existing node refreshes its key from a newer repository", () => {
+    const files = { ...source, [ours]: key.expired, [served]: key.expired, [copyAt(38)]: key.valid };
+    expect(machine("software_packages_refresh_keys 1.37.2", files).isValid(ours)).toBe(true);
+  });
+});
+
 test("a repository's outdated copy does not replace the machine's extended copy", () => {
   const { status, stderr, isValid } = machine(add, { [served]: key.expired, [ours]: key.valid });
   expect(status, stderr).toBe(0);

@@ -94,7 +94,7 @@ software_apt_key_file() {
 # software_apt_add_kubernetes URL FINGERPRINT: URL does not include the trailing /deb.
 software_apt_add_kubernetes() {
   local key=$APT_KEYRINGS/kubeadm-ha-kubernetes.asc
-  software_keys_fetch "the Kubernetes packages" "$(software_apt_kubernetes_key_url "$1")" "$2" "$key"
+  software_keys_fetch "the Kubernetes packages" "$(software_apt_kubernetes_key_urls "$1")" "$2" "$key"
   key=$(software_apt_keyring "$1/deb/" "$2" "$key")
   software_apt_repository kubeadm-ha-kubernetes "$1/deb/" / "" "$key"
 }
@@ -110,8 +110,8 @@ software_apt_add_docker() {
   software_apt_repository kubeadm-ha-docker "$1/$ID" "$VERSION_CODENAME" stable "$key"
 }
 
-software_apt_kubernetes_key_url() {
-  echo "${KUBERNETES_KEY_URL:-$1/deb/Release.key}"
+software_apt_kubernetes_key_urls() {
+  software_keys_kubernetes_urls "$1" deb/Release.key
 }
 
 software_apt_docker_key_url() {

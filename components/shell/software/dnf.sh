@@ -60,7 +60,7 @@ software_dnf_refresh_imported() {
 # software_dnf_add_kubernetes URL FINGERPRINT: URL does not include the trailing /rpm.
 software_dnf_add_kubernetes() {
   local key=$DNF_KEYS/kubeadm-ha-kubernetes
-  software_keys_fetch "the Kubernetes packages" "$(software_dnf_kubernetes_key_url "$1")" "$2" "$key"
+  software_keys_fetch "the Kubernetes packages" "$(software_dnf_kubernetes_key_urls "$1")" "$2" "$key"
   software_dnf_refresh_imported "$2" "$key"
   software_dnf_repository kubeadm-ha-kubernetes "$1/rpm/" "$key" "kubeadm kubelet kubectl cri-tools kubernetes-cni"
 }
@@ -75,8 +75,8 @@ software_dnf_add_docker() {
   software_dnf_repository kubeadm-ha-docker "$1/$system/"'$releasever/$basearch/stable' "$key" containerd.io
 }
 
-software_dnf_kubernetes_key_url() {
-  echo "${KUBERNETES_KEY_URL:-$1/rpm/repodata/repomd.xml.key}"
+software_dnf_kubernetes_key_urls() {
+  software_keys_kubernetes_urls "$1" rpm/repodata/repomd.xml.key
 }
 
 software_dnf_docker_key_url() {

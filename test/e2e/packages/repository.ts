@@ -26,6 +26,8 @@ interface Package {
 export interface Repository {
   /** The fingerprint of the signing key. */
   fingerprint: string;
+  /** The file with the only valid copy of the key in the Kubernetes repositories. */
+  extendedKey: string;
 }
 
 const unit = (exec: string, more = "") =>
@@ -98,7 +100,9 @@ function dockerPackages(bundle: string, codename: string, release: number): Pack
 /**
  * Creates apt repositories in `root` with the layout of pkgs.k8s.io and download.docker.com, and signs them with a new
  * key. `bundles` maps each Kubernetes version to its bundle. The indexes also list other versions, which cannot be
- * downloaded, so that choosing a wrong version fails. `expired.key` is an expired copy of the key.
+ * downloaded, so that choosing a wrong version fails. As on pkgs.k8s.io after an expiry date, these Kubernetes
+ * repositories serve the expired copy of the key, and only the repository of the next minor version has the extended
+ * copy. `expired.key` is the expired copy.
  */
 export async function makeRepositories(root: string, bundles: { [version: string]: string }): Promise<Repository> {
   const { fingerprint, expired, valid: key, gpg } = await newSigningKey();
@@ -116,7 +120,9 @@ export async function makeRepositories(root: string, bundles: { [version: string
       join(at, "Release"),
       `Origin: kubeadm-ha\nSuite: test\nCodename: ${release.split("/").pop()}\nArchitectures: ${arch}\nComponents: stable\nDate: ${new Date().toUTCString().replace("GMT", "UTC")}\nSHA256:\n ${sha256(join(at, list))} ${statSync(join(at, list)).size} ${list}\n`,
     );
-    await gpg("--clearsign", "--output", join(at, "InRelease"), join(at, "Release"));
+    // A repository that serves the expired key was last signed before the extension.
+    const time = folder.startsWith("k8s/") ? ["--faked-system-time=20240101T130000!", "--ignore-time-conflict"] : [];
+    await gpg(...time, "--clearsign", "--output", join(at, "InRelease"), join(at, "Release"));
   };
   const fake = (name: string, other: string): Package => ({ name, version: other, files: {} });
   const names = ["kubelet", "kubeadm", "kubectl"];
@@ -131,15 +137,18 @@ export async function makeRepositories(root: string, bundles: { [version: string
         fake(name, `${version}0-1.1`),
       ]),
     ]);
-    place(join(root, `k8s/v${minor}/deb/Release.key`), key);
+    place(join(root, `k8s/v${minor}/deb/Release.key`), expired);
   }
+  const newest = Math.max(...Object.keys(bundles).map((version) => Number(version.split(".")[1])));
+  const extendedKey = join(root, `k8s/v1.${newest + 1}/deb/Release.key`);
+  place(extendedKey, key);
   for (const [codename, release] of Object.entries({ bookworm: 12, trixie: 13 })) {
     const packages = dockerPackages(Object.values(bundles)[0], codename, release);
     await publish("docker/debian", `dists/${codename}`, "pool", packages, [fake("containerd.io", "99.0.0-1")]);
   }
   place(join(root, "docker/debian/gpg"), key);
   place(join(root, "expired.key"), expired);
-  return { fingerprint };
+  return { fingerprint, extendedKey };
 }
 
 /** Returns the `install` settings with which the machines in `subnet` get all packages and images through the proxy. */

@@ -9,6 +9,7 @@
 set -euo pipefail
 
 KUBERNETES=/srv/kubernetes/v${1%.*}/rpm
+NEWER=/srv/kubernetes/v1.$(($(cut -d. -f2 <<<"$1") + 1))/rpm
 DOCKER=/srv/docker/centos/9/noarch/stable
 UNITS=/usr/lib/systemd/system
 WORK=/tmp/rpm
@@ -85,7 +86,10 @@ main() {
     GPG_TTY='' rpmsign --addsign -D '__gpg /usr/bin/gpg' -D '_gpg_name test' "$folder"/*.rpm >&2
     createrepo_c -q "$folder" >&2
   done
-  gpg --armor --export >"$KUBERNETES/repodata/repomd.xml.key"
+  # Only the repository of a newer minor version has the extended key.
+  cp /srv/expired.key "$KUBERNETES/repodata/repomd.xml.key"
+  mkdir -p "$NEWER/repodata"
+  gpg --armor --export >"$NEWER/repodata/repomd.xml.key"
   gpg --armor --export >/srv/docker/centos/gpg
   echo 9 >/etc/dnf/vars/releasever
   echo noarch >/etc/dnf/vars/basearch

@@ -68,10 +68,8 @@ etcd_get() {
   contents_download "$1" etcd && return
   say "building etcd $ETCD"
   go_build "$1" $module/server/v3 "v$ETCD" etcd=$module/server/v3
-  # Some Go proxies do not serve version 3.7.0 of the command-line tools. The server keeps its exact version.
-  local tools=v${ETCD/%3.7.0/3.7.1}
-  go_build "$1" $module/etcdctl/v3 "$tools" etcdctl=$module/etcdctl/v3
-  go_build "$1" $module/etcdutl/v3 "$tools" etcdutl=$module/etcdutl/v3
+  go_build "$1" $module/etcdctl/v3 "v$ETCD" etcdctl=$module/etcdctl/v3
+  go_build "$1" $module/etcdutl/v3 "v$ETCD" etcdutl=$module/etcdutl/v3
 }
 
 containerd_get() {

@@ -57,6 +57,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       endpoint,
       alsoAt,
       removals,
+      etcdTag: guard.etcdTag(),
       opts: { parent: this, dependsOn: rotation.passed },
     };
 

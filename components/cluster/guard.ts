@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { InstallMode } from "../host/options";
 import { initialKeySet, keySetNames } from "../kubeadm/key-sets";
+import { selectEtcdTag } from "../kubeadm/versions/etcd-tag";
 import type { MachineArgs } from "../machines/machine";
 import {
   checkColocation,
@@ -36,6 +37,7 @@ const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optio
  */
 const recordSchema = membersSchema.extend({
   version: z.string().regex(versionPattern).optional(),
+  etcdTag: z.string().optional(),
   endpoint: endpointSchema.optional(),
   colocated: z.boolean().optional(),
   addons: z.boolean().optional(),
@@ -79,6 +81,8 @@ export interface GuardArgs {
    * then still install the version that the cluster runs before an upgrade.
    */
   version?: { path: string; value: string; anyAvailable: boolean };
+  /** The etcd image tag of the desired Kubernetes version in the version table. */
+  etcdTag?: string;
   /** The cluster's endpoint, as `host:port`. */
   endpoint?: { path: string; value: pulumi.Output<string> };
   /** Whether the load balancers run on the control-plane nodes. */
@@ -140,6 +144,12 @@ export class Guard {
     return this.args.hasKeySets || ((await this.record.previous)?.keySets ?? false);
   }
 
+  /** The image tag of a stacked etcd in this update. Empty for kubeadm's default. */
+  async etcdTag(): Promise<string> {
+    const { generation, version, etcdTag = "" } = this.args;
+    return selectEtcdTag(await this.previous, { generation, version: version?.value ?? "", etcdTag });
+  }
+
   private async check(): Promise<void> {
     const { generation, controlPlanes, etcd } = this.args;
     const previous = await this.previous;
@@ -195,6 +205,7 @@ export class Guard {
       controlPlanes: await resolvedMembers(controlPlanes),
       etcd: await resolvedMembers(etcd),
       version: version?.value,
+      ...(version && { etcdTag: await this.etcdTag() }),
       ...(this.args.colocated?.value && { colocated: true }),
       ...((this.args.hasAddons || (await this.hadAddons())) && { addons: true }),
       ...((await this.usesKeySets()) && { keySets: true }),
@@ -221,6 +232,7 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
       value: args.kubernetesVersion,
       anyAvailable: spec.install.mode === InstallMode.Packages,
     },
+    etcdTag: spec.release.etcd,
     endpoint: { path: endpointPath(args, paths), value: endpoint },
     colocated: { path: `${paths.machines}loadBalancers`, value: spec.colocated },
     etcdKeyIsLost: spec.etcdKeyIsLost,

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Host, type HostArgs, type HostRequirements, HostRole } from "../host/host";
 import { InstallMode, type InstallOptions } from "../host/options";
-import type { Registry } from "../host/registries";
 import { EtcdSoftware, etcdInstallArgs, Software } from "../host/software";
 import { softwareFiles } from "../host/software-files";
 import type { ControlPlaneOptions } from "../kubeadm/options";
@@ -31,19 +30,21 @@ type Role = "controlPlane" | "worker";
 type Files = pulumi.Input<InputFiles<"installNode">>;
 
 /** Renders the files that the software installation script reads: one set for control-plane nodes, one for workers. */
-export function nodeSoftware({ release, install, imageRepository }: PrepareArgs): Record<Role, Files> {
+export function nodeSoftware(
+  { release, install, imageRepository }: PrepareArgs,
+  etcdTag: Promise<string>,
+): Record<Role, Files> {
   const { registries, ...plain } = install;
-  const files = (controlPlane: boolean): Files => {
-    const render = (all?: Registry[]) =>
+  const files = (controlPlane: boolean): Files =>
+    pulumi.all([registries && pulumi.secret(registries), etcdTag]).apply(([all, etcdTag]) =>
       softwareFiles({
         install: { ...plain, registries: all },
         imageRepository,
         sandboxImage: sandboxImage(release, imageRepository),
-        etcdTag: release.etcd,
+        etcdTag,
         controlPlane,
-      });
-    return registries === undefined ? render() : pulumi.secret(registries).apply((all) => render(all));
-  };
+      }),
+    );
   return { controlPlane: files(true), worker: files(false) };
 }
 

@@ -16,6 +16,7 @@ import type { InputFiles } from "../remote/step-kinds";
 import { userError } from "../util/errors";
 import { type Problem, problemText } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
+import { previousOutputs } from "../util/sdk-internals";
 import { nodeSoftware, prepareNodes } from "./hosts";
 import { canonical } from "./validation/canonical";
 import { installProblems } from "./validation/install";
@@ -92,7 +93,12 @@ export class KubeadmHosts extends pulumi.ComponentResource {
     );
     for (const { path, message } of versionWarnings(args, argumentPaths)) pulumi.log.warn(`${path}: ${message}`, this);
     const prepared = { kubernetesVersion, release, install, imageRepository };
-    const software = nodeSoftware(prepared);
+    // Pulumi discards the previous outputs when an input changes. Until then, a program that passes the tag to kubeadm
+    // sees no change from an update of kubeadm-ha.
+    const etcdTag = previousOutputs(this).then(({ etcdImageTag }) =>
+      typeof etcdImageTag === "string" ? etcdImageTag : release.etcd,
+    );
+    const software = nodeSoftware(prepared, etcdTag);
     const skipJoined = (files: InputFiles<"installNode">) => ({ ...files, "leave-nodes": "" });
     const prepare = (machines: MachineArgs[], files: pulumi.Input<InputFiles<"installNode">>) =>
       prepareNodes(name, machines, pulumi.output(files).apply(skipJoined), prepared, childOptions(this, opts));
@@ -100,7 +106,7 @@ export class KubeadmHosts extends pulumi.ComponentResource {
     this.ready = pulumi
       .all(hosts.map(({ software }) => software.staged))
       .apply(() => [...names(controlPlanes), ...names(workers)]);
-    this.etcdImageTag = pulumi.output(release.etcd);
+    this.etcdImageTag = pulumi.output(etcdTag);
     this.registerOutputs({ ready: this.ready, etcdImageTag: this.etcdImageTag });
   }
 }

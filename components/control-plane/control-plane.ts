@@ -37,7 +37,7 @@ export interface ControlPlaneArgs {
   /** The client URLs of an external etcd. Absent with stacked etcd. */
   etcdEndpoints?: pulumi.Input<string[]>;
   /** The tag of the etcd image. Only stacked etcd uses it. */
-  etcdTag: string;
+  etcdTag: pulumi.Input<string>;
   /** The input files for the software installation, from `softwareFiles`. */
   software: pulumi.Input<InputFiles<"installNode">>;
   /** The input files for backups of the node's etcd member, from `renderBackupFiles`. Absent if it takes no backups. */
@@ -212,15 +212,15 @@ export function controlPlaneFiles(
 
 /** If `machine` is omitted, returns only the content that is the same for all control-plane nodes. */
 export function settingsFiles(args: ControlPlaneArgs, machine?: MachineArgs): pulumi.Output<Files<SettingsFile>> {
-  const api = pulumi.all([args.endpoint, pulumi.all(args.alsoAt ?? [])]);
+  const cluster = pulumi.all([args.endpoint, pulumi.all(args.alsoAt ?? []), args.etcdTag]);
   const later = [args.pki, args.encryptionKeys, args.etcdEndpoints, args.software, args.backup] as const;
   return pulumi
-    .all([machine && nodeOf(machine), resolvedOptions(args.options), api, ...later])
-    .apply(([node, resolved, [endpoint, alsoAt], pki, keys, etcd, software, backup]): Files<SettingsFile> => {
+    .all([machine && nodeOf(machine), resolvedOptions(args.options), cluster, ...later])
+    .apply(([node, resolved, [endpoint, alsoAt, etcdTag], pki, keys, etcd, software, backup]): Files<SettingsFile> => {
       const given = { ...args.options, ...resolved };
       const options = args.sharesPort ? withSharedPort(given) : given;
       const rootCa = chainFile in pki ? chainFile : undefined;
-      const context = { etcd, etcdTag: args.etcdTag, rootCa, alsoAt, rotation: keyRevisions(pki) };
+      const context = { etcd, etcdTag, rootCa, alsoAt, rotation: keyRevisions(pki) };
       return {
         ...(node
           ? { "kubeadm.yaml": initConfiguration(node, endpoint, options, context) }

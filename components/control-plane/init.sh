@@ -15,7 +15,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/client shell/kube/applied-config shell/kube/encryption shell/kube/approver shell/software/install
-load shell/kube/foreign shell/kube/ranges control-plane/disk
+load shell/kube/foreign shell/kube/ranges control-plane/disk shell/kube/bundled-etcd
 
 # Prints the address of the first other control-plane node that already runs an API server of this cluster.
 living_peer() {
@@ -68,6 +68,7 @@ main() {
   ranges_refuse_taken "$INPUT/kubeadm.yaml"
   node_refuse_old_kernel "$INPUT/kubeadm.yaml"
   disk_require
+  bundled_etcd_use
   node_place_shared
   write_if_changed "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" 0600 || true
   begin "running kubeadm init on $node"

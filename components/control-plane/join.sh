@@ -23,7 +23,7 @@ set -euo pipefail
 load shell/etcd/client shell/etcd/lock shell/kube/applied-config shell/kube/encryption shell/kube/approver
 load shell/software/install shell/membership/teardown control-plane/etcd-join-preflight control-plane/sign
 load shell/kube/addons control-plane/disk control-plane/handover shell/kube/foreign
-load shell/kube/ranges shell/host/virtual-ip shell/host/operation
+load shell/kube/ranges shell/host/virtual-ip shell/host/operation shell/kube/bundled-etcd
 
 # use_ready_server NODE: points kubeadm at a ready API server, because kubeadm does not retry some requests. A load
 # balancer that does not check /readyz may pick an API server that has just started. Such a server rejects all requests
@@ -125,6 +125,7 @@ and no other control-plane node had joined, set cluster.generation to a new valu
   applied_refuse_immutable
   virtual_ip_require_vrrp
   software_match_cluster "$(applied_version)"
+  bundled_etcd_use
   sign_etcd_client
   use_other_members "$node"
 }

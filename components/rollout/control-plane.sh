@@ -22,7 +22,7 @@ set -euo pipefail
 load shell/kube/node shell/kube/api shell/kube/applied-config shell/kube/encryption shell/kube/approver rollout/rollout
 load rollout/runtime rollout/certificates rollout/static-pods rollout/kubelet rollout/minor-version rollout/upgrade
 load rollout/upgrade-checks shell/kube/addons rollout/adopted shell/backup/schedule shell/etcd/quota
-load shell/membership/teardown shell/kube/expiry shell/host/duplicates rollout/keys
+load shell/membership/teardown shell/kube/expiry shell/host/duplicates rollout/keys shell/kube/bundled-etcd
 
 # repair_etcd_servers ADDRESS: updates --etcd-servers if it contains no current member of the external etcd. Such an API
 # server cannot serve requests, and the rest of the rollout needs a working API.
@@ -111,6 +111,7 @@ begin_upgrade() {
   software_use_kubeadm "$(node_version)"
   # The images were downloaded earlier in this update, but the kubelet may have deleted some if the disk filled up.
   software_prefetch "$(node_version)"
+  bundled_etcd_use
   # With preinstalled binaries, the images may not be preinstalled, so pull any that are missing.
   if [ "$INSTALL_MODE" = preinstalled ] && needs_images; then
     images_pull_missing "$(node_version)" "$INPUT/kubeadm.yaml"

@@ -1,8 +1,9 @@
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { downloadBackup } from "../support/cluster/command";
+import { oldBundle, oldEtcd } from "../support/cluster/old-bundle";
 import { trafficDuring } from "../support/cluster/traffic";
 import { root } from "../support/place";
 import { output, poll } from "../support/process";
@@ -24,6 +25,7 @@ describe.each([
   const site = new Site("previous-release");
   const { lab } = site;
   let project: Project;
+  let bundle: Awaited<ReturnType<typeof oldBundle>>;
 
   async function install(revision: string) {
     const commit = (await output(["git", "rev-parse", `${revision}^{commit}`], { cwd: root })).trim();
@@ -43,7 +45,8 @@ describe.each([
     await site.begin(Object.keys(hosts));
     const loadBalancers = (await site.create(hosts)).slice(3);
     const { loadBalancer, ...settings } = lab.config.cluster;
-    writeFileSync(join(site.home, "settings.yaml"), stringify(settings));
+    bundle = await oldBundle(lab.facts, oldEtcd);
+    writeFileSync(join(site.home, "settings.yaml"), stringify({ ...settings, install: bundle.install }));
     project = site.project();
     await project.run("npm init --yes");
     await install(previous);
@@ -59,7 +62,7 @@ describe.each([
     await lab.kubectl(["create", "secret", "generic", "early", "--from-literal=word=first"]);
     await downloadBackup(lab, await project.run(`${cli} backup`), join(site.home, "old.tar.gz"));
   });
-  afterAll(() => site.end());
+  afterAll(() => site.end().finally(() => bundle && rmSync(bundle.path, { recursive: true })));
 
   test("the update restarts nothing, and no request fails twice in a row", async () => {
     await install("HEAD");

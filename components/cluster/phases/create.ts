@@ -65,7 +65,7 @@ export function initControlPlane(
     software: hosts.files.controlPlane,
     pki: pulumi.all([pki.files, etcd?.certificates.client]).apply(([files, client]) => ({ ...files, ...client })),
     etcdEndpoints: etcd?.cluster.endpoints ?? options.etcdEndpoints,
-    etcdTag: cluster.release.etcd,
+    etcdTag: cluster.etcdTag,
     sharesPort: cluster.colocated,
     encryptionKeys: new EncryptionKeys(`${name}-pki-encryption`, { names, imported }, opts).keys,
     importedEncryption: imported,

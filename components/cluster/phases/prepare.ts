@@ -22,6 +22,8 @@ import type { StartedRotation } from "./rotation";
 /** The validated cluster settings and shared objects that are passed to every function in phases/. */
 export interface Cluster extends ClusterSpec, Endpoint {
   removals: Removals;
+  /** The image tag of a stacked etcd. An existing cluster may have an earlier tag than `release`. */
+  etcdTag: Promise<string>;
   /** Options for the cluster's child resources. Each child waits until `Guard` has checked that the update is safe. */
   opts: pulumi.ComponentResourceOptions;
 }
@@ -38,7 +40,7 @@ export function prepareHosts(cluster: Cluster): Hosts {
   const { name, release, install, opts } = cluster;
   const { kubernetesVersion, imageRepository, endpointName, kubelet, patches } = cluster.options;
   const args = { kubernetesVersion, release, install, imageRepository, endpointName, kubelet, patches };
-  const files = nodeSoftware(args);
+  const files = nodeSoftware(args, cluster.etcdTag);
   const needs = nodeRequirements(cluster);
   if (cluster.colocated) needs.controlPlane.vrrpAddresses = cluster.controlPlanes.map(clusterAddress);
   return {

@@ -9,6 +9,7 @@ export interface Release {
    * The image tag for stacked etcd. It overrides the defaults of kubeadm 1.35 and 1.36 (etcd 3.6.6 and 3.6.8). Those
    * etcd versions cannot add a member while a member is down, and are not compatible with etcd 3.7, which Kubernetes
    * 1.37 uses: https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/
+   * It also overrides the default of kubeadm 1.37, etcd 3.7.0, which lacks the security fixes of 3.7.1.
    * An empty tag selects kubeadm's default.
    */
   etcd: string;

@@ -11,6 +11,9 @@ APPLIED_UNVERIFIED=unverified
 APPLIED=$INPUT/record
 # A file with the hash of the configuration that this machine runs with.
 APPLIED_OWN=$STATE/applied
+# The original kubeadm.yaml, if bundled-etcd.sh has edited it. The machine's hash uses the original, so that it can be
+# checked without reading the bundle.
+APPLIED_CONFIGURED=$INPUT/configured.yaml
 # The hashes that kubeadm-ha 0.3 saved include this checksum of its approver script. The script is not configuration, so
 # the line is a constant. Without it, every existing node would look out of date.
 APPLIED_APPROVER="8a4e64846502f4de07f57bdec436ac05695207814e85d94f5c999c178f62ebbe  ./approver/approve.sh"
@@ -27,7 +30,9 @@ applied_fingerprint() {
 # Prints a hash of this machine's entire desired configuration, except the encryption keys. The API server's
 # configuration files are included indirectly: kubeadm.yaml has their names, and each name contains a content hash.
 applied_own_fingerprint() {
-  applied_fingerprint "$INPUT/kubeadm.yaml" patches software approver pki/apiserver-etcd-client.crt
+  local file=$INPUT/kubeadm.yaml
+  [ ! -f "$APPLIED_CONFIGURED" ] || file=$APPLIED_CONFIGURED
+  applied_fingerprint "$file" patches software approver pki/apiserver-etcd-client.crt
 }
 
 # Succeeds if this machine runs with the desired configuration.

@@ -1,17 +1,28 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
+import { openBackup } from "../../cli/init/from-backup";
+import { withKeys } from "../../cli/recovery/keys";
 import * as components from "../../components";
 import packageJson from "../../package.json";
 import { packageSchema } from "../../plugin/schema";
 import { configSchema } from "../../stacks/program/schema";
 import type { Any } from "../support/model";
-import { root } from "../support/place";
+import { labEnvironment, root } from "../support/place";
 import type { Plan } from "../support/pulumi/plan";
 import { machineNames, stepIds } from "../support/releases/machine-names";
 import { publicNames } from "../support/releases/public-names";
-import { FrozenStack, hasFixture, readFixture, readList, releases } from "../support/releases/releases";
+import {
+  encryptedBackups,
+  FrozenStack,
+  fixturePath,
+  hasFixture,
+  readFixture,
+  readList,
+  releases,
+} from "../support/releases/releases";
 import { configurationBreaks, packageBreaks } from "../support/releases/schema-breaks";
 import { changedTriggers } from "../support/releases/triggers";
 
@@ -120,6 +131,7 @@ beforeAll(async () => {
 test("every release has fixtures", () => {
   const changelog = readFileSync(join(root, "CHANGELOG.md"), "utf8");
   expect(releases).toEqual(expect.arrayContaining(["0.1", "0.2", ...(changelog.match(/(?<=^## )\d+\.\d+/gm) ?? [])]));
+  expect(encryptedBackups).toContain("0.4");
 });
 
 describe.each(releases)("release %s", (version) => {
@@ -160,6 +172,24 @@ describe.each(releases)("release %s", (version) => {
       expectSameTriggers(await expectHarmlessPreview(await open(version, "library")), version, "library");
     });
 });
+
+test.each(encryptedBackups)(
+  "the encrypted backup of release %s has the keys and settings of a stack",
+  async (version) => {
+    const { bundle } = JSON.parse(readFileSync((await labEnvironment("test")).KUBEADM_HA_LAB, "utf8"));
+    vi.stubEnv("PATH", `${process.env.PATH}:${bundle.path}/bin`);
+    onTestFinished(() => vi.unstubAllEnvs());
+    const flags = { "backup-key": fixturePath(version, "backup-identity.txt") };
+    const { files, settings } = await openBackup(fixturePath(version, "backup.tar.gz.age"), flags);
+    const { cluster, authorities } = withKeys(settings.config, files);
+    expect(new X509Certificate(files["pki/ca.crt"]).checkPrivateKey(createPrivateKey(files["pki/ca.key"]))).toBe(true);
+    expect(JSON.stringify(authorities)).toContain(JSON.stringify(files["pki/ca.key"]));
+    expect(cluster.addons).toMatchObject([
+      { name: "sealed", manifest: expect.stringContaining(`release: "${version}"`) },
+    ]);
+    expect(configSchema.shape.cluster.safeParse(cluster).error).toBeUndefined();
+  },
+);
 
 test("a preview of a 0.1 stack whose host keys have comments removes and replaces no machine", async () => {
   await expectHarmlessPreview(await open("0.1", "stack-key-comments"));

@@ -20,6 +20,9 @@ export function fixturePath(version: string, name: string): string {
   return join(folder, version, name);
 }
 
+/** The versions that have an encrypted backup. */
+export const encryptedBackups = releases.filter((version) => existsSync(fixturePath(version, "backup.tar.gz.age")));
+
 /** The content of the fixture `<name>.json.br`. */
 export function readFixture<T = Any>(version: string, name: string): T {
   return JSON.parse(brotliDecompressSync(readFileSync(fixturePath(version, `${name}.json.br`))).toString());

@@ -1,5 +1,6 @@
 import { agentFailure, agentFix } from "../components/machines/ssh-agent";
 import type { ListedCluster, ListedMachine } from "../components/remote/inventory";
+import { parseUrn } from "./plan/urn";
 import { pulumi } from "./pulumi";
 import { type RotationReport, rotationReport } from "./status/rotation";
 
@@ -23,7 +24,7 @@ export const clusterOptions = { stack: { type: "string", short: "s" }, cluster: 
  * secrets, and this function keeps it in memory only.
  */
 export async function clusterOfStack({ stack, cluster }: ClusterChoice): Promise<StackCluster> {
-  const chosen = chooseCluster(clustersIn(JSON.parse(await stateOf(stack, "--show-secrets"))), cluster);
+  const chosen = requireCluster(JSON.parse(await stateOf(stack, "--show-secrets")), cluster);
   requireAgent(chosen.machines);
   return { ...chosen, machines: chosen.machines.map((machine) => ({ takeovers: 0, ...machine })) };
 }
@@ -47,8 +48,42 @@ interface StateResource {
   outputs?: Partial<Record<"cluster" | "record", { plaintext?: string }>>;
 }
 
+interface State {
+  deployment?: { resources?: StateResource[] };
+}
+
+/**
+ * Returns a cluster of a state that was exported with `--show-secrets`. If the state does not list the cluster's
+ * machines, the error explains what `pulumi up` would do. `advice` is added to the error for a new stack.
+ */
+export function requireCluster(state: State, name?: string, advice?: string): StackCluster {
+  const clusters = clustersIn(state);
+  const isChosen = (cluster: string): boolean => name === undefined || cluster === name;
+  if (clusters.some((cluster) => isChosen(cluster.name))) return chooseCluster(clusters, name);
+  const resources = state.deployment?.resources ?? [];
+  const namesOf = (type: string): string[] =>
+    resources.flatMap((each) => (each.type === type && each.urn ? [parseUrn(each.urn).name] : []));
+  const [old, current] = [namesOf("kubeadm-ha:cluster:KubeadmCluster"), namesOf("kubeadm-ha:index:KubeadmCluster")];
+  const all = [...old, ...current].map((each) => ({ name: each }));
+  if (all.length > 0) {
+    const chosen = chooseCluster(all, name).name;
+    throw new Error(
+      old.includes(chosen)
+        ? `the state of the cluster ${chosen} is from kubeadm-ha 0.1 and does not list its machines; 'pulumi up' ` +
+            "records them, but also restarts etcd, so read docs/updating.md first"
+        : `the last update of the cluster ${chosen} did not finish, so the state does not list its machines; ` +
+            "run 'pulumi up' to resume the update, which changes the machines",
+    );
+  }
+  const reason = resources.some(({ type }) => type.startsWith("kubeadm-ha:"))
+    ? "the stack's state has no KubeadmCluster, and this command does not work with individual components; if your " +
+      "program has a KubeadmCluster, 'pulumi up' creates it"
+    : "the stack has no cluster yet; 'pulumi up' creates it, which changes the machines";
+  throw new Error(advice === undefined ? reason : `${reason}. ${advice}`);
+}
+
 /** Returns the clusters in a state that was exported with `--show-secrets`. */
-export function clustersIn(state: { deployment?: { resources?: StateResource[] } }): StackCluster[] {
+export function clustersIn(state: State): StackCluster[] {
   const resources = state.deployment?.resources ?? [];
   return resources.flatMap(({ type, urn, outputs }) => {
     const text = type === "kubeadm-ha:index:Inventory" ? outputs?.cluster?.plaintext : undefined;
@@ -65,14 +100,9 @@ export function clustersIn(state: { deployment?: { resources?: StateResource[] }
   });
 }
 
-/** Returns the cluster with the given name, or the only cluster if no name is given. */
+/** Returns the cluster with the given name, or the only cluster if no name is given. `clusters` must not be empty. */
 export function chooseCluster<Cluster extends { name: string }>(clusters: Cluster[], name?: string): Cluster {
   const names = clusters.map((cluster) => cluster.name).join(", ");
-  if (clusters.length === 0)
-    throw new Error(
-      "the stack's state has no cluster inventory; run 'pulumi up' to record it, which by itself changes no machine. " +
-        "Only a KubeadmCluster records an inventory; its individual components do not",
-    );
   const found = clusters.filter((cluster) => name === undefined || cluster.name === name);
   if (found.length === 1) return found[0];
   throw new Error(

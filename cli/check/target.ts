@@ -7,7 +7,7 @@ import type { StaticConfig } from "../../stacks/program/machine-providers/static
 import type { Config } from "../../stacks/program/schema";
 import { secretTexts, withoutTexts } from "../../stacks/program/secrets";
 import { clientOf } from "../kubeconfig";
-import { type ClusterChoice, chooseCluster, clustersIn, requireAgent, stateOf } from "../stack";
+import { type ClusterChoice, clustersIn, requireAgent, requireCluster, stateOf } from "../stack";
 import { stackValues } from "../stack-values";
 
 export interface TargetMachine extends ListedMachine {
@@ -82,7 +82,8 @@ export function targetOfConfig(config: Config): Target {
 /** Reads a cluster from a state that was exported with `--show-secrets`. */
 export function targetOfState(text: string, { cluster }: ClusterChoice): Target {
   const state: { deployment: { resources: { type: string; urn: string; inputs?: object }[] } } = JSON.parse(text);
-  const { name, machines, kubeconfig } = chooseCluster(clustersIn(state), cluster);
+  const advice = "To check the machines first, list them with --ssh; see 'kubeadm-ha check --help'";
+  const { name, machines, kubeconfig } = requireCluster(state, cluster, advice);
   requireAgent(machines);
   const { inputs } = state.deployment.resources.find(({ urn }) => urn.endsWith(`:KubeadmCluster::${name}`)) ?? {};
   if (inputs === undefined) throw new Error(`the state has no settings for the cluster ${name}; run 'pulumi up'`);

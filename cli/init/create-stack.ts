@@ -1,9 +1,5 @@
-import { withAddonPaths } from "../../stacks/program/addon-files";
-import { checkConfig } from "../../stacks/program/config";
 import { checkMachines, reportText } from "../check/report";
-import { type Target, targetOfConfig } from "../check/target";
 import { columns } from "../printable";
-import { maskSecrets } from "../recovery/validate";
 import { withEncryptedBackups } from "./backup-key";
 import { connect } from "./connect";
 import { byRole, destinationsOf } from "./destinations";
@@ -11,6 +7,7 @@ import { type Flags, settingsOf } from "./flags";
 import { openBackup, placeKeys, recoveredConfig } from "./from-backup";
 import { type NewStack, printNextSteps, requireNewStack, saveStack, sshKeysOf } from "./new-stack";
 import { chooseConfig } from "./settings";
+import { targetOfNewStack } from "./target";
 
 /** Runs `kubeadm-ha init`, and returns its exit status. */
 export async function createStack(flags: Flags): Promise<number> {
@@ -29,7 +26,7 @@ export async function createStack(flags: Flags): Promise<number> {
     sshKeys: sshKeysOf(connected),
     secrets: backup?.settings.secrets.filter(([key]) => key === "cluster"),
   };
-  const target = targetOf(stack);
+  const target = targetOfNewStack(stack);
   const rows = target.machines.map(({ name, role, address, ssh: { login } }) => {
     const system = inspected.find(({ host, port }) => host === login.host && port === login.port)?.system;
     return [name, role, address, system ?? ""];
@@ -45,15 +42,4 @@ export async function createStack(flags: Flags): Promise<number> {
     ...(backup ? [backup.restoreCommand] : []),
   ]);
   return report.ok ? 0 : 1;
-}
-
-function targetOf({ config, sshKeys, secrets }: NewStack): Target {
-  const mask = (text: string): string => maskSecrets(text, config, secrets);
-  // The conversion drops undefined values, as the YAML file does.
-  const raw = withAddonPaths(JSON.parse(JSON.stringify({ ...config, ...sshKeys })), "stacks");
-  try {
-    return { ...targetOfConfig(checkConfig(raw)), mask };
-  } catch (error) {
-    throw new Error(mask((error as Error).message));
-  }
 }

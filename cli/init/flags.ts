@@ -28,6 +28,9 @@ export interface Flags {
   settings?: string;
 }
 
+/** The flags that describe the machines and their cluster. */
+export type MachineFlags = Omit<Flags, "backup" | "backup-key" | "stack">;
+
 export type Settings = Partial<Config["cluster"]>;
 
 /**

@@ -37,27 +37,28 @@ error.
 `;
 
 const text = { type: "string" } as const;
-/** The flags that `adopt` has too. */
-export const sharedOptions = {
-  "load-balancers": { ...text, multiple: true },
-  backup: text,
-  "backup-key": text,
+const list = { ...text, multiple: true } as const;
+const loginOptions = {
   bastion: text,
   identity: text,
   "passphrase-file": text,
   "known-hosts": text,
   "accept-new-host-keys": { type: "boolean" },
 } as const;
-const options = {
-  ssh: { ...text, multiple: true },
+/** The flags that `adopt` has too. */
+export const sharedOptions = { ...loginOptions, "load-balancers": list, backup: text, "backup-key": text } as const;
+/** The flags that `check` has too. */
+export const machineOptions = {
+  ...loginOptions,
+  ssh: list,
   "virtual-ip": text,
-  workers: { ...text, multiple: true },
-  etcd: { ...text, multiple: true },
-  ...sharedOptions,
-  stack: { ...text, short: "s", default: "prod" },
+  workers: list,
+  "load-balancers": list,
+  etcd: list,
   "kubernetes-version": text,
   settings: text,
 } as const;
+const options = { ...machineOptions, ...sharedOptions, stack: { ...text, short: "s", default: "prod" } } as const;
 
 export const init: Command = {
   summary: "create a stack for a new cluster on existing machines",

@@ -3,7 +3,7 @@ import type { Command } from "../command";
 import { printable } from "../printable";
 import { runOrThrow, say } from "../run-step";
 import { withEach } from "../ssh";
-import { chooseCluster, clusterOptions, clustersIn, stateOf } from "../stack";
+import { clusterOptions, requireCluster, stateOf } from "../stack";
 import { observe, rebootMachine, stepOf } from "./machine";
 import { type Observed, rebootOrder, select } from "./order";
 import { proxyOf } from "./proxy";
@@ -52,7 +52,7 @@ export const reboot: Command = {
     const batchSize = count("--batch", values.batch);
     const timeout = count("--timeout", values.timeout) ?? 600;
     const state = await stateOf(values.stack, "--show-secrets");
-    const cluster = chooseCluster(clustersIn(JSON.parse(state)), values.cluster);
+    const cluster = requireCluster(JSON.parse(state), values.cluster);
     const settings = { timeout, command: values.command, proxy: proxyOf(state, cluster.name) };
     const balancers = cluster.machines.filter(({ role }) => role === "load-balancer");
     const selected = select(cluster, names, values).filter((machine) => {

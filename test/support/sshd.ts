@@ -56,9 +56,14 @@ export class Sshd {
     this.server = createServer({ noDelay: true }, (socket) => protocol.injectSocket(socket));
   }
 
-  static async start(...otherHostKeyTypes: string[]): Promise<Sshd> {
+  static start(...otherHostKeyTypes: string[]): Promise<Sshd> {
+    return Sshd.startOn("127.0.0.1", ...otherHostKeyTypes);
+  }
+
+  /** `host` is a loopback address. */
+  static async startOn(host: string, ...otherHostKeyTypes: string[]): Promise<Sshd> {
     const sshd = new Sshd(otherHostKeyTypes);
-    await new Promise<void>((resolve) => sshd.server.listen(0, "127.0.0.1", resolve));
+    await new Promise<void>((resolve) => sshd.server.listen(0, host, resolve));
     return sshd;
   }
 
@@ -70,7 +75,7 @@ export class Sshd {
   /** Valid connection settings, with a low retry limit so that failures are quick. */
   get connection(): Values {
     return {
-      host: "127.0.0.1",
+      host: this.login.host,
       port: (this.server.address() as AddressInfo).port,
       privateKey: this.userKey.private,
       hostKey: this.hostKey.public,
@@ -80,8 +85,8 @@ export class Sshd {
 
   /** A login without a private key. */
   get login(): SshLogin {
-    const { port } = this.server.address() as AddressInfo;
-    return { host: "127.0.0.1", port, user: "root", hostKey: this.hostKey.public };
+    const { address, port } = this.server.address() as AddressInfo;
+    return { host: address, port, user: "root", hostKey: this.hostKey.public };
   }
 
   /** The number of open connections. */

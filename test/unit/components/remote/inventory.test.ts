@@ -65,7 +65,7 @@ test("stores the machines and their logins as one secret output, with no inputs 
   ]);
 });
 
-test("requires --cluster if the stack has several clusters, and suggests a fix if it has none", () => {
+test("requires --cluster if the stack has several clusters", () => {
   const [blue, green] = ["blue", "green"].map((name) => ({
     name,
     kubernetesVersion: "1.36.3",
@@ -76,5 +76,4 @@ test("requires --cluster if the stack has several clusters, and suggests a fix i
   expect(chooseCluster([blue, green], "green")).toBe(green);
   expect(() => chooseCluster([blue, green])).toThrow("--cluster: blue, green");
   expect(() => chooseCluster([blue, green], "red")).toThrow(/no cluster "red".*blue, green/);
-  expect(() => chooseCluster([])).toThrow(/no cluster inventory.*'pulumi up'.*KubeadmCluster/);
 });

@@ -1,11 +1,11 @@
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import type { SchemaError } from "../components/util/schema-errors";
 import { withAddonPaths } from "../stacks/program/addon-files";
 import { foreignKeys, parsed } from "../stacks/program/config";
 import { placeMachines } from "../stacks/program/machines-file";
 import { secretTexts, withoutTexts, writtenIn } from "../stacks/program/secrets";
 import { pulumi } from "./pulumi";
+import { findProject } from "./pulumi-project";
 
 /** A stack configuration that has not been validated. */
 export interface StackValues {
@@ -26,7 +26,7 @@ export async function stackValues(given?: string): Promise<StackValues> {
   );
   const named = (name: string): string | undefined => entries.find(([key]) => key.endsWith(`:${name}`))?.[0];
   const [project] = (named("machines") ?? named("cluster"))?.split(":") ?? [];
-  const directory = join(projectDirectory(process.cwd()), "stacks");
+  const directory = join(findProject(process.cwd()) ?? ".", "stacks");
   const name = stack.replace(/.*\//, "");
   const isForeign = foreignKeys(directory, name, project);
   const own = entries.flatMap(([key, entry]) =>
@@ -41,8 +41,4 @@ export async function stackValues(given?: string): Promise<StackValues> {
     );
   };
   return { stack, placed: placeMachines(withAddonPaths(values, directory), directory), unread, mask };
-}
-
-function projectDirectory(from: string): string {
-  return existsSync(join(from, "Pulumi.yaml")) || dirname(from) === from ? from : projectDirectory(dirname(from));
 }

@@ -4,6 +4,7 @@ import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { isSeq, parseDocument } from "yaml";
 import { requireText } from "../../components/util/files";
+import { ignoreInGit } from "../git-ignore";
 import { isPlaceholder, type Kubeconfig, parseKubeconfig } from "../kubeconfig";
 
 /** The file to which kubectl adds entries. */
@@ -12,13 +13,14 @@ export function userKubeconfig(): string {
   return listed.find((file) => existsSync(file)) ?? listed.at(-1) ?? join(homedir(), ".kube/config");
 }
 
-/** Replaces a file, or the target of a link, atomically. Only the owner can read it. */
+/** Replaces a file, or the target of a link, atomically. Only the owner can read it, and Git ignores it. */
 export function writePrivate(file: string, text: string): void {
   const path = existsSync(file) ? realpathSync(file) : file;
   const temporary = `${path}.${process.pid}`;
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   writeFileSync(temporary, text, { mode: 0o600, flag: "wx" });
   renameSync(temporary, path);
+  ignoreInGit(path);
 }
 
 /** Returns undefined if the file has nothing to keep, and an empty configuration if it is not a kubeconfig. */

@@ -4,6 +4,7 @@ import type { ListedMachine } from "../../components/remote/inventory";
 import { searchPath } from "../../components/remote/render";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import type { Command } from "../command";
+import { ignoreInGit } from "../git-ignore";
 import { columns } from "../printable";
 import { failures, ownMembersOf, showProgress } from "../run-step";
 import { type CommandResult, onMachine } from "../ssh";
@@ -83,6 +84,7 @@ async function fetch(found: StoredBackup): Promise<string> {
   const directory = mkdtempSync(".kubeadm-ha-");
   process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
   renameSync(await download(found, directory), found.name);
+  ignoreInGit(found.name);
   return found.name;
 }
 

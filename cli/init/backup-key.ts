@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { ignoreInGit } from "../git-ignore";
 import { confirm, isTerminal } from "../prompt";
 import { say } from "../run-step";
 import { exists } from "../stack-config";
@@ -17,6 +18,7 @@ export async function withEncryptedBackups(
   if (!exists(file)) {
     await ageKeygen("-o", file);
     say(`Wrote the backup key to ${file}. Keep a copy elsewhere: with a backup, it gives full access to the cluster.`);
+    ignoreInGit(file);
   }
   if (settings.backup?.copyTo === undefined)
     say("To copy the backups off the nodes, set cluster.backup.copyTo (docs/backup.md).");

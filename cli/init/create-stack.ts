@@ -1,4 +1,5 @@
 import { checkMachines, reportText } from "../check/report";
+import { ignoreInGit } from "../git-ignore";
 import { columns } from "../printable";
 import { withEncryptedBackups } from "./backup-key";
 import { connect } from "./connect";
@@ -36,6 +37,7 @@ export async function createStack(flags: Flags): Promise<number> {
   process.stdout.write(reportText(report));
 
   await saveStack(stack, async () => backup && placeKeys(backup, target));
+  if (flags["backup-key"] !== undefined) ignoreInGit(flags["backup-key"]);
   printNextSteps(report.ok ? "Review the stack configuration" : "Fix the errors above", [
     ...(report.ok ? [] : ["kubeadm-ha check"]),
     "pulumi up",

@@ -7,7 +7,8 @@ const usage = `usage: kubeadm-ha init --ssh [USER@]HOST[:PORT],… --virtual-ip 
 
 Inspects your machines over SSH, and creates a Pulumi stack for a new cluster on them. In a clone of kubeadm-ha, the
 command writes stacks/Pulumi.STACK.yaml. In a folder without a Pulumi project, it also writes the project. It runs
-'kubeadm-ha check', changes no machine and overwrites no file. Run 'pulumi login' first.
+'kubeadm-ha check', changes no machine and overwrites no file. It adds rules for files with secrets to .gitignore. Run
+'pulumi login' first.
 
 A HOST can be a name from ~/.ssh/config. A key file is stored as a Pulumi secret. With an SSH agent, no key is stored.
 

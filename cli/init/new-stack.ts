@@ -12,7 +12,7 @@ import { pulumi } from "../pulumi";
 import { say } from "../run-step";
 import { exists, newStackPath, renderStackConfig, type StackConfig } from "../stack-config";
 import type { Connected } from "./connect";
-import { missingProjectFiles } from "./project";
+import { completeGitignore, missingProjectFiles } from "./project";
 
 export interface NewStack {
   name: string;
@@ -78,6 +78,7 @@ export async function saveStack(stack: NewStack, finish?: () => Promise<unknown>
     throw new Error(`cannot create the stack ${name}; nothing was written: ${(error as Error).message}`);
   }
   process.stdout.write(`Wrote ${files.map(([file]) => file).join(", ")}.\n`);
+  completeGitignore();
 }
 
 export function printNextSteps(first: string, commands: string[]): void {

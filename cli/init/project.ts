@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
+import { addIgnoreRules, secretRules } from "../git-ignore";
 import { privateDirectory } from "../ssh";
 import { exists } from "../stack-config";
 
@@ -39,7 +40,6 @@ export function missingProjectFiles(): Record<string, () => string | Buffer> {
   const files = {
     "Pulumi.yaml": () => stringify(project),
     "index.js": () => program,
-    ...(exists(".gitignore") ? {} : { ".gitignore": () => "node_modules/\nkubeconfig.yaml\n*.kubeconfig.yaml\n" }),
     ...(installed ? {} : { "package.json": manifest, [tarball]: pack }),
   };
   const taken = [...Object.keys(files), "Pulumi.yml"].filter(exists);
@@ -50,6 +50,12 @@ export function missingProjectFiles(): Record<string, () => string | Buffer> {
 
 /** The project gets its own copy of the package, because the package is not published. */
 const tarball = "kubeadm-ha.tgz";
+
+/** Creates or extends the .gitignore of the project in the current folder. */
+export function completeGitignore(): void {
+  // The usual .gitignore of a Node project has *.tgz, but `npm ci` needs the tarball.
+  addIgnoreRules(".", ["node_modules/", ...secretRules, ...(exists(tarball) ? [`!/${tarball}`] : [])]);
+}
 
 function manifest(): string {
   // Use the installed SDK version, because a newer version may require a newer Node.

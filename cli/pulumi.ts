@@ -1,13 +1,20 @@
 import { spawn } from "node:child_process";
 import { askSecret, isTerminal } from "./prompt";
+import { requirePulumiVersion } from "./pulumi-version";
 
 /**
  * Runs the Pulumi CLI and returns its output. It inherits the working directory and environment of this process. Pulumi
  * cannot prompt for a stack's passphrase while its streams are redirected, so this function prompts instead.
+ *
+ * The version check runs at the same time, because Pulumi starts slowly. Before a command's first call that changes
+ * anything, await an earlier call or `requirePulumiVersion`.
  */
 export async function pulumi(args: string[], input = ""): Promise<string> {
+  const output = run(args, input);
+  // Wait for both, so that the version is the reported error if an old Pulumi also rejects the arguments.
+  await Promise.all([requirePulumiVersion(), output.catch(() => {})]);
   try {
-    return await run(args, input);
+    return await output;
   } catch (error) {
     if (!isTerminal() || !/passphrase must be set/.test((error as Error).message)) throw error;
     const passphrase = await askSecret("Passphrase that encrypts the stack's secrets: ");

@@ -9,6 +9,7 @@ import { type Keys, leavesOf, propertyPath, replaceAt, valueAt } from "../../com
 import type { SshKeys } from "../../stacks/program/machine-providers/ssh";
 import type { Json } from "../adopt/facts";
 import { pulumi } from "../pulumi";
+import { requirePulumiVersion } from "../pulumi-version";
 import { say } from "../run-step";
 import { exists, newStackPath, renderStackConfig, type StackConfig } from "../stack-config";
 import type { Connected } from "./connect";
@@ -31,6 +32,11 @@ const maxInline = 32 * 1024;
 export async function requireNewStack(name: string): Promise<void> {
   newStackPath(name);
   missingProjectFiles();
+  // An old version is reported as such, and not as a problem of the backend.
+  await Promise.all([requirePulumiVersion(), requireLogin()]);
+}
+
+async function requireLogin(): Promise<void> {
   // Pulumi cannot offer a login itself, because its streams are redirected.
   await pulumi(["whoami", "--non-interactive"]).catch(({ message }: Error) => {
     if (!/PULUMI_ACCESS_TOKEN/.test(message)) throw new Error(`cannot access a Pulumi backend: ${message}`);

@@ -7,6 +7,7 @@ import { partsOf } from "../plan/parts";
 import type { Step } from "../plan/step";
 import { parseUrn } from "../plan/urn";
 import { pulumi } from "../pulumi";
+import { requirePulumiVersion } from "../pulumi-version";
 import { say } from "../run-step";
 import { type ClusterChoice, chooseCluster, stateOf } from "../stack";
 
@@ -98,6 +99,7 @@ export async function rerunTask(
  * applying other pending changes.
  */
 export async function rerun(steps: Step[], stack?: string): Promise<void> {
+  await requirePulumiVersion();
   const selected = stack === undefined ? [] : ["--stack", stack];
   // The lab sets this variable, because its updates need a wrapper.
   const { KUBEADM_HA_PULUMI: program = "pulumi" } = process.env;
@@ -105,11 +107,7 @@ export async function rerun(steps: Step[], stack?: string): Promise<void> {
     spawnSync(program, [...args, "--suppress-outputs", ...selected], { stdio: "inherit" }).status === 0;
   const isUnchanged = succeeds("preview", "--expect-no-changes");
   const urns = steps.map(({ urn }) => urn);
-  await pulumi(["state", "taint", "--yes", ...selected, ...urns]).catch(({ message }) => {
-    throw new Error(
-      `cannot mark the steps with 'pulumi state taint'; if Pulumi lacks that command, upgrade it: ${message}`,
-    );
-  });
+  await pulumi(["state", "taint", "--yes", ...selected, ...urns]);
   if (!isUnchanged)
     throw new Error(
       "the preview failed or shows other changes, so no machine was changed; the next 'pulumi up' applies those " +

@@ -39,7 +39,8 @@ export async function requireNewStack(name: string): Promise<void> {
 async function requireLogin(): Promise<void> {
   // Pulumi cannot offer a login itself, because its streams are redirected.
   await pulumi(["whoami", "--non-interactive"]).catch(({ message }: Error) => {
-    if (!/PULUMI_ACCESS_TOKEN/.test(message)) throw new Error(`cannot access a Pulumi backend: ${message}`);
+    if (!/PULUMI_ACCESS_TOKEN|requires logging in/.test(message))
+      throw new Error(`cannot access a Pulumi backend: ${message}`);
     throw new Error(
       "Pulumi is not logged in to a backend; run 'pulumi login', or 'pulumi login --local' to keep the state on this computer",
     );

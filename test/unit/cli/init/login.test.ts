@@ -19,7 +19,7 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([machine.stop(), bastion.stop()]));
 beforeEach(() => {
-  home = new Sandbox({ pulumi: "echo 'error: PULUMI_ACCESS_TOKEN must be set for login' >&2; exit 255" });
+  home = new Sandbox({ pulumi: "cat $there/error >&2; exit 255" });
   vi.stubEnv("HOME", home.there);
   vi.spyOn(process.stderr, "write").mockReturnValue(true);
   write(
@@ -32,13 +32,17 @@ afterEach(() => {
   vi.mocked(process.stderr.write).mockRestore();
 });
 
-test("asks for a Pulumi login before it contacts a machine", async () => {
+test.each([
+  ["3.260", "PULUMI_ACCESS_TOKEN must be set for login during non-interactive CLI sessions"],
+  ["3.280", "this command requires logging in; try running `pulumi login` first"],
+])("asks for a login to Pulumi %s before it contacts a machine", async (_, message) => {
+  home.write("error", `error: ${message}\n`);
   vi.stubEnv("PATH", `${home.there}/bin:${process.env.PATH}`);
   write("id_ed25519", machine.privateKey);
   const { connections } = bastion;
   const hosts = [machine, bastion].map(({ login }) => `127.0.0.1:${login.port}`);
   const args = [`--ssh=${hosts},localhost:${machine.login.port}`, "--virtual-ip=192.0.2.10", "--stack=no-backend"];
-  await expect(init.run(args)).rejects.toThrow("run 'pulumi login'");
+  await expect(init.run(args)).rejects.toThrow("run 'pulumi login', or 'pulumi login --local'");
   expect(bastion.connections).toBe(connections);
 });
 

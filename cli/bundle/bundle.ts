@@ -92,13 +92,13 @@ function mirrored(contents: Contents, mirror?: string): Contents {
   const releases = contents.releases.map((each) => ({
     ...each,
     url: moved(each.url),
-    checksums: moved(each.checksums),
+    checksums: each.checksums && moved(each.checksums),
   }));
   return { ...contents, releases };
 }
 
 function listOf({ releases, images, extracts }: Contents): string {
-  const urls = releases.flatMap(({ url, checksums }) => [url, checksums]).map(withoutSecrets);
+  const urls = releases.flatMap(({ url, checksums }) => (checksums ? [url, checksums] : [url])).map(withoutSecrets);
   return `${[...urls, ...images, ...extracts.map(({ image }) => image)].join("\n")}\n`;
 }
 

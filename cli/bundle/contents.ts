@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import releases from "../../components/kubeadm/versions/releases.json";
 import { supportedVersions } from "../../components/kubeadm/versions/supported";
 import { minorOf } from "../../components/util/versions";
@@ -8,7 +8,10 @@ import { minorOf } from "../../components/util/versions";
 export interface Release {
   name: string;
   url: string;
-  checksums: string;
+  /** The URL of upstream's checksum file, if upstream publishes such a file. */
+  checksums?: string;
+  /** The checksum that contents.txt pins instead. */
+  sha256?: string;
   /** The folder in the bundle. */
   folder: string;
   /** The paths of the binaries in the archive. Empty if the download is itself the binary. */
@@ -45,10 +48,13 @@ export function contentsOf(kubernetes: string, arch: string, registry = defaultR
     .map((line) => line.replaceAll(/\{(\w+)\}/g, (text, key) => values[key] ?? text).split(" "))
     .map((words) => words.map((word) => word.replaceAll("{version}", words[2])));
   const of = (keyword: string): string[][] => lines.filter(([first]) => first === keyword);
+  const pins = new Map(of("sha256").map(([, file, sum]) => [file, sum]));
   return {
     releases: of("release").map(([, name, , url, checksums, folder, ...members]) => ({
       ...{ name, url, folder, members },
-      checksums: new URL(checksums, url).href,
+      ...(checksums === "pinned"
+        ? { sha256: pins.get(posix.basename(url)) }
+        : { checksums: new URL(checksums, url).href }),
     })),
     images: of("image").map(([, image]) => image),
     extracts: of("extract").map(([, image, path, folder]) => ({ image, path, folder })),

@@ -55,26 +55,23 @@ export async function download(what: string, url: string, sha256: string, cache:
   return file;
 }
 
-/** Downloads a release file, and verifies it with upstream's checksum. */
-export async function downloadRelease({ url, checksums }: Release, cache: string): Promise<string> {
-  const result = await curl(checksums);
-  refuseFailure(checksums, result);
+/** Downloads a release file, and verifies it with its pinned checksum or with upstream's checksum file. */
+export async function downloadRelease(release: Release, cache: string): Promise<string> {
+  const { url, checksums } = release;
   const name = posix.basename(url);
-  const sha256 = checksumIn(`${result.stdout}`, name);
-  if (sha256 === undefined)
-    throw new Error(
-      `${withoutSecrets(checksums)} has no checksum for ${name}; check that this version exists for the architecture`,
-    );
+  const sha256 = checksums === undefined ? release.sha256 : await fetchChecksum(checksums, name);
+  if (sha256 === undefined) {
+    const source = withoutSecrets(checksums ?? "kubeadm-ha");
+    throw new Error(`${source} has no checksum for ${name}; check that this version exists for the architecture`);
+  }
   return download(url, url, sha256, cache);
 }
 
-/** Reads a single checksum, the output of sha256sum with or without a PGP signature, or a release of GitHub's API. */
-function checksumIn(text: string, name: string): string | undefined {
-  if (text.trimStart().startsWith("{")) {
-    const { assets = [] }: { assets?: { name: string; digest?: string }[] } = JSON.parse(text);
-    return /^sha256:([0-9a-f]{64})$/.exec(assets.find((each) => each.name === name)?.digest ?? "")?.[1];
-  }
-  const lines = [...text.matchAll(/^([0-9a-f]{64})(?: [ *](\S+))?\r?$/gm)];
+/** Reads a file with a single checksum, or with the output of sha256sum with or without a PGP signature. */
+async function fetchChecksum(url: string, name: string): Promise<string | undefined> {
+  const result = await curl(url);
+  refuseFailure(url, result);
+  const lines = [...`${result.stdout}`.matchAll(/^([0-9a-f]{64})(?: [ *](\S+))?\r?$/gm)];
   return lines.find(([, , file = name]) => posix.basename(file) === name)?.[1];
 }
 

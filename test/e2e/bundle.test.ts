@@ -30,7 +30,7 @@ let gateway: string;
 /** Publishes the lab's binaries and images, and returns the names of two images that only an add-on needs. */
 async function publish(): Promise<string[]> {
   const { path } = lab.facts.bundle;
-  await upstream.publishReleases((file) => readFileSync(join(path, file)));
+  await upstream.publishReleases({ arch: "amd64", binary: (file) => readFileSync(join(path, file)) });
   const { manifests, blob } = await readImages(join(upstream.folder, "images"), path);
   const push = (image, { text }) => upstream.push(image, text, (digest) => readFileSync(blob(digest)));
   for (const [name, manifest] of manifests)

@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { contentsOf } from "../../cli/bundle/contents";
-import { sha256, Upstream } from "../support/bundle/upstream";
+import { sha256 } from "../support/bundle/archives";
+import { standIns } from "../support/bundle/releases";
+import { Upstream } from "../support/bundle/upstream";
 import { labBundle } from "../support/cluster/programs";
 import { kubernetes } from "../support/place";
 import { output } from "../support/process";
@@ -11,8 +13,10 @@ import { output } from "../support/process";
 // `kubeadm-ha bundle` with the real curl, skopeo and registry. test/e2e/bundle.test.ts creates a cluster from a bundle.
 
 const upstream = new Upstream();
+const { server } = upstream;
 const { images, extracts } = contentsOf(kubernetes, "amd64");
 const kubelet = `dl.k8s.io/release/v${kubernetes}/bin/linux/amd64/kubelet`;
+const age = "github.com/FiloSottile/age/releases/download/v1.3.1/age-v1.3.1-linux-amd64.tar.gz";
 let parent: string;
 
 const build = (...args) => upstream.bundle([join(parent, "bundle"), "--kubernetes-version", kubernetes, ...args]);
@@ -27,7 +31,7 @@ async function refusal(...args): Promise<string> {
 
 beforeAll(async () => {
   await upstream.start();
-  await upstream.publishReleases((path) => Buffer.from(`the binary ${path}`));
+  await upstream.publishReleases(standIns());
   for (const image of [...images, extracts[0].image]) await upstream.pushSmall(image);
 });
 beforeEach(() => {
@@ -70,32 +74,35 @@ test.each([undefined, "registry.example.com/k8s"])("lists the images that kubead
 });
 
 test("--list prints every URL and image, and downloads nothing", async () => {
-  upstream.requests.length = 0;
+  server.requests.length = 0;
   const { stdout } = await upstream.bundle(["--list", "--kubernetes-version", kubernetes]);
-  const urls = [...upstream.files.keys()].map((path) => `${upstream.mirror}/${path}`);
+  const urls = [...server.files.keys()].map((path) => `${server.mirror}/${path}`);
   expect(stdout.trim().split("\n").sort()).toEqual([...urls, ...images, extracts[0].image].sort());
-  expect(upstream.requests).toEqual([]);
+  expect(server.requests).toEqual([]);
 });
 
-test("a wrong checksum leaves no bundle", async () => {
-  const original = upstream.files.get(kubelet);
-  onTestFinished(() => void upstream.files.set(kubelet, original));
+test.each([
+  ["upstream's", kubelet],
+  ["a pinned", age],
+])("a file that does not match %s checksum leaves no bundle", async (_, path) => {
+  const original = server.files.get(path);
+  onTestFinished(() => void server.files.set(path, original));
   forget(original);
-  upstream.files.set(kubelet, "something else");
+  server.files.set(path, "something else");
   expect(await refusal()).toContain(
-    `kubelet has the SHA-256 ${sha256("something else")}; expected: ${sha256(original)}`,
+    `${path} has the SHA-256 ${sha256("something else")}; expected: ${sha256(original)}`,
   );
 });
 
 test("an interrupted download resumes, and verified files are not downloaded again", async () => {
-  forget(upstream.files.get(kubelet));
-  upstream.interrupted = kubelet;
+  forget(server.files.get(kubelet));
+  server.interrupted = kubelet;
   expect(await refusal()).toContain("run the same command to resume");
-  upstream.interrupted = undefined;
-  upstream.requests.length = 0;
+  server.interrupted = undefined;
+  server.requests.length = 0;
   expect((await build()).status).toBe(0);
-  expect(upstream.requests).toContain(`${kubelet} 11`);
-  expect(upstream.requests).not.toContain(`${kubelet.replace(/let$/, "adm")} 0`);
+  expect(server.requests).toContain(`${kubelet} 11`);
+  expect(server.requests).not.toContain(`${kubelet.replace(/let$/, "adm")} 0`);
 });
 
 test("a missing architecture leaves no bundle", async () => {

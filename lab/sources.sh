@@ -21,9 +21,9 @@ registry() {
 }
 
 # download DIR URL CHECKSUM_URL: downloads URL into DIR. Returns 1 if the download fails, and exits if the checksum does
-# not match. The checksum file is in the format of sha256sum, or contains only the checksum.
+# not match.
 download() {
-  local dir=$1 url=$2 file=${2##*/} sums expected actual
+  local dir=$1 url=$2 file=${2##*/} sums
   reachable "$url" || return 1
   say "downloading $url"
   if ! curl -fsSL --retry 2 --connect-timeout 10 --max-time 900 -o "$dir/$file" "$url" 2>>"$LOG" ||
@@ -32,11 +32,23 @@ download() {
     rm -f "$dir/$file"
     return 1
   fi
-  expected=$(awk -v file="$file" 'NF == 1 || $2 == file || $2 == "*" file { print $1; exit }' <<<"$sums")
-  actual=$(sha256sum "$dir/$file" | cut -d' ' -f1)
+  checksum_verify "$dir/$file" "$3" "$sums"
+}
+
+# checksum_verify FILE CHECKSUM_URL SUMS: exits unless SUMS has the checksum of FILE. SUMS is only the checksum, or the
+# output of sha256sum or shasum. Pulumi's tls provider publishes only SHA-1 sums, under names that start with "./".
+checksum_verify() {
+  local file=${1##*/} expected actual bits
+  expected=$(awk -v file="$file" '{ name = $2; sub(/^[*]?([.]\/)?/, "", name) }
+    $1 ~ /^[0-9a-f]+$/ && (NF == 1 || name == file) { print $1; exit }' <<<"$3")
+  case ${#expected} in
+    40) bits=1 ;;
+    64) bits=256 ;;
+    *) die "$2 lists no SHA-256 or SHA-1 checksum for $file; the file was not used" ;;
+  esac
+  actual=$("sha${bits}sum" <"$1" | cut -d' ' -f1)
   [[ $actual == "$expected" ]] ||
-    die "checksum mismatch: the SHA-256 of $file is $actual, but $3 lists '${expected:-no checksum for this file}';" \
-      "the file was not used"
+    die "checksum mismatch: the SHA-$bits of $file is $actual, but $2 lists $expected; the file was not used"
 }
 
 # unpack DIR URL CHECKSUM_URL MEMBER...: downloads a tar archive and moves the named members into DIR. Handles errors
@@ -45,7 +57,7 @@ unpack() {
   local dir=$1 work member
   work=$(mktemp -d "$CACHE/tmp/XXXXXX") || return
   download "$work" "$2" "$3" || return
-  logged tar -C "$work" -xf "$work/${2##*/}"
+  logged tar -C "$work" --no-same-owner -xf "$work/${2##*/}"
   for member in "${@:4}"; do
     mv "$work/$member" "$dir/" || die "$2 does not contain $member"
   done

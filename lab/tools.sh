@@ -74,6 +74,8 @@ plugin_is_current() {
   [[ $source == vendor || $source == "double $(key "$LAB/doubles")" ]]
 }
 
+# plugin_get DIR NAME VERSION: does not use `pulumi plugin install`, which verifies a download only if the caller passes
+# its SHA-256.
 plugin_get() {
   local dir=$1 name=$2 version=$3 base=https://github.com/pulumi/pulumi-$2/releases/download/v$3
   local installed=$HOME/.pulumi/plugins/resource-$name-v$version doubles

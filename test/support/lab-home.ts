@@ -39,7 +39,8 @@ export class LabHome {
     return spawnSync(join(root, "lab", name), args, { encoding: "utf8", timeout: 20_000, env: this.environment(env) });
   }
 
-  private environment(env: Record<string, string>): NodeJS.ProcessEnv {
+  /** The environment in which the scripts run. */
+  environment(env: Record<string, string>): NodeJS.ProcessEnv {
     return {
       PATH: `${join(this.path, "bin")}:${process.env.PATH}`,
       HOME: this.path,

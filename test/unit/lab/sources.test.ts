@@ -1,11 +1,10 @@
-import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
+import { clearsigned, sha256, sumLine } from "../../support/bundle/archives";
 import { LabHome } from "../../support/lab-home";
 
 const url = "https://vendor.example/v1/tool";
-const sha256 = (text: string) => createHash("sha256").update(text).digest("hex");
 let home: LabHome;
 
 beforeEach(() => {
@@ -32,11 +31,39 @@ function curl(lines: string): void {
 const requests = () => readFileSync(join(home.path, "requests"), "utf8").trim().split("\n");
 const download = `download $CACHE ${url} ${url}.sha256 && echo downloaded || echo failed`;
 
-test("accepts a download whose checksum matches", () => {
-  curl(`case $mode$url in get*.sha256) echo ${sha256("tool\n")} >$out ;; get*) echo tool >$out ;; esac`);
+/** Serves the file `tool` with this checksum file. */
+function publish(sums: string): void {
+  writeFileSync(join(home.path, "sums"), sums);
+  curl("case $mode$url in get*.sha256) cat $HOME/sums >$out ;; get*) echo tool >$out ;; esac");
+}
+
+const formats: [string, (content: string) => string][] = [
+  ["only the sum", sha256],
+  ["sha256sum", (content) => sumLine("tool.sig", "other") + sumLine("tool", content)],
+  ["sha256sum --binary", (content) => `${sha256(content)} *tool\n`],
+  ["sha256sum ./*", (content) => sumLine("./other-tool", "other") + sumLine("./tool", content)],
+  ["shasum ./*", (content) => sumLine("./tool", content, "sha1")],
+  ["gpg --clearsign", (content) => clearsigned(sumLine("tool", content))],
+];
+
+test.each(formats)("accepts a download whose checksum matches: %s", (_, format) => {
+  publish(format("tool\n"));
   expect(home.bash(download)).toBe("downloaded");
   expect(readFileSync(join(home.cache, "tool"), "utf8")).toBe("tool\n");
 });
+
+test.each(formats)("a checksum mismatch stops the setup: %s", (_, format) => {
+  publish(format("another"));
+  expect(() => home.bash(download)).toThrow(/lab: error: checksum mismatch.* is \w{40,}, but .* lists \w{40,}/);
+});
+
+test.each(["", "<html>\n", sumLine("other", "tool\n"), sumLine("tool", "tool\n", "md5")])(
+  "a checksum file without a usable line stops the setup: %j",
+  (sums) => {
+    publish(sums);
+    expect(() => home.bash(download)).toThrow(/tool.sha256 lists no SHA-256 or SHA-1 checksum for tool/);
+  },
+);
 
 test("tries a host again after an HTTP error, but tries an unreachable host only once", () => {
   curl("case $url in *vendor*) exit 22 ;; *) exit 6 ;; esac");
@@ -52,13 +79,6 @@ test.each([
   curl(`case $mode$url in ${cases} esac`);
   expect(home.bash(download)).toBe("failed");
   expect(existsSync(join(home.cache, "tool"))).toBe(false);
-});
-
-test("a checksum mismatch stops the setup", () => {
-  curl(`case $mode$url in get*.sha256) echo ${sha256("another")} >$out ;; get*) echo tool >$out ;; esac`);
-  expect(() => home.bash(download)).toThrow(
-    new RegExp(`lab: error: checksum mismatch.*${sha256("tool\n")}.*${sha256("another")}`),
-  );
 });
 
 test.each([

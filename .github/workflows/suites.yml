@@ -41,7 +41,8 @@ jobs:
       - run: sudo env "PATH=$PATH" make lab
       - name: Check that the providers, binaries and images are upstream releases, not lab substitutes
         run: sudo env "PATH=$PATH" lab/substitutes
-      - run: sudo env "PATH=$PATH" make e2e "SUITE=$SUITE"
+      # The suite readme-rust needs cargo. The runner's cargo is a rustup proxy, and root has no toolchain of its own.
+      - run: sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" make e2e "SUITE=$SUITE"
         env:
           SUITE: ${{ matrix.suite }}
 

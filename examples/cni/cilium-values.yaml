@@ -5,6 +5,8 @@ k8sServiceHost: 192.0.2.10
 k8sServicePort: 6443
 # Use the cluster's podCidr. Cilium's own default, 10.0.0.0/8, overlaps the Service CIDR and many host networks.
 ipam: { mode: kubernetes }
+# Send a pod's DNS queries to CoreDNS on its own node. By default, Cilium ignores a Service's trafficDistribution.
+loadBalancer: { serviceTopology: true }
 # Create Hubble's certificates in the cluster. By default, Helm would write new private keys into each rendered file.
 hubble: { tls: { auto: { method: cronJob } } }
 # The Job that creates those certificates must also run if all nodes are tainted.

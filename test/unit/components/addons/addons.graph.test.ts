@@ -64,3 +64,8 @@ test.each(["cilium", "calico"])("the %s example is a valid configuration", (name
   const cluster = parse(readFileSync(join(root, `examples/cni/${name}.yaml`), "utf8"));
   expect(problems(withAddonPaths(configWith(cluster), directory))).toEqual([]);
 });
+
+test("the Cilium example honors the traffic distribution of the DNS Service, as kube-proxy would", () => {
+  const values = parse(readFileSync(join(root, "examples/cni/cilium-values.yaml"), "utf8"));
+  expect(values).toMatchObject({ kubeProxyReplacement: true, loadBalancer: { serviceTopology: true } });
+});

@@ -17,7 +17,7 @@ export function pageOf({ clusters, others, leftOut, failed, ordered }: Plan): Bl
   const lost = clusters.flatMap((cluster) => cluster.lost.map(({ what, name }) => `${what} ${code(name)}`));
   const changes = clusters.length > 0 || Object.keys(others).length > 0;
   return [
-    ...(failed ? [{ bold: "The preview failed, so this plan is incomplete. See Pulumi's output for the error." }] : []),
+    ...(failed ? [{ bold: "The preview failed, so this plan is incomplete. `pulumi preview` shows why." }] : []),
     ...(lost.length > 0 ? [{ bold: `Permanently destroyed: ${lost.sort().join(", ")}.` }] : []),
     ...(changes || failed ? [] : [{ text: "Nothing changes." }]),
     ...clusters.flatMap((cluster) => clusterBlocks(cluster, failed)),

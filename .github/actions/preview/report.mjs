@@ -5,14 +5,14 @@
 const limit = 65_536;
 
 /**
- * Builds a body with the plan, followed by Pulumi's output. If the body is too long, the middle of Pulumi's output is
- * removed. The plan is never truncated: if it does not fit, the body only links to the workflow run.
+ * Builds a body with the errors, the plan and Pulumi's output. If the body is too long, the middle of Pulumi's output
+ * is removed. The plan is never truncated: if it does not fit, the body links to the workflow run instead.
  *
- * @param {{ marker: string, title: string, plan: string, details: string, run: string }} text
+ * @param {{ marker: string, title: string, errors: string[], plan: string, details: string, run: string }} text
  *   `run` is the URL of the workflow run.
  */
-export function bodyOf({ marker, title, plan, details, run }) {
-  const head = `${marker}\n## ${title}\n\n`;
+export function bodyOf({ marker, title, errors, plan, details, run }) {
+  const head = `${marker}\n## ${title}\n\n${errorSection(errors)}`;
   const output = outputSection(details, limit - head.length - plan.length);
   if (output === undefined)
     return `${head}The plan is too long to show here. See the summary of [the workflow run](${run}).\n`;
@@ -21,11 +21,23 @@ export function bodyOf({ marker, title, plan, details, run }) {
 
 /** Formats Pulumi's output as a collapsed section of at most `length` characters. Undefined if nothing fits. */
 export function outputSection(details, length) {
-  // The fence is longer than any run of backticks in the output, so the output cannot close the code block.
-  const fence = "`".repeat(Math.max(3, ...[...details.matchAll(/`+/g)].map(([ticks]) => ticks.length + 1)));
+  const fence = fenceFor(details);
   const around = (text) => `\n<details><summary>Pulumi output</summary>\n\n${fence}\n${text}\n${fence}\n\n</details>\n`;
   const available = length - around("").length;
   return available < 0 ? undefined : around(shortened(details, available));
+}
+
+/** Formats Pulumi's errors as a code block. Empty if there are none. */
+export function errorSection(errors) {
+  if (errors.length === 0) return "";
+  const text = shortened(errors.join("\n\n"), 10_000);
+  const fence = fenceFor(text);
+  return `${fence}\n${text}\n${fence}\n\n`;
+}
+
+/** Returns a fence that is longer than any run of backticks in the text, so the text cannot close its code block. */
+function fenceFor(text) {
+  return "`".repeat(Math.max(3, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length + 1)));
 }
 
 /** Removes the middle of a text that is longer than `available` characters. */

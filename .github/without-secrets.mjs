@@ -10,7 +10,9 @@ import { join } from "node:path";
 
 const { parse, stringify } = createRequire(join(process.cwd(), "x"))("yaml");
 const [file] = process.argv.slice(2);
-const { encryptionsalt, encryptedkey, secretsprovider, config, ...rest } = parse(readFileSync(file, "utf8"));
+// `environment` imports from Pulumi ESC, which needs a login.
+const { encryptionsalt, encryptedkey, secretsprovider, environment, config, ...rest } =
+  parse(readFileSync(file, "utf8")) ?? {};
 const { privateKey } = generateKeyPairSync("ec", {
   namedCurve: "P-256",
   privateKeyEncoding: { type: "sec1", format: "pem" },

@@ -1,6 +1,6 @@
 # Checks every night that each stack and its cloud resources match the main branch. Differences are reported in an
 # issue, which later runs update, and close when no differences remain. Drift on the machines fails the job.
-# You can copy this workflow to your project.
+# kubeadm-ha's docs/integrations.md explains the setup.
 name: drift
 on:
   schedule:
@@ -49,7 +49,8 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
           node-version: 24
-      - run: npm ci --ignore-scripts && node tools/build/compile.js
+      - run: npm ci --ignore-scripts
+      - run: npm run build --if-present
       - uses: ./.github/actions/pulumi
       - if: vars.AWS_PREVIEW_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
@@ -59,7 +60,6 @@ jobs:
       - uses: ./.github/actions/preview
         with:
           stack: ${{ matrix.stack }}
-          command: node dist/cli/main.js
           drift: true
       # This step needs SSH access to the machines. If the runner has none, set the variable MACHINE_DRIFT to false.
       - name: Compare the machines with what the stack last applied
@@ -67,4 +67,5 @@ jobs:
         shell: bash
         env:
           STACK: ${{ matrix.stack }}
-        run: node dist/cli/main.js repair --stack "$STACK"
+          SSH_PRIVATE_KEY: ${{ secrets.SSH_PRIVATE_KEY }}
+        run: .github/with-ssh-agent.sh npx --no kubeadm-ha repair --stack "$STACK"

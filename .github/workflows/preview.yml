@@ -1,5 +1,5 @@
-# Comments on each pull request with a plan for every stack that the pull request affects. You can copy this workflow to
-# your project. The project only needs a working `npm ci` and its stack configurations.
+# Comments on each pull request with a plan for every stack that the pull request affects. kubeadm-ha's
+# docs/integrations.md explains the setup.
 name: preview
 on: pull_request
 permissions: {}
@@ -50,7 +50,8 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
           node-version: 24
-      - run: npm ci --ignore-scripts && node tools/build/compile.js
+      - run: npm ci --ignore-scripts
+      - run: npm run build --if-present
       - uses: ./.github/actions/pulumi
       - if: vars.AWS_PREVIEW_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
@@ -60,7 +61,6 @@ jobs:
       - uses: ./.github/actions/preview
         with:
           stack: ${{ matrix.stack }}
-          command: node dist/cli/main.js
 
   # A pull request from a fork has no access to the state or to secrets. This job previews only its configuration, and
   # writes the plan to the summary of the workflow run.
@@ -86,10 +86,14 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
           node-version: 24
-      - run: npm ci --ignore-scripts && node tools/build/compile.js
+      - run: npm ci --ignore-scripts
+      - run: npm run build --if-present
       - uses: ./.github/actions/pulumi
-      - run: node .github/without-secrets.mjs "stacks/Pulumi.$STACK.yaml" && pulumi stack init "$STACK"
+      - name: Create an empty stack without secrets
+        run: |
+          file=$(.github/stacks.sh --file "$STACK")
+          node .github/without-secrets.mjs "$file"
+          pulumi stack init "$STACK"
       - uses: ./.github/actions/preview
         with:
           stack: ${{ matrix.stack }}
-          command: node dist/cli/main.js

@@ -1,6 +1,6 @@
 # Runs `pulumi up` for each stack that a merge affects, or for one stack on request. The GitHub environment with the
 # same name as the stack defines the reviewers, and holds the stack's secrets and variables.
-# You can copy this workflow to your project. docs/integrations.md explains the setup.
+# kubeadm-ha's docs/integrations.md explains the setup.
 name: up
 on:
   push:
@@ -90,6 +90,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts
+      - run: npm run build --if-present
       - uses: ./.github/actions/pulumi
       - if: vars.AWS_ROLE != ''
         uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
@@ -100,13 +101,15 @@ jobs:
       - name: Update the stack
         env:
           UNLOCK: ${{ inputs.unlock }}
+          SSH_PRIVATE_KEY: ${{ secrets.SSH_PRIVATE_KEY }}
         run: |
           if [ "$UNLOCK" = true ]; then
             # Pulumi Cloud reports an error if its lock has already expired. If a lock remains, the refresh fails.
             pulumi cancel --stack "$STACK" --yes || true
             pulumi refresh --stack "$STACK" --clear-pending-creates --yes --non-interactive
           fi
-          pulumi up --stack "$STACK" --yes --skip-preview --non-interactive || {
+          # With --skip-preview, Pulumi may replace cloud instances before a safety check refuses the change.
+          .github/with-ssh-agent.sh pulumi up --stack "$STACK" --yes --non-interactive || {
             echo "::notice::If an interrupted update has left $STACK locked, run this workflow manually with 'unlock'."
             exit 1
           }

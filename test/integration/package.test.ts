@@ -25,6 +25,7 @@ describe("the package, installed in a user's project", () => {
     const listing = await project.run(["bash", "-c", "tar -tf kubeadm-ha-*.tgz | cut -d/ -f2-"]);
     const files = listing.trim().split("\n");
     const others = files
+      .filter((file) => !file.startsWith(".github/"))
       .filter((file) => !/^dist\/(cli|components|lab\/machines|plugin|policies|stacks)\//.test(file))
       .sort();
     expect(others).toEqual([

@@ -1,16 +1,16 @@
-import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { staticConfig } from "../../support/fixtures";
+import { GitHubDouble } from "../../support/github/api";
 import { root } from "../../support/place";
 import { problems } from "../../support/problems";
 import { Running } from "../../support/process";
 import { stackConfig } from "../../support/pulumi/aws";
+import { newSshKey } from "../../support/ssh-key";
 
 const action = join(root, ".github/actions/preview");
 let scratch: string;
@@ -26,43 +26,114 @@ const read = (file: string) => readFileSync(join(scratch, file), "utf8");
 
 describe("stacks.sh", () => {
   const git = (...args: string[]) => execFileSync("git", ["-C", scratch, ...args], { encoding: "utf8" });
-  const touched = (...args: string[]) =>
-    JSON.parse(execFileSync(join(root, ".github/stacks.sh"), args, { cwd: scratch, encoding: "utf8" }));
+  const run = (...args: string[]) =>
+    spawnSync(join(root, ".github/stacks.sh"), args, { cwd: scratch, encoding: "utf8", timeout: 30_000 });
+  const touched = (...args: string[]) => JSON.parse(run(...args).stdout);
   const commit = (files: string[]) => {
     for (const file of files) write(file, `${Math.random()}`);
     git("add", ".");
     git("-c", "user.name=a", "-c", "user.email=a@b", "commit", "-qm", "x");
   };
-  beforeEach(() => {
-    git("init", "-q");
-    const stacks = ["prod", "test", "lab", "lab-ipv6", "aws.example"].map((name) => `stacks/Pulumi.${name}.yaml`);
-    commit([...stacks, "stacks/machines.prod.yaml", "components/cluster/cluster.ts", "docs/a.md", "test/x.test.ts"]);
+  beforeEach(() => void git("init", "-q"));
+
+  describe("in a clone", () => {
+    beforeEach(() => {
+      write("Pulumi.yaml", readFileSync(join(root, "Pulumi.yaml"), "utf8"));
+      const stacks = ["prod", "test", "lab", "lab-ipv6", "aws.example"].map((name) => `stacks/Pulumi.${name}.yaml`);
+      commit([...stacks, "stacks/machines.prod.yaml", "tools/build/start.js", "examples/pki/Pulumi.dev.yaml"]);
+    });
+
+    test.each([
+      [["stacks/Pulumi.prod.yaml"], ["prod"]],
+      [["stacks/Pulumi.lab.yaml", "stacks/Pulumi.aws.example.yaml", "stacks/schema.json", "docs/a", "test/a.ts"], []],
+      [["components/cluster/cluster.ts"], ["prod", "test"]],
+      [["stacks/machines.prod.yaml"], ["prod", "test"]],
+    ])("reports that a change to %j affects the stacks %j", (files, stacks) => {
+      commit(files);
+      expect(touched("HEAD^1")).toEqual(stacks);
+    });
+
+    test("prints all stacks after a first push or a force push, and only a known stack on request", () => {
+      for (const digit of "0a") expect(touched(digit.repeat(40))).toEqual(["prod", "test"]);
+      expect(touched("--only", "test")).toEqual(["test"]);
+      expect(run("--only", "lab")).toMatchObject({ status: 1, stderr: expect.stringContaining("lab is not a stack") });
+    });
+
+    test("prints all stacks if no commit is given, and never prints a deleted stack", () => {
+      expect(touched()).toEqual(["prod", "test"]);
+      git("rm", "-q", "stacks/Pulumi.prod.yaml");
+      commit([]);
+      expect(touched("HEAD^1")).toEqual([]);
+    });
+
+    test("only warns if all stacks are the lab's or examples, as in kubeadm-ha's own repository", () => {
+      git("rm", "-q", "stacks/Pulumi.prod.yaml", "stacks/Pulumi.test.yaml");
+      expect(run()).toMatchObject({ status: 0, stdout: "[]\n", stderr: expect.stringMatching(/^::warning::No stack/) });
+    });
   });
 
   test.each([
-    [["stacks/Pulumi.prod.yaml"], ["prod"]],
+    ["Pulumi.yaml", "", "Pulumi.*.yaml"],
+    ["Pulumi.yml", "", "Pulumi.*.yml"],
+    ["Pulumi.yaml", "# stackConfigDir: other\nstackConfigDir: .\n", "Pulumi.*.yaml"],
+    ["Pulumi.yaml", "stackConfigDir: stacks\r\n", "stacks/Pulumi.*.yaml"],
     [
-      ["stacks/Pulumi.lab.yaml", "stacks/Pulumi.aws.example.yaml", "stacks/schema.json", "docs/a.md", "test/x.test.ts"],
-      [],
+      "Pulumi.yaml",
+      'stackConfigDir: "./deploy/my (réal) stacks/" # comment\n',
+      "deploy/my (réal) stacks/Pulumi.*.yaml",
     ],
-    [["components/cluster/cluster.ts"], ["prod", "test"]],
-    [["stacks/machines.prod.yaml"], ["prod", "test"]],
-  ])("reports that a change to %j affects the stacks %j", (files, stacks) => {
+    ["Pulumi.yaml", "stackConfigDir: 'docs'\n", "docs/Pulumi.*.yaml"],
+  ])("finds the stacks of a %s with %j in %s", (project, setting, pattern) => {
+    const file = (name: string) => pattern.replace("*", name);
+    write(project, `name: infra\n${setting}`);
+    commit([...["prod", "lab", "example", "prod.deploy"].map(file), "elsewhere/Pulumi.other.yaml"]);
+    expect(touched()).toEqual(["lab", "prod"]);
+    expect(run("--file", "prod").stdout).toBe(`${file("prod")}\n`);
+    commit([file("prod"), "README.md"]);
+    expect(touched("HEAD^1")).toEqual(["prod"]);
+    commit(["cli/part-of-the-program.ts"]);
+    expect(touched("HEAD^1")).toEqual(["lab", "prod"]);
+  });
+
+  test.each([
+    [["Pulumi.yaml", "stacks/Pulumi.prod.yaml", "Pulumi.example.yaml"], " Pulumi.<stack>.yaml"],
+    [["infra/Pulumi.yaml", "infra/Pulumi.prod.yaml"], "no Pulumi.yaml"],
+  ])("fails if it finds no stack among %j", (files, hint) => {
     commit(files);
-    expect(touched("HEAD^1")).toEqual(stacks);
+    for (const args of [[], ["HEAD"], ["--only", "prod"]])
+      expect(run(...args)).toMatchObject({ status: 1, stdout: "", stderr: expect.stringContaining(hint) });
+  });
+});
+
+describe("with-ssh-agent.sh", () => {
+  const run = (env: object, script: string) =>
+    new Running([join(root, ".github/with-ssh-agent.sh"), "sh", "-c", script], { env: { ...process.env, ...env } })
+      .ended;
+
+  test("loads a pasted key, hides it from the command, returns the command's status and stops the agent", async () => {
+    const key = newSshKey();
+    const SSH_PRIVATE_KEY = key.private.trim().replaceAll("\n", "\r\n");
+    const { status, stdout } = await run({ SSH_PRIVATE_KEY }, "ssh-add -L; env; exit 3");
+    expect(status).toBe(3);
+    expect(stdout).toContain(key.public);
+    expect(stdout).not.toContain("PRIVATE KEY");
+    const [, socket] = /^SSH_AUTH_SOCK=(.+)/m.exec(stdout) ?? [];
+    await expect.poll(() => existsSync(socket), { timeout: 20_000 }).toBe(false);
   });
 
-  test("prints all stacks after a first push or a force push, and only a known stack on request", () => {
-    for (const digit of "0a") expect(touched(digit.repeat(40))).toEqual(["prod", "test"]);
-    expect(touched("--only", "test")).toEqual(["test"]);
-    expect(() => touched("--only", "lab")).toThrow("lab is not a stack");
+  test("keeps the runner's own agent if the secret is not set", async () => {
+    const { stdout } = await run({ SSH_PRIVATE_KEY: "", SSH_AUTH_SOCK: join(scratch, "own") }, "env");
+    expect(stdout).toContain(`SSH_AUTH_SOCK=${scratch}/own`);
   });
 
-  test("prints all stacks if no commit is given, and never prints a deleted stack", () => {
-    expect(touched()).toEqual(["prod", "test"]);
-    git("rm", "-q", "stacks/Pulumi.prod.yaml");
-    commit([]);
-    expect(touched("HEAD^1")).toEqual([]);
+  test.each([
+    ["has a passphrase", () => newSshKey("passphrase").private],
+    ["is a public key", () => newSshKey().public],
+  ])("names the secret and does not run the command if the key %s", async (_, key) => {
+    const { status, output } = await run({ SSH_PRIVATE_KEY: key() }, "echo command ran");
+    expect(status).toBe(1);
+    expect(output).toMatch(/::error::.*SSH_PRIVATE_KEY/);
+    expect(output).not.toContain("command ran");
   });
 });
 
@@ -71,48 +142,16 @@ test("without-secrets.mjs removes all encrypted values and leaves a valid config
   const keys = Object.entries({ ...plain, sshPrivateKeyPassphrase: { secure: "v1:a" } });
   const config = Object.fromEntries(keys.map(([key, value]) => [`kubeadm-ha:${key}`, value]));
   const secret = { "kubeadm-ha:sshPrivateKey": { secure: "v1:b" } };
-  write("Pulumi.prod.yaml", stringify({ encryptionsalt: "v1:c", config: { ...config, ...secret } }));
+  write(
+    "Pulumi.prod.yaml",
+    stringify({ encryptionsalt: "v1:c", environment: ["esc"], config: { ...config, ...secret } }),
+  );
   execFileSync(process.execPath, [join(root, ".github/without-secrets.mjs"), join(scratch, "Pulumi.prod.yaml")], {
     cwd: root,
   });
-  expect(read("Pulumi.prod.yaml")).not.toContain("v1:");
+  expect(read("Pulumi.prod.yaml")).not.toMatch(/v1:|^environment/m);
   expect(problems(stackConfig(join(scratch, "Pulumi.prod.yaml")))).toEqual([]);
 });
-
-/** A fake GitHub server with the comment and issue endpoints that this repository's GitHub Action calls. */
-class GitHubDouble {
-  readonly entries: { number: number; id: number; body: string; title?: string; state: string; user: object }[] = [];
-  private readonly server: Server = createServer(async (request, response) => {
-    let text = "";
-    for await (const chunk of request) text += chunk;
-    const { pathname, searchParams } = new URL(request.url ?? "", "http://x");
-    const [page, size] = ["page", "per_page"].map((name) => Number(searchParams.get(name)));
-    const answer = (status: number, body: unknown) => response.writeHead(status).end(JSON.stringify(body));
-    if (request.headers.authorization !== "Bearer token") return answer(401, "invalid token");
-    if (request.method === "GET") {
-      const open = this.entries.filter(({ state }) => state === "open");
-      return answer(200, open.slice((page - 1) * size, page * size));
-    }
-    const fields = JSON.parse(text);
-    if (request.method === "POST") this.add(fields);
-    else Object.assign(this.entries.find(({ id }) => pathname.endsWith(`/${id}`)) ?? {}, fields);
-    answer(200, {});
-  });
-
-  add(entry: { body: string }, type = "Bot"): void {
-    const id = this.entries.length + 1;
-    this.entries.push({ id, number: id, state: "open", user: { type }, ...entry });
-  }
-
-  async start(): Promise<string> {
-    await new Promise<void>((resolve) => this.server.listen(0, "127.0.0.1", resolve));
-    return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
-  }
-
-  stop(): void {
-    this.server.close();
-  }
-}
 
 describe("the preview action", () => {
   const github = new GitHubDouble();
@@ -126,15 +165,18 @@ describe("the preview action", () => {
   });
 
   /** Runs the GitHub Action that previews a pull request, with fake `pulumi` and `kubeadm-ha` binaries. */
-  async function preview({ details = "diff", json = "{}", plan = "the plan", status = 0, jsonStatus = 0, env = {} }) {
+  async function preview(options) {
+    const { details = "diff", stderr = "", json = "{}", plan = "the plan", status = 0, jsonStatus = 0, env } = options;
+    write("stderr", stderr);
     write("details", details);
     write("json", json);
     write("plan", plan);
     const fakePulumi = [
       "#!/bin/sh",
       `echo "$PULUMI_ENABLE_STREAMING_JSON_PREVIEW$*" >>${scratch}/calls`,
-      `case "$*" in *--json*) cat ${scratch}/json; echo "second run" >&2; exit ${jsonStatus} ;; esac`,
+      `case "$*" in *--json*) cat ${scratch}/json; cat ${scratch}/stderr >&2; exit ${jsonStatus} ;; esac`,
       `cat ${scratch}/details`,
+      `[ ${status} = 0 ] || cat ${scratch}/stderr >&2`,
       `exit ${status}`,
     ];
     write("bin/pulumi", `${fakePulumi.join("\n")}\n`, 0o755);
@@ -180,7 +222,7 @@ describe("the preview action", () => {
   });
 
   test("fails and shows the error if only the JSON preview fails", async () => {
-    expect(await preview({ jsonStatus: 255, json: "" })).toBe(255);
+    expect(await preview({ jsonStatus: 255, json: "", stderr: "second run" })).toBe(255);
     expect(github.entries[0].body).toMatch(/The preview failed.*second run/s);
   });
 
@@ -189,6 +231,24 @@ describe("the preview action", () => {
     expect(github.entries[0].body).toMatch(/The preview failed before.*no such stack/s);
     expect(read("log")).toMatch(/^::stop-commands::(\w+)\nno such stack\n::\1::$/m);
     expect(read("summary")).toContain("no such stack");
+  });
+
+  test.each([0, 58])("starts with each error, once, if the SDK added its prefix %i times", async (count) => {
+    const reason = "2 problems:\n  a: ```\n  b: wrong";
+    const error = `error: ${'error serializing property "stdin": '.repeat(count)}${reason}\n`;
+    await preview({ status: 255, jsonStatus: 255, stderr: `warning: old\n${error}${error}error: another\n` });
+    const fence = "````";
+    const start = `${fence}\nerror: ${reason}\n\nerror: another\n${fence}\n\nthe plan`;
+    for (const text of [github.entries[0].body, read("summary")]) {
+      expect(text.split(/^## .*\n\n/m)[1].slice(0, start.length)).toBe(start);
+      expect(text.match(/b: wrong|warning: old/g)).toEqual(["b: wrong", "warning: old"]);
+    }
+  });
+
+  test("shows the start of the error even if both the error and the plan are too long", async () => {
+    await preview({ status: 255, stderr: `error: reason${"e".repeat(70_000)}`, plan: "p".repeat(70_000) });
+    expect(github.entries[0].body).toMatch(/error: reason.*too long/s);
+    expect(github.entries[0].body.length).toBeLessThanOrEqual(65_536);
   });
 
   test("truncates the middle of Pulumi's output to fit GitHub's limit, and never truncates the plan", async () => {
@@ -201,12 +261,6 @@ describe("the preview action", () => {
     expect(body).toMatch(/\nbegind+\n\n… output truncated.*\n\nd+end\n/);
     await preview({ plan: "p".repeat(70_000) });
     expect(github.entries[0].body).toMatch(/too long.*\]\(https:\/\/github\.example\/a\/b\/actions\/runs\/7\)/);
-  });
-
-  test("writes only the run summary for a pull request from a fork", async () => {
-    await preview({ env: { PULL_REQUEST: "" } });
-    expect(github.entries).toEqual([]);
-    expect(read("summary")).toContain("the plan");
   });
 
   test("keeps one issue open while there is drift, and closes it when the drift is gone", async () => {

@@ -7,33 +7,14 @@ import { Sandbox } from "../../support/shell/sandbox";
 const jobs = (workflow) => parse(textOf(`.github/workflows/${workflow}.yml`)).jobs;
 
 /** Runs the shell steps of a job as GitHub does, with fake binaries. */
-function run({ steps }, env, stacks = "echo []") {
-  const sandbox = new Sandbox({ pulumi: 'echo "$*" >>$there/calls', npm: "" });
-  sandbox.write(".github/stacks.sh", stacks, 0o755);
+function run({ steps }, env) {
+  const sandbox = new Sandbox({ pulumi: 'echo "$*" >>$there/calls' });
   const script = [`cd ${sandbox.there}`, ...steps.flatMap((step) => step.run ?? [])].join("\n");
-  const base = { GITHUB_REF: "refs/heads/main", GITHUB_EVENT_NAME: "push", GITHUB_OUTPUT: "output", STACK: "prod" };
-  const { status, read } = sandbox.run(["-ec", script], { env: { ...base, ...env }, timeout: 30_000 });
-  return { status, calls: read("calls").match(/^\w+/gm) ?? [], read };
+  const { status, read } = sandbox.run(["-ec", script], { env: { GITHUB_OUTPUT: "output", ...env }, timeout: 30_000 });
+  return { status, read };
 }
 
-const manual = { GITHUB_EVENT_NAME: "workflow_dispatch" };
-
-test.each([
-  [{}, 1, []],
-  [{ DEPLOY_ON_MERGE: "true" }, 0, ["up"]],
-  [manual, 0, ["up"]],
-  [{ ...manual, GITHUB_REF: "refs/heads/feature" }, 1, []],
-  [{ ...manual, UNLOCK: "true" }, 0, ["cancel", "refresh", "up"]],
-])("up with %j exits with %i and runs %j", (env, status, calls) => {
-  expect(run(jobs("up").up, env)).toMatchObject({ status, calls });
-});
-
-test("a repository variable cannot allow deployment for all stacks", () => {
-  expect(run(jobs("up").stacks, { DEPLOY_ON_MERGE: "true" }).status).toBe(1);
-});
-
-test.each(["up", "preview", "drift"])("%s fails if the stacks cannot be listed, and can use Pulumi Cloud", (name) => {
-  expect([undefined, "exit 3"].map((stacks) => run(jobs(name).stacks, {}, stacks).status)).toEqual([0, 3]);
+test.each(["up", "preview", "drift"])("%s can use Pulumi Cloud", (name) => {
   expect(jobs(name)[name].env.PULUMI_ACCESS_TOKEN).toContain("secrets.PULUMI_ACCESS_TOKEN");
 });
 

@@ -3,6 +3,7 @@
 import { lstatSync } from "node:fs";
 import { join } from "node:path";
 import { Document } from "yaml";
+import { projectDocs } from "../components/util/manual";
 import { visible } from "../components/util/problems";
 
 /** Returns the path of a new stack's configuration. Throws if the name is invalid or the file exists. */
@@ -46,7 +47,7 @@ export function renderStackConfig(
   const options = { aliasDuplicateObjects: false, compat: "yaml-1.1" };
   const document = new Document({ config: Object.fromEntries(entries) }, options);
   document.commentBefore = ` yaml-language-server: $schema=${schema}
- ${comment} Some settings are immutable; see docs/concepts.md for the list.`;
+ ${comment} Some settings are immutable; see ${projectDocs}/concepts.md for the list.`;
   const review = warnings.map((warning) => `# Review: ${visible(warning)}\n`).join("");
   return document.toString({ lineWidth: 0 }).replace(/^config:/m, () => `${review}config:`);
 }

@@ -1,5 +1,6 @@
 import { agentFailure, agentFix } from "../components/machines/ssh-agent";
 import type { ListedCluster, ListedMachine } from "../components/remote/inventory";
+import { docs } from "../components/util/manual";
 import { parseUrn } from "./plan/urn";
 import { pulumi } from "./pulumi";
 import { type RotationReport, rotationReport } from "./status/rotation";
@@ -70,7 +71,7 @@ export function requireCluster(state: State, name?: string, advice?: string): St
     throw new Error(
       old.includes(chosen)
         ? `the state of the cluster ${chosen} is from kubeadm-ha 0.1 and does not list its machines; 'pulumi up' ` +
-            "records them, but also restarts etcd, so read docs/updating.md first"
+            `records them, but also restarts etcd, so read ${docs}/updating.md first`
         : `the last update of the cluster ${chosen} did not finish, so the state does not list its machines; ` +
             "run 'pulumi up' to resume the update, which changes the machines",
     );

@@ -2,6 +2,7 @@ import { parseArgs } from "node:util";
 import { clusterOf, kubeconfig as render, withServer } from "../../components/kubeadm/kubeconfig";
 import type { ListedCluster } from "../../components/remote/inventory";
 import { normalizeEndpoint, socketAddress } from "../../components/util/addresses";
+import { docs } from "../../components/util/manual";
 import { visible } from "../../components/util/problems";
 import { type Command, isJson } from "../command";
 import { columns } from "../printable";
@@ -150,7 +151,7 @@ async function revokeAll(flags: Flags, name: string): Promise<void> {
   if (found.length === 0)
     throw new Error(
       `no issued kubeconfig matches "${visible(name)}"; see 'kubeadm-ha kubeconfig list'. Only a rotation revokes the ` +
-        "administrator's kubeconfig (docs/rotation.md)",
+        `administrator's kubeconfig (${docs}/rotation.md)`,
     );
   for (const credential of found) {
     await revoke(cluster, credential);

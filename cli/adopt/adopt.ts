@@ -1,11 +1,12 @@
 import { parseArgs } from "node:util";
+import { docs } from "../../components/util/manual";
 import type { Command } from "../command";
 import { sharedOptions } from "../init/init";
 
 const usage = `usage: kubeadm-ha adopt --stack STACK [--user USER] [--identity FILE] [FLAG…] [USER@]HOST[:PORT]
 
 Lets a new stack manage a running cluster. HOST is one of its control-plane nodes. The cluster was created either with
-kubeadm (docs/adopt.md), or with a kubeadm-ha stack whose state is lost (docs/recovery.md). In the second case, the
+kubeadm (${docs}/adopt.md), or with a kubeadm-ha stack whose state is lost (${docs}/recovery.md). In the second case, the
 machines refuse the previous stack from then on.
 
 The command inspects and marks every machine, and writes stacks/Pulumi.STACK.yaml. In an empty folder, it also writes

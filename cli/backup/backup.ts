@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
 import { searchPath } from "../../components/remote/render";
 import { dataDeadline } from "../../components/remote/step-kinds";
+import { docs } from "../../components/util/manual";
 import type { Command } from "../command";
 import { ignoreInGit } from "../git-ignore";
 import { columns } from "../printable";
@@ -20,7 +21,7 @@ Backs up etcd now on every machine that runs an etcd member, and prints the newe
 is verified and copied as configured in cluster.backup.
 
   --list            list the backups on the machines instead of creating a backup. With 'remote', list the copies in
-                    cluster.backup.copyTo. An s3:// or sftp:// URL needs no stack (see docs/backup.md)
+                    cluster.backup.copyTo. An s3:// or sftp:// URL needs no stack (see ${docs}/backup.md)
   --fetch BACKUP    download a backup to the current directory; see 'kubeadm-ha restore --help' for BACKUP
   --stack STACK     the stack (default: the selected stack)
   --cluster NAME    the cluster, if the stack has several

@@ -1,8 +1,10 @@
 // Reads the remote copies of backups with the rclone of this computer, so that no machine has to work.
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type CopyTo, copyFiles, targetOf } from "../../components/backup/destination";
 import { requireText } from "../../components/util/files";
+import { docs } from "../../components/util/manual";
 import { knownHostsFiles, knownKeys } from "../init/host-keys";
 import { privateDirectory } from "../ssh";
 import { runTool } from "../tool";
@@ -57,7 +59,7 @@ function rcloneFor(copyTo: CopyTo): (...args: string[]) => Promise<string> {
   const { AWS_CA_BUNDLE, ...env } = process.env;
   const usesEnvironment = copyTo.url.startsWith("s3:") && copyTo.accessKeyId === undefined;
   const fix = usesEnvironment
-    ? "; check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and the other variables in docs/backup.md"
+    ? `; check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and the other variables in ${docs}/backup.md`
     : "";
   return async (...args) => {
     const { status, stdout, stderr } = await runTool("rclone", [...options, ...args], "", env);

@@ -1,5 +1,6 @@
 import { signAgain } from "../../components/pki/sign";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
+import { docs } from "../../components/util/manual";
 import { clientOf } from "../kubeconfig";
 import { runOrThrow, say } from "../run-step";
 import { withEach } from "../ssh";
@@ -48,7 +49,7 @@ export async function renew(cluster: ListedCluster, facts: Facts["machines"], ku
   if (file) {
     writeKubeconfig(file, cluster.kubeconfig, await sign("kubeadm-ha-admin", "kubeadm:cluster-admins"));
     say(
-      `wrote an administrator's kubeconfig to ${file}; docs/certificates.md explains how to renew the stack's own copy`,
+      `wrote an administrator's kubeconfig to ${file}; ${docs}/certificates.md explains how to renew the stack's own copy`,
     );
   }
   return unreachable.length > 0 ? 1 : 0;

@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { docs } from "../../components/util/manual";
 import { type Command, isJson } from "../command";
 import { clusterOfStack, clusterOptions } from "../stack";
 import { chosen } from "./faults";
@@ -19,7 +20,7 @@ Each fault ends automatically. The next fault starts only when the cluster is he
   --only NAME[,NAME…]   inject only these faults, from the list below
   --seconds N           the duration of each fault, from 5 to 600 (default: 20)
   --picture FILE        write a timeline of the results to FILE, as SVG
-  --output json         print the report as one JSON object; see docs/reference/cli.md
+  --output json         print the report as one JSON object; see ${docs}/reference/cli.md
   --stack STACK         the stack (default: the selected stack)
   --cluster NAME        the cluster, if the stack has several
 

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { docs } from "../../components/util/manual";
 import { ignoreInGit } from "../git-ignore";
 import { confirm, isTerminal } from "../prompt";
 import { say } from "../run-step";
@@ -21,7 +22,7 @@ export async function withEncryptedBackups(
     ignoreInGit(file);
   }
   if (settings.backup?.copyTo === undefined)
-    say("To copy the backups off the nodes, set cluster.backup.copyTo (docs/backup.md).");
+    say(`To copy the backups off the nodes, set cluster.backup.copyTo (${docs}/backup.md).`);
   const own = (await ageKeygen("-y", file)).split("\n");
   const recipients = [...new Set([...(settings.backup?.recipients ?? []), ...own])];
   return { ...settings, backup: { ...settings.backup, recipients } };
@@ -32,7 +33,7 @@ async function offer(stack: string): Promise<string | undefined> {
   const file = join(homeDirectory(), `kubeadm-ha-${stack}-backup.key`);
   const benefit = "An encrypted backup can rebuild the cluster even if the Pulumi state is lost.";
   if (isTerminal()) return (await confirm(`${benefit}\nEncrypt backups with the age key ${file}?`)) ? file : undefined;
-  say(`${benefit} To set that up, pass --backup-key FILE, or see docs/backup.md.`);
+  say(`${benefit} To set that up, pass --backup-key FILE, or see ${docs}/backup.md.`);
   return undefined;
 }
 

@@ -1,8 +1,10 @@
 // `kubeadm-ha init --backup`: a stack for new machines, with the keys and the settings of a lost cluster.
+
 import { basename } from "node:path";
 import { CertificateMode } from "../../components/kubeadm/certificate-options";
 import { clusterRanges } from "../../components/kubeadm/ranges";
 import type { SavedSettings } from "../../components/recovery/format";
+import { docs } from "../../components/util/manual";
 import { pkiFiles, quote } from "../../components/util/shell-words";
 import type { Json } from "../adopt/facts";
 import { isUrl, localBackup } from "../backup/locate";
@@ -31,7 +33,7 @@ export async function openBackup(source: string, flags: Flags): Promise<OpenedBa
   if (!files["settings.json"] || !files["pki/ca.key"] || !files["encryption.yaml"])
     throw new Error(
       `${name} lacks the cluster's keys or settings; expected: an encrypted backup from kubeadm-ha 0.4 or later; ` +
-        "with the Pulumi state, you can still restore it (docs/backup.md); nothing was changed",
+        `with the Pulumi state, you can still restore it (${docs}/backup.md); nothing was changed`,
     );
   const { names } = ownEncryption(files["encryption.yaml"]);
   const lost = aboutValue(files, "encryptionKeys")

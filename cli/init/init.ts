@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { docs } from "../../components/util/manual";
 import type { Command } from "../command";
 import { defaultVersion } from "./default-version";
 
@@ -20,7 +21,7 @@ A HOST can be a name from ~/.ssh/config. A key file is stored as a Pulumi secret
   --etcd LIST                   the 3, 5 or 7 machines of an external etcd (default: the control-plane nodes)
   --backup-key FILE             the age private key of the backups. Without --backup, it is created if it does not exist
   --backup BACKUP               take the keys and the settings from the encrypted backup of a lost cluster: a file, or
-                                the s3:// or sftp:// URL of a backup or its folder (see docs/recovery.md). In the
+                                the s3:// or sftp:// URL of a backup or its folder (see ${docs}/recovery.md). In the
                                 certificate mode kubeadm, this copies the CA keys to the control-plane nodes
   --bastion [USER@]HOST[:PORT]  an SSH jump host (default: ProxyJump in ~/.ssh/config)
   --identity FILE               the SSH private key (default: the first that works of IdentityFile in ~/.ssh/config;

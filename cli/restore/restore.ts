@@ -3,6 +3,7 @@ import { statSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
 import { dataDeadline } from "../../components/remote/step-kinds";
+import { docs } from "../../components/util/manual";
 import { localBackup } from "../backup/locate";
 import type { Command } from "../command";
 import { failures, ownMembersOf, runOrThrow, say } from "../run-step";
@@ -86,7 +87,7 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
     );
   say(`restarting etcd with ${name} as its only member`);
   await runOrThrow(survivor, { kind: "survive", deadline: dataDeadline, verbose: true });
-  say("etcd is recovered; now replace the other machines with 'pulumi up' (see docs/backup.md)");
+  say(`etcd is recovered; now replace the other machines with 'pulumi up' (see ${docs}/backup.md)`);
   return 0;
 }
 
@@ -164,7 +165,7 @@ async function restoreBackup(
   const started = await succeed([...up, ...external], "act", say);
   for (const { name } of controlPlanes.filter((machine) => !started.includes(machine)))
     say(
-      `note: the control-plane pods on ${name} remain stopped; replace or reinstall that machine (see docs/nodes.md)`,
+      `note: the control-plane pods on ${name} remain stopped; replace or reinstall that machine (see ${docs}/nodes.md)`,
     );
   // A failure on a worker is not fatal: an unreachable worker reads the API again when it comes back.
   await succeed(

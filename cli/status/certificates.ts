@@ -1,4 +1,5 @@
 import { caWarningDays } from "../../components/util/certificates";
+import { docs } from "../../components/util/manual";
 import type { Facts, MachineFacts } from "./facts";
 import type { FindingKind, Found } from "./finding";
 
@@ -44,13 +45,13 @@ const expiredKinds: Partial<Record<Renewer, FindingKind>> = {
 };
 
 function adviceOf({ stackless }: Facts, renewer: Renewer, expired: boolean): string {
-  if (renewer === "none") return "a CA is not renewed automatically; see docs/rotation.md";
-  if (renewer === "operator") return "ask the operator of your etcd cluster for a new certificate; see docs/etcd.md";
+  if (renewer === "none") return `a CA is not renewed automatically; see ${docs}/rotation.md`;
+  if (renewer === "operator") return `ask the operator of your etcd cluster for a new certificate; see ${docs}/etcd.md`;
   if (renewer === "kubelet" && (stackless || !expired))
     return "run 'journalctl -u kubelet' on the machine to find out why the kubelet did not renew its certificate";
   if (stackless) return renewWithKubeadm;
   return renewer === "pulumi" && !expired
-    ? "run 'pulumi up' to renew the etcd certificates; see docs/etcd.md"
+    ? `run 'pulumi up' to renew the etcd certificates; see ${docs}/etcd.md`
     : renewNow;
 }
 

@@ -1,3 +1,4 @@
+import { docs } from "../../components/util/manual";
 import { ending, renewNow, renewWithKubeadm } from "./certificates";
 import { etcdReport } from "./etcd";
 import { type Facts, isReachable, type Listed, runsBalancer } from "./facts";
@@ -130,7 +131,7 @@ function etcdFindings(facts: Facts): Finding[] {
     broken.push([
       "etcd-quorum-lost",
       `quorum is lost: ${healthy} of ${voters} members are healthy, ${quorum} are needed`,
-      "start or reconnect the failed members with their data; if they are permanently lost, see docs/backup.md",
+      `start or reconnect the failed members with their data; if they are permanently lost, see ${docs}/backup.md`,
     ]);
   for (const alarm of etcd.errors.filter((error) => /alarm/i.test(error)))
     broken.push(
@@ -138,7 +139,7 @@ function etcdFindings(facts: Facts): Finding[] {
         ? [
             "etcd-corrupt",
             `the data of one member differs from the other members: ${alarm}`,
-            "replace the machine of that member; see docs/nodes.md",
+            `replace the machine of that member; see ${docs}/nodes.md`,
           ]
         : ["etcd-full", `writes are rejected because of an alarm: ${alarm}`, "run 'kubeadm-ha defrag' to free space"],
     );
@@ -201,7 +202,7 @@ function unreachable(reason: string, isNodeReady = false): Found {
   return [
     "machine-down",
     `unreachable over SSH: ${reason}`,
-    "start the machine or restore its network; if it is permanently lost, see docs/nodes.md",
+    `start the machine or restore its network; if it is permanently lost, see ${docs}/nodes.md`,
   ];
 }
 

@@ -1,3 +1,4 @@
+import { docs } from "../../components/util/manual";
 import { reportingMember } from "./etcd";
 import { type Facts, isReachable, type MachineFacts } from "./facts";
 import type { Found, Note } from "./finding";
@@ -36,7 +37,7 @@ export function memberFindings(facts: Facts, { etcd, etcdSeconds = 0 }: MachineF
       [
         "etcd-member-foreign",
         "the etcd member does not belong to the same etcd cluster as the other members",
-        "replace the machine; see docs/nodes.md",
+        `replace the machine; see ${docs}/nodes.md`,
       ],
     ];
   // If no member is healthy, the lost quorum is reported once for etcd, not for each member.

@@ -1,3 +1,4 @@
+import { docs } from "../../components/util/manual";
 import { versionIn } from "../../components/util/versions";
 import { describeDrift, duplicateFix } from "../repair/drift";
 import { certificateFindings } from "./certificates";
@@ -210,7 +211,7 @@ function host({ disks, swap, backup, duplicates = [], idleTimers = [] }: Machine
     found.push([
       "backup-failed",
       `the last backup failed: ${backup.error}`,
-      "run 'kubeadm-ha backup' to try again; see docs/backup.md",
+      `run 'kubeadm-ha backup' to try again; see ${docs}/backup.md`,
     ]);
   for (const { path, free } of disks.filter(({ free }) => free < minFreeBytes))
     found.push([

@@ -1,3 +1,4 @@
+import { docs } from "../../components/util/manual";
 import type { Facts, MachineFacts } from "./facts";
 import type { Found } from "./finding";
 
@@ -12,7 +13,7 @@ export function operationFindings({ api }: Facts, { operations }: MachineFacts):
     const resume = `if it is not running, ${fix}`;
     if (name !== "restore") return [name === "rollout" ? "rollout-unfinished" : "operation-unfinished", found, resume];
     const replace =
-      "replace this machine (see docs/nodes.md); the other nodes are running again, so a second restore would lose " +
+      `replace this machine (see ${docs}/nodes.md); the other nodes are running again, so a second restore would lose ` +
       "their recent writes";
     // A restore starts the controller managers last. If they have a leader, the restore finished on the other nodes.
     return ["restore-interrupted", found, api.leaders["controller-manager"] === undefined ? resume : replace];

@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
-
 import type { SshRoute } from "../../components/remote/ssh-files";
+import { docs } from "../../components/util/manual";
 import { type Command, isJson } from "../command";
 import { type Client, clientOf, clientOfFile } from "../kubeconfig";
 import { printable } from "../printable";
@@ -29,7 +29,7 @@ Without Pulumi, the command needs an admin kubeconfig. It checks only the API, u
   --ssh USER[@HOST,…]  also log in to the nodes as USER with your own SSH configuration; HOSTs are the load balancers
   --identity FILE      the private key for --ssh
 
-  --output json        print one JSON object that lists every finding; see docs/reference/cli.md
+  --output json        print one JSON object that lists every finding; see ${docs}/reference/cli.md
 
 Exit status: 0 healthy ("whole" in JSON), 1 degraded (the API works, but there are problems), 2 broken or unknown.
 `;

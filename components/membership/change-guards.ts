@@ -1,4 +1,5 @@
 import { plainHost, socketHost } from "../util/addresses";
+import { docs } from "../util/manual";
 import { hidden, type Problem } from "../util/problems";
 import { quorumOf } from "../util/quorum";
 import { versionStep } from "../util/versions";
@@ -190,7 +191,7 @@ export function checkKeylessEtcd(present: Member[], listed: Member[], path: stri
     !present.some((each) => each.name === name && (instance === undefined || each.instance === instance));
   const problems = listed.filter(isNew).map(({ name }) => ({
     path,
-    message: `${name} cannot be added or replaced, because the key of the etcd CA is lost; see docs/recovery.md`,
+    message: `${name} cannot be added or replaced, because the key of the etcd CA is lost; see ${docs}/recovery.md`,
   }));
   return { problems, notes: [] };
 }

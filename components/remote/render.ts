@@ -1,4 +1,5 @@
 import { gzipSync, strToU8 } from "fflate";
+import { scriptDocs } from "../util/manual";
 import { memoize } from "../util/memoize";
 import { prefixPaths, quote } from "../util/shell-words";
 import type { ShellSources } from "./sources";
@@ -91,7 +92,7 @@ function ownerCheck(takeovers?: number): string[] {
   const file = "/var/lib/kubeadm-ha/takeovers";
   const message =
     `${takenOverError} $HOSTNAME: ${file} is $(<${file}), but this stack has takeovers: ` +
-    `${takeovers}. Use the stack that 'kubeadm-ha adopt' created, and discard this one (docs/recovery.md)`;
+    `${takeovers}. Use the stack that 'kubeadm-ha adopt' created, and discard this one (${scriptDocs}/recovery.md)`;
   return [`[ ! -s ${file} ] || [ "$(<${file})" -le ${takeovers} ] || { echo "${message}" >&2; exit 1; }`];
 }
 
@@ -118,13 +119,15 @@ const packedSources = memoize((sources: ShellSources) => packed(stripped(sources
 
 /**
  * Removes all comments from the shell files, except the main script's header. The files are stored in the state, and
- * Pulumi rewrites the whole state after every resource operation, so they should be small.
+ * Pulumi rewrites the whole state after every resource operation, so they should be small. Also points the
+ * messages to the user's copy of the manual.
  */
 function stripped(sources: ShellSources): Record<string, string> {
   return Object.fromEntries(
     Object.entries(sources).map(([path, text], i) => {
       const header = i === 0 ? (/^(?:#.*\n)*/.exec(text)?.[0] ?? "") : "";
-      return [path, header + blankComments(text.slice(header.length))];
+      const code = blankComments(text.slice(header.length)).replaceAll(/(?<![\w/])docs(?=\/[\w/-]+\.md)/g, scriptDocs);
+      return [path, header + code];
     }),
   );
 }

@@ -1,6 +1,8 @@
 // The order of the phases in which `certificates.keySets` replaces the CAs.
+
 import { z } from "zod";
 import { initialKeySet } from "../kubeadm/key-sets";
+import { docs } from "../util/manual";
 
 /** The last edit of `keySets` that an update has started. It is stored in the Pulumi state. */
 export const editSchema = z.object({
@@ -60,5 +62,5 @@ export function orderProblem(last: Edit, isFinished: boolean, sets: string[]): s
     return `${wanted} lists "${added}", which the cluster cannot return to; keep ${current}, or add a set with a new name`;
   const allowed = (other === undefined ? [[signer, `${added}`]] : [[other, signer], [signer]]).map(listText);
   if (allowed.includes(wanted)) return undefined;
-  return `${wanted} skips a phase, because the cluster has ${current}; expected: ${allowed.join(" or ")} (docs/rotation.md)`;
+  return `${wanted} skips a phase, because the cluster has ${current}; expected: ${allowed.join(" or ")} (${docs}/rotation.md)`;
 }

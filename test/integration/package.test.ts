@@ -1,6 +1,7 @@
-import { readFileSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync, symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { filesLike } from "../support/docs";
 import { sshKey } from "../support/fixtures";
 import { kubernetes, labEnvironment, root } from "../support/place";
 import { output, Running } from "../support/process";
@@ -25,7 +26,7 @@ describe("the package, installed in a user's project", () => {
     const listing = await project.run(["bash", "-c", "tar -tf kubeadm-ha-*.tgz | cut -d/ -f2-"]);
     const files = listing.trim().split("\n");
     const others = files
-      .filter((file) => !file.startsWith(".github/"))
+      .filter((file) => !/^(\.github|docs|examples)\//.test(file))
       .filter((file) => !/^dist\/(cli|components|lab\/machines|plugin|policies|stacks)\//.test(file))
       .sort();
     expect(others).toEqual([
@@ -34,12 +35,31 @@ describe("the package, installed in a user's project", () => {
       "README.md",
       "dist/index.js",
       "package.json",
+      "stacks/Pulumi.aws-external-etcd.example.yaml",
+      "stacks/Pulumi.aws.example.yaml",
       "stacks/schema.json",
     ]);
     expect(files).toEqual(expect.arrayContaining(["dist/components/index.js", "dist/components/index.d.ts"]));
     expect(files).toEqual(expect.arrayContaining(["dist/components/control-plane/join.sh"]));
     expect(files).toEqual(expect.arrayContaining(["dist/plugin/schema.json", "dist/plugin/PulumiPlugin.yaml"]));
-    expect(files.filter((file) => /\.ts$/.test(file) && !/\.d\.ts$/.test(file))).toEqual([]);
+    expect(files.filter((file) => /^dist\/.*(?<!\.d)\.ts$/.test(file))).toEqual([]);
+    expect(files).toEqual(expect.arrayContaining(filesLike("docs", "examples")));
+  });
+
+  test("its commands and scripts name pages that exist in the project", async () => {
+    const help = `for command in adopt backup init status; do ${project.package}/dist/cli/main.js $command --help; done`;
+    const render = `const { renderStep } = require("${project.package}/dist/components/remote/render");
+      const sources = require("${project.package}/dist/components/remote/sources").shellSources("host/prepare.sh");
+      renderStep({ script: "host/prepare.sh", sources, input: {}, deadline: 1 }).replaceAll(/^#.*/gm, "")`;
+    for (const command of [
+      ["bash", "-c", help],
+      ["bash", "-c", `cd node_modules; ${help}`],
+      [process.execPath, "-p", render],
+    ]) {
+      const pages = (await project.run(command)).match(/[^\s("]*docs\/[\w/-]+\.md/g) ?? [];
+      expect(pages.length).toBeGreaterThan(1);
+      expect(pages.filter((page) => !existsSync(resolve(project.directory, page)))).toEqual([]);
+    }
   });
 
   test("passes npm publish --dry-run", async () => {

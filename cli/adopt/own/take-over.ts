@@ -3,6 +3,7 @@
 import { CertificateMode } from "../../../components/kubeadm/certificate-options";
 import { signerFile } from "../../../components/kubeadm/key-sets";
 import { readCertificates } from "../../../components/util/certificates";
+import { docs } from "../../../components/util/manual";
 import { visible } from "../../../components/util/problems";
 import { localBackup } from "../../backup/locate";
 import type { Connected } from "../../init/connect";
@@ -50,7 +51,7 @@ export async function takeOver(connected: Connected<Contact>, flags: Flags): Pro
   if (`pki/${signerFile}` in found.files)
     warn(
       "a rotation is unfinished. The stack has only the signing key set, so its first update restarts the control plane " +
-        "without the other set. Afterwards, run a complete rotation (docs/rotation.md)",
+        `without the other set. Afterwards, run a complete rotation (${docs}/rotation.md)`,
     );
   for (const { entry, absent } of found.machines)
     if (absent)
@@ -115,6 +116,6 @@ function keylessEtcd(files: Texts): string {
   return (
     "the key of the etcd CA was not recovered. Until that CA is replaced, no etcd member can be added or replaced, and " +
     `the etcd certificates cannot be renewed; the API servers' certificate expires on ${certificate?.validTo}. ` +
-    "If you have encrypted backups, adopt the cluster again with --backup-key. Otherwise see docs/recovery.md"
+    `If you have encrypted backups, adopt the cluster again with --backup-key. Otherwise see ${docs}/recovery.md`
   );
 }

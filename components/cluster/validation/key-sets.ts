@@ -1,6 +1,7 @@
 import { CertificateMode } from "../../kubeadm/certificate-options";
 import { initialKeySet, keySetNames } from "../../kubeadm/key-sets";
 import { authorityProblems } from "../../pki/checks";
+import { docs } from "../../util/manual";
 import { checks, type Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
@@ -20,7 +21,7 @@ export function keySetProblems({ etcd, options }: Pick<ClusterPlan, "etcd" | "op
   check(
     certificates?.mode !== CertificateMode.Kubeadm || `${names}` === initialKeySet,
     path,
-    `[${names.join(", ")}] needs certificates.mode pulumi; docs/rotation.md explains how to change the mode`,
+    `[${names.join(", ")}] needs certificates.mode pulumi; ${docs}/rotation.md explains how to change the mode`,
   );
   const ofInitial = {
     authorities: Object.keys(authorities).length > 0,

@@ -1,5 +1,6 @@
 import type { ControlPlaneOptions } from "../../kubeadm/options";
 import { isNextMinor, releaseOf, supportedVersions } from "../../kubeadm/versions/supported";
+import { docs } from "../../util/manual";
 import type { Problem } from "../../util/problems";
 import type { Paths } from "./plan";
 
@@ -20,6 +21,6 @@ export function versionProblems(options: VersionOptions, paths: Paths): Problem[
 export function versionWarnings({ kubernetesVersion }: VersionOptions, paths: Paths): Problem[] {
   const message =
     `kubeadm-ha has not been tested with Kubernetes ${kubernetesVersion}. It uses kubeadm's default images, and ` +
-    "cannot validate flags or feature gates (docs/upgrades.md#use-a-newer-kubernetes-version)";
+    `cannot validate flags or feature gates (${docs}/upgrades.md#use-a-newer-kubernetes-version)`;
   return isNextMinor(kubernetesVersion) ? [{ path: `${paths.options}kubernetesVersion`, message }] : [];
 }

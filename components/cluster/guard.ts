@@ -112,7 +112,7 @@ export class Guard {
   private readonly record: StateRecord<ClusterRecord>;
 
   constructor(
-    name: string,
+    private readonly name: string,
     private readonly args: GuardArgs,
     parent: pulumi.Resource,
   ) {
@@ -147,7 +147,10 @@ export class Guard {
   /** The image tag of a stacked etcd in this update. Empty for kubeadm's default. */
   async etcdTag(): Promise<string> {
     const { generation, version, etcdTag = "" } = this.args;
-    return selectEtcdTag(await this.previous, { generation, version: version?.value ?? "", etcdTag });
+    const wanted = { generation, version: version?.value ?? "" };
+    // A library stack of kubeadm-ha 0.2 has no record, but its delete commands show that the cluster exists.
+    const isOld = (await this.removals.unguarded).some((each) => each.name.startsWith(`${this.name}-`));
+    return selectEtcdTag((await this.previous) ?? (isOld ? wanted : undefined), { ...wanted, etcdTag });
   }
 
   private async check(): Promise<void> {

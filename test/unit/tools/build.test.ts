@@ -148,6 +148,6 @@ test("a stack trace through Pulumi's SDK can be printed in color", () => {
 
 test("every text file is stored and checked out with LF line endings", () => {
   const files = execFileSync("git", ["ls-files", "--eol"], { cwd: root, encoding: "utf8" }).trim().split("\n");
-  const texts = files.filter((line) => !/\ttest\/fixtures\/.*\.(gz|br)$/.test(line));
+  const texts = files.filter((line) => !/\ttest\/fixtures\/.*\.(gz|br|age)$/.test(line));
   expect(texts.filter((line) => !/^i\/(lf|none) +w\/(lf|none) +attr\/text=auto eol=lf/.test(line))).toEqual([]);
 });

@@ -125,7 +125,7 @@ describe("the first control-plane node", () => {
        ${own("control-plane/init.sh", name)}
        ${lines}`,
       {
-        libraries: ["shell/etcd/client", "shell/kube/applied-config", "shell/kube/encryption", "shell/kube/foreign"],
+        libraries: ["shell/etcd/client", "shell/kube/bundled-etcd", "shell/kube/encryption", "shell/kube/foreign"],
         before: "PKI=$there/pki",
         programs,
       },

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { parse, stringify } from "yaml";
@@ -34,7 +34,12 @@ export class Project {
   /** Creates the project without a stack, and commits it. */
   async create(): Promise<void> {
     const { PULUMI_BACKEND_URL, PULUMI_CONFIG_PASSPHRASE_FILE, PULUMI_STACK, ...lab } = await labEnvironment("unused");
-    this.env = { ...lab, ...quick, npm_config_prefer_offline: "true", npm_config_audit: "false" };
+    const npm = {
+      npm_config_cache: await this.npmCache(),
+      npm_config_prefer_offline: "true",
+      npm_config_audit: "false",
+    };
+    this.env = { ...lab, ...quick, ...npm };
     mkdirSync(this.directory);
     await { clone: this.clone, init: this.init, library: this.library }[this.layout].call(this);
     await this.run("git", "init", "--quiet", "--initial-branch=main");
@@ -84,6 +89,15 @@ export class Project {
 
   end(): void {
     rmSync(this.scratch, { recursive: true, force: true });
+  }
+
+  /** In a clone, npx adds an entry to npm's cache. This cache shares only the downloads with the developer's cache. */
+  private async npmCache(): Promise<string> {
+    const downloads = join((await output(["npm", "config", "get", "cache"])).trim(), "_cacache");
+    const cache = join(this.scratch, "npm");
+    for (const folder of [downloads, cache]) mkdirSync(folder, { recursive: true });
+    symlinkSync(downloads, join(cache, "_cacache"));
+    return cache;
   }
 
   private stackFile(stack: string): string {

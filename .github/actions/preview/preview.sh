@@ -18,7 +18,7 @@ print_output() {
 }
 
 # start_agent: a stack without a stored SSH key needs an agent that has a key. A preview logs in to no machine, so a
-# temporary key is enough, and the code of a pull request never gets the real key.
+# temporary key is enough.
 start_agent() {
   local key=$1/temporary-key
   ! ssh-add -l >/dev/null 2>&1 || return 0

@@ -1,6 +1,7 @@
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, type MachineArgs, type SshProxyArgs } from "../machines/machine";
+import { userError } from "../util/errors";
 import { secretFingerprint } from "../util/fingerprint";
 import { memoize } from "../util/memoize";
 import { sshPort } from "../util/ports";
@@ -167,7 +168,7 @@ function hostKeyOf(hostKey: pulumi.Input<string>): pulumi.Input<string> {
 
 const deferredHostKey = memoize((hostKey: Exclude<pulumi.Input<string>, string>) =>
   pulumi.output(hostKey).apply((line) => {
-    if (!line) throw new pulumi.RunError("a machine has no hostKey, so SSH cannot verify it; no connection was opened");
+    if (!line) throw userError("a machine has no hostKey, so SSH cannot verify it; no connection was opened");
     return line;
   }),
 );

@@ -1,13 +1,18 @@
 import { RunError } from "@pulumi/pulumi";
 import { type Problem, problemText } from "./problems";
 
-/**
- * Returns an error that Pulumi shows without a stack trace. The trace is emptied, because Pulumi formats it even though
- * it is not shown. On Node 20, that takes a minute and all available memory:
- * https://github.com/nodejs/node/issues/64011
- */
+/** Pulumi reports each error object once, and many resources can find the same problem. */
+const errorsByMessage = new Map<string, Error>();
+
+/** Returns an error that Pulumi shows once, without a prefix or a stack trace. */
 export function userError(message: string): Error {
-  return Object.assign(new RunError(message), { stack: "" });
+  const error = errorsByMessage.get(message) ?? new RunError(message);
+  errorsByMessage.set(message, error);
+  // Pulumi formats the trace even though it is not shown. On Node 20, that takes a minute and all available memory:
+  // https://github.com/nodejs/node/issues/64011
+  error.stack = "";
+  // The SDK prepends `error serializing property "…":` to the message for every input that waits for the error.
+  return Object.defineProperty(error, "message", { get: () => message, set: () => {} });
 }
 
 /**

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import { canonical } from "../../components/cluster/validation/canonical";
+import { userError } from "../../components/util/errors";
 import { type Problem, problemText } from "../../components/util/problems";
 import { explain, type SchemaError, schemaErrors, without } from "../../components/util/schema-errors";
 import { isConfigSecret } from "../../components/util/sdk-internals";
@@ -39,7 +40,7 @@ export function readConfig(directory = stacksDirectory): Config & { secrets: Sec
     return { ...checkConfig(placed.raw, problems, Object.fromEntries(others), placed.file), secrets };
   } catch (error) {
     if (!pulumi.RunError.isInstance(error)) throw error;
-    throw new pulumi.RunError(withoutTexts(error.message, secrets));
+    throw userError(withoutTexts(error.message, secrets));
   }
 }
 
@@ -114,10 +115,10 @@ export function checkConfig(
  * Returns the error that lists all problems. If some problems are in a separate machines file, the last line of the
  * message names that file.
  */
-function configError(problems: Problem[], machinesFile?: string): pulumi.RunError {
+function configError(problems: Problem[], machinesFile?: string): Error {
   const text = problemText(problems);
   const aboutMachines = problems.some(({ path }) => /^machines\b/.test(path));
-  return new pulumi.RunError(
+  return userError(
     machinesFile !== undefined && aboutMachines ? `${text}\nthe keys below "machines" are in ${machinesFile}` : text,
   );
 }

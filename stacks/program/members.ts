@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import type { KubeadmClusterArgs } from "../../components";
 import { type ClusterRecord, stackContexts } from "../../components/cluster/guard";
+import { userError } from "../../components/util/errors";
 import { previousOutputs } from "../../components/util/sdk-internals";
 import { versionPattern } from "../../components/util/versions";
 import { sourceOf } from "./machine-providers";
@@ -59,7 +60,7 @@ async function recordFromOutputs({ machines, cluster }: Lists, generation: strin
   if (outputs.members === undefined) return undefined;
   const parsed = shape.safeParse(outputs);
   if (!parsed.success)
-    throw new pulumi.RunError(
+    throw userError(
       "the stack outputs members, version and endpoint cannot be read, so this update cannot be checked\n" +
         `  found: unexpected content in ${parsed.error.issues.map(({ path }) => path.join(".")).join(", ")}\n` +
         "  expected: outputs that kubeadm-ha has written\n" +

@@ -4,6 +4,7 @@ import { stringify } from "yaml";
 import { labEnvironment, root } from "../support/place";
 import { output } from "../support/process";
 import { Consumer, provideYamlHost } from "../support/pulumi/consumer";
+import { expectReasonOnce } from "../support/pulumi/diagnostics";
 import { libraryMachine, withSecrets } from "../support/pulumi/library";
 import { YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
@@ -57,8 +58,14 @@ test("a secret option stays out of the state", async () => {
 test("a preview and an update refuse to replace two of three control-plane nodes", async () => {
   write([1, 4, 5]);
   machines.forget();
-  for (const command of [["preview"], ["up", "--yes", "--skip-preview"]])
-    await expect(project.does(...command)).rejects.toThrow(/controlPlanes: .*keeps 1 of the 3 /);
+  for (const command of [["preview"], ["up", "--yes", "--skip-preview"]]) {
+    const ended = await project.pulumi(...command);
+    expect(ended.output).toMatch(/controlPlanes: .*keeps 1 of the 3 /);
+    // Pulumi names the component before every error of a plugin.
+    const component = "kubeadm-ha:index:KubeadmCluster resource 'prod' has a problem";
+    expectReasonOnce(ended, `${component}: KubeadmCluster "prod" has 1 problem`);
+    expect(ended.stdout.split("Diagnostics:")[1].match(/keeps 1 of the 3/g)).toHaveLength(1);
+  }
   expect(machines.scripts).toEqual([]);
 });
 

@@ -6,7 +6,12 @@ import * as pulumi from "@pulumi/pulumi";
 
 const config = new pulumi.Config();
 const cluster = new pulumi.StackReference(config.require("clusterStack"));
-const provider = new k8s.Provider("cluster", { kubeconfig: cluster.requireOutput("kubeconfig") });
+const provider = new k8s.Provider("cluster", {
+  kubeconfig: cluster.requireOutput("kubeconfig"),
+  // Without a fixed identifier, a new CA or server in the kubeconfig replaces every resource of this provider.
+  // Change the identifier only to move the application to a different cluster.
+  clusterIdentifier: "prod",
+});
 const opts = { provider };
 
 const labels = { app: "web" };

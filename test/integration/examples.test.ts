@@ -128,7 +128,7 @@ describe("with Pulumi mocks", () => {
     );
   });
 
-  test("application deploys every resource with the cluster stack's kubeconfig, and keeps it secret", async () => {
+  test("application deploys every resource with the cluster stack's secret kubeconfig and a fixed identifier", async () => {
     const config = exampleConfig("application");
     const requests = await record(
       () => runExample("application"),
@@ -144,7 +144,7 @@ describe("with Pulumi mocks", () => {
     const [provider, ...resources] = requests;
     expect([provider.getType(), provider.getName()]).toEqual(["pulumi:providers:kubernetes", "cluster"]);
     const secret = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270", value: "KUBECONFIG" };
-    expect(provider.getObject()?.toJavaScript()).toMatchObject({ kubeconfig: secret });
+    expect(provider.getObject()?.toJavaScript()).toMatchObject({ kubeconfig: secret, clusterIdentifier: "prod" });
     expect(resources.map((each) => `${each.getType()} ${each.getName()}`).sort()).toEqual([
       "kubernetes:apps/v1:Deployment web",
       "kubernetes:core/v1:Namespace web",

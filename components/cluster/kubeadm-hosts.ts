@@ -89,7 +89,8 @@ export class KubeadmHosts extends pulumi.ComponentResource {
         workers: names(workers),
         install: hideConfigSecrets(withoutPasswords(install)),
       },
-      lifecycleOptions(opts),
+      // This component changes no machine on deletion, so protecting the component itself is enough.
+      { ...lifecycleOptions(opts), protect: opts?.protect },
     );
     for (const { path, message } of versionWarnings(args, argumentPaths)) pulumi.log.warn(`${path}: ${message}`, this);
     const prepared = { kubernetesVersion, release, install, imageRepository };
@@ -100,8 +101,9 @@ export class KubeadmHosts extends pulumi.ComponentResource {
     );
     const software = nodeSoftware(prepared, etcdTag);
     const skipJoined = (files: InputFiles<"installNode">) => ({ ...files, "leave-nodes": "" });
+    const parent = { ...childOptions(this, opts), protect: false };
     const prepare = (machines: MachineArgs[], files: pulumi.Input<InputFiles<"installNode">>) =>
-      prepareNodes(name, machines, pulumi.output(files).apply(skipJoined), prepared, childOptions(this, opts));
+      prepareNodes(name, machines, pulumi.output(files).apply(skipJoined), prepared, parent);
     const hosts = [...prepare(controlPlanes, software.controlPlane), ...prepare(workers, software.worker)];
     this.ready = pulumi
       .all(hosts.map(({ software }) => software.staged))

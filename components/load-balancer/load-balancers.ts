@@ -24,11 +24,13 @@ import { checks, type Problem } from "../util/problems";
 import { proxyProblems } from "../util/proxy";
 import { proxySchema } from "../util/proxy-schema";
 import { shapeProblems } from "../util/schema-errors";
+import { hasProtectOption } from "../util/sdk-internals";
 import { unixLines } from "../util/text";
 import type { LoadBalancersArgs } from "./args";
 import { balancerProblems, sharingProblems } from "./checks";
 import { createBalancers, endpointAt } from "./load-balancer";
 import { LoadBalancerKind } from "./options";
+import { Protection } from "./protection";
 import { loadBalancerSchema } from "./schema";
 
 /**
@@ -56,9 +58,9 @@ export class LoadBalancers extends pulumi.ComponentResource {
       { machines: names(machines), controlPlanes: names(controlPlanes), kind, virtualAddress },
       lifecycleOptions(opts),
     );
-    // This StateRecord stores no data. Its presence in the Pulumi state shows that the state has no delete commands
-    // from an earlier version of kubeadm-ha.
-    const record = new StateRecord(`${name}-balancers`, z.object({}), this);
+    // The presence of this record in the Pulumi state also shows that the state has no delete commands from an earlier
+    // version of kubeadm-ha.
+    const record = new StateRecord(`${name}-balancers`, z.object({ hasProtection: z.boolean().optional() }), this);
     const removals = new Removals(record.previous);
     const { loadBalancers, leaves } = createBalancers(
       name,
@@ -66,7 +68,15 @@ export class LoadBalancers extends pulumi.ComponentResource {
       childOptions(this, opts),
     );
     removalsOf.set(this, leaves);
-    record.write({}, removals.updated());
+    const protect = hasProtectOption(opts);
+    // Pulumi cannot delete a protected resource, so the resource stays in the program after the option is removed.
+    const hasProtection = record.previous.then((previous) => {
+      if (!protect && !previous?.hasProtection) return undefined;
+      // As its parent, the record is not deleted by a destroy that fails on this resource.
+      new Protection(name, { parent: record, dependsOn: [...loadBalancers, ...leaves], protect });
+      return true;
+    });
+    record.write({ hasProtection }, removals.updated());
     this.endpoint = pulumi
       .all([endpointAt(machines[0], virtualAddress), ...loadBalancers.map((balancer) => balancer.configured)])
       .apply(([endpoint]) => endpoint);

@@ -33,6 +33,13 @@ export function parentOf(resource: pulumi.Resource): pulumi.Resource | undefined
   return Reflect.get(resource, "__parentResource");
 }
 
+/** Whether the resource option `protect` is true in `opts`, or is inherited from a parent. */
+export function hasProtectOption({ protect, parent }: pulumi.ResourceOptions = {}): boolean {
+  if (protect !== undefined || parent === undefined) return protect === true;
+  if (!`${pulumi.Resource}`.includes("__protect")) throw unsupported("Resource.__protect");
+  return Reflect.get(parent, "__protect") === true;
+}
+
 /**
  * Sets the type of `parent` from its URN. When this code runs as a Pulumi plugin, it receives only the parent's URN.
  */

@@ -59,7 +59,9 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
   endpointName?: pulumi.Input<string>;
   /**
    * The server of the exported kubeconfig, as `host` or `host:port`. Set it if clients reach the load balancer at a
-   * different address than the nodes do, such as a cloud's public address. You can change it at any time.
+   * different address than the nodes do, such as a cloud's public address. Changing it does not affect the
+   * nodes, but a Kubernetes provider that uses the kubeconfig replaces its resources unless it has a
+   * `clusterIdentifier` (see docs/rotation.md).
    * @default The endpoint that the nodes use.
    */
   kubeconfigEndpoint?: pulumi.Input<string>;
@@ -113,7 +115,7 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
   takeovers?: number;
   /**
    * Whether to protect the CAs and the service account key from deletion and replacement. While this is `true`, `pulumi
-   * destroy` fails.
+   * destroy` fails. In your own program, the resource option `protect: true` overrides `false`.
    * @default true
    */
   protect?: boolean;

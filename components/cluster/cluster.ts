@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { lifecycleOptions } from "../remote/lifecycle";
+import { isProtected, lifecycleOptions } from "../remote/lifecycle";
+import { withRenameCheck } from "../remote/renames";
 import { setTakeovers } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import type { KubeadmClusterArgs } from "./args";
@@ -45,7 +46,8 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       addons: _,
       ...settings
     } = args;
-    const ownOpts = withOldType(lifecycleOptions(opts), oldClusterType);
+    const named = { word: "cluster", name };
+    const ownOpts = withOldType(withRenameCheck(lifecycleOptions(opts), "KubeadmCluster", named), oldClusterType);
     super("kubeadm-ha:index:KubeadmCluster", name, { ...withoutSecretOptions(settings), cni: spec.cni }, ownOpts);
     setTakeovers([...spec.nodes, ...spec.loadBalancers, ...spec.etcdMachines], args.takeovers);
     const { endpoint, alsoAt } = endpointOf(args);
@@ -58,6 +60,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       alsoAt,
       removals,
       etcdTag: guard.etcdTag(),
+      protect: isProtected(`KubeadmCluster "${name}"`, args.protect, opts),
       opts: { parent: this, dependsOn: rotation.passed },
     };
 

@@ -15,7 +15,8 @@ import { customCa } from "../pki/authority";
 import { customCaProblems, signingProblems } from "../pki/checks";
 import { customCaSchema } from "../pki/schema";
 import { agentProblems } from "../remote/agent";
-import { lifecycleOptions } from "../remote/lifecycle";
+import { isProtected, lifecycleOptions } from "../remote/lifecycle";
+import { withRenameCheck } from "../remote/renames";
 import { childOptions } from "../remote/run-on";
 import { Rollout } from "../rollout/rollout";
 import { refuseProblems } from "../util/errors";
@@ -70,7 +71,8 @@ export interface ExternalEtcdArgs {
    */
   tlsMinVersion?: TlsVersion;
   /**
-   * Whether to protect the CA from deletion and replacement. While this is `true`, `pulumi destroy` fails.
+   * Whether to protect the CA from deletion and replacement. While this is `true`, `pulumi destroy` fails. The
+   * resource option `protect: true` overrides `false`.
    * @default true
    */
   protect?: boolean;
@@ -122,7 +124,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
         machines: machines.map((machine) => machine.name),
         ...withoutSecretOptions({ etcd: args.etcd, install, backup: args.backup }),
       },
-      lifecycleOptions(opts),
+      withRenameCheck(lifecycleOptions(opts), "ExternalEtcd", named(name, args, opts)),
     );
     const paths = { controlPlanes: "", etcd: "machines" };
     const wanted = { generation, controlPlanes: [], etcd: machines, giveUp: args.giveUp };
@@ -136,6 +138,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
         install,
         generation,
         options: args.etcd,
+        protect: isProtected(title, args.protect, opts),
         authority: authority && customCa(authority),
         backup: backupFiles(args.backup, install),
         removals: guard.removals,

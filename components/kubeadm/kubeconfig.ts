@@ -59,6 +59,11 @@ export function withServer(text: string, endpoint: string): string {
   return stringify(config, { version: "1.1", lineWidth: 0 });
 }
 
+/** The name of the first cluster in a kubeconfig. */
+export function clusterNameOf(text: string): string | undefined {
+  return parse(text)?.clusters?.[0]?.name;
+}
+
 /** The server address and TLS settings of the first cluster in a kubeconfig. */
 export function clusterOf(text: string): { host: string; port: number; caCertificate: string; serverName?: string } {
   const [{ cluster }] = parse(text).clusters;

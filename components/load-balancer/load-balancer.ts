@@ -30,6 +30,8 @@ interface LoadBalancerArgs extends Omit<LoadBalancersArgs, "machines"> {
   /** Whether the machine is a control-plane node. The removal of that node then also stops the load balancer. */
   colocated?: boolean;
   removals: Removals;
+  /** Replaces the stack's name in the URN that is written to the machine, so that renaming the stack reruns nothing. */
+  ownerStack?: string;
 }
 
 /** The load balancer on one machine. It starts even if no API server is running. */
@@ -40,6 +42,8 @@ class LoadBalancer extends pulumi.ComponentResource {
    * The resource whose deletion stops the load balancer. Unset if there is a virtual IP or the machine is disposable.
    */
   readonly leave?: Removal;
+  /** The URN that identifies this component on the machine. */
+  readonly owner: Promise<string>;
 
   constructor(name: string, args: LoadBalancerArgs, opts?: pulumi.ComponentResourceOptions) {
     const { machine, kind = LoadBalancerKind.HaProxy, virtualAddress, removals } = args;
@@ -52,7 +56,11 @@ class LoadBalancer extends pulumi.ComponentResource {
     );
     const backends = clusterAddresses(args.controlPlanes);
     const address = virtualAddress === undefined ? [] : [virtualAddress];
-    const owner = pulumi.all([machine.name, instanceOf(machine), virtualAddress ?? "", urnOf(this)]);
+    const { ownerStack } = args;
+    this.owner = urnOf(this).then((urn) =>
+      ownerStack ? urn.replace(/^urn:pulumi:[^:]+/, `urn:pulumi:${ownerStack}`) : urn,
+    );
+    const owner = pulumi.all([machine.name, instanceOf(machine), virtualAddress ?? "", this.owner]);
     const checks = checkScripts(args.colocated);
     const configure = runOn(
       "configureBalancer",
@@ -76,7 +84,7 @@ class LoadBalancer extends pulumi.ComponentResource {
     );
     this.configured = configure.urn;
     // With a virtual IP, virtual-address.ts creates the resource that stops the load balancer on deletion.
-    const owned = { machine, component: urnOf(this), removals };
+    const owned = { machine, component: this.owner, removals };
     if (virtualAddress === undefined && machine.disposable) removals.withoutRemoval("removeBalancer", machine);
     else if (virtualAddress === undefined)
       this.leave = decommission(name, owned, { parent: this, dependsOn: configure });
@@ -100,7 +108,7 @@ export interface Balancers {
 /** Creates the load balancers of a cluster, and their virtual IP if one is configured. */
 export function createBalancers(
   name: string,
-  args: LoadBalancersArgs & Pick<LoadBalancerArgs, "removals">,
+  args: LoadBalancersArgs & Pick<LoadBalancerArgs, "removals" | "ownerStack">,
   opts: pulumi.ComponentResourceOptions,
 ): Balancers {
   const { machines, virtualAddress, ...rest } = args;

@@ -3,7 +3,6 @@ import * as tls from "@pulumi/tls";
 import type { MachineArgs } from "../machines/machine";
 import type { Removal, Removals } from "../remote/run-on-delete";
 import { withOldType } from "../util/aliases";
-import { urnOf } from "../util/sdk-internals";
 import { decommission } from "./decommission";
 
 export interface VirtualAddressArgs {
@@ -38,14 +37,18 @@ export class VirtualAddress extends pulumi.ComponentResource {
    * Creates the resource whose deletion makes a machine release the virtual IP. Pulumi deletes it only after the load
    * balancers are configured with their current names, so a machine that was only renamed keeps running.
    */
-  onRemoval(machine: MachineArgs, loadBalancer: pulumi.Resource, removals: Removals): Removal {
+  onRemoval(
+    machine: MachineArgs,
+    loadBalancer: pulumi.Resource & { owner: Promise<string> },
+    removals: Removals,
+  ): Removal {
     // If the virtual IP is deleted too, as in `pulumi destroy`, skip the cleanup on a machine that Pulumi deletes
     // anyway.
     const deletedWith = machine.disposable ? this.key : undefined;
     const opts = { parent: this, deletedWith, dependsOn: [loadBalancer] };
     return decommission(
       this.name,
-      { machine, component: urnOf(loadBalancer), virtualAddress: this.address, removals },
+      { machine, component: loadBalancer.owner, virtualAddress: this.address, removals },
       opts,
     );
   }

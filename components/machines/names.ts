@@ -132,6 +132,11 @@ export function reserveNames(component: NamedComponent): void {
   components()?.set(keyOf(component), component);
 }
 
+/** Whether the program has created a component of this kind and name so far. */
+export function isDeclared(word: string, name: string): boolean {
+  return [...(components()?.values() ?? [])].some((each) => each.word === word && each.name === name);
+}
+
 /** Components with equal keys count as the same component, because tests with mocks may construct it twice. */
 function keyOf(component: NamedComponent): string {
   return `${parentTypes(component)} ${component.word} ${component.name}`;

@@ -6,7 +6,8 @@ import { kubeconfig } from "../kubeadm/kubeconfig";
 import { leafHours } from "../kubeadm/validity";
 import { type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
 import { deferredProblems, plainValues } from "../machines/plain-values";
-import { lifecycleOptions } from "../remote/lifecycle";
+import { isProtected, lifecycleOptions } from "../remote/lifecycle";
+import { withRenameCheck } from "../remote/renames";
 import { isSocketAddress, normalizeEndpoint } from "../util/addresses";
 import { withOldType } from "../util/aliases";
 import { refuseProblems } from "../util/errors";
@@ -29,7 +30,8 @@ export interface PkiArgs extends SigningOptions {
   clusterName?: string;
   /**
    * Whether Pulumi protects the generated CAs and the service account key from deletion and replacement. A cluster
-   * stops working if they are lost, so set this to false only for a cluster that you intend to destroy.
+   * stops working if they are lost, so set this to false only for a cluster that you intend to destroy. The resource
+   * option `protect: true` overrides `false`.
    * @default true
    */
   protect?: boolean;
@@ -83,13 +85,16 @@ export class Pki extends pulumi.ComponentResource {
     const problems = [...pkiProblems(args), ...nameConflicts(component)];
     refuseProblems(problems, `Pki "${name}"`);
     reserveNames(component);
+    const ownOpts = withOldType(lifecycleOptions(opts), "kubeadm-ha:pki:Pki");
     super(
       "kubeadm-ha:index:Pki",
       name,
       { algorithm: args.keyAlgorithm },
-      withOldType(lifecycleOptions(opts), "kubeadm-ha:pki:Pki"),
+      // A cluster checks its own name, and its children inherit its aliases.
+      pkiContexts.has(args) ? ownOpts : withRenameCheck(ownOpts, "Pki", component),
     );
-    const { keyAlgorithm, protect = true } = args;
+    const { keyAlgorithm } = args;
+    const protect = isProtected(`Pki "${name}"`, args.protect, opts);
     const leaf = { parent: this };
     // A set that does not sign is unprotected, so that the next update can retire it.
     const sets = keySetNames(context).map((set, i) =>

@@ -80,7 +80,7 @@ export function initControlPlane(
   const before = [...members.map(({ leave }) => leave), ...loadBalancers, ...(shared ? [shared] : []), ...leaves];
   // `caCertificate` is omitted if kubeadm creates the CA, because the certificate is not known yet.
   const marked = { machines, before, caCertificate: pki.signer && pki.caCertificate };
-  const marker = teardown("teardown", name, marked, { ...opts, protect: options.protect });
+  const marker = teardown("teardown", name, marked, { ...opts, protect: cluster.protect });
   // `kubeadm init` waits only until the first control-plane node has its software. The other nodes install their
   // software in parallel.
   const dependsOn = [hosts.controlPlanes[0].software, ...loadBalancers, ...(etcd ? [etcd.cluster] : []), marker];

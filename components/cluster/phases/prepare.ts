@@ -13,6 +13,7 @@ import type { Removals } from "../../remote/run-on-delete";
 import { backupFiles } from "../backup";
 import type { Endpoint } from "../endpoint";
 import { type EtcdOnMachines, etcdOnMachines } from "../etcd";
+import { stackContexts } from "../guard";
 import { nodeSoftware, type Prepared, prepareNodes } from "../hosts";
 import { etcdCaAliases } from "../migrations";
 import { nodeRequirements } from "../requirements";
@@ -24,6 +25,8 @@ export interface Cluster extends ClusterSpec, Endpoint {
   removals: Removals;
   /** The image tag of a stacked etcd. An existing cluster may have an earlier tag than `release`. */
   etcdTag: Promise<string>;
+  /** Whether the argument or the resource option `protect` protects the cluster. */
+  protect: boolean;
   /** Options for the cluster's child resources. Each child waits until `Guard` has checked that the update is safe. */
   opts: pulumi.ComponentResourceOptions;
 }
@@ -65,8 +68,8 @@ export interface ClusterPki {
 
 /** Creates the CAs, either in the Pulumi program or with kubeadm on the first control-plane node. */
 export function createPki(cluster: Cluster, hosts: Hosts, rotation: Pick<StartedRotation, "identity">): ClusterPki {
-  const { name, options, endpoint, generation, opts } = cluster;
-  const { protect, authorities, importedKeys } = options;
+  const { name, options, endpoint, generation, protect, opts } = cluster;
+  const { authorities, importedKeys } = options;
   const { mode, autoRenew, keySets, ...signing }: CertificateOptions = options.certificates ?? {};
   if (mode === CertificateMode.Kubeadm) {
     const args = { machines: cluster.controlPlanes, endpoint, options, generation };
@@ -111,9 +114,9 @@ export function createEtcd(
   pki: ClusterPki,
   former: pulumi.Input<string>[],
 ): EtcdOnMachines | undefined {
-  const { etcdMachines: machines, install, generation, removals } = cluster;
+  const { etcdMachines: machines, install, generation, protect, removals } = cluster;
   if (machines.length === 0) return undefined;
-  const { backup, certificates, etcd, protect, security } = cluster.options;
+  const { backup, certificates, etcd, security } = cluster.options;
   const settings = { options: etcd, tlsMinVersion: security?.tlsMinVersion, certificates, protect, generation };
   const files = backupFiles(backup, install, certificates);
   const args = { ...settings, machines, install, backup: files, authority: pki.etcd, former, removals };
@@ -127,7 +130,9 @@ export function createLoadBalancers(cluster: Cluster, pki: ClusterPki, hosts: Ho
   const { name, loadBalancers: machines, controlPlanes, removals, opts } = cluster;
   const { proxy, timeSync } = cluster.install;
   const args = { ...cluster.options.loadBalancer, caCertificate: pki.trusted, proxy, timeSync, removals };
-  if (!cluster.colocated) return createBalancers(name, { ...args, machines, controlPlanes }, opts);
+  // In the stack program, the cluster's name never changes, and equals the stack's name in stacks of earlier releases.
+  const ownerStack = stackContexts.has(cluster.options) ? name : undefined;
+  if (!cluster.colocated) return createBalancers(name, { ...args, machines, controlPlanes, ownerStack }, opts);
   const prepared = hosts.controlPlanes.map(({ software }) => software);
   return createColocatedBalancers(name, { ...args, machines: controlPlanes, prepared }, opts);
 }

@@ -53,7 +53,7 @@ export function rollOut(
 
 /** Sets the labels and taints of Nodes, and removes the nodes that are no longer in the configuration. */
 export function reconcileMembership(
-  { name, options, controlPlanes, workerPools: pools, schedulable, stackedEtcd, opts }: Cluster,
+  { name, controlPlanes, workerPools: pools, schedulable, stackedEtcd, protect, opts }: Cluster,
   { pki, controlPlane, joined, rollout }: Pick<Created, "pki" | "controlPlane" | "joined"> & { rollout: Rollout },
 ): Membership {
   const leave = removalStep(controlPlane.args);
@@ -66,7 +66,7 @@ export function reconcileMembership(
   // After a failed update, the cluster may still contain nodes that were removed from the configuration. `pulumi
   // destroy` must also mark those nodes as being destroyed, so that they skip the drain and the etcd quorum check.
   const marked = { machines: controlPlanes, before: [membership], caCertificate: pki.caCertificate };
-  teardown("teardownUnlisted", name, marked, { ...opts, protect: options.protect });
+  teardown("teardownUnlisted", name, marked, { ...opts, protect });
   return membership;
 }
 

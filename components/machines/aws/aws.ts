@@ -1,6 +1,8 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+import { isProtected } from "../../remote/lifecycle";
+import { withRenameCheck } from "../../remote/renames";
 import { withOldType } from "../../util/aliases";
 import { refuseProblems } from "../../util/errors";
 import type { Problem } from "../../util/problems";
@@ -45,8 +47,9 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       "kubeadm-ha:index:AwsMachines",
       name,
       { cluster, zones, image, machines: placed.map(({ name, zone, instanceType }) => ({ name, zone, instanceType })) },
-      withOldType(opts, "kubeadm-ha:machines:AwsMachines"),
+      withOldType(withRenameCheck(opts, "AwsMachines", component), "kubeadm-ha:machines:AwsMachines"),
     );
+    const protect = isProtected(`AwsMachines "${name}"`, args.protect, opts);
     const guard = new AwsGuard(name, args, this);
     const parent = { parent: this, dependsOn: guard.passed };
 
@@ -120,7 +123,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
           refusesPublicAddress: args.network?.vpcId !== undefined,
           authorizedKeys: [clientKey.publicKeyOpenssh],
           // The address of the HAProxy machine is the cluster's endpoint, so it must survive a replacement.
-          lastingAddress: machine.role === "load-balancer" ? { protect: args.protect ?? true } : undefined,
+          lastingAddress: machine.role === "load-balancer" ? { protect } : undefined,
           etcdVolume: machine.etcd ? (args.etcdVolume ?? {}) : undefined,
           // The EBS CSI controller runs as a pod and gets its credentials from the instance metadata service.
           metadataForPods: machine.role === "control-plane" && args.cloudProvider,
@@ -144,7 +147,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
           subnetIds: zones.map((zone) => subnets[zone]),
           securityGroupId: security.groups["network-load-balancer"],
           targets: Object.fromEntries(targets.map((machine) => [machine.name, machine.instance.instanceId])),
-          protect: args.protect ?? true,
+          protect,
           tags,
         },
         afterNetwork,

@@ -5,6 +5,7 @@ import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { withOldType } from "../../util/aliases";
+import { urnOf } from "../../util/sdk-internals";
 import { architectureOf, imageSource } from "./images";
 import { type AwsEtcdVolumeOptions, type AwsImage, awsDefaults } from "./options";
 import { userData } from "./user-data";
@@ -70,10 +71,12 @@ export class AwsInstance extends pulumi.ComponentResource {
     );
     const parent = { parent: this };
     const source = imageSource(image, architectureOf(instanceType));
+    // Wait for the parent, so that a failed lookup cannot hide the reason why the parent was refused.
+    const owner = urnOf(opts?.parent ?? this).then(() => source.owner);
     const ami = ec2.getAmiOutput(
       {
         mostRecent: true,
-        owners: [source.owner],
+        owners: [owner],
         filters: [
           { name: "name", values: [source.name] },
           { name: "architecture", values: [architectureOf(instanceType)] },

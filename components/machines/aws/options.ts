@@ -183,7 +183,8 @@ export interface AwsMachinesArgs {
   backupsWriteOnly?: boolean;
   /**
    * Protects the resource that provides the cluster's endpoint from deletion and replacement. That resource is the
-   * Network Load Balancer, or the network interface of the HAProxy machine.
+   * Network Load Balancer, or the network interface of the HAProxy machine. The resource option `protect: true`
+   * overrides `false`, and protects all other resources too.
    * @default true
    */
   protect?: boolean;

@@ -9,7 +9,7 @@ import { quick } from "./quick";
 export interface Edit {
   /** The component's class. The default is KubeadmCluster. */
   type?: string;
-  /** The component's name. The default is "prod". */
+  /** The component's name. The default is "prod". `<stack>` stands for the stack's name. */
   name?: string;
   /**
    * The component's arguments. `{ secret: x }` becomes a secret, and `{ created: x }` becomes an output. If `args` is
@@ -22,6 +22,10 @@ export interface Edit {
   provider?: string;
   /** The component's former name, which is passed as a Pulumi alias. */
   alias?: string;
+  /** The resource option `protect`. It is set on the parent, if there is one. */
+  protect?: boolean;
+  /** Further components of the program. */
+  others?: Required<Pick<Edit, "type" | "name" | "args">>[];
   /** Whether the temporary list of machines is deleted when the program has registered all resources. */
   cleanTemporary?: boolean;
 }
@@ -60,6 +64,12 @@ export class Library {
   up(edit: Edit, ...flags: string[]): Promise<string> {
     this.write(edit);
     return this.project.does("up", "--yes", "--skip-preview", ...flags);
+  }
+
+  /** An update through the Automation API, which must succeed. */
+  upInline(edit: Edit): Promise<string> {
+    this.write(edit);
+    return this.project.run([process.execPath, "inline-update.js"]);
   }
 
   /** A preview, which must succeed. */

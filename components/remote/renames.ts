@@ -1,0 +1,90 @@
+// `pulumi stack rename` keeps the names of resources. A program that names a component after the stack then declares a
+// different component, so Pulumi would create a new cluster and destroy the existing cluster.
+
+import * as pulumi from "@pulumi/pulumi";
+import { isDeclared, type NamedComponent } from "../machines/names";
+import { userError } from "../util/errors";
+import { memoize } from "../util/memoize";
+import { knownValue, storedOutputs } from "../util/sdk-internals";
+
+/** The names of the components of one class, such as `KubeadmCluster`, in the stack's state. */
+export async function storedNames(className: string): Promise<string[]> {
+  const engine = pulumi.runtime.getEngine();
+  const urns = engine === undefined ? [] : await storedUrns(engine);
+  // Release 0.1 used other module names than `index`.
+  const pattern = new RegExp(`(?:::|\\$)kubeadm-ha:\\w+:${className}::(.*)`);
+  return urns.flatMap((urn) => pattern.exec(urn)?.[1] ?? []);
+}
+
+/** Reads the state once for each Pulumi operation. */
+const storedUrns = memoize(async (_engine: object): Promise<string[]> => {
+  try {
+    return (await storedOutputs()).map(([urn]) => urn);
+  } catch (error) {
+    await pulumi.log.warn(
+      `cannot read the stack's state (${(error as Error).message}), so a renamed stack is not detected. If you have ` +
+        "renamed the stack, check that the preview creates no new cluster",
+    );
+    return [];
+  }
+});
+
+/** The Pulumi operations whose program checks the names itself. */
+const checkedByProgram = new WeakSet<object>();
+
+/** Declares that the program has checked its names, so that its components need not read the state. */
+export function skipRenameChecks(): void {
+  const engine = pulumi.runtime.getEngine();
+  if (engine !== undefined) checkedByProgram.add(engine);
+}
+
+/**
+ * Makes a component wait for a check that its name has not changed with the stack's name. The component itself waits,
+ * so that a refused update adds nothing to the state.
+ */
+export function withRenameCheck(
+  opts: pulumi.ComponentResourceOptions | undefined,
+  className: string,
+  component: Pick<NamedComponent, "word" | "name">,
+): pulumi.ComponentResourceOptions {
+  const stack = pulumi.getStack();
+  const engine = pulumi.runtime.getEngine();
+  if (engine === undefined || checkedByProgram.has(engine) || !component.name.includes(stack)) return { ...opts };
+  const check = async (): Promise<pulumi.Resource[]> => {
+    const stored = await storedNames(className);
+    const own = [component.name, ...(await aliasNames(opts))];
+    if (stored.some((name) => own.includes(name))) return [];
+    const [former] = stored
+      .filter((name) => !isDeclared(component.word, name))
+      .flatMap((name) => formerStack(name, component.name, stack) ?? []);
+    if (former !== undefined) throw renameError(former, stack);
+    return [];
+  };
+  return pulumi.mergeOptions(opts, { dependsOn: check() });
+}
+
+/** Returns the text that `stored` has in place of the stack's name, if the two names are otherwise equal. */
+export function formerStack(stored: string, name: string, stack: string): string | undefined {
+  for (let at = name.indexOf(stack); at >= 0; at = name.indexOf(stack, at + 1)) {
+    const [before, after] = [name.slice(0, at), name.slice(at + stack.length)];
+    const middle = stored.slice(before.length, stored.length - after.length);
+    if (middle !== "" && stored === `${before}${middle}${after}`) return middle;
+  }
+  return undefined;
+}
+
+async function aliasNames(opts?: pulumi.ComponentResourceOptions): Promise<(string | undefined)[]> {
+  const aliases = await knownValue(pulumi.output(opts?.aliases ?? []));
+  return (aliases ?? []).map((alias) => (typeof alias === "string" ? alias.split("::").at(-1) : alias.name));
+}
+
+/** The message names no component, so that Pulumi shows it once if several components are named after the stack. */
+function renameError(former: string, stack: string): Error {
+  return userError(
+    "the stack appears to have been renamed, so this update would replace the cluster; it was not changed\n" +
+      `  found: a component that is named after "${former}" in the state, and after "${stack}" in the program\n` +
+      "  expected: the same name in both\n" +
+      `  to do: in the names of the components, write "${former}" instead of the stack's name. If you do intend to ` +
+      "replace the component, remove it in one update, and add the new component in the next",
+  );
+}

@@ -1,0 +1,58 @@
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { newAuthority } from "../support/authority";
+import { type Edit, Library, libraryMachine } from "../support/pulumi/library";
+import { YesMachines } from "../support/pulumi/yes-machines";
+import { newSshKey } from "../support/ssh-key";
+
+// Tests the resource option `protect` with the real Pulumi. The machines report success for every command.
+//
+// The updates use the Automation API. If the lab builds the Node.js language host from source, that older host drops
+// `protect: false` from a registration, so that no child could opt out of its parent's protection.
+
+const machines = new YesMachines();
+const all = [];
+let caCertificate: string;
+
+beforeAll(async () => {
+  const key = newSshKey();
+  for (let i = 0; i < 4; i++) all.push(libraryMachine(await machines.start(`m-${i}`, 190 + i), key.private));
+  caCertificate = (await newAuthority()).certificate;
+});
+afterAll(() => machines.stop());
+
+/** Each component's arguments, with a machine that an update replaces. */
+const components: Record<string, (machine: object) => object> = {
+  KubeadmCluster: (machine) => ({
+    kubernetesVersion: "1.36.3",
+    controlPlanes: [all[0], all[1], machine],
+    controlPlaneEndpoint: "10.0.0.9:6443",
+    kubeconfigEndpoint: `${all[0].address}:${all[0].ssh.port}`,
+    protect: false,
+  }),
+  ExternalEtcd: (machine) => ({ machines: [all[0], all[1], machine], protect: false }),
+  LoadBalancers: (machine) => ({
+    machines: [machine],
+    controlPlanes: [{ name: "cp-1", address: "10.0.0.1" }],
+    caCertificate,
+  }),
+  KubeadmHosts: (machine) => ({ kubernetesVersion: "1.36.3", workers: [machine], install: { mode: "packages" } }),
+};
+
+test.each(Object.entries(components))(
+  "%s with a protected parent can replace a machine, and can be destroyed only after the option is removed",
+  async (type, argsWith) => {
+    const library = await Library.begin();
+    onTestFinished(() => library.end());
+    await library.upInline({ type, parent: "site", args: argsWith(all[2]), protect: true });
+    const replaced: Edit = { type, parent: "site", args: argsWith(all[3]) };
+    await library.upInline({ ...replaced, protect: true });
+
+    machines.forget();
+    await expect(library.destroy()).rejects.toThrow("because it is protected");
+    expect(machines.scripts).toEqual([]);
+
+    await library.upInline(replaced);
+    await library.preview(replaced, "--expect-no-changes");
+    await library.destroy();
+  },
+);

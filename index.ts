@@ -1,5 +1,5 @@
-import * as pulumi from "@pulumi/pulumi";
 import { KubeadmCluster } from "./components";
+import { checkedClusterName } from "./stacks/program/cluster-name";
 import { readConfig } from "./stacks/program/config";
 import { withDefaults } from "./stacks/program/defaults";
 import { sourceOf } from "./stacks/program/machine-providers";
@@ -11,14 +11,15 @@ import { keepSecret, keepSecretInStack } from "./stacks/program/secret-propagati
  * `directory` holds the stack configurations. A project that `kubeadm-ha init` created passes its own folder.
  */
 async function program(directory?: string): Promise<Record<string, unknown>> {
-  const stack = pulumi.getStack();
   const config = readConfig(directory);
-  const { machines, cluster: options, authorities, importedKeys, giveUp, secrets } = config;
+  const name = await checkedClusterName(config);
+  const { machines, authorities, importedKeys, giveUp, secrets } = config;
+  const { name: _, ...options } = config.cluster;
   const kept = keepSecret(secrets);
   keepSecretInStack(secrets);
-  const { defaults, bastion, ...sourced } = sourceOf(machines).machines(stack, machines, config);
+  const { defaults, bastion, ...sourced } = sourceOf(machines).machines(name, machines, config);
   const args = { ...withDefaults(options, defaults), authorities, importedKeys, giveUp, ...sourced };
-  const cluster = new KubeadmCluster(stack, inStack(args, config, secrets));
+  const cluster = new KubeadmCluster(name, inStack(args, config, secrets));
 
   const { controlPlanes, etcdMachines = [], workerPools = [] } = sourced;
   return {

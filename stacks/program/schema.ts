@@ -5,10 +5,25 @@ import { importedKeysSchema } from "../../components/pki/schema";
 import { machinesSchema } from "./machine-providers";
 
 const authority = z.strictObject({ certificate: z.string(), privateKey: z.string() });
+const name = z
+  .string()
+  .regex(/^[\w.-]{1,100}$/, {
+    error: ({ input }) =>
+      `"${input}" is not a valid name; allowed: up to 100 letters, digits, hyphens, underscores and periods`,
+  })
+  .optional()
+  .describe(
+    "The cluster's name, which is used in resource names, kubeconfigs and AWS tags. It cannot be changed on an " +
+      "existing cluster. Set it to the stack's old name if you rename the stack. Not available for lab machines. " +
+      "Default: The stack's name.",
+  );
+
 /** The schema of the stack configuration. */
 export const configSchema = z.strictObject({
   machines: machinesSchema.describe("The cluster's machines, grouped by role."),
-  cluster: clusterSchema.describe("The cluster's settings: the arguments of `KubeadmCluster` other than the machines."),
+  cluster: clusterSchema
+    .extend({ name })
+    .describe("The cluster's settings: the name and the arguments of `KubeadmCluster`, other than the machines."),
   authorities: z
     .strictObject({ cluster: authority.optional(), etcd: authority.optional(), frontProxy: authority.optional() })
     .optional()

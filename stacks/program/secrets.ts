@@ -123,9 +123,9 @@ function isAlwaysSecret(keys: PropertyKey[]): boolean {
   );
 }
 
-/** Whether a configuration path holds the name of a machine, a worker pool, an add-on, a key or a key set. */
+/** Whether a configuration path holds the name of the cluster, a machine, a pool, an add-on, a key or a key set. */
 function isName(keys: PropertyKey[]): boolean {
-  return /^machines\..*\bname$|^cluster\.addons\[\d+\]\.name$|^cluster\.(security\.encryption\.keys|certificates\.keySets)\[/.test(
+  return /^machines\..*\bname$|^cluster\.(addons\[\d+\]\.)?name$|^cluster\.(security\.encryption\.keys|certificates\.keySets)\[/.test(
     pathText(keys),
   );
 }

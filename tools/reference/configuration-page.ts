@@ -4,8 +4,8 @@ import type { Schema } from "./stack-schema";
 const about = `\
 This page lists the keys that you can set under \`config\` in \`stacks/Pulumi.<stack>.yaml\`. Prefix each top-level key
 with \`kubeadm-ha:\`. Unknown keys are errors. The configuration is validated before anything is changed, and all
-problems are reported in one message. Any string can be a [secret](../security.md), except for the names of machines,
-worker pools and encryption keys.
+problems are reported in one message. Any string can be a [secret](../security.md), except for the names of the
+cluster, machines, worker pools and encryption keys.
 
 Editors that use the YAML language server, such as VS Code with Red Hat's YAML extension, can complete, describe and
 validate these keys. To enable this, start the file with \`# yaml-language-server: $schema=schema.json\`, as the example

@@ -23,8 +23,8 @@ export interface MachineSource<Schema extends z.ZodType> {
    * with all other checks, before any machine is created.
    */
   placements?(machines: z.infer<Schema>): { [machine: string]: AwsPlacement };
-  /** Creates the machines, or returns existing machines. `stack` is the prefix of resource names. */
-  machines(stack: string, machines: z.infer<Schema>, around: AroundMachines): SourcedMachines;
+  /** Creates the machines, or returns existing machines. `name` is the cluster's name. */
+  machines(name: string, machines: z.infer<Schema>, around: AroundMachines): SourcedMachines;
 }
 
 /** The cluster arguments that list machines. */
@@ -32,7 +32,7 @@ type Roles = Pick<KubeadmClusterArgs, "controlPlanes" | "loadBalancers" | "etcdM
 
 /** The keys of the stack configuration, other than `machines`, that are needed to create or validate the machines. */
 export interface AroundMachines extends SshKeys {
-  cluster: Omit<KubeadmClusterArgs, keyof Roles | "authorities">;
+  cluster: Omit<KubeadmClusterArgs, keyof Roles | "authorities"> & { name?: string };
   giveUp?: string[];
   /** The configuration of Pulumi's providers, such as `aws:region`. */
   providers: { [key: string]: string };

@@ -55,8 +55,10 @@ export interface StackFixture {
   state: Any;
 }
 
-/** A Pulumi project with its own backend that runs a built package. The stack's name is `test`. */
+/** A Pulumi project with its own backend that runs a built package. */
 export class ReleaseProject {
+  stack = "test";
+
   private constructor(readonly consumer: Consumer) {}
 
   /** `checkout` holds package.json and dist/. Fails if the sample program of `version` does not compile. */
@@ -84,12 +86,12 @@ export class ReleaseProject {
   /** Replaces the stack configuration. */
   configure(config: object, encryptionsalt?: string): void {
     const values = Object.fromEntries(Object.entries(config).map(([key, value]) => [`kubeadm-ha:${key}`, value]));
-    this.consumer.write("Pulumi.test.yaml", stringify({ encryptionsalt, config: values }));
+    this.consumer.write(`Pulumi.${this.stack}.yaml`, stringify({ encryptionsalt, config: values }));
   }
 
   /** Runs `pulumi` on the stack and returns its standard output. Fails if Pulumi fails. */
   pulumi(...args: string[]): Promise<string> {
-    return this.consumer.does(...args, "--stack=test");
+    return this.consumer.does(...args, `--stack=${this.stack}`);
   }
 }
 
@@ -143,6 +145,11 @@ export class FrozenStack {
   pulumi(...args: string[]): Promise<string> {
     this.project.configure(this.config, this.fixture.state.deployment.secrets_providers.state.salt);
     return this.project.pulumi(...args);
+  }
+
+  async rename(name: string): Promise<void> {
+    await this.pulumi("stack", "rename", name);
+    this.project.stack = name;
   }
 
   /** The preview, including unchanged resources. It needs no machines. */

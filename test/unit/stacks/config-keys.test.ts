@@ -37,7 +37,7 @@ function agree<Schema, Args>(inSchema: Only<Schema, Args>, inArgs: Only<Args, Sc
 test("the configuration schema has the same keys and value types as the component arguments", () => {
   type Machines = "controlPlanes" | "loadBalancers" | "etcdMachines" | "workerPools";
   type Options = Plain<Omit<KubeadmClusterArgs, Machines>>;
-  agree<Config["cluster"], Omit<Options, "authorities">>("none", "none", "same");
+  agree<Omit<Config["cluster"], "name">, Omit<Options, "authorities">>("none", "none", "same");
   agree<Config["authorities"], Options["authorities"]>("none", "none", "same");
   agree<StaticConfig["controlPlanes"], StaticMachine[]>("none", "none", "same");
   agree<LabConfig["controlPlanes"], LabMachine[]>("none", "none", "same");

@@ -46,6 +46,7 @@ describe("the error for schema violations", () => {
       cluster: { kubernetesVersion: 1.36, backup: null, apiServer: { extraArgs: { profiling: false } } },
       sshPrivateKeyPassphrase: 1234,
     },
+    "an invalid cluster name": { cluster: { name: "my cluster" } },
     "values that are not allowed": { machines: { source: "vsphere" }, cluster: { cni: "calico" } },
     "keys that were set without --path": {
       "cluster.podCidr": "10.244.0.0/16",
@@ -131,6 +132,7 @@ describe("the error for cluster settings", () => {
 
 describe("the error for lab machines", () => {
   snapshotErrors(labConfig, {
+    "a cluster name": { cluster: { name: "prod" } },
     "settings that the lab does not support": {
       machines: { loadBalancers: [{ name: "network", address: "10.1.1.1" }] },
       cluster: { install: { mode: "preinstalled" } },

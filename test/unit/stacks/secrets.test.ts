@@ -71,6 +71,11 @@ describe("finding the secrets below a configuration key", () => {
     ]);
   });
 
+  test("rejects a secret cluster name", () => {
+    const secrets = secretTexts("cluster", { name: "prod" }, { name: secure });
+    expect(namedProblems(secrets)).toMatchObject([{ path: "cluster.name" }]);
+  });
+
   test("reads a key from the stack configuration file, and returns undefined if the file is missing", () => {
     const directory = mkdtempSync(join(tmpdir(), "stacks-"));
     expect(writtenIn(directory, "prod", "kubeadm-ha")("cluster")).toBeUndefined();

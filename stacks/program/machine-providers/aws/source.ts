@@ -1,10 +1,10 @@
 import { createRequire } from "node:module";
-import * as pulumi from "@pulumi/pulumi";
 import { type AwsPlacement, type BackupCopyOptions, CloudProvider } from "../../../../components";
 import type { AwsMachinesArgs, MadeMachines } from "../../../../components/machines/aws/options";
 import { place, placementOf } from "../../../../components/machines/aws/placement";
 import { kindOf } from "../../../../components/machines/machine";
 import { type PlainValues, plainValues } from "../../../../components/machines/plain-values";
+import { userError } from "../../../../components/util/errors";
 import { byRole, type MachineSource, named } from "../source";
 import { proxyKey } from "../ssh";
 import { awsArgs, awsChecks } from "./checks";
@@ -19,9 +19,9 @@ export const awsSource: MachineSource<typeof awsSchema> = {
   kinds: (config) =>
     Object.fromEntries(Object.entries(placements(config)).map(([name, aws]) => [name, kindOf({ aws })])),
   placements,
-  machines(stack, aws, { cluster, giveUp, ...keys }) {
-    const { machines, endpoint, bastion } = createMachines(`${stack}-aws`, {
-      ...awsArgs(stack, aws),
+  machines(name, aws, { cluster, giveUp, ...keys }) {
+    const { machines, endpoint, bastion } = createMachines(`${name}-aws`, {
+      ...awsArgs(name, aws),
       proxy: aws.ssh && { ...aws.ssh.proxy, ...proxyKey(keys) },
       // Compare with `external`, because `none` is also a valid value and must not grant IAM permissions.
       cloudProvider: cluster.cloudProvider === CloudProvider.External,
@@ -61,7 +61,7 @@ function createMachines(name: string, args: AwsMachinesArgs): MadeMachines {
     module = createRequire(__filename)("../../../../components/machines/aws/aws");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "MODULE_NOT_FOUND") throw error;
-    throw new pulumi.RunError(
+    throw userError(
       "machines.source is aws, but @pulumi/aws is not installed\n  expected: the version listed in package.json\n" +
         "  to do: run 'npm ci' without --omit=dev",
     );

@@ -43,6 +43,11 @@ export function labChecks(machines: LabConfig, { cluster, ...keys }: AroundMachi
     "cluster.install",
     "lab machines can install only from the lab's own bundle or from packages; remove this key, or set mode: packages",
   );
+  check(
+    cluster.name === undefined,
+    "cluster.name",
+    "cannot be used with lab machines, because the lab finds its containers by the stack's name; remove this key",
+  );
   for (const [key, value] of Object.entries(sshKeys(keys)))
     check(value === undefined, key, "is not used, because the SSH key for lab machines is generated; remove it");
   return problems;

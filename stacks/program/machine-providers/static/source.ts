@@ -18,7 +18,7 @@ export const staticSource: MachineSource<typeof staticSchema> = {
         fingerprint(plainHostKey(hostKey), instanceId),
       ]),
     ),
-  machines(_stack, { ssh, ...machines }, keys) {
+  machines(_name, { ssh, ...machines }, keys) {
     const login = { ...ssh, ...machineKey(keys), proxy: ssh.proxy && { ...ssh.proxy, ...proxyKey(keys) } };
     return { ...byRole(machines, (list) => staticMachines(list, login)), defaults: {} };
   },

@@ -67,7 +67,7 @@ export class KubeadmHosts extends pulumi.ComponentResource {
   readonly ready: pulumi.Output<string[]>;
   /**
    * The tag of the etcd image for the control-plane nodes. Set kubeadm's `etcd.local.imageTag` to this value. Otherwise
-   * kubeadm 1.35 and 1.36 pull an older etcd, which cannot add a member while another member is unreachable.
+   * kubeadm pulls an older etcd, which lacks fixes and is not in a bundle.
    * For an untested Kubernetes version, the tag is empty, which selects kubeadm's default.
    */
   readonly etcdImageTag: pulumi.Output<string>;

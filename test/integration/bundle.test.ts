@@ -1,8 +1,10 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { contentsOf } from "../../cli/bundle/contents";
+import { releaseOf } from "../../components/kubeadm/versions/supported";
 import { sha256 } from "../support/bundle/archives";
 import { standIns } from "../support/bundle/releases";
 import { Upstream } from "../support/bundle/upstream";
@@ -68,8 +70,11 @@ test("builds a bundle with the same binaries as the lab's, and prints its config
 });
 
 test.each([undefined, "registry.example.com/k8s"])("lists the images that kubeadm needs from %s", async (registry) => {
-  const flags = [`--kubernetes-version=v${kubernetes}`, ...(registry ? [`--image-repository=${registry}`] : [])];
-  const needed = await output([join(await labBundle(), "bin/kubeadm"), "config", "images", "list", ...flags]);
+  const config = join(mkdtempSync(join(tmpdir(), "kubeadm-")), "kubeadm.yaml");
+  const header = { apiVersion: "kubeadm.k8s.io/v1beta4", kind: "ClusterConfiguration" };
+  const etcd = { local: { imageTag: releaseOf(kubernetes).etcd } };
+  writeFileSync(config, JSON.stringify({ ...header, kubernetesVersion: kubernetes, imageRepository: registry, etcd }));
+  const needed = await output([join(await labBundle(), "bin/kubeadm"), "config", "images", "list", "--config", config]);
   expect(contentsOf(kubernetes, "amd64", registry).images).toEqual(expect.arrayContaining(needed.trim().split("\n")));
 });
 

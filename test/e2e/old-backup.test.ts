@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
@@ -119,7 +119,7 @@ describe.each(encryptedBackups)("an encrypted backup of release %s", (version) =
   const site = new Site("old-backup");
   const { lab } = site;
   const archive = fixturePath(version, "backup.tar.gz.age");
-  const key = fixturePath(version, "backup-identity.txt");
+  const key = join(site.home, "backup.key");
   let bundle: Awaited<ReturnType<typeof oldBundle>>;
   let project: Project;
 
@@ -131,6 +131,8 @@ describe.each(encryptedBackups)("an encrypted backup of release %s", (version) =
     for (const name of lab.controlPlanes) await lab.on(name, "ip route add unreachable 10.89.0.0/16");
     bundle = await oldBundle(lab.facts, oldEtcd);
     writeFileSync(join(site.home, "settings.yaml"), stringify({ install: bundle.install, ...labOptions(lab.facts) }));
+    // `init` would add a key in this repository to its .gitignore.
+    copyFileSync(fixturePath(version, "backup-identity.txt"), key);
     project = site.project();
   });
   afterAll(() => site.end().finally(() => bundle && rmSync(bundle.path, { recursive: true })));

@@ -20,9 +20,13 @@ export class Project {
 
   constructor(private readonly env: NodeJS.ProcessEnv) {}
 
-  try(line: string) {
+  start(line: string): Running {
     const env = { ...this.env, PULUMI_BACKEND_URL: `file://${this.backend}` };
-    return new Running(["bash", "-ec", line], { cwd: this.folder, env, deadline: 1200 }).lowerPriority().ended;
+    return new Running(["bash", "-ec", line], { cwd: this.folder, env, deadline: 1200 }).lowerPriority();
+  }
+
+  try(line: string) {
+    return this.start(line).ended;
   }
 
   async run(line: string): Promise<string> {

@@ -1,9 +1,10 @@
 import type { ListedMachine } from "../../components/remote/inventory";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import { failures, type MachineStep, runOrThrow, runStep, say } from "../run-step";
+import { withEach } from "../ssh";
 
 /** The phases whose work grows with the data. They show their progress, and fail by themselves if they stall. */
-const longPhases = ["check", "put", "serve", "answer", "recall", "undo"];
+const longPhases = ["check", "save", "put", "serve", "answer", "recall", "undo"];
 
 function stepOf(args: string[]): MachineStep<"restore"> {
   const verbose = longPhases.includes(args[0]);
@@ -20,6 +21,16 @@ export function affectedMachines(machines: ListedMachine[], members: ListedMachi
 /** Runs a phase of restore.sh on machines. Returns the results, including failures, in the order of `machines`. */
 export function tryPhase(machines: ListedMachine[], ...args: string[]) {
   return runStep(machines, stepOf(args));
+}
+
+/** Like `tryPhase`, and passes each machine its role and the components that it must have. */
+export async function tryWithComponents(machines: ListedMachine[], members: ListedMachine[], name: string) {
+  const pods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+  const answers = await withEach(machines, (machine) => {
+    const components = [...(members.includes(machine) ? ["etcd"] : []), ...(machine.role === "etcd" ? [] : pods)];
+    return tryPhase([machine], name, machine.role, ...components);
+  });
+  return answers.flat();
 }
 
 /** Runs a phase of restore.sh and returns each machine's output. Throws with all errors if any machine fails. */
@@ -55,7 +66,7 @@ export async function rollBackMachines({
  */
 export async function undo(machines: ListedMachine[], members: ListedMachine[]): Promise<number> {
   const affected = affectedMachines(machines, members);
-  const answers = await tryPhase(affected.all, "undoable");
+  const answers = await tryWithComponents(affected.all, members, "undoable");
   const reached = (_: unknown, i: number) => answers[i].status !== 255;
   const refused = failures(affected.all.filter(reached), answers.filter(reached));
   if (refused.length > 0) throw new Error(refused.join("\n"));

@@ -2,13 +2,22 @@
 # Runs one phase of a restore on this machine. `kubeadm-ha restore` runs each phase on the machines that it applies to
 # before it starts the next phase. The phases, in order:
 #
+#   restore.sh inspect ROLE COMPONENT…
+#                                 print "complete" if the machine has these components, or "absent" if it has never
+#                                 joined the cluster; otherwise print "incomplete" and fail
 #   restore.sh room BYTES         check that there is disk space for the backup
-#   restore.sh check              validate the backup for this cluster; print NAME=PEER_URL of the local etcd member
+#   restore.sh check [VERSION]    validate the backup for this cluster, whose stack has the Kubernetes version VERSION;
+#                                 print NAME=PEER_URL of the local etcd member
+#   restore.sh compare            print "backup KEY VALUE" for the backup's time, revision and leader, "revision N" for
+#                                 this member, and "resumed" if the member already has this backup's data
 #   restore.sh revoked            print the bindings of issued kubeconfigs that the backup has and this member lacks
-#   restore.sh remember           on control-plane nodes: save the current Nodes and cluster configuration
+#   restore.sh remember           on control-plane nodes: save the current Nodes and cluster configuration; print
+#                                 "upgraded" instead if the backup is from an earlier Kubernetes minor version
 #   restore.sh answered           print "answered" if the API server has served the data of an earlier restore;
 #                                 the caller then runs "seen" and "begin"
 #   restore.sh begin              make the current data the state that "undo" returns to
+#   restore.sh quiesce            stop the control-plane pods, so that nothing writes to etcd
+#   restore.sh save [resumed]     save the member's current data as a backup; print "archive NAME" or "unreadable"
 #   restore.sh stop               stop the control-plane pods and etcd
 #   restore.sh put CLUSTER TOKEN REVISION
 #                                 replace the member's data with the backup; CLUSTER and TOKEN are etcd's
@@ -24,7 +33,8 @@
 #
 # Other phases:
 #
-#   restore.sh undoable           fail if the restore can no longer be undone; print "stopped" if a restore was started
+#   restore.sh undoable ROLE COMPONENT…
+#                                 fail if the restore can no longer be undone; print "stopped" if a restore was started
 #   restore.sh undo               return to the state before the restore, if no API server has served the restored data
 #   restore.sh forget             delete the uploaded backup if no restore follows "check", because it may contain keys
 #
@@ -35,9 +45,10 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member cli/restore/node-state shell/kube/trust
-
 RESTORE=$STATE/restore
+load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member cli/restore/node-state shell/kube/trust
+load cli/restore/components cli/restore/current-data
+
 # This file is created when the local API server becomes ready with restored data. The next restore deletes it.
 ANSWERED=$STATE/restored
 
@@ -62,12 +73,22 @@ minor() {
   cut -d. -f1,2 <<<"$1"
 }
 
+own_minor() {
+  minor "$(kubelet --version | sed 's/^Kubernetes v//')"
+}
+
+phase_inspect() {
+  ! components_are_absent || { echo absent && return; }
+  components_require "$@"
+  echo complete
+}
+
 phase_room() {
   refuse_full "$RESTORE" "$1"
 }
 
 phase_check() {
-  local unknown version
+  local unknown
   begin "validating the backup on $(hostname)"
   unpack
   check_format
@@ -79,13 +100,21 @@ phase_check() {
     echo "$(pods_etcd_flag name)=$(pods_etcd_flag initial-advertise-peer-urls)"
   fi
   [ -f "$KUBE_CONFIG" ] || return 0
-  version=$(kubelet --version | sed 's/^Kubernetes v//')
-  [ -z "$(about kubernetes)" ] ||
-    refuse_other "Kubernetes version" "$(minor "$(about kubernetes)")" "$(minor "$version")"
+  [ -z "$(about kubernetes)" ] || check_kubernetes "${1:-}"
   unknown=$(encryption_without "$(about encryptionKeys | tr , '\n')" "$(encryption_keys "$ENCRYPTION_FILE")" | xargs)
   [ -z "$unknown" ] || fail "the backup's Secrets are encrypted with keys that $(hostname) does not have: $unknown" \
     "all of $(about encryptionKeys)" \
     "choose a newer backup; a key that was removed from security.encryption.keys cannot be recovered"
+}
+
+# check_kubernetes CONFIGURED: accepts the data that an API server also reads during an upgrade. That is the data of the
+# previous minor version, and of the next one if the stack is upgrading to it.
+check_kubernetes() {
+  local written own
+  written=$(minor "$(about_number kubernetes)") own=$(own_minor)
+  case $written in "$own" | "1.$((${own#*.} - 1))") return 0 ;; esac
+  [[ $written == "1.$((${own#*.} + 1))" && $written == "$(minor "$1")" ]] ||
+    refuse_other "Kubernetes version" "$written" "$own or the previous minor version"
 }
 
 # Succeeds if the backup is from this cluster, whose etcd got a new CA because the old CA key was lost.
@@ -127,7 +156,7 @@ check_format() {
 
 check_snapshot() {
   local status written own
-  require_programs etcdutl
+  components_require_etcdutl
   status=$(backup_check "$RESTORE/backup/snapshot.db")
   [ -z "$(about hash)" ] || refuse_other "snapshot hash" "$(backup_value hash <<<"$status")" "$(about hash)"
   # Also accept a snapshot from the previous etcd minor version. After an upgrade is rolled back, the machine keeps the
@@ -149,6 +178,19 @@ refuse_full() {
     "more than $((2 * $2 >> 20)) MiB, twice the size of the data" "free disk space; nothing was changed"
 }
 
+backup_identity() {
+  sha256sum <"$RESTORE/backup/about"
+}
+
+phase_compare() {
+  local key
+  for key in time revision leader; do echo "backup $key $(about "$key" | tr -cd '[:alnum:]:-')"; done
+  ! grep -qsxF "$(backup_identity)" "$CURRENT_REPLACED" "$CURRENT_SERVED" || { echo resumed && return; }
+  [ ! -e "$CURRENT_REPLACED" ] || return 0
+  echo "revision $(current_revision)"
+  [ ! -f "$(current_database)" ] || refuse_full "$(current_directory)" "$(stat -c %s "$(current_database)")"
+}
+
 phase_revoked() {
   local saved current binding
   saved=$(about kubeconfigs | tr -cd 'a-z0-9@._: -')
@@ -158,6 +200,10 @@ phase_revoked() {
 }
 
 phase_remember() {
+  if [ -n "$(about kubernetes)" ] && is_older "$(minor "$(about_number kubernetes)")" "$(own_minor)"; then
+    echo upgraded
+    return
+  fi
   if [ -f "$PODS_STOPPED/kube-controller-manager.yaml" ]; then
     # An earlier restore attempt stopped this node's pods, so the API may already serve the backup's data. Do not
     # overwrite the Nodes that were saved before that attempt.
@@ -177,11 +223,29 @@ phase_begin() {
   rm -f "$ANSWERED"
 }
 
-phase_stop() {
+phase_quiesce() {
   operation_claim restore
   operation_record
-  begin "stopping the control-plane pods and etcd on $(hostname)"
+  begin "stopping the control-plane pods on $(hostname)"
   pods_stop kube-controller-manager kube-scheduler kube-apiserver
+}
+
+# A resumed restore keeps the archive of its first attempt, because the member now has the backup's data.
+phase_save() {
+  local file
+  operation_claim restore
+  operation_record
+  if [ -z "${1:-}" ] && [ ! -e "$CURRENT_REPLACED" ]; then
+    begin "saving the current data on $(hostname)"
+    current_save
+  fi
+  file=$(current_archive)
+  if [ -n "$file" ]; then echo "archive ${file##*/}"; else echo unreadable; fi
+}
+
+phase_stop() {
+  phase_quiesce
+  begin "stopping etcd on $(hostname)"
   pods_stop_etcd
 }
 
@@ -190,7 +254,7 @@ phase_stop() {
 phase_put() {
   local data name url bump
   data=$(pods_data)
-  [ -n "$data" ] || return 0
+  [ -n "$data" ] || fail "the etcd manifest or unit on $(hostname) was removed during the restore"
   name=$(pods_etcd_flag name) url=$(pods_etcd_flag initial-advertise-peer-urls) bump=$(($3 - $(about_number revision)))
   begin "replacing the etcd data with the backup on $name"
   rm -rf "$data/restored"
@@ -199,6 +263,8 @@ phase_put() {
     --initial-cluster "$1" --initial-cluster-token "$2" --initial-advertise-peer-urls "$url" \
     --bump-revision "$bump" --mark-compacted >/dev/null ||
     fail "etcdutl could not restore the snapshot on $name: $(tail -n 1 "$INPUT/etcdutl" | cut -c1-300)"
+  backup_identity >"$CURRENT_REPLACED"
+  sync "$CURRENT_REPLACED"
   # Keep the original etcd data in "former" for a rollback. A repeated restore must not overwrite that directory,
   # because "member" then already contains restored data.
   if [ -e "$data/member" ] && [ ! -e "$data/former" ]; then mv "$data/member" "$data/former"; fi
@@ -235,6 +301,7 @@ phase_answer() {
 # higher revisions, and with the old data their watches would never receive events. See
 # https://github.com/kubernetes/kubernetes/issues/107457. A later attempt can roll back only to the restored data.
 phase_seen() {
+  [ ! -e "$CURRENT_REPLACED" ] || mv "$CURRENT_REPLACED" "$CURRENT_SERVED"
   [ -z "$(pods_data)" ] || rm -rf "$(pods_data)/former"
 }
 
@@ -247,6 +314,7 @@ phase_act() {
   begin "starting kube-controller-manager, kube-scheduler and kubelet on $(hostname), if it has them"
   pods_start kube-controller-manager kube-scheduler
   ! systemctl is-enabled --quiet kubelet 2>/dev/null || systemctl restart kubelet
+  current_prune
   rm -rf "$RESTORE"
   operation_end restore
 }
@@ -282,7 +350,9 @@ phase_undoable() {
   [ ! -e "$ANSWERED" ] ||
     fail "the restore cannot be undone, because the API server on $(hostname) has served the restored data" "" \
       "run the same 'kubeadm-ha restore' command again; replace any machine that was unreachable and is still stopped"
-  [[ $(operation_unfinished) != restore* ]] || echo stopped
+  [[ $(operation_unfinished) == restore* ]] || return 0
+  components_require "$@"
+  echo stopped
 }
 
 phase_undo() {
@@ -296,16 +366,19 @@ phase_undo() {
   if [ -n "$data" ] && [ -e "$data/former" ]; then
     rm -rf "$data/member"
     mv "$data/former" "$data/member"
+    rm -f "$CURRENT_REPLACED"
   fi
   pods_start_etcd
   pods_start kube-apiserver
-  if [ -e "$RESTORE/owed" ]; then
+  if [ -e "$RESTORE/owed" ] && [ -s "$RESTORE/nodes.yaml" ]; then
     pods_await_api
     phase_recall
   fi
   pods_start kube-controller-manager kube-scheduler
   # The kubelet may have cached objects from the restored data.
   ! systemctl is-enabled --quiet kubelet 2>/dev/null || systemctl restart kubelet
+  # The archives of failed attempts must not displace those of completed restores.
+  current_redundant_archive | xargs -r -d '\n' rm -f
   rm -rf "$RESTORE"
   operation_end
   [ -f "$(pods_manifest kube-apiserver)" ] || return 0
@@ -316,12 +389,13 @@ phase_undo() {
 }
 
 phase_forget() {
-  rm -rf "$RESTORE/backup.tar.gz" "$RESTORE/backup"
+  rm -rf "$RESTORE/backup.tar.gz" "$RESTORE/backup" "${RESTORE:?}/bin"
   rmdir "$RESTORE" 2>/dev/null || true
 }
 
 main() {
-  (umask 077 && mkdir -p "$RESTORE")
+  [ "$1" = inspect ] || (umask 077 && mkdir -p "$RESTORE")
+  PATH+=:$RESTORE/bin
   "phase_$1" "${@:2}"
 }
 

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { statSync } from "node:fs";
 import { parseArgs } from "node:util";
-import type { ListedMachine } from "../../components/remote/inventory";
+import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import { docs } from "../../components/util/manual";
 import { localBackup } from "../backup/locate";
@@ -11,6 +11,8 @@ import { type ClusterChoice, clusterOfStack, clusterOptions } from "../stack";
 import { collectFacts } from "../status/collect-facts";
 import { isReachable } from "../status/facts";
 import { decryptedPath, upload } from "./archive";
+import { compareWithBackup, saveCurrentData, undoAdvice } from "./current-data";
+import { findLostMachines, initialCluster, namesOf, requireSurvivor } from "./members";
 import { affectedMachines, phase, rollBackMachines, succeed, tryPhase, undo } from "./phases";
 import { reapply } from "./reapply";
 import { revokedWarnings } from "./revoked";
@@ -23,6 +25,9 @@ Restores every etcd member from a backup. All changes made after the backup are 
 only validates the backup on the machines and changes nothing. The API is unavailable during the restore, but pods keep
 running. To resume an interrupted restore, run the same command again. If the backup has a different version of an
 add-on, or flannel has a different endpoint, the command then applies them again with 'pulumi up'.
+
+The command first saves the current data as a backup, and prints the command that restores that backup. It needs every
+control-plane node and etcd member, except for lost machines that the stack configuration lists in giveUp.
 
 BACKUP is a local file, or the name of a backup on a machine or in cluster.backup.copyTo, or its s3:// or sftp:// URL.
 For the newest backup, pass 'latest'. For the newest in one place, pass a machine's name, 'remote' or a folder's URL.
@@ -62,10 +67,8 @@ export const restore: Command = {
     const members = ownMembersOf(cluster);
     if (values.survivor !== undefined) return survive(members, values.survivor);
     if (values.undo) return undo(cluster.machines, members);
-    return restoreBackup(cluster.machines, members, decryptedPath(await localBackup(file, cluster), values.identity), {
-      ...values,
-      cluster: cluster.name,
-    });
+    const path = decryptedPath(await localBackup(file, cluster), values.identity);
+    return restoreBackup(cluster, path, values);
   },
 };
 
@@ -73,6 +76,7 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
   const survivor = members.filter((machine) => machine.name === name);
   if (survivor.length === 0)
     throw new Error(`"${name}" does not run an etcd member; expected one of: ${namesOf(members)}`);
+  await requireSurvivor(survivor[0], members);
   // Refuse if the other members still have quorum. They may have newer data, which the recovery would discard.
   const others = members.filter((machine) => machine.name !== name);
   const found = await collectFacts(others);
@@ -91,50 +95,75 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
   return 0;
 }
 
+/**
+ * Saves the current Nodes and kubeadm configuration on every control-plane node, because any node may fail before these
+ * objects are reapplied. Returns the nodes that can reapply them.
+ */
+async function saveNodes(controlPlanes: ListedMachine[]): Promise<ListedMachine[]> {
+  const answers = await tryPhase(controlPlanes, "remember");
+  // An upgrade also changes RBAC rules and add-ons. They are updated only if the configuration has the earlier version.
+  if (answers.some(({ stdout }) => stdout.trim() === "upgraded")) {
+    say(
+      "note: the backup is from before an upgrade, so the Nodes and the kubeadm configuration will also come from it",
+    );
+    return [];
+  }
+  const saved = controlPlanes.filter((_, i) => answers[i].status === 0);
+  if (saved.length === 0)
+    say("note: the API does not respond, so the Nodes and the kubeadm configuration will also come from the backup");
+  return saved;
+}
+
 /** Runs the phases of restore.sh. A failure undoes the restore, unless an API server has served the restored data. */
 async function restoreBackup(
-  machines: ListedMachine[],
-  members: ListedMachine[],
+  cluster: ListedCluster,
   path: string,
-  { yes, ...choice }: ClusterChoice & { yes?: boolean },
+  { yes, ...given }: ClusterChoice & { yes?: boolean },
 ): Promise<number> {
+  const choice = { stack: given.stack, cluster: cluster.name };
+  const lost = await findLostMachines(cluster, choice.stack);
+  const machines = cluster.machines.filter((machine) => !lost.includes(machine));
+  const members = ownMembersOf(cluster).filter((machine) => !lost.includes(machine));
   const groups = affectedMachines(machines, members);
   const { external, controlPlanes, all: affected } = groups;
 
   say(`uploading the backup to ${namesOf(affected)}`);
-  let initial: string[] | undefined;
+  let initial: string;
   let revoked: string[];
+  let resumed: boolean;
+  let isValid = false;
   try {
     await phase(affected, "room", `${statSync(path).size}`);
     await upload(affected, path);
-    initial = (await phase(affected, "check")).map((answer) => answer.trim()).filter(Boolean);
+    initial = initialCluster(members, affected, await phase(affected, "check", cluster.kubernetesVersion));
+    ({ resumed } = await compareWithBackup(members));
     revoked = revokedWarnings(await phase(members, "revoked"));
     revoked.forEach(say);
+    isValid = true;
   } finally {
-    if (!yes || initial === undefined) await tryPhase(affected, "forget");
+    if (!yes || !isValid) await tryPhase(affected, "forget");
   }
   if (!yes) {
     say("the backup is intact and belongs to this cluster; nothing was changed; add --yes to restore it");
     return 0;
   }
-  // Save the current Nodes and kubeadm configuration on every control-plane node, because any node may fail before
-  // these objects are reapplied.
-  const saved = await succeed(controlPlanes, "remember");
-  if (saved.length === 0)
-    say("note: the API does not respond, so the Nodes and the kubeadm configuration will also come from the backup");
+  const saved = await saveNodes(controlPlanes);
   // If an API server has already served the data of an earlier restore, a rollback must return to that data. Delete the
   // older data.
   if ((await phase(controlPlanes, "answered")).some((output) => output.trim() === "answered")) {
     await phase(members, "seen");
     await phase(controlPlanes, "begin");
   }
+  let archive: string | undefined;
   try {
     say("stopping the API servers and etcd");
+    await phase(controlPlanes, "quiesce");
+    archive = await saveCurrentData(members, resumed);
     await phase(affected, "stop");
     say("restoring the etcd data from the backup");
     // Use the current time in microseconds as the new etcd revision. It is higher than all earlier revisions, because
     // no cluster writes once per microsecond.
-    await phase(members, "put", initial.join(","), randomUUID(), `${Date.now() * 1000}`);
+    await phase(members, "put", initial, randomUUID(), `${Date.now() * 1000}`);
     await phase(members, "serve");
   } catch (error) {
     say(`error: ${(error as Error).message}\nrolling back to the state before the restore`);
@@ -181,8 +210,8 @@ async function restoreBackup(
   );
   await reapply(up[0], choice);
   revoked.forEach(say);
+  if (lost.length > 0) say(`note: now replace ${namesOf(lost)} with 'pulumi up' (see ${docs}/nodes.md)`);
+  if (archive !== undefined) undoAdvice(archive, given).forEach(say);
   say("the cluster is restored from the backup");
   return 0;
 }
-
-const namesOf = (machines: ListedMachine[]) => machines.map(({ name }) => name).join(", ");

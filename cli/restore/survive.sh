@@ -78,6 +78,8 @@ main() {
   data=$(pods_data)
   [ -n "$data" ] || fail "$(hostname) does not run an etcd member" "a machine that has the data of an etcd member"
   refuse_quorum
+  [ -d "$data/member" ] || fail "$data on $(hostname) has no etcd data" "the data of the surviving member" \
+    "choose a different member, or restore a backup (docs/backup.md); nothing was changed"
   operation_claim restore
   operation_record
   begin "stopping the control-plane pods and etcd on $(hostname)"
@@ -93,7 +95,8 @@ main() {
     pods_await_api
     systemctl restart kubelet
   fi
-  rm -rf "$data/former"
+  # The records of an interrupted restore would make the next restore skip saving this data.
+  rm -rf "$data/former" "$STATE/restore"
   operation_end
   say "$(hostname) is now the only etcd member, so etcd cannot tolerate a failure; replace the other machines"
 }

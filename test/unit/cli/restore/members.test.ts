@@ -1,0 +1,90 @@
+import { expect, test } from "vitest";
+import { manifests, RestorableCluster, unit } from "../../../support/shell/restorable-cluster";
+
+const filesOf = ({ machines }: RestorableCluster) => Object.values(machines).map((machine) => machine.files());
+
+test.each([
+  ["cp-2", `${manifests}/etcd.yaml`],
+  ["cp-3", `${manifests}/kube-apiserver.yaml`],
+  ["etcd-2", unit],
+])("a restore is refused before any change if %s lacks %s", async (name, file) => {
+  const cluster = new RestorableCluster({ external: file === unit });
+  cluster.machines[name].remove(file);
+  cluster.giveUp = [`${name} ${name}.example`];
+  const before = filesOf(cluster);
+  for (const flags of [[], ["--yes"]]) {
+    const { status, output } = await cluster.restore(cluster.backup(), ...flags);
+    expect(status, output).toBe(2);
+    expect(output).toMatch(new RegExp(`${name}: .* lacks \\S*${file}\n.*\n.*move each file back`));
+  }
+  expect(filesOf(cluster)).toEqual(before);
+});
+
+test("the error names the node's own copy of a missing manifest", async () => {
+  const cluster = new RestorableCluster();
+  const machine = cluster.machines["cp-2"];
+  const file = `${machine.root}${manifests}/etcd.yaml`;
+  machine.write(`/var/lib/kubeadm-ha/baseline/static_pods${file}`, machine.read(`root${manifests}/etcd.yaml`));
+  machine.remove(`${manifests}/etcd.yaml`);
+  const { output } = await cluster.restore(cluster.backup());
+  expect(output).toContain(`run 'cp ${machine.root}/var/lib/kubeadm-ha/baseline/static_pods${file} ${file}'`);
+});
+
+test("a restore is refused if a manifest defines no member", async () => {
+  const cluster = new RestorableCluster();
+  cluster.machines["cp-2"].write(`${manifests}/etcd.yaml`, "");
+  const { status, output } = await cluster.restore(cluster.backup());
+  expect(status, output).toBe(2);
+  expect(output).toContain("no etcd member on cp-2");
+});
+
+test.each([
+  ["cp-1", "kube-apiserver"],
+  ["cp-2", "etcd"],
+])("--survivor cp-1 is refused if %s lacks the manifest of %s", async (name, pod) => {
+  const cluster = new RestorableCluster();
+  cluster.machines[name].remove(`${manifests}/${pod}.yaml`);
+  cluster.unreachable = ["cp-3"];
+  const { status, output } = await cluster.restore("--survivor", "cp-1");
+  expect(status, output).toBe(2);
+  expect(output).toMatch(new RegExp(`${name}: .* lacks \\S*/${pod}.yaml`));
+});
+
+test("--undo is refused if a stopped manifest was moved away", { timeout: 180_000 }, async () => {
+  const cluster = new RestorableCluster();
+  cluster.interruptAt = "serve";
+  await cluster.restore(cluster.backup(), "--yes");
+  cluster.interruptAt = undefined;
+  cluster.machines["cp-2"].remove("/var/lib/kubeadm-ha/stopped/etcd.yaml");
+  const { status, output } = await cluster.restore("--undo");
+  expect(status, output).toBe(2);
+  expect(cluster.words()).toEqual(["backup", "backup", "backup"]);
+});
+
+test("a restore omits a lost machine only if giveUp has its name and address", { timeout: 180_000 }, async () => {
+  const cluster = new RestorableCluster();
+  for (const name of ["cp-1", "cp-2"]) cluster.setData(name, "damaged", "damaged", "crashes");
+  cluster.unreachable = ["cp-3"];
+  cluster.giveUp = ["cp-3 earlier.example"];
+  const refused = await cluster.restore(cluster.backup(), "--yes");
+  expect(refused.status, refused.output).toBe(2);
+  expect(refused.output).toContain('giveUp: ["cp-3 cp-3.example"]');
+
+  cluster.giveUp = ["cp-2 cp-2.example", "cp-3 cp-3.example"];
+  const { status, output } = await cluster.restore(cluster.backup(), "--yes");
+  expect(status, output).toBe(0);
+  expect(cluster.words()).toEqual(["backup", "backup", "current"]);
+  expect(cluster.machines["cp-1"].read("calls")).toContain("--initial-cluster cp-1=https://cp-1,cp-2=https://cp-2 ");
+  expect(output).toMatch(/note: the current data on cp-1 is unreadable: .*invalid database/);
+  expect(output).not.toContain("to undo the restore");
+  expect(output).toContain("replace cp-3");
+});
+
+test("giveUp also covers a replacement machine that could not join", async () => {
+  const cluster = new RestorableCluster();
+  for (const folder of ["/etc/kubernetes", "/var/lib/etcd"]) cluster.machines["cp-3"].remove(folder);
+  expect((await cluster.restore(cluster.backup())).output).toContain("cp-3: the machine has not joined");
+  cluster.giveUp = ["cp-3 cp-3.example"];
+  const { status, output } = await cluster.restore(cluster.backup());
+  expect(status, output).toBe(0);
+});

@@ -96,6 +96,10 @@ software_prefetch() {
   software_has_changed "$1" || return 0
   software_use_kubeadm "$1"
   software_images "$1"
+  # A restore during the upgrade needs etcdutl on every member, even without cluster.backup.
+  [ "$INSTALL_MODE" = bundle ] && [ -f "$MANIFESTS/etcd.yaml" ] && ! command -v etcdutl >/dev/null || return 0
+  bundle_use
+  ! bundle_has bin/etcdutl || bundle_install bin/etcdutl /usr/local/bin/etcdutl
 }
 
 # software_runtime: prints a hash of the binaries and configuration that containerd and the kubelet must run with. Call

@@ -68,8 +68,8 @@ export interface BackupOptions {
    */
   keep?: number;
   /**
-   * The number of days after which a backup and its copy are deleted. The newest backup of each machine is always
-   * kept.
+   * The number of days after which a backup and its copy are deleted. The newest three backups of each machine never
+   * expire by age.
    * @default 30
    */
   keepDays?: number;

@@ -89,7 +89,10 @@ test("recovery from one survivor requires a lost quorum, and removed members exi
   const refused = await on(step("survive.sh"));
   expect(refused.status).toBe(1);
   expect(refused.output).toContain("error: etcd still has quorum");
+  const hasLeader = library("load shell/backup/save; backup_has_leader");
+  await mustRun(hasLeader);
   await mustRun("pkill -9 -f 'name=etcd-[23] '");
+  expect((await on(hasLeader)).status).toBe(1);
   await mustRun(step("survive.sh"));
   expect(await mustRun(`${etcd} get late --print-value-only`)).toBe("1\n");
   await mustRun("for n in 2 3; do setsid bash /t/etcd.sh member $n >/dev/null 2>&1 </dev/null & done");

@@ -2,13 +2,13 @@
 # Retention, remote copies and status reporting of etcd backups. Sourced, never run.
 # Uses these variables from the machine's settings file: DIRECTORY, KEEP, KEEP_DAYS, COPY_TO, MOUNT, METRICS, NAME,
 # and WRITE_ONLY, which may be unset.
-load shell/kube/api shell/progress
+load shell/kube/api shell/progress shell/backup/listing
 
 # The backup configuration directory. Its files are `settings` (shell variables), `recipients`, `rclone.conf`, `key`,
 # `known_hosts`, `ca.crt` and `proxy.env`.
 BACKUP_SETTINGS=/etc/kubeadm-ha/backup
 # The backup status, as KEY=VALUE lines. `tried` (UTC) and `error` (empty on success) describe the last attempt. `saved`
-# (UTC), `file`, `revision` and `size` (bytes) describe the last backup that was saved on this machine.
+# (UTC), `file`, `revision` and `size` (bytes) describe the last unmarked backup that was saved on this machine.
 BACKUP_REPORT=$STATE/last-backup
 # The last backup that was saved and, if configured, copied. The keys are `saved` (UTC), and `copied` and `complete`
 # (backup_is_complete), which are "yes" or empty.
@@ -17,24 +17,26 @@ BACKUP_RCLONE_FIX="install rclone 1.54 or later in /usr/local/bin"
 BACKUP_CONDITION=EtcdBackupFailed
 # A file that lists the backups that this machine has copied to the remote destination, COPY_TO.
 BACKUP_COPIED=$STATE/copied-backups
+# This many good backups never expire by age, so that an outage or a wrong clock cannot leave only the newest backup.
+BACKUP_KEEP_LAST=3
+# The number of backups to keep of each mark. They do not count towards KEEP.
+BACKUP_KEEP_MARKED=3
 
 # backup_value KEY: prints the value of KEY from the KEY=VALUE lines on standard input.
 backup_value() {
   sed -n "s/^$1=//p"
 }
 
-# backup_own: reads file names from standard input, and prints the names of this machine's backups, newest first.
-backup_own() {
-  awk -v name="$NAME-" 'index($0, name) == 1 &&
-    substr($0, length(name) + 1) ~ /^[0-9]+T[0-9]+Z-r[0-9]+\.tar\.gz(\.age)?$/' | LC_ALL=C sort -r
-}
-
-# backup_stale: reads file names from standard input, and prints this machine's backups that should be deleted. A backup
-# is deleted if it is older than KEEP_DAYS, or is not among the newest KEEP backups. The newest backup is always kept.
+# backup_stale: reads file names from standard input, and prints this machine's backups that should be deleted. A good
+# backup is deleted if it is not among the newest KEEP, or is older than KEEP_DAYS. A backup without a leader expires by
+# age only if a newer good backup exists.
 backup_stale() {
   local oldest
   oldest=$NAME-$(date -u -d "-$KEEP_DAYS days" +%Y%m%dT%H%M%SZ)
-  backup_own | awk -v keep="$KEEP" -v oldest="$oldest" 'NR > 1 && (NR > keep || $0 < oldest)'
+  backup_own | awk -v keep="$KEEP" -v oldest="$oldest" -v last="$BACKUP_KEEP_LAST" -v marked="$BACKUP_KEEP_MARKED" '
+    /-before-restore\.tar\.gz(\.age)?$/ { if (++replaced > marked) print; next }
+    /-no-leader\.tar\.gz(\.age)?$/ { if (++leaderless > marked || (good && $0 < oldest)) print; next }
+    ++good > keep || (good > last && $0 < oldest)'
 }
 
 backup_keep_here() {
@@ -116,8 +118,7 @@ backup_rclone_error() {
 
 # backup_note_saved FILE: saves the time, path, etcd revision and size of the new backup FILE for the status report.
 backup_note_saved() {
-  local revision=${1##*-r}
-  printf 'saved=%s\nfile=%s\nrevision=%s\nsize=%s\n' "$(date -u +%FT%TZ)" "$1" "${revision%%.*}" \
+  printf 'saved=%s\nfile=%s\nrevision=%s\nsize=%s\n' "$(date -u +%FT%TZ)" "$1" "$(backup_revision "$1")" \
     "$(stat -c %s "$1")" >"$BACKUP_REPORT.saved"
 }
 
@@ -170,29 +171,4 @@ backup_forget() {
   rm -f "$METRICS/kubeadm-ha-backup.prom"
   [ ! -f "$KUBE_CONFIG" ] || kube patch node "$NAME" --subresource=status --type=strategic --patch \
     "{\"status\":{\"conditions\":[{\"type\":\"$BACKUP_CONDITION\",\"\$patch\":\"delete\"}]}}" >/dev/null 2>&1 || true
-}
-
-# backup_list: prints a table of the backups on this machine, newest first.
-backup_list() {
-  local name size age
-  printf '%-8s %-12s %-9s %s\n' AGE REVISION SIZE FILE
-  for name in $(cd "$DIRECTORY" 2>/dev/null && printf '%s\n' * | backup_own); do
-    size=$(stat -c %s "$DIRECTORY/$name")
-    age=$(($(date +%s) - $(stat -c %Y "$DIRECTORY/$name")))
-    printf '%-8s %-12s %-9s %s\n' "$(backup_age "$age")" "$(sed 's/.*-r//; s/\..*//' <<<"$name")" \
-      "$(numfmt --to=iec "$size")" "$DIRECTORY/$name"
-  done
-}
-
-# backup_age SECONDS: formats a duration in the largest unit that gives a value of at least 2.
-backup_age() {
-  if [ "$1" -ge 172800 ]; then
-    echo "$(($1 / 86400))d"
-  elif [ "$1" -ge 7200 ]; then
-    echo "$(($1 / 3600))h"
-  elif [ "$1" -ge 120 ]; then
-    echo "$(($1 / 60))m"
-  else
-    echo "$1s"
-  fi
 }

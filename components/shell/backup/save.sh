@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Backs up this machine's etcd member, together with the other data that a restore needs. Sourced, never run.
 #
-# A backup is one file, NAME-TIME-rREVISION.tar.gz, or .tar.gz.age if it is encrypted. It contains:
+# A backup is one file, NAME-TIME-rREVISION.tar.gz, or .tar.gz.age if it is encrypted (listing.sh). It contains:
 #   about          metadata, as KEY=VALUE lines (backup_about)
 #   snapshot.db    the verified etcd snapshot
 #   kubeadm.yaml   kubeadm's ClusterConfiguration, if this is a control-plane node and the API responds
@@ -17,9 +17,10 @@ load shell/etcd/client shell/kube/api shell/backup/retention shell/etcd/secrets 
 BACKUP_FORMAT=1
 
 # backup_save: saves a backup, copies it to the remote destination, and deletes old backups. The backup status shows the
-# local file even if the copy fails.
+# local file even if the copy fails. Without an etcd leader, the backup may be outdated. It is still saved, because it
+# may have the last data of a lost cluster, but it is marked and counts as a failure.
 backup_save() {
-  local work=$DIRECTORY/.new about file began size issued complete=""
+  local work=$DIRECTORY/.new about file began size issued complete="" mark=""
   operation_require backup
   began=$(date -u +%Y%m%dT%H%M%SZ)
   (umask 077 && mkdir -p "$DIRECTORY")
@@ -32,29 +33,40 @@ backup_save() {
   begin "backing up etcd on $NAME"
   size=$(backup_size)
   issued=$(backup_kubeconfigs)
+  backup_has_leader || mark=-no-leader
   PROGRESS="progress_written $work $size" progress_run "the snapshot on $NAME" "$work/log" \
     etcd_ctl --command-timeout=24h snapshot save "$work/snapshot.db" >/dev/null ||
     fail "cannot take an etcd snapshot on $NAME: $(tail -n 1 "$work/log" | cut -c1-300)" \
       "an etcd member that responds" "check the health of etcd on $NAME"
+  [ -n "$mark" ] || backup_has_leader || mark=-no-leader
   about=$(backup_check "$work/snapshot.db")
   backup_about "$about" >"$work/about"
+  [ -z "$mark" ] || echo leader=no >>"$work/about"
   # A kubeconfig may be issued or revoked while the snapshot is taken.
   issued+=" $(backup_kubeconfigs)"
   echo "kubeconfigs=$(tr ' ' '\n' <<<"$issued" | sort -u | paste -sd' ')" >>"$work/about"
   backup_add_configuration "$work"
   backup_add_keys "$work"
   ! backup_is_complete "$work" || complete=yes
-  file=$DIRECTORY/$NAME-$began-r$(backup_value revision <<<"$about").tar.gz
+  file=$DIRECTORY/$NAME-$began-r$(backup_value revision <<<"$about")$mark.tar.gz
   [ ! -f "$BACKUP_SETTINGS/recipients" ] || file+=.age
   PROGRESS="progress_written $work.part" progress_run "the archive on $NAME" "$work/log" backup_pack "$work" ||
     fail "cannot write the backup on $NAME: $(tail -n 1 "$work/log")" "" "check the free space in $DIRECTORY"
   mv "$work.part" "$file"
   rm -rf "$work"
-  backup_note_saved "$file"
+  [ -n "$mark" ] || backup_note_saved "$file"
   say "saved $file"
   backup_keep_here
   backup_copy "$file"
+  [ -z "$mark" ] || fail "etcd on $NAME has no leader, so $file may lack recent writes" \
+    "a member that is part of a quorum" "run 'kubeadm-ha status', repair etcd, then take a new backup"
   backup_note_succeeded "$complete"
+}
+
+# Succeeds if this member has every write that the cluster has acknowledged. Only a linearizable read proves that: a
+# member that lags, or was just cut off, still reports a leader. The retries outlast an election.
+backup_has_leader() {
+  (poll 10 "an etcd leader" etcd_ctl get health --consistency=l --command-timeout=5s) 2>/dev/null
 }
 
 # Removes what a failed backup leaves behind: an unencrypted snapshot and keys, which also use disk space.

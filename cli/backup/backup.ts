@@ -5,6 +5,7 @@ import { searchPath } from "../../components/remote/render";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import { docs } from "../../components/util/manual";
 import type { Command } from "../command";
+import { standalone } from "../facts";
 import { ignoreInGit } from "../git-ignore";
 import { columns } from "../printable";
 import { failures, ownMembersOf, showProgress } from "../run-step";
@@ -14,11 +15,22 @@ import { backupsAt, download, findBackup, isUrl } from "./locate";
 import { type StoredBackup, timeOf } from "./stored";
 
 const program = "/usr/local/lib/kubeadm-ha/snapshots/backup.sh";
+// The backup runs with a clean environment, as under the systemd timer, so that proxy variables of the SSH session have
+// no effect. Without reset-failed, systemd would report an earlier failure until the next scheduled run.
+const backUpNow = `if ! [ -x ${program} ]; then
+  echo "error: no backups are configured; set cluster.backup, then run 'pulumi up'" >&2
+  exit 1
+fi
+env -i HOME=/root PATH=${searchPath} LC_ALL=C ${program} || exit
+systemctl reset-failed kubeadm-ha-backup 2>/dev/null || true
+${program} list
+`;
 const usage = `usage: kubeadm-ha backup [--list [remote|URL]] [--stack STACK] [--cluster NAME]
        kubeadm-ha backup --fetch BACKUP [--stack STACK] [--cluster NAME]
 
 Backs up etcd now on every machine that runs an etcd member, and prints the newest backup of each machine. Each backup
-is verified and copied as configured in cluster.backup.
+is verified and copied as configured in cluster.backup. A backup of a member without a leader is saved with the mark
+no-leader in its name, and counts as a failure.
 
   --list            list the backups on the machines instead of creating a backup. With 'remote', list the copies in
                     cluster.backup.copyTo. An s3:// or sftp:// URL needs no stack (see ${docs}/backup.md)
@@ -49,20 +61,10 @@ export const backup: Command = {
       return 0;
     }
     const machines = ownMembersOf(await clusterOfStack(values));
-    // If the last scheduled backup failed, systemd would otherwise report the unit as failed until the next run.
-    const resetFailed = "systemctl reset-failed kubeadm-ha-backup 2>/dev/null || true";
-    // Run the backup with a clean environment, as the systemd timer does. Proxy variables of the SSH session must not
-    // affect the backup.
-    const run = `env -i HOME=/root PATH=${searchPath} LC_ALL=C ${program}`;
-    const now = values.list ? "" : `${run} || exit\n${resetFailed}\n`;
-    const script = `if ! [ -x ${program} ]; then
-  echo "error: no backups are configured; set cluster.backup, then run 'pulumi up'" >&2
-  exit 1
-fi
-${now}${program} list`;
+    const text = values.list ? standalone("cli/backup/list.sh") : backUpNow;
     const answers = await Promise.all(
-      machines.map((machine) =>
-        onMachine(machine.ssh, { text: `${script}\n`, limit: dataDeadline, progress: showProgress }),
+      machines.map(({ name, ssh }) =>
+        onMachine(ssh, { text, args: [name], limit: dataDeadline, progress: showProgress }),
       ),
     );
     process.stdout.write(table(machines, answers, values.list ? Number.POSITIVE_INFINITY : 1));

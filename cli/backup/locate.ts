@@ -5,7 +5,9 @@ import type { ListedCluster } from "../../components/remote/inventory";
 import { ownMembersOf, say } from "../run-step";
 import { onMachine, privateDirectory, withEach } from "../ssh";
 import { withProgress } from "../tool";
+import { chooseBackup, isUnmarked } from "./choose";
 import { machineBackups } from "./on-machines";
+import { parseRecoveredFolder, withoutTrailingSlash } from "./recovered";
 import { destinationAt, remoteBackups } from "./remote";
 import { newestFirst, type StoredBackup, timeOf } from "./stored";
 
@@ -27,26 +29,57 @@ export async function backupsAt(place: string, cluster?: ListedCluster): Promise
     throw new Error(
       "the stack's state has no remote destination; pass its URL, or set cluster.backup.copyTo and run 'pulumi up'",
     );
-  return isUrl(copyTo.url) || existsSync(copyTo.url) ? remoteBackups(copyTo) : machineBackups(members, "MOUNT");
+  const copiesAt = (url: string): Promise<StoredBackup[]> =>
+    isUrl(url) || existsSync(url) ? remoteBackups({ ...copyTo, url }) : machineBackups(members, url);
+  const own = await copiesAt(copyTo.url);
+  const recovered = parseRecoveredFolder(copyTo.url);
+  if (recovered === undefined) return own;
+  // Later copies in the original folder come from a cluster that still runs.
+  const inherited = (await copiesAt(recovered.original)).filter(({ name }) => `${timeOf(name)}` <= recovered.time);
+  return newestFirst([...own, ...inherited]);
 }
 
+/** `wanted` is the name or the URL of a backup, or a place: `latest`, `remote`, a machine's name, or a folder's URL. */
 export async function findBackup(wanted: string, cluster?: ListedCluster): Promise<StoredBackup> {
   const name = basename(wanted);
   const isName = timeOf(name) !== undefined;
-  let all: StoredBackup[];
-  if (cluster && (wanted === "latest" || (isName && wanted === name))) {
-    all = await machineBackups(ownMembersOf(cluster));
-    if (cluster.copyTo && !all.some((each) => each.name === name)) {
-      const copies = await backupsAt("remote", cluster).catch(({ message }) => {
-        throw new Error(`${message}\nto use a backup on a machine instead, pass its name or the machine's name`);
-      });
-      all = newestFirst([...all, ...copies]);
-    }
-  } else all = await backupsAt(isName && isUrl(wanted) ? dirname(wanted) : wanted, cluster);
-  const found = isName ? all.find((each) => each.name === name) : all[0];
-  if (found === undefined) throw new Error(`found no backup for "${wanted}"; see 'kubeadm-ha backup --list'`);
-  if (cluster && !isName) refuseAmbiguous(all, await creationTime(cluster));
-  return found;
+  const members = cluster && !isUrl(wanted) ? ownMembersOf(cluster) : [];
+  const isMachine = members.some((member) => member.name === wanted);
+  let known: StoredBackup[];
+  if (cluster && (wanted === "latest" || (isName && wanted === name))) known = await backupsOfCluster(cluster, name);
+  // Only the other machines' backups can show that a machine's own backups are outdated.
+  else if (isMachine) known = await machineBackups(members);
+  else if (isUrl(wanted) && !isName) known = await backupsInFolder(wanted);
+  else known = await backupsAt(isUrl(wanted) ? dirname(wanted) : wanted, cluster);
+  const candidates = known.filter((each) => (isName ? each.name === name : !isMachine || each.place === wanted));
+  if (candidates.length === 0) throw new Error(`found no backup for "${wanted}"; see 'kubeadm-ha backup --list'`);
+  if (isName) return candidates[0];
+  if (cluster) refuseAmbiguous(candidates.filter(isUnmarked), await creationTime(cluster));
+  return chooseBackup(candidates, known);
+}
+
+/** Does not read the copies if a machine has the backup `name`. */
+async function backupsOfCluster(cluster: ListedCluster, name: string): Promise<StoredBackup[]> {
+  const local = await machineBackups(ownMembersOf(cluster));
+  if (!cluster.copyTo || local.some((each) => each.name === name)) return local;
+  const copies = await backupsAt("remote", cluster).catch(({ message }) => {
+    throw new Error(`${message}\nto use a backup on a machine instead, pass its name or the machine's name`);
+  });
+  return newestFirst([...local, ...copies.filter((copy) => !local.some((each) => each.name === copy.name))]);
+}
+
+/** Throws if a recovered cluster has newer backups, because only the user knows whether that was a rehearsal. */
+async function backupsInFolder(url: string): Promise<StoredBackup[]> {
+  const all = await remoteBackups(destinationAt(url), true);
+  const own = all.filter(({ place }) => place === url);
+  const newest = all.find(isUnmarked);
+  if (newest === undefined || own.includes(newest)) return own;
+  const original = own.find(isUnmarked);
+  throw new Error(
+    `a cluster that was recovered from ${url} has newer backups; pass ` +
+      (original ? `${withoutTrailingSlash(url)}/${original.name} for the original cluster, or ` : "") +
+      `${newest.place}/${newest.name} for the recovered cluster, unless it was a rehearsal or a failed attempt`,
+  );
 }
 
 /** A cluster that was created for a recovery takes backups too, so the newest backup may be that of an empty cluster. */

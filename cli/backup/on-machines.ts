@@ -8,18 +8,17 @@ import { failures, say } from "../run-step";
 import { onMachine, withEach } from "../ssh";
 import { newestFirst, type StoredBackup } from "./stored";
 
-/** An upgrade takes a backup even if the machine has no backup settings. */
-const listing = `DIRECTORY=/var/backups/kubeadm-ha MOUNT=
+/** An upgrade and a restore take a backup even if the machine has no backup settings. */
+const listing = `DIRECTORY=/var/backups/kubeadm-ha
 [ ! -f /etc/kubeadm-ha/backup/settings ] || . /etc/kubeadm-ha/backup/settings
-[ ! -d "\${!1}" ] || find "\${!1}/" -maxdepth 1 -type f -printf 'file %s %p\\n'
+DIRECTORY=\${1:-$DIRECTORY}
+[ ! -d "$DIRECTORY" ] || find "$DIRECTORY/" -maxdepth 1 -type f -printf 'file %s %p\\n'
 `;
 
-/** Lists the backups in a machine's own directory, or in the mounted `copyTo`. Unreachable machines are skipped. */
-export async function machineBackups(
-  machines: ListedMachine[],
-  folder: "DIRECTORY" | "MOUNT" = "DIRECTORY",
-): Promise<StoredBackup[]> {
-  const answers = await withEach(machines, ({ ssh }) => onMachine(ssh, { text: listing, args: [folder], limit: 30 }));
+/** Lists the backups in a machine's own directory, or in the mounted folder `mount`. Skips unreachable machines. */
+export async function machineBackups(machines: ListedMachine[], mount?: string): Promise<StoredBackup[]> {
+  const args = mount === undefined ? [] : [mount];
+  const answers = await withEach(machines, ({ ssh }) => onMachine(ssh, { text: listing, args, limit: 30 }));
   for (const error of failures(machines, answers)) say(`note: skipping the backups on ${error}`);
   return newestFirst(
     machines.flatMap((machine, i) =>

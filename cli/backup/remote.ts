@@ -8,7 +8,10 @@ import { docs } from "../../components/util/manual";
 import { knownHostsFiles, knownKeys } from "../init/host-keys";
 import { privateDirectory } from "../ssh";
 import { runTool } from "../tool";
+import { parseRecoveredFolder, withoutTrailingSlash } from "./recovered";
 import { newestFirst, type StoredBackup } from "./stored";
+
+const directoryNotFound = 3;
 
 /** Completes a URL with the user's own settings: the variables of the AWS CLI, or the SSH agent and known_hosts. */
 export function destinationAt(url: string): CopyTo {
@@ -28,22 +31,24 @@ export function destinationAt(url: string): CopyTo {
   };
 }
 
-export async function remoteBackups(given: CopyTo): Promise<StoredBackup[]> {
+/** With `withRecovered`, the result includes the folders of recovered clusters. Their backups have that folder as `place`. */
+export async function remoteBackups(given: CopyTo, withRecovered = false): Promise<StoredBackup[]> {
   const copyTo = given.writeOnly ? { ...given, accessKeyId: undefined, secretAccessKey: undefined } : given;
   const { kind, path } = targetOf(copyTo.url);
   if (kind === "sftp") await requireHostKeyCheck();
   const rclone = rcloneFor(copyTo);
-  const files: { Name: string; Size: number }[] = JSON.parse(
-    await rclone("lsjson", "--files-only", "--no-modtime", "--no-mimetype", `copy:${path}`),
+  const entries: { Name: string; Size: number; IsDir: boolean }[] = JSON.parse(
+    await rclone("lsjson", "--no-modtime", "--no-mimetype", `copy:${path}`),
   );
-  return newestFirst(
-    files.map(({ Name: name, Size: bytes }) => ({
-      name,
-      bytes,
-      place: copyTo.url,
-      download: async (file) => void (await rclone("copyto", `copy:${path}/${name}`, file)),
-    })),
-  );
+  const backups: StoredBackup[] = [];
+  for (const { Name: name, Size: bytes, IsDir: isFolder } of entries) {
+    const url = `${withoutTrailingSlash(copyTo.url)}/${name}`;
+    const download = async (file: string): Promise<void> => void (await rclone("copyto", `copy:${path}/${name}`, file));
+    if (!isFolder) backups.push({ name, bytes, place: copyTo.url, download });
+    else if (withRecovered && parseRecoveredFolder(url))
+      backups.push(...(await remoteBackups({ ...copyTo, url }, true)));
+  }
+  return newestFirst(backups);
 }
 
 function rcloneFor(copyTo: CopyTo): (...args: string[]) => Promise<string> {
@@ -69,6 +74,8 @@ function rcloneFor(copyTo: CopyTo): (...args: string[]) => Promise<string> {
       .at(-1)
       ?.trim()
       .replaceAll(/\s+/g, " ");
+    // The folder of a recovered cluster exists only after its first copy.
+    if (status === directoryNotFound && args[0] === "lsjson" && parseRecoveredFolder(copyTo.url)) return "[]";
     if (status !== 0) throw new Error(`cannot read ${copyTo.url}: ${error}${fix}`);
     return `${stdout}`;
   };

@@ -8,6 +8,7 @@ import { docs } from "../../components/util/manual";
 import { pkiFiles, quote } from "../../components/util/shell-words";
 import type { Json } from "../adopt/facts";
 import { isUrl, localBackup } from "../backup/locate";
+import { newRecoveredFolder, withoutTrailingSlash } from "../backup/recovered";
 import type { Target } from "../check/target";
 import { aboutValue, parseSettings, readBackup, type Texts } from "../recovery/archive";
 import { ownEncryption } from "../recovery/encryption";
@@ -41,6 +42,8 @@ export async function openBackup(source: string, flags: Flags): Promise<OpenedBa
     .filter((key) => key !== "" && !names.includes(key));
   if (lost.length > 0)
     throw new Error(`${name} lacks the encryption key ${lost}; choose the backup of a different machine`);
+  if (aboutValue(files, "leader") === "no")
+    say(`warning: ${name} was taken without an etcd leader, so it may lack recent writes`);
   const settings = parseSettings(files["settings.json"], name);
   const { etcd = [], loadBalancers = [] } = settings.config.machines;
   if (etcd.length > 0 !== (flags.etcd !== undefined))
@@ -54,7 +57,7 @@ export async function openBackup(source: string, flags: Flags): Promise<OpenedBa
       "the cluster had load balancer machines; list their replacements with --load-balancers, or pass --virtual-ip " +
         "to run the load balancers on the control-plane nodes",
     );
-  const exact = isUrl(source) && basename(source) !== name ? `${source.replace(/\/+$/, "")}/${name}` : source;
+  const exact = isUrl(source) && basename(source) !== name ? `${withoutTrailingSlash(source)}/${name}` : source;
   return { files, settings, restoreCommand: `kubeadm-ha restore ${quote(exact)} --identity ${quote(identity)} --yes` };
 }
 
@@ -76,12 +79,23 @@ export function recoveredConfig(
   };
   if (listed.workerPools === undefined && !given.schedulable)
     say("warning: no node will run workloads; add workers, or set cluster.schedulable");
-  const config = { ...old, machines, cluster: { ...given, takeovers: (given.takeovers ?? 0) + 1 } };
+  const cluster = { ...withOwnCopies(given, old.cluster), takeovers: (given.takeovers ?? 0) + 1 };
+  const config = { ...old, machines, cluster };
   if (endpointOf(config) !== endpointOf(old))
     say(
       `warning: the API endpoint changes to ${endpointOf(config)}, so existing kubeconfigs need a new server address`,
     );
   return withKeys(config, files);
+}
+
+/** The backups of a rehearsal, or of a failed attempt, must not become the newest backups of the original cluster. */
+function withOwnCopies(given: Settings, old: Settings): Settings {
+  const copyTo = given.backup?.copyTo;
+  if (!copyTo || withoutTrailingSlash(`${copyTo.url}`) !== withoutTrailingSlash(`${old.backup?.copyTo?.url}`))
+    return given;
+  const url = newRecoveredFolder(`${copyTo.url}`);
+  say(`The new cluster copies its backups to ${url}, apart from those of the original cluster.`);
+  return { ...given, backup: { ...given.backup, copyTo: { ...copyTo, url } } };
 }
 
 function refuseUnrestorable(old: Settings, given: Settings): void {

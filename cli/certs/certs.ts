@@ -9,8 +9,8 @@ const usage = `usage: kubeadm-ha certs [--output text|json] [--stack STACK] [--c
        kubeadm-ha certs renew [--kubeconfig FILE] [--stack STACK] [--cluster NAME]
 
 Lists every certificate with its expiry time. 'certs renew' renews the certificates of the control-plane nodes, one node
-at a time. It also recovers a cluster whose certificates have expired, including those of kubelets and of an external
-etcd. Both commands need only SSH access.
+at a time. It also recovers a cluster whose certificates have expired or are not yet valid, including those of kubelets
+and of an external etcd. Both commands need only SSH access.
 
   --output FORMAT     text or json (default: text)
   --kubeconfig FILE   also write an administrator's kubeconfig with a new certificate (default: kubeconfig.yaml, but
@@ -18,7 +18,7 @@ etcd. Both commands need only SSH access.
   --stack STACK       the stack (default: the selected stack)
   --cluster NAME      the cluster, if the stack has several
 
-Exit status: 0 on success, 1 if a machine is unreachable or a listed certificate has expired, 2 on an error.
+Exit status: 0 on success, 1 if a machine is unreachable or a listed certificate is not valid, 2 on an error.
 `;
 
 export const certs: Command = {
@@ -43,6 +43,7 @@ export const certs: Command = {
     if (action === "renew") return renew(cluster, facts, kubeconfig);
     const list = listOf(cluster, facts, Date.now());
     process.stdout.write(json ? `${JSON.stringify(list, undefined, 2)}\n` : listText(list));
-    return list.unreachable.length > 0 || list.certificates.some(({ days }) => days < 0) ? 1 : 0;
+    const anyInvalid = list.certificates.some(({ days, notValidBefore }) => days < 0 || notValidBefore !== undefined);
+    return list.unreachable.length > 0 || anyInvalid ? 1 : 0;
   },
 };

@@ -1,47 +1,58 @@
 import { clientOf } from "../kubeconfig";
 import { columns, printable } from "../printable";
 import type { StackCluster } from "../stack";
-import { daysUntil, type Renewer, renewerOf } from "../status/certificates";
+import { daysUntil, isPremature, type Renewer, renewerOf } from "../status/certificates";
 import { type Facts, isReachable } from "../status/facts";
 import { type RotationReport, rotationLines } from "../status/rotation";
 
 /** The JSON output of `kubeadm-ha certs`. */
 export interface CertificateList {
-  /** `machine` is omitted for the kubeconfig in the stack's outputs. */
-  certificates: { machine?: string; file: string; expires: string; days: number; renewedBy: Renewer }[];
+  certificates: {
+    /** Omitted for the kubeconfig in the stack's outputs. */
+    machine?: string;
+    file: string;
+    /** Set only if the certificate is not yet valid. */
+    notValidBefore?: string;
+    expires: string;
+    days: number;
+    renewedBy: Renewer;
+  }[];
   unreachable: { machine: string; reason: string }[];
   rotation?: RotationReport;
 }
 
 export function listOf(cluster: StackCluster, facts: Facts["machines"], now: number): CertificateList {
-  const expiry = (time: number) => ({
-    expires: new Date(time).toISOString().replace(".000", ""),
-    days: daysUntil(now, time),
+  const format = (time: number): string => new Date(time).toISOString().replace(".000", "");
+  const validity = (begins: number, expires: number) => ({
+    ...(isPremature(now, begins) && { notValidBefore: format(begins) }),
+    expires: format(expires),
+    days: daysUntil(now, expires),
   });
   const list: CertificateList = { certificates: [], unreachable: [], rotation: cluster.rotation };
   for (const [machine, found] of Object.entries(facts)) {
     if (!isReachable(found)) list.unreachable.push({ machine, reason: found.unreachable });
     else if (!found.whole) list.unreachable.push({ machine, reason: "the inspection did not finish in time" });
     else
-      for (const { file, expires } of found.certificates)
+      for (const { file, begins, expires } of found.certificates)
         list.certificates.push({
           machine,
           file,
-          ...expiry(expires),
+          ...validity(begins, expires),
           renewedBy: renewerOf({ ...cluster, listed: cluster.machines }, file),
         });
   }
-  const { expires } = clientOf(cluster.kubeconfig);
-  if (expires !== undefined) list.certificates.push({ file: "kubeconfig", ...expiry(expires), renewedBy: "pulumi" });
+  const { begins = 0, expires } = clientOf(cluster.kubeconfig);
+  if (expires !== undefined)
+    list.certificates.push({ file: "kubeconfig", ...validity(begins, expires), renewedBy: "pulumi" });
   return printable(list);
 }
 
 export function listText({ certificates, unreachable, rotation }: CertificateList): string {
-  const rows = certificates.map(({ machine = "(stack)", file, expires, days, renewedBy }) => [
+  const rows = certificates.map(({ machine = "(stack)", file, notValidBefore, expires, days, renewedBy }) => [
     machine,
     file,
     expires,
-    days < 0 ? "expired" : `${days}`,
+    notValidBefore ? "not yet valid" : days < 0 ? "expired" : `${days}`,
     renewedBy,
   ]);
   const missing = unreachable.map(({ machine, reason }) => `${machine} was not inspected: ${reason}`);

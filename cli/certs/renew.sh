@@ -13,7 +13,8 @@ set -euo pipefail
 load rollout/renewal/renewal rollout/renewal/report shell/kube/health shell/kube/node
 
 has_serving_certificate() {
-  ! expiry_kubelet_serves || ! expiry_has_passed "${EXPIRY_KUBELET/client/server}"
+  local file=${EXPIRY_KUBELET/client/server}
+  ! expiry_kubelet_serves || { [ -f "$file" ] && ! expiry_is_invalid "$file"; }
 }
 
 main() {
@@ -23,11 +24,16 @@ main() {
   case $1 in
     node)
       report_renewal all
+      if expiry_is_premature "${EXPIRY_KUBELET/client/server}"; then
+        renewal_drop_premature_serving
+        systemctl restart kubelet
+      fi
       systemctl reset-failed kubeadm-ha-renew.service 2>/dev/null || true
       ;;
     sign) renewal_identity "$2" "$3" ;;
     kubelet)
       renewal_place_kubelet <"$INPUT/kubelet.pem"
+      renewal_drop_premature_serving
       systemctl restart kubelet
       ;;
     place) while read -r file; do node_place_pki "$file"; done < <(find "$INPUT/pki" -type f -printf '%P\n') ;;

@@ -4,12 +4,13 @@ import { docs } from "../../components/util/manual";
 import { clientOf } from "../kubeconfig";
 import { runOrThrow, say } from "../run-step";
 import { withEach } from "../ssh";
-import { ending, type Renewer, renewerOf } from "../status/certificates";
+import { ending, isPremature, type Renewer, renewerOf } from "../status/certificates";
 import { type Facts, isReachable, type MachineFacts } from "../status/facts";
 import { writeKubeconfig } from "./kubeconfig";
 import { listOf } from "./list";
 
-type Expired = (machine: ListedMachine, ...renewers: Renewer[]) => MachineFacts["certificates"];
+/** Returns the certificates of a machine that have expired or are not yet valid. */
+type Invalid = (machine: ListedMachine, ...renewers: Renewer[]) => MachineFacts["certificates"];
 
 /** Runs `kubeadm-ha certs renew`, and returns its exit status. Unreachable machines are skipped. */
 export async function renew(cluster: ListedCluster, facts: Facts["machines"], kubeconfig?: string): Promise<number> {
@@ -18,11 +19,12 @@ export async function renew(cluster: ListedCluster, facts: Facts["machines"], ku
   const machines = cluster.machines.filter(
     ({ name }) => name in facts && !unreachable.some(({ machine }) => machine === name),
   );
-  const expired: Expired = ({ name }, ...renewers) => {
+  const invalid: Invalid = ({ name }, ...renewers) => {
     const found = facts[name];
     return (isReachable(found) ? found.certificates : []).filter(
-      ({ file, expires }) =>
-        expires <= now && renewers.includes(renewerOf({ ...cluster, listed: cluster.machines }, file)),
+      ({ file, begins, expires }) =>
+        (expires <= now || isPremature(now, begins)) &&
+        renewers.includes(renewerOf({ ...cluster, listed: cluster.machines }, file)),
     );
   };
   for (const { machine, reason } of unreachable)
@@ -32,11 +34,11 @@ export async function renew(cluster: ListedCluster, facts: Facts["machines"], ku
     throw new Error("no control-plane node is reachable; check the network and 'kubeadm-ha status'");
   const sign = (user: string, group: string): Promise<string> => run(controlPlanes[0], ["sign", user, group]);
 
-  await recoverEtcd(cluster, machines, expired);
+  await recoverEtcd(cluster, machines, invalid);
   // These nodes go first and together, because etcd may have no quorum without them.
-  const broken = controlPlanes.filter((machine) => expired(machine, "timer", "kubelet").length > 0);
+  const broken = controlPlanes.filter((machine) => invalid(machine, "timer", "kubelet").length > 0);
   await withEach(broken, (machine) => run(machine, ["node"]));
-  const workers = machines.filter((machine) => machine.role === "worker" && expired(machine, "kubelet").length > 0);
+  const workers = machines.filter((machine) => machine.role === "worker" && invalid(machine, "kubelet").length > 0);
   for (const worker of workers) {
     await run(worker, ["kubelet"], { "kubelet.pem": await sign(`system:node:${worker.name}`, "system:nodes") });
     say(`renewed the kubelet's certificate on ${worker.name}`);
@@ -45,7 +47,7 @@ export async function renew(cluster: ListedCluster, facts: Facts["machines"], ku
   for (const machine of controlPlanes.filter((each) => !broken.includes(each))) await run(machine, ["node"]);
 
   const { begins = 0, expires = Number.POSITIVE_INFINITY } = clientOf(cluster.kubeconfig);
-  const file = kubeconfig ?? (ending(now, { begins, expires }) && "kubeconfig.yaml");
+  const file = kubeconfig ?? ((isPremature(now, begins) || ending(now, { begins, expires })) && "kubeconfig.yaml");
   if (file) {
     writeKubeconfig(file, cluster.kubeconfig, await sign("kubeadm-ha-admin", "kubeadm:cluster-admins"));
     say(
@@ -59,13 +61,13 @@ export async function renew(cluster: ListedCluster, facts: Facts["machines"], ku
 async function recoverEtcd(
   { etcdAuthority }: ListedCluster,
   machines: ListedMachine[],
-  expired: Expired,
+  invalid: Invalid,
 ): Promise<void> {
-  for (const machine of machines.filter((each) => expired(each, "pulumi").length > 0)) {
+  for (const machine of machines.filter((each) => invalid(each, "pulumi").length > 0)) {
     if (etcdAuthority === undefined)
       return say("note: run 'pulumi up' to renew the expired certificates of the external etcd");
     const input: Record<string, string> = {};
-    for (const { file, pem = "" } of expired(machine, "pulumi"))
+    for (const { file, pem = "" } of invalid(machine, "pulumi"))
       input[file.replace("/etc/kubernetes/", "")] = await signAgain(etcdAuthority, pem);
     await run(machine, ["place"], input);
     say(`renewed the etcd certificates on ${machine.name}`);

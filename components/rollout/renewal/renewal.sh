@@ -2,7 +2,7 @@
 # Renews the certificates that kubeadm signs on a control-plane node. Sourced, never run.
 # Guarantees: one node renews at a time, under the etcd lock. Only kube-controller-manager and kube-scheduler restart,
 # because all other components reload their certificates. If they do not become healthy, the old files are restored.
-# If a certificate has already expired, etcd may be unreachable, so neither the lock nor the rollback applies.
+# If a certificate has expired or is not yet valid, etcd may be unreachable, so neither the lock nor the rollback applies.
 load shell/kube/expiry shell/kube/api shell/kube/node shell/kube/pods shell/kube/approver shell/etcd/lock
 load shell/host/rollback rollout/renewal/sign
 
@@ -28,26 +28,26 @@ renewal_any() {
 # renewal_run due|all: renews all certificates of the node. With `due`, it does so only if one of them needs it.
 renewal_run() {
   [ -n "$(renewal_files)" ] && [ -f "$NODE_MARKER" ] || return 0
-  [ "$1" = all ] || rollback_is_unverified || renewal_any expiry_is_near || expiry_has_passed "$EXPIRY_KUBELET" || return 0
+  [ "$1" = all ] || rollback_is_unverified || renewal_any expiry_is_near || renewal_is_invalid || return 0
   operation_lock renewal
   renewal_is_urgent || operation_require renewal
   renewal_refuse_invalid_ca
   renewal_mend
-  if renewal_has_expired; then renewal_recover; else renewal_roll; fi
+  if renewal_is_invalid; then renewal_recover; else renewal_roll; fi
   renewal_update_copies
   rollback_drop
   systemctl try-restart "$APPROVER" 2>/dev/null || true
   say "renewed the certificates on $(hostname)"
 }
 
-renewal_has_expired() {
-  renewal_any expiry_has_passed || expiry_has_passed "$EXPIRY_KUBELET"
+renewal_is_invalid() {
+  renewal_any expiry_is_invalid || expiry_is_invalid "$EXPIRY_KUBELET"
 }
 
 # A forgotten operation must not let the certificates expire, and cannot be resumed once they have. During a restore,
 # only the recovery of expired certificates works, because it needs no etcd.
 renewal_is_urgent() {
-  renewal_has_expired || { [ "$(operation_blocker renewal)" != restore ] && renewal_any expiry_is_imminent; }
+  renewal_is_invalid || { [ "$(operation_blocker renewal)" != restore ] && renewal_any expiry_is_imminent; }
 }
 
 # An interrupted renewal may have left a truncated file, or a new key with an old certificate. Only those files are
@@ -113,13 +113,20 @@ renewal_apply() {
 
 renewal_recover() {
   renewal_sign renewal_kubeadm
-  ! expiry_has_passed "$EXPIRY_KUBELET" ||
+  ! expiry_is_invalid "$EXPIRY_KUBELET" ||
     renewal_identity "system:node:$(node_own_name)" system:nodes | renewal_place_kubelet
   # An API server that cannot reach etcd retries only every few minutes. Restarting the kubelet also ends its delays.
   systemctl stop kubelet
+  renewal_drop_premature_serving
   pods_api_ready 2>/dev/null || pods_signal KILL kube-apiserver
   pods_signal TERM "${RENEWAL_CLIENTS[@]}"
   systemctl start kubelet
+}
+
+# A kubelet keeps a serving certificate that is not yet valid. Without the file, it requests a new one when it starts.
+renewal_drop_premature_serving() {
+  local file=${EXPIRY_KUBELET/client/server}
+  ! expiry_is_premature "$file" || rm -f "$file"
 }
 
 # renewal_kubeadm ARGUMENT…: runs kubeadm with a minimal configuration, so that it does not need the API.

@@ -34,6 +34,29 @@ test.each([
   expect(/ lock .*certs renew/s.test(machine.read("calls"))).toBe(due);
 });
 
+test("a certificate that is not yet valid is renewed without etcd", async () => {
+  const { machine, renewed } = await node(730, { etcdctl: "exit 1", kubectl: "exit 1" });
+  const serving = "/var/lib/kubelet/pki/kubelet-server-current.pem";
+  machine.write(serving, installed(machine));
+  expect([timer(machine).status, installed(machine)]).toEqual([0, renewed]);
+  expect(machine.read(`root${serving}`)).toBe("");
+});
+
+test("a certificate from a clock that is a few minutes ahead is not renewed", async () => {
+  const { machine, old } = await node(365 + 5 / 1440);
+  expect([timer(machine).status, installed(machine)]).toEqual([0, old]);
+});
+
+test("a kubelet certificate that is not yet valid is replaced", async () => {
+  const { certificate } = await newAuthority({ days: 365 });
+  const identity = `echo '    client-certificate-data: ${btoa(certificate)}'`;
+  const { machine } = await node(360, { kubeadm: `[ "$1" != kubeconfig ] || ${identity}` });
+  const client = "/var/lib/kubelet/pki/kubelet-client-current.pem";
+  machine.write(client, (await newAuthority({ from: 365, days: 730 })).certificate);
+  const { status, stderr } = timer(machine);
+  expect([status, machine.read(`root${client}`)], stderr).toEqual([0, certificate]);
+});
+
 test("a failed renewal is rolled back, and does not undo a later certificate", async () => {
   const { machine, old } = await node(100, { curl: "[ ! -e $there/renewed-from ]" });
   expect(timer(machine).stderr).toContain("the previous certificates were restored");

@@ -33,10 +33,29 @@ export function certificateFindings(facts: Facts, { certificates, renewalError }
       [kind, `the certificate ${file} ${describeExpiry(days)}`, adviceOf(facts, renewer, days < 0), { file, days }],
     ];
   });
+  found.push(...prematureFindings(facts, certificates));
   const fix = `check 'journalctl -u kubeadm-ha-renew' on the machine, then ${renewNow}`;
   return renewalError
     ? [["renewal-failed", `the last certificate renewal failed: ${renewalError}`, fix], ...found]
     : found;
+}
+
+/** Whether a certificate was signed while a clock was ahead. The tolerance is that of shell/kube/expiry.sh. */
+export const isPremature = (now: number, begins: number): boolean => begins > now + 600_000;
+
+/** Returns one finding for all such certificates of a machine, because a renewal signs them together. */
+function prematureFindings({ now, stackless }: Facts, certificates: MachineFacts["certificates"]): Found[] {
+  const [first, ...others] = certificates.filter(({ begins }) => isPremature(now, begins));
+  if (first === undefined) return [];
+  const date = new Date(first.begins).toISOString().slice(0, 16).replace("T", " ");
+  const more = others.length > 0 ? `, and ${others.length} more are not yet valid` : "";
+  return [
+    [
+      "certificate-not-yet-valid",
+      `the certificate ${first.file} is not valid before ${date} UTC${more}`,
+      `correct the clocks of the machines and of this computer; then ${stackless ? renewWithKubeadm : renewNow}`,
+    ],
+  ];
 }
 
 const expiredKinds: Partial<Record<Renewer, FindingKind>> = {

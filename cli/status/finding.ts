@@ -31,6 +31,7 @@ export type FindingKind =
   | "certificate-expired"
   | "kubelet-certificate-expired"
   | "admin-certificate-expired"
+  | "certificate-not-yet-valid"
   | "certificate-expiring"
   | "renewal-failed"
   // etcd

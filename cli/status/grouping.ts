@@ -17,6 +17,7 @@ const rootCauses: FindingKind[] = [
   "restore-interrupted",
   "ca-expired",
   "certificate-expired",
+  "certificate-not-yet-valid",
   "admin-certificate-expired",
   "api-forbidden",
   "machine-down",
@@ -48,7 +49,7 @@ const etcdMachine: Scope = (machine) => machine?.etcd !== undefined;
  */
 const etcdMachineIfAllDown: Scope = (machine, _, { etcd }) => machine?.etcd !== undefined && etcd === undefined;
 
-const expired: FindingKind[] = ["ca-expired", "certificate-expired"];
+const expired: FindingKind[] = ["ca-expired", "certificate-expired", "certificate-not-yet-valid"];
 const serviceDown: FindingKind[] = ["service-stopped", "service-failed"];
 
 /**
@@ -77,7 +78,7 @@ const rules: { effects: FindingKind[]; causes: FindingKind[]; scope: Scope }[] =
   { effects: ["helper-service-down"], causes: [...expired, "api-server-down"], scope: sameMachine },
   {
     effects: ["node-not-ready"],
-    causes: ["ca-expired", "kubelet-certificate-expired", "disk-full"],
+    causes: ["ca-expired", "kubelet-certificate-expired", "certificate-not-yet-valid", "disk-full"],
     scope: sameMachine,
   },
   { effects: ["etcd-quorum-lost"], causes: ["machine-down", "etcd-member-down", ...expired], scope: etcdMachine },

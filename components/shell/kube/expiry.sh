@@ -24,6 +24,17 @@ expiry_has_passed() {
   [ -f "$1" ] && period=$(expiry_period "$1") && [ "${period#* }" -le "$(date +%s)" ]
 }
 
+# expiry_is_premature FILE: succeeds if FILE has a certificate that is not yet valid, because it was signed while a clock
+# was ahead. A certificate that becomes valid within ten minutes does not count.
+expiry_is_premature() {
+  local period
+  [ -f "$1" ] && period=$(expiry_period "$1") && [ "${period% *}" -gt $(($(date +%s) + 600)) ]
+}
+
+expiry_is_invalid() {
+  expiry_has_passed "$1" || expiry_is_premature "$1"
+}
+
 # expiry_is_near FILE [PARTS]: succeeds if the certificate has expired, or is in the last of PARTS (by default 3) equal
 # parts of its lifetime.
 expiry_is_near() {
@@ -41,11 +52,13 @@ expiry_kubelet_serves() {
   grep -qs '^serverTLSBootstrap: true' /var/lib/kubelet/config.yaml
 }
 
-# Fails if a certificate that the scripts depend on has expired. Otherwise they would wait minutes for the API.
+# Fails if a certificate that the scripts depend on is not valid. Otherwise they would wait minutes for the API.
 expiry_refuse() {
   local file
   for file in "$PKI"/{apiserver,etcd/server}.crt "${PKI%/*}/admin.conf" "$EXPIRY_KUBELET"; do
     ! expiry_has_passed "$file" || fail "the certificate $file on $(hostname) has expired" "valid certificates" \
       "run 'kubeadm-ha certs renew', then run 'pulumi up' again"
+    ! expiry_is_premature "$file" || fail "the certificate $file on $(hostname) is not yet valid" "valid certificates" \
+      "correct the clocks, run 'kubeadm-ha certs renew', then run 'pulumi up' again"
   done
 }

@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
+import { listOf, listText } from "../../../../cli/certs/list";
 import { findProblems } from "../../../../cli/status/checks";
 import type { Facts } from "../../../../cli/status/facts";
 import { day, found, now } from "../../../support/healthy-cluster";
+import type { Any } from "../../../support/model";
 
 /** Returns the advice for a certificate on cp-1 that expires soon. `etcd` overrides the etcd topology. */
 function renewal(file: string, etcd: Partial<Facts> = {}): string | undefined {
@@ -29,4 +31,17 @@ test.each([
     cluster.machines["cp-1"].certificates.push({ file, begins: now - 365 * day, expires: now + days * day });
   });
   expect(findProblems(facts)).toMatchObject([{ kind, fix: expect.stringContaining(fix) }]);
+});
+
+test("status and certs name a certificate that is not yet valid", () => {
+  const file = "/etc/kubernetes/pki/etcd/peer.crt";
+  const { facts } = found((cluster) => {
+    cluster.machines["cp-1"].certificates.push({ file, begins: now + 365 * day, expires: now + 730 * day });
+  });
+  expect(findProblems(facts)).toMatchObject([
+    { kind: "certificate-not-yet-valid", found: expect.stringContaining(file), fix: expect.stringContaining("renew") },
+  ]);
+  const kubeconfig = "{clusters: [{name: '', cluster: {server: 'https://a'}}]}";
+  const list = listOf({ machines: facts.listed, kubeconfig } as Any, facts.machines, now);
+  expect(listText(list)).toMatch(/peer\.crt .* not yet valid/);
 });

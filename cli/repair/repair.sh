@@ -6,7 +6,7 @@
 #   show          prints "drift KIND NAME" for each difference. Also prints "reset" if the node has no kubelet.conf,
 #                 "busy OPERATION ADVICE" if a different operation is unfinished, "unrecorded" if there is no baseline,
 #                 "duplicate TEXT" for a second manifest of a pod, and "unready" if the API server is not ready.
-#                 Changes nothing.
+#                 Also prints the lines of baseline_revision. Changes nothing.
 #   services      restores everything except the static pods
 #   static_pods   restores the static pod manifests
 #   accept        records the current files as the baseline
@@ -34,6 +34,7 @@ show() {
     duplicates_describe | sed 's/^/duplicate /'
     [ "$ROLE" != control-plane ] || kube_ready_at "$ADDRESS" 2>/dev/null || echo unready
     { services_drift && baseline_drift | sed -n '/ static_pods$/p'; } | sed 's/^/drift /'
+    baseline_revision
   fi
 }
 

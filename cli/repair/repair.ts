@@ -6,6 +6,7 @@ import { failures, type MachineStep, runOrThrow, runStep, say } from "../run-ste
 import { clusterOfStack, clusterOptions, machinesNamed } from "../stack";
 import { type Drift, describeDrift, driftIn, duplicateFix } from "./drift";
 import { rerunTask } from "./rerun";
+import { describeOutdated, parseRevision, type Revision } from "./revision";
 
 const usage = `usage: kubeadm-ha repair [MACHINE…] [--yes] [--accept] [--stack STACK] [--cluster NAME]
        kubeadm-ha repair --rejoin NODE [--yes] [--stack STACK] [--cluster NAME]
@@ -13,7 +14,8 @@ const usage = `usage: kubeadm-ha repair [MACHINE…] [--yes] [--accept] [--stack
 
 Compares the machines with what the stack last applied: static pod manifests, service configuration, systemd units,
 kernel settings and package holds. With --yes, it restores them one machine at a time, restarts only the affected
-components, and keeps a copy of each replaced file on the machine. Without --yes, it changes nothing.
+components, and keeps a copy of each replaced file on the machine. It also names machines that have returned to an
+earlier snapshot. Without --yes, it changes nothing.
 
   --yes            perform the repair
   --accept         instead of restoring files, record the current files as correct
@@ -21,6 +23,8 @@ components, and keeps a copy of each replaced file on the machine. Without --yes
   --rerun TASK     repeat a task that Pulumi has completed:
                      addons    apply the add-ons
                      network   apply flannel, and check the pod network
+                     nodes     write the node allowlist, and make the Nodes match the stack and the machines
+                     settings  roll out the stack's settings and encryption keys, on all or the named machines
                      software  install the software and refresh the signing keys, on all or the named machines
                      secrets   re-encrypt the Secrets with the first key
                      recovery  store the settings for a recovery on the machines
@@ -41,6 +45,8 @@ interface Inspection {
   states: string[];
   /** Why the machine cannot be repaired now. */
   skipped?: string;
+  /** How the baseline itself differs from the stack, and the remedy. */
+  outdated?: string;
 }
 
 export const repair: Command = {
@@ -60,7 +66,7 @@ export const repair: Command = {
       throw new Error("--rejoin takes one node, and cannot be combined with --accept or other machines");
     const cluster = await clusterOfStack(values);
     const machines = machinesNamed(cluster, values.rejoin === undefined ? positionals : [values.rejoin]);
-    const found = await inspect(machines);
+    const found = await inspect(machines, cluster.revisions);
     if (values.rejoin !== undefined) {
       if (!found[0].states.includes("reset"))
         throw new Error(`cannot rejoin ${values.rejoin}: ${found[0].skipped ?? "it is not a node that was reset"}`);
@@ -78,7 +84,7 @@ export const repair: Command = {
     }
     for (const [action, { machine }] of values.accept ? due.map((each) => ["accept", each] as const) : repairOrder(due))
       await runOrThrow([machine], { ...stepOf(action, machine.name), deadline: 3600, verbose: true });
-    return report(await inspect(machines));
+    return report(await inspect(machines, cluster.revisions));
   },
 };
 
@@ -100,7 +106,7 @@ function stepOf(...args: string[]): MachineStep<"repair", ListedMachine> {
   return { kind: "repair", args, input: ({ role, address }) => ({ role, address }), deadline: 30 };
 }
 
-async function inspect(machines: ListedMachine[]): Promise<Inspection[]> {
+async function inspect(machines: ListedMachine[], revisions: Record<string, Revision> = {}): Promise<Inspection[]> {
   const answers = printable(await runStep(machines, stepOf("show")));
   const blockers = answers.map(({ stdout }, i) => {
     const [, operation, advice] = /^busy (\S+) (.*)/m.exec(stdout) ?? [];
@@ -121,6 +127,7 @@ async function inspect(machines: ListedMachine[]): Promise<Inspection[]> {
       machine,
       states,
       drift: driftIn(answers[i].stdout),
+      outdated: describeOutdated(machine.name, parseRevision(answers[i].stdout), revisions[machine.name])?.join("; "),
       skipped: failure?.replace(`${machine.name}: `, "") ?? reset ?? blockers[i] ?? restore ?? duplicate,
     };
   });
@@ -128,9 +135,9 @@ async function inspect(machines: ListedMachine[]): Promise<Inspection[]> {
 
 /** Prints the differences, and returns the exit status. */
 function report(found: Inspection[]): number {
-  const lines = found.flatMap(({ machine: { name }, drift, skipped }) =>
+  const lines = found.flatMap(({ machine: { name }, drift, skipped, outdated }) =>
     skipped === undefined
-      ? drift.map((each) => `${name}: ${describeDrift(each)}`)
+      ? [...drift.map(describeDrift), ...(outdated ? [outdated] : [])].map((text) => `${name}: ${text}`)
       : [`${name} was skipped: ${skipped}`],
   );
   const unrecorded = found.filter(({ states }) => states.includes("unrecorded")).map(({ machine }) => machine.name);

@@ -76,3 +76,19 @@ baseline_drift() {
   done < <(cat "$BASELINE"/{kernel,balancer}/etc/sysctl.d/*.conf 2>/dev/null)
   [ ! -s "$BASELINE/runtime/holds" ] || grep -vxFf <(baseline_holds) "$BASELINE/runtime/holds" | sed 's/^/hold /' || true
 }
+
+# Prints hashes of this machine's settings, CAs and encryption keys. The baseline cannot reveal that the whole disk was
+# rolled back, so the CLI compares these hashes with the Pulumi state (cli/repair/applied.ts).
+baseline_revision() {
+  local ca=$PKI/ca.crt keys=${PKI%/*}/security/encryption.yaml name text
+  [ ! -f "$STATE/applied" ] || sed 's/^/revision-settings /' "$STATE/applied"
+  [ -f "$ca" ] || ca=$PKI/etcd/ca.crt
+  {
+    [ ! -f "$ca" ] || awk '{ gsub(/[ \r]/, "") } /^-----BEGIN/ { text = ""; next }
+      /^-----END/ { print "ca|" text } { text = text $0 }' "$ca"
+    [ ! -f "$keys" ] || awk '{ gsub(/"/, "") } $2 == "name:" { name = $3 }
+      $1 == "secret:" { print "key " name "|" $2 } $2 == "identity:" { print "key identity|" }' "$keys"
+  } | while IFS='|' read -r name text; do
+    echo "revision-$name $(printf %s "$text" | sha256sum | cut -d' ' -f1)"
+  done
+}

@@ -9,7 +9,10 @@ import { parseUrn } from "../plan/urn";
 import { pulumi } from "../pulumi";
 import { requirePulumiVersion } from "../pulumi-version";
 import { say } from "../run-step";
-import { type ClusterChoice, chooseCluster, stateOf } from "../stack";
+import { type ClusterChoice, chooseCluster, clusterOfStack, stateOf } from "../stack";
+import { collectFacts } from "../status/collect-facts";
+import { isReachable } from "../status/facts";
+import { matchNodesToMachines } from "./nodes";
 
 interface Task {
   /** The steps of the selected machines. */
@@ -46,8 +49,13 @@ const tasks: Record<string, Task> = {
     ],
   },
   network: { shared: ["applyNetwork", "verifyNetwork"] },
+  nodes: { shared: ["writeAllowlist", "revokeCredentials", "reconcileNodes"] },
   recovery: { shared: ["sealNodeKeys", "storeKeys", "storeSettings"] },
   secrets: { shared: ["rewriteSecrets"] },
+  settings: {
+    own: ["readNewKey", "updateEtcd", "updateControlPlane", "updateWorker"],
+    shared: ["rewriteSecrets", "placeDns"],
+  },
   software: { own: ["installNode", "installEtcd"] },
 };
 
@@ -62,6 +70,13 @@ export async function stepsOf({ stack, cluster }: ClusterChoice, kinds: Resource
     cluster,
   );
   return known.filter(({ owner, kind }) => parseUrn(owner).name === name && kinds.some((each) => each === kind));
+}
+
+/** Returns the steps of several tasks, without the steps of other machines than `machines`. */
+export async function stepsOfTasks(names: string[], machines: string[], choice: ClusterChoice): Promise<Step[]> {
+  const kinds = names.flatMap((name) => Object.values(tasks[name]).flat());
+  const steps = kinds.length === 0 ? [] : await stepsOf(choice, kinds);
+  return steps.filter(({ machine }) => machine === undefined || machines.includes(machine));
 }
 
 /** Performs `repair --rerun`, and returns the exit status. */
@@ -86,12 +101,26 @@ export async function rerunTask(
   );
   if (steps.length === 0) throw new Error(`the stack's state has no steps for --rerun ${name}; run 'pulumi up'`);
   if (choice.yes) {
+    const isMatched = name !== "nodes" || (await matchNodes(choice));
     await rerun(steps, choice.stack);
+    if (!isMatched) await matchNodes(choice);
     return 0;
   }
   const names = steps.map(({ urn }) => `  ${parseUrn(urn).name}\n`).join("");
   say(`${names}Nothing was changed. Add --yes to repeat these steps with 'pulumi up'.`);
   return 1;
+}
+
+async function matchNodes(choice: ClusterChoice): Promise<boolean> {
+  const { machines } = await clusterOfStack(choice);
+  const controlPlanes = machines.filter(({ role }) => role === "control-plane");
+  const found = await collectFacts(controlPlanes);
+  const ready = controlPlanes.find(({ name }) => {
+    const machine = found[name];
+    return isReachable(machine) && machine.apiServer?.status === 200;
+  });
+  if (ready === undefined) throw new Error("no API server is ready; run 'kubeadm-ha status'");
+  return matchNodesToMachines(machines, ready);
 }
 
 /**

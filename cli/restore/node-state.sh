@@ -11,6 +11,8 @@ NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "
 # These add-ons keep their current image after a restore. The older image that the backup refers to may no longer be on
 # the machines.
 NODE_STATE_ADDONS=(daemonset/kube-proxy deployment/coredns)
+# This file shows compare.sh that the Nodes and the configuration do not come from the backup.
+NODE_STATE_RECALLED=$STATE/recalled
 
 node_state_save() {
   local settings addon
@@ -50,8 +52,13 @@ node_state_restore() {
   node_state_unless_rejected node_state_restore_addons
   node_state_unless_rejected node_state_restore_dns
   node_state_unless_rejected node_state_delete_others
-  [ ! -s "$INPUT/rejected" ] || say "note: some Nodes or settings stay as they were in the backup, because an \
-admission webhook rejected their update: $(head -n 1 "$INPUT/rejected" | cut -c1-400)"
+  : >"$NODE_STATE_RECALLED"
+  [ -s "$INPUT/rejected" ] || return 0
+  say "note: some Nodes or settings stay as they were in the backup, because an admission webhook rejected their" \
+    "update: $(head -n 1 "$INPUT/rejected" | cut -c1-400)"
+  : >"$STATE/republish"
+  say "note: when the webhook works again, run 'kubeadm-ha repair --rerun nodes --yes' and" \
+    "'kubeadm-ha repair --rerun settings --yes'"
 }
 
 # node_state_unless_rejected COMMAND: no webhook can recover while the controllers are stopped, so its error must not

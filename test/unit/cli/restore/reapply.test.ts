@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
-import { outdated } from "../../../../cli/restore/reapply";
+import { outdated, reapply } from "../../../../cli/restore/reapply";
+import { requireCluster } from "../../../../cli/stack";
+import { fakeStack } from "../../../support/cli-on-state";
+import { readFixture } from "../../../support/releases/releases";
 
 const addon = (name) => ({ addon: name, after: { inputs: { triggers: [`${name}-2`, "1"] } } });
 const steps = [{ key: "flannel" }, ...["same", "older", "unrecorded", "absent"].map(addon)];
@@ -11,4 +14,48 @@ test("only the add-ons whose version differs in the backup are applied again", (
 
 test("flannel is applied again if it has the endpoint of a different cluster", () => {
   expect(outdated(steps, `${restored}flannel-outdated\n`)).toContain(steps[0]);
+});
+
+const { state } = readFixture("0.4", "stack");
+const { machines } = requireCluster(state);
+const listed = machines
+  .filter(({ role }) => role !== "load-balancer")
+  .map(({ name, address }) => `listed ${name} ${address}\n`)
+  .join("");
+
+async function restore(answers: Record<string, string>, pending = false) {
+  const stack = fakeStack(state, { objects: listed, ...answers }, pending);
+  await reapply(machines[0], { stack: "prod" });
+  return stack;
+}
+
+test("if the API was down, the membership and the configuration are applied again", async () => {
+  const stack = await restore({});
+  expect(stack.tainted()).toEqual(
+    ["admission-admit", "dns-place", "rollout-cp-1", "rollout-secrets", "roster-settle"].map((name) => `test-${name}`),
+  );
+  expect(stack.actions()).toContain("republish");
+  expect(stack.updated()).toBe(true);
+});
+
+test("if the API was down, a Node gets the provider ID of its machine", async () => {
+  const stack = await restore({ inspect: "provider-id new\n", list: "node cp-2 old 10.244.1.0/24\n" });
+  // The other Nodes have not registered, so the comparison is repeated after the update.
+  expect(stack.actions().filter((action) => action === "recreate")).toHaveLength(2);
+});
+
+test.each([
+  ["nothing", listed, []],
+  ["the allowlist", listed.replace("cp-3", "cp-0"), ["test-admission-admit", "test-roster-settle"]],
+  ["the key of a Secret", `${listed}old-key\n`, ["test-rollout-secrets"]],
+])("if the Nodes were saved and %s differs, no other step is repeated", async (_, objects, expected) => {
+  const stack = await restore({ recalled: "recalled\n", objects });
+  expect([stack.tainted(), stack.updated()]).toEqual([expected, expected.length > 0]);
+});
+
+test("pending changes are not applied, and the remaining commands are printed", async () => {
+  const stack = await restore({}, true);
+  expect(stack.updated()).toBe(false);
+  expect(stack.printed()).toContain("kubeadm-ha repair --rerun nodes --yes --stack prod\n");
+  expect(stack.printed()).toContain("kubeadm-ha repair --rerun settings cp-1 --yes --stack prod\n");
 });

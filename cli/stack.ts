@@ -3,6 +3,8 @@ import type { ListedCluster, ListedMachine } from "../components/remote/inventor
 import { docs } from "../components/util/manual";
 import { parseUrn } from "./plan/urn";
 import { pulumi } from "./pulumi";
+import { type ExportedResource, readRevisions } from "./repair/applied";
+import type { Revision } from "./repair/revision";
 import { type RotationReport, rotationReport } from "./status/rotation";
 
 /** Selects the cluster that a command operates on. */
@@ -15,6 +17,8 @@ export interface ClusterChoice {
 
 export interface StackCluster extends ListedCluster {
   rotation?: RotationReport;
+  /** What the last rollout applied, by machine. */
+  revisions?: Record<string, Revision>;
 }
 
 /** The command-line flags for a `ClusterChoice`. */
@@ -25,9 +29,12 @@ export const clusterOptions = { stack: { type: "string", short: "s" }, cluster: 
  * secrets, and this function keeps it in memory only.
  */
 export async function clusterOfStack({ stack, cluster }: ClusterChoice): Promise<StackCluster> {
-  const chosen = requireCluster(JSON.parse(await stateOf(stack, "--show-secrets")), cluster);
+  const state: State = JSON.parse(await stateOf(stack, "--show-secrets"));
+  const chosen = requireCluster(state, cluster);
   requireAgent(chosen.machines);
-  return { ...chosen, machines: chosen.machines.map((machine) => ({ takeovers: 0, ...machine })) };
+  // During a phase of a CA rotation, the machines get the CAs in different steps.
+  const revisions = chosen.rotation?.finished === false ? {} : readRevisions(state.deployment?.resources ?? [], chosen);
+  return { ...chosen, revisions, machines: chosen.machines.map((machine) => ({ takeovers: 0, ...machine })) };
 }
 
 /** Throws if a login needs the SSH agent and the agent has no key. The machines would otherwise appear to be down. */
@@ -43,9 +50,8 @@ export function stateOf(stack?: string, ...flags: string[]): Promise<string> {
 }
 
 /** The fields of an exported resource that this module reads. */
-interface StateResource {
+interface StateResource extends ExportedResource {
   type: string;
-  urn?: string;
   outputs?: Partial<Record<"cluster" | "record", { plaintext?: string }>>;
 }
 

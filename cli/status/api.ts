@@ -79,7 +79,9 @@ export const stored = [
 /**
  * Requests every API path in `stored`, and extracts the Nodes, the leaders, the CoreDNS state and the ConfigMap data.
  */
-export async function readState(getAll: GetAll): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns"> & ApiRecords> {
+export async function readState(
+  getAll: GetAll,
+): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns" | "allowlist"> & ApiRecords> {
   const [nodes, admitted, kubeadm, coredns, localDns, ...leases] = await getAll(stored);
   const dnsPods = (coredns?.status?.readyReplicas ?? 0) + (localDns?.status.numberReady ?? 0);
   return {
@@ -87,6 +89,7 @@ export async function readState(getAll: GetAll): Promise<Pick<ApiFacts, "leaders
     dns: coredns?.spec.replicas > 0 || localDns ? dnsPods : undefined,
     leaders: Object.fromEntries(leases.flatMap((lease, i) => leaderOf(loops[i], lease))),
     admitted: admitted?.data?.nodes?.split("\n").flatMap((line: string) => line.split(" ")[0] || []),
+    allowlist: admitted?.data?.nodes?.split("\n").filter(Boolean),
     configuration: kubeadm?.data?.ClusterConfiguration,
   };
 }

@@ -4,6 +4,7 @@ import { etcdReport } from "./etcd";
 import { type Facts, isReachable, type Listed, runsBalancer } from "./facts";
 import type { Finding, Found } from "./finding";
 import { machineFindings, nodeFindings } from "./machine-checks";
+import { allowlistFindings, outdatedFindings } from "./outdated";
 import { virtualAddress } from "./virtual-address";
 
 /**
@@ -17,6 +18,8 @@ export function findProblems(facts: Facts): Finding[] {
     ...virtualIpFindings(facts),
     ...facts.listed.flatMap((machine) => listedMachineFindings(facts, machine)),
     ...unlistedNodeFindings(facts),
+    ...allowlistFindings(facts),
+    ...outdatedFindings(facts),
   ];
   return [
     ...all.filter(({ severity }) => severity !== "degraded"),

@@ -166,7 +166,8 @@ load shell/host/baseline shell/host/operation shell/host/duplicates
 main() {
   cat <(collect_host) <(collect_units) <(collect_api_server) <(collect_etcd) <(collect_certificates) \
     <(collect_loop kube-controller-manager 10257) <(collect_loop kube-scheduler 10259) <(collect_load_balancer) \
-    <(baseline_drift | sed 's/^/drift /') <(duplicates_describe | sed 's/^/duplicate /') <(collect_timers)
+    <(baseline_drift | sed 's/^/drift /') <(duplicates_describe | sed 's/^/duplicate /') <(collect_timers) \
+    <(baseline_revision)
   echo end
 }
 

@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { SshRoute } from "../../components/remote/ssh-files";
 import { factLines, standalone } from "../facts";
 import { driftIn } from "../repair/drift";
+import { parseRevision } from "../repair/revision";
 import { isProxied, type OwnLogin, onMachine, withEach } from "../ssh";
 import type { BackupFacts, EtcdFacts, MachineFacts, Unreachable } from "./facts";
 
@@ -63,6 +64,7 @@ export function factsOf(text: string): MachineFacts {
     certificates: of("certificate").flatMap(([file, base64]) => certificateOf(file, base64)),
     renewalError: of("renewal-error")[0]?.join(" "),
     drift: driftIn(text),
+    revision: parseRevision(text),
     duplicates: of("duplicate").map((words) => words.join(" ")),
     idleTimers: of("idle-timer").map(([name]) => name),
     backends: of("backend").map(([name, status, check = ""]) => ({ name, status, check })),

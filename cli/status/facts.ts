@@ -1,5 +1,6 @@
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import type { Drift } from "../repair/drift";
+import type { Revision } from "../repair/revision";
 import type { Note } from "./finding";
 import type { RotationReport } from "./rotation";
 
@@ -21,6 +22,8 @@ export interface Facts extends Pick<ListedCluster, "colocated" | "tokenJoin"> {
   /** The client URLs of an existing etcd cluster that the stack does not manage. */
   etcdEndpoints?: string[];
   rotation?: RotationReport;
+  /** What the last rollout applied, by machine. */
+  revisions?: Record<string, Revision>;
   api: ApiFacts;
   /** The result of inspecting each machine, by name. Empty if SSH is not used. */
   machines: Record<string, MachineFacts | Unreachable>;
@@ -65,6 +68,8 @@ export interface ApiFacts {
   leaders: Record<string, string>;
   /** Undefined if the Nodes could not be listed. */
   nodes?: NodeFacts[];
+  /** The lines of the node allowlist. */
+  allowlist?: string[];
   /** The number of ready CoreDNS pods. Undefined if CoreDNS was not found or is scaled to zero. */
   dns?: number;
   /** The admission webhooks and APIServices that are down. */
@@ -102,6 +107,7 @@ export interface MachineFacts {
   renewalError?: string;
   /** The differences from what the stack last applied. */
   drift?: Drift[];
+  revision?: Revision;
   /** One sentence for each additional file that defines a control-plane pod. */
   duplicates?: string[];
   /** The timers of kubeadm-ha that are active but have no next run. */

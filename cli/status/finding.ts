@@ -60,6 +60,7 @@ export type FindingKind =
   | "component-down"
   | "version-mismatch"
   | "drift"
+  | "machine-outdated"
   | "manifest-duplicate"
   | "timer-idle"
   | "backup-failed"
@@ -73,6 +74,7 @@ export type FindingKind =
   | "virtual-ip-unassigned"
   | "virtual-ip-conflict"
   // Nodes
+  | "allowlist-outdated"
   | "node-missing"
   | "node-not-ready"
   | "node-disk-pressure"

@@ -84,6 +84,7 @@ export async function factsOfCluster(cluster: StackCluster): Promise<Facts> {
     colocated,
     tokenJoin,
     rotation: cluster.rotation,
+    revisions: cluster.revisions,
     api,
     machines: found,
     now: Date.now(),

@@ -173,6 +173,8 @@ export const stepKinds = {
   renewCertificates: script("certs/renew", "cli/certs/renew.sh"),
   manageAccess: script("access/bindings", "cli/access/bindings.sh", ca),
   repair: script("repair/repair", "cli/repair/repair.sh", "role", "address"),
+  repairNodes: script("repair/nodes", "cli/repair/nodes.sh"),
+  compareRestored: script("snapshots/compare", "cli/restore/compare.sh"),
   reboot: script("reboot/reboot", "cli/reboot/reboot.sh", "name", "timeout"),
   restore: script("snapshots/restore", "cli/restore/restore.sh"),
   survive: script("snapshots/survive", "cli/restore/survive.sh"),

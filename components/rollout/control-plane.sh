@@ -83,6 +83,18 @@ publish() {
   applied_mark_current
 }
 
+# A restore has brought back the configuration of its backup (cli/restore/compare.sh). The node itself is up to date.
+republish() {
+  poll 120 "the cluster's configuration" applied_read
+  # An adopted cluster has no annotation, and keeps its own configuration until the first change.
+  if [ -n "$(head -n 1 "$APPLIED")" ]; then
+    use_work
+    bundled_etcd_use
+    publish
+  fi
+  rm -f "$STATE/republish"
+}
+
 # api_servers_read: writes one line "NODE IMAGE" per API server pod to $INPUT/api-servers. Any kubelet could fake such a
 # pod, so only pods on configured control-plane nodes are used, and the image name is escaped.
 api_servers_read() {
@@ -180,6 +192,7 @@ main() {
   [ -z "$NODE_ETCD_DATA" ] || backup_configure "$node"
   if applied_own_is_current && keys_are_current && ! rollback_is_unverified; then
     upgrade_revert "$node"
+    [ ! -e "$STATE/republish" ] || republish
     say "$node is up to date"
     return
   fi

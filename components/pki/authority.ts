@@ -41,6 +41,21 @@ export function newKey(
   return new tls.PrivateKey(`${name}-key`, keyKinds[algorithm ?? KeyAlgorithm.EcdsaP256], opts);
 }
 
+export interface LeafKeyOptions extends Pick<SigningOptions, "keyAlgorithm"> {
+  /** How often the signing key set has changed. Undefined if it has never changed. */
+  signerChanges?: Promise<number | undefined>;
+}
+
+/**
+ * Creates the private key of a leaf certificate, and returns it in PEM format. Each signer gets a new key. Certificates
+ * are public, so a leaked key would otherwise work again with the certificate from the new CA.
+ */
+export function newLeafKey(name: string, options: LeafKeyOptions, parent: pulumi.Resource): pulumi.Output<string> {
+  const create = (changes?: number): pulumi.Output<string> =>
+    newKey(changes ? `${name}_${changes}` : name, options.keyAlgorithm, { parent }).privateKeyPem;
+  return options.signerChanges ? pulumi.output(options.signerChanges.then(create)) : create();
+}
+
 /** Creates a self-signed CA as the resources `<name>-key` and `<name>`. */
 export function newAuthority(
   name: string,

@@ -8,9 +8,9 @@ import { identityFile } from "../kubeadm/key-sets";
 import { leafHours } from "../kubeadm/validity";
 import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { withOldType } from "../util/aliases";
-import { type Authority, type CaOptions, keylessCa, newAuthority, newKey } from "./authority";
+import { type Authority, type CaOptions, keylessCa, type LeafKeyOptions, newAuthority, newLeafKey } from "./authority";
 
-export interface EtcdCertificatesArgs extends Pick<CaOptions, "elsewhere"> {
+export interface EtcdCertificatesArgs extends Pick<CaOptions, "elsewhere">, Pick<LeafKeyOptions, "signerChanges"> {
   /** The shared files of the Kubernetes cluster, if they determine which CAs etcd trusts. */
   pki?: pulumi.Output<Record<string, string>>;
   /** The etcd CA. If unset, a new CA is generated. */
@@ -78,7 +78,7 @@ export class EtcdCertificates extends pulumi.ComponentResource {
     this.authority = authority;
     const trust = trustFiles(authority, args.pki);
     const pair = (suffix: string, file: string, leaf: Leaf) =>
-      this.pair(`${name}-${suffix}`, file, leaf, authority, options);
+      this.pair(`${name}-${suffix}`, file, leaf, authority, { ...options, signerChanges: args.signerChanges });
     const healthcheck = pair("healthcheck-client", "healthcheck-client", {
       commonName: "kube-etcd-healthcheck-client",
       uses: ["client_auth"],
@@ -114,10 +114,10 @@ export class EtcdCertificates extends pulumi.ComponentResource {
     file: string,
     leaf: Leaf,
     authority: Authority,
-    options: SigningOptions,
+    options: SigningOptions & LeafKeyOptions,
   ): pulumi.Output<Record<string, string>> {
     const parent = { parent: this };
-    const { privateKeyPem } = newKey(name, options.keyAlgorithm, parent);
+    const privateKeyPem = newLeafKey(name, options, this);
     const { commonName, uses, dnsNames, ipAddresses } = leaf;
     const request = new tls.CertRequest(
       name,

@@ -14,7 +14,7 @@ import { refuseProblems } from "../util/errors";
 import { apiPort } from "../util/ports";
 import type { Problem } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
-import { type Authority, newKey } from "./authority";
+import { type Authority, type LeafKeyOptions, newLeafKey } from "./authority";
 import { authorityProblems, signingProblems } from "./checks";
 import { bundleOf, caSuffixes, type KeySet, type KeySetArgs, newKeySet, sharedFiles } from "./key-set";
 import { pkiSchema } from "./schema";
@@ -49,7 +49,7 @@ export interface PkiArgs extends SigningOptions {
 }
 
 /** Maps the arguments of a `Pki` to the settings that only `KubeadmCluster` can pass. */
-export const pkiContexts = new WeakMap<PkiArgs, KeySetArgs & { keySets?: string[] }>();
+export const pkiContexts = new WeakMap<PkiArgs, KeySetArgs & LeafKeyOptions & { keySets?: string[] }>();
 
 /** The key sets of each `Pki`, which are not part of its public outputs. */
 export const pkiKeySets = new WeakMap<Pki, KeySet[]>();
@@ -109,13 +109,13 @@ export class Pki extends pulumi.ComponentResource {
     this.etcd = etcd;
     this.files = sharedFiles(sets, args.externalEtcd);
 
-    const adminKey = newKey(`${name}-admin`, keyAlgorithm, leaf);
+    const adminKey = newLeafKey(`${name}-admin`, { keyAlgorithm, signerChanges: context.signerChanges }, this);
     // `kubeadm init` binds the group `kubeadm:cluster-admins` to the role cluster-admin. That binding can be revoked.
     // The group `system:masters` is not used, because it bypasses authorization and cannot be revoked.
     const request = new tls.CertRequest(
       `${name}-admin`,
       {
-        privateKeyPem: adminKey.privateKeyPem,
+        privateKeyPem: adminKey,
         subject: { commonName: "kubeadm-ha-admin", organization: "kubeadm:cluster-admins" },
       },
       leaf,
@@ -134,12 +134,7 @@ export class Pki extends pulumi.ComponentResource {
     );
     this.kubeconfig = pulumi.secret(
       pulumi
-        .all([
-          pulumi.output(args.endpoint).apply(normalizeEndpoint),
-          this.trusted,
-          admin.certPem,
-          adminKey.privateKeyPem,
-        ])
+        .all([pulumi.output(args.endpoint).apply(normalizeEndpoint), this.trusted, admin.certPem, adminKey])
         .apply(([endpoint, caCertificate, certificate, privateKey]) =>
           kubeconfig({
             clusterName: args.clusterName ?? name,

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Updates the API server's certificates, with the functions that rollout.sh calls. The API server reloads certificates
 # without a restart. Sourced, never run.
-load shell/kube/node shell/host/rollback
+load shell/kube/node shell/host/rollback shell/host/key-pair
 
 # The API server's serving certificate, and its client certificate for an external etcd.
 CERTIFICATES_SERVING=$PKI/apiserver
@@ -41,10 +41,7 @@ certificates_apply() {
 # certificates_place_etcd: installs the API server's client certificate for an external etcd. Call this before waiting
 # for other API servers, because all of them may be down if the old certificate has expired.
 certificates_place_etcd() {
-  local file
-  for file in "$CERTIFICATES_ETCD".{key,crt}; do
-    [ ! -f "$INPUT/pki/$file" ] || node_place_pki "$file"
-  done
+  [ ! -f "$INPUT/pki/$CERTIFICATES_ETCD.key" ] || key_pair_place "$INPUT/pki/$CERTIFICATES_ETCD" "$PKI"
 }
 
 # certificates_renew: renews all certificates that kubeadm signed on this node, as `kubeadm upgrade` does. The API

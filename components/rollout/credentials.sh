@@ -13,6 +13,8 @@ load shell/kube/node shell/kube/api rollout/rollout rollout/kubelet
 
 KUBELET_CONF=${PKI%/*}/kubelet.conf
 SERVING=${EXPIRY_KUBELET/client/server}
+# Without serverTLSBootstrap, the kubelet generates this certificate and its key if both are missing.
+SELF_SIGNED=${EXPIRY_KUBELET%/*}/kubelet
 
 # A restart of the kubelet stops no pod, so there is nothing to wait for.
 guard() { :; }
@@ -44,6 +46,13 @@ fetch_certificate() {
   kube get "$1" -o 'jsonpath={.status.certificate}' | base64 -d >"$INPUT/client.crt" && [ -s "$INPUT/client.crt" ]
 }
 
+# Keeps a certificate that the user has installed, because the kubelet could not replace it.
+drop_self_signed() {
+  [[ $(openssl x509 -noout -issuer -in "$SELF_SIGNED.crt" 2>/dev/null) =~ -ca@[0-9]+$ ]] || return 0
+  ! grep -qsE 'tlsCertFile|tls-cert-file' "$KUBELET_HOME"/{config.yaml,kubeadm-flags.env} || return 0
+  rm -f "$SELF_SIGNED".{key,crt}
+}
+
 credentials_name() { kubelet_name; }
 
 credentials_log() { kubelet_log; }
@@ -59,6 +68,7 @@ credentials_apply() {
   ca_remember "$PKI/ca.crt" "$INPUT/pki/ca.crt"
   rollback_replace "$INPUT/pki/ca.crt" "$PKI/ca.crt" 0644
   rollback_replace "$INPUT/kubelet.conf" "$KUBELET_CONF"
+  [ ! -f "$INPUT/client.pem" ] || drop_self_signed
   # The kubelet requires a symbolic link, so replace the link's target.
   [ ! -f "$INPUT/client.pem" ] || rollback_replace "$INPUT/client.pem" "$(readlink -f "$EXPIRY_KUBELET")"
   is_signed "$SERVING" || rm -f "$SERVING"

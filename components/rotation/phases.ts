@@ -15,6 +15,11 @@ export const editSchema = z.object({
   first: z.string(),
   /** Counts the edits, so that a repeated phase runs again. */
   serial: z.int(),
+  /**
+   * Counts the changes of the signing set, each of which replaces the leaf keys. The changes that kubeadm-ha 0.4 made
+   * are not counted, so that an update of kubeadm-ha alone replaces no key.
+   */
+  signerChanges: z.int().optional(),
 });
 export type Edit = z.infer<typeof editSchema>;
 
@@ -26,13 +31,19 @@ export const listText = (sets: string[]): string => `[${sets.join(", ")}]`;
 /** The state of a cluster that is created with one set. A new generation keeps the identity of the `last` one. */
 export function unedited(set: string, last?: Edit): Edit {
   const first = last?.sets.includes(set) ? last.first : set;
-  return { sets: [set], previous: [set], former: set, first, serial: last?.serial ?? 0 };
+  const signerChanges = last && countSignerChanges(last, set);
+  return { sets: [set], previous: [set], former: set, first, serial: last?.serial ?? 0, signerChanges };
 }
 
 export function edited(last: Edit, isFinished: boolean, sets: string[]): Edit {
   if (`${sets}` === `${last.sets}`) return last;
   const former = isFinished && last.sets.length === 1 ? last.sets[0] : last.former;
-  return { ...last, sets, previous: last.sets, former, serial: last.serial + 1 };
+  const signerChanges = countSignerChanges(last, sets[0]);
+  return { ...last, sets, previous: last.sets, former, serial: last.serial + 1, signerChanges };
+}
+
+function countSignerChanges({ sets, signerChanges }: Edit, signer: string): number | undefined {
+  return signer === sets[0] ? signerChanges : (signerChanges ?? 0) + 1;
 }
 
 export function phaseOf({ sets, previous, former }: Edit): Phase | undefined {

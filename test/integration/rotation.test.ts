@@ -11,6 +11,7 @@ const machines = new YesMachines();
 const key = newSshKey();
 let listed: object;
 let plans: Plans;
+let firstKeys: string[];
 
 const config = (keySets?: string[], more = {}) => ({
   machines: listed,
@@ -31,11 +32,21 @@ async function planFor(keySets: string[]) {
   return { actions: events.map(({ action }) => action), lost };
 }
 
+/** The public keys of all key pairs in the state that have a certificate or sign tokens. */
+async function publicKeys(): Promise<string[]> {
+  const { resources } = JSON.parse(await plans.state()).deployment;
+  return resources
+    .filter(({ urn }) => /:(Pki|EtcdCertificates)\$tls:index\/privateKey:/.test(urn))
+    .map(({ outputs }) => outputs.publicKeyPem);
+}
+
+const surviving = async (keys: string[]) => (await publicKeys()).filter((each) => keys.includes(each));
+
 beforeAll(async () => {
-  const [balancer, ...controlPlanes] = await Promise.all(
-    ["lb-1", "cp-1", "cp-2", "cp-3"].map((name, i) => machines.start(name, 90 + i)),
+  const [balancer, ...others] = await Promise.all(
+    ["lb-1", "cp-1", "cp-2", "cp-3", "etcd-1", "etcd-2", "etcd-3"].map((name, i) => machines.start(name, 90 + i)),
   );
-  listed = { source: "static", controlPlanes, loadBalancers: [balancer] };
+  listed = { source: "static", controlPlanes: others.slice(0, 3), etcd: others.slice(3), loadBalancers: [balancer] };
   plans = await Plans.begin();
 });
 afterAll(() => {
@@ -47,6 +58,9 @@ test("a cluster starts with one key set, and has no rotation resources", async (
   await expect(plans.of(config(["initial", "next"]))).rejects.toThrow("first run 'pulumi up' with [initial]");
   await plans.up(config());
   expect(await plans.state()).not.toContain("KeyRotation");
+  firstKeys = await publicKeys();
+  // One key set, the administrator, two etcd clients, and two keys for each etcd member.
+  expect(firstKeys).toHaveLength(4 + 1 + 2 + 6);
 });
 
 test("the preview refuses a skipped phase and an upgrade, and the plan names the phase", async () => {
@@ -79,15 +93,27 @@ test("a failed check changes nothing", async () => {
   expect(machines.scripts).toEqual(["rotation/check.sh"]);
 });
 
+test("phase 1 keeps every key, and an unfinished phase 2 can be reverted", async () => {
+  expect(await surviving(firstKeys)).toHaveLength(firstKeys.length);
+  await failsAt("rollout/control-plane.sh", ["next", "initial"]);
+  await plans.up(config(["initial", "next"]));
+  expect(await publicKeys()).toHaveLength(firstKeys.length + 4);
+});
+
 test("the last phase deletes the old keys, and the cluster cannot return to them", async () => {
+  const inPhase1 = await publicKeys();
   await plans.up(config(["next", "initial"]));
+  const inPhase2 = await publicKeys();
   expect((await planFor(["next"])).lost).toHaveLength(4);
   await plans.up(config(["next"]));
   expect(await plans.state()).not.toContain("test-pki-ca-key");
+  expect(await surviving(firstKeys)).toEqual([]);
+  expect(await surviving(inPhase1)).toHaveLength(4);
+  expect(await surviving(inPhase2)).toHaveLength(firstKeys.length);
   await expect(plans.of(config())).rejects.toThrow("cannot return");
 });
 
-test("afterwards, an upgrade and a new generation repeat no phase", async () => {
+test("afterwards, an upgrade and a new generation repeat no phase and replace no key", async () => {
   for (const change of [{ kubernetesVersion: "1.37.2" }, { generation: "2" }])
-    expect(await plans.of(config(["next"], change))).not.toMatch(/^(create|replace) .*-rotation-/m);
+    expect(await plans.of(config(["next"], change))).not.toMatch(/^(create|replace) .*(-rotation-|-pki-)/m);
 });

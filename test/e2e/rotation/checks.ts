@@ -1,4 +1,4 @@
-import { X509Certificate } from "node:crypto";
+import { createPrivateKey, createPublicKey, X509Certificate } from "node:crypto";
 import { expect } from "vitest";
 import { certificatesIn } from "../../../components/util/certificates";
 import type { Lab } from "../../support/cluster/lab";
@@ -30,6 +30,20 @@ export async function staysAvailable(lab: Lab, node: string, update: () => Promi
   expect(dns.failed).toBe(0);
 }
 
+/** Maps the public half of the administrator's key, and of each private key that a machine uses, to its location. */
+async function keysInUse(lab: Lab, etcd: boolean): Promise<Map<string, string>> {
+  const print = `shopt -s nullglob
+    for file in ${pki}/{,etcd/}*.key /var/lib/kubelet/pki/{*-current.pem,*.key}; do echo $file $(base64 -w 0 $file); done
+    for file in /etc/kubernetes/*.conf; do sed -n "s|.*client-key-data:|$file|p" $file; done`;
+  const publicKey = (pem: string) =>
+    `${createPublicKey(createPrivateKey(pem)).export({ type: "spki", format: "pem" })}`;
+  const keys = new Map([[publicKey(`${lab.client.key}`), "the administrator's kubeconfig"]]);
+  for (const machine of [...lab.controlPlanes, ...lab.workers, ...(etcd ? lab.etcdMachines : [])])
+    for (const [, file, data] of (await lab.on(machine, print)).matchAll(/^(\S+) (\S+)$/gm))
+      if (etcd || !file.includes("etcd")) keys.set(publicKey(atob(data)), `${file} on ${machine}`);
+  return keys;
+}
+
 /** Collects credentials of the signing set. Returns a function that asserts whether each server accepts them. */
 export async function leak(lab: Lab, { etcd = true } = {}) {
   const pair = (name) => lab.on(lab.controlPlanes[0], `cat ${pki}/${name}.{crt,key}`);
@@ -38,6 +52,7 @@ export async function leak(lab: Lab, { etcd = true } = {}) {
   const token = (await lab.kubectl(["create", "token", "default", "--duration=2h"])).trim();
   const [ca] = certificatesIn(`${lab.client.ca}`);
   const proxyCa = await lab.on(lab.controlPlanes[0], `openssl x509 -in ${pki}/front-proxy-ca.crt`);
+  const leaked = await keysInUse(lab, etcd);
   const status = (machine, path, pem, header = "Accept: */*") =>
     lab.on(
       machine,
@@ -62,6 +77,9 @@ export async function leak(lab: Lab, { etcd = true } = {}) {
     const published = atob(/authority-data: (\S+)/.exec(info.data.kubeconfig)[1]);
     for (const text of [data["client-ca-file"], root.data["ca.crt"], published]) expect(text.includes(ca)).toBe(works);
     expect(data["requestheader-client-ca-file"].includes(proxyCa)).toBe(works);
+    if (works) return;
+    const surviving = [...(await keysInUse(lab, etcd))].filter(([key]) => leaked.has(key));
+    expect(surviving.map(([, location]) => location)).toEqual([]);
   };
 }
 

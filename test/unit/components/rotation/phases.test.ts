@@ -14,6 +14,23 @@ function after(history: string) {
 }
 
 test.each([
+  ["ab", undefined],
+  ["ab a", undefined],
+  ["ab ba! ba ba", 1],
+  ["ab ba b", 1],
+  ["ab ba! ab", 2],
+  ["ab ba b bc cb c", 2],
+])("after %s, the signer has changed %s times", (history, changes) => {
+  expect(after(history).edit.signerChanges).toBe(changes);
+});
+
+test("a record of 0.4 keeps its leaf keys until the signer changes again", () => {
+  const { signerChanges, ...old } = after("ab ba").edit;
+  const next = [edited(old, false, ["b", "a"]), edited(old, true, ["b"]), unedited("b", old), unedited("c", old)];
+  expect(next.map((edit) => edit.signerChanges)).toEqual([undefined, undefined, undefined, 1]);
+});
+
+test.each([
   ["a", undefined, undefined, "a ab ac"],
   ["ab!", "trust", 1, "a ab"],
   ["ab", "trust", 1, "a ab ba"],

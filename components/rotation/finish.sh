@@ -35,14 +35,18 @@ await_namespaces() {
 
 # One workload at a time: while kube-proxy restarts, its rules would keep sending queries to a stopped CoreDNS pod.
 restart_workloads() {
-  local each
+  local each available
   begin "restarting the system pods with the new CAs"
   for each in "${WORKLOADS[@]}"; do
-    kube_retry rollout restart "${each#* }" -n "${each% *}"
-    case $each in
-      *deployment/coredns) dns_await_replicas ;;
-      *) CAUSE="explain_pods ${each% *}" addons_await 300 "${each#*/} to restart" "${each% *}" "${each#*/}" ;;
-    esac
+    if [[ $each == *deployment/coredns ]]; then
+      available=$(dns_available)
+      kube_retry rollout restart "${each#* }" -n "${each% *}"
+      dns_await_replicas "$available"
+    else
+      daemonset_record_broken "${each% *}" "${each#*/}"
+      kube_retry rollout restart "${each#* }" -n "${each% *}"
+      CAUSE="explain_pods ${each% *}" addons_await 300 "${each#*/} to restart" "${each% *}" "${each#*/}"
+    fi
   done
 }
 

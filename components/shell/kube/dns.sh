@@ -89,7 +89,29 @@ dns_create_budget() {
 BUDGET
 }
 
+# Prints how many replicas of the Deployment are available.
+dns_available() {
+  local count
+  count=$(dns_field deployment/coredns .status.availableReplicas) || exit 1
+  echo "${count:-0}"
+}
+
+# dns_await_replicas [AVAILABLE]: AVAILABLE is the output of dns_available before the change. Without it, all replicas
+# must become available.
 dns_await_replicas() {
   CAUSE="explain_pods kube-system -l k8s-app=kube-dns" \
-    poll 300 "the CoreDNS rollout to finish" kube -n kube-system rollout status deployment/coredns --timeout=5s
+    poll 300 "the CoreDNS rollout to finish" dns_is_rolled_out "${1:-}"
+}
+
+# Old replicas that work stay until new ones are available, so a retry does not accept a change that breaks CoreDNS.
+dns_is_rolled_out() {
+  local status generation observed wanted total updated available
+  local format='{.metadata.generation}|{.status.observedGeneration}|{.spec.replicas}|{.status.replicas}|'
+  format+='{.status.updatedReplicas}|{.status.availableReplicas}'
+  ! kube -n kube-system rollout status deployment/coredns --timeout=5s || return 0
+  [ -n "$1" ] || return 1
+  [ "$1" != 0 ] || return 0
+  status=$(kube -n kube-system get deployment/coredns -o "jsonpath=$format") || return 1
+  IFS='|' read -r generation observed wanted total updated available <<<"$status"
+  ((observed == generation && updated == wanted && total == wanted && available >= $1))
 }

@@ -68,7 +68,7 @@ collect_control_plane() {
 }
 
 # Prints "document NAME BASE64" for the Nodes, the three ConfigMaps that kubeadm maintains, kube-proxy's DaemonSet,
-# and what kubeadm-ha has installed.
+# the CAs that aggregated API servers trust, and what kubeadm-ha has installed.
 collect_cluster() {
   local name field
   document nodes nodes -o json
@@ -80,6 +80,7 @@ collect_cluster() {
   document allowlist configmap kubeadm-ha-nodes -o json
   document managed-labels configmap kubeadm-ha-settled -o json
   document addons configmaps -l kubeadm-ha/addon -o 'jsonpath={range .items[*]}- {.metadata.name}{"\n"}{end}'
+  document aggregation configmap extension-apiserver-authentication -o 'jsonpath={.data}'
   document flannel daemonset flannel -n kube-flannel -o name
   document dns daemonset coredns-local -o name
 }

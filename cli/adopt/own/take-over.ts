@@ -1,7 +1,6 @@
 // Rebuilds the stack of a running cluster that kubeadm-ha created, without its Pulumi state.
 
 import { CertificateMode } from "../../../components/kubeadm/certificate-options";
-import { signerFile } from "../../../components/kubeadm/key-sets";
 import { readCertificates } from "../../../components/util/certificates";
 import { docs } from "../../../components/util/manual";
 import { visible } from "../../../components/util/problems";
@@ -17,6 +16,7 @@ import { configProblems } from "../../recovery/validate";
 import { runOrThrow, say } from "../../run-step";
 import type { Warn } from "../compare";
 import { machineLists } from "./machine-list";
+import { rotationWarnings } from "./rotation";
 import { machineSecrets, recoverSettings } from "./settings";
 import { type Contact, newestFirst, type Survey, type Surveyed, survey } from "./survey";
 
@@ -48,11 +48,7 @@ export async function takeOver(connected: Connected<Contact>, flags: Flags): Pro
   secrets.push(...machineSecrets(found.copy, machines));
 
   if (machines.etcd && keys["pki/etcd/ca.key"] === undefined) warn(keylessEtcd(found.files));
-  if (`pki/${signerFile}` in found.files)
-    warn(
-      "a rotation is unfinished. The stack has only the signing key set, so its first update restarts the control plane " +
-        `without the other set. Afterwards, run a complete rotation (${docs}/rotation.md)`,
-    );
+  for (const warning of rotationWarnings(found)) warn(warning);
   for (const { entry, absent } of found.machines)
     if (absent)
       warn(

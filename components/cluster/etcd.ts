@@ -20,7 +20,7 @@ import { prepareEtcd } from "./hosts";
 
 export interface EtcdOnMachinesArgs
   extends Pick<EtcdClusterArgs, "machines" | "options" | "generation" | "removals">,
-    Pick<EtcdCertificatesArgs, "pki" | "elsewhere"> {
+    Pick<EtcdCertificatesArgs, "pki" | "elsewhere" | "signerChanges"> {
   install: InstallOptions;
   tlsMinVersion?: TlsVersion;
   certificates?: SigningOptions;
@@ -51,11 +51,11 @@ export function etcdOnMachines(
   args: EtcdOnMachinesArgs,
   parent: pulumi.ComponentResourceOptions,
 ): EtcdOnMachines {
-  const { machines, install, options, generation, authority, protect, pki, elsewhere } = args;
+  const { machines, install, options, generation, authority, protect, pki, elsewhere, imported, signerChanges } = args;
   const ready = prepareEtcd(name, machines, install, parent);
   const certificates = new EtcdCertificates(
     `${name}-etcd-pki`,
-    { authority, pki, elsewhere, imported: args.imported, certificates: args.certificates, protect, machines },
+    { authority, pki, elsewhere, imported, signerChanges, certificates: args.certificates, protect, machines },
     pulumi.mergeOptions(parent, { aliases: args.former }),
   );
   const clusterArgs = {

@@ -23,6 +23,7 @@ load shell/kube/node shell/kube/api shell/kube/applied-config shell/kube/encrypt
 load rollout/runtime rollout/certificates rollout/static-pods rollout/kubelet rollout/minor-version rollout/upgrade
 load rollout/upgrade-checks shell/kube/addons rollout/adopted shell/backup/schedule shell/etcd/quota
 load shell/membership/teardown shell/kube/expiry shell/host/duplicates rollout/keys shell/kube/bundled-etcd
+load rollout/broken-pods
 
 # repair_etcd_servers ADDRESS: updates --etcd-servers if it contains no current member of the external etcd. Such an API
 # server cannot serve requests, and the rest of the rollout needs a working API.
@@ -147,6 +148,7 @@ reconcile() {
   # be newer than that server.
   [ "$running" = "$(node_version)" ] || parts=(certificates keys static_pods runtime kubelet)
   ! upgrade_is_minor "$running" || parts=(certificates keys minor_version)
+  broken_pods_excuse "$node" "$namespaces"
   rollout_run "$node" "$address" "${parts[@]}"
   # With package installation, extract etcdctl from the image that the etcd manifest names now. An interrupted update
   # may have changed that manifest after it installed the packages.

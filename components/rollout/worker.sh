@@ -15,7 +15,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/node shell/kube/api shell/kube/applied-config rollout/rollout rollout/runtime rollout/kubelet
-load rollout/upgrade rollout/adopted rollout/space shell/kube/expiry
+load rollout/upgrade rollout/adopted rollout/space shell/kube/expiry rollout/broken-pods
 
 # Runs before the worker is changed. Only an upgrade needs a disk space check or a drain, because restarting containerd
 # or the kubelet does not stop any pod.
@@ -42,6 +42,7 @@ main() {
   software_use_kubeadm "$(node_version)"
   begin "comparing $node with the configuration"
   node_place_patches
+  broken_pods_excuse "$node" "$namespaces"
   rollout_run "$node" "$(cat "$INPUT/address")" runtime kubelet
   kube_await_node "$node" "$namespaces"
   upgrade_end "$node"

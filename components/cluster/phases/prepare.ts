@@ -64,10 +64,15 @@ export interface ClusterPki {
   etcd?: Authority;
   /** Signs the certificates of administrators and workers. Undefined if the CA key exists only on the machines. */
   signer?: Pki;
+  signerChanges?: StartedRotation["signerChanges"];
 }
 
 /** Creates the CAs, either in the Pulumi program or with kubeadm on the first control-plane node. */
-export function createPki(cluster: Cluster, hosts: Hosts, rotation: Pick<StartedRotation, "identity">): ClusterPki {
+export function createPki(
+  cluster: Cluster,
+  hosts: Hosts,
+  rotation: Pick<StartedRotation, "identity" | "signerChanges">,
+): ClusterPki {
   const { name, options, endpoint, generation, protect, opts } = cluster;
   const { authorities, importedKeys } = options;
   const { mode, autoRenew, keySets, ...signing }: CertificateOptions = options.certificates ?? {};
@@ -83,7 +88,8 @@ export function createPki(cluster: Cluster, hosts: Hosts, rotation: Pick<Started
   const existingEtcd = options.etcdEndpoints !== undefined;
   const elsewhere = externalEtcd ? etcdCaAliases(name, opts.parent).kubeadm : undefined;
   const args = { endpoint, clusterName: name, ...signing, protect, externalEtcd, authorities };
-  pkiContexts.set(args, { importedKeys, keySets, existingEtcd, elsewhere });
+  const { signerChanges } = rotation;
+  pkiContexts.set(args, { importedKeys, keySets, existingEtcd, elsewhere, signerChanges });
   const signer = new Pki(`${name}-pki`, args, opts);
   const { caCertificate, trusted, etcd } = signer;
   const files = pulumi
@@ -102,7 +108,7 @@ export function createPki(cluster: Cluster, hosts: Hosts, rotation: Pick<Started
         }),
       }),
     );
-  return { caCertificate, trusted, files, etcd, signer };
+  return { caCertificate, trusted, files, etcd, signer, signerChanges };
 }
 
 /**
@@ -122,7 +128,8 @@ export function createEtcd(
   const args = { ...settings, machines, install, backup: files, authority: pki.etcd, former, removals };
   const imported = cluster.etcdKeyIsLost ? cluster.options.importedKeys?.etcdClient : undefined;
   const elsewhere = etcdCaAliases(cluster.name, cluster.opts.parent).pulumi;
-  return etcdOnMachines(cluster.name, { ...args, imported, elsewhere, pki: pki.signer && pki.files }, cluster.opts);
+  const signing = { imported, elsewhere, pki: pki.signer && pki.files, signerChanges: pki.signerChanges };
+  return etcdOnMachines(cluster.name, { ...args, ...signing }, cluster.opts);
 }
 
 /** Configures the load balancers. `kubeadm init` reaches its own API server through them. */

@@ -11,6 +11,8 @@ import type { ClusterSpec } from "../validation/cluster-spec";
 export interface StartedRotation {
   /** Resolves if the guard has passed and the phase may start. */
   passed: Promise<pulumi.Resource[]>;
+  /** How often the signing key set has changed, including this update. */
+  signerChanges: Promise<number | undefined>;
   /** Returns the certificate that identifies the cluster, or undefined if it has never had a different key set. */
   identity(sets: KeySet[]): pulumi.Output<string | undefined>;
   /** Completes the phase after the given resource. Resolves to the steps to wait for. */
@@ -37,6 +39,7 @@ export function startRotation(spec: ClusterSpec, guard: Guard, parent: pulumi.Re
   };
   return {
     passed: begun.then((found) => found?.checks ?? []),
+    signerChanges: begun.then((found) => found?.edit.signerChanges),
     identity: (sets) =>
       pulumi.output(begun.then((found) => (found ? record(found, sets) : imported))).apply((pem) => pem),
     finish: (ca, after) => begun.then((found) => found?.rotation.finish(found.edit, ca, after) ?? []),

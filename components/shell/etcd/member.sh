@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the files of an external etcd member, starts it, and checks which cluster it belongs to. Sourced, never run.
 # Input: members (one "NAME ADDRESS" line per member), data-dir, etcd.service, pki/.
-load shell/etcd/client shell/host/original-files shell/host/ca shell/host/unit
+load shell/etcd/client shell/host/original-files shell/host/ca shell/host/unit shell/host/key-pair
 
 MEMBER_UNIT=/etc/systemd/system/etcd.service
 MEMBER_KEEPS=$MEMBER_UNIT.d/kubeadm-ha-data.conf
@@ -82,10 +82,11 @@ then run 'pulumi up' again"
 member_place_files() {
   local file
   for file in "$INPUT"/pki/*; do
-    case $file in
-      *.key) write_if_changed "$file" "$ETCD_PKI/${file##*/}" 0600 || true ;;
-      *) write_if_changed "$file" "$ETCD_PKI/${file##*/}" || true ;;
-    esac
+    if [[ $file == *.key ]]; then
+      key_pair_place "${file%.key}" "$ETCD_PKI"
+    elif [ ! -f "${file%.crt}.key" ]; then
+      write_if_changed "$file" "$ETCD_PKI/${file##*/}" || true
+    fi
   done
   member_owner >"$INPUT/owner"
   write_if_changed "$INPUT/owner" "$MEMBER_OWNER" || true

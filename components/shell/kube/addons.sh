@@ -53,14 +53,16 @@ addons_publish() {
 }
 
 addons_publish_dns() {
-  local replicas
+  local replicas available
   replicas=$(dns_former_replicas)
   [ -n "$replicas" ] || dns_guard_replicas
   addons_dns_is_current || {
+    available=$(dns_available)
     addons_phase coredns
-    dns_await_replicas
+    dns_await_replicas "$available"
   }
   [ -n "$replicas" ] || return 0
+  daemonset_record_broken kube-system "$DNS_DAEMONSET"
   # kubeadm updates only the Deployment, and removes trafficDistribution from the Service.
   dns_install "$replicas"
   # Do not wait if no upgrade was due, because a node without a pod network would then block a change of settings.
@@ -93,6 +95,7 @@ addons_switch_proxy() {
 addons_publish_proxy() {
   local same="" settings
   ! addons_proxy_is_current || same=yes
+  daemonset_record_broken kube-system kube-proxy
   addons_phase kube-proxy
   if [ -n "$same" ]; then
     settings=$(addons_settings)

@@ -133,6 +133,7 @@ kube_system_pods() {
 
 # kube_pods_ready NODE NAMESPACE: succeeds if those pods are ready, and otherwise prints the unready pods. Also fails if
 # there are no pods yet, or if a static pod has no mirror pod yet.
+# Skips the pods in KUBE_BROKEN (rollout/broken-pods.sh).
 kube_pods_ready() {
   local list pod unready
   list=$(kube_system_pods "$1" "$2") || return 1
@@ -142,7 +143,7 @@ kube_pods_ready() {
       [[ $'\n'$list$'\n' == *$'\n'"pod/$pod-$1"[$' \n']* ]] || { echo "pod $pod-$1 does not exist yet" && return 1; }
   done
   # A pod that the kubelet rejected has no Ready condition.
-  unready=$(grep -vE ' (True|(Succeeded|Failed) (False)?)$' <<<"$list") || return 0
+  unready=$(grep -vE " (True|(Succeeded|Failed) (False)?)\$|^pod/(${KUBE_BROKEN:-})-" <<<"$list") || return 0
   echo "$unready"
   # shellcheck disable=SC2046  # one argument per pod
   kube_await_ready --namespace "$2" $(cut -d' ' -f1 <<<"$unready") >/dev/null

@@ -52,6 +52,22 @@ list_nodes() {
   kube_query get nodes -o "go-template=$template" | sed 's/|"\(.*\)"$/|\1/' >"$NODES"
 }
 
+# Lists the Nodes, and waits briefly for a configured Node that is missing. After a restore, its kubelet may have been
+# rejected as a removed machine until the allowlist was written. A kubelet retries every 7 s.
+await_nodes() {
+  local end=$((SECONDS + 10))
+  list_nodes
+  while [ "$SECONDS" -lt "$end" ] && lacks_node; do
+    sleep 2
+    list_nodes
+  done
+}
+
+lacks_node() {
+  find "$INPUT"/{control-planes,workers} -name '*.yaml' -printf '%f\n' 2>/dev/null >"$INPUT/configured" || true
+  grep -qvxF -f <(sed 's/|.*/.yaml/' "$NODES") "$INPUT/configured"
+}
+
 # wanted NAME FILE: prints the annotation kubeadm-ha/NAME from the Node manifest FILE.
 wanted() {
   sed -n "s|^ *kubeadm-ha/$1: \"\(.*\)\"$|\1|p" "$2"
@@ -239,7 +255,7 @@ main() {
   poll 60 "the cluster's node allowlist" allowlist_read
   begin "reconciling the Nodes"
   mkdir -p "$INPUT/apply"
-  list_nodes
+  await_nodes
   managed_read
   refuse_other_ids
   for file in "$INPUT"/control-planes/*.yaml "$INPUT"/workers/*.yaml; do

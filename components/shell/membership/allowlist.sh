@@ -5,18 +5,22 @@ load shell/kube/api
 
 ALLOWLIST_CONFIGMAP=kubeadm-ha-nodes
 # Local copies of the ConfigMap's data. The file ALLOWLIST has one line per configured machine, starting with its name.
-# The file ALLOWLIST_FORMER has the names of the machines that were removed from the configuration.
+# The file ALLOWLIST_FORMER has the names of the machines that were removed from the configuration. The file
+# ALLOWLIST_REMOVED has "NAME ADDRESS…" for the most recently removed or replaced machines.
 ALLOWLIST=$INPUT/admitted
 ALLOWLIST_FORMER=$INPUT/admitted-former
+ALLOWLIST_REMOVED=$INPUT/admitted-removed
 
-# allowlist_read: copies the allowlist ConfigMap to the files $ALLOWLIST and $ALLOWLIST_FORMER. Both are empty if the
-# ConfigMap does not exist yet. Fails if the API request fails.
+# allowlist_read: copies the allowlist ConfigMap to those files. They are empty if the ConfigMap does not exist yet.
+# Fails if the API request fails.
 allowlist_read() {
-  local list
-  list=$(kube -n kube-system get configmap "$ALLOWLIST_CONFIGMAP" --ignore-not-found \
-    -o 'go-template={{with .data}}{{.nodes}}{{"\n--\n"}}{{with .former}}{{.}}{{end}}{{end}}') || return 1
+  local list template='{{with .data}}{{.nodes}}{{"\n--\n"}}{{with .former}}{{.}}{{end}}'
+  template+='{{"\n==\n"}}{{with .removed}}{{.}}{{end}}{{end}}'
+  list=$(kube -n kube-system get configmap "$ALLOWLIST_CONFIGMAP" --ignore-not-found -o "go-template=$template") ||
+    return 1
   sed -n '/^--$/q; /./p' <<<"$list" >"$ALLOWLIST"
-  sed -n '1,/^--$/d; /./p' <<<"$list" >"$ALLOWLIST_FORMER"
+  sed -n '1,/^--$/d; /^==$/q; /./p' <<<"$list" >"$ALLOWLIST_FORMER"
+  sed -n '1,/^==$/d; /./p' <<<"$list" >"$ALLOWLIST_REMOVED"
 }
 
 allowlist_names() {

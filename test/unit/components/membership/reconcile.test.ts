@@ -229,7 +229,9 @@ describe("the allowlist for kubelet serving certificates", () => {
   *" get configmap kubeadm-ha-nodes "*) ;;
   *" create configmap kubeadm-ha-nodes --from-file="*)
     for word; do case $word in --from-file=*/nodes) cat "\${word#*=}" ;; esac; done ;;
-  "apply --server-side --force-conflicts "*) cat >$there/applied; [ -e $there/once ] || { touch $there/once; exit 1; } ;;
+  "apply --server-side --force-conflicts "*) cat >$there/last; grep -q ^kind: $there/last || cp $there/last $there/applied
+    [ -e $there/once ] || { touch $there/once; exit 1; } ;;
+  "delete validatingadmissionpolicy"*) ;;
   *) exit 1 ;;
 esac`,
       },

@@ -23,7 +23,7 @@ set -euo pipefail
 load shell/etcd/client shell/etcd/lock shell/kube/applied-config shell/kube/encryption shell/kube/approver
 load shell/software/install shell/membership/teardown control-plane/etcd-join-preflight control-plane/sign
 load shell/kube/addons control-plane/disk control-plane/handover shell/kube/foreign
-load shell/kube/ranges shell/host/virtual-ip shell/host/operation shell/kube/bundled-etcd
+load shell/kube/ranges shell/host/virtual-ip shell/host/operation shell/kube/bundled-etcd shell/membership/fence
 
 # use_ready_server NODE: points kubeadm at a ready API server, because kubeadm does not retry some requests. A load
 # balancer that does not check /readyz may pick an API server that has just started. Such a server rejects all requests
@@ -248,6 +248,7 @@ main() {
   mkdir -p "$LOGS"
   foreign_refuse_cluster
   teardown_unmark
+  fence_lift "$node"
   if node_is_member && was_removed "$node" "$address"; then
     say "$node was removed from the cluster while it was unreachable; joining it again"
     rm -f "$NODE_MARKER"

@@ -19,6 +19,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/applied-config shell/software/install shell/kube/drain shell/kube/foreign shell/kube/ranges
+load shell/membership/fence
 
 DISCOVERY=/etc/kubernetes/discovery.conf
 # The kubelet's credentials can read its Node and the pods on it, which is all that this script needs after the join.
@@ -84,6 +85,7 @@ main() {
   mkdir -p "$LOGS"
   foreign_refuse_cluster
   refuse_control_plane
+  fence_lift "$node"
   if is_worker; then
     instance_refuse_other_name "$(node_own_name)" "$node" "in the cluster"
     say "$node has already joined as a worker"
@@ -95,6 +97,7 @@ main() {
     join_cluster "$node" "$namespaces"
     joined=1
   fi
+  fence_install
   kube_use "$KUBELET"
   begin "waiting for $node to be ready"
   kube_await_node "$node" "$namespaces"

@@ -2,7 +2,7 @@
 # Saves the Nodes, the cluster configuration and the add-on images before an etcd restore, and reapplies them
 # afterwards. These objects must describe the current machines, not the machines at the time of the backup.
 # Sourced, never run. The caller sets RESTORE to the directory for the saved state.
-load shell/kube/api shell/kube/dns
+load shell/kube/api shell/kube/dns membership/removed-machines
 
 # The ConfigMaps to preserve, as "NAMESPACE NAME".
 NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "kube-system kube-proxy"
@@ -49,6 +49,7 @@ node_state_restore() {
   for file in "$RESTORE"/nodes/*.yaml "$RESTORE"/kube-*.yaml; do
     [ ! -s "$file" ] || poll 60 "the API to accept $(basename "$file")" node_state_restore_one "$file"
   done
+  removed_reapply >/dev/null 2>&1 || say "note: the policy $REMOVED_POLICY stays as it was in the backup"
   node_state_unless_rejected node_state_restore_addons
   node_state_unless_rejected node_state_restore_dns
   node_state_unless_rejected node_state_delete_others

@@ -7,6 +7,7 @@ import { apiPort } from "../../components/util/ports";
 import type { Client } from "../kubeconfig";
 import { extensionNotes, type GetAll } from "./extensions";
 import type { ApiFacts, NodeFacts } from "./facts";
+import { markRemoved } from "./removed-machines";
 
 /** The timeout of one request, in milliseconds. */
 const limit = 2_500;
@@ -85,7 +86,7 @@ export async function readState(
   const [nodes, admitted, kubeadm, coredns, localDns, ...leases] = await getAll(stored);
   const dnsPods = (coredns?.status?.readyReplicas ?? 0) + (localDns?.status.numberReady ?? 0);
   return {
-    nodes: nodes?.items.map(nodeOf),
+    nodes: nodes?.items.map((node: Json) => markRemoved(nodeOf(node), admitted?.data?.removed)),
     dns: coredns?.spec.replicas > 0 || localDns ? dnsPods : undefined,
     leaders: Object.fromEntries(leases.flatMap((lease, i) => leaderOf(loops[i], lease))),
     admitted: admitted?.data?.nodes?.split("\n").flatMap((line: string) => line.split(" ")[0] || []),

@@ -89,6 +89,8 @@ export interface NodeFacts {
   /** The reason why the Node is not Ready, if any, followed by its other true conditions, such as DiskPressure. */
   conditions: string[];
   schedulable: boolean;
+  /** True if the Node has the name and address of a machine that was removed from the configuration. */
+  removed?: boolean;
 }
 
 /** The facts that `cli/status/collect-facts.sh` collects on a machine. */

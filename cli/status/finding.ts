@@ -80,6 +80,7 @@ export type FindingKind =
   | "node-disk-pressure"
   | "node-condition"
   | "node-cordoned"
+  | "removed-machine-running"
   | "node-unlisted";
 
 /** A finding without its severity and location. */

@@ -6,6 +6,7 @@ import { memberFindings } from "./etcd-member";
 import { type Facts, hasMember, isReachable, type Listed, type MachineFacts, runsBalancer } from "./facts";
 import type { Found } from "./finding";
 import { isRestoring, operationFindings } from "./operations";
+import { sharedNodeFindings } from "./removed-machines";
 
 /** The static pods whose image tag is the Kubernetes version. Other static pods have their own versions. */
 const versionedPods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -240,7 +241,7 @@ export function nodeFindings({ api: { nodes }, machines, kubernetesVersion }: Fa
   }
 
   const describe = `run 'kubectl describe node ${name}' for details`;
-  const found: Found[] = [];
+  const found = sharedNodeFindings(node);
   if (!node.ready && !explained)
     found.push(["node-not-ready", `the Node is not Ready: ${node.conditions.join("; ")}`, describe]);
   // If the machine was inspected over SSH, a failed backup already has its own finding.

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Protects the cluster's services on a control-plane node, an etcd machine or a load balancer.
 #
-#   protect.sh install     raises their priority and the inotify limits, and installs the unit for a shutdown
+#   protect.sh install     raises their priority and the inotify limits, and installs the units for a shutdown and
+#                          for a removal (shell/membership/fence.sh)
 #   protect.sh shutdown    runs when that unit stops: moves the etcd leadership away, and stops the static pods in order
 #
 # Guarantees: `install` restarts nothing. `shutdown` stops no pod while the kubelet runs.
@@ -10,7 +11,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/priority shell/host/inotify shell/host/original-files shell/kube/health
-load shell/kube/pods shell/etcd/client shell/host/unit
+load shell/kube/pods shell/etcd/client shell/host/unit shell/membership/fence
 
 HOME_DIRECTORY=/usr/local/lib/kubeadm-ha/shutdown
 UNIT=kubeadm-ha-shutdown.service
@@ -46,6 +47,7 @@ action_install() {
     [[ $service == kubelet || $service == containerd ]] || priority_raise "$service"
   done
   ! health_is_control_plane || inotify_raise
+  ! health_is_control_plane || fence_install
   if health_is_control_plane || [ -f "$STATE/etcd" ]; then install_unit; else systemctl daemon-reload; fi
 }
 

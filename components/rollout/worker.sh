@@ -16,6 +16,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/node shell/kube/api shell/kube/applied-config rollout/rollout rollout/runtime rollout/kubelet
 load rollout/upgrade rollout/adopted rollout/space shell/kube/expiry rollout/broken-pods
+load shell/membership/fence
 
 # Runs before the worker is changed. Only an upgrade needs a disk space check or a drain, because restarting containerd
 # or the kubelet does not stop any pod.
@@ -49,6 +50,7 @@ main() {
   applied_clear_own
   rollback_drop
   software_forget_kubeadm
+  fence_install
   applied_save_own
   say "$node is up to date"
 }

@@ -64,7 +64,7 @@ reset_own_units() {
   local unit
   # Stopping the shutdown unit must not run its script, which would wait for an etcd that may have no quorum.
   rm -rf /usr/local/lib/kubeadm-ha/shutdown
-  for unit in kubeadm-ha-{renew.timer,renew.service,shutdown.service}; do
+  for unit in kubeadm-ha-{{fence,renew}.{timer,service},shutdown.service}; do
     [ ! -f "$BACKUP_UNITS/$unit" ] || reset_software_stop "$unit"
   done
 }

@@ -76,6 +76,8 @@ export function settle(run: Run) {
       ...Object.fromEntries(taints),
     },
     programs: {
+      // Skips the wait for a missing Node.
+      sleep: '[ "$1" = 2 ] || exec /bin/sleep "$1"',
       curl: `[ "\${*: -1}" != https://10.0.0.10:6443/readyz ] || exit ${answers ? 0 : 1}\n${curl}`,
       ...(etcdctl === undefined ? {} : { etcdctl }),
       kubectl: `words=\${*:4}

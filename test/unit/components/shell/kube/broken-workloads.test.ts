@@ -33,5 +33,6 @@ test.each([
     status: 0,
     stderr: expect.stringMatching(/note: .*policy.example.com/),
   });
-  expect(machine.read("calls")).not.toMatch(/--force|delete/);
+  // Webhooks do not apply to admission policies.
+  expect(machine.read("calls")).not.toMatch(/--force|delete (?!validatingadmissionpolicy)/);
 });

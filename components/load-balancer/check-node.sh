@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # keepalived's health check on a control-plane node. Succeeds if this node may hold the virtual IP: HAProxy is running,
-# the node is not cut off from the majority, and its own API server has been ready at least once since the boot.
+# the node is neither removed nor cut off from the majority, and its own API server has been ready since the boot.
 #
 #   check-node.sh HOST      HOST: the node's address, in brackets if it is IPv6
 #

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # keepalived's health checks for the load balancer on this machine. They run as an unprivileged user.
 #
-#   check.sh majority   succeeds unless the machine is cut off from the cluster
+#   check.sh majority   succeeds unless the machine is cut off from the cluster, or was removed from it
 #   check.sh proxy      succeeds if, in addition, a process listens on port 6443
 #   check.sh api        succeeds if the load balancer reaches a ready API server of this cluster, through the unlogged
 #                       port 8405
@@ -11,6 +11,8 @@ set -euo pipefail
 CA=/etc/keepalived/kubernetes-ca.crt
 # The first line has the addresses of the control-plane nodes. The second has the other machine of a dedicated pair.
 WITNESSES=/etc/keepalived/witnesses
+# Written by members.sh.
+REMOVED=/etc/keepalived/removed
 
 # An API server returns 401 if anonymous requests are disabled.
 api_is_ready() {
@@ -35,6 +37,7 @@ reaches() {
 # the second time, 5 s after its takeover.
 has_majority() {
   local nodes peer majority
+  [ ! -e "$REMOVED" ] || return 1
   [ -s "$WITNESSES" ] || return 0
   { read -ra nodes && read -r peer; } <"$WITNESSES" || true
   majority=$((${#nodes[@]} / 2 + 1))

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs and configures keepalived, which manages the virtual IP on this machine. Sourced, never run.
-load load-balancer/service load-balancer/vrrp-owner shell/host/virtual-ip
+load load-balancer/service load-balancer/vrrp-owner load-balancer/members-service shell/host/virtual-ip
 
 # The addresses of the running peers that this update removes.
 keepalived_former=()
@@ -34,6 +34,7 @@ keepalived_run() {
   cat >"$INPUT/keepalived.service.conf" <<UNIT
 [Unit]
 StartLimitIntervalSec=0
+Wants=$MEMBERS_SERVICE
 
 [Service]
 ExecStartPre=/bin/sh -c 'until ip -o address show -tentative | grep -qF " $(cat "$INPUT/address")/"; do sleep 1; done'
@@ -42,7 +43,10 @@ RestartSec=1
 UNIT
   ! service_is_colocated || keepalived_node_unit >>"$INPUT/keepalived.service.conf"
   service_allow keepalived_connect_any "keepalived's health check from connecting to port 8405"
+  # shellcheck disable=SC2046  # one argument per peer
+  members_configure "$virtual_address" $(keepalived_peers "$INPUT/keepalived.conf")
   service_run keepalived
+  members_start
   # On control-plane nodes, the virtual IP exists only after the first API server is ready.
   service_is_colocated ||
     CAUSE="cause_in keepalived" poll 30 "the virtual IP $virtual_address to accept connections on port 6443" \

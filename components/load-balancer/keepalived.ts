@@ -16,9 +16,9 @@ export interface VirtualRouter {
  * healthy than a peer. A machine that recovers does not take the address back. `nopreempt` is not used, because it
  * would keep the address even on the less healthy machine.
  *
- * A machine cannot hold the address if its load balancer is not listening, or if it is cut off from the cluster
- * (check.sh). A machine that reaches no ready API server only gets a lower priority, so that the address also exists
- * before `kubeadm init` and while all API servers are down.
+ * A machine cannot hold the address if its load balancer is not listening, if it is cut off from the cluster
+ * (check.sh), or if it was removed (members.sh). A machine that reaches no ready API server only gets a lower priority,
+ * so that the address also exists before `kubeadm init` and while all API servers are down.
  * check-node.sh has the additional condition for a control-plane node.
  *
  * VRRP version 3 is used, because version 2 has no intervals below one second. Version 3 has no password. The

@@ -14,7 +14,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/host/original-files load-balancer/service
+load shell/host/original-files load-balancer/service load-balancer/members-service
 
 # still_owner NAME [VIRTUAL-ADDRESS]: succeeds if the file $SERVICE_OWNER still describes the load balancer that is
 # being removed. In kubeadm-ha 0.1, that file contained only the name.
@@ -35,7 +35,7 @@ put_back() {
   original_is_known || rm -f /etc/haproxy/haproxy.cfg /etc/nginx/nginx.conf /etc/keepalived/keepalived.conf
   rm -f /etc/{haproxy,keepalived}/kubernetes-ca.crt /etc/haproxy/down-state /etc/keepalived/check.sh \
     /var/lib/haproxy/server-state
-  original_restore /etc/haproxy /etc/nginx /etc/keepalived "$SERVICE_SYSCTL"
+  original_restore /etc/haproxy /etc/nginx /etc/keepalived "$SERVICE_SYSCTL" "$MEMBERS_UNIT"
   for service in "${SERVICE_ALL[@]}"; do
     rm -f "$(service_not_loaded "$service")"
     original_restore "$(dirname "$(service_drop_in "$service")")" "$ORIGINAL_WANTED/$service.service"

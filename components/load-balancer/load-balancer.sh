@@ -8,8 +8,8 @@
 # messages; their addresses are in the input. VIRTUAL-ADDRESS is the virtual IP. INTERFACE is the interface for the
 # virtual IP; the default is the interface with the machine's own address.
 # Input: owner (see service.sh); ca.crt; haproxy.cfg and down-state, or nginx.conf. With a virtual IP: keepalived.conf,
-# check.sh, witnesses and address (the machine's own). On a control-plane node: check-node.sh instead of owner. If
-# configured: proxy.env and no-time-sync.
+# check.sh, members.sh, neighbour.sh, witnesses and address (the machine's own). On a control-plane node: check-node.sh
+# instead of owner. If configured: proxy.env and no-time-sync.
 # Guarantees: a configuration is installed only after it has been validated. A changed configuration is applied by a
 # reload, which keeps open connections and the virtual IP. Changing KIND interrupts open connections.
 set -euo pipefail

@@ -61,7 +61,7 @@ class LoadBalancer extends pulumi.ComponentResource {
       ownerStack ? urn.replace(/^urn:pulumi:[^:]+/, `urn:pulumi:${ownerStack}`) : urn,
     );
     const owner = pulumi.all([machine.name, instanceOf(machine), virtualAddress ?? "", this.owner]);
-    const checks = checkScripts(args.colocated);
+    const scripts = [...checkScripts(args.colocated), ...(virtualAddress === undefined ? [] : memberScripts)];
     const configure = runOn(
       "configureBalancer",
       name,
@@ -77,8 +77,8 @@ class LoadBalancer extends pulumi.ComponentResource {
           ...(virtualAddress === undefined ? {} : virtualRouter(virtualAddress, args)),
         },
         deadline: 600,
-        untracked: scriptFiles(checks),
-        also: [args.settings, ...(virtualAddress === undefined ? [] : [codeRevision(checks)])],
+        untracked: scriptFiles(scripts),
+        also: [args.settings, ...(virtualAddress === undefined ? [] : [codeRevision(scripts)])],
       },
       childOptions(this, opts),
     );
@@ -91,6 +91,9 @@ class LoadBalancer extends pulumi.ComponentResource {
     this.registerOutputs();
   }
 }
+
+/** The service that keeps a removed machine from holding the virtual IP. */
+const memberScripts = ["load-balancer/members.sh", "shell/host/neighbour.sh"];
 
 /** keepalived's health checks. The other scripts recognize a control-plane node by check-node.sh. */
 export function checkScripts(colocated = false): string[] {

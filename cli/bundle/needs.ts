@@ -42,7 +42,8 @@ export async function needsOfStack(stack: string | undefined, cache: string): Pr
   for (const addon of addons) images.push(...(await imagesOf(addon, cache)));
   const hasMachines = isTree(machines) && Array.isArray(machines.loadBalancers) && machines.loadBalancers.length > 0;
   const proxy = kind === "nginx" ? ["nginx", "libnginx-mod-stream"] : ["haproxy", "socat"];
-  const balancerPackages = virtualAddress !== undefined ? [...proxy, "keepalived"] : hasMachines ? proxy : [];
+  const balancerPackages =
+    virtualAddress !== undefined ? [...new Set([...proxy, "socat", "keepalived"])] : hasMachines ? proxy : [];
   return { kubernetesVersion, imageRepository, images, balancerPackages };
 }
 

@@ -32,9 +32,8 @@ packages_missing() {
   read -r kind address _ <"$INPUT/balancer" || true
   tools_has "$kind" || echo "$kind"
   [ -z "$address" ] || tools_has keepalived || echo keepalived
-  if [ "$kind" = haproxy ]; then
-    tools_has socat || echo socat
-  elif ! compgen -G '/usr/lib*/nginx/modules/ngx_stream_module.so' >/dev/null &&
+  if [ "$kind" = haproxy ] || [ -n "$address" ]; then tools_has socat || echo socat; fi
+  if [ "$kind" != haproxy ] && ! compgen -G '/usr/lib*/nginx/modules/ngx_stream_module.so' >/dev/null &&
     [[ "$(nginx -V 2>&1) " != *"--with-stream "* ]]; then
     if tools_has apt-get; then echo libnginx-mod-stream; else echo nginx-mod-stream; fi
   fi

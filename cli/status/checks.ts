@@ -5,7 +5,7 @@ import { type Facts, isReachable, type Listed, runsBalancer } from "./facts";
 import type { Finding, Found } from "./finding";
 import { machineFindings, nodeFindings } from "./machine-checks";
 import { allowlistFindings, outdatedFindings } from "./outdated";
-import { virtualAddress } from "./virtual-address";
+import { excludedBalancers, foreignHolders, virtualAddress } from "./virtual-address";
 
 /**
  * Returns all problems of the cluster, the most severe first. Obvious consequences are omitted. For example, if a
@@ -16,6 +16,7 @@ export function findProblems(facts: Facts): Finding[] {
     ...apiFindings(facts),
     ...etcdFindings(facts),
     ...virtualIpFindings(facts),
+    ...excludedBalancers(facts).map(([name, found]) => finding("degraded", name, found)),
     ...facts.listed.flatMap((machine) => listedMachineFindings(facts, machine)),
     ...unlistedNodeFindings(facts),
     ...allowlistFindings(facts),
@@ -110,6 +111,8 @@ function endpointFinding({ api, machines, stackless }: Facts): Finding {
  * unreachable, because that load balancer may hold the IP.
  */
 function virtualIpFindings(facts: Facts): Finding[] {
+  const foreign = foreignHolders(facts);
+  if (foreign.length > 0) return foreign.map((found) => finding("degraded", "load balancers", found));
   const shared = virtualAddress(facts);
   const all = facts.listed.every((each) => !runsBalancer(facts, each) || isReachable(facts.machines[each.name]));
   if (shared === undefined || shared.holders.length === 1 || (shared.holders.length === 0 && !all)) return [];

@@ -124,18 +124,31 @@ collect_certificates() {
     /^-----BEGIN CERTIFICATE-----/ { on = 1 }' "${files[@]}"
 }
 
-# Prints "backend NAME STATUS CHECK" for each HAProxy backend, and "virtual-address ADDRESS here|elsewhere".
+# Prints "backend NAME STATUS CHECK" for each HAProxy backend.
 collect_load_balancer() {
-  local address place=elsewhere
   if [ -S /run/haproxy/admin.sock ]; then
     echo "show stat" | in_time socat -t 2 - /run/haproxy/admin.sock | awk -F, '
       /^# / { for (i = 1; i <= NF; i++) at[$i] = i }
       $1 == "control-planes" && $2 != "BACKEND" { print "backend", $2, $(at["status"]), $(at["check_status"]) }'
   fi
+}
+
+# Prints:
+#   virtual-address ADDRESS here|elsewhere
+#   virtual-address-removed    if another load balancer has reported that this machine was removed
+#   own-macs MAC…              the MAC addresses of this machine
+#   holder-mac MAC             for each other machine that answers for the virtual IP
+collect_virtual_address() {
+  local address interface place=elsewhere
   [ -f /etc/keepalived/keepalived.conf ] || return 0
   address=$(sed -n '/virtual_ipaddress {/{n;s|^ *\([^/ ]*\).*|\1|p;}' /etc/keepalived/keepalived.conf)
   if [[ $(in_time ip -o address show) == *" $address/"* ]]; then place=here; fi
   echo "virtual-address $address $place"
+  [ ! -e /etc/keepalived/removed ] || echo virtual-address-removed
+  # shellcheck disable=SC2016  # $INTERFACE is a keepalived parameter
+  interface=$(sed -n 's/^\$INTERFACE=//p' /etc/keepalived/keepalived.conf)
+  echo "own-macs $(cat /sys/class/net/*/address 2>/dev/null | paste -sd' ')"
+  [ -z "$interface" ] || neighbour_holders "$address" "$interface" 2>/dev/null | sed 's/^/holder-mac /' || true
 }
 
 # Prints:
@@ -161,13 +174,13 @@ collect_host() {
 }
 
 # cli/facts.ts replaces this line with the text of the libraries.
-load shell/host/baseline shell/host/operation shell/host/duplicates
+load shell/host/baseline shell/host/operation shell/host/duplicates shell/host/neighbour
 
 main() {
   cat <(collect_host) <(collect_units) <(collect_api_server) <(collect_etcd) <(collect_certificates) \
     <(collect_loop kube-controller-manager 10257) <(collect_loop kube-scheduler 10259) <(collect_load_balancer) \
     <(baseline_drift | sed 's/^/drift /') <(duplicates_describe | sed 's/^/duplicate /') <(collect_timers) \
-    <(baseline_revision)
+    <(baseline_revision) <(collect_virtual_address)
   echo end
 }
 

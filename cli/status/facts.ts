@@ -115,7 +115,16 @@ export interface MachineFacts {
   /** The timers of kubeadm-ha that are active but have no next run. */
   idleTimers?: string[];
   backends: { name: string; status: string; check: string }[];
-  virtualAddress?: { address: string; here: boolean };
+  virtualAddress?: {
+    address: string;
+    here: boolean;
+    /** Whether another load balancer has reported that this machine was removed. */
+    removed?: boolean;
+    /** The MAC addresses of this machine's interfaces. */
+    ownMacs?: string[];
+    /** The MAC addresses of the other machines that answer for the virtual IP. */
+    holderMacs?: string[];
+  };
   disks: { path: string; free: number }[];
   swap: string[];
   /** Undefined if no backup has run on the machine. */

@@ -73,6 +73,7 @@ export type FindingKind =
   | "backend-down"
   | "virtual-ip-unassigned"
   | "virtual-ip-conflict"
+  | "virtual-ip-foreign-holder"
   // Nodes
   | "allowlist-outdated"
   | "node-missing"

@@ -104,7 +104,11 @@ const rules: { effects: FindingKind[]; causes: FindingKind[]; scope: Scope }[] =
   },
   { effects: ["virtual-ip-unassigned"], causes: ["load-balancer-down"], scope: anywhere },
   { effects: ["virtual-ip-unassigned"], causes: ["api-down"], scope: ifColocated },
-  { effects: ["endpoint-unreachable"], causes: ["virtual-ip-unassigned"], scope: anywhere },
+  {
+    effects: ["endpoint-unreachable"],
+    causes: ["virtual-ip-unassigned", "virtual-ip-foreign-holder"],
+    scope: anywhere,
+  },
   { effects: ["node-not-ready", "helper-service-down"], causes: ["api-down", "endpoint-unreachable"], scope: anywhere },
 ];
 

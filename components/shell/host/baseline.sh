@@ -28,6 +28,7 @@ baseline_files() {
           printf '%s\n' "$units/$service.service.d/kubeadm-ha.conf" \
             "/etc/$service"/{"$service".{cfg,conf},kubernetes-ca.crt,down-state,check.sh,check-node.sh,witnesses}
       done
+      printf '%s\n' /etc/keepalived/{members,members.sh,neighbour.sh} "$units/kubeadm-ha-vrrp-members.service"
       echo /etc/sysctl.d/90-kubeadm-ha-virtual-ip.conf
       ;;
   esac

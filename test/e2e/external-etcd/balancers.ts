@@ -103,6 +103,20 @@ export function shareAnAddress(lab: Lab, pods: () => EchoPod[]): void {
     expect(await holders(lab)).toEqual(others);
   });
 
+  test("a load balancer that its peer no longer lists gives up the virtual IP until it is configured again", async () => {
+    const [active] = await holders(lab);
+    const [other] = lab.loadBalancers.filter((name) => name !== active);
+    // The lab deletes a removed machine, so write the member list that an update without that machine would write.
+    const list = 'read -r _ shared own _ </etc/keepalived/members; echo "$(date +%s) $shared $own"';
+    await lab.on(other, `list=$(${list}); echo "$list" >/etc/keepalived/members`);
+    await lab.on(other, "systemctl restart kubeadm-ha-vrrp-members");
+    await poll("the virtual IP to move", 15, async () => expect(await holders(lab)).toEqual([other]));
+    await lab.on(active, "! /etc/keepalived/check.sh proxy");
+    await lab.up("--replace", await lab.urn(`${active}-configure`), "--replace", await lab.urn(`${other}-configure`));
+    await poll(`${active} to be a standby again`, 15, () => lab.on(active, "/etc/keepalived/check.sh proxy"));
+    expect(await holders(lab)).toEqual([other]);
+  });
+
   test("the virtual IP stays available when the active load balancer is removed and added again", async () => {
     const [active] = await holders(lab);
     const others = lab.loadBalancers.filter((name) => name !== active);

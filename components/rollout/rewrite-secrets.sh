@@ -59,10 +59,14 @@ rewrite_stale() {
 }
 
 main() {
-  local keys=$1 first=${1%%,*}
+  local keys=$1 first=${1%%,*} found
   kube_require_here
   # An adoption does not rewrite the Secrets.
   encryption_is_read || return 0
+  # The next update relies on this step's success when it removes a key, even if `--exclude` has skipped the rollout.
+  found=$(encryption_keys "$ENCRYPTION_FILE" | paste -sd,)
+  [ "$found" = "$keys" ] ||
+    fail "$(hostname) has the encryption keys $found" "$keys" "run 'pulumi up' without --target and --exclude"
   begin "checking which keys the Secrets are encrypted with"
   if [ "$keys" = "$first" ]; then
     find_stale "$first"

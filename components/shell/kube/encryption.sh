@@ -3,9 +3,10 @@
 # Input: security/, and etcd-endpoints if etcd is external.
 #
 # Key rotation has two rules. Every API server must load a key before any API server encrypts with it. No API server may
-# lose a key that still encrypts a Secret. To keep these rules, new nodes join first, existing nodes are updated next,
-# and all Secrets are rewritten last (rollout.ts). These functions also check which file each API server has loaded, and
-# which keys the data in etcd uses. API servers reload a changed file within a minute, so no restart is needed.
+# lose a key that any API server encrypts with, or that still encrypts a Secret. To keep these rules, new nodes join
+# first, existing nodes are updated next, and all Secrets are rewritten last (rollout.ts). These functions also check
+# which file each API server has loaded, and which keys the data in etcd uses. API servers reload a changed file within
+# a minute, so no restart is needed.
 load shell/kube/node shell/etcd/client shell/etcd/secrets shell/kube/api shell/membership/allowlist
 
 ENCRYPTION_FILE=$NODE_SECURITY/encryption.yaml
@@ -124,6 +125,7 @@ encryption_begin() {
 encryption_place() {
   local in_use first file=$ENCRYPTION_TARGET missing
   encryption_read_in_use
+  [ -s "$ENCRYPTION_IN_USE" ] || [ ! -f "$ENCRYPTION_BEFORE" ] || encryption_probe
   in_use=$(cat "$ENCRYPTION_IN_USE")
   first=$(encryption_keys "$ENCRYPTION_TARGET" | head -n 1)
   missing=$(encryption_without "$in_use" "$(encryption_keys "$ENCRYPTION_TARGET")")
@@ -140,6 +142,24 @@ encryption_place() {
         "put the new key directly before $(head -n 1 <<<"$in_use")"
   fi
   write_if_changed "$file" "$ENCRYPTION_FILE" 0600 || true
+}
+
+# Like encryption_read_in_use, in a cluster without Secrets: a temporary Secret shows a key that all API servers have.
+encryption_probe() {
+  local name
+  name=kubeadm-ha-key-probe-$(hostname | sha256sum | cut -c1-10)
+  poll 60 "the API server to store the Secret kube-system/$name" encryption_create_probe "$name"
+  encryption_read_in_use
+  poll 60 "the Secret kube-system/$name to be deleted" encryption_delete_probe "$name"
+}
+
+# A request that timed out may have created the Secret.
+encryption_create_probe() {
+  encryption_delete_probe "$1" && kube -n kube-system create secret generic "$1"
+}
+
+encryption_delete_probe() {
+  kube -n kube-system delete secret "$1" --ignore-not-found --wait=false
 }
 
 # Succeeds if this node's API server uses $ENCRYPTION_FILE. On an adopted node, it does not until the first change.
@@ -160,31 +180,48 @@ encryption_require_read() {
 # encryption_read_new NODE ADDRESS: the first phase of a key rotation. Adds the new key for decryption only, and waits
 # until this node's API server has loaded it.
 encryption_read_new() {
-  local now wanted first dropped
+  local now wanted first dropped file=$ENCRYPTION_BEFORE
   encryption_refuse_others
   now=$(encryption_keys "$ENCRYPTION_FILE")
   wanted=$(encryption_keys "$ENCRYPTION_TARGET")
   first=${wanted%%$'\n'*}
-  [ "${now%%$'\n'*}" != "$first" ] || return 0
-  encryption_require_read "$1"
   dropped=$(encryption_without "$now" "$wanted")
+  if [ "${now%%$'\n'*}" = "$first" ]; then
+    [ -z "$dropped" ] && [ "$now" != "$wanted" ] || return 0
+    # If a rotation is being reverted, other API servers may encrypt with a key that this node lacks.
+    file=$ENCRYPTION_TARGET
+  fi
+  encryption_require_read "$1"
   [ -z "$dropped" ] ||
     encryption_refuse "stored Secrets may still use the key $(paste -sd, <<<"$dropped")" \
       "$first, followed by the existing keys" \
       "put the new key first and keep the existing keys; remove the old keys in a later update"
-  [ "$(encryption_keys "$ENCRYPTION_BEFORE" | head -n 1)" = "${now%%$'\n'*}" ] ||
+  [ "$(encryption_keys "$file" | head -n 1)" = "${now%%$'\n'*}" ] ||
     encryption_refuse "the current write key is ${now%%$'\n'*}" "$first, then ${now%%$'\n'*}" \
       "put the new key directly before the current write key"
-  write_if_changed "$ENCRYPTION_BEFORE" "$ENCRYPTION_FILE" 0600 || true
-  begin "waiting for the API server on $1 to load the key $first"
+  write_if_changed "$file" "$ENCRYPTION_FILE" 0600 || true
+  begin "waiting for the API server on $1 to load the encryption keys"
   CAUSE="cause_in kube-apiserver" \
-    PAUSE=3 poll 200 "the API server on $1 to load the key $first" encryption_loaded "$2" \
-    "$(encryption_sum "$ENCRYPTION_BEFORE")"
+    PAUSE=3 poll 200 "the API server on $1 to load the encryption keys" encryption_loaded "$2" \
+    "$(encryption_sum "$file")"
+}
+
+# Fails if this node's write key is being removed. An API server keeps encrypting with that key until it reloads the
+# file, so Secrets can use the key even if none uses it now.
+encryption_refuse_write_key() {
+  local now wanted writer
+  now=$(encryption_keys "$ENCRYPTION_FILE") wanted=$(encryption_keys "$ENCRYPTION_TARGET")
+  writer=${now%%$'\n'*}
+  grep -qxF -- "$writer" <<<"$wanted" ||
+    encryption_refuse "the API server on $(hostname) encrypts with the key $writer" "a list with every write key" \
+      "first complete 'pulumi up' with 'keys: [$(printf '%s\n' "${wanted%%$'\n'*}" "$now" | awk '!seen[$0]++' |
+        paste -sd, | sed 's/,/, /g')]', and remove $writer in a later update"
 }
 
 # The second phase of a key rotation: writes the desired encryption configuration, so that this API server encrypts with
 # the new key. First waits until every API server has loaded the new key, and checks that no Secret uses a key that is
 # being removed. Each API server may have loaded this node's current file, ENCRYPTION_TARGET or ENCRYPTION_BEFORE.
+# None of these files starts with a key that is being removed, so no Secret can get such a key after the check.
 encryption_write_first() {
   local now dropped left first file loaded=()
   ! cmp -s "$ENCRYPTION_TARGET" "$ENCRYPTION_FILE" || return 0
@@ -194,6 +231,7 @@ encryption_write_first() {
   encryption_keys "$ENCRYPTION_FILE" | grep -qxF -- "$first" ||
     encryption_refuse "no API server has loaded $first yet" "$first, followed by the existing keys" \
       "put the new key first and keep the existing keys; remove them in a later update"
+  encryption_refuse_write_key
   for file in "$ENCRYPTION_FILE" "$ENCRYPTION_TARGET" "$ENCRYPTION_BEFORE"; do
     [ ! -f "$file" ] || loaded+=("$(encryption_sum "$file")")
   done

@@ -17,12 +17,14 @@ import {
 } from "../membership/change-guards";
 import { type Members, membersSchema } from "../membership/members";
 import { isReplacedAlready, plainMembers, resolvedMembers } from "../membership/resolved-members";
+import { keyHistorySchema, keysRevision } from "../pki/encryption-history";
 import { machinesRevision, refuseTakenOver } from "../recovery/owner";
 import { StateRecord } from "../remote/record";
 import { Removals } from "../remote/run-on-delete";
 import { refuseProblems } from "../util/errors";
 import { knownValue } from "../util/sdk-internals";
 import { versionPattern } from "../util/versions";
+import { type EncryptionGuardArgs, type EncryptionReview, reviewEncryption } from "./encryption-guard";
 import { endpointPath } from "./endpoint";
 import type { ClusterSpec } from "./validation/cluster-spec";
 import { componentConfigWarnings } from "./validation/component-configs";
@@ -43,6 +45,7 @@ const recordSchema = membersSchema.extend({
   addons: z.boolean().optional(),
   keySets: z.boolean().optional(),
   machines: z.string().optional(),
+  encryption: keyHistorySchema.optional(),
 });
 
 /**
@@ -89,6 +92,7 @@ export interface GuardArgs {
   colocated?: { path: string; value: boolean };
   hasAddons?: boolean;
   hasKeySets?: boolean;
+  encryption?: EncryptionGuardArgs;
   /** A hash of all machines of a cluster. */
   machines?: Promise<string>;
   /** Whether the CA key of the external etcd is lost. */
@@ -110,6 +114,7 @@ export class Guard {
   readonly removals: Removals;
   readonly previous: Promise<ClusterRecord | undefined>;
   private readonly record: StateRecord<ClusterRecord>;
+  private readonly encryption: Promise<EncryptionReview | undefined>;
 
   constructor(
     private readonly name: string,
@@ -119,6 +124,9 @@ export class Guard {
     this.record = new StateRecord(name, recordSchema, parent);
     this.previous = this.record.previous.then((found) => found ?? args.formerRecord?.());
     this.removals = new Removals(this.record.previous, args.giveUp);
+    this.encryption = this.previous.then(
+      (previous) => args.encryption && reviewEncryption(name, args.encryption, args.generation, previous),
+    );
     this.passed = Promise.all([args.validated, this.check()]).then(() => []);
   }
 
@@ -127,10 +135,9 @@ export class Guard {
    * before that, the state keeps the old values.
    */
   recordAfter(joined: pulumi.Input<unknown>[]): void {
-    const record = Promise.all([this.resolved(), this.args.machines]).then(([rest, machines]) => ({
-      ...rest,
-      machines,
-    }));
+    const record = Promise.all([this.resolved(), this.args.machines, this.encryption]).then(
+      ([rest, machines, review]) => ({ ...rest, machines, ...(review && { encryption: review.history }) }),
+    );
     this.record.write(record, [this.passed, ...joined, ...this.removals.updated()]);
   }
 
@@ -142,6 +149,12 @@ export class Guard {
   /** Whether this update or any earlier update has a key set other than the initial set. */
   async usesKeySets(): Promise<boolean> {
     return this.args.hasKeySets || ((await this.record.previous)?.keySets ?? false);
+  }
+
+  /** Changes with every edit of the encryption keys, even if the edit repeats an earlier list. */
+  async encryptionRevision(): Promise<string> {
+    const review = await this.encryption;
+    return review ? keysRevision(review.history) : "";
   }
 
   /** The image tag of a stacked etcd in this update. Empty for kubeadm's default. */
@@ -161,7 +174,7 @@ export class Guard {
     const plain = { generation, controlPlanes: plainMembers(controlPlanes), etcd: plainMembers(etcd) };
     this.refuse(this.compare(previous, plain));
     const results = this.compare(previous, previous === undefined ? plain : this.preventable(await this.resolved()));
-    this.refuse(results);
+    this.refuse([...results, { problems: (await this.encryption)?.problems ?? [], notes: [] }]);
     if (previous !== undefined && previous.machines !== (await this.args.machines))
       await refuseTakenOver(controlPlanes);
     for (const note of results.flatMap(({ notes }) => notes)) await pulumi.log.warn(note);
@@ -240,6 +253,11 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
     colocated: { path: `${paths.machines}loadBalancers`, value: spec.colocated },
     etcdKeyIsLost: spec.etcdKeyIsLost,
     hasKeySets: `${keySetNames(args.certificates)}` !== initialKeySet,
+    encryption: {
+      path: `${paths.options}security.encryption.keys`,
+      keys: spec.encryptionKeys,
+      imported: args.importedKeys?.encryption,
+    },
     hasAddons: (args.addons ?? []).length > 0,
     machines: machinesRevision([...spec.nodes, ...spec.loadBalancers, ...etcdMachines]),
     validated,

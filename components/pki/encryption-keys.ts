@@ -9,6 +9,11 @@ export interface EncryptionKeysArgs {
   imported?: ImportedEncryptionKey[];
 }
 
+/** The PEM contains the 32 random bytes of a private key, so its SHA-256 hash is as hard to guess as that key. */
+export function generatedKey(pem: string): string {
+  return createHash("sha256").update(pem).digest("base64");
+}
+
 /**
  * The keys that encrypt Secrets in etcd. They are stored in the Pulumi state, so nodes that join later get them too.
  */
@@ -27,9 +32,7 @@ export class EncryptionKeys extends pulumi.ComponentResource {
       const imported = args.imported?.find((each) => each.name === key);
       if (imported) return [key, pulumi.output(imported.secret)] as const;
       const source = new tls.PrivateKey(`${name}-${key}`, { algorithm: "ED25519" }, { parent: this });
-      // The PEM contains the 32 random bytes of the private key, so its SHA-256 hash is as hard to guess as the key.
-      const bytes = source.privateKeyPem.apply((pem) => createHash("sha256").update(pem).digest("base64"));
-      return [key, bytes] as const;
+      return [key, source.privateKeyPem.apply(generatedKey)] as const;
     });
     this.keys = pulumi.secret(pulumi.all(Object.fromEntries(keys)));
     this.registerOutputs();

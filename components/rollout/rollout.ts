@@ -43,6 +43,12 @@ export interface RolloutArgs {
   pki: PemFiles;
   /** The names of the keys that encrypt Secrets. New data is encrypted with the first key. */
   encryptionKeys: string[];
+  /**
+   * The trigger of the steps that load and apply these keys. The next update reads it from the Pulumi state, to find
+   * out how far a key rotation got.
+   * @default The names of the keys
+   */
+  encryptionRevision?: pulumi.Input<string>;
   /** The namespaces whose pods on a node must be ready before the next node is updated. Empty without a CNI. */
   namespaces: string[];
   /**
@@ -77,7 +83,7 @@ export class Rollout extends pulumi.ComponentResource {
     if (etcd && controlPlanes) after = checkUpgrade(name, { ...args, etcd, controlPlanes }, after);
     if (etcd) after = update("updateEtcd", "etcdSettings", name, { ...etcd, size: 1, args: [], also: [] }, after);
     if (controlPlanes) {
-      after = readNewKey(name, controlPlanes, encryptionKeys, after);
+      after = readNewKey(name, controlPlanes, args, after);
       const role = { ...withCertificates(controlPlanes, args.pki), size: 1, ...node };
       after = update("updateControlPlane", "controlPlaneSettings", name, role, after);
       rewriteSecrets(name, controlPlanes, args, after);
@@ -154,12 +160,18 @@ function raiseQuota(name: string, { etcd, controlPlanes, etcdQuota }: RolloutArg
 }
 
 /** Every API server must be able to decrypt with a new key before any API server encrypts with it. */
-function readNewKey(name: string, { machines }: ControlPlaneRole, keys: string[], after: Options): Options {
-  if (keys.length < 2) return after;
+function readNewKey(
+  name: string,
+  { machines }: ControlPlaneRole,
+  { encryptionKeys, encryptionRevision = `${encryptionKeys}` }: RolloutArgs,
+  after: Options,
+): Options {
+  if (encryptionKeys.length < 2) return after;
   const paths = [...etcdAccess, "security/encryption.yaml", "security/encryption-before.yaml"];
   const steps = machines.map(({ machine, files }) => {
     const input = files.apply((all) => pick(all, ["address"], paths));
-    return runOn("readNewKey", name, { machine, args: [machine.name], input, deadline: 300 }, after);
+    const step = { machine, args: [machine.name], input, deadline: 300, also: [encryptionRevision] };
+    return runOn("readNewKey", name, step, after);
   });
   return { parent: after.parent, dependsOn: steps };
 }
@@ -168,14 +180,15 @@ function readNewKey(name: string, { machines }: ControlPlaneRole, keys: string[]
 function rewriteSecrets(
   name: string,
   role: ControlPlaneRole,
-  { encryptionKeys, pki }: RolloutArgs,
+  { encryptionKeys, encryptionRevision = `${encryptionKeys}`, pki }: RolloutArgs,
   after: Options,
 ): void {
   const keys = [encryptionKeys.join(",")];
   const input = pulumi
     .all([role.machines[0].files, pki])
     .apply(([all, pki]) => ({ ...pick(all, [], etcdAccess), "pki/ca.crt": pki["ca.crt"] }));
-  const args = { machines: machinesOf(role), args: keys, input, deadline: dataDeadline, replaceOn: keys };
+  const replaceOn = [encryptionRevision];
+  const args = { machines: machinesOf(role), args: keys, input, deadline: dataDeadline, replaceOn };
   runOnAny("rewriteSecrets", name, args, after);
 }
 

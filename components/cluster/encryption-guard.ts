@@ -1,0 +1,108 @@
+// Compares `security.encryption.keys` with the keys that earlier updates have rolled out.
+
+import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import type { ImportedEncryptionKey } from "../kubeadm/imported-keys";
+import type { Members } from "../membership/members";
+import {
+  type Fingerprints,
+  type KeyHistory,
+  type KeyProgress,
+  keyFingerprint,
+  keysRevision,
+  returningNames,
+  reuseProblems,
+  startHistory,
+  type WantedKeys,
+  withEdit,
+  withProgress,
+  writerProblem,
+} from "../pki/encryption-history";
+import { generatedKey } from "../pki/encryption-keys";
+import { stepName } from "../remote/step-kinds";
+import type { Problem } from "../util/problems";
+import { knownValue, storedOutputs } from "../util/sdk-internals";
+
+export interface EncryptionGuardArgs {
+  path: string;
+  keys: string[];
+  imported?: ImportedEncryptionKey[];
+}
+
+export interface EncryptionReview {
+  /** The history to store if there are no problems. */
+  history: KeyHistory;
+  problems: Problem[];
+}
+
+const outputsSchema = z.object({ triggers: z.array(z.unknown()).optional(), privateKeyPem: z.string().optional() });
+/** The outputs of the resources in the Pulumi state, by resource name. */
+type Stored = Map<string, z.infer<typeof outputsSchema> | undefined>;
+
+export async function reviewEncryption(
+  cluster: string,
+  { path, keys, imported = [] }: EncryptionGuardArgs,
+  generation: string,
+  previous?: Members & { encryption?: KeyHistory },
+): Promise<EncryptionReview> {
+  const wanted = { keys, imported: await importedFingerprints(imported.filter(({ name }) => keys.includes(name))) };
+  if (previous === undefined) return { history: startHistory(wanted), problems: [] };
+  const isSameCluster = previous.generation === generation;
+  const recorded = previous.encryption;
+  if (recorded && isSameCluster && !needsProgress(recorded, wanted))
+    return { history: withEdit(recorded, wanted), problems: [] };
+
+  const stored = await readStored();
+  // Up to kubeadm-ha 0.4, the record had no history.
+  const finished = finishedRevision(cluster, stored)?.split(" ")[0].split(",");
+  const begun = recorded ?? startHistory({ ...wanted, keys: finished ?? keys });
+  if (stored === undefined) return { history: withEdit({ ...begun, writers: [] }, wanted), problems: [] };
+  const progress = readProgress(cluster, begun, previous, stored);
+  const last = { ...withProgress(begun, progress), ...(!isSameCluster && { writers: [] }) };
+  const messages = [writerProblem(last, keys) ?? [], reuseProblems(last, wanted, progress.generated)].flat();
+  return { history: withEdit(last, wanted), problems: messages.map((message) => ({ path, message })) };
+}
+
+/** Reading the whole state is slow, so it is skipped unless the keys change or a new write key is being rolled out. */
+function needsProgress(last: KeyHistory, wanted: WantedKeys): boolean {
+  const isPending = last.serial > 0 && !last.writers.includes(last.keys[0]);
+  return isPending || `${last.keys}` !== `${wanted.keys}` || returningNames(last, wanted).length > 0;
+}
+
+async function importedFingerprints(keys: ImportedEncryptionKey[]): Promise<Fingerprints> {
+  const secrets = await Promise.all(keys.map(({ secret }) => knownValue(secret)));
+  return Object.fromEntries(secrets.map((secret, i) => [keys[i].name, secret ? keyFingerprint(secret) : ""]));
+}
+
+async function readStored(): Promise<Stored | undefined> {
+  try {
+    const all = await storedOutputs();
+    return new Map(all.map(([urn, outputs]) => [urn.split("::")[3], outputsSchema.safeParse(outputs).data]));
+  } catch (error) {
+    await pulumi.log.warn(`cannot read the stack's state (${error}), so only the nodes check the encryption keys`);
+    return undefined;
+  }
+}
+
+/** The `keysRevision` for which the Secrets were last re-encrypted. */
+function finishedRevision(cluster: string, stored?: Stored): string | undefined {
+  const trigger = stored?.get(stepName("rewriteSecrets", `${cluster}-rollout`))?.triggers?.[0];
+  return typeof trigger === "string" ? trigger : undefined;
+}
+
+function readProgress(cluster: string, last: KeyHistory, { controlPlanes }: Members, stored: Stored): KeyProgress {
+  const revision = keysRevision(last);
+  const prefix = `${cluster}-pki-encryption-`;
+  const generated = [...stored].flatMap(([name, outputs]) =>
+    name.startsWith(prefix) && outputs?.privateKeyPem
+      ? [[name.slice(prefix.length), keyFingerprint(generatedKey(outputs.privateKeyPem))]]
+      : [],
+  );
+  return {
+    isLoaded: controlPlanes.every(({ name }) =>
+      stored.get(stepName("readNewKey", `${cluster}-rollout`, name))?.triggers?.includes(revision),
+    ),
+    isFinished: finishedRevision(cluster, stored) === revision,
+    generated: Object.fromEntries(generated),
+  };
+}

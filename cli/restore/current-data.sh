@@ -2,7 +2,7 @@
 # Saves this member's data as a backup archive before a restore replaces it, so that a second restore can undo the
 # first. Sourced, never run. The caller sets RESTORE to the working directory of the restore.
 # shellcheck disable=SC2154,SC2030,SC2031  # load.sh sets `attempted`; each subshell reads the settings itself
-load shell/backup/save shell/kube/pods shell/kube/encryption
+load shell/backup/save shell/backup/keys shell/kube/pods shell/kube/encryption
 
 # The path of the archive that the unfinished restore has saved.
 CURRENT_ARCHIVE=$RESTORE/archive
@@ -116,6 +116,7 @@ current_about() {
     ! grep -qaF ":v1:$key:" "$2" || keys+=,$key
   done
   echo "encryptionKeys=${keys#,}"
+  backup_about_keys
 }
 
 # Prints the path of the archive that the unfinished restore has saved, if there is one.

@@ -47,7 +47,7 @@ set -euo pipefail
 . "$(dirname "$0")/../../shell/load.sh"
 RESTORE=$STATE/restore
 load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member cli/restore/node-state shell/kube/trust
-load cli/restore/components cli/restore/current-data
+load cli/restore/components cli/restore/current-data shell/backup/keys
 
 # This file is created when the local API server becomes ready with restored data. The next restore deletes it.
 ANSWERED=$STATE/restored
@@ -88,7 +88,6 @@ phase_room() {
 }
 
 phase_check() {
-  local unknown
   begin "validating the backup on $(hostname)"
   unpack
   check_format
@@ -101,10 +100,7 @@ phase_check() {
   fi
   [ -f "$KUBE_CONFIG" ] || return 0
   [ -z "$(about kubernetes)" ] || check_kubernetes "${1:-}"
-  unknown=$(encryption_without "$(about encryptionKeys | tr , '\n')" "$(encryption_keys "$ENCRYPTION_FILE")" | xargs)
-  [ -z "$unknown" ] || fail "the backup's Secrets are encrypted with keys that $(hostname) does not have: $unknown" \
-    "all of $(about encryptionKeys)" \
-    "choose a newer backup; a key that was removed from security.encryption.keys cannot be recovered"
+  backup_check_keys "$RESTORE/backup"
 }
 
 # check_kubernetes CONFIGURED: accepts the data that an API server also reads during an upgrade. That is the data of the

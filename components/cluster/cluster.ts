@@ -60,6 +60,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       alsoAt,
       removals,
       etcdTag: guard.etcdTag(),
+      encryptionRevision: guard.encryptionRevision(),
       protect: isProtected(`KubeadmCluster "${name}"`, args.protect, opts),
       opts: { parent: this, dependsOn: rotation.passed },
     };

@@ -38,6 +38,12 @@ const components: Record<string, (machine: object) => object> = {
   KubeadmHosts: (machine) => ({ kubernetesVersion: "1.36.3", workers: [machine], install: { mode: "packages" } }),
 };
 
+/** The URNs of the keys, the certificates and the records, which no later update could create again. */
+async function storedData({ project }: Library): Promise<string[]> {
+  const { resources } = JSON.parse(await project.does("stack", "export")).deployment;
+  return resources.flatMap(({ urn, type }) => (/^tls:|:(StateRecord|Inventory)$/.test(type) ? [urn] : [])).sort();
+}
+
 test.each(Object.entries(components))(
   "%s with a protected parent can replace a machine, and can be destroyed only after the option is removed",
   async (type, argsWith) => {
@@ -47,9 +53,11 @@ test.each(Object.entries(components))(
     const replaced: Edit = { type, parent: "site", args: argsWith(all[3]) };
     await library.upInline({ ...replaced, protect: true });
 
+    const before = await storedData(library);
     machines.forget();
     await expect(library.destroy()).rejects.toThrow("because it is protected");
     expect(machines.scripts).toEqual([]);
+    expect(await storedData(library)).toEqual(before);
 
     await library.upInline(replaced);
     await library.preview(replaced, "--expect-no-changes");

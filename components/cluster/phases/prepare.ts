@@ -25,6 +25,8 @@ export interface Cluster extends ClusterSpec, Endpoint {
   removals: Removals;
   /** The image tag of a stacked etcd. An existing cluster may have an earlier tag than `release`. */
   etcdTag: Promise<string>;
+  /** Changes with every edit of the encryption keys. */
+  encryptionRevision: Promise<string>;
   /** Whether the argument or the resource option `protect` protects the cluster. */
   protect: boolean;
   /** Options for the cluster's child resources. Each child waits until `Guard` has checked that the update is safe. */

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { encryptionConfiguration } from "../../kubeadm/security";
+import { fingerprintLines } from "../../pki/encryption-history";
 import { Recovery } from "../../recovery/recovery";
 import type { Files } from "../../remote/step-kinds";
 import { proxyFiles } from "../../util/proxy";
@@ -42,13 +43,26 @@ function storeKeys(
   { pki, etcd, controlPlane: { args, init } }: Pick<Created, "pki" | "etcd" | "controlPlane">,
 ): pulumi.Resource[] {
   const { recipients = [] } = backup ?? {};
-  if (etcd === undefined || (Array.isArray(recipients) && recipients.length === 0)) return [];
+  if (etcd === undefined) return [];
+  // Unencrypted backups contain only the fingerprints of the encryption keys.
+  if (Array.isArray(recipients) && recipients.length === 0) {
+    const files = pulumi
+      .output(args.encryptionKeys)
+      .apply(
+        (secrets): Record<"plain" | "secret", Files> => ({
+          plain: { fingerprints: fingerprintLines(secrets) },
+          secret: {},
+        }),
+      );
+    return [recovery.storeKeys(files, [init, etcd.cluster])];
+  }
   const { certPem, privateKeyPem } = etcd.certificates.authority;
   const nodeKeys = pki.signer ? undefined : recovery.nodeKeys(pki.caCertificate, init);
   const files = pulumi.all([pki.files, certPem, privateKeyPem, args.encryptionKeys, nodeKeys]).apply(
     ([shared, certificate, key, secrets, sealed]): Record<"plain" | "secret", Files> => ({
       plain: {
         names: names.join("\n"),
+        fingerprints: fingerprintLines(secrets),
         "ca.crt": shared["ca.crt"],
         ...(sealed !== undefined && { "nodes.age": sealed }),
         ...(etcdKeyIsLost && { "etcd-key-lost": "" }),

@@ -41,6 +41,7 @@ export function rollOut(
       etcdQuota: etcd || cluster.stackedEtcd ? options.etcd?.quotaBackendBytes : undefined,
       pki: args.pki,
       encryptionKeys,
+      encryptionRevision: cluster.encryptionRevision,
       namespaces,
       maxUnavailable: options.upgrade?.maxUnavailable,
     },

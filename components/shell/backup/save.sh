@@ -11,6 +11,7 @@
 #   encryption.yaml  the keys of the Secrets, on a control-plane node
 #   recovery/        the settings, and the secrets that this machine may not read (recovery/store.sh)
 load shell/etcd/client shell/kube/api shell/backup/retention shell/etcd/secrets shell/progress shell/host/operation
+load shell/backup/keys
 
 # The version of the backup format, stored in the metadata file `about` in each backup. Increase it if an earlier
 # release would restore a new backup incorrectly. Every earlier format must stay restorable (docs/integrations.md).
@@ -144,6 +145,7 @@ backup_about() {
   echo "kubernetes=$kubernetes"
   # A restored cluster needs these keys to decrypt its Secrets.
   echo "encryptionKeys=$(paste -sd, <<<"$keys")"
+  backup_about_keys
 }
 
 # Prints the names of the bindings that `kubeadm-ha kubeconfig issue` has created. This needs no quorum.

@@ -77,6 +77,8 @@ export interface GuardArgs {
   controlPlanes: MachineArgs[];
   etcd: MachineArgs[];
   giveUp?: string[];
+  /** Whether the component is protected from a destroy. */
+  protect?: boolean;
   /** The names that error messages use for the list of control-plane nodes and for the list of etcd machines. */
   paths: Record<"controlPlanes" | "etcd", string>;
   /**
@@ -121,7 +123,7 @@ export class Guard {
     private readonly args: GuardArgs,
     parent: pulumi.Resource,
   ) {
-    this.record = new StateRecord(name, recordSchema, parent);
+    this.record = new StateRecord(name, recordSchema, parent, args.protect);
     this.previous = this.record.previous.then((found) => found ?? args.formerRecord?.());
     this.removals = new Removals(this.record.previous, args.giveUp);
     this.encryption = this.previous.then(
@@ -230,7 +232,12 @@ export class Guard {
   }
 }
 
-export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>, parent: pulumi.Resource): Guard {
+export function clusterGuard(
+  spec: ClusterSpec,
+  endpoint: pulumi.Output<string>,
+  parent: pulumi.Resource,
+  protect?: boolean,
+): Guard {
   const { name, options: args, controlPlanes, etcdMachines, generation, validated } = spec;
   const stack = stackContexts.get(args);
   const paths = stack?.paths ?? argumentPaths;
@@ -242,6 +249,7 @@ export function clusterGuard(spec: ClusterSpec, endpoint: pulumi.Output<string>,
     controlPlanes,
     etcd: etcdMachines,
     giveUp: args.giveUp,
+    protect,
     paths: { controlPlanes: `${paths.machines}controlPlanes`, etcd: stack ? `${paths.machines}etcd` : "etcdMachines" },
     version: {
       path: `${paths.options}kubernetesVersion`,

@@ -14,8 +14,12 @@ export class StateRecord<T> extends pulumi.ComponentResource {
    */
   readonly previous: Promise<T | undefined>;
 
-  constructor(name: string, schema: z.ZodType<T>, parent: pulumi.Resource) {
-    super("kubeadm-ha:index:StateRecord", `${name}-record`, {}, { parent });
+  /**
+   * Nothing can depend on a component itself, so only `protect` keeps the record during a destroy that stops at a
+   * different protected resource.
+   */
+  constructor(name: string, schema: z.ZodType<T>, parent: pulumi.Resource, protect?: boolean) {
+    super("kubeadm-ha:index:StateRecord", `${name}-record`, {}, { parent, protect });
     this.previous = previousOutputs(this).then(async ({ record }) => {
       if (record === undefined) return undefined;
       const parsed = schema.safeParse(record);
@@ -47,6 +51,6 @@ function unreadable(name: string, urn: string, error: z.ZodError): Error {
       `  found: unexpected content in ${[...new Set(fields)].join(", ")}\n` +
       "  expected: a record that this version of kubeadm-ha, or an earlier one, has written\n" +
       "  to do: use the version that last updated the stack. If the state was edited by hand, run " +
-      `"pulumi state delete '${urn}'", then 'pulumi up' without any other change`,
+      `"pulumi state delete '${urn}' --force", then 'pulumi up' without any other change`,
   );
 }

@@ -123,8 +123,8 @@ describe("KubeadmCluster", () => {
     await library.project.does("stack", "import", "--file=state.json");
     const message = await library.preview(cluster()).catch(String);
     expect(message).toContain("found: unexpected content in record.controlPlanes");
-    expect(message).toContain(`pulumi state delete '${record.urn}'`);
-    await library.project.does("state", "delete", "--yes", record.urn);
+    expect(message).toContain(`pulumi state delete '${record.urn}' --force`);
+    await library.project.does("state", "delete", "--yes", "--force", record.urn);
     await library.up(cluster());
     await expect(library.preview(cluster({ controlPlanes: on(1, 4, 5) }))).rejects.toThrow("1 of the 3");
   });

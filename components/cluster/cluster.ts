@@ -51,9 +51,10 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     super("kubeadm-ha:index:KubeadmCluster", name, { ...withoutSecretOptions(settings), cni: spec.cni }, ownOpts);
     setTakeovers([...spec.nodes, ...spec.loadBalancers, ...spec.etcdMachines], args.takeovers);
     const { endpoint, alsoAt } = endpointOf(args);
-    const guard = clusterGuard(spec, endpoint, this);
+    const protect = isProtected(`KubeadmCluster "${name}"`, args.protect, opts);
+    const guard = clusterGuard(spec, endpoint, this, protect);
     const { removals } = guard;
-    const rotation = startRotation(spec, guard, this);
+    const rotation = startRotation({ ...spec, protect }, guard, this);
     const cluster: Cluster = {
       ...spec,
       endpoint,
@@ -61,7 +62,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
       removals,
       etcdTag: guard.etcdTag(),
       encryptionRevision: guard.encryptionRevision(),
-      protect: isProtected(`KubeadmCluster "${name}"`, args.protect, opts),
+      protect,
       opts: { parent: this, dependsOn: rotation.passed },
     };
 

@@ -129,7 +129,8 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     const paths = { controlPlanes: "", etcd: "machines" };
     const wanted = { generation, controlPlanes: [], etcd: machines, giveUp: args.giveUp };
     const validated = checkDeferredOptions(title, args, problemsOf);
-    const guard = new Guard(`${name}-etcd`, { ...wanted, title, paths, validated }, this);
+    const protect = isProtected(title, args.protect, opts);
+    const guard = new Guard(`${name}-etcd`, { ...wanted, title, paths, validated, protect }, this);
     const parent = pulumi.mergeOptions(childOptions(this, opts), { dependsOn: guard.passed });
     const { cluster, certificates, members, rollout } = etcdOnMachines(
       name,
@@ -138,7 +139,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
         install,
         generation,
         options: args.etcd,
-        protect: isProtected(title, args.protect, opts),
+        protect,
         authority: authority && customCa(authority),
         backup: backupFiles(args.backup, install),
         removals: guard.removals,

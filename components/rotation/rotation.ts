@@ -16,6 +16,7 @@ export interface KeyRotationArgs {
   workers: MachineArgs[];
   kubernetesVersion: string;
   maxUnavailable?: number;
+  protect?: boolean;
 }
 
 /** The steps before and after the rollout of a new value of `certificates.keySets`, and the progress of that edit. */
@@ -30,8 +31,8 @@ export class KeyRotation extends pulumi.ComponentResource {
     opts: pulumi.ComponentResourceOptions,
   ) {
     super("kubeadm-ha:index:KeyRotation", name, {}, opts);
-    this.begun = new StateRecord(`${name}-begun`, recordSchema, this);
-    this.finished = new StateRecord(`${name}-finished`, z.int(), this);
+    this.begun = new StateRecord(`${name}-begun`, recordSchema, this, args.protect);
+    this.finished = new StateRecord(`${name}-finished`, z.int(), this, args.protect);
   }
 
   /** Stops the update if the phase would break something that the stack does not manage. */

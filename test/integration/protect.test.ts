@@ -38,10 +38,12 @@ const components: Record<string, (machine: object) => object> = {
   KubeadmHosts: (machine) => ({ kubernetesVersion: "1.36.3", workers: [machine], install: { mode: "packages" } }),
 };
 
-/** The URNs of the keys, the certificates and the records, which no later update could create again. */
+/** The records, the inventory that the CLI needs, and the keys that no later update could create again. */
+const irreplaceable = /::prod-(record|etcd-record|inventory|pki-encryption-.*|.*ca|.*ca-key|.*service-account-key)$/;
+
 async function storedData({ project }: Library): Promise<string[]> {
   const { resources } = JSON.parse(await project.does("stack", "export")).deployment;
-  return resources.flatMap(({ urn, type }) => (/^tls:|:(StateRecord|Inventory)$/.test(type) ? [urn] : [])).sort();
+  return resources.flatMap(({ urn }) => (irreplaceable.test(urn) ? [urn] : [])).sort();
 }
 
 test.each(Object.entries(components))(

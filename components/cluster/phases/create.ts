@@ -215,6 +215,6 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, et
       pools,
       ...modes,
     },
-    cluster.opts,
+    { ...cluster.opts, protect: cluster.protect },
   );
 }

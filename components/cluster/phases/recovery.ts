@@ -46,14 +46,12 @@ function storeKeys(
   if (etcd === undefined) return [];
   // Unencrypted backups contain only the fingerprints of the encryption keys.
   if (Array.isArray(recipients) && recipients.length === 0) {
-    const files = pulumi
-      .output(args.encryptionKeys)
-      .apply(
-        (secrets): Record<"plain" | "secret", Files> => ({
-          plain: { fingerprints: fingerprintLines(secrets) },
-          secret: {},
-        }),
-      );
+    const files = pulumi.output(args.encryptionKeys).apply(
+      (secrets): Record<"plain" | "secret", Files> => ({
+        plain: { fingerprints: fingerprintLines(secrets) },
+        secret: {},
+      }),
+    );
     return [recovery.storeKeys(files, [init, etcd.cluster])];
   }
   const { certPem, privateKeyPem } = etcd.certificates.authority;

@@ -19,6 +19,8 @@ export interface StartedRotation {
   finish(caCertificate: pulumi.Output<string>, after: pulumi.Resource): Promise<pulumi.Resource[]>;
 }
 
+type ProtectedSpec = ClusterSpec & { protect: boolean };
+
 interface Begun {
   rotation: KeyRotation;
   edit: Edit;
@@ -26,7 +28,7 @@ interface Begun {
 }
 
 /** Checks and records an edit of `certificates.keySets`. A cluster that has never set that option gets no resources. */
-export function startRotation(spec: ClusterSpec, guard: Guard, parent: pulumi.Resource): StartedRotation {
+export function startRotation(spec: ProtectedSpec, guard: Guard, parent: pulumi.Resource): StartedRotation {
   const begun = guard.passed.then(async () =>
     (await guard.usesKeySets()) ? begin(spec, await guard.previous, parent) : undefined,
   );
@@ -46,12 +48,16 @@ export function startRotation(spec: ClusterSpec, guard: Guard, parent: pulumi.Re
   };
 }
 
-async function begin(spec: ClusterSpec, previous: ClusterRecord | undefined, parent: pulumi.Resource): Promise<Begun> {
+async function begin(
+  spec: ProtectedSpec,
+  previous: ClusterRecord | undefined,
+  parent: pulumi.Resource,
+): Promise<Begun> {
   const { name, controlPlanes, workers, options } = spec;
   const { kubernetesVersion, upgrade } = options;
   const rotation = new KeyRotation(
     `${name}-rotation`,
-    { controlPlanes, workers, kubernetesVersion, ...upgrade },
+    { controlPlanes, workers, kubernetesVersion, ...upgrade, protect: spec.protect },
     { parent },
   );
   const last = (await rotation.begun.previous) ?? unedited(initialKeySet);

@@ -89,7 +89,12 @@ test("outputs the etcd client settings for kubeadm, and marks only the key as se
 
 test("protects the CA by default, rejects retainOnDelete, and accepts a custom CA", async () => {
   const protectedNames = (all: Registration[]) => all.filter((r) => r.protect).map((r) => r.name);
-  expect(protectedNames(graph)).toEqual(["store-etcd-pki-ca-key", "store-etcd-pki-ca", "store-etcd-dissolve"]);
+  expect(protectedNames(graph)).toEqual([
+    "store-etcd-record",
+    "store-etcd-pki-ca-key",
+    "store-etcd-pki-ca",
+    "store-etcd-dissolve",
+  ]);
   const record = (args: Partial<ExternalEtcdArgs>) =>
     recordProgram(async () => void new ExternalEtcd("store", { machines, ...args }), { config: {} });
   expect(protectedNames(await record({ protect: false }))).toEqual([]);

@@ -33,6 +33,7 @@ test("protects the CAs, the service account key and the teardown markers, but no
       .sort(),
   ).toEqual([
     "prod-dissolve",
+    "prod-inventory",
     "prod-pki-ca",
     "prod-pki-ca-key",
     "prod-pki-etcd-ca",
@@ -40,6 +41,7 @@ test("protects the CAs, the service account key and the teardown markers, but no
     "prod-pki-front-proxy-ca",
     "prod-pki-front-proxy-ca-key",
     "prod-pki-service-account-key",
+    "prod-record",
     "prod-roster-dissolve",
   ]);
 });

@@ -1,4 +1,5 @@
 import { createServer, type Server } from "node:net";
+import { gunzipSync } from "node:zlib";
 import ssh2, { type Connection } from "ssh2";
 import { newSshKey } from "../ssh-key";
 
@@ -9,6 +10,15 @@ export interface YesMachine {
   privateAddress: string;
   port: number;
   hostKey: string;
+}
+
+/** A script that Pulumi sent to a fake machine. */
+export interface ReceivedStep {
+  machine: string;
+  /** The script's path, such as `rollout/control-plane.sh`. */
+  script: string;
+  /** The script's input files, by name. */
+  input: Record<string, string>;
 }
 
 /**
@@ -24,19 +34,19 @@ export class YesMachines {
   ownerChecks = 0;
   /** The name of a script that fails. */
   failing?: string;
+  /** Receives every script in `scripts`. If it throws an error, the script fails and prints the error's message. */
+  onStep?: (step: ReceivedStep) => void;
   private readonly servers: Server[] = [];
-  private readonly protocol: ssh2.Server;
 
   /** `key` is the host key of all machines. */
-  constructor(private readonly key = newSshKey()) {
-    this.protocol = new ssh2.Server({ hostKeys: [key.private] }, (client) => this.serve(client));
-  }
+  constructor(private readonly key = newSshKey()) {}
 
   /** Starts the SSH server of one fake machine. Nothing listens on the machine's private address. */
   async start(name: string, number: number, port = 0): Promise<YesMachine> {
     const address = `127.0.1.${number}`;
+    const protocol = new ssh2.Server({ hostKeys: [this.key.private] }, (client) => this.serve(name, client));
     // Nagle's algorithm and delayed acknowledgements would hold up every handshake several times for 40 ms.
-    const server = createServer({ noDelay: true }, (socket) => this.protocol.injectSocket(socket));
+    const server = createServer({ noDelay: true }, (socket) => protocol.injectSocket(socket));
     this.servers.push(server);
     await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, address, resolve));
     const at = server.address();
@@ -54,7 +64,7 @@ export class YesMachines {
     for (const server of this.servers) server.close();
   }
 
-  private serve(client: Connection): void {
+  private serve(machine: string, client: Connection): void {
     client.on("error", () => client.end());
     client.on("authentication", (ctx) => {
       if (ctx.method !== "publickey") return ctx.reject(["publickey"]);
@@ -64,16 +74,36 @@ export class YesMachines {
     client.on("session", (accept) => {
       accept().on("exec", (accept, _reject, { command }) => {
         const script = command.split(" # ")[1]?.split(" ")[0] ?? command;
-        if (script === "recovery/check-owner.sh") this.ownerChecks++;
+        const isOwnerCheck = script === "recovery/check-owner.sh";
+        if (isOwnerCheck) this.ownerChecks++;
         else this.scripts.push(script);
         const channel = accept();
+        const stdin: Buffer[] = [];
         // Read all of stdin before exiting. Otherwise the SSH client reports a failure.
         channel.on("end", () => {
-          channel.exit(script === this.failing ? 1 : 0);
+          let status = script === this.failing ? 1 : 0;
+          try {
+            if (!isOwnerCheck) this.onStep?.({ machine, script, input: readInput(`${Buffer.concat(stdin)}`) });
+          } catch (error) {
+            channel.stderr.write(`error: ${(error as Error).message}\n`);
+            status = 1;
+          }
+          channel.exit(status);
           channel.end();
         });
-        channel.resume();
+        channel.on("data", (data: Buffer) => stdin.push(data));
       });
     });
   }
+}
+
+/** Unpacks the input files from the text that `renderStep` returns. The last archive in that text holds them. */
+function readInput(stdin: string): Record<string, string> {
+  const archive = [...stdin.matchAll(/<<'end_of_files' \| gzip -dc\n([^_]*)end_of_files/g)].at(-1);
+  if (archive === undefined) return {};
+  const commands = `${gunzipSync(Buffer.from(archive[1], "base64"))}`;
+  const word = String.raw`(?:'[^']*'|\\'|[^\s'\\])+`;
+  const unquote = (text: string) => text.replaceAll(/'([^']*)'|\\(')/g, "$1$2");
+  const files = commands.matchAll(new RegExp(String.raw`printf '%s\\n' (${word}) >"\$dir"/(${word})`, "g"));
+  return Object.fromEntries([...files].map(([, text, path]) => [unquote(path).replace("input/", ""), unquote(text)]));
 }

@@ -1,5 +1,5 @@
 import { describe, test } from "vitest";
-import { Pairs, runDrawn, runListed, type System } from "../support/sequences/sequence";
+import { type Command, Pairs, runDrawn, runListed, type System } from "../support/sequences/sequence";
 import { commands } from "./sequences/commands";
 import { checkInvariants } from "./sequences/invariants";
 import { recover } from "./sequences/recovery";
@@ -12,17 +12,28 @@ import { World } from "./sequences/world";
 //   SEQUENCE='create:0 add-key:0'      replays the list that a failure has printed
 
 const { SEQUENCE, SEEDS, SEQUENCE_LENGTH = "10" } = process.env;
-const system: System<World> = { commands, checkInvariants, recovery: { every: 10, run: recover } };
+const system: System<World> = {
+  commands: SEQUENCE || SEEDS ? commands.map(withLog) : commands,
+  checkInvariants,
+  recovery: { every: 10, run: recover },
+};
+
+function withLog(command: Command<World>): Command<World> {
+  return {
+    ...command,
+    async run(world, choice) {
+      await command.run(world, choice);
+      const { settings, outcome } = world.last;
+      console.log(`${command.name}:${choice}; last update: [${settings.keys}] [${settings.keySets}] ${outcome}`);
+    },
+  };
+}
 
 async function withWorld(run: (world: World) => Promise<void>): Promise<void> {
   const world = await World.begin();
   try {
     await run(world);
   } finally {
-    if (SEQUENCE || SEEDS)
-      console.log(
-        world.updates.map(({ settings, outcome }) => `[${settings.keys}] [${settings.keySets}] ${outcome}`).join("\n"),
-      );
     world.end();
   }
 }

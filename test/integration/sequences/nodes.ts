@@ -1,6 +1,7 @@
 // A model of the keys on the machines, built from the files that Pulumi really sends. The fake machines run no scripts,
-// so this file repeats the decisions of components/shell/kube/encryption.sh, and must change with that script. No other
-// refusal of a node is modelled.
+// so this file repeats the decisions of components/shell/kube/encryption.sh, and must change with that script. It omits
+// `encryption_refuse_write_key`, so that the program alone must protect the write key. No other script's refusals are
+// modelled.
 import { parse } from "yaml";
 import type { ReceivedStep } from "../../support/pulumi/yes-machines";
 import { findPrivateKeys, fingerprint } from "./fingerprints";

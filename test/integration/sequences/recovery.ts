@@ -6,7 +6,7 @@ import type { Settings, World } from "./world";
  * the error message names, or else the reverted edit. For any other failure, the manual says to run the update again.
  */
 function chooseRemedy({ last, settings }: World): Settings {
-  const named = /\.(keySets|keys): .*?(?:run 'pulumi up' with|keep|first set) \[(.*?)\]/.exec(last.error);
+  const named = /\.(keySets|keys): .*?(?:'pulumi up' with|keep) \[(.*?)\]/.exec(last.error);
   if (last.outcome !== "refused by the program" || named === null) return settings;
   return { ...settings, [named[1]]: named[2].split(", ") };
 }

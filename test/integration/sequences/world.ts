@@ -109,7 +109,8 @@ export class World {
     try {
       if (!isHit || fault.kind === "cancel") this.nodes.run(step);
     } catch (error) {
-      update.outcome = "refused by a node";
+      // A step that waits for the work of an excluded step fails because of the accident, not because of the edit.
+      if (fault?.kind !== "exclude") update.outcome = "refused by a node";
       throw error;
     }
     if (!isHit) return;

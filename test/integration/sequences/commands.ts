@@ -122,7 +122,7 @@ export const commands: Command<World>[] = [
   ),
   accident(
     "exclude",
-    excludable.map((name) => ({ kind: "exclude", pattern: `**::*-${name}` })),
+    excludable.map((resource) => ({ kind: "exclude", resource })),
   ),
 ];
 

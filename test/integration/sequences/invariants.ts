@@ -7,7 +7,7 @@ const invariants: Record<string, (world: World) => string[]> = {
       .filter(([key]) => !state.encryptionKeys.has(key))
       .map(([key, name]) => `${name} (${key}) is lost`),
 
-  "a name stands for one encryption key": ({ nodes }) =>
+  "a name stands for one key": ({ nodes }) =>
     [...nodes.received]
       .filter(([, keys]) => keys.size > 1)
       .map(([name, keys]) => `${name} is ${[...keys].join(" and ")}`),

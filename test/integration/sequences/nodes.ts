@@ -2,17 +2,18 @@
 // so this file repeats the decisions of components/shell/kube/encryption.sh, and must change with that script. It omits
 // `encryption_refuse_write_key`, so that the program alone must protect the write key. No other script's refusals are
 // modelled.
+import { X509Certificate } from "node:crypto";
 import { parse } from "yaml";
 import type { ReceivedStep } from "../../support/pulumi/yes-machines";
-import { findPrivateKeys, fingerprint } from "./fingerprints";
+import { findPrivateKeys, fingerprint, publicFingerprint } from "./fingerprints";
 
-export interface EncryptionKey {
+interface NamedKey {
   name: string;
   fingerprint: string;
 }
 
 /** The keys of an EncryptionConfiguration. The first key is the write key. */
-type KeyFile = EncryptionKey[];
+type KeyFile = NamedKey[];
 
 function readKeyFile(text: string | undefined): KeyFile | undefined {
   if (text === undefined) return undefined;
@@ -22,7 +23,14 @@ function readKeyFile(text: string | undefined): KeyFile | undefined {
     .map(({ name, secret }) => ({ name, fingerprint: fingerprint(secret) }));
 }
 
-const hasName = (file: KeyFile, { name }: EncryptionKey) => file.some((key) => key.name === name);
+/** Returns the CAs of a bundle, named by subject. The first CA signs. */
+function readCas(bundle = ""): NamedKey[] {
+  return (bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [])
+    .map((pem) => new X509Certificate(pem))
+    .map(({ subject, publicKey }) => ({ name: subject, fingerprint: publicFingerprint(publicKey) }));
+}
+
+const hasName = (file: KeyFile, { name }: NamedKey) => file.some((key) => key.name === name);
 const isSame = (a?: KeyFile, b?: KeyFile) => JSON.stringify(a) === JSON.stringify(b);
 
 export class Nodes {
@@ -32,7 +40,10 @@ export class Nodes {
   readonly keyFiles = new Map<string, KeyFile>();
   /** The fingerprints of each machine's private keys, by file name. */
   readonly privateKeys = new Map<string, Map<string, string>>();
-  /** All fingerprints that have reached a machine under each name of an encryption key. */
+  /**
+   * All fingerprints that have reached a machine under the name of an encryption key, or of a cluster CA that has
+   * signed. A key set that never signed may be cancelled and generated again.
+   */
   readonly received = new Map<string, Set<string>>();
   /** The names of the keys that an API server may write with or that a stored Secret may need, by fingerprint. */
   readonly needed = new Map<string, string>();
@@ -40,13 +51,18 @@ export class Nodes {
    * The key that a node finds in etcd. This is the worst case: Secrets with any other key in `needed` are written just
    * after the node has checked.
    */
-  private stored?: EncryptionKey;
+  private stored?: NamedKey;
 
   /** Applies a step to the model. Throws an error if the node refuses the step. */
   run({ machine, script, input }: ReceivedStep): void {
     const target = readKeyFile(input["security/encryption.yaml"]) ?? [];
     const before = readKeyFile(input["security/encryption-before.yaml"]);
-    for (const key of target)
+    const [signer, ...trusted] = readCas(input["pki/ca.crt"]);
+    for (const key of [
+      ...target,
+      ...(signer ? [signer] : []),
+      ...trusted.filter(({ name }) => this.received.has(name)),
+    ])
       this.received.set(key.name, (this.received.get(key.name) ?? new Set<string>()).add(key.fingerprint));
     switch (script) {
       case "control-plane/init.sh":

@@ -16,7 +16,7 @@ export interface Settings {
 
 /** An accident. It waits for the next update that it can affect. */
 export type Fault =
-  | { kind: "exclude"; pattern: string }
+  | { kind: "exclude"; resource: string }
   /** With `fail`, the script changes nothing. With `cancel`, it finishes, but Pulumi does not learn the result. */
   | { kind: "fail" | "cancel"; script: string; node?: number };
 
@@ -64,20 +64,20 @@ export class World {
 
   /** Runs `pulumi up`, and records the result in `last` and `state`. */
   async update(settings: Settings): Promise<void> {
-    const { fault } = this;
+    const excluded = this.findExcluded();
     const update: Update = { settings, outcome: "applied", error: "", steps: [], before: this.state };
     this.nodes.listed = settings.controlPlanes.map(({ address }) => address);
-    this.machines.onStep = (step) => this.receive(step, update);
+    this.machines.onStep = (step) => this.receive(step, update, excluded !== undefined);
     try {
-      await this.plans.up(this.render(settings), ...(fault?.kind === "exclude" ? [`--exclude=${fault.pattern}`] : []));
+      await this.plans.up(this.render(settings), ...(excluded ? [`--exclude=${excluded}`] : []));
     } catch (error) {
       update.error = (error as Error).message;
       if (update.outcome === "applied" && /nothing was changed/.test(update.error))
         update.outcome = "refused by the program";
-      // Pulumi itself stops if a step needs an excluded resource that does not exist yet.
-      else if (update.outcome === "applied" && fault?.kind !== "exclude") throw error;
+      // With --exclude, a step may fail because it waits for the work of the excluded step.
+      else if (update.outcome === "applied" && !excluded) throw error;
     }
-    if (fault?.kind === "exclude" && update.outcome === "applied") this.interrupt(update);
+    if (excluded && update.outcome === "applied") this.interrupt(update);
     this.updates.push(update);
     this.state = readState(await this.plans.state("--show-secrets"));
     const [set, other] = settings.keySets;
@@ -98,7 +98,13 @@ export class World {
     this.machines.stop();
   }
 
-  private receive(step: ReceivedStep, update: Update): void {
+  /** Only an existing resource is excluded. Otherwise Pulumi 3.260 writes a state with a missing dependency. */
+  private findExcluded(): string | undefined {
+    const { fault } = this;
+    return fault?.kind === "exclude" ? this.state.urns.find((urn) => urn.endsWith(`-${fault.resource}`)) : undefined;
+  }
+
+  private receive(step: ReceivedStep, update: Update, hasExclusion: boolean): void {
     update.steps.push(`${step.machine} ${step.script}`);
     const { fault } = this;
     const isHit =
@@ -109,8 +115,7 @@ export class World {
     try {
       if (!isHit || fault.kind === "cancel") this.nodes.run(step);
     } catch (error) {
-      // A step that waits for the work of an excluded step fails because of the accident, not because of the edit.
-      if (fault?.kind !== "exclude") update.outcome = "refused by a node";
+      if (!hasExclusion) update.outcome = "refused by a node";
       throw error;
     }
     if (!isHit) return;

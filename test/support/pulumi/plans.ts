@@ -33,9 +33,9 @@ export class Plans {
   }
 
   /** Runs `pulumi up` with this configuration. */
-  async up(config: object): Promise<void> {
+  async up(config: object, ...flags: string[]): Promise<void> {
     this.configure(config);
-    await this.project.does("up", "--yes", "--skip-preview", "--stack=test");
+    await this.project.does("up", "--yes", "--skip-preview", "--stack=test", ...flags);
   }
 
   /** Previews a configuration and formats the result with {@link planText}. */
@@ -74,9 +74,9 @@ export class Plans {
       if (file.endsWith(".sh")) appendFileSync(join(scripts, file), ": another version\n");
   }
 
-  /** Exports the state, with secrets encrypted. */
-  state(): Promise<string> {
-    return this.project.does("stack", "export", "--stack=test");
+  /** Exports the state, with secrets encrypted unless `flags` has `--show-secrets`. */
+  state(...flags: string[]): Promise<string> {
+    return this.project.does("stack", "export", "--stack=test", ...flags);
   }
 
   /** Edits the state of the resource with this name. */

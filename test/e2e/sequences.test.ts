@@ -2,6 +2,7 @@ import { afterAll, beforeAll, test } from "vitest";
 import { type Command, Pairs, runDrawn, runListed, type System } from "../support/sequences/sequence";
 import { accidents } from "./sequences/accidents";
 import { backupCommands } from "./sequences/backups";
+import { disasters } from "./sequences/disasters";
 import { checkInvariants } from "./sequences/invariants";
 import { operations } from "./sequences/operations";
 import { recover } from "./sequences/recovery";
@@ -33,7 +34,7 @@ async function logged(title: string, work: () => Promise<void>): Promise<void> {
 }
 
 const system: System<World> = {
-  commands: [...operations, ...backupCommands, ...accidents].map(
+  commands: [...operations, ...backupCommands, ...accidents, ...disasters].map(
     (command): Command<World> => ({
       ...command,
       run: (_, choice) => logged(`${command.name}:${choice}`, () => command.run(world, choice)),

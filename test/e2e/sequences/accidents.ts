@@ -5,7 +5,7 @@ import { pause, poll } from "../../support/process";
 import { type Command, pick } from "../../support/sequences/sequence";
 import { hasKeysOf } from "./backups";
 import { changeSetting, rotateCa, rotateKey, scale } from "./edits";
-import { endFault, powerCycle, startFault } from "./faults";
+import { deleteEtcdData, endFault, powerCycle, startFault } from "./faults";
 import { readHolders } from "./invariants";
 import { type Fault, namesIn, type World } from "./world";
 
@@ -63,9 +63,10 @@ async function cancelBeforeReencryption(world: World): Promise<void> {
 async function damageEtcd(world: World, choice: number): Promise<void> {
   if (!(await hasKeysOf(world, world.backups.at(-1)))) return;
   const spared = pick(world.controlPlanes, choice);
-  for (const node of world.controlPlanes.filter((name) => name !== spared))
-    await world.lab.on(node, "pkill -STOP -x etcd; rm -rf /var/lib/etcd/member; pkill -KILL -x etcd");
-  world.etcdDamaged = true;
+  await deleteEtcdData(
+    world,
+    world.controlPlanes.filter((name) => name !== spared),
+  );
 }
 
 const returning = (world: World) => world.removed.filter((name) => world.faults.has(name));
@@ -106,7 +107,7 @@ export const accidents: Command<World>[] = [
     applies: ({ faulty, faults }) => faulty !== undefined && faults.get(faulty) !== "rolled-back",
     async run(world) {
       await endFault(world, world.faulty);
-      if (!world.unfinished) await world.project.isHealthy();
+      if (!world.unfinished) await world.awaitHealth();
     },
   },
   { name: "damage-etcd", applies: (world) => world.healthy && world.backups.length > 0, run: damageEtcd },

@@ -15,7 +15,7 @@ async function describeData(world: World): Promise<Omit<Backup, "name">> {
 }
 
 /** If a member has a fault, runs the backup units as their timers do. The faulty member is last. */
-async function takeBackup(world: World): Promise<void> {
+export async function takeBackup(world: World): Promise<void> {
   const { lab, working, faulty = "" } = world;
   const data = await describeData(world);
   const start = "systemctl start kubeadm-ha-backup";
@@ -35,13 +35,14 @@ export async function hasKeysOf(world: World, { keys }: Backup): Promise<boolean
 /** Validates and restores a backup. `argument` selects it. Returns whether the data was restored. */
 export async function restore(world: World, backup: Backup, argument = backup.name): Promise<boolean> {
   const line = `kubeadm-ha restore ${argument} --identity ~/backup.key`;
-  const memberIsMissing = world.faulty?.startsWith("cp-") && world.faults.get(world.faulty) !== "partitioned";
-  const mustRefuse = memberIsMissing || !(await hasKeysOf(world, backup));
-  const mustSucceed = !mustRefuse && world.faulty === undefined && !world.unfinished;
+  const isGivenUp = world.text.includes("kubeadm-ha:giveUp");
+  const fault = world.faulty?.startsWith("cp-") && !isGivenUp ? world.faults.get(world.faulty) : undefined;
+  const mustRefuse = ["link-down", "off", "manifest-moved"].includes(fault) || !(await hasKeysOf(world, backup));
+  const mustSucceed = !mustRefuse && fault === undefined && !world.unfinished;
   // No traffic runs, because a restore discards it.
   const validation = await world.attemptWith(() => world.project.try(line), mustSucceed);
   if (mustRefuse) expect(validation.status, `a refusal of the backup\n${validation.output}`).not.toBe(0);
-  if (validation.status !== 0 || world.faulty?.startsWith("cp-")) return false;
+  if (validation.status !== 0 || fault !== undefined) return false;
 
   const before = world.etcdDamaged ? undefined : await describeData(world);
   const { status, output } = await world.attemptWith(() => world.project.try(`${line} --yes`), mustSucceed);

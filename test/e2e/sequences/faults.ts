@@ -22,6 +22,12 @@ export async function takeSnapshot(world: World, machine: string): Promise<void>
   world.snapshot = machine;
 }
 
+export async function deleteEtcdData(world: World, nodes: string[]): Promise<void> {
+  for (const node of nodes)
+    await world.lab.on(node, "pkill -STOP -x etcd; rm -rf /var/lib/etcd/member; pkill -KILL -x etcd");
+  world.etcdDamaged = true;
+}
+
 export async function startFault(world: World, machine: string, fault: Fault): Promise<void> {
   const { lab } = world;
   const others = [...world.machines.keys()].filter((name) => name !== machine).map((name) => world.address(name));

@@ -4,7 +4,7 @@ import type { Any } from "../../support/cluster/lab";
 import { flannelImage } from "../../support/place";
 import { poll } from "../../support/process";
 import { hasVoters } from "../cluster/members";
-import { restore } from "./backups";
+import { restore, takeBackup } from "./backups";
 import { replace } from "./edits";
 import { endFault, takeSnapshot } from "./faults";
 import type { World } from "./world";
@@ -48,7 +48,10 @@ async function newPodsResolveNames({ lab, listed }: World): Promise<void> {
 export async function recover(world: World): Promise<void> {
   await applyRemedies(world);
   await poll("the Nodes, the allowlist and the etcd members to match the stack", 120, () => membersMatch(world));
-  await world.project.isHealthy();
+  if (await world.awaitHealth()) {
+    await takeBackup(world);
+    await world.project.isHealthy();
+  }
   await world.project.run("pulumi preview --expect-no-changes");
   await newPodsResolveNames(world);
   if (!world.controlPlanes.includes(world.snapshot)) await takeSnapshot(world, world.controlPlanes[0]);

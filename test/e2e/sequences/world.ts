@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect } from "vitest";
 import { parse } from "yaml";
 import type { Any } from "../../support/cluster/lab";
-import type { Ended } from "../../support/process";
+import { type Ended, poll } from "../../support/process";
 import { type Project, Site } from "../recovery/site";
 import { Writes } from "./writes";
 
@@ -158,6 +158,15 @@ export class World {
     this.unfinished = status !== 0;
     await this.site.trust(this.project);
     return status === 0;
+  }
+
+  /** Waits until `status` reports no problem except for a failed backup, and returns whether it reports that. */
+  awaitHealth(): Promise<boolean> {
+    return poll("a healthy status", 180, async () => {
+      const { status, output } = await this.project.try("kubeadm-ha status");
+      if (status !== 0) expect(output).toMatch(/Found 1 problem\..*the last backup failed/s);
+      return status !== 0;
+    });
   }
 
   recordConfiguration(): void {

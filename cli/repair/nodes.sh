@@ -4,6 +4,7 @@
 #   nodes.sh inspect     on any node: prints "cidr CIDR" for each network of flannel's bridge, and "provider-id ID"
 #   nodes.sh list        on a control-plane node: prints "node NAME PROVIDER_ID CIDR…" per Node; the ID is escaped
 #   nodes.sh recreate    on a control-plane node: deletes Nodes, and creates them again with a patch
+#   nodes.sh reroute     on any node: restores the route to the node's own pods
 #
 # Input of "list": awaited, with a line "NAME" for each Node to wait for, or "NAME cidr" to also wait for its pod CIDR.
 # Input of "recreate": patches, with a line "NAME MERGE_PATCH" for each Node, in the order of creation.
@@ -14,13 +15,30 @@ set -euo pipefail
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/api
 
+# Prints "CIDR ADDRESS" for the IPv4 network of the bridge, which has the first address of that network.
+bridge_ipv4() {
+  ip -o -4 address show dev cni0 2>/dev/null | awk '{ split($4, part, /[.\/]/)
+    network = part[1] "." part[2] "." part[3]
+    print network "." (part[4] - 1) "/" part[5], network "." part[4] }' || true
+}
+
+# While flannel has a wrong CIDR, it takes the bridge's network for that of a different node, and overwrites the
+# bridge's route. The IPv6 route has a different metric, so it stays.
+reroute() {
+  local cidr address
+  [ -f /run/flannel/subnet.env ] || return 0
+  bridge_ipv4 | while read -r cidr address; do
+    ip route replace "$cidr" dev cni0 proto kernel scope link src "$address"
+  done
+}
+
 # A restarted flannel pod writes the Node's CIDR to its subnet file, so only the bridge shows which CIDR the pods use.
 inspect() {
-  local family
-  [ ! -f /run/flannel/subnet.env ] || for family in -4 -6; do
-    ip -o "$family" route show dev cni0 proto kernel 2>/dev/null |
+  if [ -f /run/flannel/subnet.env ]; then
+    bridge_ipv4 | awk '{ print "cidr", $1 }'
+    ip -o -6 route show dev cni0 proto kernel 2>/dev/null |
       awk '$1 ~ /\// && $1 !~ /^fe80:/ { print "cidr", $1 }' || true
-  done
+  fi
   sed -n 's/.*--provider-id=\([^ "]*\).*/provider-id \1/p' /var/lib/kubelet/kubeadm-flags.env
 }
 
@@ -75,6 +93,14 @@ recreate() {
   for name in "${names[@]}"; do
     kube_retry delete pods -n kube-flannel -l app=flannel "--field-selector=spec.nodeName=$name" --wait=false
   done
+  # The old pods could still change routes. A pod on an unreachable node never stops.
+  attempt poll 30 "the old flannel pods to stop" flannel_has_stopped
+}
+
+flannel_has_stopped() {
+  local stopping
+  stopping=$(kube get pods -n kube-flannel -l app=flannel -o 'jsonpath={.items[*].metadata.deletionTimestamp}') &&
+    [ -z "$stopping" ]
 }
 
 main() {

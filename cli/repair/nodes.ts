@@ -27,12 +27,14 @@ export async function matchNodesToMachines(machines: ListedMachine[], node: List
     providerId: decodeURIComponent(id) || undefined,
   }));
   const corrected = correctedNodes(nodes, used);
-  const isComplete = used.every((machine) => nodes.some(({ name }) => name === machine.name));
-  if (corrected.length === 0) return isComplete;
-  say(`recreating Nodes with a wrong pod CIDR or provider ID: ${corrected.map(({ name }) => name).join(", ")}`);
-  const patches = corrected.map((each) => `${each.name} ${renderPatch(each)}\n`).join("");
-  await runOrThrow([node], { ...step, args: ["recreate"], input: () => ({ patches }) });
-  return isComplete;
+  if (corrected.length > 0) {
+    say(`recreating Nodes with a wrong pod CIDR or provider ID: ${corrected.map(({ name }) => name).join(", ")}`);
+    const patches = corrected.map((each) => `${each.name} ${renderPatch(each)}\n`).join("");
+    await runOrThrow([node], { ...step, args: ["recreate"], input: () => ({ patches }) });
+  }
+  const bridged = machines.filter((machine) => used.some(({ name, cidrs }) => name === machine.name && cidrs.length));
+  await runOrThrow(bridged, { kind: "repairNodes", args: ["reroute"], deadline: 30 });
+  return used.every((machine) => nodes.some(({ name }) => name === machine.name));
 }
 
 async function inspect(machines: ListedMachine[]): Promise<NodeSpec[]> {

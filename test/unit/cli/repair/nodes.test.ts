@@ -23,10 +23,25 @@ test.each([
   expect(correctedNodes(nodes, machines)).toEqual(expected);
 });
 
-test("a machine reports the networks of its bridge, not the subnet file that flannel has rewritten", () => {
-  const ip = `[ "$2" = -4 ] && echo "${a} scope link src 10.244.1.1" || printf '%s metric 256\\n' fd00:2::/64 fe80::/64`;
+/** A worker whose flannel has a wrong CIDR, and has overwritten the IPv4 route of the bridge. */
+function misroutedWorker() {
+  const ip = `case $* in
+    *"-4 address"*) echo "4: cni0    inet 10.244.1.1/24 brd 10.244.1.255 scope global cni0" ;;
+    *"-6 route"*) printf '%s metric 256\\n' fd00:2::/64 fe80::/64 ;;
+  esac`;
   const machine = runningMachine("worker", { ip });
   machine.write("/run/flannel/subnet.env", "FLANNEL_SUBNET=10.244.2.1/24\n");
+  return machine;
+}
+
+test("a machine gets the route to its own pods back", () => {
+  const machine = misroutedWorker();
+  expect(runOn(machine, "cli/repair/nodes.sh reroute").status).toBe(0);
+  expect(machine.read("calls")).toContain(`route replace ${a} dev cni0 proto kernel scope link src 10.244.1.1`);
+});
+
+test("a machine reports the networks of its bridge, not the subnet file that flannel has rewritten", () => {
+  const machine = misroutedWorker();
   machine.write("/var/lib/kubelet/kubeadm-flags.env", 'KUBELET_KUBEADM_ARGS="--v=1 --provider-id=aws:///a/i-1"\n');
   expect(runOn(machine, "cli/repair/nodes.sh inspect").stdout).toBe(
     `cidr ${a}\ncidr fd00:2::/64\nprovider-id aws:///a/i-1\n`,

@@ -88,6 +88,13 @@ const checks = (cluster: string, machines: string[]) =>
   );
 const renewal = (cluster: string, machines: string[]) =>
   onEach(machines, `${cluster}-maintenance-*-renewal`, "trigger 3");
+// These steps install scripts, and rerun when the code of those scripts changes.
+const scripts = (cluster: string, members: string[], balancing: string[]) => [
+  ...onEach(members, `${cluster}-*-scripts`, "trigger 3"),
+  ...renewal(cluster, members),
+  ...onEach([...new Set([...members, ...balancing])], `${cluster}-maintenance-*-protect`, "trigger 3"),
+  ...onEach(balancing, `${cluster}-*-configure`, "trigger 4"),
+];
 
 /**
  * The Command triggers that were changed on purpose since each release. Each entry makes Pulumi rerun that Command on
@@ -107,6 +114,10 @@ const intendedChanges: Record<string, Record<"stack" | "library", string[]> | un
       ...onEach(controlPlanes, "prod-*-configure", "removed file check-node.sh", "content of haproxy.cfg"),
       ...renewal("prod", [...controlPlanes, ...etcd]),
     ],
+  },
+  "0.4": {
+    stack: scripts("test", controlPlanes, balancers),
+    library: [...scripts("prod", [...controlPlanes, ...etcd], controlPlanes), "prod-recovery-keys: trigger 0"],
   },
 };
 

@@ -12,7 +12,7 @@ import { type Fault, namesIn, type World } from "./world";
 /** The earlier configurations, newest first, that list the current control-plane nodes and no deleted machine. */
 function earlierTexts(world: World): string[] {
   const isUsable = (text: string) =>
-    world.controlPlanes.every((name) => text.includes(world.machines.get(name).hostKey)) &&
+    world.controlPlanes.every((name) => text.includes(`address: ${world.address(name)}\n`)) &&
     namesIn(text).every((name) => world.machines.has(name) && !world.faults.has(name));
   return world.history.filter((text) => text !== world.text && isUsable(text)).reverse();
 }

@@ -5,7 +5,6 @@ import { recoveredConfig } from "../../../../cli/init/from-backup";
 import type { Any } from "../../../support/model";
 import { Sandbox } from "../../../support/shell/sandbox";
 
-vi.mock("../../../../cli/recovery/keys", () => ({ withKeys: (config: unknown) => config }));
 afterEach(() => void vi.unstubAllEnvs());
 
 /** `time` is DDTHHMM in January 2026. */
@@ -69,8 +68,14 @@ test("a revision that decreases on one machine is refused within a round too", a
 });
 
 test("the copies of a cluster from init --backup are never chosen for the original cluster", async () => {
-  const cluster = { controlPlaneEndpoint: "a:6443", schedulable: true, backup: { copyTo: { url: `${url}/` } } };
-  const opened: Any = { files: {}, settings: { config: { cluster, machines: { controlPlanes: [] } } } };
+  const cluster = {
+    controlPlaneEndpoint: "a:6443",
+    schedulable: true,
+    certificates: { mode: "kubeadm" },
+    backup: { copyTo: { url: `${url}/` } },
+  };
+  const files = { "encryption.yaml": "resources: [{ resources: [secrets], providers: [{ identity: {} }] }]" };
+  const opened: Any = { files, settings: { config: { cluster, machines: { controlPlanes: [] } } } };
   const found: Any = {
     controlPlanes: [{ hostname: "cp-1", host: "192.0.2.11", user: "root", addresses: [] }],
     workers: [],

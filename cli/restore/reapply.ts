@@ -15,8 +15,9 @@ import { phase } from "./phases";
 /**
  * Repeats the steps whose result the restore has undone. Add-ons are not pruned, because the user may have restored the
  * backup to get pruned objects back. A failure does not fail the restore; it prints the commands that finish the work.
+ * `lost` has the names of the machines that the restore has omitted.
  */
-export async function reapply(node: ListedMachine, choice: ClusterChoice): Promise<void> {
+export async function reapply(node: ListedMachine, choice: ClusterChoice, lost: string[] = []): Promise<void> {
   const steps: Step[] = [];
   const [due, failed] = [new Set<string>(), new Set<string>()];
   let matchAgain: (() => Promise<unknown>) | undefined;
@@ -31,12 +32,13 @@ export async function reapply(node: ListedMachine, choice: ClusterChoice): Promi
   };
   await attempt(["nodes", "settings"], async () => {
     const { machines } = await clusterOfStack(choice);
-    if (!(await wasRecalled(machines))) {
+    const remaining = machines.filter(({ name }) => !lost.includes(name));
+    if (!(await wasRecalled(remaining))) {
       say("the Nodes and the cluster configuration come from the backup");
       due.add("nodes").add("settings");
       await runOrThrow([node], compareStep("republish"));
       await attempt(["nodes"], async () => {
-        if (!(await matchNodesToMachines(machines, node))) matchAgain = () => matchNodesToMachines(machines, node);
+        if (!(await matchNodesToMachines(remaining, node))) matchAgain = () => matchNodesToMachines(remaining, node);
       });
     }
     await attempt(["nodes", "secrets"], async () => {
@@ -54,7 +56,9 @@ export async function reapply(node: ListedMachine, choice: ClusterChoice): Promi
   });
   if (steps.length > 0) {
     say("applying the stack's version with 'pulumi up'");
-    await attempt(due, () => rerun(steps, choice.stack));
+    // The steps stay marked in the state, so the update that replaces a lost machine completes them.
+    await attempt(lost.length > 0 ? [] : due, () => rerun(steps, choice.stack));
+    if (lost.length > 0) say(`note: errors about ${lost.join(", ")} are expected until you replace the lost machines`);
   }
   if (matchAgain && !failed.has("nodes")) await attempt(["nodes"], matchAgain);
   if (failed.size === 0) return;

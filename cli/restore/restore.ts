@@ -208,7 +208,11 @@ async function restoreBackup(
     "verify",
     say,
   );
-  await reapply(up[0], choice);
+  await reapply(
+    up[0],
+    choice,
+    lost.map(({ name }) => name),
+  );
   revoked.forEach(say);
   if (lost.length > 0) say(`note: now replace ${namesOf(lost)} with 'pulumi up' (see ${docs}/nodes.md)`);
   if (archive !== undefined) undoAdvice(archive, given).forEach(say);

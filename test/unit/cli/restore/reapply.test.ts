@@ -59,3 +59,11 @@ test("pending changes are not applied, and the remaining commands are printed", 
   expect(stack.printed()).toContain("kubeadm-ha repair --rerun nodes --yes --stack prod\n");
   expect(stack.printed()).toContain("kubeadm-ha repair --rerun settings cp-1 --yes --stack prod\n");
 });
+
+test("after a restore without a lost machine, the steps are left to its replacement", async () => {
+  const stack = fakeStack(state, { objects: listed }, true);
+  await reapply(machines[0], { stack: "prod" }, ["cp-3"]);
+  expect(stack.tainted()).toContain("test-roster-settle");
+  expect(stack.printed()).toContain("errors about cp-3 are expected");
+  expect(stack.printed()).not.toContain("repair --rerun");
+});

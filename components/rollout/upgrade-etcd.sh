@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Determines the version of a stacked etcd member during an update. Sourced, never run.
-load shell/host/rollback shell/kube/node
+load shell/host/rollback
 
 # upgrade_etcd: prints the configured etcd version, or kubeadm's default if the configuration has no image tag.
 upgrade_etcd() {
@@ -23,17 +23,8 @@ upgrade_etcd_keep_newer() {
   # An interrupted update may have written an image that never became healthy.
   [ ! -f "$ROLLBACK$manifest" ] || manifest=$ROLLBACK$manifest
   current=$(upgrade_etcd_image "$manifest") wanted=$(upgrade_etcd_image "$1")
-  [ -n "$current" ] && [ "${current%.*}" = "${wanted%.*}" ] || return 0
-  is_older "$wanted" "$current" || upgrade_etcd_is_inherited || return 0
+  [ "${current%.*}" = "${wanted%.*}" ] && is_older "$wanted" "$current" || return 0
   sed -i "s|image: $wanted$|image: $current|" "$1"
-}
-
-# A stack that took over the cluster has no record of its etcd tag, and asks for the tag of the version table. The
-# member therefore keeps its patch release until the Kubernetes version changes.
-upgrade_etcd_is_inherited() {
-  local manifest=$MANIFESTS/kube-scheduler.yaml
-  [ ! -f "$ROLLBACK$manifest" ] || manifest=$ROLLBACK$manifest
-  [ -e "$STATE/takeovers" ] && grep -qs "/kube-scheduler:v$(node_version)$" "$manifest"
 }
 
 upgrade_etcd_image() {

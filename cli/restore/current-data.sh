@@ -11,7 +11,6 @@ CURRENT_ARCHIVE=$RESTORE/archive
 CURRENT_REPLACED=$RESTORE/replaced
 # The new name of that file after an API server has served the data.
 CURRENT_SERVED=$RESTORE/served
-CURRENT_KEEP=3
 
 # shellcheck disable=SC2034  # used by backup/save.sh
 current_settings() {
@@ -136,5 +135,5 @@ current_prune() (
   [ -f "$CURRENT_ARCHIVE" ] || return 0
   current_settings
   printf '%s\n' "$DIRECTORY/$NAME"-????????T??????Z-r*-before-restore.tar.gz* | sort -r |
-    tail -n "+$((CURRENT_KEEP + 1))" | xargs -r -d '\n' rm -f
+    tail -n "+$((BACKUP_KEEP_MARKED + 1))" | xargs -r -d '\n' rm -f
 )

@@ -2,6 +2,7 @@
 
 import type { ListedMachine } from "../../components/remote/inventory";
 import { machineBackups } from "../backup/on-machines";
+import { parseName } from "../backup/stored";
 import { factLines } from "../facts";
 import { failures, say } from "../run-step";
 import type { ClusterChoice } from "../stack";
@@ -34,7 +35,7 @@ function newerThan<Entry extends { revision: number }>(revision: number, entries
   return entries.filter((each) => each.revision > revision).sort((a, b) => b.revision - a.revision);
 }
 
-const revisionIn = (name: string): number => Number(/Z-r(\d+)[a-z.-]+$/.exec(name)?.[1]);
+const revisionIn = (name: string): number => Number(parseName(name)?.revision);
 
 function describeTime(time = ""): string {
   const minutes = Math.floor((Date.now() - Date.parse(time)) / 60_000);

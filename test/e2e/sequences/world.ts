@@ -129,14 +129,7 @@ export class World {
   /** Runs a command line under traffic. It must succeed if `mustSucceed`, and a refusal must change no machine. */
   async attempt(line: string, mustSucceed: boolean): Promise<Ended> {
     const servers = this.working.map((name) => this.address(name));
-    return this.attemptWith(
-      () =>
-        this.writes.during(
-          () => servers,
-          () => this.project.try(line),
-        ),
-      mustSucceed,
-    );
+    return this.attemptWith(() => this.writes.during(servers, () => this.project.try(line)), mustSucceed);
   }
 
   async attemptWith(run: () => Promise<Ended>, mustSucceed: boolean): Promise<Ended> {
@@ -152,9 +145,9 @@ export class World {
   }
 
   /** Applies the stack configuration, and returns whether that succeeded. */
-  async update(mustSucceed = !this.unfinished, flags = ""): Promise<boolean> {
+  async update(mustSucceed = !this.unfinished): Promise<boolean> {
     this.recordConfiguration();
-    const { status } = await this.attempt(`pulumi up --skip-preview ${flags}`, mustSucceed);
+    const { status } = await this.attempt("pulumi up --skip-preview", mustSucceed);
     this.unfinished = status !== 0;
     await this.site.trust(this.project);
     return status === 0;

@@ -27,10 +27,10 @@ export class Writes {
   }
 
   /** Keeps writing while `work` runs. */
-  async during<T>(addresses: () => string[], work: () => Promise<T>): Promise<T> {
+  async during<T>(addresses: string[], work: () => Promise<T>): Promise<T> {
     let running = true;
     const traffic = (async () => {
-      while (running) await Promise.all([this.add(addresses()), pause(5000)]);
+      while (running) await Promise.all([this.add(addresses), pause(5000)]);
     })();
     try {
       return await work();

@@ -5,7 +5,7 @@ import { pause, poll } from "../../support/process";
 import { type Command, pick } from "../../support/sequences/sequence";
 import { hasKeysOf } from "./backups";
 import { changeSetting, rotateCa, rotateKey, scale } from "./edits";
-import { deleteEtcdData, endFault, powerCycle, startFault } from "./faults";
+import { damageData, endFault, powerCycle, startFault } from "./faults";
 import { readHolders } from "./invariants";
 import { type Fault, namesIn, type World } from "./world";
 
@@ -47,26 +47,28 @@ async function cancel(world: World, choice: number): Promise<void> {
   await world.site.trust(world.project);
 }
 
-/** Stops a key rotation at its most dangerous point: the API servers write with a key that no old Secret uses. */
+/**
+ * Stops a key rotation at its most dangerous point: the API servers write with a key that no Secret uses. A new Secret
+ * would protect that key, so none is written until the next update has ended.
+ */
 async function cancelBeforeReencryption(world: World): Promise<void> {
   await rotateKey(world, 0);
   world.recordConfiguration();
   await world.project.run("pulumi up --skip-preview --exclude '**::*-rollout-secrets'");
   world.unfinished = true;
+  world.writes.skipsSecrets = true;
   const isLoaded = `kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://127.0.0.1:6443 \
     --tls-server-name kubernetes get --raw /metrics >/run/metrics
     grep -q "last_config_info.*$(sha256sum </etc/kubernetes/security/encryption.yaml | cut -c1-64)" /run/metrics`;
   for (const node of world.controlPlanes) await poll(`${node} to load the key`, 90, () => world.lab.on(node, isLoaded));
 }
 
-/** Deletes the data of two members, so that only a restore helps. */
+/** Corrupts the data of two members, so that only a restore helps. */
 async function damageEtcd(world: World, choice: number): Promise<void> {
   if (!(await hasKeysOf(world, world.backups.at(-1)))) return;
   const spared = pick(world.controlPlanes, choice);
-  await deleteEtcdData(
-    world,
-    world.controlPlanes.filter((name) => name !== spared),
-  );
+  const victims = world.controlPlanes.filter((name) => name !== spared);
+  await damageData(world, victims, "corrupt");
 }
 
 const returning = (world: World) => world.removed.filter((name) => world.faults.has(name));

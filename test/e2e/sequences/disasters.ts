@@ -2,7 +2,7 @@
 import { type Command, pick } from "../../support/sequences/sequence";
 import { hasKeysOf, restore } from "./backups";
 import { replace } from "./edits";
-import { deleteEtcdData, startFault } from "./faults";
+import { damageData, startFault } from "./faults";
 import type { World } from "./world";
 
 async function giveUp(world: World, machines: string[]): Promise<void> {
@@ -23,7 +23,7 @@ async function loseMachineAndData(world: World, choice: number): Promise<void> {
   if (!(await hasKeysOf(world, backup))) return;
   const lost = pick(world.controlPlanes, choice);
   await startFault(world, lost, "off");
-  await deleteEtcdData(world, world.working);
+  await damageData(world, world.working, "deleted");
   await giveUp(world, [lost]);
   await restore(world, backup, "latest");
   await replaceLost(world);

@@ -22,9 +22,14 @@ export async function takeSnapshot(world: World, machine: string): Promise<void>
   world.snapshot = machine;
 }
 
-export async function deleteEtcdData(world: World, nodes: string[]): Promise<void> {
-  for (const node of nodes)
-    await world.lab.on(node, "pkill -STOP -x etcd; rm -rf /var/lib/etcd/member; pkill -KILL -x etcd");
+const damages = {
+  // A member without data can join again, if one of its peers runs.
+  deleted: "rm -rf /var/lib/etcd/member",
+  corrupt: "dd if=/dev/urandom of=/var/lib/etcd/member/snap/db bs=64k count=1 conv=notrunc",
+};
+
+export async function damageData(world: World, nodes: string[], damage: keyof typeof damages): Promise<void> {
+  for (const node of nodes) await world.lab.on(node, `pkill -STOP -x etcd; ${damages[damage]}; pkill -KILL -x etcd`);
   world.etcdDamaged = true;
 }
 

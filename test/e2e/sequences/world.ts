@@ -149,6 +149,7 @@ export class World {
     this.recordConfiguration();
     const { status } = await this.attempt("pulumi up --skip-preview", mustSucceed);
     this.unfinished = status !== 0;
+    this.writes.skipsSecrets = false;
     await this.site.trust(this.project);
     return status === 0;
   }

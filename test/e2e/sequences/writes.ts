@@ -11,6 +11,8 @@ const namespace = "/api/v1/namespaces/default";
 export class Writes {
   /** The acknowledged writes that must exist, such as "secrets/write-7". Other writes may exist too. */
   required = new Set<string>();
+  /** Whether `add` writes only ConfigMaps. */
+  skipsSecrets = false;
   private count = 0;
 
   constructor(private readonly lab: Lab) {}
@@ -23,7 +25,8 @@ export class Writes {
       const answer = await this.send(host, `${namespace}/${kind}`, body).catch(() => undefined);
       if (answer?.metadata?.name === name) this.required.add(`${kind}/${name}`);
     };
-    await Promise.all(addresses.flatMap((host) => kinds.map((kind) => write(host, kind))));
+    const written = this.skipsSecrets ? ["configmaps"] : kinds;
+    await Promise.all(addresses.flatMap((host) => written.map((kind) => write(host, kind))));
   }
 
   /** Keeps writing while `work` runs. */

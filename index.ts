@@ -3,7 +3,7 @@ import { checkedClusterName } from "./stacks/program/cluster-name";
 import { readConfig } from "./stacks/program/config";
 import { withDefaults } from "./stacks/program/defaults";
 import { sourceOf } from "./stacks/program/machine-providers";
-import { inStack, membersOf } from "./stacks/program/members";
+import { inStack, listMembers } from "./stacks/program/members";
 import { keepSecret, keepSecretInStack } from "./stacks/program/secret-propagation";
 
 /**
@@ -30,7 +30,7 @@ async function program(directory?: string): Promise<Record<string, unknown>> {
       ...controlPlanes.map(({ name, address }) => ({ name, address, role: "control-plane" })),
       ...workerPools.flatMap((pool) => pool.machines.map(({ name, address }) => ({ name, address, role: pool.name }))),
     ]),
-    members: kept(membersOf(config, controlPlanes, etcdMachines)),
+    members: kept(listMembers(config, controlPlanes, etcdMachines)),
     version: kept(options.kubernetesVersion),
     // Omit the key if there is no bastion, because Pulumi warns about an undefined output.
     ...(bastion ? { bastion: kept(bastion) } : {}),

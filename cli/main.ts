@@ -2,16 +2,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { refuseStaleBuild } from "../components/util/stale-build";
-import { kubeconfig } from "./access/command";
 import { adopt } from "./adopt/adopt";
 import { backup } from "./backup/backup";
 import { bundle } from "./bundle/bundle";
 import { certs } from "./certs/certs";
 import { check } from "./check/check";
-import type { Command } from "./command";
 import { defrag } from "./defrag/defrag";
 import { drill } from "./drill/drill";
 import { init } from "./init/init";
+import { kubeconfig } from "./kubeconfig/kubeconfig";
+import type { Command } from "./lib/command";
 import { picture } from "./picture/picture";
 import { plan } from "./plan/plan";
 import { reboot } from "./reboot/reboot";

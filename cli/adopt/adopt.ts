@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { docs } from "../../components/util/manual";
-import type { Command } from "../command";
 import { sharedOptions } from "../init/init";
+import type { Command } from "../lib/command";
 
 const usage = `usage: kubeadm-ha adopt --stack STACK [--user USER] [--identity FILE] [FLAG…] [USER@]HOST[:PORT]
 

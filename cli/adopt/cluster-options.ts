@@ -1,9 +1,12 @@
 import { defaultDnsDomain } from "../../components/cluster/validation/plan";
 import { hostOf } from "../../components/kubeadm/cluster-configuration";
 import { contains, isSameHost, parseCidr, plainHost } from "../../components/util/addresses";
-import { differences, type Warn, withoutDefaults, withoutEmpty } from "./compare";
+import type { NodeFacts } from "../lib/facts/node";
+import type { Json } from "../lib/json";
+import { withoutEmpty } from "../lib/json";
+import { differences, type Warn, withoutDefaults } from "./compare";
 import { controlPlaneOptions } from "./control-plane";
-import type { ClusterFacts, Json, NodeFacts } from "./facts";
+import type { ClusterFacts } from "./facts";
 import type { Machine } from "./machines";
 import { defaultServiceCidr, kubeletOptions, kubeProxyOptions } from "./node-settings";
 

@@ -2,7 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { isTree } from "../../components/util/yaml";
-import type { Json } from "./facts";
+import type { Json } from "../lib/json";
+import { withoutEmpty } from "../lib/json";
 
 /** Reports a setting of the running cluster that the stack configuration does not reproduce exactly. */
 export type Warn = (message: string) => void;
@@ -35,13 +36,6 @@ export function agreed(
     return fallback[key];
   };
   return withoutEmpty(Object.fromEntries([...keys].map((key) => [key, valueFor(key)])));
-}
-
-/** Drops the properties that are undefined, null, empty objects or empty arrays. */
-export function withoutEmpty(values: Json): Json {
-  const isEmpty = (value: unknown): boolean =>
-    value === undefined || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
-  return Object.fromEntries(Object.entries(values).filter(([, value]) => !isEmpty(value)));
 }
 
 /** Drops the values that equal their default. If `defaults` has no value for a field, the values in `unset` do. */

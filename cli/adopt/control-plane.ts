@@ -3,8 +3,10 @@
 import { optionOfEtcdFlag } from "../../components/cluster/validation/etcd";
 import { defaultDataDir } from "../../components/kubeadm/etcd-flags";
 import { unmentionedControllers } from "../../components/kubeadm/kept-defaults";
-import { type Warn, withoutEmpty } from "./compare";
-import type { Json, NodeFacts } from "./facts";
+import type { NodeFacts } from "../lib/facts/node";
+import type { Json } from "../lib/json";
+import { withoutEmpty } from "../lib/json";
+import type { Warn } from "./compare";
 import { type PodSettings, podSettings } from "./static-pods";
 
 type Flags = Record<string, string>;

@@ -1,14 +1,18 @@
 // Adopts a cluster that was created with kubeadm. The user's own ssh connects to its machines.
+
 import { writeFileSync } from "node:fs";
-import type { Connected } from "../init/connect";
-import { printNextSteps, saveStack, sshKeysOf } from "../init/new-stack";
-import { proxyConfig } from "../init/settings";
-import { renderEncryption } from "../recovery/encryption";
-import { failures, runStep, say } from "../run-step";
-import type { OwnLogin } from "../ssh";
-import { exists, newStackPath } from "../stack-config";
-import { clusterFacts, collectFacts, inspectNode, type NodeFacts } from "./facts";
-import { type InspectedMachine, type Machine, machinesOf, problemsOf } from "./machines";
+import { collect } from "../lib/facts/collect";
+import type { NodeFacts } from "../lib/facts/node";
+import type { Connected } from "../lib/login/connect";
+import { exists, newStackPath } from "../lib/new-stack/config";
+import { renderEncryption } from "../lib/new-stack/encryption";
+import { printNextSteps, saveStack, sshKeysOf } from "../lib/new-stack/new-stack";
+import { proxyConfig } from "../lib/new-stack/settings";
+import { say } from "../lib/output";
+import { failures, runStep } from "../lib/ssh/run-step";
+import type { OwnLogin } from "../lib/ssh/ssh";
+import { clusterFacts, inspectNode } from "./facts";
+import { findAdoptionProblems, type InspectedMachine, listNodeMachines, type Machine } from "./machines";
 import { type StackFile, stackFile } from "./stack-file";
 
 /** `connect` finds the SSH key for a new stack. Returns the exit status. */
@@ -17,20 +21,20 @@ export async function adoptHandMade(
   login: OwnLogin,
   connect: () => Promise<Connected<unknown>>,
 ): Promise<number> {
-  const first = await collectFacts(login, "cluster");
+  const first = await collect(login, "node", "cluster");
   const cluster = clusterFacts(first.stdout);
   if (cluster === undefined)
     throw new Error(
       `cannot read the cluster from ${login.host}: ${first.stderr || "it is not a control-plane node"}; expected: a ` +
         "control-plane node with a working API, and SSH access as root or with sudo",
     );
-  const machines = machinesOf(cluster);
+  const machines = listNodeMachines(cluster);
   const inspected: InspectedMachine = Object.fromEntries(
     await Promise.all(
       machines.map(async ({ name, address }) => [name, await inspectNode({ ...login, host: address })]),
     ),
   );
-  const problems = problemsOf(cluster, machines, inspected);
+  const problems = findAdoptionProblems(cluster, machines, inspected);
   if (problems.length > 0) return refuse(problems);
   const ssh = { user: login.user, port: login.port };
   const written = stackFile(stack, cluster, machines, inspected as Record<string, NodeFacts>, ssh);

@@ -1,8 +1,10 @@
 import { hostOf } from "../../components/kubeadm/cluster-configuration";
 import { releaseOf, supportedVersions } from "../../components/kubeadm/versions/supported";
 import { clusterSizes } from "../../components/util/quorum";
-import { encryptionOf } from "../recovery/encryption";
-import type { ClusterFacts, Json, NodeFacts } from "./facts";
+import type { NodeFacts } from "../lib/facts/node";
+import type { Json } from "../lib/json";
+import { parseEncryption } from "../lib/new-stack/encryption";
+import type { ClusterFacts } from "./facts";
 
 /** A machine of the cluster, as described by its Node object. */
 export interface Machine {
@@ -32,7 +34,7 @@ const kubeletFlags = [
 const role = "node-role.kubernetes.io/control-plane";
 
 /** Returns the machines of a cluster, sorted by name. */
-export function machinesOf({ nodes }: Pick<ClusterFacts, "nodes">): Machine[] {
+export function listNodeMachines({ nodes }: Pick<ClusterFacts, "nodes">): Machine[] {
   return nodes
     .map(({ metadata, spec, status }: Json) => {
       const labels = metadata.labels ?? {};
@@ -57,7 +59,7 @@ export function machinesOf({ nodes }: Pick<ClusterFacts, "nodes">): Machine[] {
 export type InspectedMachine = Record<string, NodeFacts | string>;
 
 /** Returns every problem that prevents the adoption of a cluster. */
-export function problemsOf(
+export function findAdoptionProblems(
   { configuration }: ClusterFacts,
   machines: Machine[],
   inspected: InspectedMachine,
@@ -103,7 +105,9 @@ export function problemsOf(
     problems.push(`the endpoint ${endpoint} points directly to the node ${behind.name}; expected: a load balancer`);
   const encryptions = controlPlanes
     .map(({ name }) => inspected[name])
-    .flatMap((facts) => (typeof facts === "string" ? [] : [JSON.stringify(encryptionOf(facts.documents.encryption))]));
+    .flatMap((facts) =>
+      typeof facts === "string" ? [] : [JSON.stringify(parseEncryption(facts.documents.encryption))],
+    );
   if (new Set(encryptions).size > 1)
     problems.push("the API servers have different encryption keys; finish the key rotation first");
   return [...problems, ...machines.flatMap((machine) => ofMachine(machine, inspected[machine.name], configuration))];
@@ -137,7 +141,7 @@ function ofMachine({ name, controlPlane, ready }: Machine, facts: NodeFacts | st
   const { "secure-port": port = "6443", "encryption-provider-config": keys } = facts.flags;
   if (port !== "6443") problems.push(`the API server listens on port ${port}; expected: 6443`);
   const { encryption } = facts.documents;
-  const found = keys === undefined && encryption === undefined ? undefined : encryptionOf(encryption);
+  const found = keys === undefined && encryption === undefined ? undefined : parseEncryption(encryption);
   if (typeof found === "string") problems.push(`the encryption configuration ${keys ?? "of the API server"} ${found}`);
   if (facts.keyless.length > 0)
     problems.push(

@@ -3,9 +3,12 @@
 import { defaultDnsDomain } from "../../components/cluster/validation/plan";
 import { omitsEvictionDefaults } from "../../components/kubeadm/kept-defaults";
 import { dnsAddress } from "../../components/util/addresses";
-import { agreed, type Warn, withoutDefaults, withoutEmpty } from "./compare";
-import type { ClusterFacts, Json, NodeFacts } from "./facts";
-import { flagsOf } from "./static-pods";
+import type { NodeFacts } from "../lib/facts/node";
+import type { Json } from "../lib/json";
+import { withoutEmpty } from "../lib/json";
+import { agreed, type Warn, withoutDefaults } from "./compare";
+import type { ClusterFacts } from "./facts";
+import { parseFlags } from "./static-pods";
 
 export const defaultServiceCidr = "10.96.0.0/12";
 
@@ -90,7 +93,7 @@ export function kubeProxyOptions({ kubeProxy, kubeProxyPod, configuration }: Clu
 
 function kubeProxyEdits({ containers: [container], nodeSelector = {}, affinity }: Json): string[] {
   const { command = [], args = [], env = [], resources } = container;
-  const { config, "hostname-override": _, ...flags } = flagsOf([...command, ...args], () => {});
+  const { config, "hostname-override": _, ...flags } = parseFlags([...command, ...args], () => {});
   const { "kubernetes.io/os": __, ...selector } = nodeSelector;
   return [
     ...Object.keys(flags).map((flag) => `--${flag}`),

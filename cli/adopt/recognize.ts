@@ -1,12 +1,13 @@
 // Logs in to the first node, and finds out who created the cluster.
 import type { SshRoute } from "../../components/remote/ssh-files";
-import { type Connected, connectWith } from "../init/connect";
-import { parseHost, resolveAll } from "../init/destinations";
-import type { Flags } from "../init/flags";
-import { loginError } from "../init/host-keys";
-import { requireNewStack } from "../init/new-stack";
-import { exists, newStackPath } from "../stack-config";
-import { collectFacts, nodeFacts } from "./facts";
+import { collect } from "../lib/facts/collect";
+import { nodeFacts } from "../lib/facts/node";
+import { type Connected, connectWith } from "../lib/login/connect";
+import { parseHost, resolveAll } from "../lib/login/destinations";
+import { loginError } from "../lib/login/host-keys";
+import type { Flags } from "../lib/new-stack/chosen-settings";
+import { exists, newStackPath } from "../lib/new-stack/config";
+import { requireNewStack } from "../lib/new-stack/new-stack";
 import { adoptHandMade } from "./hand-made";
 import type { Contact } from "./own/survey";
 import { takeOver } from "./own/take-over";
@@ -23,7 +24,7 @@ export async function adoptCluster(host: string, flags: Flags & { user?: string 
     return connectWith(resolveAll([named], flags), flags, (routes) => Promise.all(routes.map(contact)));
   };
   // In a project, a hand-made cluster needs neither a Pulumi login nor a key that Pulumi can use.
-  if (exists("stacks") && nodeFacts((await collectFacts(login)).stdout)?.ours === false)
+  if (exists("stacks") && nodeFacts((await collect(login, "node")).stdout)?.ours === false)
     return adoptHandMade(flags.stack, login, connect);
   const connected = await connect();
   const [{ facts, ssh }] = connected.inspected;
@@ -33,7 +34,7 @@ export async function adoptCluster(host: string, flags: Flags & { user?: string 
 }
 
 async function contact(ssh: SshRoute): Promise<Contact | string> {
-  const { stdout, stderr } = await collectFacts(ssh);
+  const { stdout, stderr } = await collect(ssh, "node");
   const facts = nodeFacts(stdout);
   return facts ? { ssh, facts } : loginError(ssh, stderr);
 }

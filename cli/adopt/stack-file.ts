@@ -1,11 +1,12 @@
 import { secretKeys, visible } from "../../components/util/problems";
 import { pathText, without } from "../../components/util/schema-errors";
-import { type Encryption, encryptionOf } from "../recovery/encryption";
-import { configProblems } from "../recovery/validate";
-import { renderStackConfig, type StackConfig, staticMachinesConfig } from "../stack-config";
+import type { NodeFacts } from "../lib/facts/node";
+import { withoutEmpty } from "../lib/json";
+import { renderStackConfig, type StackConfig, staticMachinesConfig } from "../lib/new-stack/config";
+import { type Encryption, parseEncryption } from "../lib/new-stack/encryption";
+import { configProblems } from "../lib/new-stack/validate";
 import { clusterOptions } from "./cluster-options";
-import { withoutEmpty } from "./compare";
-import type { ClusterFacts, NodeFacts } from "./facts";
+import type { ClusterFacts } from "./facts";
 import type { Machine } from "./machines";
 
 export interface StackFile {
@@ -37,7 +38,7 @@ export function stackFile(
     machines: staticMachinesConfig(ssh, controlPlanes.map(listed), workers.map(listed)),
     cluster: clusterOptions(cluster, machines, inspected, (message) => warnings.add(message)),
   };
-  const read = encryptionOf(inspected[controlPlanes[0].name].documents.encryption);
+  const read = parseEncryption(inspected[controlPlanes[0].name].documents.encryption);
   const encryption = typeof read === "string" ? undefined : read;
   if (encryption) found.cluster.security.encryption.keys = encryption.names;
   const secrets = secretKeys(found);

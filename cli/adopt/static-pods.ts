@@ -1,7 +1,9 @@
 // Reads the settings of a control-plane component from the manifests that its nodes run.
 
-import { agreed, differences, type Warn, withoutEmpty } from "./compare";
-import type { Json, NodeFacts } from "./facts";
+import type { NodeFacts } from "../lib/facts/node";
+import type { Json } from "../lib/json";
+import { withoutEmpty } from "../lib/json";
+import { agreed, differences, type Warn } from "./compare";
 
 export interface PodSettings {
   extraArgs: Record<string, string>;
@@ -19,7 +21,10 @@ const joinFlags = /^(name|initial-cluster(-state)?)$/;
 export function podSettings(pod: string, recorded: Json, nodes: NodeFacts[], warn: Warn): PodSettings {
   const manifests = nodes.map(({ node, documents }) => {
     const own: Warn = (message) => warn(`${pod}: ${message}`);
-    const [live, generated] = [partsOf(documents[pod], own), partsOf(documents[`kubeadm-${pod}`], () => {})];
+    const [live, generated] = [
+      splitManifest(documents[pod], own),
+      splitManifest(documents[`kubeadm-${pod}`], () => {}),
+    ];
     for (const path of differences(live.rest, generated.rest))
       own(`the edit of ${path} is not carried over; add it to cluster.patches`);
     return { node, live, generated };
@@ -53,7 +58,7 @@ function valuesByName(list: Json = []): Record<string, string> {
 }
 
 /** Splits a manifest into the parts that have a stack option, and the rest. */
-function partsOf(manifest: Json, warn: Warn): Record<"flags" | "envs" | "volumes" | "rest", Json> {
+function splitManifest(manifest: Json, warn: Warn): Record<"flags" | "envs" | "volumes" | "rest", Json> {
   const { containers: [container = {}, ...sidecars] = [], volumes = [], ...spec } = manifest?.spec ?? {};
   const { command = [], args = [], env = [], volumeMounts = [], ...fields } = container;
   for (const { name, valueFrom } of env)
@@ -66,7 +71,7 @@ function partsOf(manifest: Json, warn: Warn): Record<"flags" | "envs" | "volumes
     else mounted[name] = withoutEmpty({ name, hostPath, mountPath, readOnly, pathType: type || undefined });
   }
   return {
-    flags: flagsOf([...command.slice(1), ...args], warn),
+    flags: parseFlags([...command.slice(1), ...args], warn),
     envs: valuesByName(env),
     volumes: mounted,
     rest: { metadata: manifest?.metadata, spec: { ...spec, "containers[0]": fields, containers: sidecars } },
@@ -77,7 +82,7 @@ function partsOf(manifest: Json, warn: Warn): Record<"flags" | "envs" | "volumes
 const listFlags = /^((en|dis)able-admission-plugins|feature-gates|runtime-config|api-audiences|controllers)$/;
 
 /** Parses `--name=value`, `--name value` and `--name`. */
-export function flagsOf(words: string[], warn: Warn): Record<string, string> {
+export function parseFlags(words: string[], warn: Warn): Record<string, string> {
   const flags: Record<string, string> = {};
   words.forEach((word, i) => {
     const next = `${words[i + 1] ?? "-"}`;

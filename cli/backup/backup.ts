@@ -4,15 +4,16 @@ import type { ListedMachine } from "../../components/remote/inventory";
 import { searchPath } from "../../components/remote/render";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import { docs } from "../../components/util/manual";
-import type { Command } from "../command";
-import { standalone } from "../facts";
-import { ignoreInGit } from "../git-ignore";
-import { columns } from "../printable";
-import { failures, ownMembersOf, showProgress } from "../run-step";
-import { type CommandResult, onMachine } from "../ssh";
-import { clusterOfStack, clusterOptions } from "../stack";
-import { backupsAt, download, findBackup, isUrl } from "./locate";
-import { type StoredBackup, timeOf } from "./stored";
+import { backupsAt, download, findBackup, isUrl } from "../lib/backups/locate";
+import { type StoredBackup, timeOf } from "../lib/backups/stored";
+import type { Command } from "../lib/command";
+import { standalone } from "../lib/facts/collect";
+import { ignoreInGit } from "../lib/git-ignore";
+import { columns } from "../lib/output";
+import { requireEtcdMachines } from "../lib/roles";
+import { failures, showProgress } from "../lib/ssh/run-step";
+import { type CommandResult, onMachine } from "../lib/ssh/ssh";
+import { clusterOptions, readCluster } from "../lib/stack/stack";
 
 const program = "/usr/local/lib/kubeadm-ha/snapshots/backup.sh";
 // The backup runs with a clean environment, as under the systemd timer, so that proxy variables of the SSH session have
@@ -53,14 +54,14 @@ export const backup: Command = {
       );
     const wanted = values.fetch ?? positionals[0];
     if (wanted !== undefined) {
-      const cluster = isUrl(wanted) ? undefined : await clusterOfStack(values);
+      const cluster = isUrl(wanted) ? undefined : await readCluster(values);
       const result = values.list
-        ? listOf(await backupsAt(wanted, cluster))
+        ? formatBackups(await backupsAt(wanted, cluster))
         : await fetch(await findBackup(wanted, cluster));
       process.stdout.write(`${result}\n`);
       return 0;
     }
-    const machines = ownMembersOf(await clusterOfStack(values));
+    const machines = requireEtcdMachines(await readCluster(values));
     const text = values.list ? standalone("cli/backup/list.sh") : backUpNow;
     const answers = await Promise.all(
       machines.map(({ name, ssh }) =>
@@ -74,7 +75,7 @@ export const backup: Command = {
   },
 };
 
-function listOf(backups: StoredBackup[]): string {
+function formatBackups(backups: StoredBackup[]): string {
   const rows = new Map(
     backups.map(({ name, bytes }) => [name, [`${timeOf(name)}`, `${Math.ceil(bytes / 1024)}K`, name]]),
   );

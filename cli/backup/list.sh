@@ -7,7 +7,7 @@
 # an upgrade and a restore take a backup without them.
 set -euo pipefail
 
-# cli/facts.ts replaces this line with the text of the library.
+# cli/lib/facts/collect.ts replaces this line with the text of the library.
 load shell/backup/listing
 
 main() {

@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fingerprint } from "../../components/util/fingerprint";
-import { say } from "../run-step";
+import { say } from "../lib/output";
 import type { Contents } from "./contents";
-import { downloadRelease, memberOf, sha256Of } from "./download";
+import { downloadRelease, extractMember, hashFile } from "./download";
 import { fileInImage, imageArchive } from "./images";
 
 const folders = ["bin", "cni", "images"];
@@ -20,7 +20,7 @@ export async function buildBundle(contents: Contents, arch: string, directory: s
     for (const folder of folders)
       for (const name of readdirSync(join(work, folder)).sort()) {
         chmodSync(join(work, folder, name), folder === "images" ? 0o644 : 0o755);
-        sums += `${await sha256Of(join(work, folder, name))}  ${folder}/${name}\n`;
+        sums += `${await hashFile(join(work, folder, name))}  ${folder}/${name}\n`;
       }
     writeFileSync(join(work, "SHA256SUMS"), sums);
     renameSync(work, directory);
@@ -45,7 +45,7 @@ async function collect(
     const file = await downloadRelease(release, cache);
     if (members.length === 0) copyFileSync(file, join(work, folder, name));
     for (const member of members)
-      writeFileSync(join(work, folder, basename(member)), await memberOf(release, file, member));
+      writeFileSync(join(work, folder, basename(member)), await extractMember(release, file, member));
   }
   for (const extract of extracts) {
     begin(extract.image);

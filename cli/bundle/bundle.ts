@@ -4,20 +4,20 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { isHttpAddress } from "../../components/util/addresses";
 import { withoutSecrets } from "../../components/util/problems";
-import type { Command } from "../command";
-import { say } from "../run-step";
-import { clusterOptions } from "../stack";
-import { runTool } from "../tool";
+import type { Command } from "../lib/command";
+import { say } from "../lib/output";
+import { runTool } from "../lib/process";
+import { clusterOptions } from "../lib/stack/stack";
 import { buildBundle } from "./build";
-import { type Contents, contentsOf } from "./contents";
+import { type Contents, listContents } from "./contents";
 import { fullName } from "./images";
-import type { Needs } from "./needs";
+import type { Requirements } from "./needs";
 
 const usage = `usage: kubeadm-ha bundle DIRECTORY|--list [--stack STACK] [--kubernetes-version VERSION] [--arch ARCH]
                          [--image IMAGE]… [--mirror URL]
 
 Downloads the binaries and images for install.mode: bundle into the new DIRECTORY, verifies their checksums, and prints
-the configuration. Needs curl, tar and skopeo. To resume an interrupted download, run the same command again.
+the configuration. Requirements curl, tar and skopeo. To resume an interrupted download, run the same command again.
 
   --list                         only print the URLs and the images
   --stack STACK                  the stack whose version, imageRepository and add-ons are used (default: the selected
@@ -47,16 +47,16 @@ export const bundle: Command = {
     const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
     if (positionals.length !== (values.list ? 0 : 1))
       throw new Error("expected either a directory or --list; see 'kubeadm-ha bundle --help'");
-    const arch = architectureOf(values.arch);
+    const arch = parseArchitecture(values.arch);
     const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "kubeadm-ha/downloads");
     mkdirSync(cache, { recursive: true, mode: 0o700 });
-    const needs = await needsOf(values.stack, values["kubernetes-version"], cache);
+    const needs = await readRequirements(values.stack, values["kubernetes-version"], cache);
     const version = needs.kubernetesVersion.replace(/^v/, "");
-    const standard = mirrored(contentsOf(version, arch, needs.imageRepository), values.mirror);
+    const standard = mirrored(listContents(version, arch, needs.imageRepository), values.mirror);
     const images = [...new Set([...standard.images, ...needs.images, ...(values.image ?? [])].map(fullName))];
     const contents = { ...standard, images };
     if (values.list) {
-      process.stdout.write(listOf(contents));
+      process.stdout.write(formatContents(contents));
       return 0;
     }
     const directory = resolve(positionals[0]);
@@ -69,19 +69,23 @@ export const bundle: Command = {
   },
 };
 
-function architectureOf(given = "amd64"): string {
+function parseArchitecture(given = "amd64"): string {
   const arch = { x86_64: "amd64", aarch64: "arm64" }[given] ?? given;
   if (!/^[a-z][a-z0-9]+$/.test(arch))
     throw new Error(`--arch "${given}" is not an architecture; examples: amd64, arm64`);
   return arch;
 }
 
-async function needsOf(stack: string | undefined, version: string | undefined, cache: string): Promise<Needs> {
+async function readRequirements(
+  stack: string | undefined,
+  version: string | undefined,
+  cache: string,
+): Promise<Requirements> {
   if (stack === undefined && version !== undefined)
     return { kubernetesVersion: version, images: [], balancerPackages: ["haproxy", "socat", "keepalived"] };
   // This module loads the Pulumi SDK, which would slow down the start of every other command.
-  const { needsOfStack } = await import("./needs.js");
-  const needs = await needsOfStack(stack, cache);
+  const { readStackRequirements } = await import("./needs.js");
+  const needs = await readStackRequirements(stack, cache);
   return { ...needs, kubernetesVersion: version ?? needs.kubernetesVersion };
 }
 
@@ -97,7 +101,7 @@ function mirrored(contents: Contents, mirror?: string): Contents {
   return { ...contents, releases };
 }
 
-function listOf({ releases, images, extracts }: Contents): string {
+function formatContents({ releases, images, extracts }: Contents): string {
   const urls = releases.flatMap(({ url, checksums }) => (checksums ? [url, checksums] : [url])).map(withoutSecrets);
   return `${[...urls, ...images, ...extracts.map(({ image }) => image)].join("\n")}\n`;
 }
@@ -110,7 +114,7 @@ function refuseUsed(directory: string): void {
     );
 }
 
-function instructions(directory: string, sha256: string, { balancerPackages }: Needs): string {
+function instructions(directory: string, sha256: string, { balancerPackages }: Requirements): string {
   const balancers = balancerPackages.length > 0 ? `#   load balancers: ${balancerPackages.join(" ")}\n` : "";
   return `# Copy the directory to every machine, or serve it over HTTP and set source to its URL.
 # Add these keys to kubeadm-ha:cluster:

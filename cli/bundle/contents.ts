@@ -34,7 +34,7 @@ export interface Contents {
 const defaultRegistry = "registry.k8s.io";
 
 /** Reads contents.txt for one Kubernetes version, such as `1.37.2`. */
-export function contentsOf(kubernetes: string, arch: string, registry = defaultRegistry): Contents {
+export function listContents(kubernetes: string, arch: string, registry = defaultRegistry): Contents {
   const row = (releases as Record<string, (typeof releases)["1.36"]>)[minorOf(kubernetes)];
   if (row === undefined || !/^\d+\.\d+\.\d+$/.test(kubernetes))
     throw new Error(`cannot build a bundle for Kubernetes "${kubernetes}"; expected one of: ${supportedVersions()}`);

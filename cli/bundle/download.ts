@@ -5,11 +5,11 @@ import { createReadStream, existsSync, readFileSync, renameSync, rmSync, statSyn
 import { join, posix } from "node:path";
 import { unzipSync } from "fflate";
 import { withoutSecrets } from "../../components/util/problems";
-import { say } from "../run-step";
-import { runTool, type ToolResult, withProgress } from "../tool";
+import { say, withProgress } from "../lib/output";
+import { runTool, type ToolResult } from "../lib/process";
 import type { Release } from "./contents";
 
-export async function sha256Of(file: string): Promise<string> {
+export async function hashFile(file: string): Promise<string> {
   const hash = createHash("sha256");
   for await (const part of createReadStream(file)) hash.update(part);
   return hash.digest("hex");
@@ -18,7 +18,9 @@ export async function sha256Of(file: string): Promise<string> {
 /** The URL may contain a token, so it is not an argument. A transfer fails only if it stalls. */
 function curl(url: string, ...args: string[]): Promise<ToolResult> {
   const limits = ["--connect-timeout", "20", "--speed-limit", "1", "--speed-time", "60"];
-  return runTool("curl", ["-fsSL", "--globoff", "--config", "-", ...limits, ...args], `url = ${JSON.stringify(url)}\n`);
+  return runTool("curl", ["-fsSL", "--globoff", "--config", "-", ...limits, ...args], {
+    input: `url = ${JSON.stringify(url)}\n`,
+  });
 }
 
 function refuseFailure(what: string, { status, error }: ToolResult): void {
@@ -32,7 +34,7 @@ function refuseFailure(what: string, { status, error }: ToolResult): void {
 /** Downloads a file unless `cache` has a file with this checksum, and returns its path. `what` names it in messages. */
 export async function download(what: string, url: string, sha256: string, cache: string): Promise<string> {
   const file = join(cache, sha256);
-  if (existsSync(file) && (await sha256Of(file)) === sha256) return file;
+  if (existsSync(file) && (await hashFile(file)) === sha256) return file;
   const part = `${file}.part`;
   const size = (): number => statSync(part, { throwIfNoEntry: false })?.size ?? 0;
   const transfer = (): Promise<ToolResult> =>
@@ -41,12 +43,12 @@ export async function download(what: string, url: string, sha256: string, cache:
   let result = await transfer();
   // The server cannot resume, or the earlier part is complete or damaged.
   const cannotResume = result.status === 33 || /\b416\b/.test(result.error);
-  if (isResumed && (cannotResume || (result.status === 0 && (await sha256Of(part)) !== sha256))) {
+  if (isResumed && (cannotResume || (result.status === 0 && (await hashFile(part)) !== sha256))) {
     rmSync(part);
     result = await transfer();
   }
   refuseFailure(what, result);
-  const found = await sha256Of(part);
+  const found = await hashFile(part);
   if (found !== sha256) {
     rmSync(part);
     throw new Error(`${withoutSecrets(what)} has the SHA-256 ${found}; expected: ${sha256}; the file was not used`);
@@ -85,7 +87,7 @@ export async function tarMember(archive: string, member: string): Promise<Buffer
 }
 
 /** Returns one of the binaries in the download `file` of a release. */
-export async function memberOf({ url }: Release, file: string, member: string): Promise<Uint8Array> {
+export async function extractMember({ url }: Release, file: string, member: string): Promise<Uint8Array> {
   const content = url.endsWith(".zip")
     ? unzipSync(readFileSync(file), { filter: ({ name }) => name === member })[member]
     : await tarMember(file, member);

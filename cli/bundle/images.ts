@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fingerprint } from "../../components/util/fingerprint";
-import { say } from "../run-step";
-import { runTool, withProgress } from "../tool";
+import { say, withProgress } from "../lib/output";
+import { runTool } from "../lib/process";
 import type { Extract } from "./contents";
 import { tarMember } from "./download";
 

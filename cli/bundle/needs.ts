@@ -8,10 +8,10 @@ import { problemText } from "../../components/util/problems";
 import { shapeProblems } from "../../components/util/schema-errors";
 import { isTree } from "../../components/util/yaml";
 import type { Config } from "../../stacks/program/schema";
-import { stackValues } from "../stack-values";
+import { stackValues } from "../lib/stack/values";
 import { download } from "./download";
 
-export interface Needs {
+export interface Requirements {
   kubernetesVersion: string;
   imageRepository?: string;
   images: string[];
@@ -24,7 +24,7 @@ type Addon = NonNullable<Config["cluster"]["addons"]>[number];
 const schema = clusterSchema.pick({ kubernetesVersion: true, imageRepository: true, addons: true, loadBalancer: true });
 
 /** Validates only the keys that it reads, because `install` cannot be complete before the bundle exists. */
-export async function needsOfStack(stack: string | undefined, cache: string): Promise<Needs> {
+export async function readStackRequirements(stack: string | undefined, cache: string): Promise<Requirements> {
   const { placed, mask } = await stackValues(stack);
   const { cluster, machines } = placed.raw;
   if (!isTree(cluster))
@@ -39,7 +39,7 @@ export async function needsOfStack(stack: string | undefined, cache: string): Pr
     loadBalancer: { kind, virtualAddress } = {},
   } = schema.parse(own);
   const images: string[] = [];
-  for (const addon of addons) images.push(...(await imagesOf(addon, cache)));
+  for (const addon of addons) images.push(...(await listImages(addon, cache)));
   const hasMachines = isTree(machines) && Array.isArray(machines.loadBalancers) && machines.loadBalancers.length > 0;
   const proxy = kind === "nginx" ? ["nginx", "libnginx-mod-stream"] : ["haproxy", "socat"];
   const balancerPackages =
@@ -47,7 +47,7 @@ export async function needsOfStack(stack: string | undefined, cache: string): Pr
   return { kubernetesVersion, imageRepository, images, balancerPackages };
 }
 
-async function imagesOf(
+async function listImages(
   { name, manifest, file, url, sha256 = "", checkImage }: Addon,
   cache: string,
 ): Promise<string[]> {

@@ -1,8 +1,8 @@
 import { parseArgs } from "node:util";
-import { type Command, isJson } from "../command";
-import { clusterOfStack, clusterOptions } from "../stack";
-import { collectFacts } from "../status/collect-facts";
-import { listOf, listText } from "./list";
+import { type Command, isJson } from "../lib/command";
+import { collectFacts } from "../lib/health/machines";
+import { clusterOptions, readCluster } from "../lib/stack/stack";
+import { formatCertificates, listCertificates } from "./list";
 import { renew } from "./renew";
 
 const usage = `usage: kubeadm-ha certs [--output text|json] [--stack STACK] [--cluster NAME]
@@ -38,11 +38,11 @@ export const certs: Command = {
     const json = isJson(output);
     if (action === "renew" ? output !== "text" : kubeconfig !== undefined)
       throw new Error("--output applies only to 'certs', and --kubeconfig only to 'certs renew'");
-    const cluster = await clusterOfStack(values);
+    const cluster = await readCluster(values);
     const facts = await collectFacts(cluster.machines.filter(({ role }) => role !== "load-balancer"));
     if (action === "renew") return renew(cluster, facts, kubeconfig);
-    const list = listOf(cluster, facts, Date.now());
-    process.stdout.write(json ? `${JSON.stringify(list, undefined, 2)}\n` : listText(list));
+    const list = listCertificates(cluster, facts, Date.now());
+    process.stdout.write(json ? `${JSON.stringify(list, undefined, 2)}\n` : formatCertificates(list));
     const anyInvalid = list.certificates.some(({ days, notValidBefore }) => days < 0 || notValidBefore !== undefined);
     return list.unreachable.length > 0 || anyInvalid ? 1 : 0;
   },

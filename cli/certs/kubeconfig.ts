@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { unixLines } from "../../components/util/text";
-import { existingConfig, writePrivate } from "../access/file";
-import { type Kubeconfig, parseKubeconfig } from "../kubeconfig";
+import { type Kubeconfig, parseKubeconfig } from "../lib/kubeconfig/client";
+import { existingConfig, writePrivate } from "../lib/kubeconfig/file";
 
 /**
  * Writes the stack's kubeconfig to `file`, with the client certificate and key in the PEM text `identity`. An existing

@@ -1,9 +1,9 @@
-import { clientOf } from "../kubeconfig";
-import { columns, printable } from "../printable";
-import type { StackCluster } from "../stack";
-import { daysUntil, isPremature, type Renewer, renewerOf } from "../status/certificates";
-import { type Facts, isReachable } from "../status/facts";
-import { type RotationReport, rotationLines } from "../status/rotation";
+import { daysUntil, isPremature, type Renewer, renewerOf } from "../lib/health/certificates";
+import { type Facts, isReachable } from "../lib/health/facts";
+import { createClient } from "../lib/kubeconfig/client";
+import { columns, printable } from "../lib/output";
+import { type RotationReport, rotationLines } from "../lib/stack/rotation";
+import type { StackCluster } from "../lib/stack/stack";
 
 /** The JSON output of `kubeadm-ha certs`. */
 export interface CertificateList {
@@ -21,7 +21,7 @@ export interface CertificateList {
   rotation?: RotationReport;
 }
 
-export function listOf(cluster: StackCluster, facts: Facts["machines"], now: number): CertificateList {
+export function listCertificates(cluster: StackCluster, facts: Facts["machines"], now: number): CertificateList {
   const format = (time: number): string => new Date(time).toISOString().replace(".000", "");
   const validity = (begins: number, expires: number) => ({
     ...(isPremature(now, begins) && { notValidBefore: format(begins) }),
@@ -41,13 +41,13 @@ export function listOf(cluster: StackCluster, facts: Facts["machines"], now: num
           renewedBy: renewerOf({ ...cluster, listed: cluster.machines }, file),
         });
   }
-  const { begins = 0, expires } = clientOf(cluster.kubeconfig);
+  const { begins = 0, expires } = createClient(cluster.kubeconfig);
   if (expires !== undefined)
     list.certificates.push({ file: "kubeconfig", ...validity(begins, expires), renewedBy: "pulumi" });
   return printable(list);
 }
 
-export function listText({ certificates, unreachable, rotation }: CertificateList): string {
+export function formatCertificates({ certificates, unreachable, rotation }: CertificateList): string {
   const rows = certificates.map(({ machine = "(stack)", file, notValidBefore, expires, days, renewedBy }) => [
     machine,
     file,

@@ -1,13 +1,14 @@
 import { signAgain } from "../../components/pki/sign";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { docs } from "../../components/util/manual";
-import { clientOf } from "../kubeconfig";
-import { runOrThrow, say } from "../run-step";
-import { withEach } from "../ssh";
-import { ending, isPremature, type Renewer, renewerOf } from "../status/certificates";
-import { type Facts, isReachable, type MachineFacts } from "../status/facts";
+import { ending, isPremature, type Renewer, renewerOf } from "../lib/health/certificates";
+import { type Facts, isReachable, type MachineFacts } from "../lib/health/facts";
+import { createClient } from "../lib/kubeconfig/client";
+import { say } from "../lib/output";
+import { runOrThrow } from "../lib/ssh/run-step";
+import { withEach } from "../lib/ssh/ssh";
 import { writeKubeconfig } from "./kubeconfig";
-import { listOf } from "./list";
+import { listCertificates } from "./list";
 
 /** Returns the certificates of a machine that have expired or are not yet valid. */
 type Invalid = (machine: ListedMachine, ...renewers: Renewer[]) => MachineFacts["certificates"];
@@ -15,7 +16,7 @@ type Invalid = (machine: ListedMachine, ...renewers: Renewer[]) => MachineFacts[
 /** Runs `kubeadm-ha certs renew`, and returns its exit status. Unreachable machines are skipped. */
 export async function renew(cluster: ListedCluster, facts: Facts["machines"], kubeconfig?: string): Promise<number> {
   const now = Date.now();
-  const { unreachable } = listOf(cluster, facts, now);
+  const { unreachable } = listCertificates(cluster, facts, now);
   const machines = cluster.machines.filter(
     ({ name }) => name in facts && !unreachable.some(({ machine }) => machine === name),
   );
@@ -46,7 +47,7 @@ export async function renew(cluster: ListedCluster, facts: Facts["machines"], ku
   await withEach([...broken, ...workers], (machine) => run(machine, ["await", machine.name]));
   for (const machine of controlPlanes.filter((each) => !broken.includes(each))) await run(machine, ["node"]);
 
-  const { begins = 0, expires = Number.POSITIVE_INFINITY } = clientOf(cluster.kubeconfig);
+  const { begins = 0, expires = Number.POSITIVE_INFINITY } = createClient(cluster.kubeconfig);
   const file = kubeconfig ?? ((isPremature(now, begins) || ending(now, { begins, expires })) && "kubeconfig.yaml");
   if (file) {
     writeKubeconfig(file, cluster.kubeconfig, await sign("kubeadm-ha-admin", "kubeadm:cluster-admins"));

@@ -1,9 +1,9 @@
 import { parseArgs } from "node:util";
-import { type Command, isJson } from "../command";
-import type { MachineFlags } from "../init/flags";
 import { machineOptions } from "../init/init";
-import { type ClusterChoice, clusterOptions } from "../stack";
-import type { Target } from "./target";
+import type { Target } from "../lib/check/target";
+import { type Command, isJson } from "../lib/command";
+import type { MachineFlags } from "../lib/login/flags";
+import { type ClusterChoice, clusterOptions } from "../lib/stack/stack";
 
 const usage = `usage: kubeadm-ha check [--stack STACK] [--cluster NAME] [--output text|json]
        kubeadm-ha check --ssh [USER@]HOST[:PORT],… --virtual-ip ADDRESS [FLAG…] [--output text|json]
@@ -37,7 +37,7 @@ export const check: Command = {
     const { values } = parseArgs({ args, options });
     const json = isJson(values.output);
     const target = await readTarget(values);
-    const { checkMachines, reportText } = await import("./report.js");
+    const { checkMachines, reportText } = await import("../lib/check/report.js");
     const report = await checkMachines(target);
     process.stdout.write(json ? `${JSON.stringify(report, undefined, 2)}\n` : reportText(report));
     return report.ok ? 0 : 1;
@@ -52,5 +52,5 @@ async function readTarget(flags: ClusterChoice & MachineFlags): Promise<Target> 
       `--${unused} ${flags.ssh ? "cannot be used with" : "needs"} --ssh; check either a stack or a list of machines`,
     );
   if (flags.ssh) return (await import("./listed-machines.js")).targetOfFlags(flags);
-  return (await import("./target.js")).targetOfStack(flags);
+  return (await import("../lib/check/target.js")).targetOfStack(flags);
 }

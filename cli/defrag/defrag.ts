@@ -1,8 +1,9 @@
 import { parseArgs } from "node:util";
 import { dataDeadline } from "../../components/remote/step-kinds";
-import type { Command } from "../command";
-import { failures, ownMembersOf, runStep } from "../run-step";
-import { clusterOfStack, clusterOptions } from "../stack";
+import type { Command } from "../lib/command";
+import { requireEtcdMachines } from "../lib/roles";
+import { failures, runStep } from "../lib/ssh/run-step";
+import { clusterOptions, readCluster } from "../lib/stack/stack";
 
 const usage = `usage: kubeadm-ha defrag [--stack STACK] [--cluster NAME]
 
@@ -25,7 +26,7 @@ export const defrag: Command = {
     let errors: string[] = [];
     // defrag.sh can defragment all etcd members from any one machine. Try the next machine if the local etcd member
     // does not respond (exit status 75) or SSH fails (255).
-    for (const machine of ownMembersOf(await clusterOfStack(values))) {
+    for (const machine of requireEtcdMachines(await readCluster(values))) {
       const answers = await runStep([machine], step);
       process.stdout.write(answers[0].stdout);
       errors = failures([machine], answers);

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { docs } from "../../components/util/manual";
-import { type Command, isJson } from "../command";
-import { clusterOfStack, clusterOptions } from "../stack";
+import { type Command, isJson } from "../lib/command";
+import { clusterOptions, readCluster } from "../lib/stack/stack";
 import { chosen } from "./faults";
 import { picture } from "./picture";
 import { drillReport, faultReport, inSeconds, table, triedNone } from "./report";
@@ -65,7 +65,7 @@ export const drill: Command = {
     if (!/^\d+$/.test(seconds) || Number(seconds) < 5 || Number(seconds) > 600)
       throw new Error(`--seconds is "${seconds}"; expected: 5 to 600`);
     const json = isJson(output);
-    const cluster = await clusterOfStack(values);
+    const cluster = await readCluster(values);
     if (!values["break-this-cluster"])
       throw new Error(
         `a drill makes the machines of ${cluster.name} fail, one at a time; pass --break-this-cluster to confirm`,

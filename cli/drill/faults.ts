@@ -1,7 +1,6 @@
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
-import { membersOf } from "../run-step";
-import { runsBalancer } from "../status/facts";
-import type { Report } from "../status/report";
+import type { Report } from "../lib/health/report";
+import { etcdMachines, runsBalancer } from "../lib/roles";
 
 /** The longest time that the API may be unavailable for reads and for writes during a fault, in seconds. */
 export interface Guarantee {
@@ -104,8 +103,8 @@ const isLeader = ({ report }: Target, { name }: ListedMachine) => name === repor
 const isHolder = ({ report }: Target, { name }: ListedMachine) => name === report.virtualAddress?.holders[0];
 
 const selectors = {
-  leader: (target: Target) => membersOf(target.cluster).find((each) => isLeader(target, each)),
-  follower: (target: Target) => membersOf(target.cluster).find((each) => !isLeader(target, each)),
+  leader: (target: Target) => etcdMachines(target.cluster).find((each) => isLeader(target, each)),
+  follower: (target: Target) => etcdMachines(target.cluster).find((each) => !isLeader(target, each)),
   controlPlane: (target: Target) =>
     target.cluster.machines.find(
       (each) => each.role === "control-plane" && !isLeader(target, each) && !isHolder(target, each),
@@ -118,7 +117,7 @@ const selectors = {
     return balancers.length < 2 ? undefined : balancers.find((each) => isHolder(target, each));
   },
   leadingHolder: (target: Target): ListedMachine | undefined =>
-    membersOf(target.cluster).find((each) => each === selectors.holder(target)),
+    etcdMachines(target.cluster).find((each) => each === selectors.holder(target)),
 };
 
 /** The reason for skipping a fault if no machine has the required role. */

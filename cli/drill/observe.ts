@@ -1,8 +1,8 @@
 // Measures what a pod on a healthy node sees during a fault.
 
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
-import { clientOf } from "../kubeconfig";
-import { failures, runOrThrow, runStep } from "../run-step";
+import { createClient } from "../lib/kubeconfig/client";
+import { failures, runOrThrow, runStep } from "../lib/ssh/run-step";
 import { once } from "./traffic";
 
 /** One DNS query, or one connection to the `kubernetes` Service. */
@@ -39,18 +39,18 @@ export async function observe(
     .flatMap((role) => cluster.machines.filter((each) => each.role === role && each !== victim))
     .slice(0, 1);
   const path = "/api/v1/namespaces/kube-system/services?fieldSelector=metadata.name=kube-dns";
-  const { items } = await once(clientOf(cluster.kubeconfig), { path });
+  const { items } = await once(createClient(cluster.kubeconfig), { path });
   const localDns = items[0]?.spec.trafficDistribution === "PreferSameNode";
   const step = { kind: "observeFromPod", deadline: 120 } as const;
   const [failure] = failures(nodes, await runStep(nodes, { ...step, args: ["start", `${seconds}`] }));
   return async () => {
     const [output] = await runOrThrow(nodes, { ...step, args: ["stop"] });
-    return failure ?? { node: nodes[0].name, localDns, ...probesOf(output, Date.now()) };
+    return failure ?? { node: nodes[0].name, localDns, ...parseProbes(output, Date.now()) };
   };
 }
 
 /** Parses what `observe.sh stop` printed at the time `now`. */
-export function probesOf(output: string, now: number): Pick<PodView, "dns" | "service"> {
+export function parseProbes(output: string, now: number): Pick<PodView, "dns" | "service"> {
   const of = (kind: string): Probe[] =>
     [...output.matchAll(new RegExp(`^${kind} (\\S+) (ok|failed)$`, "gm"))]
       .map(([, age, result]) => ({ sent: now - Math.round(Number(age) * 1_000), ok: result === "ok" }))

@@ -45,7 +45,7 @@ export function picture(runs: Run[]): string {
 ${rect(0, 0, width, bottom + 26, "#ffffff")}
 ${legend()}
 ${ticks.join("\n")}
-${tried.map((run, i) => laneOf(run, top + i * lane, scale)).join("\n")}
+${tried.map((run, i) => drawLane(run, top + i * lane, scale)).join("\n")}
 </svg>
 `;
 }
@@ -67,7 +67,7 @@ function legend(): string {
   return [heading(22, 15, title), ...keys].join("\n");
 }
 
-function laneOf(run: Run & Tried, y: number, scale: number): string {
+function drawLane(run: Run & Tried, y: number, scale: number): string {
   const { fault, machine, begun, over, requests, pod } = run;
   const { reads, writes } = faultReport(run);
   const end = endOf(run);

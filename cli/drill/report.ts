@@ -1,7 +1,7 @@
-import { columns } from "../printable";
+import { columns } from "../lib/output";
 import { dnsGuarantee, type Guarantee, guarantees } from "./faults";
 import { disruptions, type PodView, type Probe } from "./observe";
-import { findingsOf, type Run } from "./run";
+import { formatFindings, type Run } from "./run";
 import type { RequestRecord } from "./traffic";
 
 /**
@@ -98,7 +98,7 @@ export function faultReport(run: Run): FaultReport {
     promised: promise,
     ...(healthy
       ? { wholeAfter: Math.round((Date.parse(after.time) - over) / 1_000) }
-      : { findings: findingsOf(after) }),
+      : { findings: formatFindings(after) }),
     ...(typeof pod === "string" ? { podSkipped: pod } : { pod: podReport(pod) }),
     holders,
   };

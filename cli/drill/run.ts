@@ -1,12 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ListedCluster } from "../../components/remote/inventory";
 import { quote } from "../../components/util/shell-words";
-import { clientOf } from "../kubeconfig";
-import { failures, runStep } from "../run-step";
-import { onMachine, withEach } from "../ssh";
-import { runsBalancer } from "../status/facts";
-import { type Report, report } from "../status/report";
-import { factsOfCluster } from "../status/status";
+import { collectClusterFacts } from "../lib/health/cluster";
+import { type Report, report } from "../lib/health/report";
+import { createClient } from "../lib/kubeconfig/client";
+import { runsBalancer } from "../lib/roles";
+import { failures, runStep } from "../lib/ssh/run-step";
+import { onMachine, withEach } from "../lib/ssh/ssh";
 import { type Aim, aim, type Fault } from "./faults";
 import { observe, type PodView } from "./observe";
 import { type Traffic, trafficDuring } from "./traffic";
@@ -55,7 +55,7 @@ export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promis
   if (now.endpoint.by !== undefined)
     throw new Error(`a drill needs direct access to the API, but ${now.endpoint.url} is unreachable from this machine`);
   if (now.state !== "whole")
-    throw new Error(`a drill needs a healthy cluster, but 'kubeadm-ha status' reports: ${findingsOf(now)}`);
+    throw new Error(`a drill needs a healthy cluster, but 'kubeadm-ha status' reports: ${formatFindings(now)}`);
   const runs: Run[] = [];
   for (const fault of faults) {
     // A partition must last long enough for the old holder to release the virtual IP.
@@ -96,7 +96,7 @@ async function injectFault(
     );
     if (failure !== undefined) throw new Error(`cannot prepare the fault "${fault.what}": ${failure}`);
   }
-  const client = clientOf(cluster.kubeconfig);
+  const client = createClient(cluster.kubeconfig);
   const stopObserving = await observe(cluster, machine, seconds + 180);
   const { outcome, ...traffic } = await trafficDuring<Outcome>(client, async () => {
     await pause(1_000);
@@ -105,7 +105,7 @@ async function injectFault(
     const [failure] = failures([machine], answers);
     if (failure !== undefined && answers[0].status === 3) return { leftOut: failure };
     if (failure !== undefined) throw new Error(`cannot inject the fault "${fault.what}": ${failure}`);
-    const holders = contested ? pause((seconds - 5) * 1_000).then(() => holdersOf(cluster, contested)) : undefined;
+    const holders = contested ? pause((seconds - 5) * 1_000).then(() => findHolders(cluster, contested)) : undefined;
     // A killed process is restarted immediately, so this fault has no duration.
     if (fault.does !== "process") await pause(seconds * 1_000);
     const over = Date.now();
@@ -122,7 +122,7 @@ async function injectFault(
   return { fault, machine: machine.name, ...traffic, ...outcome, pod, after: await waitUntilHealthy(cluster, 300) };
 }
 
-async function holdersOf(cluster: ListedCluster, address: string): Promise<string[]> {
+async function findHolders(cluster: ListedCluster, address: string): Promise<string[]> {
   const balancers = cluster.machines.filter((each) => runsBalancer(cluster, each));
   const text = `ip -o address show to ${quote(address)}\n`;
   const results = await withEach(balancers, ({ ssh }) => onMachine(ssh, { text, limit: 10 }));
@@ -133,13 +133,13 @@ async function holdersOf(cluster: ListedCluster, address: string): Promise<strin
 async function waitUntilHealthy(cluster: ListedCluster, limit: number): Promise<Report> {
   const end = Date.now() + limit * 1_000;
   for (;;) {
-    const found = report(await factsOfCluster(cluster));
+    const found = report(await collectClusterFacts(cluster));
     if (found.state === "whole" || Date.now() > end) return found;
     await pause(1_000);
   }
 }
 
 /** Joins the problems of a status report into one line. */
-export function findingsOf({ findings }: Report): string {
+export function formatFindings({ findings }: Report): string {
   return findings.map(({ on, found }) => `${on}: ${found}`).join("; ");
 }

@@ -1,6 +1,6 @@
 import { type ClientHttp2Session, connect } from "node:http2";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Client } from "../kubeconfig";
+import type { Client } from "../lib/kubeconfig/client";
 
 /** One API request and its result. */
 export interface RequestRecord {

@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { docs } from "../../components/util/manual";
-import { ignoreInGit } from "../git-ignore";
-import { confirm, isTerminal } from "../prompt";
-import { say } from "../run-step";
-import { exists } from "../stack-config";
-import { runTool } from "../tool";
-import type { Flags, Settings } from "./flags";
-import { homeDirectory } from "./ssh-config";
+import { ignoreInGit } from "../lib/git-ignore";
+import type { Flags, Settings } from "../lib/new-stack/chosen-settings";
+import { exists } from "../lib/new-stack/config";
+import { say } from "../lib/output";
+import { runTool } from "../lib/process";
+import { confirm, isTerminal } from "../lib/prompt";
+import { homeDirectory } from "../lib/ssh/config";
 
 /** Adds the recipient of --backup-key to the settings. Without that flag, offers to create a key. */
 export async function withEncryptedBackups(

@@ -1,20 +1,20 @@
-import { checkMachines, reportText } from "../check/report";
-import { ignoreInGit } from "../git-ignore";
-import { columns } from "../printable";
+import { checkMachines, reportText } from "../lib/check/report";
+import { ignoreInGit } from "../lib/git-ignore";
+import { connect } from "../lib/login/connect";
+import { byRole, resolveDestinations } from "../lib/login/destinations";
+import { type Flags, readChosenSettings } from "../lib/new-stack/chosen-settings";
+import { type NewStack, printNextSteps, requireNewStack, saveStack, sshKeysOf } from "../lib/new-stack/new-stack";
+import { chooseConfig } from "../lib/new-stack/settings";
+import { targetOfNewStack } from "../lib/new-stack/target";
+import { columns } from "../lib/output";
 import { withEncryptedBackups } from "./backup-key";
-import { connect } from "./connect";
-import { byRole, destinationsOf } from "./destinations";
-import { type Flags, settingsOf } from "./flags";
 import { openBackup, placeKeys, recoveredConfig } from "./from-backup";
-import { type NewStack, printNextSteps, requireNewStack, saveStack, sshKeysOf } from "./new-stack";
-import { chooseConfig } from "./settings";
-import { targetOfNewStack } from "./target";
 
 /** Runs `kubeadm-ha init`, and returns its exit status. */
 export async function createStack(flags: Flags): Promise<number> {
-  const destinations = destinationsOf(flags);
+  const destinations = resolveDestinations(flags);
   const backup = flags.backup === undefined ? undefined : await openBackup(flags.backup, flags);
-  const settings = settingsOf(flags, backup?.settings.config.cluster);
+  const settings = readChosenSettings(flags, backup?.settings.config.cluster);
   await requireNewStack(flags.stack);
   const connected = await connect(destinations, flags);
   const { inspected, proxy: bastion } = connected;

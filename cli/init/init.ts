@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { docs } from "../../components/util/manual";
-import type { Command } from "../command";
-import { defaultVersion } from "./default-version";
+import type { Command } from "../lib/command";
+import { defaultVersion } from "../lib/new-stack/default-version";
 
 const usage = `usage: kubeadm-ha init --ssh [USER@]HOST[:PORT],… --virtual-ip ADDRESS [FLAG…]
        kubeadm-ha init --ssh [USER@]HOST[:PORT],… --backup BACKUP --backup-key FILE [FLAG…]

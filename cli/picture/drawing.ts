@@ -1,6 +1,6 @@
 import type { DrawnCluster, Mark } from "./drawn";
 import { marks, styleOf } from "./marks";
-import { type Box, pageOf, type Row } from "./rows";
+import { arrangeRows, type Box, type Row } from "./rows";
 import { type Area, type Shape, svg } from "./svg";
 
 // All sizes are in pixels. Fonts differ between systems, so the character widths assume the widest font.
@@ -18,7 +18,7 @@ const narrowest = 112;
 
 /** Draws a cluster as SVG. */
 export function drawing(cluster: DrawnCluster): string {
-  const { title, rows } = pageOf(cluster);
+  const { title, rows } = arrangeRows(cluster);
   // Control-plane nodes and etcd machines get the same box width, so that their columns line up.
   const machines = rows.slice(2).flatMap(({ boxes }) => boxes);
   const most = Math.max(...rows.slice(2).map(({ boxes }) => boxes.length));
@@ -28,7 +28,7 @@ export function drawing(cluster: DrawnCluster): string {
   let above: Point[] = [];
   let y = margin + 34;
   for (const [i, row] of rows.entries()) {
-    const areas = areasOf(row, widths[i], y, margin + labels + inner / 2);
+    const areas = layOutRow(row, widths[i], y, margin + labels + inner / 2);
     const height = Math.max(areas[0].height, row.label.length * line);
     shapes.push(...wires(above, areas.map(topOf)), ...labelShapes(row.label, y + height / 2));
     if (row.peers) shapes.push({ line: [middleOf(areas[0]), middleOf(areas[areas.length - 1])], as: "wire" });
@@ -62,7 +62,7 @@ function boxWidth(boxes: Box[], count: number): number {
   return Math.round(Math.min(Math.max(narrowest, ...needed.map((each) => each + 20)), widest / count - gap));
 }
 
-function areasOf({ boxes }: Row, width: number, y: number, centre: number): Area[] {
+function layOutRow({ boxes }: Row, width: number, y: number, centre: number): Area[] {
   const lines = Math.max(2, ...boxes.map((box) => textsOf(box).length));
   const left = centre - (boxes.length * (width + gap) - gap) / 2;
   return boxes.map((_, i) => ({ x: Math.round(left + i * (width + gap)), y, width, height: 16 + line * lines }));

@@ -1,9 +1,9 @@
-import { actions } from "../plan/actions";
-import { type Event, eventsOf } from "../plan/events";
-import { type Component, inputsOf, partsOf } from "../plan/parts";
-import type { Preview } from "../plan/preview";
-import { isColocated, type Slot, slotsOf } from "../plan/slots";
-import { classOf, parseUrn } from "../plan/urn";
+import { actions } from "../lib/preview/actions";
+import { type Event, orderEvents } from "../lib/preview/events";
+import { type Component, inputsOf, splitResources } from "../lib/preview/parts";
+import type { Preview } from "../lib/preview/preview";
+import { findSlots, isColocated, type Slot } from "../lib/preview/slots";
+import { classOf, parseUrn } from "../lib/preview/urn";
 
 /** How the update changes a machine or load balancer in the picture. An unchanged item has no `Mark`. */
 export type Mark = "new" | "gone" | "replaced" | "changed" | "unknown";
@@ -35,14 +35,14 @@ export interface DrawnCluster {
 }
 
 /** Returns the clusters in a Pulumi preview. To draw a stack's state, convert it with `readState` first. */
-export function clustersOf(preview: Preview): DrawnCluster[] {
-  const { steps, components } = partsOf(preview);
+export function findClusters(preview: Preview): DrawnCluster[] {
+  const { steps, components } = splitResources(preview);
   return components
     .filter(({ urn, owner }) => urn === owner && classOf(urn) === "KubeadmCluster")
     .map((cluster) => {
       const own = steps.filter(({ owner }) => owner === cluster.urn);
       const parts = components.filter(({ owner }) => owner === cluster.urn);
-      return drawnCluster(cluster, parts, slotsOf(own), eventsOf(own, slotsOf(own)).events);
+      return drawnCluster(cluster, parts, findSlots(own), orderEvents(own, findSlots(own)).events);
     });
 }
 
@@ -74,7 +74,7 @@ function drawnCluster(cluster: Component, parts: Component[], slots: Slot[], eve
   return {
     name,
     ...(kubernetesVersion === undefined ? {} : { version: `${kubernetesVersion}` }),
-    front: frontOf(cluster, parts, slots, events),
+    front: describeEndpoint(cluster, parts, slots, events),
     controlPlanes: withRole("ControlPlane"),
     etcd,
     voters: [voters.filter(({ before }) => before).length, voters.filter(({ after }) => after).length],
@@ -106,7 +106,12 @@ const kinds: Record<string, string> = { haproxy: "HAProxy", nginx: "NGINX" };
  * Describes the load balancers in front of the API servers: HAProxy or NGINX machines of this stack, an AWS NLB, or a
  * load balancer that the user manages.
  */
-function frontOf(cluster: Component, parts: Component[], slots: Slot[], events: Event[]): DrawnCluster["front"] {
+function describeEndpoint(
+  cluster: Component,
+  parts: Component[],
+  slots: Slot[],
+  events: Event[],
+): DrawnCluster["front"] {
   const { endpointName, controlPlaneEndpoint } = inputsOf(cluster);
   const own = parts.filter(({ urn }) => classOf(urn) === "LoadBalancer");
   const [aws] = parts.filter(({ urn }) => classOf(urn) === "AwsBalancer");

@@ -1,10 +1,10 @@
 import { parseArgs } from "node:util";
-import type { Command } from "../command";
-import { type Preview, previewIn } from "../plan/preview";
-import { chooseCluster, clusterOptions, stateOf } from "../stack";
+import type { Command } from "../lib/command";
+import { type Preview, previewIn } from "../lib/preview/preview";
+import { readState } from "../lib/preview/state";
+import { chooseCluster, clusterOptions, exportState } from "../lib/stack/stack";
 import { drawing } from "./drawing";
-import { clustersOf } from "./drawn";
-import { readState } from "./state";
+import { findClusters } from "./drawn";
 
 export const picture: Command = {
   summary: "draw a cluster, or the changes in a preview, as SVG",
@@ -31,8 +31,8 @@ Exit status: 0 on success, 2 on an error, such as when there is no cluster to dr
     const [file] = positionals;
     if (file !== undefined && stack !== undefined)
       throw new Error("--stack cannot be used with a preview, because the preview already belongs to a stack");
-    const shown = file === undefined ? readState(await stateOf(stack)) : requireComplete(await previewIn(file));
-    const clusters = clustersOf(shown);
+    const shown = file === undefined ? readState(await exportState(stack)) : requireComplete(await previewIn(file));
+    const clusters = findClusters(shown);
     if (clusters.length === 0) throw new Error("there is no KubeadmCluster to draw");
     process.stdout.write(drawing(chooseCluster(clusters, cluster)));
     return 0;

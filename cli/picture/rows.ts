@@ -29,7 +29,7 @@ export interface Page {
 const maxPools = 5;
 
 /** Arranges a cluster in rows. The machines in each row are clients of the row below. */
-export function pageOf(cluster: DrawnCluster): Page {
+export function arrangeRows(cluster: DrawnCluster): Page {
   const { name, version, front, controlPlanes, etcd, voters, pools } = cluster;
   const domains = new Set(controlPlanes.map((machine) => machine.name.replace(/^[^.]+/, "")));
   const [domain] = domains.size === 1 ? domains : [""];

@@ -41,7 +41,7 @@ const dark: typeof light = {
   text: ["#f0f6fc", "#9198a1"],
 };
 
-function rulesOf({ text: [strong, soft], ...filled }: typeof light): string {
+function renderStyles({ text: [strong, soft], ...filled }: typeof light): string {
   return [
     `text{fill:${strong}}.soft{fill:${soft}}.wire{stroke:${soft}}.arrow{fill:${soft}}`,
     ...Object.entries(filled).map(
@@ -56,8 +56,8 @@ const style = [
   ".title{font-size:16px;font-weight:600}.title,.start{text-anchor:start}",
   ".name,.badge{font-weight:600}.soft,.badge{font-size:12px}",
   ".wire{fill:none;stroke-width:1.5}.new,.gone,.replaced,.changed{stroke-width:2}.gone{stroke-dasharray:5 3}",
-  rulesOf(light),
-  `@media(prefers-color-scheme:dark){${rulesOf(dark)}}`,
+  renderStyles(light),
+  `@media(prefers-color-scheme:dark){${renderStyles(dark)}}`,
 ].join("\n");
 
 const arrowHead =

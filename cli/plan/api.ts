@@ -1,8 +1,8 @@
-import { type ActionName, actions } from "./actions";
-import type { Event } from "./events";
-import { isColocated, type Slot } from "./slots";
-import type { Step } from "./step";
-import { membersOf, stoppedBy, type Voters } from "./voters";
+import { type ActionName, actions } from "../lib/preview/actions";
+import type { Event } from "../lib/preview/events";
+import { isColocated, type Slot } from "../lib/preview/slots";
+import type { Step } from "../lib/preview/step";
+import { selectEtcdSlots, stoppedBy, type Voters } from "./voters";
 
 /** The availability of a cluster's Kubernetes API during the update. */
 export interface Api {
@@ -28,7 +28,7 @@ interface Findings {
 }
 
 /** Determines whether the Kubernetes API stays available during the planned update. */
-export function apiOf({ steps, events, slots, etcd, understood, complete }: Findings): Api {
+export function predictApi({ steps, events, slots, etcd, understood, complete }: Findings): Api {
   const init = steps.find(({ kind }) => kind === "initCluster");
   if (init?.op === "create") return { state: "comes", clients: [] };
   if (init?.op === "delete" || init?.cause === "different") return { state: "goes", clients: [] };
@@ -47,7 +47,7 @@ export function apiOf({ steps, events, slots, etcd, understood, complete }: Find
     ? slots.filter(({ role, before }) => role === "LoadBalancer" && before).length - 1
     : Number(pair);
   const moved = machines("balance-anew").length + stopping("LoadBalancer");
-  const members = membersOf(slots);
+  const members = selectEtcdSlots(slots);
   const overQuorum = events.filter((event, i) => i < etcd.length && stoppedBy(event, members) > etcd[i].mayFail[0]);
   if (moved > spare || (spare === 0 && has("end-balancer")) || overQuorum.some(isStop))
     return { state: "interrupted", clients };

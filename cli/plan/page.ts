@@ -1,6 +1,6 @@
 import { isNextMinor } from "../../components/kubeadm/versions/supported";
-import { actions } from "./actions";
-import type { ClusterPlan, Plan } from "./plan-of";
+import { actions } from "../lib/preview/actions";
+import type { ClusterPlan, Plan } from "./build-plan";
 import type { Voters } from "./voters";
 
 /**
@@ -13,7 +13,7 @@ export type Block = { heading: string } | { bold: string } | { text: string } | 
  * Builds the headings, paragraphs and tables that `kubeadm-ha plan` prints. Anything that the update destroys
  * permanently comes before the details, so that the reader cannot miss it.
  */
-export function pageOf({ clusters, others, leftOut, failed, ordered }: Plan): Block[] {
+export function buildPage({ clusters, others, leftOut, failed, ordered }: Plan): Block[] {
   const lost = clusters.flatMap((cluster) => cluster.lost.map(({ what, name }) => `${what} ${code(name)}`));
   const changes = clusters.length > 0 || Object.keys(others).length > 0;
   return [
@@ -66,7 +66,7 @@ function clusterBlocks(cluster: ClusterPlan, failed: boolean): Block[] {
       : []),
     ...events.flatMap(uncertainty),
     ...(lines.length > 0 ? [{ text: lines.join("\n") }] : []),
-    ...(events.length > 0 ? [{ rows: rowsOf(events) }] : []),
+    ...(events.length > 0 ? [{ rows: buildRows(events) }] : []),
     ...(events.length === 0 && unknown.length === 0 && !failed
       ? [{ text: "Nothing runs on any machine. Only the Pulumi state is updated." }]
       : []),
@@ -100,7 +100,7 @@ function apiLine({ api }: ClusterPlan): string[] {
   return [[states[api.state], ...api.clients].join(" ")];
 }
 
-function rowsOf(events: ClusterPlan["events"]): string[][] {
+function buildRows(events: ClusterPlan["events"]): string[][] {
   const counted = events.some(({ etcd }) => etcd !== undefined);
   return [
     ["", "action", "machines", ...(counted ? ["etcd voters", "quorum", "failures tolerated"] : [])],
@@ -108,7 +108,7 @@ function rowsOf(events: ClusterPlan["events"]): string[][] {
       `${i + 1}`,
       `${actions[action].says}${namesText(": ", addons)}${namesText(". Changed files: ", files)}`,
       machinesText(machines),
-      ...(etcd ? countsOf(etcd) : []),
+      ...(etcd ? formatVoters(etcd) : []),
     ]),
   ];
 }
@@ -125,7 +125,7 @@ function machinesText(names: string[]): string {
 }
 
 /** Returns the table cells for etcd voters, quorum and tolerated failures. They are empty until etcd exists. */
-function countsOf({ voters, quorum, mayFail }: Voters): string[] {
+function formatVoters({ voters, quorum, mayFail }: Voters): string[] {
   if (Math.max(...voters) === 0) return ["", "", ""];
   return [voters, quorum, mayFail].map((counts) => (new Set(counts).size === 1 ? `${counts[0]}` : counts.join(" → ")));
 }

@@ -1,13 +1,13 @@
 import { parseArgs } from "node:util";
-import type { Command } from "../command";
-import { pageOf } from "./page";
-import { type Plan, planOf } from "./plan-of";
-import { previewIn } from "./preview";
+import type { Command } from "../lib/command";
+import { previewIn } from "../lib/preview/preview";
+import { buildPlan, type Plan } from "./build-plan";
+import { buildPage } from "./page";
 import { markdown, table } from "./render";
 
 const formats: Record<string, (plan: Plan) => string> = {
-  markdown: (plan) => markdown(pageOf(plan)),
-  table: (plan) => table(pageOf(plan)),
+  markdown: (plan) => markdown(buildPage(plan)),
+  table: (plan) => table(buildPage(plan)),
   json: (plan) => `${JSON.stringify(plan, null, 2)}\n`,
 };
 
@@ -34,7 +34,7 @@ Exit status: 0 on success, 2 if the arguments are invalid or the input is not a 
       throw new Error(`unknown output format "${output}"; expected one of: ${Object.keys(formats).join(", ")}`);
     if (positionals.length > 1) throw new Error(`${positionals.length} files were given; expected: at most one`);
     const [file = "-"] = positionals;
-    process.stdout.write(formats[output](planOf(await previewIn(file))));
+    process.stdout.write(formats[output](buildPlan(await previewIn(file))));
     return 0;
   },
 };

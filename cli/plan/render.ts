@@ -1,12 +1,12 @@
-import { columns } from "../printable";
+import { columns } from "../lib/output";
 import type { Block } from "./page";
 
 /** Formats the output of `kubeadm-ha plan` as GitHub Flavored Markdown. */
 export function markdown(page: Block[]): string {
-  return `${page.map(markdownOf).join("\n\n")}\n`;
+  return `${page.map(renderMarkdown).join("\n\n")}\n`;
 }
 
-function markdownOf(block: Block): string {
+function renderMarkdown(block: Block): string {
   if ("heading" in block) return `### ${block.heading}`;
   if ("bold" in block) return `**${block.bold}**`;
   if ("text" in block) return block.text.replaceAll("\n", "  \n");
@@ -16,10 +16,10 @@ function markdownOf(block: Block): string {
 
 /** Formats the output of `kubeadm-ha plan` as plain text for a terminal. */
 export function table(page: Block[]): string {
-  return `${page.map(plainOf).join("\n\n")}\n`;
+  return `${page.map(renderPlain).join("\n\n")}\n`;
 }
 
-function plainOf(block: Block): string {
+function renderPlain(block: Block): string {
   if ("heading" in block) return block.heading.replaceAll("`", "").toUpperCase();
   if ("bold" in block) return `! ${block.bold.replaceAll("`", "")}`;
   if ("text" in block) return block.text.replaceAll("`", "");

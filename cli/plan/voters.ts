@@ -1,7 +1,7 @@
 import { quorumOf } from "../../components/util/quorum";
-import { actions } from "./actions";
-import type { Event } from "./events";
-import type { Slot } from "./slots";
+import { actions } from "../lib/preview/actions";
+import type { Event } from "../lib/preview/events";
+import type { Slot } from "../lib/preview/slots";
 
 /**
  * The size of etcd during one planned action. Each array has the initial value, then the value after each change. For
@@ -19,7 +19,7 @@ export interface Voters {
 /**
  * Returns the machines that run etcd: the dedicated etcd machines if there are any, otherwise the control-plane nodes.
  */
-export function membersOf(slots: Slot[]): Slot[] {
+export function selectEtcdSlots(slots: Slot[]): Slot[] {
   const role = slots.some((slot) => slot.role === "EtcdCluster") ? "EtcdCluster" : "ControlPlane";
   return slots.filter((slot) => slot.role === role);
 }
@@ -34,7 +34,7 @@ export function stoppedBy({ action, machines }: Event, members: Slot[]): number 
 
 /** Predicts the number of etcd members, the quorum and the tolerated failures during each planned action. */
 export function votersAt(events: Event[], slots: Slot[]): Voters[] {
-  const members = membersOf(slots);
+  const members = selectEtcdSlots(slots);
   const leaving = new Set(
     events.flatMap(({ action, machines }) => (actions[action].member === "leaves" ? machines : [])),
   );

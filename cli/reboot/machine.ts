@@ -1,8 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { type ProxyOptions, proxyFiles } from "../../components/util/proxy";
-import { failures, type MachineStep, runOrThrow, runStep } from "../run-step";
-import { runsBalancer } from "../status/facts";
+import { runsBalancer } from "../lib/roles";
+import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
 import type { Observed } from "./order";
 
 export interface Settings {
@@ -12,7 +12,10 @@ export interface Settings {
   proxy?: ProxyOptions;
 }
 
-export function stepOf(action: string, { timeout, command, proxy }: Settings): MachineStep<"reboot", ListedMachine> {
+export function rebootStep(
+  action: string,
+  { timeout, command, proxy }: Settings,
+): MachineStep<"reboot", ListedMachine> {
   const verbose = action === "reboot" || action === "finish";
   return {
     kind: "reboot",
@@ -30,7 +33,7 @@ export function stepOf(action: string, { timeout, command, proxy }: Settings): M
 
 /** Reads the state of each machine. Throws if any machine is unreachable. */
 export async function observe(machines: ListedMachine[], settings: Settings): Promise<Observed[]> {
-  const answers = await runStep(machines, stepOf("state", settings));
+  const answers = await runStep(machines, rebootStep("state", settings));
   const errors = failures(machines, answers);
   if (errors.length > 0)
     throw new Error(
@@ -47,7 +50,7 @@ export async function rebootMachine(cluster: ListedCluster, machine: Observed, s
   try {
     if (!machine.states.includes("rebooted")) {
       await requireStandby(cluster, machine, settings);
-      const answers = await runStep([machine], stepOf("reboot", settings));
+      const answers = await runStep([machine], rebootStep("reboot", settings));
       if (answers[0].status === 255)
         state = "may still reboot, because its script continues without the SSH connection";
       const [error] = failures([machine], answers);
@@ -56,7 +59,7 @@ export async function rebootMachine(cluster: ListedCluster, machine: Observed, s
       await awaitBoot(machine, settings);
     }
     state = `has booted, but is not healthy${cordoned}`;
-    await runOrThrow([machine], stepOf("finish", settings));
+    await runOrThrow([machine], rebootStep("finish", settings));
     return [];
   } catch (error) {
     return [`${(error as Error).message}\n${machine.name} ${state}.`];
@@ -66,7 +69,7 @@ export async function rebootMachine(cluster: ListedCluster, machine: Observed, s
 async function requireStandby(cluster: ListedCluster, machine: ListedMachine, settings: Settings): Promise<void> {
   const peers = cluster.machines.filter((each) => runsBalancer(cluster, each) && each.name !== machine.name);
   if (!runsBalancer(cluster, machine) || peers.length === 0) return;
-  if (!(await runStep(peers, stepOf("state", settings))).some(({ stdout }) => /^standby$/m.test(stdout)))
+  if (!(await runStep(peers, rebootStep("state", settings))).some(({ stdout }) => /^standby$/m.test(stdout)))
     throw new Error("no other load balancer is ready to serve the virtual IP; run 'kubeadm-ha status'");
 }
 
@@ -74,7 +77,7 @@ async function awaitBoot(machine: ListedMachine, settings: Settings): Promise<vo
   const end = Date.now() + settings.timeout * 1000;
   for (;;) {
     await pause(2_000);
-    const answers = await runStep([machine], stepOf("state", settings));
+    const answers = await runStep([machine], rebootStep("state", settings));
     if (/^rebooted$/m.test(answers[0].stdout)) return;
     const [reason = "the machine is still running"] = failures([machine], answers);
     if (Date.now() > end) throw new Error(`waited ${settings.timeout} s for the boot; last seen: ${reason}`);

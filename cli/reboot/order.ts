@@ -1,6 +1,6 @@
 import type { ListedCluster, ListedMachine, Role } from "../../components/remote/inventory";
 import { batches } from "../../components/util/batches";
-import { machinesNamed } from "../stack";
+import { machinesNamed } from "../lib/stack/stack";
 
 /** A machine, and the words that `reboot.sh state` printed on it. */
 export interface Observed extends ListedMachine {

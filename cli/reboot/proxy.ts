@@ -5,7 +5,7 @@ interface State {
 }
 
 /** Reads a cluster's `install.proxy` from a state that was exported with `--show-secrets`. */
-export function proxyOf(state: string, cluster: string): ProxyOptions | undefined {
+export function readProxy(state: string, cluster: string): ProxyOptions | undefined {
   const { deployment }: State = JSON.parse(state, revealed);
   return deployment.resources.find(({ urn }) => urn.endsWith(`:KubeadmCluster::${cluster}`))?.inputs?.install?.proxy;
 }

@@ -1,12 +1,12 @@
 import { parseArgs } from "node:util";
-import type { Command } from "../command";
-import { printable } from "../printable";
-import { runOrThrow, say } from "../run-step";
-import { withEach } from "../ssh";
-import { clusterOptions, requireCluster, stateOf } from "../stack";
-import { observe, rebootMachine, stepOf } from "./machine";
+import type { Command } from "../lib/command";
+import { printable, say } from "../lib/output";
+import { runOrThrow } from "../lib/ssh/run-step";
+import { withEach } from "../lib/ssh/ssh";
+import { clusterOptions, exportState, requireCluster } from "../lib/stack/stack";
+import { observe, rebootMachine, rebootStep } from "./machine";
 import { type Observed, rebootOrder, select } from "./order";
-import { proxyOf } from "./proxy";
+import { readProxy } from "./proxy";
 
 const usage = `usage: kubeadm-ha reboot [MACHINE…] [--role ROLE] [--pool POOL] [--if-needed] [--command TEXT] [--yes]
                          [--batch COUNT] [--timeout SECONDS] [--cancel] [--stack STACK] [--cluster NAME]
@@ -51,9 +51,9 @@ export const reboot: Command = {
     const { values, positionals: names } = parseArgs({ args, options, allowPositionals: true });
     const batchSize = count("--batch", values.batch);
     const timeout = count("--timeout", values.timeout) ?? 600;
-    const state = await stateOf(values.stack, "--show-secrets");
+    const state = await exportState(values.stack, "--show-secrets");
     const cluster = requireCluster(JSON.parse(state), values.cluster);
-    const settings = { timeout, command: values.command, proxy: proxyOf(state, cluster.name) };
+    const settings = { timeout, command: values.command, proxy: readProxy(state, cluster.name) };
     const balancers = cluster.machines.filter(({ role }) => role === "load-balancer");
     const selected = select(cluster, names, values).filter((machine) => {
       const skipped = names.length === 0 && !values.cancel && balancers.length === 1 && machine === balancers[0];
@@ -64,39 +64,39 @@ export const reboot: Command = {
     const observed = await observe(selected, settings);
     const pending = observed.filter(({ states }) => states.includes("pending"));
     if (values.cancel) {
-      await runOrThrow(pending, stepOf("cancel", settings));
-      say(`Canceled the reboot of: ${namesOf(pending) || "no machine"}.`);
+      await runOrThrow(pending, rebootStep("cancel", settings));
+      say(`Canceled the reboot of: ${joinNames(pending) || "no machine"}.`);
       return 0;
     }
     if (pending.length > 0) say("Resuming an unfinished run. To start a new run instead, first use --cancel.");
     const due =
       pending.length > 0 ? pending : observed.filter(({ states }) => !values["if-needed"] || states.includes("needed"));
     const order = rebootOrder(due, batchSize);
-    const effects = await runOrThrow(due, stepOf(values.yes ? "allowed" : "preview", settings));
+    const effects = await runOrThrow(due, rebootStep(values.yes ? "allowed" : "preview", settings));
     if (!values.yes || order.length === 0) {
       const notes = (batch: Observed[]): string =>
         printable(batch.map((each) => effects[due.indexOf(each)]).join("")).replaceAll(/^(?=.)/gm, "   ");
       const last = order.length === 0 ? "No machine to reboot." : "Add --yes to reboot the machines in this order.";
       process.stdout.write(
-        `${order.map((batch, i) => `${i + 1}. ${namesOf(batch)}\n${notes(batch)}`).join("")}${last}\n`,
+        `${order.map((batch, i) => `${i + 1}. ${joinNames(batch)}\n${notes(batch)}`).join("")}${last}\n`,
       );
       return 0;
     }
-    await runOrThrow(due, stepOf("enqueue", settings));
+    await runOrThrow(due, rebootStep("enqueue", settings));
     for (const [i, batch] of order.entries()) {
-      say(`[${i + 1}/${order.length}] ${namesOf(batch)}`);
+      say(`[${i + 1}/${order.length}] ${joinNames(batch)}`);
       const errors = (await withEach(batch, (machine) => rebootMachine(cluster, machine, settings))).flat();
       if (errors.length === 0) continue;
-      say(`error: ${errors.join("\nerror: ")}\nNot started: ${namesOf(order.slice(i + 1).flat()) || "none"}.`);
+      say(`error: ${errors.join("\nerror: ")}\nNot started: ${joinNames(order.slice(i + 1).flat()) || "none"}.`);
       say("Fix the problem and run the same command to resume, or use --cancel.");
       return 1;
     }
-    process.stdout.write(`Rebooted ${namesOf(order.flat())}.\n`);
+    process.stdout.write(`Rebooted ${joinNames(order.flat())}.\n`);
     return 0;
   },
 };
 
-function namesOf(machines: { name: string }[]): string {
+function joinNames(machines: { name: string }[]): string {
   return machines.map(({ name }) => name).join(", ");
 }
 

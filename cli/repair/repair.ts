@@ -1,12 +1,12 @@
 import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
-import type { Command } from "../command";
-import { printable } from "../printable";
-import { failures, type MachineStep, runOrThrow, runStep, say } from "../run-step";
-import { clusterOfStack, clusterOptions, machinesNamed } from "../stack";
-import { type Drift, describeDrift, driftIn, duplicateFix } from "./drift";
-import { rerunTask } from "./rerun";
-import { describeOutdated, parseRevision, type Revision } from "./revision";
+import type { Command } from "../lib/command";
+import { type Drift, describeDrift, driftIn, duplicateFix } from "../lib/health/drift";
+import { printable, say } from "../lib/output";
+import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
+import { describeOutdated, parseRevision, type Revision } from "../lib/stack/revision";
+import { clusterOptions, machinesNamed, readCluster } from "../lib/stack/stack";
+import { rerunTask } from "./rerun-task";
 
 const usage = `usage: kubeadm-ha repair [MACHINE…] [--yes] [--accept] [--stack STACK] [--cluster NAME]
        kubeadm-ha repair --rejoin NODE [--yes] [--stack STACK] [--cluster NAME]
@@ -64,7 +64,7 @@ export const repair: Command = {
     }
     if (values.rejoin !== undefined && (values.accept || positionals.length > 0))
       throw new Error("--rejoin takes one node, and cannot be combined with --accept or other machines");
-    const cluster = await clusterOfStack(values);
+    const cluster = await readCluster(values);
     const machines = machinesNamed(cluster, values.rejoin === undefined ? positionals : [values.rejoin]);
     const found = await inspect(machines, cluster.revisions);
     if (values.rejoin !== undefined) {
@@ -83,7 +83,7 @@ export const repair: Command = {
       return 1;
     }
     for (const [action, { machine }] of values.accept ? due.map((each) => ["accept", each] as const) : repairOrder(due))
-      await runOrThrow([machine], { ...stepOf(action, machine.name), deadline: 3600, verbose: true });
+      await runOrThrow([machine], { ...repairStep(action, machine.name), deadline: 3600, verbose: true });
     return report(await inspect(machines, cluster.revisions));
   },
 };
@@ -102,12 +102,12 @@ function repairOrder(due: Inspection[]): [string, Inspection][] {
   ];
 }
 
-function stepOf(...args: string[]): MachineStep<"repair", ListedMachine> {
+function repairStep(...args: string[]): MachineStep<"repair", ListedMachine> {
   return { kind: "repair", args, input: ({ role, address }) => ({ role, address }), deadline: 30 };
 }
 
 async function inspect(machines: ListedMachine[], revisions: Record<string, Revision> = {}): Promise<Inspection[]> {
-  const answers = printable(await runStep(machines, stepOf("show")));
+  const answers = printable(await runStep(machines, repairStep("show")));
   const blockers = answers.map(({ stdout }, i) => {
     const [, operation, advice] = /^busy (\S+) (.*)/m.exec(stdout) ?? [];
     return operation && `a ${operation} is running or unfinished on ${machines[i].name}; ${advice}`;

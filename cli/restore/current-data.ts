@@ -1,11 +1,12 @@
 // Reports the data that a restore replaces, and saves that data first.
 
 import type { ListedMachine } from "../../components/remote/inventory";
-import { machineBackups } from "../backup/on-machines";
-import { parseName } from "../backup/stored";
-import { factLines } from "../facts";
-import { failures, say } from "../run-step";
-import type { ClusterChoice } from "../stack";
+import { machineBackups } from "../lib/backups/on-machines";
+import { parseName } from "../lib/backups/stored";
+import { factLines } from "../lib/facts/collect";
+import { say } from "../lib/output";
+import { failures } from "../lib/ssh/run-step";
+import type { ClusterChoice } from "../lib/stack/stack";
 import { phase, tryPhase } from "./phases";
 
 /** Prints the backup's age and revision, and any newer data. `resumed` is set if every member already has its data. */

@@ -2,18 +2,20 @@
 
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { docs } from "../../components/util/manual";
-import { pulumi } from "../pulumi";
-import { failures, ownMembersOf, say } from "../run-step";
-import type { CommandResult } from "../ssh";
+import { say } from "../lib/output";
+import { pulumi } from "../lib/pulumi";
+import { requireEtcdMachines } from "../lib/roles";
+import { failures } from "../lib/ssh/run-step";
+import type { CommandResult } from "../lib/ssh/ssh";
 import { affectedMachines, tryWithComponents } from "./phases";
 
-export const namesOf = (machines: ListedMachine[]): string => machines.map(({ name }) => name).join(", ");
+export const joinNames = (machines: ListedMachine[]): string => machines.map(({ name }) => name).join(", ");
 
 /** Whether the answer of the phase "inspect" is from a machine that is unreachable, or is not part of the cluster. */
 const isGone = ({ status, stdout }: CommandResult): boolean => status === 255 || stdout.trim() === "absent";
 
 /** Returns an error for each machine whose answer to the phase "inspect" is not "complete". */
-function problemsOf(machine: ListedMachine, answer: CommandResult): string[] {
+function findProblems(machine: ListedMachine, answer: CommandResult): string[] {
   if (answer.status !== 0) return failures([machine], [answer]);
   const found = answer.stdout.trim();
   if (found === "complete") return [];
@@ -22,18 +24,18 @@ function problemsOf(machine: ListedMachine, answer: CommandResult): string[] {
 
 /** Returns the machines that are gone and listed in `giveUp`. Throws if any other machine cannot be restored. */
 export async function findLostMachines(cluster: ListedCluster, stack?: string): Promise<ListedMachine[]> {
-  const members = ownMembersOf(cluster);
+  const members = requireEtcdMachines(cluster);
   const { all, controlPlanes } = affectedMachines(cluster.machines, members);
   const answers = await tryWithComponents(all, members, "inspect");
   const gone = all.filter((_, i) => isGone(answers[i]));
   const giveUp = gone.length > 0 ? await readGiveUp(stack) : [];
-  const lost = gone.filter((machine) => giveUp.includes(entryOf(machine)));
-  const problems = all.flatMap((machine, i) => (lost.includes(machine) ? [] : problemsOf(machine, answers[i])));
+  const lost = gone.filter((machine) => giveUp.includes(giveUpEntry(machine)));
+  const problems = all.flatMap((machine, i) => (lost.includes(machine) ? [] : findProblems(machine, answers[i])));
   if (gone.length > lost.length)
     problems.push(
       "a restore needs every control-plane node and etcd member; nothing was changed. If a machine is permanently " +
         `lost, power it off, and list it in the stack configuration (see ${docs}/backup.md): ` +
-        `kubeadm-ha:giveUp: [${gone.map((machine) => `"${entryOf(machine)}"`).join(", ")}]`,
+        `kubeadm-ha:giveUp: [${gone.map((machine) => `"${giveUpEntry(machine)}"`).join(", ")}]`,
     );
   if (problems.length > 0) throw new Error(problems.join("\n"));
   if ([members, controlPlanes].some((group) => group.every((machine) => lost.includes(machine))))
@@ -41,11 +43,11 @@ export async function findLostMachines(cluster: ListedCluster, stack?: string): 
       `giveUp leaves no etcd member or no control-plane node; see ${docs}/backup.md for the loss of all machines`,
     );
   if (lost.length > 0)
-    say(`warning: the restore omits ${namesOf(lost)}, as listed in giveUp; never start the old machines again`);
+    say(`warning: the restore omits ${joinNames(lost)}, as listed in giveUp; never start the old machines again`);
   return lost;
 }
 
-const entryOf = ({ name, ssh }: ListedMachine): string => `${name} ${ssh.login.host}`;
+const giveUpEntry = ({ name, ssh }: ListedMachine): string => `${name} ${ssh.login.host}`;
 
 /** Reads the configuration instead of the state, because no update can succeed before the restore. */
 async function readGiveUp(stack?: string): Promise<string[]> {
@@ -64,7 +66,7 @@ export function initialCluster(members: ListedMachine[], machines: ListedMachine
   const silent = members.filter((_, i) => !/^[^\s=]+=\S+$/.test(entries[i]));
   if (silent.length > 0)
     throw new Error(
-      `found no etcd member on ${namesOf(silent)}; expected: --name, --data-dir and --initial-advertise-peer-urls ` +
+      `found no etcd member on ${joinNames(silent)}; expected: --name, --data-dir and --initial-advertise-peer-urls ` +
         "in the etcd manifest or unit; revert any edit of that file; nothing was changed",
     );
   return entries.join(",");
@@ -74,7 +76,7 @@ export function initialCluster(members: ListedMachine[], machines: ListedMachine
 export async function requireSurvivor(survivor: ListedMachine, members: ListedMachine[]): Promise<void> {
   const answers = await tryWithComponents(members, members, "inspect");
   const problems = members.flatMap((machine, i) =>
-    machine === survivor || answers[i].stdout.trim() === "incomplete" ? problemsOf(machine, answers[i]) : [],
+    machine === survivor || answers[i].stdout.trim() === "incomplete" ? findProblems(machine, answers[i]) : [],
   );
   if (problems.length > 0) throw new Error(problems.join("\n"));
 }

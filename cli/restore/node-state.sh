@@ -66,8 +66,8 @@ node_state_restore() {
 # stop the restore.
 # shellcheck disable=SC2154  # load.sh sets `attempted`
 node_state_unless_rejected() {
-  attempt_logged "$INPUT/recall" "$1"
-  [ "$attempted" = 0 ] || grep -E "$EXPLAIN_WEBHOOK" "$INPUT/recall" >>"$INPUT/rejected"
+  attempt_logged "$INPUT/reapply" "$1"
+  [ "$attempted" = 0 ] || grep -E "$EXPLAIN_WEBHOOK" "$INPUT/reapply" >>"$INPUT/rejected"
 }
 
 node_state_restore_addons() {

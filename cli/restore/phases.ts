@@ -1,12 +1,13 @@
 import type { ListedMachine } from "../../components/remote/inventory";
 import { dataDeadline } from "../../components/remote/step-kinds";
-import { failures, type MachineStep, runOrThrow, runStep, say } from "../run-step";
-import { withEach } from "../ssh";
+import { say } from "../lib/output";
+import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
+import { withEach } from "../lib/ssh/ssh";
 
 /** The phases whose work grows with the data. They show their progress, and fail by themselves if they stall. */
-const longPhases = ["check", "save", "put", "serve", "answer", "recall", "undo"];
+const longPhases = ["check", "save", "replace-data", "start-etcd", "start-api", "reapply-nodes", "undo"];
 
-function stepOf(args: string[]): MachineStep<"restore"> {
+function restoreStep(args: string[]): MachineStep<"restore"> {
   const verbose = longPhases.includes(args[0]);
   return { kind: "restore", args, deadline: verbose ? dataDeadline : 900, verbose };
 }
@@ -20,7 +21,7 @@ export function affectedMachines(machines: ListedMachine[], members: ListedMachi
 
 /** Runs a phase of restore.sh on machines. Returns the results, including failures, in the order of `machines`. */
 export function tryPhase(machines: ListedMachine[], ...args: string[]) {
-  return runStep(machines, stepOf(args));
+  return runStep(machines, restoreStep(args));
 }
 
 /** Like `tryPhase`, and passes each machine its role and the components that it must have. */
@@ -35,7 +36,7 @@ export async function tryWithComponents(machines: ListedMachine[], members: List
 
 /** Runs a phase of restore.sh and returns each machine's output. Throws with all errors if any machine fails. */
 export function phase(machines: ListedMachine[], ...args: string[]): Promise<string[]> {
-  return runOrThrow(machines, stepOf(args));
+  return runOrThrow(machines, restoreStep(args));
 }
 
 /** Runs a phase of restore.sh and returns the machines on which it succeeded. Passes failures to `log`, if given. */
@@ -66,7 +67,7 @@ export async function rollBackMachines({
  */
 export async function undo(machines: ListedMachine[], members: ListedMachine[]): Promise<number> {
   const affected = affectedMachines(machines, members);
-  const answers = await tryWithComponents(affected.all, members, "undoable");
+  const answers = await tryWithComponents(affected.all, members, "check-undo");
   const reached = (_: unknown, i: number) => answers[i].status !== 255;
   const refused = failures(affected.all.filter(reached), answers.filter(reached));
   if (refused.length > 0) throw new Error(refused.join("\n"));

@@ -2,14 +2,15 @@
 
 import type { ListedMachine } from "../../components/remote/inventory";
 import { dataDeadline } from "../../components/remote/step-kinds";
-import { factLines } from "../facts";
-import type { Step } from "../plan/step";
-import { triggerOf } from "../plan/triggers";
-import { describeAllowlistDrift } from "../repair/allowlist";
-import { matchNodesToMachines } from "../repair/nodes";
-import { rerun, stepsOf, stepsOfTasks } from "../repair/rerun";
-import { type MachineStep, runOrThrow, runStep, say } from "../run-step";
-import { type ClusterChoice, clusterOfStack } from "../stack";
+import { factLines } from "../lib/facts/collect";
+import { describeAllowlistDrift } from "../lib/health/allowlist";
+import { say } from "../lib/output";
+import type { Step } from "../lib/preview/step";
+import { triggerOf } from "../lib/preview/triggers";
+import { matchNodesToMachines } from "../lib/rerun/nodes";
+import { readSteps, readTaskSteps, rerun } from "../lib/rerun/rerun";
+import { type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
+import { type ClusterChoice, readCluster } from "../lib/stack/stack";
 import { phase } from "./phases";
 
 /**
@@ -31,7 +32,7 @@ export async function reapply(node: ListedMachine, choice: ClusterChoice, lost: 
     }
   };
   await attempt(["nodes", "settings"], async () => {
-    const { machines } = await clusterOfStack(choice);
+    const { machines } = await readCluster(choice);
     const remaining = machines.filter(({ name }) => !lost.includes(name));
     if (!(await wasRecalled(remaining))) {
       say("the Nodes and the cluster configuration come from the backup");
@@ -44,11 +45,11 @@ export async function reapply(node: ListedMachine, choice: ClusterChoice, lost: 
     await attempt(["nodes", "secrets"], async () => {
       for (const task of await compareObjects(node, machines)) due.add(task);
     });
-    steps.push(...(await stepsOfTasks([...due], [node.name], choice)));
+    steps.push(...(await readTaskSteps([...due], [node.name], choice)));
   });
   await attempt(["addons", "network"], async () => {
-    const [restored] = await phase([node], "applied");
-    const older = outdated(await stepsOf(choice, ["applyAddon", "applyNetwork"]), restored);
+    const [restored] = await phase([node], "list-addons");
+    const older = outdated(await readSteps(choice, ["applyAddon", "applyNetwork"]), restored);
     if (older.length === 0) return;
     say(`the backup has a different version of ${older.map(({ addon }) => addon ?? "flannel").join(", ")}`);
     for (const { addon } of older) due.add(addon === undefined ? "network" : "addons");
@@ -100,7 +101,7 @@ function renderCommand(task: string, node: ListedMachine, { stack, cluster }: Cl
   return `kubeadm-ha repair --rerun ${task}${machine} --yes${flags.join("")}`;
 }
 
-/** `restored` is the output of the phase "applied". */
+/** `restored` is the output of the phase "list-addons". */
 export function outdated(steps: Step[], restored: string): Step[] {
   const lines = factLines(restored);
   const revisions = new Map(lines("addon").map(([name, revision]) => [name, revision]));

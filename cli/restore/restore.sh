@@ -5,42 +5,42 @@
 #   restore.sh inspect ROLE COMPONENT…
 #                                 print "complete" if the machine has these components, or "absent" if it has never
 #                                 joined the cluster; otherwise print "incomplete" and fail
-#   restore.sh room BYTES         check that there is disk space for the backup
+#   restore.sh check-space BYTES  check that there is disk space for the backup
 #   restore.sh check [VERSION]    validate the backup for this cluster, whose stack has the Kubernetes version VERSION;
 #                                 print NAME=PEER_URL of the local etcd member
 #   restore.sh compare            print "backup KEY VALUE" for the backup's time, revision and leader, "revision N" for
 #                                 this member, and "resumed" if the member already has this backup's data
-#   restore.sh revoked            print the bindings of issued kubeconfigs that the backup has and this member lacks
-#   restore.sh remember           on control-plane nodes: save the current Nodes and cluster configuration; print
+#   restore.sh list-revoked       print the bindings of issued kubeconfigs that the backup has and this member lacks
+#   restore.sh save-nodes         on control-plane nodes: save the current Nodes and cluster configuration; print
 #                                 "upgraded" instead if the backup is from an earlier Kubernetes minor version
-#   restore.sh answered           print "answered" if the API server has served the data of an earlier restore;
-#                                 the caller then runs "seen" and "begin"
-#   restore.sh begin              make the current data the state that "undo" returns to
+#   restore.sh has-served         print "served" if the API server has served the data of an earlier restore;
+#                                 the caller then runs "commit" and "start-over"
+#   restore.sh start-over         make the current data the state that "undo" returns to
 #   restore.sh quiesce            stop the control-plane pods, so that nothing writes to etcd
 #   restore.sh save [resumed]     save the member's current data as a backup; print "archive NAME" or "unreadable"
 #   restore.sh stop               stop the control-plane pods and etcd
-#   restore.sh put CLUSTER TOKEN REVISION
+#   restore.sh replace-data CLUSTER TOKEN REVISION
 #                                 replace the member's data with the backup; CLUSTER and TOKEN are etcd's
 #                                 --initial-cluster and --initial-cluster-token, REVISION is the new etcd revision
-#   restore.sh serve              start etcd
-#   restore.sh answer             start the API server, but not yet the controller manager or the scheduler
-#   restore.sh seen               delete the previous etcd data, once an API server has served the restored data
-#   restore.sh recall             on one node that ran "remember": reapply the saved Nodes and configuration
-#   restore.sh act                start the controller manager and the scheduler, and restart the kubelet
+#   restore.sh start-etcd         start etcd
+#   restore.sh start-api          start the API server, but not yet the controller manager or the scheduler
+#   restore.sh commit             delete the previous etcd data, once an API server has served the restored data
+#   restore.sh reapply-nodes      on one node that ran "save-nodes": reapply the saved Nodes and configuration
+#   restore.sh start-controllers  start the controller manager and the scheduler, and restart the kubelet
 #   restore.sh verify             wait until the controller manager and the scheduler are healthy and have a leader
-#   restore.sh applied            print "addon NAME REVISION" for each add-on, and "flannel-outdated" if flannel uses
+#   restore.sh list-addons        print "addon NAME REVISION" for each add-on, and "flannel-outdated" if flannel uses
 #                                 a different endpoint
 #
 # Other phases:
 #
-#   restore.sh undoable ROLE COMPONENT…
+#   restore.sh check-undo ROLE COMPONENT…
 #                                 fail if the restore can no longer be undone; print "stopped" if a restore was started
 #   restore.sh undo               return to the state before the restore, if no API server has served the restored data
-#   restore.sh forget             delete the uploaded backup if no restore follows "check", because it may contain keys
+#   restore.sh clean-up           delete the uploaded backup if no restore follows "check", because it may contain keys
 #
 # The backup is /var/lib/kubeadm-ha/restore/backup.tar.gz. Guarantees: "check" does not change the cluster. The previous
-# etcd data stays on the machine until "seen". Each phase is idempotent, and the whole sequence can be repeated after an
-# interruption.
+# etcd data stays on the machine until "commit". Each phase is idempotent, and the whole sequence can be repeated after
+# an interruption.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -50,7 +50,7 @@ load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member c
 load cli/restore/components cli/restore/current-data shell/backup/keys
 
 # This file is created when the local API server becomes ready with restored data. The next restore deletes it.
-ANSWERED=$STATE/restored
+SERVED=$STATE/restored
 
 # refuse_other WHAT FOUND WANTED: rejects the backup if its value FOUND differs from the cluster's value WANTED.
 refuse_other() {
@@ -83,7 +83,7 @@ phase_inspect() {
   echo complete
 }
 
-phase_room() {
+phase_check_space() {
   refuse_full "$RESTORE" "$1"
 }
 
@@ -187,7 +187,7 @@ phase_compare() {
   [ ! -f "$(current_database)" ] || refuse_full "$(current_directory)" "$(stat -c %s "$(current_database)")"
 }
 
-phase_revoked() {
+phase_list_revoked() {
   local saved current binding
   saved=$(about kubeconfigs | tr -cd 'a-z0-9@._: -')
   [ -n "$saved" ] || return 0
@@ -195,7 +195,7 @@ phase_revoked() {
   for binding in $saved; do grep -qxF -- "$binding" <<<"$current" || echo "binding $binding"; done
 }
 
-phase_remember() {
+phase_save_nodes() {
   if [ -n "$(about kubernetes)" ] && is_older "$(minor "$(about_number kubernetes)")" "$(own_minor)"; then
     echo upgraded
     return
@@ -210,13 +210,13 @@ phase_remember() {
   node_state_save
 }
 
-phase_answered() { [ ! -e "$ANSWERED" ] || echo answered; }
+phase_has_served() { [ ! -e "$SERVED" ] || echo served; }
 
 # An earlier restore attempt may have started the API server, but stopped before it reapplied the saved Nodes. In that
 # case, create the file "owed", which makes the "undo" phase reapply the Nodes.
-phase_begin() {
-  [ ! -e "$ANSWERED" ] || [ ! -f "$PODS_STOPPED/kube-controller-manager.yaml" ] || : >"$RESTORE/owed"
-  rm -f "$ANSWERED"
+phase_start_over() {
+  [ ! -e "$SERVED" ] || [ ! -f "$PODS_STOPPED/kube-controller-manager.yaml" ] || : >"$RESTORE/owed"
+  rm -f "$SERVED"
 }
 
 phase_quiesce() {
@@ -247,7 +247,7 @@ phase_stop() {
 
 # Replaces the etcd member's data with the backup. The new etcd revision is higher than any revision that clients have
 # seen, so that clients discard their cached data. See https://etcd.io/docs/v3.6/op-guide/recovery/
-phase_put() {
+phase_replace_data() {
   local data name url bump
   data=$(pods_data)
   [ -n "$data" ] || fail "the etcd manifest or unit on $(hostname) was removed during the restore"
@@ -269,7 +269,7 @@ phase_put() {
   rm -rf "$data/restored"
 }
 
-phase_serve() {
+phase_start_etcd() {
   begin "starting etcd on $(hostname) with the restored data"
   pods_start_etcd
   # Delete the backup's API server leases. An old address would otherwise stay an endpoint of the `kubernetes` Service.
@@ -286,27 +286,27 @@ delete_stored_cas() {
   for key in $namespaces; do etcd_ctl del "/registry/configmaps/${key##*/}/kube-root-ca.crt" >/dev/null; done
 }
 
-phase_answer() {
+phase_start_api() {
   begin "starting the API server on $(hostname)"
   pods_start kube-apiserver
   pods_await_api
-  : >"$ANSWERED"
+  : >"$SERVED"
 }
 
 # Deletes the etcd data from before the restore, so the restore can no longer be undone. Clients have now seen much
 # higher revisions, and with the old data their watches would never receive events. See
 # https://github.com/kubernetes/kubernetes/issues/107457. A later attempt can roll back only to the restored data.
-phase_seen() {
+phase_commit() {
   [ ! -e "$CURRENT_REPLACED" ] || mv "$CURRENT_REPLACED" "$CURRENT_SERVED"
   [ -z "$(pods_data)" ] || rm -rf "$(pods_data)/former"
 }
 
-phase_recall() {
+phase_reapply_nodes() {
   begin "reapplying the saved Nodes and cluster configuration"
   node_state_restore
 }
 
-phase_act() {
+phase_start_controllers() {
   begin "starting kube-controller-manager, kube-scheduler and kubelet on $(hostname), if it has them"
   pods_start kube-controller-manager kube-scheduler
   ! systemctl is-enabled --quiet kubelet 2>/dev/null || systemctl restart kubelet
@@ -332,7 +332,7 @@ lease_renewed_since() {
   [[ $(kube -n kube-system get lease "$1" -o 'jsonpath={.spec.renewTime}') > $2 ]]
 }
 
-phase_applied() {
+phase_list_addons() {
   local variable='{.spec.template.spec.containers[0].env[?(@.name=="KUBERNETES_SERVICE_%s")].value}' format used
   rm -rf "$RESTORE"
   kube_query -n kube-system get configmaps -l kubeadm-ha/addon \
@@ -342,8 +342,8 @@ phase_applied() {
   [ "$(sed -n 's|^ *server: https://||p' "$KUBE_CONFIG" | tr -d '[]')" = "$used" ] || echo flannel-outdated
 }
 
-phase_undoable() {
-  [ ! -e "$ANSWERED" ] ||
+phase_check_undo() {
+  [ ! -e "$SERVED" ] ||
     fail "the restore cannot be undone, because the API server on $(hostname) has served the restored data" "" \
       "run the same 'kubeadm-ha restore' command again; replace any machine that was unreachable and is still stopped"
   [[ $(operation_unfinished) == restore* ]] || return 0
@@ -368,7 +368,7 @@ phase_undo() {
   pods_start kube-apiserver
   if [ -e "$RESTORE/owed" ] && [ -s "$RESTORE/nodes.yaml" ]; then
     pods_await_api
-    phase_recall
+    phase_reapply_nodes
   fi
   pods_start kube-controller-manager kube-scheduler
   # The kubelet may have cached objects from the restored data.
@@ -384,7 +384,7 @@ phase_undo() {
     say "note: the API server on $(hostname) is not ready yet; it needs a majority of the etcd members to be running"
 }
 
-phase_forget() {
+phase_clean_up() {
   rm -rf "$RESTORE/backup.tar.gz" "$RESTORE/backup" "${RESTORE:?}/bin"
   rmdir "$RESTORE" 2>/dev/null || true
 }
@@ -392,7 +392,7 @@ phase_forget() {
 main() {
   [ "$1" = inspect ] || (umask 077 && mkdir -p "$RESTORE")
   PATH+=:$RESTORE/bin
-  "phase_$1" "${@:2}"
+  "phase_${1//-/_}" "${@:2}"
 }
 
 main "$@" </dev/null

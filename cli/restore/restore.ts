@@ -4,18 +4,21 @@ import { parseArgs } from "node:util";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import { docs } from "../../components/util/manual";
-import { localBackup } from "../backup/locate";
-import type { Command } from "../command";
-import { failures, ownMembersOf, runOrThrow, say } from "../run-step";
-import { type ClusterChoice, clusterOfStack, clusterOptions } from "../stack";
-import { collectFacts } from "../status/collect-facts";
-import { isReachable } from "../status/facts";
-import { decryptedPath, upload } from "./archive";
+import { decryptedPath } from "../lib/backups/decrypt";
+import { localBackup } from "../lib/backups/locate";
+import type { Command } from "../lib/command";
+import { isReachable } from "../lib/health/facts";
+import { collectFacts } from "../lib/health/machines";
+import { say } from "../lib/output";
+import { requireEtcdMachines } from "../lib/roles";
+import { failures, runOrThrow } from "../lib/ssh/run-step";
+import { type ClusterChoice, clusterOptions, readCluster } from "../lib/stack/stack";
 import { compareWithBackup, saveCurrentData, undoAdvice } from "./current-data";
-import { findLostMachines, initialCluster, namesOf, requireSurvivor } from "./members";
+import { findLostMachines, initialCluster, joinNames, requireSurvivor } from "./members";
 import { affectedMachines, phase, rollBackMachines, succeed, tryPhase, undo } from "./phases";
 import { reapply } from "./reapply";
 import { revokedWarnings } from "./revoked";
+import { upload } from "./upload";
 
 const usage = `usage: kubeadm-ha restore BACKUP [--identity KEY] [--yes] [--stack STACK] [--cluster NAME]
        kubeadm-ha restore --survivor MACHINE [--stack STACK] [--cluster NAME]
@@ -63,8 +66,8 @@ export const restore: Command = {
     const modes = [...positionals, values.survivor, values.undo].filter((each) => each !== undefined);
     if (modes.length !== 1)
       throw new Error("expected exactly one of: a backup, --survivor or --undo; see 'kubeadm-ha restore --help'");
-    const cluster = await clusterOfStack(values);
-    const members = ownMembersOf(cluster);
+    const cluster = await readCluster(values);
+    const members = requireEtcdMachines(cluster);
     if (values.survivor !== undefined) return survive(members, values.survivor);
     if (values.undo) return undo(cluster.machines, members);
     const path = decryptedPath(await localBackup(file, cluster), values.identity);
@@ -75,7 +78,7 @@ export const restore: Command = {
 async function survive(members: ListedMachine[], name: string): Promise<number> {
   const survivor = members.filter((machine) => machine.name === name);
   if (survivor.length === 0)
-    throw new Error(`"${name}" does not run an etcd member; expected one of: ${namesOf(members)}`);
+    throw new Error(`"${name}" does not run an etcd member; expected one of: ${joinNames(members)}`);
   await requireSurvivor(survivor[0], members);
   // Refuse if the other members still have quorum. They may have newer data, which the recovery would discard.
   const others = members.filter((machine) => machine.name !== name);
@@ -86,7 +89,7 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
   });
   if (healthy.length > 0)
     throw new Error(
-      `etcd still has quorum (healthy members: ${namesOf(healthy)}); replace the lost machines with 'pulumi up' ` +
+      `etcd still has quorum (healthy members: ${joinNames(healthy)}); replace the lost machines with 'pulumi up' ` +
         "instead; nothing was changed",
     );
   say(`restarting etcd with ${name} as its only member`);
@@ -100,7 +103,7 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
  * objects are reapplied. Returns the nodes that can reapply them.
  */
 async function saveNodes(controlPlanes: ListedMachine[]): Promise<ListedMachine[]> {
-  const answers = await tryPhase(controlPlanes, "remember");
+  const answers = await tryPhase(controlPlanes, "save-nodes");
   // An upgrade also changes RBAC rules and add-ons. They are updated only if the configuration has the earlier version.
   if (answers.some(({ stdout }) => stdout.trim() === "upgraded")) {
     say(
@@ -123,25 +126,25 @@ async function restoreBackup(
   const choice = { stack: given.stack, cluster: cluster.name };
   const lost = await findLostMachines(cluster, choice.stack);
   const machines = cluster.machines.filter((machine) => !lost.includes(machine));
-  const members = ownMembersOf(cluster).filter((machine) => !lost.includes(machine));
+  const members = requireEtcdMachines(cluster).filter((machine) => !lost.includes(machine));
   const groups = affectedMachines(machines, members);
   const { external, controlPlanes, all: affected } = groups;
 
-  say(`uploading the backup to ${namesOf(affected)}`);
+  say(`uploading the backup to ${joinNames(affected)}`);
   let initial: string;
   let revoked: string[];
   let resumed: boolean;
   let isValid = false;
   try {
-    await phase(affected, "room", `${statSync(path).size}`);
+    await phase(affected, "check-space", `${statSync(path).size}`);
     await upload(affected, path);
     initial = initialCluster(members, affected, await phase(affected, "check", cluster.kubernetesVersion));
     ({ resumed } = await compareWithBackup(members));
-    revoked = revokedWarnings(await phase(members, "revoked"));
+    revoked = revokedWarnings(await phase(members, "list-revoked"));
     revoked.forEach(say);
     isValid = true;
   } finally {
-    if (!yes || !isValid) await tryPhase(affected, "forget");
+    if (!yes || !isValid) await tryPhase(affected, "clean-up");
   }
   if (!yes) {
     say("the backup is intact and belongs to this cluster; nothing was changed; add --yes to restore it");
@@ -150,9 +153,9 @@ async function restoreBackup(
   const saved = await saveNodes(controlPlanes);
   // If an API server has already served the data of an earlier restore, a rollback must return to that data. Delete the
   // older data.
-  if ((await phase(controlPlanes, "answered")).some((output) => output.trim() === "answered")) {
-    await phase(members, "seen");
-    await phase(controlPlanes, "begin");
+  if ((await phase(controlPlanes, "has-served")).some((output) => output.trim() === "served")) {
+    await phase(members, "commit");
+    await phase(controlPlanes, "start-over");
   }
   let archive: string | undefined;
   try {
@@ -163,14 +166,14 @@ async function restoreBackup(
     say("restoring the etcd data from the backup");
     // Use the current time in microseconds as the new etcd revision. It is higher than all earlier revisions, because
     // no cluster writes once per microsecond.
-    await phase(members, "put", initial, randomUUID(), `${Date.now() * 1000}`);
-    await phase(members, "serve");
+    await phase(members, "replace-data", initial, randomUUID(), `${Date.now() * 1000}`);
+    await phase(members, "start-etcd");
   } catch (error) {
     say(`error: ${(error as Error).message}\nrolling back to the state before the restore`);
     await rollBackMachines(groups);
     return 1;
   }
-  const answers = await tryPhase(controlPlanes, "answer");
+  const answers = await tryPhase(controlPlanes, "start-api");
   for (const each of failures(controlPlanes, answers)) say(`note: ${each}`);
   const up = controlPlanes.filter((_, i) => answers[i].status === 0);
   if (up.length === 0) {
@@ -182,16 +185,16 @@ async function restoreBackup(
       );
     return (await undo(machines, members)) === 0 ? 1 : 2;
   }
-  await succeed(members, "seen", say);
+  await succeed(members, "commit", say);
   const source = up.find((machine) => saved.includes(machine));
   if (source)
-    await phase([source], "recall").catch(({ message }) => {
+    await phase([source], "reapply-nodes").catch(({ message }) => {
       throw new Error(
         `${message}\nthe data is restored, but the controllers are still stopped; run the same command again`,
       );
     });
   say("restarting kube-controller-manager, kube-scheduler and the kubelets");
-  const started = await succeed([...up, ...external], "act", say);
+  const started = await succeed([...up, ...external], "start-controllers", say);
   for (const { name } of controlPlanes.filter((machine) => !started.includes(machine)))
     say(
       `note: the control-plane pods on ${name} remain stopped; replace or reinstall that machine (see ${docs}/nodes.md)`,
@@ -199,7 +202,7 @@ async function restoreBackup(
   // A failure on a worker is not fatal: an unreachable worker reads the API again when it comes back.
   await succeed(
     machines.filter(({ role }) => role === "worker"),
-    "act",
+    "start-controllers",
     say,
   );
   say("waiting for kube-controller-manager and kube-scheduler");
@@ -214,7 +217,7 @@ async function restoreBackup(
     lost.map(({ name }) => name),
   );
   revoked.forEach(say);
-  if (lost.length > 0) say(`note: now replace ${namesOf(lost)} with 'pulumi up' (see ${docs}/nodes.md)`);
+  if (lost.length > 0) say(`note: now replace ${joinNames(lost)} with 'pulumi up' (see ${docs}/nodes.md)`);
   if (archive !== undefined) undoAdvice(archive, given).forEach(say);
   say("the cluster is restored from the backup");
   return 0;

@@ -1,5 +1,5 @@
-import type { Finding, FindingKind } from "./finding";
-import type { MachineReport, Report } from "./report";
+import type { Finding, FindingKind } from "../lib/health/finding";
+import type { MachineReport, Report } from "../lib/health/report";
 
 /** One problem in the text output of `kubeadm-ha status`: a root cause and its likely consequences. */
 export interface Problem {

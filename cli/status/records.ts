@@ -1,13 +1,16 @@
 import { parse } from "yaml";
-import type { ApiRecords } from "./api";
-import type { ApiFacts, Listed } from "./facts";
+import type { ApiRecords } from "../lib/health/api";
+import type { ApiFacts, Listed } from "../lib/health/facts";
 
 /**
  * Builds the list of machines from the API, for `status --kubeconfig`. The list contains the Nodes, the members of an
  * external etcd, and the load balancers in `hosts`. If the kubeadm-ha-nodes ConfigMap exists, Nodes that it does not
  * name are omitted.
  */
-export function machinesOf({ nodes = [], admitted, configuration }: ApiFacts & ApiRecords, hosts: string[]): Listed[] {
+export function listMachines(
+  { nodes = [], admitted, configuration }: ApiFacts & ApiRecords,
+  hosts: string[],
+): Listed[] {
   const known = nodes.filter(({ name }) => admitted?.includes(name) ?? true);
   const endpoints: string[] = parse(configuration ?? "")?.etcd?.external?.endpoints ?? [];
   const named = (role: Listed["role"], address: string): Listed => ({ name: address, role, address });

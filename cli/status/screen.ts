@@ -1,9 +1,9 @@
-import { columns } from "../printable";
-import { describeExpiry } from "./certificates";
-import type { Finding } from "./finding";
+import { describeExpiry } from "../lib/health/certificates";
+import type { Finding } from "../lib/health/finding";
+import type { MachineReport, Report, State } from "../lib/health/report";
+import { columns } from "../lib/output";
+import { rotationLines } from "../lib/stack/rotation";
 import { groupBy, groupFindings, type Problem } from "./grouping";
-import type { MachineReport, Report, State } from "./report";
-import { rotationLines } from "./rotation";
 
 /** Styles a string for the terminal, or returns it unchanged if colours are off. */
 export type Paint = (style: Style, text: string) => string;

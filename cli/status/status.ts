@@ -1,17 +1,17 @@
 import { parseArgs } from "node:util";
 import type { SshRoute } from "../../components/remote/ssh-files";
 import { docs } from "../../components/util/manual";
-import { type Command, isJson } from "../command";
-import { type Client, clientOf, clientOfFile } from "../kubeconfig";
-import { printable } from "../printable";
-import type { OwnLogin } from "../ssh";
-import { clusterOfStack, clusterOptions, type StackCluster } from "../stack";
-import { queryApi } from "./api";
-import { queryApiOverSsh } from "./api-over-ssh";
-import { collectFacts } from "./collect-facts";
-import type { Facts, Listed } from "./facts";
-import { machinesOf, versionOf } from "./records";
-import { report } from "./report";
+import { type Command, isJson } from "../lib/command";
+import { queryApi } from "../lib/health/api";
+import { collectClusterFacts } from "../lib/health/cluster";
+import type { Facts, Listed } from "../lib/health/facts";
+import { collectFacts } from "../lib/health/machines";
+import { report } from "../lib/health/report";
+import { type Client, createClientFromFile } from "../lib/kubeconfig/client";
+import { printable } from "../lib/output";
+import type { OwnLogin } from "../lib/ssh/ssh";
+import { clusterOptions, readCluster } from "../lib/stack/stack";
+import { listMachines, versionOf } from "./records";
 import { colours, plain, screen } from "./screen";
 
 const usage = `usage: kubeadm-ha status [--stack STACK] [--cluster NAME] [--output text|json]
@@ -62,33 +62,7 @@ async function ofStack({ stack, cluster, ssh, identity }: Flags): Promise<Facts>
     throw new Error(
       "--ssh and --identity require --kubeconfig; a stack already has the SSH credentials of its machines",
     );
-  return factsOfCluster(await clusterOfStack({ stack, cluster }));
-}
-
-/** Collects the facts about a stack's cluster from its API and its machines. */
-export async function factsOfCluster(cluster: StackCluster): Promise<Facts> {
-  const { name, kubernetesVersion, kubeconfig, machines, etcdEndpoints, colocated, tokenJoin } = cluster;
-  const controlPlanes = machines.filter(({ role }) => role === "control-plane");
-  const addresses = controlPlanes.map(({ address }) => address);
-  const [direct, found] = await Promise.all([queryApi(clientOf(kubeconfig), addresses), collectFacts(machines)]);
-  const { endpoint, begins, expires, failure, refused } = direct;
-  const expired = expires !== undefined && expires < Date.now();
-  const overSsh = (failure === undefined || refused) && !expired ? undefined : await queryApiOverSsh(controlPlanes);
-  const api = overSsh === undefined ? direct : { endpoint, begins, expires, ...overSsh };
-  const listed = machines.map(({ name, role, address }) => ({ name, role, address }));
-  return {
-    name,
-    kubernetesVersion,
-    listed,
-    etcdEndpoints,
-    colocated,
-    tokenJoin,
-    rotation: cluster.rotation,
-    revisions: cluster.revisions,
-    api,
-    machines: found,
-    now: Date.now(),
-  };
+  return collectClusterFacts(await readCluster({ stack, cluster }));
 }
 
 /** Without a stack, the machine list comes from the API, so the API is queried before the machines. */
@@ -96,10 +70,10 @@ async function ofKubeconfig({ kubeconfig = "", stack, cluster, ssh, identity }: 
   if (stack !== undefined || cluster !== undefined)
     throw new Error("--kubeconfig cannot be combined with --stack or --cluster; use either a kubeconfig or a stack");
   if (identity !== undefined && ssh === undefined) throw new Error("--identity requires --ssh USER");
-  const client: Client = clientOfFile(kubeconfig);
+  const client: Client = createClientFromFile(kubeconfig);
   const api = await queryApi(client, []);
   const [user = "", hosts = ""] = ssh?.split("@") ?? [];
-  const listed = machinesOf(api, hosts.split(",").filter(Boolean));
+  const listed = listMachines(api, hosts.split(",").filter(Boolean));
   const login = ({ name, address }: Listed): { name: string; ssh: SshRoute | OwnLogin } => ({
     name,
     ssh: { host: address, user, identity },

@@ -15,7 +15,7 @@ load shell/kube/api addons/hooks addons/inventory addons/objects addons/ownershi
 
 MANIFEST=$INPUT/manifest.yaml
 # The objects that are not Helm hooks, in the format of inventory.sh.
-ORDINARY=$INPUT/ordinary
+APPLIED=$INPUT/applied-without-hooks
 
 download() {
   local found error
@@ -74,16 +74,16 @@ helm_operation() {
 
 # record NAME REVISION: hooks of earlier updates stay in the record, so that they are not pruned.
 record() {
-  { cat "$ORDINARY" "$HOOKS_APPLIED" && awk '$5 != "-"' "$OBJECTS_INDEX" | objects_recorded | cut -d' ' -f2-; } |
+  { cat "$APPLIED" "$HOOKS_APPLIED" && awk '$5 != "-"' "$OBJECTS_INDEX" | objects_recorded | cut -d' ' -f2-; } |
     awk '!seen[$0]++' >"$INPUT/objects"
   inventory_record "$1" "$INPUT/objects" "$2"
 }
 
-# apply_ordinary NAME PATTERN: applies the objects that are not hooks, and whose kind matches PATTERN.
-apply_ordinary() {
-  awk -v kinds="$2" '$5 == "-" && $2 ~ kinds' "$OBJECTS_INDEX" | objects_write "$INPUT/ordinary.json"
-  submit_objects "$1" "$INPUT/ordinary.json"
-  inventory_lines <"$SUBMIT_APPLIED" >"$ORDINARY"
+# apply_without_hooks NAME PATTERN: applies the objects that are not hooks, and whose kind matches PATTERN.
+apply_without_hooks() {
+  awk -v kinds="$2" '$5 == "-" && $2 ~ kinds' "$OBJECTS_INDEX" | objects_write "$INPUT/without-hooks.json"
+  submit_objects "$1" "$INPUT/without-hooks.json"
+  inventory_lines <"$SUBMIT_APPLIED" >"$APPLIED"
 }
 
 # stays_as_it_is NAME: a takeover must not run the hooks and Jobs of a running add-on again.
@@ -116,13 +116,13 @@ main() {
   : >"$HOOKS_APPLIED"
   # Helm installs a chart's CRDs before its hooks.
   [ "$operation" != install ] || [ -z "$(hooks_of pre-install)" ] ||
-    apply_ordinary "$name" '^(Namespace$|CustomResourceDefinition[.])'
+    apply_without_hooks "$name" '^(Namespace$|CustomResourceDefinition[.])'
   hooks_run "$name" "pre-$operation"
   begin "applying the add-on $name"
-  apply_ordinary "$name" .
+  apply_without_hooks "$name" .
   record "$name" "$operation"
   ownership_release "$name" "$SUBMIT_APPLIED"
-  [ ! -f "$INPUT/wait" ] || ready_await "$name" "$ORDINARY"
+  [ ! -f "$INPUT/wait" ] || ready_await "$name" "$APPLIED"
   hooks_run "$name" "post-$operation"
   record "$name" "$(cat "$INPUT/revision")"
   say "applied the add-on $name"

@@ -6,7 +6,7 @@ load addons/errors addons/inventory
 # One JSON object per line.
 OBJECTS_JSON=$INPUT/objects.json
 # One line per object: "NUMBER KIND[.GROUP] NAME NAMESPACE HOOKS WEIGHT DELETE-POLICIES". NUMBER is its line in
-# OBJECTS_JSON. The last three fields come from Helm's annotations, and HOOKS is "-" for an ordinary object.
+# OBJECTS_JSON. The last three fields come from Helm's annotations, and HOOKS is "-" if the object is not a hook.
 OBJECTS_INDEX=$INPUT/index
 
 # objects_split ADDON MANIFEST NAMESPACE: NAMESPACE is the default namespace.

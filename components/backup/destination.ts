@@ -20,7 +20,7 @@ export interface Target {
 }
 
 /** Parses `copyTo.url`. Throws unless it is an absolute path, an `sftp://` URL or an `s3://` URL. */
-export function targetOf(given: string): Target {
+export function parseTarget(given: string): Target {
   const url = given.replace(/\/+$/, "");
   if (/^(\/[\w.-]+)+$/.test(url)) return { kind: "local", path: url };
   const [, bucket] = /^s3:\/\/([\w.-]+(\/[\w.-]+)*)$/.exec(url) ?? [];
@@ -37,7 +37,7 @@ export function targetOf(given: string): Target {
 
 /** The rclone configuration with a remote named `copy`, and its other files in `directory`: https://rclone.org/docs/ */
 export function copyFiles(copyTo: CopyTo, directory: string): Record<string, string> {
-  const { kind, login } = targetOf(copyTo.url);
+  const { kind, login } = parseTarget(copyTo.url);
   const { endpoint, region, accessKeyId, secretAccessKey, hostKey = "", privateKey = "" } = copyTo;
   if (secretAccessKey) registerGuessableSecret(secretAccessKey);
   const config = (options: Record<string, string | undefined>) => ({

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { prefixPaths, quote } from "../util/shell-words";
-import { copyFiles, targetOf } from "./destination";
+import { copyFiles, parseTarget } from "./destination";
 import type { BackupOptions } from "./options";
 
 /** Backup options with all Outputs resolved. */
@@ -12,7 +12,7 @@ export interface BackupValues {
   /** Whether backups include the CA keys. This must be true if the keys exist only on the machines. */
   withPki: boolean;
   /** The install mode: `bundle SOURCE SHA256`, `packages` or `preinstalled`. */
-  way: string[];
+  installArgs: string[];
 }
 
 export const backupDefaults = {
@@ -29,10 +29,10 @@ const settingsDirectory = "/etc/kubeadm-ha/backup";
  * Returns the input files of shell/backup/schedule.sh, by path. Any change to their content makes Pulumi set up backups
  * again on existing machines. This includes a changed comment in a systemd unit.
  */
-export function renderBackupFiles(options: Backup, { withPki, way }: BackupValues): Record<string, string> {
+export function renderBackupFiles(options: Backup, { withPki, installArgs }: BackupValues): Record<string, string> {
   const { copyTo, recipients = [] } = options;
   return prefixPaths("snapshots", {
-    way: `${way.join(" ")}\n`,
+    way: `${installArgs.join(" ")}\n`,
     settings: settings(options, withPki),
     "kubeadm-ha-backup.service": readFileSync(join(__dirname, "kubeadm-ha-backup.service"), "utf8"),
     "kubeadm-ha-backup.timer": timer(options.schedule ?? backupDefaults.schedule),
@@ -49,8 +49,8 @@ function settings(options: Backup, withPki: boolean): string {
     KEEP_DAYS: String(keepDays ?? backupDefaults.keepDays),
     METRICS: metricsDirectory ?? backupDefaults.metricsDirectory,
     WITH_PKI: withPki ? "yes" : "",
-    COPY_TO: copyTo ? `copy:${targetOf(copyTo.url).path}` : "",
-    MOUNT: copyTo && targetOf(copyTo.url).kind === "local" ? targetOf(copyTo.url).path : "",
+    COPY_TO: copyTo ? `copy:${parseTarget(copyTo.url).path}` : "",
+    MOUNT: copyTo && parseTarget(copyTo.url).kind === "local" ? parseTarget(copyTo.url).path : "",
     ...(copyTo?.writeOnly && { WRITE_ONLY: "yes" }),
   };
   return Object.entries(values)

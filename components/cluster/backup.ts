@@ -22,7 +22,7 @@ export function backupFiles(
   if (options === undefined) return {};
   const values = {
     withPki: certificates.mode === CertificateMode.Kubeadm,
-    way: mode === InstallMode.Bundle ? [mode, source.replace(/\/$/, ""), sha256] : [mode],
+    installArgs: mode === InstallMode.Bundle ? [mode, source.replace(/\/$/, ""), sha256] : [mode],
   };
   return pulumi.output(options).apply((resolved) => {
     validateResolvedBackup(options, resolved);

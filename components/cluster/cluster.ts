@@ -5,7 +5,7 @@ import { setTakeovers } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import type { KubeadmClusterArgs } from "./args";
 import { withoutSecretOptions } from "./backup";
-import { endpointOf } from "./endpoint";
+import { resolveEndpoint } from "./endpoint";
 import { clusterGuard } from "./guard";
 import { oldClusterType, oldEtcdPkiUrns, retireWorkerPools } from "./migrations";
 import { startAddons } from "./phases/addons";
@@ -50,7 +50,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const ownOpts = withOldType(withRenameCheck(lifecycleOptions(opts), "KubeadmCluster", named), oldClusterType);
     super("kubeadm-ha:index:KubeadmCluster", name, { ...withoutSecretOptions(settings), cni: spec.cni }, ownOpts);
     setTakeovers([...spec.nodes, ...spec.loadBalancers, ...spec.etcdMachines], args.takeovers);
-    const { endpoint, alsoAt } = endpointOf(args);
+    const { endpoint, alsoAt } = resolveEndpoint(args);
     const protect = isProtected(`KubeadmCluster "${name}"`, args.protect, opts);
     const guard = clusterGuard(spec, endpoint, this, protect);
     const { removals } = guard;

@@ -26,7 +26,7 @@ export function endpointPath(
 }
 
 /** Returns the API's addresses, for either the user's own load balancer or the managed load balancers. */
-export function endpointOf({
+export function resolveEndpoint({
   controlPlaneEndpoint,
   endpointName,
   loadBalancers = [],

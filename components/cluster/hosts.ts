@@ -66,7 +66,7 @@ export function prepareNodes(
   requirements?: HostRequirements,
 ): Prepared<Software>[] {
   const hostArgs = {
-    way: install.mode,
+    installMode: install.mode,
     looksUp: endpointName,
     requirements,
     ...nodeHostOptions(install, kubelet, patches),
@@ -86,8 +86,8 @@ export function prepareEtcd(
   install: InstallOptions,
   parent: pulumi.ComponentResourceOptions,
 ): Prepared<EtcdSoftware>[] {
-  const [way] = etcdInstallArgs(install);
-  const hostArgs = { role: HostRole.Etcd, way, requirements: etcdRequirements, ...hostOptions(install) };
+  const [installMode] = etcdInstallArgs(install);
+  const hostArgs = { role: HostRole.Etcd, installMode, requirements: etcdRequirements, ...hostOptions(install) };
   return machines.map((machine) => {
     const id = `${name}-${machine.name}`;
     const host = new Host(id, { machine, ...hostArgs }, parent);
@@ -99,7 +99,7 @@ export function nodeHostOptions(
   install: InstallOptions,
   kubelet: PrepareArgs["kubelet"] = {},
   patches: PrepareArgs["patches"] = [],
-): Omit<HostArgs, "machine" | "way"> {
+): Omit<HostArgs, "machine" | "installMode"> {
   const selinuxPermissive = install.mode === InstallMode.Packages ? (install.selinuxPermissive ?? false) : undefined;
   // `swapInContainers` also needs `failSwapOn: false`, but allows swap only on machines that are containers.
   const wantsSwap = !install.swapInContainers || kubelet.memorySwap?.swapBehavior === "LimitedSwap";

@@ -1,6 +1,6 @@
 import { connect } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
-import { clusterOf, withServer } from "../kubeadm/kubeconfig";
+import { parseCluster, withServer } from "../kubeadm/kubeconfig";
 import { normalizeEndpoint } from "../util/addresses";
 
 /** Returns the administrator's kubeconfig, with `kubeconfigEndpoint` as its server if that option is set. */
@@ -45,7 +45,7 @@ async function check(kubeconfig: string, cluster: pulumi.Resource): Promise<void
 
 /** Tries a TLS handshake with the kubeconfig's server. Returns the error code, or undefined on success. */
 export function connectionProblem(kubeconfig: string, timeout = 5_000): Promise<string | undefined> {
-  const { host, port, caCertificate, serverName } = clusterOf(kubeconfig);
+  const { host, port, caCertificate, serverName } = parseCluster(kubeconfig);
   return new Promise((resolve) => {
     const socket = connect({ host, port, ca: caCertificate, servername: serverName, timeout });
     const end = (problem?: string): void => {

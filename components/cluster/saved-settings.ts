@@ -16,7 +16,7 @@ import type { KubeadmClusterArgs } from "./args";
 import { stackContexts } from "./guard";
 
 export function savedSettings(args: KubeadmClusterArgs): pulumi.Output<SavedSettings> {
-  const given = configOf(args);
+  const given = toStackConfig(args);
   const deferred = leavesOf(given).filter(({ value }) => isDeferred(value));
   const outputs = deferred.map(({ value }) => pulumi.output(value));
   const isSecretText = stackContexts.get(args)?.isSecret;
@@ -58,7 +58,7 @@ function isName(keys: Keys): boolean {
 }
 
 /** Returns a copy that shares no object with `args`. */
-function configOf(args: KubeadmClusterArgs): SavedSettings["config"] {
+function toStackConfig(args: KubeadmClusterArgs): SavedSettings["config"] {
   const { controlPlanes, loadBalancers, etcdMachines, workerPools, authorities, importedKeys, giveUp, ...options } =
     args;
   const addons = options.addons?.map(({ file, ...addon }) =>

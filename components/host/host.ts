@@ -17,7 +17,7 @@ export interface HostArgs {
    * The install mode: `bundle`, `packages`, `archive` or `preinstalled`. With `packages` and `archive`, a missing time
    * synchronization service is installed. With `preinstalled`, swap is checked but not disabled.
    */
-  way: string;
+  installMode: string;
   /** The proxies for the distribution's package repositories. */
   proxy?: ProxyOptions;
   /**
@@ -57,7 +57,7 @@ export interface HostRequirements {
 /** Prepares the operating system of a machine for its role. Independent of the cluster and the Kubernetes version. */
 export class Host extends pulumi.ComponentResource {
   constructor(name: string, args: HostArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { machine, role = HostRole.Node, way } = args;
+    const { machine, role = HostRole.Node, installMode } = args;
     super(
       "kubeadm-ha:index:Host",
       name,
@@ -69,7 +69,7 @@ export class Host extends pulumi.ComponentResource {
       name,
       {
         machine,
-        args: [role, way],
+        args: [role, installMode],
         input: hostInput(args, role),
         untracked: args.requirements && preflightInput(machine, args.requirements),
         deadline: 900,
@@ -124,7 +124,7 @@ export function preflightFiles(
   };
 }
 
-export function hostFiles(args: Omit<HostArgs, "machine" | "way">): Record<string, string> {
+export function hostFiles(args: Omit<HostArgs, "machine" | "installMode">): Record<string, string> {
   const { proxy, timeSync = true, swapInContainers, keepSwap, protectKernelDefaults, selinuxPermissive } = args;
   return {
     ...proxyFiles(proxy),

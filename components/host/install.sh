@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Installs the node software on this machine: container runtime, kubelet, kubeadm and images.
 #
-#   install.sh VERSION WAY…
+#   install.sh VERSION MODE…
 #
-# VERSION is the Kubernetes version. WAY is the install mode with its arguments. The script ignores WAY, which is passed
-# only so that `pulumi preview` shows it.
+# VERSION is the Kubernetes version. MODE is the install mode with its arguments. The script ignores MODE, which is
+# passed only so that `pulumi preview` shows it.
 # Input: see shell/software/install.sh; proxy.env, if a proxy is configured; leave-nodes, if a different tool creates
 # and updates the nodes (KubeadmHosts).
 # Guarantees: only software that matches its checksum or is signed by the pinned key is installed, in the exact version.

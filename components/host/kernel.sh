@@ -4,7 +4,7 @@
 # protect-kernel-defaults, if the kubelet has that setting.
 load shell/host/boot shell/host/packages
 
-# kernel_settings WAY: loads the modules and applies the sysctls. If the install mode WAY is `packages`, it may also
+# kernel_settings MODE: loads the modules and applies the sysctls. If the install mode MODE is `packages`, it may also
 # install missing modules.
 # https://kubernetes.io/docs/setup/production-environment/container-runtimes/#prerequisite-ipv4-forwarding-optional
 kernel_settings() {
@@ -28,7 +28,7 @@ kernel_settings() {
     fail "cannot apply the kernel settings in /etc/sysctl.d/90-kubeadm-ha.conf"
 }
 
-# kernel_installs_modules WAY: succeeds if missing modules can be installed in this install mode.
+# kernel_installs_modules MODE: succeeds if missing modules can be installed in this install mode.
 kernel_installs_modules() {
   [ "$1" = packages ] && command -v dnf >/dev/null && ! boot_in_container
 }

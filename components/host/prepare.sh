@@ -2,9 +2,9 @@
 # Prepares the operating system: waits until the machine has booted and its clock is synchronized. On a node, it also
 # configures the kernel, swap and SELinux for the kubelet.
 #
-#   prepare.sh node|etcd WAY
+#   prepare.sh node|etcd MODE
 #
-# WAY is the install mode. With `packages` and `archive`, a missing time synchronization service is installed. With
+# MODE is the install mode. With `packages` and `archive`, a missing time synchronization service is installed. With
 # `preinstalled`, swap and the system tools are only checked.
 # Input, each only if configured: proxy.env; no-time-sync; keep-swap; swap-in-containers; selinux (`refuse` fails if
 # SELinux is enforcing, `permit` sets it to permissive); looks-up (a DNS name that the machine must resolve); ipv6 (the
@@ -21,7 +21,7 @@ load shell/host/boot shell/host/clock shell/host/instance shell/host/packages ho
 load host/kernel host/selinux host/resolver shell/host/baseline shell/host/tools shell/host/inotify
 
 main() {
-  local role=$1 way=$2 check
+  local role=$1 mode=$2 check
   preflight_role "$role"
   preflight_system
   boot_await
@@ -29,15 +29,15 @@ main() {
   if [ "$role" = node ]; then
     if [ -f "$INPUT/looks-up" ]; then resolver_await "$(cat "$INPUT/looks-up")"; fi
     if [ -f "$INPUT/selinux" ]; then selinux_await "$(cat "$INPUT/selinux")"; fi
-    if [ "$way" = preinstalled ]; then swap_refuse; else swap_off; fi
+    if [ "$mode" = preinstalled ]; then swap_refuse; else swap_off; fi
   fi
   # Synchronize the clock before any download, because verifying a repository's TLS certificate needs the right time.
-  case $way in
+  case $mode in
     packages | archive) clock_await packages_install_clock ;;
     *) clock_await "" ;;
   esac
-  [ -e "$NODE_MARKER" ] || [ -e "$STATE/etcd" ] || tools_ensure "$role" "$way"
-  [ "$role" != node ] || kernel_settings "$way"
+  [ -e "$NODE_MARKER" ] || [ -e "$STATE/etcd" ] || tools_ensure "$role" "$mode"
+  [ "$role" != node ] || kernel_settings "$mode"
   [ "$role" != node ] || inotify_raise
   baseline_record kernel
   instance_note

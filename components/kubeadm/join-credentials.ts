@@ -12,7 +12,7 @@ export interface JoinCredentials {
 }
 
 /** Returns a short hash of the machines' instance IDs. It changes if a machine is added, removed or replaced. */
-export function batchOf(instanceIds: string[]): string {
+export function identifyBatch(instanceIds: string[]): string {
   return createHash("sha256")
     .update(JSON.stringify([...instanceIds].sort()))
     .digest("hex")
@@ -23,7 +23,7 @@ export function batchOf(instanceIds: string[]): string {
  * Derives the join credentials from a secret seed and `batch`, a hash of the machines' instance IDs. The credentials
  * are therefore the same in every Pulumi run with the same machines, but cannot be guessed.
  */
-export function credentialsOf(seed: string, batch: string): JoinCredentials {
+export function deriveCredentials(seed: string, batch: string): JoinCredentials {
   const digits = (purpose: string) => createHmac("sha256", seed).update(`${purpose} ${batch}`).digest("hex");
   const token = digits("token");
   return { token: `${token.slice(0, 6)}.${token.slice(6, 22)}`, certificateKey: digits("certificate key") };

@@ -65,7 +65,7 @@ export function clusterNameOf(text: string): string | undefined {
 }
 
 /** The server address and TLS settings of the first cluster in a kubeconfig. */
-export function clusterOf(text: string): { host: string; port: number; caCertificate: string; serverName?: string } {
+export function parseCluster(text: string): { host: string; port: number; caCertificate: string; serverName?: string } {
   const [{ cluster }] = parse(text).clusters;
   const { hostname, port } = new URL(cluster.server);
   return {

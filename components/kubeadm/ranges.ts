@@ -10,7 +10,7 @@ export function clusterRanges({
 }
 
 /** Parses a comma-separated list of CIDRs and keeps the original text of each. Invalid entries are skipped. */
-export function rangesOf(text: string): { text: string; cidr: Cidr }[] {
+export function parseRanges(text: string): { text: string; cidr: Cidr }[] {
   return text.split(",").flatMap((each) => {
     const cidr = parseCidr(each);
     return cidr === undefined ? [] : [{ text: each, cidr }];
@@ -19,7 +19,7 @@ export function rangesOf(text: string): { text: string; cidr: Cidr }[] {
 
 /** The IP families of a comma-separated list of CIDRs. The primary family is first. */
 export function familiesOf(text: string): Family[] {
-  return rangesOf(text).map(({ cidr }) => rangeFamily(cidr));
+  return parseRanges(text).map(({ cidr }) => rangeFamily(cidr));
 }
 
 /** Example CIDRs for the given IP families, for use in error messages. */

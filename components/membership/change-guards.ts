@@ -112,7 +112,7 @@ export function checkNewNodes(present: Member[], listed: Member[], version: stri
   );
   if (newcomers.length === 0) return { problems: [], notes: [] };
   const note =
-    `${path}: ${namesOf(newcomers)} can join only with the kubernetesVersion that the cluster runs (${version}, ` +
+    `${path}: ${joinNames(newcomers)} can join only with the kubernetesVersion that the cluster runs (${version}, ` +
     "unless an upgrade has started); run 'pulumi up' twice: first add the machines, then change the version";
   return { problems: [], notes: [note] };
 }
@@ -139,7 +139,7 @@ function checkList({ path, what, before, after, giveUp, shown }: List) {
   const gone = before.filter(({ name }) => !after.some((member) => member.name === name));
   const replaced = before.filter((old) => after.some((member) => member.name === old.name && differs(old, member)));
   const stay = before.filter((member) => !gone.includes(member) && !replaced.includes(member));
-  const leaving = [...gone, ...replaced].map(lineOf);
+  const leaving = [...gone, ...replaced].map(formatMember);
   const needed = quorumOf(before.length);
   const violation = violatedRule({ stay, replaced, needed, what, of: before.length });
   if (before.length === 0 || after.length === 0 || violation === undefined) return { leaving };
@@ -147,7 +147,7 @@ function checkList({ path, what, before, after, giveUp, shown }: List) {
   if (missing.length === 0)
     return { leaving, note: `giveUp overrides this check: ${violation}; each removal still checks etcd quorum` };
   const message =
-    `${violation}; before: ${namesOf(before)}; after: ${namesOf(after)}; change one machine per 'pulumi up'; if the ` +
+    `${violation}; before: ${joinNames(before)}; after: ${joinNames(after)}; change one machine per 'pulumi up'; if the ` +
     "machines are permanently lost but etcd still works, or if only their host keys changed, add to giveUp: " +
     missing.map(shown).map(quoted).join(", ");
   return { leaving, problem: { path, message } };
@@ -166,23 +166,23 @@ function violatedRule({ stay, replaced, needed, what, of }: ListChange): string 
   if (stay.length < needed)
     return (
       `this update keeps ${stay.length} of the ${of} current ${what} with the same name, address and host key ` +
-      `(${namesOf(stay) || "none"}); allowed: at least ${needed}, a majority`
+      `(${joinNames(stay) || "none"}); allowed: at least ${needed}, a majority`
     );
   if (replaced.length > 1)
     return (
-      `this update replaces ${replaced.length} of the ${of} current ${what} (${namesOf(replaced)}); ` +
+      `this update replaces ${replaced.length} of the ${of} current ${what} (${joinNames(replaced)}); ` +
       "allowed: 1 per update"
     );
   return undefined;
 }
 
 /** Returns "NAME ADDRESS", the text that users add to the `giveUp` option to declare a machine permanently lost. */
-function lineOf({ name, address }: Member): string {
+function formatMember({ name, address }: Member): string {
   return address === undefined ? name : `${name} ${address}`;
 }
 
 const withoutAddress = (entry: string) => `${entry.split(" ")[0]} ${hidden}`;
-const namesOf = (members: readonly Member[]) => members.map(({ name }) => name).join(", ");
+const joinNames = (members: readonly Member[]) => members.map(({ name }) => name).join(", ");
 const quoted = (text: string) => `"${text}"`;
 
 /** Without the CA key, a new etcd member would get no certificate, and its predecessor would already be removed. */

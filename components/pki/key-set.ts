@@ -52,7 +52,7 @@ export function newKeySet(component: string, name: string, args: KeySetArgs, par
 }
 
 /** Joins one PEM text of each set. kubeadm signs with the first certificate of a file. */
-export function bundleOf(sets: KeySet[], part: (set: KeySet) => pulumi.Output<string>): pulumi.Output<string> {
+export function joinKeySets(sets: KeySet[], part: (set: KeySet) => pulumi.Output<string>): pulumi.Output<string> {
   return pulumi.all(sets.map(part)).apply((texts) => [...new Set(texts)].join(""));
 }
 
@@ -60,15 +60,15 @@ export function bundleOf(sets: KeySet[], part: (set: KeySet) => pulumi.Output<st
 export function sharedFiles(sets: KeySet[], externalEtcd = false): pulumi.Output<Record<string, string>> {
   const [signer] = sets;
   const files = pulumi.all<string>({
-    "ca.crt": bundleOf(sets, ({ cluster }) => cluster.certPem),
+    "ca.crt": joinKeySets(sets, ({ cluster }) => cluster.certPem),
     "ca.key": signer.cluster.privateKeyPem,
-    [chainFile]: bundleOf(sets, ({ cluster }) => cluster.chainPem),
-    "front-proxy-ca.crt": bundleOf(sets, ({ frontProxy }) => frontProxy.certPem),
+    [chainFile]: joinKeySets(sets, ({ cluster }) => cluster.chainPem),
+    "front-proxy-ca.crt": joinKeySets(sets, ({ frontProxy }) => frontProxy.certPem),
     "front-proxy-ca.key": signer.frontProxy.privateKeyPem,
-    "etcd/ca.crt": bundleOf(sets, ({ etcd }) => etcd.certPem),
+    "etcd/ca.crt": joinKeySets(sets, ({ etcd }) => etcd.certPem),
     ...(!externalEtcd && { "etcd/ca.key": signer.etcd.privateKeyPem }),
     "sa.key": signer.serviceAccount.privateKeyPem,
-    "sa.pub": bundleOf(sets, ({ serviceAccount }) => serviceAccount.publicKeyPem),
+    "sa.pub": joinKeySets(sets, ({ serviceAccount }) => serviceAccount.publicKeyPem),
     ...(sets.length > 1 && { [signerFile]: signer.cluster.certPem }),
   });
   // Only an intermediate CA needs the chain file.

@@ -16,7 +16,7 @@ import type { Problem } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
 import { type Authority, type LeafKeyOptions, newLeafKey } from "./authority";
 import { authorityProblems, signingProblems } from "./checks";
-import { bundleOf, caSuffixes, type KeySet, type KeySetArgs, newKeySet, sharedFiles } from "./key-set";
+import { caSuffixes, joinKeySets, type KeySet, type KeySetArgs, newKeySet, sharedFiles } from "./key-set";
 import { pkiSchema } from "./schema";
 
 /** The arguments of {@link Pki}. */
@@ -103,8 +103,8 @@ export class Pki extends pulumi.ComponentResource {
     pkiKeySets.set(this, sets);
     const [{ cluster: ca, etcd }] = sets;
 
-    this.caCertificate = bundleOf(sets, ({ cluster }) => cluster.certPem);
-    this.trusted = bundleOf(sets, ({ cluster }) => cluster.chainPem);
+    this.caCertificate = joinKeySets(sets, ({ cluster }) => cluster.certPem);
+    this.trusted = joinKeySets(sets, ({ cluster }) => cluster.chainPem);
     this.caKey = pulumi.secret(ca.privateKeyPem);
     this.etcd = etcd;
     this.files = sharedFiles(sets, args.externalEtcd);

@@ -22,7 +22,7 @@ export async function signClient(
   seconds: number,
 ): Promise<Identity> {
   const x509 = loadX509();
-  const { issuer, signingKey, algorithm } = await signerOf(authority);
+  const { issuer, signingKey, algorithm } = await createSigner(authority);
   const pair = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const certificate = await x509.X509CertificateGenerator.create(
     {
@@ -48,7 +48,7 @@ export async function signClient(
 /** Returns a copy of a certificate that is valid from now, with the same key, names and lifetime (at least a day). */
 export async function signAgain(authority: Identity, pem: string): Promise<string> {
   const x509 = loadX509();
-  const { issuer, signingKey, algorithm: signingAlgorithm } = await signerOf(authority);
+  const { issuer, signingKey, algorithm: signingAlgorithm } = await createSigner(authority);
   const old = new x509.X509Certificate(pem);
   // The certificate comes from a machine, which must not be able to choose new names or permissions.
   if (!(await old.verify({ publicKey: issuer, signatureOnly: true }, webcrypto as Crypto)))
@@ -74,7 +74,7 @@ function validFromNow(earliest: Date, milliseconds: number): { serialNumber: str
 }
 
 /** Memoized, so that a CA is parsed only once for all the certificates that it signs. */
-const signerOf = memoize(async ({ certificate, privateKey }: Identity) => {
+const createSigner = memoize(async ({ certificate, privateKey }: Identity) => {
   const { X509Certificate } = loadX509();
   const key = createPrivateKey(privateKey);
   const algorithm = algorithmOf(key);

@@ -5,10 +5,10 @@
 load shell/backup/schedule
 
 seal_install() {
-  local way source sha256
-  read -r way source sha256 <"$INPUT/way"
-  [ "$way" != bundle ] || bundle_name "$source" "$sha256"
-  backup_install "$way" age tar
+  local mode source sha256
+  read -r mode source sha256 <"$INPUT/way"
+  [ "$mode" != bundle ] || bundle_name "$source" "$sha256"
+  backup_install "$mode" age tar
   require_programs age tar
 }
 

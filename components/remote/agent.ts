@@ -13,7 +13,7 @@ export function agentProblems(environment: NodeJS.ProcessEnv = process.env): Pro
   const { SSH_AUTH_SOCK: socket = "" } = environment;
   // On Windows, the value is a named pipe and not a socket.
   if (socket === "" || reachable.has(socket) || process.platform === "win32") return [];
-  const failure = failureOf(socket);
+  const failure = probeAgent(socket);
   if (failure === undefined) {
     reachable.add(socket);
     return [];
@@ -28,7 +28,7 @@ export function agentProblems(environment: NodeJS.ProcessEnv = process.env): Pro
   ];
 }
 
-function failureOf(socket: string): string | undefined {
+function probeAgent(socket: string): string | undefined {
   try {
     if (!statSync(socket).isSocket()) return "is not a socket";
   } catch (error) {

@@ -10,13 +10,13 @@ import { blankComments } from "./render";
 import { runOn, type Step } from "./run-on";
 import { type ShellSources, shellSources } from "./sources";
 
-const codeOf = memoize((sources: ShellSources) =>
+const withoutComments = memoize((sources: ShellSources) =>
   Object.values(sources).map((text) => blankComments(text).replaceAll(/\n+/g, "\n")),
 );
 
 /** Returns a trigger that changes with the code of the scripts or of their libraries, but not with a comment. */
 export function codeRevision(scripts: string[]): string {
-  return `code ${fingerprint(...scripts.flatMap((script) => codeOf(shellSources(script))))}`;
+  return `code ${fingerprint(...scripts.flatMap((script) => withoutComments(shellSources(script))))}`;
 }
 
 /** Returns the scripts as `untracked` input files, by file name. */

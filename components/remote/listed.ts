@@ -80,8 +80,8 @@ async function writeKeys(keys: pulumi.Output<string>[], line: string): Promise<v
   const engine = pulumi.runtime.getEngine();
   // The files are only for delete commands, which never run in a preview or with Pulumi's test mocks.
   if (engine === undefined || pulumi.runtime.isDryRun()) return;
-  await Promise.all(keys.map(async (key) => folderOf(engine).write(`${await knownValue(key)}`, line)));
+  await Promise.all(keys.map(async (key) => openListingFolder(engine).write(`${await knownValue(key)}`, line)));
 }
 
 /** Each operation has its own folder, because one process can run many operations through the Automation API. */
-const folderOf = memoize((_engine: object) => new ListingFolder(`${enginePort()}`));
+const openListingFolder = memoize((_engine: object) => new ListingFolder(`${enginePort()}`));

@@ -125,8 +125,8 @@ export const connectionOf = memoize((machine: MachineArgs) => {
   warnOfRsaHostKeys(machine);
   const { proxy, dialErrorLimit, ...login } = machine.ssh;
   return pulumi.secret({
-    ...hopOf({ host: machine.address, ...login }, dialErrorLimit),
-    proxy: proxy && hopOf(proxy, dialErrorLimit),
+    ...toConnectionHop({ host: machine.address, ...login }, dialErrorLimit),
+    proxy: proxy && toConnectionHop(proxy, dialErrorLimit),
   });
 });
 
@@ -174,7 +174,7 @@ const deferredHostKey = memoize((hostKey: Exclude<pulumi.Input<string>, string>)
 );
 
 /** The connection settings for one SSH server: the machine or its bastion. */
-function hopOf({ host, port, user, hostKey, ...key }: SshProxyArgs, dialErrorLimit?: number) {
+function toConnectionHop({ host, port, user, hostKey, ...key }: SshProxyArgs, dialErrorLimit?: number) {
   return {
     host,
     port: port ?? sshPort,

@@ -30,12 +30,12 @@ fits_the_others() {
 
 # Installs the new binaries while etcd is still running. The old binaries are kept until etcd runs with the new ones.
 install_binaries() {
-  local way
-  mapfile -t way <"$INPUT/etcd-software"
+  local mode
+  mapfile -t mode <"$INPUT/etcd-software"
   software_begin_keeping
-  attempt etcd_software_install "${way[@]}"
+  attempt etcd_software_install "${mode[@]}"
   [ "$attempted" != 0 ] || attempt fits_the_others
-  [ "$attempted" != 0 ] || ! software_is_replaced etcd || attempt mind_version "$1" "${way[0]}"
+  [ "$attempted" != 0 ] || ! software_is_replaced etcd || attempt mind_version "$1" "${mode[0]}"
   [ "$attempted" = 0 ] || give_back
 }
 

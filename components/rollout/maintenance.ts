@@ -21,7 +21,7 @@ export class Maintenance extends pulumi.ComponentResource {
   constructor(name: string, args: MaintenanceArgs, opts?: pulumi.ComponentResourceOptions) {
     super("kubeadm-ha:index:Maintenance", name, {}, opts);
     const also = [codeRevision([stepKinds.scheduleRenewal.script])];
-    const step = { args: ["install"], input: { settings: settingsOf(args) }, also, deadline: 120 };
+    const step = { args: ["install"], input: { settings: renderSettings(args) }, also, deadline: 120 };
     for (const machine of args.machines) runOn("scheduleRenewal", name, { ...step, machine }, childOptions(this, opts));
     for (const machine of args.loadBalancers ?? [])
       runOn("recordBaseline", name, { machine, args: [], input: {}, deadline: 60 }, childOptions(this, opts));
@@ -32,7 +32,7 @@ export class Maintenance extends pulumi.ComponentResource {
   }
 }
 
-function settingsOf({ certificates = {}, metricsDirectory }: MaintenanceArgs): string {
+function renderSettings({ certificates = {}, metricsDirectory }: MaintenanceArgs): string {
   const values = {
     AUTOMATIC: `${certificates.autoRenew ?? true}`,
     VALIDITY: `${leafHours(certificates)}h`,

@@ -13,14 +13,14 @@ set -euo pipefail
 load shell/etcd/member shell/backup/schedule
 
 main() {
-  local running way
+  local running mode
   etcd_ctl endpoint health >/dev/null 2>&1 || exit "$TRY_NEXT_MACHINE"
   running=$(etcd_kubernetes)
   if [ -z "$running" ] || [ "$running" = "$1" ]; then return 0; fi
   begin "backing up etcd before the upgrade from Kubernetes $running to $1"
-  mapfile -t way <"$INPUT/etcd-software"
-  [ "${way[0]}" != bundle ] || bundle_name "${way[1]%/}" "${way[2]}"
-  backup_now "$(member_own_name)" "${way[0]}"
+  mapfile -t mode <"$INPUT/etcd-software"
+  [ "${mode[0]}" != bundle ] || bundle_name "${mode[1]%/}" "${mode[2]}"
+  backup_now "$(member_own_name)" "${mode[0]}"
 }
 
 main "$@" </dev/null

@@ -22,7 +22,7 @@ import { visible } from "./problems";
 const maxTokens = 1_000_000;
 const maxEntries = 500_000;
 const maxDepth = 100;
-const limitOf = (count: number): string => `the limit of ${count.toLocaleString("en")}`;
+const describeLimit = (count: number): string => `the limit of ${count.toLocaleString("en")}`;
 
 /**
  * The values of the documents that are not empty, or the problems. A problem continues a message that starts with the
@@ -34,7 +34,7 @@ type Report = (offset: number | undefined, message: string) => void;
 
 /** Parses YAML with merge keys and any number of aliases, as Pulumi and Kubernetes do. */
 export function parseYaml(text: string, { single = false, uniqueKeys = true } = {}): ParsedYaml {
-  if (hasTooManyTokens(text)) return { problems: [` exceeds ${limitOf(maxTokens)} YAML tokens`] };
+  if (hasTooManyTokens(text)) return { problems: [` exceeds ${describeLimit(maxTokens)} YAML tokens`] };
   const lineCounter = new LineCounter();
   const problems: string[] = [];
   const report: Report = (offset, message) => {
@@ -101,7 +101,7 @@ class Expansion {
     if (isMap(node) || isSeq(node)) this.entries += node.items.length;
     if (this.entries > maxEntries || this.characters > maxFileBytes)
       throw new LimitError(
-        `expands beyond ${limitOf(maxEntries)} entries or ${maxFileBytes / 2 ** 20} MiB; ` +
+        `expands beyond ${describeLimit(maxEntries)} entries or ${maxFileBytes / 2 ** 20} MiB; ` +
           "use fewer nested aliases and merge keys",
       );
     if (depth > maxDepth)

@@ -26,7 +26,7 @@ export function inStack(args: KubeadmClusterArgs, config: Lists, secrets: Secret
 }
 
 /** Returns the stack output `members`, which lists the control-plane nodes and the etcd machines. */
-export function membersOf<Address>(
+export function listMembers<Address>(
   { machines, cluster: { generation = "1" } }: Lists,
   controlPlanes: { name: string; address?: Address }[],
   etcd: { name: string; address?: Address }[],

@@ -70,7 +70,9 @@ export function namedProblems(secrets: SecretText[]): SchemaError[] {
 /** Masks the secrets in a message. A short secret is masked only where it is a complete quoted string. */
 export function withoutTexts(message: string, secrets: SecretText[]): string {
   // `problemText` has already removed the user and password from URLs, so also match that form.
-  const forms = secrets.flatMap((secret) => [...formsOf(secret), withoutSecrets(secret.text.trim())]).filter(Boolean);
+  const forms = secrets
+    .flatMap((secret) => [...listEncodings(secret), withoutSecrets(secret.text.trim())])
+    .filter(Boolean);
   return forms
     .sort((a, b) => b.length - a.length)
     .reduce(
@@ -82,7 +84,7 @@ export function withoutTexts(message: string, secrets: SecretText[]): string {
 
 /** Returns a test for whether a string contains a secret. A short secret must match the entire string. */
 export function hasSecret(secrets: SecretText[]): (text: string) => boolean {
-  const forms = secrets.flatMap(formsOf).filter(Boolean);
+  const forms = secrets.flatMap(listEncodings).filter(Boolean);
   return (text) => forms.some((form) => text.trim() === form || (form.length >= minLength && text.includes(form)));
 }
 
@@ -90,7 +92,7 @@ export function hasSecret(secrets: SecretText[]): (text: string) => boolean {
 const minLength = 6;
 
 /** The forms in which a secret can appear in messages, JSON and shell commands. */
-function formsOf({ text }: SecretText): string[] {
+function listEncodings({ text }: SecretText): string[] {
   const plain = text.trim();
   return [...new Set([plain, visible(plain), JSON.stringify(plain).slice(1, -1), plain.replaceAll("'", "'\\''")])];
 }

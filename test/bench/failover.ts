@@ -4,10 +4,10 @@
 //   failover.ts ENGINE
 
 import { setTimeout as pause } from "node:timers/promises";
-import { probesOf } from "../../cli/drill/observe";
+import { parseProbes } from "../../cli/drill/observe";
 import { gaps, probeFigures } from "../../cli/drill/report";
 import { trafficDuring } from "../../cli/drill/traffic";
-import { clientOf } from "../../cli/kubeconfig";
+import { createClient } from "../../cli/lib/kubeconfig/client";
 import { output } from "../support/process";
 import { stepText } from "../support/shell/step";
 
@@ -25,11 +25,14 @@ async function main(): Promise<void> {
   const [victim] = servers;
   const observer = victim === "cp-3" ? "cp-1" : "cp-3";
   await script(observer, "observe", "start 300");
-  const { requests, lost, outcome } = await trafficDuring(clientOf(await on("cp-1", `cat ${kubeconfig}`)), async () => {
-    await script(victim, "fault", `killed ${seconds + 10} 22`);
-    await pause(seconds * 1_000);
-    return probesOf(await script(observer, "observe", "stop"), Date.now());
-  });
+  const { requests, lost, outcome } = await trafficDuring(
+    createClient(await on("cp-1", `cat ${kubeconfig}`)),
+    async () => {
+      await script(victim, "fault", `killed ${seconds + 10} 22`);
+      await pause(seconds * 1_000);
+      return parseProbes(await script(observer, "observe", "stop"), Date.now());
+    },
+  );
   await on(victim, "systemctl stop kubeadm-ha-drill || true");
   const gap = Math.max(...gaps(requests).map(([from, to]) => to - from)) / 1_000;
   const api = {

@@ -2,7 +2,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { protectionSettings } from "../../cli/init/protection";
+import { protectionSettings } from "../../cli/lib/new-stack/protection";
 import { command, isHealthy, succeeds } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
 import { podViewDuring } from "../support/cluster/pod-view";

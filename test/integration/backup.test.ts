@@ -104,7 +104,10 @@ test("recovery from one survivor requires a lost quorum, and removed members exi
 });
 
 test("restore returns etcd to the backup at a higher revision, and rejects another cluster's backup", async () => {
-  const files = renderBackupFiles({ directory: "/backups", keep: 1 }, { withPki: false, way: ["preinstalled"] });
+  const files = renderBackupFiles(
+    { directory: "/backups", keep: 1 },
+    { withPki: false, installArgs: ["preinstalled"] },
+  );
   await mustRun(
     "mkdir -p /etc/kubeadm-ha/backup && cat >/etc/kubeadm-ha/backup/settings",
     `${files["snapshots/settings"]}NAME=etcd-1\n`,
@@ -115,8 +118,8 @@ test("restore returns etcd to the backup at a higher revision, and rejects anoth
   const backup = "/var/lib/kubeadm-ha/restore/backup.tar.gz";
   await mustRun(`mkdir -p ${backup.replace(/\/[^/]*$/, "")}; cp /backups/*.gz ${backup}`);
 
-  await mustRun(step("restore.sh room 1000"));
-  const tooLarge = await on(step(`restore.sh room ${10 ** 15}`));
+  await mustRun(step("restore.sh check-space 1000"));
+  const tooLarge = await on(step(`restore.sh check-space ${10 ** 15}`));
   expect(tooLarge.output).toMatch(/error: .* has \d+ MiB free.*nothing was changed/s);
 
   await mustRun(`cp ${pki}/ca.crt /tmp/ca.crt; echo >>${pki}/ca.crt`);
@@ -126,7 +129,12 @@ test("restore returns etcd to the backup at a higher revision, and rejects anoth
 
   const member = (await run([engine, "exec", container, "bash", "/c/cli/restore/restore.sh", "check"], { env })).stdout;
   expect(member).toBe("etcd-1=https://127.0.0.1:2380\n");
-  for (const phase of ["stop", `put ${member.trim()} token ${Date.now() * 1000}`, "serve", "act"])
+  for (const phase of [
+    "stop",
+    `replace-data ${member.trim()} token ${Date.now() * 1000}`,
+    "start-etcd",
+    "start-controllers",
+  ])
     await mustRun(step(`restore.sh ${phase}`));
   expect(await mustRun(`${etcd} get --prefix '' --keys-only | grep -E 'early|after'`)).toBe("early\n");
   const { header } = JSON.parse((await mustRun(`${etcd} get early -w json`)).trim());

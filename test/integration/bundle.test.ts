@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { contentsOf } from "../../cli/bundle/contents";
+import { listContents } from "../../cli/bundle/contents";
 import { releaseOf } from "../../components/kubeadm/versions/supported";
 import { sha256 } from "../support/bundle/archives";
 import { standIns } from "../support/bundle/releases";
@@ -16,7 +16,7 @@ import { output } from "../support/process";
 
 const upstream = new Upstream();
 const { server } = upstream;
-const { images, extracts } = contentsOf(kubernetes, "amd64");
+const { images, extracts } = listContents(kubernetes, "amd64");
 const kubelet = `dl.k8s.io/release/v${kubernetes}/bin/linux/amd64/kubelet`;
 const age = "github.com/FiloSottile/age/releases/download/v1.3.1/age-v1.3.1-linux-amd64.tar.gz";
 let parent: string;
@@ -75,7 +75,7 @@ test.each([undefined, "registry.example.com/k8s"])("lists the images that kubead
   const etcd = { local: { imageTag: releaseOf(kubernetes).etcd } };
   writeFileSync(config, JSON.stringify({ ...header, kubernetesVersion: kubernetes, imageRepository: registry, etcd }));
   const needed = await output([join(await labBundle(), "bin/kubeadm"), "config", "images", "list", "--config", config]);
-  expect(contentsOf(kubernetes, "amd64", registry).images).toEqual(expect.arrayContaining(needed.trim().split("\n")));
+  expect(listContents(kubernetes, "amd64", registry).images).toEqual(expect.arrayContaining(needed.trim().split("\n")));
 });
 
 test("--list prints every URL and image, and downloads nothing", async () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { clustersOf } from "../../cli/picture/drawn";
-import { planOf } from "../../cli/plan/plan-of";
-import { readPreview } from "../../cli/plan/preview";
+import { readPreview } from "../../cli/lib/preview/preview";
+import { findClusters } from "../../cli/picture/drawn";
+import { buildPlan } from "../../cli/plan/build-plan";
 import { Plans } from "../support/pulumi/plans";
 import { type YesMachine, YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
@@ -26,9 +26,9 @@ const config = (controlPlanes: number[], cluster = {}, loadBalancers: YesMachine
 
 async function previewOf(edit: object) {
   const preview = readPreview(await plans.preview(edit));
-  const [plan] = planOf(preview).clusters;
+  const [plan] = buildPlan(preview).clusters;
   const actions = Object.fromEntries(plan.events.map(({ action, machines }) => [action, machines.join()]));
-  return { api: plan.api, actions, picture: clustersOf(preview)[0] };
+  return { api: plan.api, actions, picture: findClusters(preview)[0] };
 }
 
 beforeAll(async () => {

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { clustersOf } from "../../cli/picture/drawn";
-import { readState } from "../../cli/picture/state";
-import { pageOf } from "../../cli/plan/page";
-import { planOf } from "../../cli/plan/plan-of";
-import { readPreview } from "../../cli/plan/preview";
+import { readPreview } from "../../cli/lib/preview/preview";
+import { readState } from "../../cli/lib/preview/state";
+import { findClusters } from "../../cli/picture/drawn";
+import { buildPlan } from "../../cli/plan/build-plan";
+import { buildPage } from "../../cli/plan/page";
 import { markdown } from "../../cli/plan/render";
 import { planText } from "../support/pulumi/plan";
 import { Plans } from "../support/pulumi/plans";
@@ -63,7 +63,7 @@ async function expectGolden(plans: Plans, name: string, config: object): Promise
   const preview = await plans.preview(config);
   const golden = join(__dirname, "../fixtures/golden", name);
   await expect(planText(JSON.parse(preview))).toMatchFileSnapshot(`${golden}.txt`);
-  await expect(markdown(pageOf(planOf(readPreview(preview))))).toMatchFileSnapshot(`${golden}.md`);
+  await expect(markdown(buildPage(buildPlan(readPreview(preview))))).toMatchFileSnapshot(`${golden}.md`);
 }
 
 describe("with stacked etcd", () => {
@@ -78,8 +78,8 @@ describe("with stacked etcd", () => {
     await plans.up(config({}));
     // `kubeadm-ha picture` must find the same cluster in the state as in a preview.
     const [preview, state] = [readPreview(await plans.preview(config({}))), readState(await plans.state())];
-    expect(clustersOf(state)).toEqual(clustersOf(preview));
-    expect(clustersOf(state)[0].controlPlanes).toHaveLength(3);
+    expect(findClusters(state)).toEqual(findClusters(preview));
+    expect(findClusters(state)[0].controlPlanes).toHaveLength(3);
   });
 
   test.each([

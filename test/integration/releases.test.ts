@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
 import { openBackup } from "../../cli/init/from-backup";
-import { withKeys } from "../../cli/recovery/keys";
+import { withKeys } from "../../cli/lib/new-stack/keys";
 import * as components from "../../components";
 import packageJson from "../../package.json";
 import { packageSchema } from "../../plugin/schema";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { planOf } from "../../cli/plan/plan-of";
-import { readPreview } from "../../cli/plan/preview";
+import { readPreview } from "../../cli/lib/preview/preview";
+import { buildPlan } from "../../cli/plan/build-plan";
 import { Plans } from "../support/pulumi/plans";
 import { YesMachines } from "../support/pulumi/yes-machines";
 import { newSshKey } from "../support/ssh-key";
@@ -27,7 +27,7 @@ async function failsAt(script: string, keySets: string[]) {
 }
 
 async function planFor(keySets: string[]) {
-  const [{ events, unknown, lost }] = planOf(readPreview(await plans.preview(config(keySets)))).clusters;
+  const [{ events, unknown, lost }] = buildPlan(readPreview(await plans.preview(config(keySets)))).clusters;
   expect(unknown).toEqual([]);
   return { actions: events.map(({ action }) => action), lost };
 }

@@ -1,5 +1,5 @@
-import type { EtcdFacts, Facts, Listed, MachineFacts } from "../../cli/status/facts";
-import { report } from "../../cli/status/report";
+import type { EtcdFacts, Facts, Listed, MachineFacts } from "../../cli/lib/health/facts";
+import { report } from "../../cli/lib/health/report";
 
 export const now = Date.parse("2026-12-17T03:00:00Z");
 export const day = 86_400_000;

@@ -4,9 +4,10 @@ import { defaultRepositories } from "../../../components/host/software-files";
 import { hostOf } from "../../../components/kubeadm/cluster-configuration";
 import { isIp } from "../../../components/util/addresses";
 import { sshPort } from "../../../components/util/ports";
-import type { Texts } from "../../recovery/archive";
-import { withoutDefaults, withoutEmpty } from "../compare";
-import type { Json } from "../facts";
+import type { Texts } from "../../lib/backups/archive";
+import type { Json } from "../../lib/json";
+import { withoutEmpty } from "../../lib/json";
+import { withoutDefaults } from "../compare";
 import { clusterAddress } from "./machine-list";
 import type { Surveyed } from "./survey";
 

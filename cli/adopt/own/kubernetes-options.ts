@@ -7,11 +7,14 @@ import { controlPlanePatches } from "../../../components/kubeadm/patches";
 import { etcdFlags, kubeletFields } from "../../../components/kubeadm/security";
 import { withSharedPort } from "../../../components/kubeadm/shared-port";
 import { chainFile } from "../../../components/util/certificates";
-import type { Texts } from "../../recovery/archive";
+import type { Texts } from "../../lib/backups/archive";
+import type { NodeFacts } from "../../lib/facts/node";
+import type { Json } from "../../lib/json";
+import { withoutEmpty } from "../../lib/json";
 import { clusterOptions } from "../cluster-options";
-import { withoutDefaults, withoutEmpty } from "../compare";
-import type { ClusterFacts, Json, NodeFacts } from "../facts";
-import { machinesOf } from "../machines";
+import { withoutDefaults } from "../compare";
+import type { ClusterFacts } from "../facts";
+import { listNodeMachines } from "../machines";
 import { assignments } from "./host-options";
 import { clusterAddress } from "./machine-list";
 import type { Survey, Surveyed } from "./survey";
@@ -39,7 +42,7 @@ export function kubernetesOptions(
     ),
     etcd: member ? { local: memberSettings(member, security) } : { external, local: subtract(local, ours.etcd.local) },
   };
-  const nodes = machinesOf(cluster).filter(({ controlPlane }) => controlPlane);
+  const nodes = listNodeMachines(cluster).filter(({ controlPlane }) => controlPlane);
   const inspected = Object.fromEntries(nodes.map(({ name }) => [name, node]));
   const fields = Object.entries(kubelet).filter(
     ([key]) => withoutDefaults(kubelet[key], (kubeletFields(security) as Json)[key]) !== undefined,
@@ -53,7 +56,7 @@ export function kubernetesOptions(
   );
   return {
     ...options,
-    ...{ security, certificates, patches: patchesOf(files, local !== undefined) },
+    ...{ security, certificates, patches: readPatches(files, local !== undefined) },
     cni: documents.flannel ? undefined : "none",
     dnsOnEveryNode: documents.dns !== undefined,
   };
@@ -109,7 +112,7 @@ function certificateOptions(configuration: Json, files: Texts): Json {
   });
 }
 
-function patchesOf(files: Texts, stacked: boolean): Json[] {
+function readPatches(files: Texts, stacked: boolean): Json[] {
   const builtIn = controlPlanePatches({}, stacked).map(({ patch }) => patch);
   return Object.entries(files)
     .flatMap(([path, patch = ""]) => {

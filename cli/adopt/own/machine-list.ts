@@ -3,9 +3,10 @@ import { hostOf } from "../../../components/kubeadm/cluster-configuration";
 import { poolLabel } from "../../../components/kubeadm/worker-configuration";
 import type { SavedSettings } from "../../../components/recovery/format";
 import type { Role } from "../../../components/remote/inventory";
-import { withoutEmpty } from "../compare";
-import type { ClusterFacts, Json } from "../facts";
-import { machinesOf } from "../machines";
+import type { Json } from "../../lib/json";
+import { withoutEmpty } from "../../lib/json";
+import type { ClusterFacts } from "../facts";
+import { listNodeMachines } from "../machines";
 
 export interface Listed {
   role: Role;
@@ -32,11 +33,11 @@ export function listMachines(copy?: SavedSettings, cluster?: ClusterFacts): List
   const balancers = withRole("load-balancer", loadBalancers);
   if (cluster === undefined) return [...nodes, ...members, ...balancers];
 
-  const allowed = linesOf(cluster.documents?.allowlist, " ");
+  const allowed = parseEntries(cluster.documents?.allowlist, " ");
   const kept = nodes.filter(
     (each) => allowed.get(each.entry.name)?.includes(clusterAddress(each)) ?? allowed.size === 0,
   );
-  const added = nodesOf(cluster).filter(({ entry }) => !kept.some((each) => each.entry.name === entry.name));
+  const added = listNodes(cluster).filter(({ entry }) => !kept.some((each) => each.entry.name === entry.name));
   const urls: string[] = copy?.config.cluster.etcdEndpoints
     ? []
     : (cluster.configuration.etcd?.external?.endpoints ?? []);
@@ -50,17 +51,17 @@ export function listMachines(copy?: SavedSettings, cluster?: ClusterFacts): List
 }
 
 /** Parses a ConfigMap that has one line for each node. */
-function linesOf(configMap: Json, separator: string): Map<string, string[]> {
+function parseEntries(configMap: Json, separator: string): Map<string, string[]> {
   const lines: string[] = configMap?.data?.nodes?.match(/.+/g) ?? [];
   return new Map(lines.map((line) => line.split(separator)).map(([name, ...values]) => [name, values]));
 }
 
 /** Workers that joined by token are not on the allowlist, and stay unmanaged. */
-function nodesOf(cluster: ClusterFacts): Listed[] {
-  const allowed = linesOf(cluster.documents?.allowlist, " ");
-  const managed = linesOf(cluster.documents?.["managed-labels"], "|");
+function listNodes(cluster: ClusterFacts): Listed[] {
+  const allowed = parseEntries(cluster.documents?.allowlist, " ");
+  const managed = parseEntries(cluster.documents?.["managed-labels"], "|");
   const objects = new Map(cluster.nodes.map((node) => [node.metadata.name, node]));
-  return machinesOf(cluster).flatMap(({ name, address: internal, secondAddress, controlPlane }): Listed[] => {
+  return listNodeMachines(cluster).flatMap(({ name, address: internal, secondAddress, controlPlane }): Listed[] => {
     const names = allowed.get(name);
     if (names === undefined) return [];
     const { metadata, spec } = objects.get(name);

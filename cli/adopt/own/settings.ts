@@ -2,8 +2,10 @@
 import type { SavedSettings } from "../../../components/recovery/format";
 import { notRecovered, secretKeys } from "../../../components/util/problems";
 import { type Keys, leavesOf, replaceAt, valueAt } from "../../../components/util/tree";
-import { type Warn, withoutEmpty } from "../compare";
-import type { Json, NodeFacts } from "../facts";
+import type { NodeFacts } from "../../lib/facts/node";
+import type { Json } from "../../lib/json";
+import { withoutEmpty } from "../../lib/json";
+import type { Warn } from "../compare";
 import { backupOptions, balancerOptions, installOptions } from "./host-options";
 import { kubernetesOptions } from "./kubernetes-options";
 import type { Survey } from "./survey";

@@ -5,15 +5,17 @@ import type { SshRoute } from "../../../components/remote/ssh-files";
 import { isHost } from "../../../components/util/addresses";
 import { sshPort } from "../../../components/util/ports";
 import { visible } from "../../../components/util/problems";
-import { factLines, standalone } from "../../facts";
-import type { LoginFlags } from "../../init/connect";
-import { knownHostsFiles, knownKeys, loginError, refuseMachines, trustedRoutes } from "../../init/host-keys";
-import { unless } from "../../init/settings";
-import { parseSettings, type Texts } from "../../recovery/archive";
-import { isSameCertificate } from "../../recovery/keys";
-import { onMachine, withEach } from "../../ssh";
-import { isKeyError } from "../../ssh-errors";
-import { type ClusterFacts, clusterFacts, collectFacts, type NodeFacts } from "../facts";
+import { parseSettings, type Texts } from "../../lib/backups/archive";
+import { collect, decodeFacts, isComplete } from "../../lib/facts/collect";
+import type { NodeFacts } from "../../lib/facts/node";
+import type { LoginFlags } from "../../lib/login/flags";
+import { loginError, refuseMachines, trustedRoutes } from "../../lib/login/host-keys";
+import { isSameCertificate } from "../../lib/new-stack/keys";
+import { unless } from "../../lib/new-stack/settings";
+import { isKeyError } from "../../lib/ssh/errors";
+import { knownHostsFiles, knownKeys } from "../../lib/ssh/known-hosts";
+import { withEach } from "../../lib/ssh/ssh";
+import { type ClusterFacts, clusterFacts } from "../facts";
 import { type Listed, listMachines } from "./machine-list";
 
 /** A machine that the user has named. */
@@ -24,7 +26,7 @@ export interface Contact {
 
 export interface Surveyed extends Listed {
   ssh: SshRoute;
-  /** The output of collect-files.sh. Empty if the machine is absent. */
+  /** The output of facts/files.sh. Empty if the machine is absent. */
   files: Texts;
   /** The reason why the machine cannot be taken over now. */
   absent?: string;
@@ -50,7 +52,7 @@ export function newestFirst(all: Texts[]): Texts[] {
 /** `contacts` has a control-plane node, followed by the machines of --load-balancers. */
 export async function survey(contacts: Contact[], flags: LoginFlags): Promise<Survey> {
   const [{ ssh }] = contacts;
-  const [{ files, absent }, answer] = await Promise.all([readFiles(ssh), collectFacts(ssh, "cluster")]);
+  const [{ files, absent }, answer] = await Promise.all([readFiles(ssh), collect(ssh, "node", "cluster")]);
   if (absent !== undefined) throw new Error(absent);
   if (files["pki/apiserver.crt"] === undefined)
     throw new Error(`${ssh.login.host} is a worker; expected: the address of a control-plane node`);
@@ -65,7 +67,7 @@ export async function survey(contacts: Contact[], flags: LoginFlags): Promise<Su
     const mayBeForeign = copy === undefined && files["pki/ca.key"] === undefined;
     const isKnown = ({ entry }: Listed): boolean =>
       flags["accept-new-host-keys"] ||
-      knownKeys({ ...ssh.login, host: entry.address }, knownHostsFiles(flags)).keys.length > 0;
+      knownKeys({ ...ssh.login, host: entry.address }, knownHostsFiles(flags["known-hosts"])).keys.length > 0;
     const withEtcdIf = <Each extends Listed>(all: Each[], test: (each: Each) => boolean): Each[] =>
       !mayBeForeign || all.some((each) => each.role === "etcd" && test(each))
         ? all
@@ -143,10 +145,6 @@ async function readMachine(machine: Listed & { ssh: SshRoute }, own: Texts): Pro
 }
 
 async function readFiles(ssh: SshRoute): Promise<Pick<Surveyed, "files" | "absent">> {
-  const { stdout, stderr } = await onMachine(ssh, { text: standalone("cli/adopt/own/collect-files.sh"), limit: 120 });
-  const lines = factLines(stdout);
-  if (lines("end").length === 0) return { files: {}, absent: loginError(ssh, stderr) };
-  return {
-    files: Object.fromEntries(lines("file").map(([name, data = ""]) => [name, `${Buffer.from(data, "base64")}`])),
-  };
+  const { stdout, stderr } = await collect(ssh, "files");
+  return isComplete(stdout) ? { files: decodeFacts(stdout, "file") } : { files: {}, absent: loginError(ssh, stderr) };
 }

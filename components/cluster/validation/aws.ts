@@ -1,6 +1,6 @@
 import { InstallMode } from "../../host/options";
 import { defaultDataDir } from "../../kubeadm/etcd-flags";
-import { clusterRanges, familiesOf, rangesOf } from "../../kubeadm/ranges";
+import { clusterRanges, familiesOf, parseRanges } from "../../kubeadm/ranges";
 import { TlsVersion } from "../../kubeadm/security-options";
 import { overlap, parseCidr } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
@@ -23,7 +23,7 @@ export function awsFitProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     for (const text of vpcs) {
       const vpc = parseCidr(text);
       check(
-        !rangesOf(range).some(({ cidr }) => vpc && overlap(vpc, cidr)),
+        !parseRanges(range).some(({ cidr }) => vpc && overlap(vpc, cidr)),
         name,
         `"${range}" overlaps the VPC's network.cidr "${text}"; change one of them`,
       );

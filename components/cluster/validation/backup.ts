@@ -1,4 +1,4 @@
-import { targetOf } from "../../backup/destination";
+import { parseTarget } from "../../backup/destination";
 import type { BackupCopyOptions, BackupOptions } from "../../backup/options";
 import { scheduleProblem } from "../../backup/schedule";
 import type { PlainValues } from "../../machines/plain-values";
@@ -107,7 +107,7 @@ function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): voi
 
 function kindOf(url: string): string | undefined {
   try {
-    return targetOf(url).kind;
+    return parseTarget(url).kind;
   } catch {
     return undefined;
   }

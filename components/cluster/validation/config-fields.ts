@@ -48,12 +48,12 @@ export function isQuantity(value: unknown): boolean {
   return typeof value === "string" && /^\+?(\d+\.?\d*|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/.test(value);
 }
 
-export function listOf(item: z.ZodType, expected = "a list"): z.ZodType {
+export function list(item: z.ZodType, expected = "a list"): z.ZodType {
   return z.array(item, expecting(expected)).nullish();
 }
 
 /** A map. If `keys` is set, all other keys are errors. */
-export function mapOf(value: z.ZodType, keys?: string[]): z.ZodType {
+export function map(value: z.ZodType, keys?: string[]): z.ZodType {
   const key = z.string().refine((name) => keys?.includes(name) ?? true);
   const error: z.core.$ZodErrorMap = ({ code, input }) =>
     code === "invalid_key" ? `unknown key; allowed keys: ${keys?.join(", ")}` : `${shown(input)} ${wrong("a map")}`;
@@ -88,14 +88,14 @@ const output = section({
 /** The fields that the kubelet and kube-proxy have in common. */
 export const commonFields = {
   ...all(reserved("is set automatically; remove it"), "apiVersion kind"),
-  featureGates: mapOf(boolean),
+  featureGates: map(boolean),
   oomScoreAdj: integer(-1000, 1000),
   showHiddenMetricsForVersion: textField((value) => /^1\.\d+$/.test(value), wrong("the previous minor version")),
   logging: section({
     format: oneOf("text", "json"),
     flushFrequency: field((value) => Number.isInteger(value) || seconds(value) >= 0, wrong("a duration, such as 5s")),
     verbosity: integer(0),
-    vmodule: listOf(section({ filePattern: text, verbosity: integer(0) })),
+    vmodule: list(section({ filePattern: text, verbosity: integer(0) })),
     options: section({ text: output, json: output }),
   }),
 };

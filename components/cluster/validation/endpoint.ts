@@ -1,4 +1,4 @@
-import { clusterRanges, rangesOf } from "../../kubeadm/ranges";
+import { clusterRanges, parseRanges } from "../../kubeadm/ranges";
 import { portSharingFlag } from "../../kubeadm/shared-port";
 import { type BalancerPlan, balancerProblems, sharingProblems } from "../../load-balancer/checks";
 import { LoadBalancerKind } from "../../load-balancer/options";
@@ -114,7 +114,7 @@ function insideProblem(host: string, { options }: ClusterPlan): string | undefin
       ? "is a cluster-internal name that only pods can resolve"
       : undefined;
   const ranges = Object.entries(clusterRanges(options)).flatMap(([key, text]) =>
-    rangesOf(text).map((range) => ({ key, ...range })),
+    parseRanges(text).map((range) => ({ key, ...range })),
   );
   const range = ranges.find(({ cidr }) => contains(cidr, host));
   return range && `is inside ${range.key} "${range.text}"`;
@@ -164,7 +164,7 @@ function optionProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const { virtualAddress = "" } = plan.options.loadBalancer ?? {};
   const problems = balancerProblems(balancerPlan(plan, paths), path);
   for (const [key, configured] of Object.entries(clusterRanges(plan.options)))
-    for (const { text } of rangesOf(configured).filter(({ cidr }) => contains(cidr, virtualAddress)))
+    for (const { text } of parseRanges(configured).filter(({ cidr }) => contains(cidr, virtualAddress)))
       problems.push({
         path: `${path}virtualAddress`,
         message: `"${virtualAddress}" is inside ${key} "${text}"; choose an address outside that CIDR`,

@@ -1,4 +1,4 @@
-import { type FlagCatalog, flagCatalogOf, historyOf, valueProblem } from "../../kubeadm/versions/flag-catalog";
+import { describeHistory, type FlagCatalog, flagCatalogOf, valueProblem } from "../../kubeadm/versions/flag-catalog";
 import type { Problem } from "../../util/problems";
 import { minorOf } from "../../util/versions";
 import type { ClusterPlan, Paths } from "./plan";
@@ -21,7 +21,7 @@ export function unknownNameProblems({ options }: ClusterPlan, paths: Paths): Pro
   const { kubelet = {}, kubeProxy: { enabled, ...kubeProxy } = {} } = options;
   /** Returns a hint for an unknown name: the minor version that added or removed it, or else a similar name. */
   const hint = (name: string, names: (known: FlagCatalog) => string[]) =>
-    historyOf(options.kubernetesVersion, (other) => names(other).includes(name)) ||
+    describeHistory(options.kubernetesVersion, (other) => names(other).includes(name)) ||
     suggestion(name.trim(), names(known));
   const problems = [
     ...(Object.keys(binaries) as (keyof typeof binaries)[]).flatMap((component) =>

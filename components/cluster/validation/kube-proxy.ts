@@ -28,7 +28,7 @@ export const kubeProxySchema = z.looseObject({
   ),
   configSyncPeriod: is.duration,
   portRange: is.text,
-  nodePortAddresses: is.listOf(is.text, "a list of CIDRs"),
+  nodePortAddresses: is.list(is.text, "a list of CIDRs"),
   detectLocalMode: is.oneOf("ClusterCIDR", "NodeCIDR", "BridgeInterface", "InterfaceNamePrefix"),
   detectLocal: is.section(is.all(is.text, "bridgeInterface interfaceNamePrefix")),
   clientConnection: is.section({
@@ -47,7 +47,7 @@ export const kubeProxySchema = z.looseObject({
     ...periods,
     ...is.all(is.duration, "tcpTimeout tcpFinTimeout udpTimeout"),
     scheduler: is.text,
-    excludeCIDRs: is.listOf(is.text, "a list of CIDRs"),
+    excludeCIDRs: is.list(is.text, "a list of CIDRs"),
     strictARP: is.boolean,
   }),
 });

@@ -104,43 +104,43 @@ export const kubeletSchema = z.looseObject({
     'is not a string with a list of CPUs; example: "0-1,4"',
   ),
 
-  allowedUnsafeSysctls: is.listOf(
+  allowedUnsafeSysctls: is.list(
     is.textField(
       (name) => /^(kernel[./](shm|msg|sem|domainname)|(net|user|fs[./]mqueue)[./])/.test(name),
       "is not a namespaced sysctl; examples: net.core.somaxconn, kernel.msg*",
     ),
   ),
-  clusterDNS: is.listOf(is.ip, "a list of IP addresses"),
-  enforceNodeAllocatable: is.listOf(
+  clusterDNS: is.list(is.ip, "a list of IP addresses"),
+  enforceNodeAllocatable: is.list(
     is.oneOf(
       "none",
       "pods",
       ...["system", "kube"].flatMap((who) => [`${who}-reserved`, `${who}-reserved-compressible`]),
     ),
   ),
-  preloadedImagesVerificationAllowlist: is.listOf(is.text),
-  tlsCipherSuites: is.listOf(
+  preloadedImagesVerificationAllowlist: is.list(is.text),
+  tlsCipherSuites: is.list(
     is.textField(
       (name) => /^TLS_\w+$/.test(name),
       "is not the IANA name of a cipher suite; example: TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
     ),
   ),
-  tlsCurvePreferences: is.listOf(is.integer()),
+  tlsCurvePreferences: is.list(is.integer()),
 
-  ...is.all(is.mapOf(threshold, signals), "evictionHard evictionSoft"),
-  evictionMinimumReclaim: is.mapOf(reclaim, signals),
-  evictionSoftGracePeriod: is.mapOf(is.duration, signals),
-  ...is.all(is.mapOf(quantity, ["cpu", "memory", "ephemeral-storage", "pid"]), "kubeReserved systemReserved"),
-  qosReserved: is.mapOf(
+  ...is.all(is.map(threshold, signals), "evictionHard evictionSoft"),
+  evictionMinimumReclaim: is.map(reclaim, signals),
+  evictionSoftGracePeriod: is.map(is.duration, signals),
+  ...is.all(is.map(quantity, ["cpu", "memory", "ephemeral-storage", "pid"]), "kubeReserved systemReserved"),
+  qosReserved: is.map(
     is.field((value) => percent(value) <= 100, 'is not a percentage; example: "50%"'),
     ["memory"],
   ),
-  cpuManagerPolicyOptions: is.mapOf(is.text, [
+  cpuManagerPolicyOptions: is.map(is.text, [
     ...["align-by-socket", "distribute-cpus-across-cores", "distribute-cpus-across-numa", "full-pcpus-only"],
     ...["prefer-align-cpus-by-uncorecache", "strict-cpu-reservation"],
   ]),
-  ...is.all(is.mapOf(is.text), "defaultPodSysctls topologyManagerPolicyOptions"),
-  staticPodURLHeader: is.mapOf(is.listOf(is.text)),
+  ...is.all(is.map(is.text), "defaultPodSysctls topologyManagerPolicyOptions"),
+  staticPodURLHeader: is.map(is.list(is.text)),
 
   authentication: is.section({
     anonymous: is.section({ enabled: is.boolean }),
@@ -155,7 +155,7 @@ export const kubeletSchema = z.looseObject({
     maxContainerRestartPeriod: is.durationWhere((each) => each >= 1 && each <= 300, "a duration from 1s to 300s"),
   }),
   memorySwap: is.section({ swapBehavior: is.oneOf("NoSwap", "LimitedSwap") }),
-  registerWithTaints: is.listOf(
+  registerWithTaints: is.list(
     is.section({
       key: is.textField(isLabelKey, `is not a valid key; ${labelKeyRule}`),
       value: is.textField(isLabelValue, `is not a valid value; ${labelValueRule}`),
@@ -163,13 +163,13 @@ export const kubeletSchema = z.looseObject({
       timeAdded: is.field(() => false, "is not allowed, because Kubernetes sets the time; remove it"),
     }),
   ),
-  reservedMemory: is.listOf(
+  reservedMemory: is.list(
     is.section({
       numaNode: is.integer(0),
-      limits: is.mapOf(is.field((value) => isPositive(`${value}`), "is not a positive quantity, such as 1Gi")),
+      limits: is.map(is.field((value) => isPositive(`${value}`), "is not a positive quantity, such as 1Gi")),
     }),
   ),
-  shutdownGracePeriodByPodPriority: is.listOf(is.section(is.all(is.integer(), "priority shutdownGracePeriodSeconds"))),
+  shutdownGracePeriodByPodPriority: is.list(is.section(is.all(is.integer(), "priority shutdownGracePeriodSeconds"))),
   tracing: is.section({ endpoint: is.text, samplingRatePerMillion: is.integer(0, 1_000_000) }),
   userNamespaces: is.section({
     idsPerPod: is.field(

@@ -1,4 +1,4 @@
-import { clusterRanges, rangesOf } from "../../kubeadm/ranges";
+import { clusterRanges, parseRanges } from "../../kubeadm/ranges";
 import { machinesWithPaths } from "../../machines/machine-lists";
 import { type Cidr, contains, isReachable, overlap, parseCidr, rangeFamily } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
@@ -13,7 +13,7 @@ export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const configured = clusterRanges(plan.options);
   const names = ["podCidr", "serviceCidr"] as const;
   problems.push(...names.flatMap((name) => formProblems(configured[name], `${paths.options}${name}`)));
-  const ranges = names.flatMap((name) => rangesOf(configured[name]).map((range) => ({ name, ...range })));
+  const ranges = names.flatMap((name) => parseRanges(configured[name]).map((range) => ({ name, ...range })));
   const [pods, services] = names.map((name) => ranges.filter((range) => range.name === name));
   for (const first of pods)
     for (const second of services)
@@ -56,7 +56,7 @@ function formProblems(text: string, path: string): Problem[] {
         `"${part}" is not a valid CIDR; example: ${example}${parts.length > 1 ? `; ${two}, without a space` : ""}`,
       ),
     );
-  const [first, second] = rangesOf(text).map(({ cidr }) => rangeFamily(cidr));
+  const [first, second] = parseRanges(text).map(({ cidr }) => rangeFamily(cidr));
   return first === second ? problem(`"${text}" has two ${first} CIDRs; allowed: one per IP family; ${two}`) : [];
 }
 

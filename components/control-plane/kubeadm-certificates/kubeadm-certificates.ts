@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { downloadConfiguration, initConfiguration } from "../../kubeadm/configuration";
-import { batchOf, credentialsOf, type JoinCredentials } from "../../kubeadm/join-credentials";
+import { deriveCredentials, identifyBatch, type JoinCredentials } from "../../kubeadm/join-credentials";
 import { kubeconfig } from "../../kubeadm/kubeconfig";
 import { leafHours } from "../../kubeadm/validity";
 import { instanceOf, type MachineArgs } from "../../machines/machine";
@@ -54,10 +54,12 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
     );
     this.caCertificate = pulumi.output(caCertificate);
     const ids = [...machines, ...workers].map(instanceOf);
-    const batch = pulumi.all(ids).apply(batchOf);
+    const batch = pulumi.all(ids).apply(identifyBatch);
     this.attempt = new UploadAttempt(name, batch, this);
     const seed = new tls.PrivateKey(`${name}-seed`, { algorithm: "ED25519" }, { parent: this }).privateKeyPem;
-    this.credentials = pulumi.secret(pulumi.all([seed, batch]).apply(([seed, batch]) => credentialsOf(seed, batch)));
+    this.credentials = pulumi.secret(
+      pulumi.all([seed, batch]).apply(([seed, batch]) => deriveCredentials(seed, batch)),
+    );
     const [first] = machines;
     this.uploaded = runOnAny(
       "uploadCertificates",

@@ -44,7 +44,7 @@ export function flagCatalogOf(kubernetesVersion: string): FlagCatalog | undefine
  * `kubernetesVersion` does not have. `has` checks whether a given minor version has that name. Returns an empty string
  * if no supported version has it.
  */
-export function historyOf(kubernetesVersion: string, has: (known: FlagCatalog) => boolean): string {
+export function describeHistory(kubernetesVersion: string, has: (known: FlagCatalog) => boolean): string {
   const minors = Object.keys(tables);
   const at = minors.indexOf(minorOf(kubernetesVersion));
   const having = minors.filter((minor) => tables[minor] !== undefined && has(tables[minor]));

@@ -24,7 +24,7 @@ export class AwsGuard {
     parent: pulumi.Resource,
   ) {
     this.record = new StateRecord(name, membersSchema, parent);
-    this.passed = Promise.all([this.record.previous, regionOf(parent)]).then(([previous, region]) => {
+    this.passed = Promise.all([this.record.previous, readRegion(parent)]).then(([previous, region]) => {
       const paths = { controlPlanes: "controlPlanes", etcd: "etcd" };
       const { problems } = checkMembers(previous, this.members(), args.giveUp, paths);
       refuseProblems([...regionProblems(args.zones, region, ""), ...problems], `AwsMachines "${name}"`);
@@ -54,7 +54,7 @@ export class AwsGuard {
 }
 
 /** The region that is configured for a component's AWS provider, if any. */
-async function regionOf(component: pulumi.Resource): Promise<string | undefined> {
+async function readRegion(component: pulumi.Resource): Promise<string | undefined> {
   const provider = component.getProvider("aws:ec2/instance:Instance") as { region?: pulumi.Output<string> } | undefined;
   if (provider === undefined) return new pulumi.Config("aws").get("region");
   return provider.region && knownValue(provider.region);

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { familiesOf, rangesOf } from "../../kubeadm/ranges";
+import { familiesOf, parseRanges } from "../../kubeadm/ranges";
 import { type Family, rangeFamily } from "../../util/addresses";
 import { fingerprint } from "../../util/fingerprint";
 
@@ -101,7 +101,7 @@ export function flannelManifest(values: FlannelValues): string {
 
 /** The pod CIDRs in the format of flannel's net-conf.json. flannel enables IPv4 unless it is explicitly disabled. */
 function networksOf(podCidr: string): object {
-  const ranges = Object.fromEntries(rangesOf(podCidr).map(({ text, cidr }) => [rangeFamily(cidr), text]));
+  const ranges = Object.fromEntries(parseRanges(podCidr).map(({ text, cidr }) => [rangeFamily(cidr), text]));
   const { IPv4, IPv6 } = ranges as Partial<Record<Family, string>>;
   return {
     ...(IPv4 === undefined ? { EnableIPv4: false } : { Network: IPv4 }),

@@ -53,17 +53,17 @@ backup_install_script() {
 # backup_install_tools: installs etcdutl, which verifies snapshots, and age and rclone if the settings need them. In
 # packages mode etcdutl is optional, because the etcd image may not contain it.
 backup_install_tools() {
-  local programs=(tar) way source sha256
+  local programs=(tar) mode source sha256
   [ ! -f "$INPUT/snapshots/recipients" ] || programs+=(age)
   [ ! -f "$INPUT/snapshots/rclone.conf" ] || programs+=(rclone)
-  read -r way source sha256 <"$INPUT/snapshots/way"
-  [ "$way" != bundle ] || [ -f "$INPUT/software/bundle.env" ] || bundle_name "$source" "$sha256"
-  backup_install "$way" etcdutl "${programs[@]}"
-  [ "$way" = packages ] || programs+=(etcdutl)
+  read -r mode source sha256 <"$INPUT/snapshots/way"
+  [ "$mode" != bundle ] || [ -f "$INPUT/software/bundle.env" ] || bundle_name "$source" "$sha256"
+  backup_install "$mode" etcdutl "${programs[@]}"
+  [ "$mode" = packages ] || programs+=(etcdutl)
   require_programs "${programs[@]}"
 }
 
-# backup_install WAY PROGRAM…: installs each missing PROGRAM. WAY is the install mode. No service is restarted.
+# backup_install MODE PROGRAM…: installs each missing PROGRAM. MODE is the install mode. No service is restarted.
 # shellcheck disable=SC2034  # used by software/files.sh
 backup_install() {
   local program software_keeps=""
@@ -78,7 +78,7 @@ backup_install() {
   done
 }
 
-# backup_now NAME WAY: backs up this machine's etcd member now. Uses the default settings if backups are not configured.
+# backup_now NAME MODE: backs up this machine's etcd member now. Uses the defaults if backups are not configured.
 backup_now() {
   if [ -f "$BACKUP_SETTINGS/settings" ]; then
     bash "$BACKUP_PROGRAM"

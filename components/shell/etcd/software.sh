@@ -53,7 +53,7 @@ etcd_software_from_archive() {
   software_put "$WORK/etcd-archive" "$marker" 0644
 }
 
-# etcd_software_install WAY [SOURCE SHA256]: installs the etcd binaries if the install mode WAY is `bundle` or
+# etcd_software_install MODE [SOURCE SHA256]: installs the etcd binaries if the install mode MODE is `bundle` or
 # `archive`. A running etcd is not restarted.
 etcd_software_install() {
   use_work

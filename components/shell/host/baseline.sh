@@ -79,7 +79,7 @@ baseline_drift() {
 }
 
 # Prints hashes of this machine's settings, CAs and encryption keys. The baseline cannot reveal that the whole disk was
-# rolled back, so the CLI compares these hashes with the Pulumi state (cli/repair/applied.ts).
+# rolled back, so the CLI compares these hashes with the Pulumi state (cli/lib/stack/applied.ts).
 baseline_revision() {
   local ca=$PKI/ca.crt keys=${PKI%/*}/security/encryption.yaml name text
   [ ! -f "$STATE/applied" ] || sed 's/^/revision-settings /' "$STATE/applied"

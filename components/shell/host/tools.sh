@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Finds and installs the system tools that a minimal image lacks. Sourced, never run.
-# ROLE is node, etcd or load-balancer. WAY is the install mode.
+# ROLE is node, etcd or load-balancer. MODE is the install mode.
 load shell/host/boot shell/host/packages
 
 # No machine can be set up without these tools. Each other tool serves a single task, which docs/hosts.md names.
 TOOLS_REQUIRED=(curl ip ss cmp sysctl)
 
-# tools_missing ROLE WAY: prints the missing tools, one per line.
+# tools_missing ROLE MODE: prints the missing tools, one per line.
 tools_missing() {
   local tool tools=(curl ip ss cmp)
   [ "$1" = load-balancer ] || tools+=(openssl ca-certificates tar)
@@ -48,12 +48,12 @@ tools_packages() {
   done | sort -u | paste -sd' '
 }
 
-# tools_can_install WAY
+# tools_can_install MODE
 tools_can_install() {
   [ "$1" != preinstalled ] && { tools_has apt-get || tools_has dnf; }
 }
 
-# tools_ensure ROLE WAY: installs the missing tools if possible, and reports the tools that are still missing.
+# tools_ensure ROLE MODE: installs the missing tools if possible, and reports the tools that are still missing.
 tools_ensure() {
   local missing_tools packages
   mapfile -t missing_tools < <(tools_missing "$@")
@@ -66,7 +66,7 @@ tools_ensure() {
   tools_report "$@"
 }
 
-# tools_report ROLE WAY: fails if a required tool is missing, and warns about the other missing tools.
+# tools_report ROLE MODE: fails if a required tool is missing, and warns about the other missing tools.
 tools_report() {
   local missing_tools tool found fix
   mapfile -t missing_tools < <(tools_missing "$@")

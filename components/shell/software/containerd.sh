@@ -139,7 +139,7 @@ containerd_version() {
   containerd --version | awk '{ sub(/^v/, "", $3); sub(/[^0-9.].*/, "", $3); print $3 }'
 }
 
-# containerd_warn_unsupported KUBERNETES_VERSION WAY: warns if the table "Kubernetes Support" in containerd's
+# containerd_warn_unsupported KUBERNETES_VERSION MODE: warns if the table "Kubernetes Support" in containerd's
 # RELEASES.md does not list the installed version.
 containerd_warn_unsupported() {
   local found oldest fix supported=(2.2.0)

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Report } from "../../../cli/status/report";
+import type { Report } from "../../../cli/lib/health/report";
 import { command } from "../../support/cluster/command";
 import type { Lab } from "../../support/cluster/lab";
 import { poll } from "../../support/process";

@@ -114,7 +114,7 @@ export class Project {
   /** Writes the project with the code of `kubeadm-ha init`. The whole command would need real machines. */
   private async init(): Promise<void> {
     const stack = { name: "unused", config: { machines: {}, cluster: {} }, sshKeys: {} };
-    const module = JSON.stringify(join(root, "dist/cli/init/new-stack.js"));
+    const module = JSON.stringify(join(root, "dist/cli/lib/new-stack/new-stack.js"));
     await this.run(process.execPath, "-e", `require(${module}).saveStack(${JSON.stringify(stack)})`);
     await this.run("pulumi", "stack", "rm", "--yes", stack.name);
     await this.install();

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { probesOf } from "../../../cli/drill/observe";
+import { parseProbes } from "../../../cli/drill/observe";
 import { probeFigures } from "../../../cli/drill/report";
 import { stepText } from "../shell/step";
 import type { Lab } from "./lab";
@@ -13,7 +13,7 @@ export function drillScript(lab: Pick<Lab, "on">, machine: string, script: strin
 export async function podViewDuring(lab: Lab, node: string, cause: () => Promise<unknown>) {
   await drillScript(lab, node, "observe", "start 1500");
   await cause();
-  const { dns, service } = probesOf(await drillScript(lab, node, "observe", "stop"), Date.now());
+  const { dns, service } = parseProbes(await drillScript(lab, node, "observe", "stop"), Date.now());
   expect(dns.length).toBeGreaterThan(10);
   const figures = { dns: probeFigures(dns), service: probeFigures(service) };
   console.log(`from a pod on ${node}: ${JSON.stringify(figures)}`);

@@ -3,11 +3,11 @@ import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { vi } from "vitest";
-import * as pulumi from "../../../cli/pulumi";
+import * as pulumi from "../../../cli/lib/pulumi";
+import * as ssh from "../../../cli/lib/ssh/ssh";
+import * as stack from "../../../cli/lib/stack/stack";
 import * as reapply from "../../../cli/restore/reapply";
 import { restore } from "../../../cli/restore/restore";
-import * as ssh from "../../../cli/ssh";
-import * as stack from "../../../cli/stack";
 import { Elsewhere } from "./elsewhere";
 
 export const manifests = "/etc/kubernetes/manifests";
@@ -159,7 +159,7 @@ export class RestorableCluster {
       ssh: { login: { host: `${name}.example` } },
     }));
     const cluster = { name: "test", kubernetesVersion: this.kubernetesVersion, machines: listed };
-    vi.spyOn(stack, "clusterOfStack").mockResolvedValue(cluster as never);
+    vi.spyOn(stack, "readCluster").mockResolvedValue(cluster as never);
     vi.spyOn(pulumi, "pulumi").mockResolvedValue(JSON.stringify({ objectValue: this.giveUp }));
     vi.spyOn(reapply, "reapply").mockResolvedValue(undefined as never);
     vi.spyOn(process.stderr, "write").mockImplementation((text) => {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { contentsOf } from "../../../cli/bundle/contents";
+import { listContents } from "../../../cli/bundle/contents";
 import { FileServer, loopbackOnly } from "../../support/bundle/file-server";
 import { labReleases, standIns } from "../../support/bundle/releases";
 import { filesLike, textOf } from "../../support/docs";
@@ -77,7 +77,7 @@ test.each([
     });
   }
   const pulled = readFileSync(join(home.path, "pulled"), "utf8").split("\n");
-  expect(pulled).toEqual(expect.arrayContaining(contentsOf(kubernetes, arch).images));
+  expect(pulled).toEqual(expect.arrayContaining(listContents(kubernetes, arch).images));
 });
 
 test("a damaged download stops the setup, and is not replaced by a substitute", async () => {

@@ -4,8 +4,10 @@ import { filesLike, textOf } from "../../support/docs";
 
 const sources = filesLike("*.ts", ":!test", ":!examples");
 
+const anyImport = /(?:^(?:import|export)[^;]*?from |^import |\b(?:import|require)\()"([^"]+?)(?:\.js)?"/gm;
+
 /** The imports of a file: paths for source files, and names for packages. */
-function importsOf(file: string, pattern = /^(?:import|export)[^;]*?from "([^"]+)";/gm): string[] {
+function importsOf(file: string, pattern = anyImport): string[] {
   return [...textOf(file).matchAll(pattern)].map(([, name]) => {
     const path = name.startsWith(".") ? join(dirname(file), name) : name;
     return [`${path}.ts`, `${path}/index.ts`].find((each) => sources.includes(each)) ?? path;
@@ -25,6 +27,8 @@ const subjects =
     " ",
   );
 
+const commandFolders = [...new Set(sources.flatMap((file) => /^cli\/(?!lib\/)[^/]+\//.exec(file) ?? []))];
+
 /**
  * The layers of the source folders, lowest first. A folder may import from lower layers, but not from its own layer.
  */
@@ -37,6 +41,14 @@ const layers = [
   ["components/"],
   ["lab/", "plugin/", "policies/"],
   ["stacks/program/"],
+  ["cli/lib/"],
+  ["cli/lib/kubeconfig/", "cli/lib/preview/", "cli/lib/ssh/"],
+  ["cli/lib/facts/"],
+  ["cli/lib/backups/", "cli/lib/stack/"],
+  ["cli/lib/check/", "cli/lib/health/", "cli/lib/rerun/"],
+  ["cli/lib/login/"],
+  ["cli/lib/new-stack/"],
+  commandFolders,
   ["cli/"],
   ["index.ts", "tools/"],
 ];
@@ -54,6 +66,11 @@ test("a folder imports only from lower layers", () => {
       .map((other) => `${file} imports ${other}`),
   );
   expect(wrong).toEqual([]);
+});
+
+test("only cli/lib/process.ts starts the processes of the CLI", () => {
+  const starters = sources.filter((file) => imports.get(file)?.some((name) => name.endsWith("child_process")));
+  expect(starters.filter((file) => file.startsWith("cli/"))).toEqual(["cli/lib/process.ts"]);
 });
 
 test("there are no import cycles, not even of types", () => {

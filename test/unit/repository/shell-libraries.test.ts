@@ -32,10 +32,16 @@ describe("shell scripts", () => {
     for (const file of scripts) {
       const path = stepPath(file);
       if (path.startsWith("shell/")) expect(isLibrary(file), file).toBe(true);
-      // Commands may reuse the libraries of any component.
       if (path.startsWith("cli/")) continue;
       for (const needed of needs(text(file)))
         expect(["shell", "remote", path.split("/")[0]], `${file} needs ${needed}`).toContain(needed.split("/")[0]);
+    }
+  });
+
+  test("a command loads the libraries of any component, but not those of a different command", () => {
+    for (const file of scripts.filter((name) => name.startsWith("cli/"))) {
+      for (const needed of needs(text(file)).filter((name) => name.startsWith("cli/")))
+        expect(["lib", file.split("/")[1]], `${file} needs ${needed}`).toContain(needed.split("/")[1]);
     }
   });
 

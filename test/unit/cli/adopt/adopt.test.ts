@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { clusterFacts, type NodeFacts, nodeFacts } from "../../../../cli/adopt/facts";
-import { type InspectedMachine, machinesOf, problemsOf } from "../../../../cli/adopt/machines";
+import { clusterFacts } from "../../../../cli/adopt/facts";
+import { findAdoptionProblems, type InspectedMachine, listNodeMachines } from "../../../../cli/adopt/machines";
 import { stackFile } from "../../../../cli/adopt/stack-file";
+import { type NodeFacts, nodeFacts } from "../../../../cli/lib/facts/node";
 
 // Tests the stack configuration that `kubeadm-ha adopt` generates for an existing cluster, and the problems it reports.
 
@@ -65,10 +66,10 @@ const all = (names: string[]) => Object.fromEntries(names.map((name) => [name, f
 
 test("the stack configuration describes the existing cluster and omits default values", () => {
   const cluster = found();
-  const machines = machinesOf(cluster);
+  const machines = listNodeMachines(cluster);
   expect(machines.map(({ name }) => name)).toEqual(["master-1", "master-2", "master-3", "worker-9", "worker-10"]);
   const inspected = all(machines.map(({ name }) => name));
-  expect(problemsOf(cluster, machines, inspected)).toEqual([]);
+  expect(findAdoptionProblems(cluster, machines, inspected)).toEqual([]);
   expect(stackFile("prod", cluster, machines, inspected, { user: "ubuntu" }).text).toMatchInlineSnapshot(`
     "# yaml-language-server: $schema=schema.json
     # The cluster prod as 'kubeadm-ha adopt' found it. Some settings are immutable; see docs/concepts.md for the list.
@@ -132,7 +133,7 @@ test("the stack configuration describes the existing cluster and omits default v
 
 test("keeps the kubelets' feature gates and custom DNS server", () => {
   const cluster = found();
-  const machines = machinesOf(cluster);
+  const machines = listNodeMachines(cluster);
   const inspected = all(machines.map(({ name }) => name));
   Object.assign(cluster.kubelet, { clusterDNS: ["169.254.20.10"], featureGates: { NodeSwap: true } });
   expect(stackFile("prod", cluster, machines, inspected, { user: "root" }).text).toContain(
@@ -144,13 +145,13 @@ test("keeps an external cloud provider, and reports a repeated API server flag a
   const cluster = found({
     apiServer: { extraArgs: ["a", "b"].map((value) => ({ name: "service-account-issuer", value })) },
   });
-  const machines = machinesOf(cluster);
+  const machines = listNodeMachines(cluster);
   const inspected = all(machines.map(({ name }) => name));
   inspected["worker-9"] = facts("worker-9", "socket\nkubelet-flag cloud-provider external\nkubelet-flag max-pods 50\n");
   expect(stackFile("prod", cluster, machines, inspected, { user: "root" }).text).toContain(
     "    cloudProvider: external\n",
   );
-  expect(problemsOf(cluster, machines, inspected)).toEqual([
+  expect(findAdoptionProblems(cluster, machines, inspected)).toEqual([
     expect.stringMatching(/API server .*--service-account-issuer more than once/),
     expect.stringMatching(/^worker-9: .*kubelet .*--max-pods,.* would remove/),
   ]);
@@ -158,7 +159,7 @@ test("keeps an external cloud provider, and reports a repeated API server flag a
 
 test("reads extraArgs in the map format of older kubeadm versions", () => {
   const cluster = found({ scheduler: { extraArgs: { v: "4" } } });
-  const machines = machinesOf(cluster);
+  const machines = listNodeMachines(cluster);
   const inspected = all(machines.map(({ name }) => name));
   expect(stackFile("prod", cluster, machines, inspected, { user: "root" }).text).toContain(
     'scheduler:\n      extraArgs:\n        v: "4"\n',
@@ -168,9 +169,9 @@ test("reads extraArgs in the map format of older kubeadm versions", () => {
 test("lists an external etcd as etcdEndpoints, without adopting its machines", () => {
   const endpoints = ["https://10.0.0.21:2379", "https://10.0.0.22:2379"];
   const cluster = found({ etcd: { external: { endpoints, caFile: "/etc/kubernetes/pki/etcd/ca.crt" } } });
-  const machines = machinesOf(cluster);
+  const machines = listNodeMachines(cluster);
   const inspected = Object.fromEntries(machines.map(({ name }) => [name, facts(name, "socket\n")]));
-  expect(problemsOf(cluster, machines, inspected)).toEqual([]);
+  expect(findAdoptionProblems(cluster, machines, inspected)).toEqual([]);
   expect(stackFile("prod", cluster, machines, inspected, { user: "root" }).text).toContain(
     "etcdEndpoints:\n      - https://10.0.0.21:2379\n      - https://10.0.0.22:2379\n",
   );
@@ -184,7 +185,7 @@ test("reports all problems that prevent adoption, and names the affected machine
     "master-2": "Permission denied (publickey).",
     "worker-9": facts("worker-9", "missing containerd\nours\n"),
   };
-  expect(problemsOf(cluster, machinesOf(cluster), inspected).join("\n")).toMatchInlineSnapshot(`
+  expect(findAdoptionProblems(cluster, listNodeMachines(cluster), inspected).join("\n")).toMatchInlineSnapshot(`
     "the number of control-plane nodes is 2; expected: 3, 5 or 7; join or remove nodes first
     the endpoint 10.0.0.11:6443 points directly to the node master-1; expected: a load balancer
     master-1: the node name in the kubelet's certificate is other; expected: master-1

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { nodeFacts } from "../../../../cli/adopt/facts";
 import { backupOptions, installOptions } from "../../../../cli/adopt/own/host-options";
 import { kubernetesOptions } from "../../../../cli/adopt/own/kubernetes-options";
 import { listMachines, machineLists } from "../../../../cli/adopt/own/machine-list";
 import { recoverSettings } from "../../../../cli/adopt/own/settings";
+import { nodeFacts } from "../../../../cli/lib/facts/node";
 import { renderBackupFiles } from "../../../../components/backup/files";
 import { registryFiles } from "../../../../components/host/registries";
 import { sharedConfiguration } from "../../../../components/kubeadm/cluster-configuration";
@@ -78,7 +78,7 @@ test.each([
   { url: "/mnt/p" },
 ])("backups to $url are read back", (copyTo) => {
   const options = { schedule: "Mon 03:00", keep: 3, recipients: ["age1a"], copyTo };
-  const rendered = Object.entries(renderBackupFiles(options, { withPki: false, way: [] }));
+  const rendered = Object.entries(renderBackupFiles(options, { withPki: false, installArgs: [] }));
   const files = rendered.map(([path, text]) => [
     path.replace("snapshots/", path.endsWith(".timer") ? "" : "backup/"),
     text,

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { nodeFacts } from "../../../../cli/adopt/facts";
-import { problemsOf } from "../../../../cli/adopt/machines";
+import { findAdoptionProblems } from "../../../../cli/adopt/machines";
 import { stackFile } from "../../../../cli/adopt/stack-file";
+import { nodeFacts } from "../../../../cli/lib/facts/node";
 import { sharedConfiguration } from "../../../../components/kubeadm/cluster-configuration";
 import { hostKey } from "../../../support/fixtures";
 
@@ -37,7 +37,7 @@ function adopted(edit = (_documents, _node) => {}, { configuration = {}, ...more
   const facts = { configuration: { ...base, ...configuration }, kubelet: {}, kubeProxy: {}, ...more };
   const { text, warnings, problems } = stackFile("prod", facts, machines, inspected, { user: "root" });
   const cluster = parse(text).config["kubeadm-ha:cluster"];
-  return { cluster, text, warnings, problems: [...problemsOf(facts, machines, inspected), ...problems] };
+  return { cluster, text, warnings, problems: [...findAdoptionProblems(facts, machines, inspected), ...problems] };
 }
 
 const container = (documents, pod = "kube-apiserver") => documents[pod].spec.containers[0];

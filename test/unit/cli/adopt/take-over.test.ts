@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { nodeFacts } from "../../../../cli/adopt/facts";
 import { takeOver } from "../../../../cli/adopt/own/take-over";
-import { renderEncryption } from "../../../../cli/recovery/encryption";
+import { nodeFacts } from "../../../../cli/lib/facts/node";
+import { renderEncryption } from "../../../../cli/lib/new-stack/encryption";
 import { newAuthority } from "../../../support/authority";
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { Sandbox } from "../../../support/shell/sandbox";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { inputOf } from "../../../../cli/check/input";
-import { problemsOf } from "../../../../cli/check/problems";
-import { targetOfConfig } from "../../../../cli/check/target";
+import { prepareInput } from "../../../../cli/lib/check/input";
+import { findProblems } from "../../../../cli/lib/check/problems";
+import { targetOfConfig } from "../../../../cli/lib/check/target";
 import { checkConfig } from "../../../../stacks/program/config";
 import { staticConfig } from "../../../support/fixtures";
 import { shell } from "../../../support/shell/shell";
@@ -13,7 +13,7 @@ const result = (name: string, text: string) => ({
   status: 0,
   proxied: false,
 });
-const problems = (...results) => problemsOf(results, { from: 1000, to: 1003 });
+const problems = (...results) => findProblems(results, { from: 1000, to: 1003 });
 
 describe("the output of the machines", () => {
   test("keeps a fix that has several commands", () => {
@@ -52,12 +52,12 @@ describe("the output of the machines", () => {
 describe("the checks on a machine", () => {
   const install = { mode: "packages", registryMirrors: { "ghcr.io": "https://mirror.example.com" } };
   const target = targetOfConfig(checkConfig({ ...staticConfig, cluster: { ...staticConfig.cluster, install } }));
-  const files = Object.entries(inputOf({ ...target, caCertificate: "ours" })(target.machines[0])).map(
+  const files = Object.entries(prepareInput({ ...target, caCertificate: "ours" })(target.machines[0])).map(
     ([name, text]) => [name, `${text}\n`],
   );
   function check(name: string, programs: Record<string, string>, setup = "") {
     const { status, stdout } = shell(`${setup}\n${name} 2>&1`, {
-      libraries: ["cli/check/sources", "cli/check/network"],
+      libraries: ["cli/lib/check/sources", "cli/lib/check/network"],
       input: Object.fromEntries(files),
       programs: { "apt-get": "", ...programs },
       before:

@@ -2,12 +2,12 @@ import { createServer, type Http2Server, type ServerHttp2Stream } from "node:htt
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
 import { aim, chosen, faults, type Target } from "../../../../cli/drill/faults";
-import { probesOf } from "../../../../cli/drill/observe";
+import { parseProbes } from "../../../../cli/drill/observe";
 import { picture } from "../../../../cli/drill/picture";
 import { drillReport, table } from "../../../../cli/drill/report";
 import type { Run } from "../../../../cli/drill/run";
 import { type RequestRecord, trafficDuring } from "../../../../cli/drill/traffic";
-import { report } from "../../../../cli/status/report";
+import { report } from "../../../../cli/lib/health/report";
 import type { ListedMachine } from "../../../../components/remote/inventory";
 import { listed, now, whole } from "../../../support/healthy-cluster";
 
@@ -108,7 +108,7 @@ const runs: Run[] = [
     pod: {
       node: "cp-2",
       localDns: true,
-      ...probesOf("dns 3 ok\nservice 1 failed\nservice 2 ok\nservice 3 failed", now + 3_000),
+      ...parseProbes("dns 3 ok\nservice 1 failed\nservice 2 ok\nservice 3 failed", now + 3_000),
     },
     after: report({ ...whole(), now: now + 5_000 }),
   },
@@ -152,7 +152,7 @@ test("a gap lasts until the next response arrives, even if that request was sent
 });
 
 const dnsFailing = (localDns: boolean, ...ages: number[]) => ({
-  pod: { node: "cp-2", localDns, ...probesOf(ages.map((age) => `dns ${age} failed`).join("\n"), now) },
+  pod: { node: "cp-2", localDns, ...parseProbes(ages.map((age) => `dns ${age} failed`).join("\n"), now) },
 });
 
 test.each([

@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { withEncryptedBackups } from "../../../../cli/init/backup-key";
-import * as prompt from "../../../../cli/prompt";
-import * as steps from "../../../../cli/run-step";
-import * as tool from "../../../../cli/tool";
+import * as output from "../../../../cli/lib/output";
+import * as tool from "../../../../cli/lib/process";
+import * as prompt from "../../../../cli/lib/prompt";
 
 // `vi.mock` would not reach a module that an earlier test file has loaded in this worker.
 afterEach(() => vi.restoreAllMocks());
@@ -15,7 +15,7 @@ test.each([
   const runTool = vi
     .spyOn(tool, "runTool")
     .mockResolvedValue({ status: 0, stdout: Buffer.from("age1example\n"), stderr: "" });
-  vi.spyOn(steps, "say").mockReturnValue();
+  vi.spyOn(output, "say").mockReturnValue();
   vi.spyOn(prompt, "isTerminal").mockReturnValue(terminal);
   vi.spyOn(prompt, "confirm").mockResolvedValue(answer);
   expect((await withEncryptedBackups({}, { stack: "offer" })).backup?.recipients).toEqual(recipients);

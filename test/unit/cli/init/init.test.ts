@@ -3,12 +3,13 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { destinationsOf } from "../../../../cli/init/destinations";
-import { settingsOf } from "../../../../cli/init/flags";
-import { knownKeys, loginError } from "../../../../cli/init/host-keys";
-import { chooseConfig } from "../../../../cli/init/settings";
-import { identityCandidate } from "../../../../cli/init/ssh-keys";
-import { newStackPath, renderStackConfig } from "../../../../cli/stack-config";
+import { resolveDestinations } from "../../../../cli/lib/login/destinations";
+import { loginError } from "../../../../cli/lib/login/host-keys";
+import { identityCandidate } from "../../../../cli/lib/login/ssh-keys";
+import { readChosenSettings } from "../../../../cli/lib/new-stack/chosen-settings";
+import { newStackPath, renderStackConfig } from "../../../../cli/lib/new-stack/config";
+import { chooseConfig } from "../../../../cli/lib/new-stack/settings";
+import { knownKeys } from "../../../../cli/lib/ssh/known-hosts";
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { problems } from "../../../support/problems";
 import { newSshKey } from "../../../support/ssh-key";
@@ -26,7 +27,7 @@ describe("flags", () => {
 
   test("a host inherits the previous user, and may have a port or an IPv6 address", () => {
     expect(
-      destinationsOf({ ssh: ["admin@A.example.com:2222, 2001:DB8::1", "ops@[2001:db8::2]:23"], workers: ["w"] }),
+      resolveDestinations({ ssh: ["admin@A.example.com:2222, 2001:DB8::1", "ops@[2001:db8::2]:23"], workers: ["w"] }),
     ).toEqual({
       controlPlanes: [
         { user: "admin", host: "a.example.com", port: 2222 },
@@ -44,17 +45,17 @@ describe("flags", () => {
     ["a,b,", '"" is not'],
     ["a,b,-oProxyCommand=x", "is not of the form"],
     ["a,b,two words@c", "is not of the form"],
-  ])("--ssh %s is refused", (ssh, message) => expect(() => destinationsOf({ ssh: [ssh] })).toThrow(message));
+  ])("--ssh %s is refused", (ssh, message) => expect(() => resolveDestinations({ ssh: [ssh] })).toThrow(message));
 
   test("a stack name cannot leave the stacks folder", () => expect(() => newStackPath("../x")).toThrow("--stack"));
 
   const settings = (text: string, address?: string) =>
-    settingsOf({ settings: file(text), "virtual-ip": address, "kubernetes-version": "v1.37.2" });
+    readChosenSettings({ settings: file(text), "virtual-ip": address, "kubernetes-version": "v1.37.2" });
 
   test("--kubernetes-version overrides the settings, which override the default", () => {
     const flags = { settings: file("kubernetesVersion: 1.35.4"), "virtual-ip": "192.0.2.10" };
-    expect(settingsOf(flags).kubernetesVersion).toBe("1.35.4");
-    expect(settingsOf({ ...flags, "kubernetes-version": "v1.36.3" }).kubernetesVersion).toBe("1.36.3");
+    expect(readChosenSettings(flags).kubernetesVersion).toBe("1.35.4");
+    expect(readChosenSettings({ ...flags, "kubernetes-version": "v1.36.3" }).kubernetesVersion).toBe("1.36.3");
   });
 
   test("the virtual IP is required, unless the settings have an endpoint", () => {

@@ -1,8 +1,8 @@
 import { userInfo } from "node:os";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { connect } from "../../../../cli/init/connect";
-import { destinationsOf } from "../../../../cli/init/destinations";
 import { init } from "../../../../cli/init/init";
+import { connect } from "../../../../cli/lib/login/connect";
+import { resolveDestinations } from "../../../../cli/lib/login/destinations";
 import { Sandbox } from "../../../support/shell/sandbox";
 import { startAgent } from "../../../support/ssh-agent";
 import { newSshKey } from "../../../support/ssh-key";
@@ -54,7 +54,7 @@ describe("~/.ssh/config", () => {
        Host jump\n HostName 192.0.2.1\n User ops\nHost * !jump\n ProxyJump jump:23`,
     );
     const identityFiles = [`${home.there}/keys/admin@192.0.2.11`];
-    expect(destinationsOf({ ssh: ["Node_1,b,c"] })).toMatchObject({
+    expect(resolveDestinations({ ssh: ["Node_1,b,c"] })).toMatchObject({
       controlPlanes: [
         { host: "192.0.2.11", user: "admin", port: 2222, identityFiles, hostKeyAlias: "one" },
         { user: "root" },
@@ -66,7 +66,7 @@ describe("~/.ssh/config", () => {
 
   test("does not override the command line", () => {
     write("config", "User ops\nPort 2222\nProxyJump x,y");
-    expect(destinationsOf({ ssh: ["admin@a:22,b,c"], bastion: "me@j" })).toMatchObject({
+    expect(resolveDestinations({ ssh: ["admin@a:22,b,c"], bastion: "me@j" })).toMatchObject({
       controlPlanes: [{ user: "admin", port: 22 }, { user: "admin", port: 2222 }, {}],
       bastion: { host: "j", user: "me" },
     });
@@ -75,7 +75,7 @@ describe("~/.ssh/config", () => {
   test("selects the local user name only if it is configured", () => {
     const { username } = userInfo();
     write("config", `Host a\n User first\nHost v\n User ${username}`);
-    expect(destinationsOf({ ssh: ["a,b,c"], workers: ["v,w"] }).workers.map(({ user }) => user)).toEqual([
+    expect(resolveDestinations({ ssh: ["a,b,c"], workers: ["v,w"] }).workers.map(({ user }) => user)).toEqual([
       username,
       "first",
     ]);
@@ -88,7 +88,7 @@ describe("~/.ssh/config", () => {
     ["Nonsense yes", "Bad configuration option"],
   ])("%j is refused", (text, message) => {
     write("config", text);
-    expect(() => destinationsOf({ ssh: ["a,b,c"] })).toThrow(message);
+    expect(() => resolveDestinations({ ssh: ["a,b,c"] })).toThrow(message);
   });
 });
 

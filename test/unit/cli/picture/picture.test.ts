@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
+import { readPreview } from "../../../../cli/lib/preview/preview";
+import { readState } from "../../../../cli/lib/preview/state";
 import { drawing } from "../../../../cli/picture/drawing";
-import { clustersOf, type Drawn, type DrawnCluster } from "../../../../cli/picture/drawn";
-import { readState } from "../../../../cli/picture/state";
-import { readPreview } from "../../../../cli/plan/preview";
+import { type Drawn, type DrawnCluster, findClusters } from "../../../../cli/picture/drawn";
 import { root } from "../../../support/place";
 import { digestOf, previewOf } from "../../../support/pulumi/previews";
 import { type PlannedCreation, recordCreation } from "../../../support/pulumi/urns";
 
-const clusterOf = (preview: string) => clustersOf(readPreview(preview))[0];
+const clusterOf = (preview: string) => findClusters(readPreview(preview))[0];
 const marksOf = (machines: Drawn[]) => machines.map(({ name, mark }) => `${name} ${mark ?? "stays"}`);
 
 describe("the picture of a stack", () => {
@@ -44,8 +44,8 @@ describe("the picture of a stack", () => {
   test("is the same from a state, in any resource order, as from a preview without changes", () => {
     const resources = creation.map(({ urn, newState }) => ({ urn, ...newState, parent: newState.parent || undefined }));
     const state = readState(JSON.stringify({ version: 3, deployment: { resources: resources.reverse() } }));
-    expect(clustersOf(state)).toEqual([clusterOf(previewOf(creation, {}))]);
-    expect(clustersOf(readState('{"version":3,"deployment":{}}'))).toEqual([]);
+    expect(findClusters(state)).toEqual([clusterOf(previewOf(creation, {}))]);
+    expect(findClusters(readState('{"version":3,"deployment":{}}'))).toEqual([]);
   });
 
   test("marks each machine with its change in the preview", () => {

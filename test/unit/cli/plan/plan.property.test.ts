@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
-import { planOf } from "../../../../cli/plan/plan-of";
-import { readPreview } from "../../../../cli/plan/preview";
+import { readPreview } from "../../../../cli/lib/preview/preview";
+import { buildPlan } from "../../../../cli/plan/build-plan";
 import { digestOf } from "../../../support/pulumi/previews";
 import { type PlannedCreation, recordCreation } from "../../../support/pulumi/urns";
 
@@ -75,7 +75,7 @@ describe.each([
   test("the etcd figures of a plan are never negative and end at the configured number of members", () => {
     fc.assert(
       fc.property(edits, (edit) => {
-        const events = planOf(readPreview(previewFor(resources, prefix, edit))).clusters.flatMap(
+        const events = buildPlan(readPreview(previewFor(resources, prefix, edit))).clusters.flatMap(
           ({ events }) => events,
         );
         if (events.length === 0)

@@ -2,9 +2,9 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { pageOf } from "../../../../cli/plan/page";
-import { type Plan, planOf } from "../../../../cli/plan/plan-of";
-import { previewIn, readPreview } from "../../../../cli/plan/preview";
+import { previewIn, readPreview } from "../../../../cli/lib/preview/preview";
+import { buildPlan, type Plan } from "../../../../cli/plan/build-plan";
+import { buildPage } from "../../../../cli/plan/page";
 import { markdown, table } from "../../../../cli/plan/render";
 import { textOf } from "../../../support/docs";
 import { planText } from "../../../support/pulumi/plan";
@@ -14,8 +14,8 @@ import { type PlannedCreation, recordCreation } from "../../../support/pulumi/ur
 // test/integration/golden.test.ts checks the plans of real Pulumi previews. This file builds previews from mocks, for
 // cases that would be slow to produce with Pulumi.
 
-const plan = (preview: string) => planOf(readPreview(preview));
-const page = (preview: string) => markdown(pageOf(plan(preview)));
+const plan = (preview: string) => buildPlan(readPreview(preview));
+const page = (preview: string) => markdown(buildPage(plan(preview)));
 /** Returns one string for each event in a `kubeadm-ha plan` result: the action, followed by the machine names. */
 const events = ({ clusters }: Plan) =>
   clusters.flatMap((cluster) => cluster.events.map(({ action, machines }) => [action, ...machines].join(" ")));
@@ -204,7 +204,7 @@ test("no output format contains the value of any input", () => {
   }));
   const summary = { changeSummary: {}, diagnostics: [{ severity: "error", message: "secret7" }] };
   const all = plan(JSON.stringify({ steps, ...summary }));
-  const texts = [markdown(pageOf(all)), table(pageOf(all)), JSON.stringify(all)];
+  const texts = [markdown(buildPage(all)), table(buildPage(all)), JSON.stringify(all)];
   for (const text of texts) {
     expect(text).not.toMatch(/hunter|secret\d/);
     expect(text).toContain("kubeadm.yaml");

@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
+import { readPreview } from "../../../../cli/lib/preview/preview";
 import { drawing } from "../../../../cli/picture/drawing";
-import { clustersOf } from "../../../../cli/picture/drawn";
-import { pageOf } from "../../../../cli/plan/page";
-import { type ClusterPlan, planOf } from "../../../../cli/plan/plan-of";
-import { readPreview } from "../../../../cli/plan/preview";
+import { findClusters } from "../../../../cli/picture/drawn";
+import { buildPlan, type ClusterPlan } from "../../../../cli/plan/build-plan";
+import { buildPage } from "../../../../cli/plan/page";
 import { markdown } from "../../../../cli/plan/render";
 import { digestOf } from "../../../support/pulumi/previews";
 
@@ -23,18 +23,18 @@ interface RecordedStep {
 const recorded = (name: string) =>
   gunzipSync(readFileSync(join(__dirname, `../../../fixtures/previews/${name}.json.gz`))).toString();
 const stepsOf = (name: string): RecordedStep[] => JSON.parse(recorded(name)).steps;
-const page = (preview: string) => markdown(pageOf(planOf(readPreview(preview))));
+const page = (preview: string) => markdown(buildPage(buildPlan(readPreview(preview))));
 const eventsOf = ({ events }: ClusterPlan) => events.map(({ action, machines }) => [action, ...machines].join(" "));
 
 function clusterOf(preview: string): ClusterPlan {
-  const { clusters } = planOf(readPreview(preview));
+  const { clusters } = buildPlan(readPreview(preview));
   expect(clusters).toHaveLength(1);
   return clusters[0];
 }
 
 /** Returns how `kubeadm-ha picture` highlights each machine, for example as "replaced". Omits unchanged machines. */
 function marksOf(preview: string): Record<string, string> {
-  const [{ controlPlanes, front, pools }] = clustersOf(readPreview(preview));
+  const [{ controlPlanes, front, pools }] = findClusters(readPreview(preview));
   const machines = [...controlPlanes, ...front.members, ...pools.flatMap((pool) => pool.machines)];
   return Object.fromEntries(machines.flatMap(({ name, mark }) => (mark === undefined ? [] : [[name, mark]])));
 }
@@ -129,7 +129,7 @@ describe("if the identity of a machine is hidden", () => {
     expect(cluster.api?.state).toBe("unknown");
     expect(cluster.events.flatMap(({ etcd }) => etcd ?? [])).toEqual([]);
     expect(page(recorded(name))).toMatch(/\*\*.*whether these machines are replaced: `cp-1`/);
-    expect(drawing(clustersOf(readPreview(recorded(name)))[0])).toContain(">? unknown</text>");
+    expect(drawing(findClusters(readPreview(recorded(name)))[0])).toContain(">? unknown</text>");
   });
 
   test("a computed identity is a new machine if the preview replaces the machine's resource", () => {

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from "vitest";
-import { pageOf } from "../../../../cli/plan/page";
-import { planOf } from "../../../../cli/plan/plan-of";
-import { readPreview } from "../../../../cli/plan/preview";
+import { readPreview } from "../../../../cli/lib/preview/preview";
+import { buildPlan } from "../../../../cli/plan/build-plan";
+import { buildPage } from "../../../../cli/plan/page";
 import { markdown } from "../../../../cli/plan/render";
 import { previewOf } from "../../../support/pulumi/previews";
 import { type PlannedCreation, recordCreation } from "../../../support/pulumi/urns";
@@ -21,7 +21,7 @@ const versionPage = (before: string, after: string, reached = before) => {
   Object.assign(cluster, { op: "update", oldState: inputs(before), newState: inputs(after) });
   const rollout = steps.find(({ urn }: PlannedCreation) => urn.endsWith("-rollout-cp-1"));
   rollout.oldState.inputs.triggers = ["words", "machine", {}, `Kubernetes ${reached}`];
-  return markdown(pageOf(planOf(readPreview(JSON.stringify({ steps, ...digest })))));
+  return markdown(buildPage(buildPlan(readPreview(JSON.stringify({ steps, ...digest })))));
 };
 
 test.each([

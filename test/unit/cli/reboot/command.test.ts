@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { stepOf } from "../../../../cli/reboot/machine";
-import { proxyOf } from "../../../../cli/reboot/proxy";
+import { rebootStep } from "../../../../cli/reboot/machine";
+import { readProxy } from "../../../../cli/reboot/proxy";
 import type { ListedMachine } from "../../../../components/remote/inventory";
 import { shell } from "../../../support/shell/shell";
 
@@ -10,7 +10,7 @@ const locked = "{ echo 'E: Could not get lock /var/lib/apt/lists/lock' >&2; exit
 function run(command: string, apt: string) {
   const { status, read } = shell("PACKAGES_PATIENCE=10; command_run", {
     libraries: ["../cli/reboot/command"],
-    input: stepOf("reboot", { timeout: 1, command, proxy }).input?.({ name: "cp-1" } as ListedMachine),
+    input: rebootStep("reboot", { timeout: 1, command, proxy }).input?.({ name: "cp-1" } as ListedMachine),
     programs: { "apt-get": `echo $1 >>$there/calls; ${apt}`, sleep: "touch $there/waited" },
     env: { http_proxy: "" },
   });
@@ -40,5 +40,5 @@ test("reads the proxy of the selected cluster, even if it is secret", () => {
   const install = { "4dabf18193072939515e22adb298388d": "secret", plaintext: JSON.stringify({ proxy }) };
   const resources = [{ urn: "index:KubeadmCluster::a" }, { urn: "index:KubeadmCluster::b", inputs: { install } }];
   const state = JSON.stringify({ deployment: { resources } });
-  expect([proxyOf(state, "a"), proxyOf(state, "b")]).toEqual([undefined, proxy]);
+  expect([readProxy(state, "a"), readProxy(state, "b")]).toEqual([undefined, proxy]);
 });

@@ -37,7 +37,8 @@ describe("the data that a restore replaces", { timeout: 240_000 }, () => {
   test("is saved once, however often the restore is resumed", async () => {
     const cluster = new RestorableCluster({ external: true });
     const backup = cluster.backup();
-    for (cluster.interruptAt of ["put", "serve", "act"]) await cluster.restore(backup, "--yes");
+    for (cluster.interruptAt of ["replace-data", "start-etcd", "start-controllers"])
+      await cluster.restore(backup, "--yes");
     cluster.interruptAt = undefined;
     const { status, output } = await cluster.restore(backup, "--yes");
     expect(status, output).toBe(0);

@@ -52,7 +52,7 @@ test.each([
 
 test("--undo is refused if a stopped manifest was moved away", { timeout: 180_000 }, async () => {
   const cluster = new RestorableCluster();
-  cluster.interruptAt = "serve";
+  cluster.interruptAt = "start-etcd";
   await cluster.restore(cluster.backup(), "--yes");
   cluster.interruptAt = undefined;
   cluster.machines["cp-2"].remove("/var/lib/kubeadm-ha/stopped/etcd.yaml");

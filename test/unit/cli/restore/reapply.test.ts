@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { requireCluster } from "../../../../cli/lib/stack/stack";
 import { outdated, reapply } from "../../../../cli/restore/reapply";
-import { requireCluster } from "../../../../cli/stack";
 import { fakeStack } from "../../../support/cli-on-state";
 import { readFixture } from "../../../support/releases/releases";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { Facts } from "../../../../cli/status/facts";
-import type { Finding } from "../../../../cli/status/finding";
+import type { Facts } from "../../../../cli/lib/health/facts";
+import type { Finding } from "../../../../cli/lib/health/finding";
+import { report } from "../../../../cli/lib/health/report";
 import { groupFindings } from "../../../../cli/status/grouping";
-import { report } from "../../../../cli/status/report";
 import { plain, screen } from "../../../../cli/status/screen";
 import { controlPlanes, day, found, kill, listed, now, type Whole } from "../../../support/healthy-cluster";
 

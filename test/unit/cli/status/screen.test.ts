@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { printable } from "../../../../cli/printable";
-import { machinesOf, versionOf } from "../../../../cli/status/records";
-import { report } from "../../../../cli/status/report";
+import { report } from "../../../../cli/lib/health/report";
+import { printable } from "../../../../cli/lib/output";
+import { listMachines, versionOf } from "../../../../cli/status/records";
 import { colours, plain, screen } from "../../../../cli/status/screen";
 import { found, kill, whole } from "../../../support/healthy-cluster";
 
@@ -52,7 +52,7 @@ test("without a stack, the machine list comes from the cluster's own records", (
   const { api } = whole();
   const configuration = "kubernetesVersion: v1.36.3\netcd:\n  external:\n    endpoints: ['https://10.0.0.21:2379']\n";
   const records = { ...api, configuration, admitted: ["cp-1", "worker-1"] };
-  expect(machinesOf(records, ["lb-1"])).toEqual([
+  expect(listMachines(records, ["lb-1"])).toEqual([
     { name: "cp-1", role: "control-plane", address: "10.0.0.11" },
     { name: "worker-1", role: "worker", address: "10.0.0.31" },
     { name: "10.0.0.21", role: "etcd", address: "10.0.0.21" },

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { table } from "../../../../cli/backup/backup";
-import { targetOf } from "../../../../components/backup/destination";
+import { parseTarget } from "../../../../components/backup/destination";
 import { renderBackupFiles } from "../../../../components/backup/files";
 import type { BackupOptions } from "../../../../components/backup/options";
 import { checkConfig } from "../../../../stacks/program/config";
@@ -8,7 +8,7 @@ import { labConfig } from "../../../support/fixtures";
 import { shell } from "../../../support/shell/shell";
 
 const key = `age1${"q".repeat(58)}`;
-const files = (options: object) => renderBackupFiles(options, { withPki: false, way: ["packages"] });
+const files = (options: object) => renderBackupFiles(options, { withPki: false, installArgs: ["packages"] });
 
 test("renders the default backup settings and timer", () => {
   const { "snapshots/kubeadm-ha-backup.service": _, ...rendered } = files({});
@@ -37,13 +37,13 @@ test("renders the rclone configuration for each kind of storage, with SSH keys i
 });
 
 test("parses a backup destination, and rejects invalid URLs", () => {
-  expect(targetOf("sftp://me@[fd00::9]/srv")).toEqual({
+  expect(parseTarget("sftp://me@[fd00::9]/srv")).toEqual({
     kind: "sftp",
     path: "/srv",
     login: { user: "me", host: "fd00::9", port: 22 },
   });
   for (const url of ["", "mnt", "ftp://a/b", "sftp://host/a", "s3://", "/a b", "s3://a\nb"])
-    expect(() => targetOf(url), url).toThrow(/not a valid .*destination/);
+    expect(() => parseTarget(url), url).toThrow(/not a valid .*destination/);
 });
 
 test("reports all problems in the backup options at once", () => {

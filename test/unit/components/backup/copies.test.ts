@@ -34,7 +34,7 @@ test.each([
 test.each(["s3://bucket", "s3://bucket/a", "/mnt/a", "sftp://u@h/a"])(
   "a trailing slash after %s changes nothing",
   (url) => {
-    const render = (url) => renderBackupFiles({ copyTo: { url } }, { withPki: false, way: [] });
+    const render = (url) => renderBackupFiles({ copyTo: { url } }, { withPki: false, installArgs: [] });
     expect(render(`${url}/`)).toEqual(render(url));
   },
 );

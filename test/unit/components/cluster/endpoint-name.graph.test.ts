@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import type { KubeadmClusterArgs } from "../../../../components/cluster/args";
-import { endpointOf } from "../../../../components/cluster/endpoint";
+import { resolveEndpoint } from "../../../../components/cluster/endpoint";
 import { labConfig, labFacts } from "../../../support/fixtures";
 import { type Registration, recordGraph } from "../../../support/pulumi/graph";
 
@@ -50,7 +50,7 @@ test("lists the load balancers' second addresses as additional API addresses, wi
   });
   const alsoAt = (args: object, count = 1) => {
     const loadBalancers = [machine("lb-1", 8), machine("lb-2", 9)].slice(0, count);
-    return endpointOf({ loadBalancers, ...args } as unknown as KubeadmClusterArgs).alsoAt;
+    return resolveEndpoint({ loadBalancers, ...args } as unknown as KubeadmClusterArgs).alsoAt;
   };
   const pair = { loadBalancer: { virtualAddress: "10.0.0.10" } };
   const name = { endpointName: "api.example.com" };

@@ -153,7 +153,7 @@ test.each([
   [["ssh-rsa", "ecdsa-sha2-nistp256"], "ecdsa-sha2-nistp256"],
   [["ssh-rsa"], "ssh-rsa"],
 ])("if sshd has the host keys %j, adopt pins %s", (types, pinned) => {
-  const { stdout } = shell(`${own("cli/adopt/collect-facts.sh", "collect_host_key")}\ncollect_host_key`, {
+  const { stdout } = shell(`${own("cli/lib/facts/node.sh", "collect_host_key")}\ncollect_host_key`, {
     programs: { sshd: `printf 'hostkey %s\\n' ${types.join(" ")}`, "ssh-keygen": 'echo "$3 AAAA"' },
   });
   expect(stdout).toBe(`host-key ${pinned} AAAA\n`);

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import { expect, test } from "vitest";
-import { chooseCluster, clustersIn } from "../../../../cli/stack";
+import { chooseCluster, clustersIn } from "../../../../cli/lib/stack/stack";
 import { Inventory } from "../../../../components/remote/inventory";
 
 /** The key that marks a secret in Pulumi's serialized properties. */

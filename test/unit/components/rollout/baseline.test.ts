@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { driftIn } from "../../../../cli/repair/drift";
+import { driftIn } from "../../../../cli/lib/health/drift";
 import { shell } from "../../../support/shell/shell";
 
 /** Records a baseline with one manifest and two held packages, runs `change`, and returns the drift. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { inputOf } from "../../../../cli/check/input";
+import { prepareInput } from "../../../../cli/lib/check/input";
 import { shell } from "../../../support/shell/shell";
 
 // A node switches between kubeadm's default images and the version table when it is upgraded to an untested version,
@@ -46,5 +46,5 @@ test("containerd needs a restart only if the table's pause image differs from ku
 
 test("kubeadm-ha check accepts an untested version", () => {
   const options = { kubernetesVersion: "1.38.0", allowUntestedKubernetesVersion: true };
-  expect(() => inputOf({ machines: [], options })).not.toThrow();
+  expect(() => prepareInput({ machines: [], options })).not.toThrow();
 });

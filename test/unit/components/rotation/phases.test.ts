@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { rotationReport } from "../../../../cli/status/rotation";
+import { rotationReport } from "../../../../cli/lib/stack/rotation";
 import { edited, orderProblem, phaseOf, unedited } from "../../../../components/rotation/phases";
 
 /** Applies edits such as "ab ba!", in which each letter is a key set and "!" marks an unfinished phase. */

@@ -57,7 +57,7 @@ test("an operation that a restore has overtaken is still unfinished afterwards",
   machine.write(`${state}/operation`, "rollout\n");
   runOn(machine, "cli/restore/restore.sh stop");
   expect(unfinished(machine)).toBe("restore rollout");
-  runOn(machine, "cli/restore/restore.sh act");
+  runOn(machine, "cli/restore/restore.sh start-controllers");
   expect(unfinished(machine)).toBe("rollout");
 });
 

@@ -29,7 +29,7 @@ test.each([
 ])("a webhook that blocks %s does not stop a restore, which deletes nothing that it cannot recreate", (_, kubectl) => {
   const machine = runningMachine("control-plane", { kubectl });
   machine.write(`${state}/restore/nodes.yaml`, "items:\n- kind: Node\n");
-  expect(runOn(machine, "cli/restore/restore.sh recall")).toMatchObject({
+  expect(runOn(machine, "cli/restore/restore.sh reapply-nodes")).toMatchObject({
     status: 0,
     stderr: expect.stringMatching(/note: .*policy.example.com/),
   });

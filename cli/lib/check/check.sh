@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# Runs the checks of `kubeadm-ha check` on this machine, all at the same time. Writes only temporary files.
+#
+#   check.sh [CHECK]      CHECK: run only this check
+#
+# Input: role, version, and the files that the loaded libraries list.
+# For each check, prints the line "== CHECK STATUS" and then the check's output. The last line is "== end".
+set -euo pipefail
+
+# shellcheck source=components/shell/load.sh
+. "$(dirname "$0")/../../../shell/load.sh"
+load cli/lib/check/host cli/lib/check/network cli/lib/check/packages cli/lib/check/sources host/preflight
+
+CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,fsync,reservations,shutdown,inotify}
+  "${PREFLIGHT_CHECKS[@]/#/preflight_}"
+  network_{cidrs,cni,dhcp,dns,reachability,balancer,virtual_ip,keepalived}
+  sources_{software,kubernetes_repository,docker_repository,registries} packages_distribution)
+# The time limit for each check, in seconds.
+LIMIT=20
+
+main() {
+  local check status
+  local -A pids
+  if [ $# = 1 ]; then
+    "$1"
+    return
+  fi
+  for check in "${CHECKS[@]}"; do
+    timeout -k 1 "$LIMIT" bash "$0" "$check" >"$INPUT/$check.out" 2>&1 9>&- &
+    pids[$check]=$!
+  done
+  for check in "${CHECKS[@]}"; do
+    status=0
+    wait "${pids[$check]}" || status=$?
+    printf '== %s %s\n%s\n' "${check#*_}" "$status" "$(cat "$INPUT/$check.out")"
+  done
+  echo "== end"
+}
+
+main "$@" </dev/null

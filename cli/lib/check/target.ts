@@ -1,0 +1,98 @@
+import { clusterAddress } from "../../../components/machines/machine";
+import { staticMachines } from "../../../components/machines/static";
+import type { ListedMachine, Role } from "../../../components/remote/inventory";
+import { routeOf } from "../../../components/remote/login";
+import { checkConfig } from "../../../stacks/program/config";
+import type { StaticConfig } from "../../../stacks/program/machine-providers/static/schema";
+import type { Config } from "../../../stacks/program/schema";
+import { secretTexts, withoutTexts } from "../../../stacks/program/secrets";
+import { createClient } from "../kubeconfig/client";
+import { type ClusterChoice, clustersIn, exportState, requireAgent, requireCluster } from "../stack/stack";
+import { stackValues } from "../stack/values";
+
+export interface TargetMachine extends ListedMachine {
+  secondAddress?: string;
+}
+
+/** The machines to check, and the settings of their cluster. */
+export interface Target {
+  machines: TargetMachine[];
+  options: Config["cluster"];
+  /** The cluster's CA in PEM. Undefined before the first update. */
+  caCertificate?: string;
+  /** Replaces the stack's secret values in a message. */
+  mask(text: string): string;
+}
+
+/**
+ * Reads static machines from the stack configuration, so that they can be checked before the first update. All other
+ * machines are known only after the Pulumi program has run, so they are read from the state.
+ */
+export async function targetOfStack(choice: ClusterChoice): Promise<Target> {
+  const { stack, placed, unread, mask } = await stackValues(choice.stack);
+  const { source } = (placed.raw.machines ?? {}) as { source?: string };
+  const state = await exportState(stack, "--show-secrets");
+  if (source !== "static" && placed.unread.length === 0) return targetOfState(state, choice);
+  const caCertificate = caOf(clustersIn(JSON.parse(state))[0]?.kubeconfig);
+  try {
+    return {
+      ...targetOfConfig(checkConfig(placed.raw, [...unread, ...placed.unread], {}, placed.file)),
+      caCertificate,
+      mask,
+    };
+  } catch (error) {
+    throw new Error(mask((error as Error).message));
+  }
+}
+
+function caOf(kubeconfig?: string): string | undefined {
+  return kubeconfig && createClient(kubeconfig).tls.ca?.toString();
+}
+
+/** Converts a validated configuration with static machines. */
+export function targetOfConfig(config: Config): Target {
+  const { ssh, controlPlanes, workerPools, loadBalancers, etcd } = config.machines as StaticConfig;
+  const key = { privateKey: config.sshPrivateKey, privateKeyPassphrase: config.sshPrivateKeyPassphrase };
+  const { sshProxyPrivateKey: privateKey, sshProxyPrivateKeyPassphrase: privateKeyPassphrase } = config;
+  const proxy = ssh.proxy && {
+    ...ssh.proxy,
+    ...(privateKey === undefined ? key : { privateKey, privateKeyPassphrase }),
+  };
+  // A configuration has only plain values, so the results contain no Outputs.
+  const withRole = (role: Role, list: StaticConfig["etcd"]): TargetMachine[] =>
+    staticMachines(list, { ...ssh, ...key, proxy }).map(
+      (each) =>
+        ({
+          name: each.name,
+          role,
+          secondAddress: each.secondAddress,
+          address: clusterAddress(each),
+          ssh: routeOf(each),
+        }) as TargetMachine,
+    );
+  const machines = [
+    ...withRole("control-plane", controlPlanes),
+    ...workerPools.flatMap((pool) => withRole("worker", pool.machines)),
+    ...withRole("load-balancer", loadBalancers),
+    ...withRole("etcd", etcd),
+  ];
+  return { machines, options: config.cluster, mask: (text) => text };
+}
+
+/** Reads a cluster from a state that was exported with `--show-secrets`. */
+export function targetOfState(text: string, { cluster }: ClusterChoice): Target {
+  const state: { deployment: { resources: { type: string; urn: string; inputs?: object }[] } } = JSON.parse(text);
+  const advice = "To check the machines first, list them with --ssh; see 'kubeadm-ha check --help'";
+  const { name, machines, kubeconfig } = requireCluster(state, cluster, advice);
+  requireAgent(machines);
+  const { inputs } = state.deployment.resources.find(({ urn }) => urn.endsWith(`:KubeadmCluster::${name}`)) ?? {};
+  if (inputs === undefined) throw new Error(`the state has no settings for the cluster ${name}; run 'pulumi up'`);
+  const secrets: ReturnType<typeof secretTexts> = [];
+  const options = JSON.parse(JSON.stringify(inputs), (key, value) => {
+    if (typeof value?.plaintext !== "string") return value;
+    const plain = JSON.parse(value.plaintext);
+    secrets.push(...secretTexts("cluster", { [key]: plain }, undefined));
+    return plain;
+  });
+  return { machines, options, caCertificate: caOf(kubeconfig), mask: (message) => withoutTexts(message, secrets) };
+}

@@ -1,0 +1,87 @@
+// Writes kubeconfig files without losing the user's other entries.
+import { existsSync, mkdirSync, realpathSync, renameSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { isSeq, parseDocument } from "yaml";
+import { requireText } from "../../../components/util/files";
+import { ignoreInGit } from "../git-ignore";
+import { isPlaceholder, type Kubeconfig, parseKubeconfig } from "./client";
+
+/** The file to which kubectl adds entries. */
+export function userKubeconfig(): string {
+  const listed = (process.env.KUBECONFIG ?? "").split(delimiter).filter(Boolean);
+  return listed.find((file) => existsSync(file)) ?? listed.at(-1) ?? join(homedir(), ".kube/config");
+}
+
+/** Replaces a file, or the target of a link, atomically. Only the owner can read it, and Git ignores it. */
+export function writePrivate(file: string, text: string): void {
+  const path = existsSync(file) ? realpathSync(file) : file;
+  const temporary = `${path}.${process.pid}`;
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  writeFileSync(temporary, text, { mode: 0o600, flag: "wx" });
+  renameSync(temporary, path);
+  ignoreInGit(path);
+}
+
+/** Returns undefined if the file has nothing to keep, and an empty configuration if it is not a kubeconfig. */
+export function existingConfig(file: string): Kubeconfig | undefined {
+  const text = existsSync(file) ? requireText("the kubeconfig", file) : "";
+  try {
+    return isPlaceholder(text) ? undefined : parseKubeconfig(text);
+  } catch {
+    return {};
+  }
+}
+
+/** Returns `text`, unless it would replace anything other than the same user of the same server. */
+export function replacing(file: string, text: string): string {
+  const summary = ({ clusters, users }: Kubeconfig): string =>
+    `${clusters?.map(({ cluster }) => cluster?.server)} ${users?.map(({ name }) => name)}`;
+  const existing = existingConfig(file);
+  if (existing === undefined || summary(existing) === summary(parseKubeconfig(text))) return text;
+  throw new Error(
+    `${file} is not a kubeconfig for only this server and user; delete it, name a different --file, or add --merge`,
+  );
+}
+
+/** Returns the content of `file` with the cluster, user and context of `text`, which are all named `name`. */
+export function merging(file: string, text: string, name: string): string {
+  const existing = existingConfig(file);
+  const document = parseDocument(existing ? requireText("the kubeconfig", file) : "apiVersion: v1\nkind: Config\n", {
+    version: "1.1",
+  });
+  if (
+    existing &&
+    !["clusters", "contexts", "users"].some((key) => key in existing) &&
+    Reflect.get(existing, "kind") !== "Config"
+  )
+    throw new Error(`${file} is not a kubeconfig; correct it, or name a different --file`);
+  const { clusters = [], users = [], contexts = [] } = parseKubeconfig(text);
+  const context = existing?.contexts?.find((each) => each.name === name)?.context;
+  const other = existing?.clusters?.find(
+    (each) => [name, context?.cluster].includes(each.name) && each.cluster?.server !== clusters[0].cluster?.server,
+  );
+  if (other)
+    throw new Error(
+      `${file} already has "${name}" for the server ${other.cluster?.server}; delete that context and its cluster, or name a different --file`,
+    );
+  const entries = {
+    clusters: { cluster: { ...proxyOf(existing, name), ...clusters[0].cluster } },
+    users: users[0],
+    contexts: { context: { ...context, ...contexts[0].context, cluster: name, user: name } },
+  };
+  for (const list of ["clusters", "users", "contexts"] as const) {
+    const present = existing?.[list] ?? [];
+    if (present.length === 0 || !isSeq(document.get(list))) document.set(list, document.createNode(present));
+    const index = present.findIndex((each) => each.name === name);
+    document.setIn([list, index < 0 ? present.length : index], document.createNode({ ...entries[list], name }));
+  }
+  if (!existing?.["current-context"]) document.set("current-context", name);
+  const merged = document.toString({ lineWidth: 0, indentSeq: false });
+  // kubectl parses a file that starts with a brace as JSON.
+  return merged.startsWith("{") ? `${JSON.stringify(document, undefined, 2)}\n` : merged;
+}
+
+function proxyOf(config: Kubeconfig | undefined, name: string): object {
+  return { "proxy-url": config?.clusters?.find((each) => each.name === name)?.cluster?.["proxy-url"] };
+}

@@ -1,0 +1,122 @@
+// Finds the SSH keys that the bastion and the machines accept.
+
+import { agentFix } from "../../../components/machines/ssh-agent";
+import type { SshLogin, SshRoute } from "../../../components/remote/ssh-files";
+import { loginProblem } from "../check/problems";
+import type { Destination } from "../ssh/config";
+import { isBastionError, isKeyError } from "../ssh/errors";
+import { offeredHostKey } from "../ssh/ssh";
+import { allMachines, type Destinations } from "./destinations";
+import type { LoginFlags } from "./flags";
+import { refuseMachines, trustedRoutes } from "./host-keys";
+import { type Inspected, inspect } from "./inspect";
+import {
+  agentCandidate,
+  type Candidate,
+  type Candidates,
+  findCandidates,
+  identityCandidate,
+  type SshKey,
+} from "./ssh-keys";
+
+interface ChosenKey extends Pick<Candidate, "name"> {
+  key: SshKey;
+}
+
+export interface Connected<Result = Inspected> {
+  /** In the order of `allMachines`. */
+  inspected: Result[];
+  key: SshKey;
+  proxy?: SshLogin;
+}
+
+/** Logs in to all machines and inspects them. Throws one error that lists every machine that cannot be used. */
+export function connect(destinations: Destinations, flags: LoginFlags): Promise<Connected> {
+  return connectWith(destinations, flags, inspect);
+}
+
+/** Like `connect`. `read` returns a result or an error message for each machine. */
+export async function connectWith<Result extends object>(
+  destinations: Destinations,
+  flags: LoginFlags,
+  read: (routes: SshRoute[]) => Promise<(Result | string)[]>,
+): Promise<Connected<Result>> {
+  const { bastion } = destinations;
+  const machines = allMachines(destinations);
+  const identity = flags.identity === undefined ? [] : [identityCandidate(flags.identity, flags["passphrase-file"])];
+  const candidates = identity.length > 0 ? { usable: identity, skipped: [] } : findCandidates(machines, flags);
+  if (candidates.usable.length === 0)
+    throw new Error(
+      [`found no usable SSH key; name a key file with --identity, or ${agentFix}`, ...candidates.skipped].join("\n- "),
+    );
+  const jump = bastion && (await connectBastion(bastion, machines, identity, flags));
+  const routes = await trustedRoutes(machines, flags, jump?.proxy);
+  let results: (Result | string)[] = [];
+  const { name, key } = await chooseKey(jump ? behindBastion(candidates, jump) : candidates, async (key) => {
+    results = await read(routes.map(({ login, proxy }) => ({ login: { ...login, ...key }, proxy })));
+    return results.filter((result) => typeof result === "string");
+  });
+  process.stderr.write(
+    `Logged in with ${name}${jump && jump.name !== name ? `, and to the bastion with ${jump.name}` : ""}.\n`,
+  );
+  return { inspected: results as Result[], key, proxy: jump?.proxy };
+}
+
+async function connectBastion(
+  bastion: Destination,
+  machines: Destination[],
+  identity: Candidate[],
+  flags: LoginFlags,
+): Promise<ChosenKey & { proxy: SshLogin }> {
+  const [{ login }] = await trustedRoutes([bastion], flags).catch((error: Error) => {
+    throw new Error(`cannot connect to the bastion: ${error.message}`);
+  });
+  const found = findCandidates([bastion, ...machines], flags);
+  const configured = found.usable.filter(({ name }) => bastion.identityFiles?.includes(name));
+  const candidates = identity.length > 0 ? { usable: [...identity, ...configured], skipped: [] } : found;
+  const chosen = await chooseKey(candidates, async (key) => {
+    // A bastion may forbid commands, so test the login by forwarding a connection.
+    const { stderr } = await offeredHostKey({ login: { ...machines[0], hostKey: "" }, proxy: { ...login, ...key } });
+    if (isBastionError(stderr))
+      return [`${stderr.replace(/\.$/, "")}; ${loginProblem({ stderr, proxied: false }).fix}`];
+    return /passphrase/.test(stderr) ? [stderr.trim()] : [];
+  });
+  return { ...chosen, proxy: { ...login, ...chosen.key } };
+}
+
+function behindBastion({ usable, skipped }: Candidates, { name, key }: ChosenKey): Candidates {
+  // In a stack, a bastion without its own key uses the machines' key.
+  if (key.privateKey === undefined)
+    return {
+      usable: [agentCandidate],
+      skipped: ["the bastion needs the SSH agent, so the machines' key must be in the agent too"],
+    };
+  // Do not prompt for the same passphrase twice.
+  return { usable: usable.map((each) => (each.name === name ? { name, load: async () => key } : each)), skipped };
+}
+
+/** Returns the first key for which `attempt` returns no errors. Otherwise, throws the errors of the best key. */
+async function chooseKey(
+  { usable, skipped }: Candidates,
+  attempt: (key: SshKey) => Promise<string[]>,
+): Promise<ChosenKey> {
+  const failures: string[][] = [];
+  for (const { name, load } of usable) {
+    const key = await load();
+    const errors = await attempt(key);
+    if (!errors.some(isKeyError)) {
+      refuseMachines(errors);
+      return { name, key };
+    }
+    failures.push(errors);
+  }
+  // If several keys fail equally, prefer the last, because the agent's error can be more specific.
+  const [fewest = []] = failures.reverse().sort((a, b) => a.filter(isKeyError).length - b.filter(isKeyError).length);
+  const lines = [
+    "the SSH login failed; nothing was written:",
+    ...fewest.map((error) => `- ${error}`),
+    `Tried ${usable.map(({ name }) => name).join(", ")}. If the machines need different keys, load all of them into an SSH agent.`,
+    ...skipped.map((reason) => `Note: ${reason}`),
+  ];
+  throw new Error(lines.join("\n"));
+}

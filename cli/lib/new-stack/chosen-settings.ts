@@ -1,0 +1,70 @@
+// Validates the flags of `kubeadm-ha init`, and reads the files that they name.
+
+import { clusterSchema } from "../../../components/cluster/validation/schema";
+import { isIp, plainHost } from "../../../components/util/addresses";
+import { requireText } from "../../../components/util/files";
+import { problemText, secretKeys } from "../../../components/util/problems";
+import { pathText, shapeProblems } from "../../../components/util/schema-errors";
+import { parseYaml } from "../../../components/util/yaml";
+import type { Config } from "../../../stacks/program/schema";
+import type { MachineFlags } from "../login/flags";
+
+import { defaultVersion } from "./default-version";
+
+/** The flags of the commands that create a stack. */
+export interface Flags extends MachineFlags {
+  stack: string;
+  backup?: string;
+  "backup-key"?: string;
+}
+
+export type Settings = Partial<Config["cluster"]>;
+
+/**
+ * Returns the cluster settings that the user chose, with flags or in the `--settings` file. Flags win, and both
+ * override the top-level keys of `recovered`.
+ */
+export function readChosenSettings(
+  flags: Pick<Flags, "settings" | "virtual-ip" | "kubernetes-version" | "load-balancers">,
+  recovered: Settings = {},
+): Settings {
+  const { "virtual-ip": address, "kubernetes-version": version } = flags;
+  const settings: Settings = {
+    kubernetesVersion: defaultVersion,
+    ...recovered,
+    ...(recovered.controlPlaneEndpoint && (address ?? flags["load-balancers"]) && { controlPlaneEndpoint: undefined }),
+    ...(flags.settings === undefined ? {} : readSettings(flags.settings)),
+    ...(version !== undefined && { kubernetesVersion: version.replace(/^v/, "") }),
+  };
+  if (
+    address === undefined &&
+    (settings.controlPlaneEndpoint ?? settings.loadBalancer?.virtualAddress ?? flags["load-balancers"]) !== undefined
+  )
+    return settings;
+  if (address === undefined || !isIp(address))
+    throw new Error(
+      `--virtual-ip ${address === undefined ? "is missing" : `"${address}" is not an IP address`}; expected: an ` +
+        "unused address in the subnet of the control-plane nodes, such as 192.0.2.10",
+    );
+  return { ...settings, loadBalancer: { ...settings.loadBalancer, virtualAddress: plainHost(address) } };
+}
+
+function readSettings(file: string): Settings {
+  const parsed = parseYaml(requireText("--settings", file), { single: true });
+  if ("problems" in parsed) throw new Error(`--settings ${file}${parsed.problems[0]}`);
+  const given = (parsed.documents[0] ?? {}) as Settings;
+  if (typeof given !== "object" || Array.isArray(given))
+    throw new Error(`--settings ${file} is not a map; expected: keys of 'cluster', such as "podCidr: 10.244.0.0/16"`);
+  const problems = shapeProblems(clusterSchema.partial(), {
+    ...given,
+    install: { mode: "packages", ...given.install },
+  });
+  if (problems.length > 0) throw new Error(problemText(problems, `--settings ${file}`));
+  const secrets = secretKeys({ cluster: given }).map(pathText);
+  if (secrets.length > 0)
+    throw new Error(
+      `--settings ${file} has secrets, which must not be written in plain text: ${secrets.join(", ")}; remove them, ` +
+        "and set them afterwards with 'pulumi config set --secret --path'",
+    );
+  return given;
+}

@@ -1,0 +1,31 @@
+/**
+ * Removes control characters, except newlines and tabs, from every string in a value. A compromised machine controls
+ * the text that it reports, and could use escape sequences to hide or fake terminal output.
+ */
+export function printable<Value>(value: Value): Value {
+  const shown = (text: string) => text.replace(/[^\P{Cc}\n\t]/gu, "");
+  return JSON.parse(JSON.stringify(value), (_, each) => (typeof each === "string" ? shown(each) : each));
+}
+
+/** Formats rows as aligned columns. `paint` receives each cell with its trailing padding. */
+export function columns(
+  rows: string[][],
+  paint: (cell: string, column: number, row: number) => string = (cell) => cell,
+): string[] {
+  const widths = rows[0]?.map((_, i) => Math.max(...rows.map((row) => row[i].length))) ?? [];
+  return rows.map((row, y) => {
+    const last = row.length - 1;
+    return row.map((cell, x) => paint(x === last ? cell : cell.padEnd(widths[x] + 2), x, y)).join("");
+  });
+}
+
+/** Prints a progress line, a note or a warning. Standard output is reserved for results. */
+export function say(text: string): void {
+  process.stderr.write(`${text}\n`);
+}
+
+/** Calls `report` every 10 s until `work` has finished. */
+export function withProgress<T>(work: Promise<T>, report: () => void): Promise<T> {
+  const timer = setInterval(report, 10_000);
+  return work.finally(() => clearInterval(timer));
+}

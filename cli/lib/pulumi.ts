@@ -1,0 +1,32 @@
+import { runTool } from "./process";
+import { askSecret, isTerminal } from "./prompt";
+import { requirePulumiVersion } from "./pulumi-version";
+
+/**
+ * Runs the Pulumi CLI and returns its output. It inherits the working directory and environment of this process. Pulumi
+ * cannot prompt for a stack's passphrase while its streams are redirected, so this function prompts instead.
+ *
+ * The version check runs at the same time, because Pulumi starts slowly. Before a command's first call that changes
+ * anything, await an earlier call or `requirePulumiVersion`.
+ */
+export async function pulumi(args: string[], input = ""): Promise<string> {
+  const output = run(args, input);
+  // Wait for both, so that the version is the reported error if an old Pulumi also rejects the arguments.
+  await Promise.all([requirePulumiVersion(), output.catch(() => {})]);
+  try {
+    return await output;
+  } catch (error) {
+    if (!isTerminal() || !/passphrase must be set/.test((error as Error).message)) throw error;
+    const passphrase = await askSecret("Passphrase that encrypts the stack's secrets: ");
+    if (args[1] === "init" && passphrase !== (await askSecret("Repeat the passphrase: ")))
+      throw new Error("the passphrases do not match");
+    process.env.PULUMI_CONFIG_PASSPHRASE = passphrase;
+    return run(args, input);
+  }
+}
+
+async function run(args: string[], input: string): Promise<string> {
+  const { status, stdout, stderr } = await runTool("pulumi", args, { input });
+  if (status === 0) return `${stdout}`;
+  throw new Error(`'pulumi ${args.join(" ")}' exited with status ${status}: ${stderr.replace(/^error: /, "")}`);
+}

@@ -1,0 +1,110 @@
+#!/usr/bin/env bash
+# Corrects the immutable fields of Nodes, which a restore can bring back from an earlier machine.
+#
+#   nodes.sh inspect     on any node: prints "cidr CIDR" for each network of flannel's bridge, and "provider-id ID"
+#   nodes.sh list        on a control-plane node: prints "node NAME PROVIDER_ID CIDR…" per Node; the ID is escaped
+#   nodes.sh recreate    on a control-plane node: deletes Nodes, and creates them again with a patch
+#   nodes.sh reroute     on any node: restores the route to the node's own pods
+#
+# Input of "list": awaited, with a line "NAME" for each Node to wait for, or "NAME cidr" to also wait for its pod CIDR.
+# Input of "recreate": patches, with a line "NAME MERGE_PATCH" for each Node, in the order of creation.
+# Guarantees: no pod except flannel is deleted. No Node is deleted if an admission webhook rejects its creation.
+set -euo pipefail
+
+# shellcheck source=components/shell/load.sh
+. "$(dirname "$0")/../../../shell/load.sh"
+load shell/kube/api
+
+# Prints "CIDR ADDRESS" for the IPv4 network of the bridge, which has the first address of that network.
+bridge_ipv4() {
+  ip -o -4 address show dev cni0 2>/dev/null | awk '{ split($4, part, /[.\/]/)
+    network = part[1] "." part[2] "." part[3]
+    print network "." (part[4] - 1) "/" part[5], network "." part[4] }' || true
+}
+
+# While flannel has a wrong CIDR, it takes the bridge's network for that of a different node, and overwrites the
+# bridge's route. The IPv6 route has a different metric, so it stays.
+reroute() {
+  local cidr address
+  [ -f /run/flannel/subnet.env ] || return 0
+  bridge_ipv4 | while read -r cidr address; do
+    ip route replace "$cidr" dev cni0 proto kernel scope link src "$address"
+  done
+}
+
+# A restarted flannel pod writes the Node's CIDR to its subnet file, so only the bridge shows which CIDR the pods use.
+inspect() {
+  if [ -f /run/flannel/subnet.env ]; then
+    bridge_ipv4 | awk '{ print "cidr", $1 }'
+    ip -o -6 route show dev cni0 proto kernel 2>/dev/null |
+      awk '$1 ~ /\// && $1 !~ /^fe80:/ { print "cidr", $1 }' || true
+  fi
+  sed -n 's/.*--provider-id=\([^ "]*\).*/provider-id \1/p' /var/lib/kubelet/kubeadm-flags.env
+}
+
+are_registered() {
+  local each='node {{.metadata.name}} {{with .spec.providerID}}{{urlquery .}}{{end}}'
+  each+='{{range .spec.podCIDRs}} {{.}}{{end}}'
+  KUBE_TIMEOUT=60 kube get nodes -o "go-template={{range .items}}$each{{\"\\n\"}}{{end}}" >"$INPUT/new" || return 1
+  mv "$INPUT/new" "$INPUT/nodes"
+  awk 'FILENAME == ARGV[1] { found[$2] = $NF; next }
+    NF && (!($1 in found) || ($2 == "cidr" && found[$1] !~ /\//)) { print $1 " has not registered"; left = 1 }
+    END { exit left }' "$INPUT/nodes" "$INPUT/awaited"
+}
+
+# One broken kubelet must not keep the other Nodes from being corrected.
+list() {
+  attempt poll 45 "the kubelets to register their Nodes" are_registered
+  cat "$INPUT/nodes"
+}
+
+# render NAME PATCH: writes the manifest of the new Node.
+render() {
+  local error file=$INPUT/node-$1.json
+  kube_query get node "$1" -o json >"$INPUT/old.json"
+  kubectl patch --local "--filename=$INPUT/old.json" --type=merge "--patch=$2" --output=json >"$file"
+  error=$(KUBE_TIMEOUT=$EXPLAIN_WEBHOOK_TIMEOUT kube create --validate=false --dry-run=server -f "$file" 2>&1) ||
+    [[ $error == *AlreadyExists* ]] ||
+    fail "cannot recreate the Node $1: ${error:0:400}" "" "fix this error; no Node was changed"
+}
+
+# create NAME: an earlier attempt may have succeeded although its response was lost.
+create() {
+  local error
+  error=$(kube create --validate=false -f "$INPUT/node-$1.json" 2>&1) && return 0
+  echo "$error"
+  [[ $error == *AlreadyExists* && $error != *"being deleted"* ]]
+}
+
+recreate() {
+  local name patch names=()
+  while read -r name patch; do
+    render "$name" "$patch" </dev/null
+    names+=("$name")
+  done <"$INPUT/patches"
+  # A lost SSH connection must not leave the Nodes deleted.
+  trap '' PIPE HUP
+  # Delete all Nodes first. kube-controller-manager frees the CIDR of a deleted Node, even if a second Node has it.
+  kube_retry delete node "${names[@]}" --ignore-not-found --wait=false
+  for name in "${names[@]}"; do
+    CAUSE=explain_webhook poll 120 "the API server to create the Node $name" create "$name"
+  done
+  # flannel reads the pod CIDR only at startup.
+  for name in "${names[@]}"; do
+    kube_retry delete pods -n kube-flannel -l app=flannel "--field-selector=spec.nodeName=$name" --wait=false
+  done
+  # The old pods could still change routes. A pod on an unreachable node never stops.
+  attempt poll 30 "the old flannel pods to stop" flannel_has_stopped
+}
+
+flannel_has_stopped() {
+  local stopping
+  stopping=$(kube get pods -n kube-flannel -l app=flannel -o 'jsonpath={.items[*].metadata.deletionTimestamp}') &&
+    [ -z "$stopping" ]
+}
+
+main() {
+  "$1"
+}
+
+main "$@" </dev/null

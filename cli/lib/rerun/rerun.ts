@@ -1,0 +1,98 @@
+// Makes Pulumi repeat steps that its state shows as complete. Only the Pulumi program can create their input.
+
+import type { ResourceKind } from "../../../components/remote/step-kinds";
+import { splitResources } from "../preview/parts";
+import { readState } from "../preview/state";
+import type { Step } from "../preview/step";
+import { parseUrn } from "../preview/urn";
+import { runInTerminal } from "../process";
+import { pulumi } from "../pulumi";
+import { requirePulumiVersion } from "../pulumi-version";
+import { type ClusterChoice, chooseCluster, exportState } from "../stack/stack";
+
+interface Task {
+  /** The steps of the selected machines. */
+  own?: ResourceKind[];
+  /** The steps for the whole cluster. */
+  shared?: ResourceKind[];
+}
+
+export const tasks: Record<string, Task> = {
+  addons: { shared: ["applyAddon"] },
+  join: {
+    own: [
+      "prepareHost",
+      "installNode",
+      "installEtcd",
+      "configureBalancer",
+      "downloadCertificates",
+      "joinControlPlane",
+      "joinWorker",
+      "joinEtcd",
+      "updateControlPlane",
+      "updateWorker",
+      "updateEtcd",
+      "scheduleRenewal",
+      "protectHost",
+    ],
+    shared: [
+      "uploadCertificates",
+      "revokeCredentials",
+      "reconcileNodes",
+      "verifyNetwork",
+      "storeKeys",
+      "storeSettings",
+    ],
+  },
+  network: { shared: ["applyNetwork", "verifyNetwork"] },
+  nodes: { shared: ["writeAllowlist", "revokeCredentials", "reconcileNodes"] },
+  recovery: { shared: ["sealNodeKeys", "storeKeys", "storeSettings"] },
+  secrets: { shared: ["rewriteSecrets"] },
+  settings: {
+    own: ["readNewKey", "updateEtcd", "updateControlPlane", "updateWorker"],
+    shared: ["rewriteSecrets", "placeDns"],
+  },
+  software: { own: ["installNode", "installEtcd"] },
+};
+
+/** Returns the steps in the stack's state that belong to a cluster, or to a different kubeadm-ha component. */
+export async function readSteps({ stack, cluster }: ClusterChoice, kinds: ResourceKind[]): Promise<Step[]> {
+  const { steps } = splitResources(readState(await exportState(stack)));
+  const known = steps.filter(({ kind }) => kind !== undefined);
+  const names = [...new Set(known.map(({ owner }) => parseUrn(owner).name))];
+  if (names.length === 0) return [];
+  const { name } = chooseCluster(
+    names.map((name) => ({ name })),
+    cluster,
+  );
+  return known.filter(({ owner, kind }) => parseUrn(owner).name === name && kinds.some((each) => each === kind));
+}
+
+/** Returns the steps of several tasks, without the steps of other machines than `machines`. */
+export async function readTaskSteps(names: string[], machines: string[], choice: ClusterChoice): Promise<Step[]> {
+  const kinds = names.flatMap((name) => Object.values(tasks[name]).flat());
+  const steps = kinds.length === 0 ? [] : await readSteps(choice, kinds);
+  return steps.filter(({ machine }) => machine === undefined || machines.includes(machine));
+}
+
+/**
+ * Marks the steps in the state, so that any later update repeats them, and then runs that update. Throws instead of
+ * applying other pending changes.
+ */
+export async function rerun(steps: Step[], stack?: string): Promise<void> {
+  await requirePulumiVersion();
+  const selected = stack === undefined ? [] : ["--stack", stack];
+  // The lab sets this variable, because its updates need a wrapper.
+  const { KUBEADM_HA_PULUMI: program = "pulumi" } = process.env;
+  const succeeds = (...args: string[]): boolean => runInTerminal(program, [...args, "--suppress-outputs", ...selected]);
+  const isUnchanged = succeeds("preview", "--expect-no-changes");
+  const urns = steps.map(({ urn }) => urn);
+  await pulumi(["state", "taint", "--yes", ...selected, ...urns]);
+  if (!isUnchanged)
+    throw new Error(
+      "the preview failed or shows other changes, so no machine was changed; the next 'pulumi up' applies those " +
+        "changes and repeats the steps",
+    );
+  if (!succeeds("up", "--yes", "--skip-preview"))
+    throw new Error("the update failed; fix the error above, then run 'pulumi up' to resume it");
+}

@@ -1,0 +1,37 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { sshPort } from "../../../components/util/ports";
+import { runToolSync } from "../process";
+import { type Destination, homeDirectory } from "./config";
+
+/** The host's name as known_hosts writes it. */
+export function knownHostsName({ host, port }: Destination): string {
+  return port === sshPort ? host : `[${host}]:${port}`;
+}
+
+/** `file` is the value of `--known-hosts`. */
+export function knownHostsFiles(file?: string): string[] {
+  if (file === undefined)
+    return [join(homeDirectory(), ".ssh/known_hosts"), "/etc/ssh/ssh_known_hosts"].filter(existsSync);
+  if (!existsSync(file)) throw new Error(`--known-hosts: ${file} does not exist; check the path`);
+  return [file];
+}
+
+/** Looks up a host's keys, with the preferred key first. ssh-keygen does the matching, because names may be hashed. */
+export function knownKeys(destination: Destination, files: string[]): { keys: string[]; revoked: string[] } {
+  const name = destination.hostKeyAlias ?? knownHostsName(destination);
+  const entries = files.flatMap((file) => {
+    const { status, stdout, stderr } = runToolSync("ssh-keygen", ["-F", name, "-f", file]);
+    if (status !== 0 && status !== 1) throw new Error(`ssh-keygen cannot read ${file}: ${stderr}`);
+    return [...stdout.matchAll(/^[ \t]*(?:@(\S+)\s+)?[^#@\s]\S*\s+(\S+)\s+(\S+)/gm)].map(
+      ([, marker, type, base64]) => ({ marker, key: `${type} ${base64}` }),
+    );
+  });
+  const marked = (wanted?: string): string[] => entries.filter(({ marker }) => marker === wanted).map(({ key }) => key);
+  const revoked = marked("revoked");
+  const valid = marked(undefined).filter((key) => !revoked.includes(key));
+  return {
+    keys: ["ssh-ed25519", "ecdsa-", "ssh-rsa"].flatMap((type) => valid.filter((key) => key.startsWith(type))),
+    revoked,
+  };
+}

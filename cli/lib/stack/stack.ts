@@ -1,0 +1,136 @@
+import { agentFailure, agentFix } from "../../../components/machines/ssh-agent";
+import type { ListedCluster, ListedMachine } from "../../../components/remote/inventory";
+import { docs } from "../../../components/util/manual";
+import { parseUrn } from "../preview/urn";
+import { pulumi } from "../pulumi";
+import { type ExportedResource, readRevisions } from "./applied";
+import type { Revision } from "./revision";
+import { type RotationReport, rotationReport } from "./rotation";
+
+/** Selects the cluster that a command operates on. */
+export interface ClusterChoice {
+  /** Defaults to the stack that is selected in the current directory. */
+  stack?: string;
+  /** The cluster's name. Required only if the stack has several clusters. */
+  cluster?: string;
+}
+
+export interface StackCluster extends ListedCluster {
+  rotation?: RotationReport;
+  /** What the last rollout applied, by machine. */
+  revisions?: Record<string, Revision>;
+}
+
+/** The command-line flags for a `ClusterChoice`. */
+export const clusterOptions = { stack: { type: "string", short: "s" }, cluster: { type: "string" } } as const;
+
+/**
+ * Reads a cluster from the stack's state: its machines, their SSH credentials, and a kubeconfig. The result contains
+ * secrets, and this function keeps it in memory only.
+ */
+export async function readCluster({ stack, cluster }: ClusterChoice): Promise<StackCluster> {
+  const state: State = JSON.parse(await exportState(stack, "--show-secrets"));
+  const chosen = requireCluster(state, cluster);
+  requireAgent(chosen.machines);
+  // During a phase of a CA rotation, the machines get the CAs in different steps.
+  const revisions = chosen.rotation?.finished === false ? {} : readRevisions(state.deployment?.resources ?? [], chosen);
+  return { ...chosen, revisions, machines: chosen.machines.map((machine) => ({ takeovers: 0, ...machine })) };
+}
+
+/** Throws if a login needs the SSH agent and the agent has no key. The machines would otherwise appear to be down. */
+export function requireAgent(machines: ListedMachine[]): void {
+  const logins = machines.flatMap(({ ssh: { login, proxy } }) => (proxy ? [login, proxy] : [login]));
+  const failure = logins.some(({ privateKey }) => privateKey === undefined) ? agentFailure() : undefined;
+  if (failure !== undefined) throw new Error(`the stack logs in with an SSH agent, but ${failure}; ${agentFix}`);
+}
+
+/** Exports the state of a stack as JSON. Secrets stay encrypted unless `flags` contains `--show-secrets`. */
+export function exportState(stack?: string, ...flags: string[]): Promise<string> {
+  return pulumi(["stack", "export", ...flags, ...(stack === undefined ? [] : ["--stack", stack])]);
+}
+
+/** The fields of an exported resource that this module reads. */
+interface StateResource extends ExportedResource {
+  type: string;
+  outputs?: Partial<Record<"cluster" | "record", { plaintext?: string }>>;
+}
+
+interface State {
+  deployment?: { resources?: StateResource[] };
+}
+
+/**
+ * Returns a cluster of a state that was exported with `--show-secrets`. If the state does not list the cluster's
+ * machines, the error explains what `pulumi up` would do. `advice` is added to the error for a new stack.
+ */
+export function requireCluster(state: State, name?: string, advice?: string): StackCluster {
+  const clusters = clustersIn(state);
+  const isChosen = (cluster: string): boolean => name === undefined || cluster === name;
+  if (clusters.some((cluster) => isChosen(cluster.name))) return chooseCluster(clusters, name);
+  const resources = state.deployment?.resources ?? [];
+  const namesOf = (type: string): string[] =>
+    resources.flatMap((each) => (each.type === type && each.urn ? [parseUrn(each.urn).name] : []));
+  const [old, current] = [namesOf("kubeadm-ha:cluster:KubeadmCluster"), namesOf("kubeadm-ha:index:KubeadmCluster")];
+  const all = [...old, ...current].map((each) => ({ name: each }));
+  if (all.length > 0) {
+    const chosen = chooseCluster(all, name).name;
+    throw new Error(
+      old.includes(chosen)
+        ? `the state of the cluster ${chosen} is from kubeadm-ha 0.1 and does not list its machines; 'pulumi up' ` +
+            `records them, but also restarts etcd, so read ${docs}/updating.md first`
+        : `the last update of the cluster ${chosen} did not finish, so the state does not list its machines; ` +
+            "run 'pulumi up' to resume the update, which changes the machines",
+    );
+  }
+  const reason = resources.some(({ type }) => type.startsWith("kubeadm-ha:"))
+    ? "the stack's state has no KubeadmCluster, and this command does not work with individual components; if your " +
+      "program has a KubeadmCluster, 'pulumi up' creates it"
+    : "the stack has no cluster yet; 'pulumi up' creates it, which changes the machines";
+  throw new Error(advice === undefined ? reason : `${reason}. ${advice}`);
+}
+
+/** Returns the clusters in a state that was exported with `--show-secrets`. */
+export function clustersIn(state: State): StackCluster[] {
+  const resources = state.deployment?.resources ?? [];
+  return resources.flatMap(({ type, urn, outputs }) => {
+    const text = type === "kubeadm-ha:index:Inventory" ? outputs?.cluster?.plaintext : undefined;
+    if (text === undefined) return [];
+    const [begun, finished] = ["begun", "finished"].map((name) => {
+      const record = urn?.replace(
+        /Inventory::(.*)-inventory$/,
+        (_, cluster) => `KeyRotation$kubeadm-ha:index:StateRecord::${cluster}-rotation-${name}-record`,
+      );
+      const value = resources.find((each) => each.urn === record)?.outputs?.record?.plaintext;
+      return value && JSON.parse(value);
+    });
+    return [{ ...JSON.parse(text), rotation: rotationReport(begun, finished) }];
+  });
+}
+
+/** Returns the cluster with the given name, or the only cluster if no name is given. `clusters` must not be empty. */
+export function chooseCluster<Cluster extends { name: string }>(clusters: Cluster[], name?: string): Cluster {
+  const names = clusters.map((cluster) => cluster.name).join(", ");
+  const found = clusters.filter((cluster) => name === undefined || cluster.name === name);
+  if (found.length === 1) return found[0];
+  throw new Error(
+    name === undefined
+      ? `the stack has several clusters; select one with --cluster: ${names}`
+      : `the stack has no cluster "${name}"; expected one of: ${names}`,
+  );
+}
+
+/** Returns the machines with these names, or all machines if `names` is empty. Throws on an unknown name. */
+export function machinesNamed({ machines }: Pick<ListedCluster, "machines">, names: string[]): ListedMachine[] {
+  requireNames(
+    names,
+    machines.map(({ name }) => name),
+  );
+  return machines.filter(({ name }) => names.length === 0 || names.includes(name));
+}
+
+/** Throws if one of `names` is not the name of a machine. */
+export function requireNames(names: string[], known: string[]): void {
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new Error(`the cluster has no machine "${unknown}"; expected one of: ${known.join(", ")}`);
+}

@@ -1,0 +1,59 @@
+import { rmSync } from "node:fs";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { backup } from "../../../../../cli/backup/backup";
+import { certs } from "../../../../../cli/certs/certs";
+import { check } from "../../../../../cli/check/check";
+import { readCluster } from "../../../../../cli/lib/stack/stack";
+import { reboot } from "../../../../../cli/reboot/reboot";
+import { status } from "../../../../../cli/status/status";
+import { readFixture } from "../../../../support/releases/releases";
+import { Sandbox } from "../../../../support/shell/sandbox";
+
+afterEach(() => vi.unstubAllEnvs());
+
+/** Selects a stack of a user's own program, which has these resources. */
+function selectStack(resources?: object[]): void {
+  const sandbox = new Sandbox({
+    pulumi: 'case "$*" in "stack export"*) cat $there/state.json ;; config*) echo {} ;; stack*) echo prod ;; esac',
+  });
+  onTestFinished(() => rmSync(sandbox.there, { recursive: true }));
+  sandbox.write("state.json", JSON.stringify({ deployment: { resources } }));
+  vi.stubEnv("PATH", `${sandbox.there}/bin:${process.env.PATH}`);
+}
+
+const resource = (type: string, name: string, outputs?: object) => ({
+  type: `kubeadm-ha:index:${type}`,
+  urn: `urn:pulumi:prod::project::kubeadm-ha:index:${type}::${name}`,
+  outputs,
+});
+const unfinished = [resource("KubeadmCluster", "green"), resource("Inventory", "green-inventory")];
+
+describe.each(Object.entries({ check, status, reboot, backup, certs }))("%s", (_, command) => {
+  test.each([
+    ["is new", undefined, /no cluster yet; 'pulumi up' creates it/],
+    ["has only other resources", [{ type: "pulumi:pulumi:Stack", urn: "" }], /no cluster yet; 'pulumi up' creates it/],
+    ["has only individual components", [resource("ExternalEtcd", "etcd")], /no KubeadmCluster.*individual components/],
+    ["is partly created", unfinished, /update of the cluster green did not finish.*'pulumi up'.*changes the machines/],
+    ["is from 0.1", readFixture("0.1", "library").state.deployment.resources, /0\.1.*restarts etcd.*docs\/updating/],
+  ])("explains what 'pulumi up' does to a stack that %s", async (_, resources, expected) => {
+    selectStack(resources);
+    await expect(command.run([])).rejects.toThrow(expected);
+  });
+});
+
+test("check names the flag for machines that are not in the state yet", async () => {
+  selectStack();
+  await expect(check.run([])).rejects.toThrow("--ssh");
+});
+
+test("a partly created cluster next to a complete cluster is not reported as unknown", async () => {
+  const plaintext = JSON.stringify({ name: "blue", machines: [] });
+  const blue = [
+    resource("KubeadmCluster", "blue"),
+    resource("Inventory", "blue-inventory", { cluster: { plaintext } }),
+  ];
+  selectStack([...blue, ...unfinished]);
+  await expect(readCluster({ cluster: "green" })).rejects.toThrow("cluster green did not finish");
+  await expect(readCluster({ cluster: "red" })).rejects.toThrow('no cluster "red"');
+  expect((await readCluster({})).name).toBe("blue");
+});

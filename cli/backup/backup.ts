@@ -1,19 +1,20 @@
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
-import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
 import { searchPath } from "../../components/remote/render";
 import { dataDeadline } from "../../components/remote/step-kinds";
-import { docs } from "../../components/util/manual";
 import { backupsAt, download, findBackup, isUrl } from "../lib/backups/locate";
 import { type StoredBackup, timeOf } from "../lib/backups/stored";
-import type { Command } from "../lib/command";
+import type { FlagValues } from "../lib/command";
 import { standalone } from "../lib/facts/collect";
 import { ignoreInGit } from "../lib/git-ignore";
 import { columns } from "../lib/output";
 import { requireEtcdMachines } from "../lib/roles";
 import { failures, showProgress } from "../lib/ssh/run-step";
 import { type CommandResult, onMachine } from "../lib/ssh/ssh";
-import { clusterOptions, readCluster } from "../lib/stack/stack";
+import { readCluster } from "../lib/stack/stack";
+import type { backup } from "./command";
+
+type Flags = FlagValues<typeof backup.flags>;
 
 const program = "/usr/local/lib/kubeadm-ha/snapshots/backup.sh";
 // The backup runs with a clean environment, as under the systemd timer, so that proxy variables of the SSH session have
@@ -26,54 +27,31 @@ env -i HOME=/root PATH=${searchPath} LC_ALL=C ${program} || exit
 systemctl reset-failed kubeadm-ha-backup 2>/dev/null || true
 ${program} list
 `;
-const usage = `usage: kubeadm-ha backup [--list [remote|URL]] [--stack STACK] [--cluster NAME]
-       kubeadm-ha backup --fetch BACKUP [--stack STACK] [--cluster NAME]
 
-Backs up etcd now on every machine that runs an etcd member, and prints the newest backup of each machine. Each backup
-is verified and copied as configured in cluster.backup. A backup of a member without a leader is saved with the mark
-no-leader in its name, and counts as a failure.
-
-  --list            list the backups on the machines instead of creating a backup. With 'remote', list the copies in
-                    cluster.backup.copyTo. An s3:// or sftp:// URL needs no stack (see ${docs}/backup.md)
-  --fetch BACKUP    download a backup to the current directory; see 'kubeadm-ha restore --help' for BACKUP
-  --stack STACK     the stack (default: the selected stack)
-  --cluster NAME    the cluster, if the stack has several
-
-Exit status: 0 if the command succeeded on every machine, 1 if it failed on any machine.
-`;
-
-export const backup: Command = {
-  summary: "back up etcd now, or list or download backups",
-  usage,
-  async run(args) {
-    const options = { list: { type: "boolean" }, fetch: { type: "string" }, ...clusterOptions } as const;
-    const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
-    if (positionals.length > (values.list ? 1 : 0) || (values.list && values.fetch !== undefined))
-      throw new Error(
-        "expected no argument, --list with at most one place, or --fetch; see 'kubeadm-ha backup --help'",
-      );
-    const wanted = values.fetch ?? positionals[0];
-    if (wanted !== undefined) {
-      const cluster = isUrl(wanted) ? undefined : await readCluster(values);
-      const result = values.list
-        ? formatBackups(await backupsAt(wanted, cluster))
-        : await fetch(await findBackup(wanted, cluster));
-      process.stdout.write(`${result}\n`);
-      return 0;
-    }
-    const machines = requireEtcdMachines(await readCluster(values));
-    const text = values.list ? standalone("cli/backup/list.sh") : backUpNow;
-    const answers = await Promise.all(
-      machines.map(({ name, ssh }) =>
-        onMachine(ssh, { text, args: [name], limit: dataDeadline, progress: showProgress }),
-      ),
-    );
-    process.stdout.write(table(machines, answers, values.list ? Number.POSITIVE_INFINITY : 1));
-    const errors = failures(machines, answers);
-    for (const each of errors) process.stderr.write(`${each}\n`);
-    return errors.length === 0 ? 0 : 1;
-  },
-};
+export async function runBackup(flags: Flags, [place]: string[]): Promise<number> {
+  if ((flags.list ? flags.fetch : place) !== undefined)
+    throw new Error("expected no argument, --list with at most one place, or --fetch; see 'kubeadm-ha backup --help'");
+  const wanted = flags.fetch ?? place;
+  if (wanted !== undefined) {
+    const cluster = isUrl(wanted) ? undefined : await readCluster(flags);
+    const result = flags.list
+      ? formatBackups(await backupsAt(wanted, cluster))
+      : await fetch(await findBackup(wanted, cluster));
+    process.stdout.write(`${result}\n`);
+    return 0;
+  }
+  const machines = requireEtcdMachines(await readCluster(flags));
+  const text = flags.list ? standalone("cli/backup/list.sh") : backUpNow;
+  const answers = await Promise.all(
+    machines.map(({ name, ssh }) =>
+      onMachine(ssh, { text, args: [name], limit: dataDeadline, progress: showProgress }),
+    ),
+  );
+  process.stdout.write(table(machines, answers, flags.list ? Number.POSITIVE_INFINITY : 1));
+  const errors = failures(machines, answers);
+  for (const each of errors) process.stderr.write(`${each}\n`);
+  return errors.length === 0 ? 0 : 1;
+}
 
 function formatBackups(backups: StoredBackup[]): string {
   const rows = new Map(

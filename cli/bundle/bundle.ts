@@ -1,75 +1,44 @@
 import { mkdirSync, readdirSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { parseArgs } from "node:util";
 import { isHttpAddress } from "../../components/util/addresses";
 import { withoutSecrets } from "../../components/util/problems";
-import type { Command } from "../lib/command";
+import type { FlagValues } from "../lib/command";
 import { say } from "../lib/output";
 import { runTool } from "../lib/process";
-import { clusterOptions } from "../lib/stack/stack";
 import { buildBundle } from "./build";
+import type { bundle } from "./command";
 import { type Contents, listContents } from "./contents";
 import { fullName } from "./images";
 import type { Requirements } from "./needs";
 
-const usage = `usage: kubeadm-ha bundle DIRECTORY|--list [--stack STACK] [--kubernetes-version VERSION] [--arch ARCH]
-                         [--image IMAGE]… [--mirror URL]
+type Flags = FlagValues<typeof bundle.flags>;
 
-Downloads the binaries and images for install.mode: bundle into the new DIRECTORY, verifies their checksums, and prints
-the configuration. Requirements curl, tar and skopeo. To resume an interrupted download, run the same command again.
-
-  --list                         only print the URLs and the images
-  --stack STACK                  the stack whose version, imageRepository and add-ons are used (default: the selected
-                                 stack, or no stack with --kubernetes-version)
-  --kubernetes-version VERSION   the Kubernetes version (default: the stack's version)
-  --arch ARCH                    the machines' architecture, such as arm64 (default: amd64)
-  --image IMAGE                  an additional image; repeat the flag for more images
-  --mirror URL                   download each https://HOST/PATH from URL/HOST/PATH. For image mirrors, configure
-                                 skopeo's registries.conf
-
-Exit status: 0 on success, 2 on an error.
-`;
-
-export const bundle: Command = {
-  summary: "download the software for machines without internet access",
-  usage,
-  async run(args) {
-    const text = { type: "string" } as const;
-    const options = {
-      stack: clusterOptions.stack,
-      "kubernetes-version": text,
-      arch: text,
-      image: { type: "string", multiple: true },
-      mirror: text,
-      list: { type: "boolean" },
-    } as const;
-    const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
-    if (positionals.length !== (values.list ? 0 : 1))
-      throw new Error("expected either a directory or --list; see 'kubeadm-ha bundle --help'");
-    const arch = parseArchitecture(values.arch);
-    const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "kubeadm-ha/downloads");
-    mkdirSync(cache, { recursive: true, mode: 0o700 });
-    const needs = await readRequirements(values.stack, values["kubernetes-version"], cache);
-    const version = needs.kubernetesVersion.replace(/^v/, "");
-    const standard = mirrored(listContents(version, arch, needs.imageRepository), values.mirror);
-    const images = [...new Set([...standard.images, ...needs.images, ...(values.image ?? [])].map(fullName))];
-    const contents = { ...standard, images };
-    if (values.list) {
-      process.stdout.write(formatContents(contents));
-      return 0;
-    }
-    const directory = resolve(positionals[0]);
-    refuseUsed(directory);
-    await runTool("skopeo", ["--version"]);
-    const sha256 = await buildBundle(contents, arch, directory, cache);
-    say(`built the bundle for Kubernetes ${version} on ${arch}; the downloads are cached in ${cache}`);
-    process.stdout.write(instructions(directory, sha256, needs));
+export async function runBundle(flags: Flags, [given]: string[]): Promise<number> {
+  if ((given === undefined) !== (flags.list === true))
+    throw new Error("expected either a directory or --list; see 'kubeadm-ha bundle --help'");
+  const arch = parseArchitecture(flags.arch);
+  const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "kubeadm-ha/downloads");
+  mkdirSync(cache, { recursive: true, mode: 0o700 });
+  const needs = await readRequirements(flags.stack, flags["kubernetes-version"], cache);
+  const version = needs.kubernetesVersion.replace(/^v/, "");
+  const standard = mirrored(listContents(version, arch, needs.imageRepository), flags.mirror);
+  const images = [...new Set([...standard.images, ...needs.images, ...(flags.image ?? [])].map(fullName))];
+  const contents = { ...standard, images };
+  if (flags.list) {
+    process.stdout.write(formatContents(contents));
     return 0;
-  },
-};
+  }
+  const directory = resolve(given);
+  refuseUsed(directory);
+  await runTool("skopeo", ["--version"]);
+  const sha256 = await buildBundle(contents, arch, directory, cache);
+  say(`built the bundle for Kubernetes ${version} on ${arch}; the downloads are cached in ${cache}`);
+  process.stdout.write(instructions(directory, sha256, needs));
+  return 0;
+}
 
-function parseArchitecture(given = "amd64"): string {
+function parseArchitecture(given: string): string {
   const arch = { x86_64: "amd64", aarch64: "arm64" }[given] ?? given;
   if (!/^[a-z][a-z0-9]+$/.test(arch))
     throw new Error(`--arch "${given}" is not an architecture; examples: amd64, arm64`);
@@ -83,7 +52,7 @@ async function readRequirements(
 ): Promise<Requirements> {
   if (stack === undefined && version !== undefined)
     return { kubernetesVersion: version, images: [], balancerPackages: ["haproxy", "socat", "keepalived"] };
-  // This module loads the Pulumi SDK, which would slow down the start of every other command.
+  // This module loads the Pulumi SDK, which is slow, and is not needed without a stack.
   const { readStackRequirements } = await import("./needs.js");
   const needs = await readStackRequirements(stack, cache);
   return { ...needs, kubernetesVersion: version ?? needs.kubernetesVersion };

@@ -59,7 +59,11 @@ export async function openBackup(source: string, flags: Flags): Promise<OpenedBa
         "to run the load balancers on the control-plane nodes",
     );
   const exact = isUrl(source) && basename(source) !== name ? `${withoutTrailingSlash(source)}/${name}` : source;
-  return { files, settings, restoreCommand: `kubeadm-ha restore ${quote(exact)} --identity ${quote(identity)} --yes` };
+  return {
+    files,
+    settings,
+    restoreCommand: `kubeadm-ha restore ${quote(exact)} --backup-key ${quote(identity)} --yes`,
+  };
 }
 
 /** `given` has the settings of the backup, with the user's changes. */

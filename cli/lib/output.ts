@@ -29,3 +29,7 @@ export function withProgress<T>(work: Promise<T>, report: () => void): Promise<T
   const timer = setInterval(report, 10_000);
   return work.finally(() => clearInterval(timer));
 }
+
+export function printJson(value: unknown): void {
+  process.stdout.write(`${JSON.stringify(value, undefined, 2)}\n`);
+}

@@ -2,6 +2,31 @@ import { runTool } from "./process";
 import { askSecret, isTerminal } from "./prompt";
 import { requirePulumiVersion } from "./pulumi-version";
 
+interface PulumiOptions {
+  /** The text for standard input. */
+  input?: string;
+  program?: string;
+}
+
+export class PulumiError extends Error {
+  readonly #stdout: string;
+
+  constructor(message: string, stdout: string) {
+    super(message);
+    this.#stdout = stdout;
+  }
+
+  /** Not a property, because the output may contain secrets and errors are logged with their properties. */
+  readOutput(): string {
+    return this.#stdout;
+  }
+}
+
+/** Returns the binary for previews and updates. The lab sets the variable, because they need a wrapper there. */
+export function updateProgram(): string {
+  return process.env.KUBEADM_HA_PULUMI ?? "pulumi";
+}
+
 /**
  * Runs the Pulumi CLI and returns its output. It inherits the working directory and environment of this process. Pulumi
  * cannot prompt for a stack's passphrase while its streams are redirected, so this function prompts instead.
@@ -9,8 +34,8 @@ import { requirePulumiVersion } from "./pulumi-version";
  * The version check runs at the same time, because Pulumi starts slowly. Before a command's first call that changes
  * anything, await an earlier call or `requirePulumiVersion`.
  */
-export async function pulumi(args: string[], input = ""): Promise<string> {
-  const output = run(args, input);
+export async function pulumi(args: string[], { input = "", program = "pulumi" }: PulumiOptions = {}): Promise<string> {
+  const output = run(program, args, input);
   // Wait for both, so that the version is the reported error if an old Pulumi also rejects the arguments.
   await Promise.all([requirePulumiVersion(), output.catch(() => {})]);
   try {
@@ -21,12 +46,13 @@ export async function pulumi(args: string[], input = ""): Promise<string> {
     if (args[1] === "init" && passphrase !== (await askSecret("Repeat the passphrase: ")))
       throw new Error("the passphrases do not match");
     process.env.PULUMI_CONFIG_PASSPHRASE = passphrase;
-    return run(args, input);
+    return run(program, args, input);
   }
 }
 
-async function run(args: string[], input: string): Promise<string> {
-  const { status, stdout, stderr } = await runTool("pulumi", args, { input });
+async function run(program: string, args: string[], input: string): Promise<string> {
+  const { status, stdout, stderr } = await runTool(program, args, { input });
   if (status === 0) return `${stdout}`;
-  throw new Error(`'pulumi ${args.join(" ")}' exited with status ${status}: ${stderr.replace(/^error: /, "")}`);
+  const message = `'pulumi ${args.join(" ")}' exited with status ${status}: ${stderr.replace(/^error: /, "")}`;
+  throw new PulumiError(message, `${stdout}`);
 }

@@ -1,6 +1,8 @@
-// Which machines run etcd and the load balancer.
+// The roles of machines, and which machines run etcd and the load balancer.
 
-import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
+import type { ListedCluster, ListedMachine, Role } from "../../components/remote/inventory";
+
+export const roles: Role[] = ["etcd", "control-plane", "load-balancer", "worker"];
 
 /** Whether a machine should run an etcd member. */
 export function hasMember(

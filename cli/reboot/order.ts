@@ -1,13 +1,12 @@
-import type { ListedCluster, ListedMachine, Role } from "../../components/remote/inventory";
+import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { batches } from "../../components/util/batches";
+import { roles } from "../lib/roles";
 import { machinesNamed } from "../lib/stack/stack";
 
 /** A machine, and the words that `reboot.sh state` printed on it. */
 export interface Observed extends ListedMachine {
   states: string[];
 }
-
-const roles: Role[] = ["etcd", "control-plane", "load-balancer", "worker"];
 
 /** Returns the machines that match all of the given criteria. */
 export function select(
@@ -16,8 +15,6 @@ export function select(
   { role, pool }: { role?: string; pool?: string },
 ): ListedMachine[] {
   const { pools = {} } = cluster;
-  if (role !== undefined && !roles.includes(role as Role))
-    throw new Error(`--role "${role}" is unknown; expected one of: ${roles.join(", ")}`);
   if (pool !== undefined && !Object.hasOwn(pools, pool))
     throw new Error(
       `--pool "${pool}" is unknown; the last 'pulumi up' recorded these pools: ${Object.keys(pools).join(", ") || "none"}`,

@@ -1,42 +1,14 @@
-import { parseArgs } from "node:util";
 import type { ListedMachine } from "../../components/remote/inventory";
-import type { Command } from "../lib/command";
+import type { FlagValues } from "../lib/command";
 import { type Drift, describeDrift, driftIn, duplicateFix } from "../lib/health/drift";
 import { printable, say } from "../lib/output";
 import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
 import { describeOutdated, parseRevision, type Revision } from "../lib/stack/revision";
-import { clusterOptions, machinesNamed, readCluster } from "../lib/stack/stack";
+import { machinesNamed, readCluster } from "../lib/stack/stack";
+import type { repair } from "./command";
 import { rerunTask } from "./rerun-task";
 
-const usage = `usage: kubeadm-ha repair [MACHINE…] [--yes] [--accept] [--stack STACK] [--cluster NAME]
-       kubeadm-ha repair --rejoin NODE [--yes] [--stack STACK] [--cluster NAME]
-       kubeadm-ha repair --rerun TASK [MACHINE…] [--yes] [--stack STACK] [--cluster NAME]
-
-Compares the machines with what the stack last applied: static pod manifests, service configuration, systemd units,
-kernel settings and package holds. With --yes, it restores them one machine at a time, restarts only the affected
-components, and keeps a copy of each replaced file on the machine. It also names machines that have returned to an
-earlier snapshot. Without --yes, it changes nothing.
-
-  --yes            perform the repair
-  --accept         instead of restoring files, record the current files as correct
-  --rejoin NODE    join a node again after 'kubeadm reset'
-  --rerun TASK     repeat a task that Pulumi has completed:
-                     addons    apply the add-ons
-                     network   apply flannel, and check the pod network
-                     nodes     write the node allowlist, and make the Nodes match the stack and the machines
-                     settings  roll out the stack's settings and encryption keys, on all or the named machines
-                     software  install the software and refresh the signing keys, on all or the named machines
-                     secrets   re-encrypt the Secrets with the first key
-                     recovery  store the settings for a recovery on the machines
-                     join      prepare the named machines, and join those that are not in the cluster
-  --stack STACK    the stack (default: the selected stack)
-  --cluster NAME   the cluster, if the stack has several
-
---rejoin and --rerun run 'pulumi up'. If the stack has other pending changes, they fail and leave the task to your next
-'pulumi up'.
-
-Exit status: 0 if there is no drift or it was repaired, 1 if drift remains or a machine was skipped, 2 on an error.
-`;
+type Flags = FlagValues<typeof repair.flags>;
 
 interface Inspection {
   machine: ListedMachine;
@@ -49,44 +21,34 @@ interface Inspection {
   outdated?: string;
 }
 
-export const repair: Command = {
-  summary: "find and undo manual changes on the machines",
-  usage,
-  async run(args) {
-    const flag = { type: "boolean" } as const;
-    const text = { type: "string" } as const;
-    const options = { ...clusterOptions, yes: flag, accept: flag, rejoin: text, rerun: text } as const;
-    const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
-    if (values.rerun !== undefined) {
-      if (values.accept || values.rejoin !== undefined)
-        throw new Error("--rerun cannot be combined with --accept or --rejoin");
-      return rerunTask(values.rerun, positionals, values);
-    }
-    if (values.rejoin !== undefined && (values.accept || positionals.length > 0))
-      throw new Error("--rejoin takes one node, and cannot be combined with --accept or other machines");
-    const cluster = await readCluster(values);
-    const machines = machinesNamed(cluster, values.rejoin === undefined ? positionals : [values.rejoin]);
-    const found = await inspect(machines, cluster.revisions);
-    if (values.rejoin !== undefined) {
-      if (!found[0].states.includes("reset"))
-        throw new Error(`cannot rejoin ${values.rejoin}: ${found[0].skipped ?? "it is not a node that was reset"}`);
-      return rerunTask("join", [values.rejoin], { ...values, cluster: cluster.name });
-    }
-    const usable = found.filter(({ skipped }) => skipped === undefined);
-    const due = usable.filter(
-      ({ drift, states }) => drift.length > 0 || (values.accept && states.includes("unrecorded")),
-    );
-    const status = report(found);
-    if (due.length === 0) return status;
-    if (!values.yes) {
-      say(`Nothing was changed. Add --yes to ${values.accept ? "accept" : "repair"} these differences.`);
-      return 1;
-    }
-    for (const [action, { machine }] of values.accept ? due.map((each) => ["accept", each] as const) : repairOrder(due))
-      await runOrThrow([machine], { ...repairStep(action, machine.name), deadline: 3600, verbose: true });
-    return report(await inspect(machines, cluster.revisions));
-  },
-};
+export async function repairMachines(flags: Flags, names: string[]): Promise<number> {
+  if (flags.rerun !== undefined) {
+    if (flags.accept || flags.rejoin !== undefined)
+      throw new Error("--rerun cannot be combined with --accept or --rejoin");
+    return rerunTask(flags.rerun, names, flags);
+  }
+  if (flags.rejoin !== undefined && (flags.accept || names.length > 0))
+    throw new Error("--rejoin takes one node, and cannot be combined with --accept or other machines");
+  const cluster = await readCluster(flags);
+  const machines = machinesNamed(cluster, flags.rejoin === undefined ? names : [flags.rejoin]);
+  const found = await inspect(machines, cluster.revisions);
+  if (flags.rejoin !== undefined) {
+    if (!found[0].states.includes("reset"))
+      throw new Error(`cannot rejoin ${flags.rejoin}: ${found[0].skipped ?? "it is not a node that was reset"}`);
+    return rerunTask("join", [flags.rejoin], { ...flags, cluster: cluster.name });
+  }
+  const usable = found.filter(({ skipped }) => skipped === undefined);
+  const due = usable.filter(({ drift, states }) => drift.length > 0 || (flags.accept && states.includes("unrecorded")));
+  const status = report(found);
+  if (due.length === 0) return status;
+  if (!flags.yes) {
+    say(`Nothing was changed. Add --yes to ${flags.accept ? "accept" : "repair"} these differences.`);
+    return 1;
+  }
+  for (const [action, { machine }] of flags.accept ? due.map((each) => ["accept", each] as const) : repairOrder(due))
+    await runOrThrow([machine], { ...repairStep(action, machine.name), deadline: 3600, verbose: true });
+  return report(await inspect(machines, cluster.revisions));
+}
 
 /**
  * Services come first, because static pods need their kubelet and the load balancer. Failed API servers come before

@@ -3,7 +3,8 @@ import { collectFacts } from "../lib/health/machines";
 import { say } from "../lib/output";
 import { parseUrn } from "../lib/preview/urn";
 import { matchNodesToMachines } from "../lib/rerun/nodes";
-import { readSteps, rerun, tasks } from "../lib/rerun/rerun";
+import { readSteps, rerun } from "../lib/rerun/rerun";
+import { tasks } from "../lib/rerun/tasks";
 import { type ClusterChoice, readCluster, requireNames } from "../lib/stack/stack";
 
 /** Performs `repair --rerun`, and returns the exit status. */
@@ -12,8 +13,6 @@ export async function rerunTask(
   machines: string[],
   choice: ClusterChoice & { yes?: boolean },
 ): Promise<number> {
-  if (!Object.hasOwn(tasks, name))
-    throw new Error(`--rerun "${name}" is unknown; expected one of: ${Object.keys(tasks).join(", ")}`);
   const { own = [], shared = [] } = tasks[name];
   if (own.length === 0 && machines.length > 0)
     throw new Error(`--rerun ${name} applies to the whole cluster; omit "${machines[0]}"`);

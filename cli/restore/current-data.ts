@@ -68,7 +68,7 @@ export async function saveCurrentData(members: ListedMachine[], resumed: boolean
 /** Returns the lines that explain how to restore `archive`. */
 export function undoAdvice(archive: string, { stack, cluster }: ClusterChoice): string[] {
   const flags = [
-    ...(archive.endsWith(".age") ? ["--identity KEY"] : []),
+    ...(archive.endsWith(".age") ? ["--backup-key FILE"] : []),
     ...(stack === undefined ? [] : [`--stack ${stack}`]),
     ...(cluster === undefined ? [] : [`--cluster ${cluster}`]),
   ];

@@ -1,18 +1,18 @@
 import { randomUUID } from "node:crypto";
 import { statSync } from "node:fs";
-import { parseArgs } from "node:util";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import { docs } from "../../components/util/manual";
 import { decryptedPath } from "../lib/backups/decrypt";
 import { localBackup } from "../lib/backups/locate";
-import type { Command } from "../lib/command";
+import type { FlagValues } from "../lib/command";
 import { isReachable } from "../lib/health/facts";
 import { collectFacts } from "../lib/health/machines";
 import { say } from "../lib/output";
 import { requireEtcdMachines } from "../lib/roles";
 import { failures, runOrThrow } from "../lib/ssh/run-step";
-import { type ClusterChoice, clusterOptions, readCluster } from "../lib/stack/stack";
+import { type ClusterChoice, readCluster } from "../lib/stack/stack";
+import type { restore } from "./command";
 import { compareWithBackup, saveCurrentData, undoAdvice } from "./current-data";
 import { findLostMachines, initialCluster, joinNames, requireSurvivor } from "./members";
 import { affectedMachines, phase, rollBackMachines, succeed, tryPhase, undo } from "./phases";
@@ -20,60 +20,19 @@ import { reapply } from "./reapply";
 import { revokedWarnings } from "./revoked";
 import { upload } from "./upload";
 
-const usage = `usage: kubeadm-ha restore BACKUP [--identity KEY] [--yes] [--stack STACK] [--cluster NAME]
-       kubeadm-ha restore --survivor MACHINE [--stack STACK] [--cluster NAME]
-       kubeadm-ha restore --undo [--stack STACK] [--cluster NAME]
+type Flags = FlagValues<typeof restore.flags>;
 
-Restores every etcd member from a backup. All changes made after the backup are lost. Without --yes, the command
-only validates the backup on the machines and changes nothing. The API is unavailable during the restore, but pods keep
-running. To resume an interrupted restore, run the same command again. If the backup has a different version of an
-add-on, or flannel has a different endpoint, the command then applies them again with 'pulumi up'.
-
-The command first saves the current data as a backup, and prints the command that restores that backup. It needs every
-control-plane node and etcd member, except for lost machines that the stack configuration lists in giveUp.
-
-BACKUP is a local file, or the name of a backup on a machine or in cluster.backup.copyTo, or its s3:// or sftp:// URL.
-For the newest backup, pass 'latest'. For the newest in one place, pass a machine's name, 'remote' or a folder's URL.
-
-  --identity KEY       the file with the age private key that decrypts BACKUP
-  --yes                perform the restore
-  --survivor MACHINE   recover without a backup after most etcd members are permanently lost: restart etcd with only
-                       the member on MACHINE; writes that this member had not received are lost
-  --undo               return all machines to their state before an interrupted restore
-  --stack STACK        the stack (default: the selected stack)
-  --cluster NAME       the cluster, if the stack has several
-
-Exit status: 0 on success, 1 if the restore failed and was rolled back, 2 if it was refused or is incomplete.
-`;
-
-export const restore: Command = {
-  summary: "restore the cluster from a backup, or recover etcd from one surviving member",
-  usage,
-  async run(args) {
-    const text = { type: "string" } as const;
-    const { values, positionals } = parseArgs({
-      args,
-      options: {
-        identity: text,
-        survivor: text,
-        ...clusterOptions,
-        yes: { type: "boolean" },
-        undo: { type: "boolean" },
-      },
-      allowPositionals: true,
-    });
-    const [file] = positionals;
-    const modes = [...positionals, values.survivor, values.undo].filter((each) => each !== undefined);
-    if (modes.length !== 1)
-      throw new Error("expected exactly one of: a backup, --survivor or --undo; see 'kubeadm-ha restore --help'");
-    const cluster = await readCluster(values);
-    const members = requireEtcdMachines(cluster);
-    if (values.survivor !== undefined) return survive(members, values.survivor);
-    if (values.undo) return undo(cluster.machines, members);
-    const path = decryptedPath(await localBackup(file, cluster), values.identity);
-    return restoreBackup(cluster, path, values);
-  },
-};
+export async function runRestore(flags: Flags, [file]: string[]): Promise<number> {
+  const modes = [file, flags.survivor, flags.undo].filter((each) => each !== undefined);
+  if (modes.length !== 1)
+    throw new Error("expected exactly one of: a backup, --survivor or --undo; see 'kubeadm-ha restore --help'");
+  const cluster = await readCluster(flags);
+  const members = requireEtcdMachines(cluster);
+  if (flags.survivor !== undefined) return survive(members, flags.survivor);
+  if (flags.undo) return undo(cluster.machines, members);
+  const path = decryptedPath(await localBackup(file, cluster), flags["backup-key"] ?? flags.identity);
+  return restoreBackup(cluster, path, flags);
+}
 
 async function survive(members: ListedMachine[], name: string): Promise<number> {
   const survivor = members.filter((machine) => machine.name === name);

@@ -46,7 +46,7 @@ export function hasExpired({ expires }: Credential): boolean {
 }
 
 /** Validates `--ttl`, and returns it in seconds. */
-export function parseLifetime(ttl = "24h"): number {
+export function parseLifetime(ttl: string): number {
   const lifetime = Math.round(seconds(ttl));
   if (lifetime >= 60 && lifetime <= 720 * 3600) return lifetime;
   throw new Error(`--ttl "${visible(ttl)}" is invalid; expected: a duration from 1m to 720h, such as 8h`);

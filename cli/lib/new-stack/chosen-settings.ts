@@ -7,9 +7,8 @@ import { problemText, secretKeys } from "../../../components/util/problems";
 import { pathText, shapeProblems } from "../../../components/util/schema-errors";
 import { parseYaml } from "../../../components/util/yaml";
 import type { Config } from "../../../stacks/program/schema";
+import { defaultVersion } from "../default-version";
 import type { MachineFlags } from "../login/flags";
-
-import { defaultVersion } from "./default-version";
 
 /** The flags of the commands that create a stack. */
 export interface Flags extends MachineFlags {

@@ -76,7 +76,7 @@ export async function saveStack(stack: NewStack, finish?: () => Promise<unknown>
     created = true;
     // Pulumi removes one line break from the end of its input.
     for (const [path, value] of secrets)
-      await pulumi(["config", "set", "--stack", name, "--secret", "--path", path], `${value}\n`);
+      await pulumi(["config", "set", "--stack", name, "--secret", "--path", path], { input: `${value}\n` });
     await finish?.();
   } catch (error) {
     // If the removal fails too, the first error is the one to report.

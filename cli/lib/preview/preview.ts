@@ -44,7 +44,7 @@ const state = z.object({
   dependencies: z.array(z.string()).nullish(),
   inputs: z.record(z.string(), z.unknown()).nullish(),
 });
-const diagnostic = z.object({ severity: z.string().nullish() });
+const diagnostic = z.object({ severity: z.string().nullish(), message: z.string().nullish() });
 const detailedDiff = z.record(z.string(), z.unknown()).nullish();
 const counts = z.record(z.string(), z.number()).nullish();
 
@@ -105,6 +105,14 @@ export function readPreview(text: string): Preview {
     ),
     hasDependencies: false,
   };
+}
+
+/** Returns the error messages in the output of a failed preview, in either format. */
+export function readErrors(text: string): string[] {
+  const diagnostics =
+    digest.safeParse(json(text)).data?.diagnostics ??
+    text.split("\n").flatMap((line) => event.safeParse(json(line)).data?.diagnosticEvent ?? []);
+  return diagnostics.flatMap(({ severity, message }) => (severity === "error" && message ? [message.trim()] : []));
 }
 
 function json(text: string): unknown {

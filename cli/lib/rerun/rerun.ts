@@ -6,54 +6,10 @@ import { readState } from "../preview/state";
 import type { Step } from "../preview/step";
 import { parseUrn } from "../preview/urn";
 import { runInTerminal } from "../process";
-import { pulumi } from "../pulumi";
+import { pulumi, updateProgram } from "../pulumi";
 import { requirePulumiVersion } from "../pulumi-version";
 import { type ClusterChoice, chooseCluster, exportState } from "../stack/stack";
-
-interface Task {
-  /** The steps of the selected machines. */
-  own?: ResourceKind[];
-  /** The steps for the whole cluster. */
-  shared?: ResourceKind[];
-}
-
-export const tasks: Record<string, Task> = {
-  addons: { shared: ["applyAddon"] },
-  join: {
-    own: [
-      "prepareHost",
-      "installNode",
-      "installEtcd",
-      "configureBalancer",
-      "downloadCertificates",
-      "joinControlPlane",
-      "joinWorker",
-      "joinEtcd",
-      "updateControlPlane",
-      "updateWorker",
-      "updateEtcd",
-      "scheduleRenewal",
-      "protectHost",
-    ],
-    shared: [
-      "uploadCertificates",
-      "revokeCredentials",
-      "reconcileNodes",
-      "verifyNetwork",
-      "storeKeys",
-      "storeSettings",
-    ],
-  },
-  network: { shared: ["applyNetwork", "verifyNetwork"] },
-  nodes: { shared: ["writeAllowlist", "revokeCredentials", "reconcileNodes"] },
-  recovery: { shared: ["sealNodeKeys", "storeKeys", "storeSettings"] },
-  secrets: { shared: ["rewriteSecrets"] },
-  settings: {
-    own: ["readNewKey", "updateEtcd", "updateControlPlane", "updateWorker"],
-    shared: ["rewriteSecrets", "placeDns"],
-  },
-  software: { own: ["installNode", "installEtcd"] },
-};
+import { tasks } from "./tasks";
 
 /** Returns the steps in the stack's state that belong to a cluster, or to a different kubeadm-ha component. */
 export async function readSteps({ stack, cluster }: ClusterChoice, kinds: ResourceKind[]): Promise<Step[]> {
@@ -70,7 +26,7 @@ export async function readSteps({ stack, cluster }: ClusterChoice, kinds: Resour
 
 /** Returns the steps of several tasks, without the steps of other machines than `machines`. */
 export async function readTaskSteps(names: string[], machines: string[], choice: ClusterChoice): Promise<Step[]> {
-  const kinds = names.flatMap((name) => Object.values(tasks[name]).flat());
+  const kinds = names.flatMap((name) => [...(tasks[name].own ?? []), ...(tasks[name].shared ?? [])]);
   const steps = kinds.length === 0 ? [] : await readSteps(choice, kinds);
   return steps.filter(({ machine }) => machine === undefined || machines.includes(machine));
 }
@@ -82,9 +38,8 @@ export async function readTaskSteps(names: string[], machines: string[], choice:
 export async function rerun(steps: Step[], stack?: string): Promise<void> {
   await requirePulumiVersion();
   const selected = stack === undefined ? [] : ["--stack", stack];
-  // The lab sets this variable, because its updates need a wrapper.
-  const { KUBEADM_HA_PULUMI: program = "pulumi" } = process.env;
-  const succeeds = (...args: string[]): boolean => runInTerminal(program, [...args, "--suppress-outputs", ...selected]);
+  const succeeds = (...args: string[]): boolean =>
+    runInTerminal(updateProgram(), [...args, "--suppress-outputs", ...selected]);
   const isUnchanged = succeeds("preview", "--expect-no-changes");
   const urns = steps.map(({ urn }) => urn);
   await pulumi(["state", "taint", "--yes", ...selected, ...urns]);

@@ -21,16 +21,17 @@ export interface StackCluster extends ListedCluster {
   revisions?: Record<string, Revision>;
 }
 
-/** The command-line flags for a `ClusterChoice`. */
-export const clusterOptions = { stack: { type: "string", short: "s" }, cluster: { type: "string" } } as const;
-
 /**
  * Reads a cluster from the stack's state: its machines, their SSH credentials, and a kubeconfig. The result contains
  * secrets, and this function keeps it in memory only.
  */
 export async function readCluster({ stack, cluster }: ClusterChoice): Promise<StackCluster> {
-  const state: State = JSON.parse(await exportState(stack, "--show-secrets"));
-  const chosen = requireCluster(state, cluster);
+  return openCluster(JSON.parse(await exportState(stack, "--show-secrets")), cluster);
+}
+
+/** Like `readCluster`, for a caller that needs more of the state. */
+export function openCluster(state: State, name?: string): StackCluster {
+  const chosen = requireCluster(state, name);
   requireAgent(chosen.machines);
   // During a phase of a CA rotation, the machines get the CAs in different steps.
   const revisions = chosen.rotation?.finished === false ? {} : readRevisions(state.deployment?.resources ?? [], chosen);

@@ -48,13 +48,14 @@ function isPublic({ valueDeclaration }: ts.Symbol): boolean {
   return (flags & ts.ModifierFlags.NonPublicAccessibilityModifier) === 0;
 }
 
-/** Each command with the flags in its usage lines. */
-async function commandsOf(main: string): Promise<string[]> {
-  const help = (...verb: string[]): Promise<string> => output([process.execPath, main, ...verb, "--help"]);
-  const found: string[] = [];
-  for (const [, verb] of (await help()).matchAll(/^ {2}(\w+) /gm)) {
-    const [usage] = (await help(verb)).split("\n\n");
-    found.push(`command ${verb}`, ...(usage.match(/--[\w-]+/g) ?? []).map((flag) => `command ${verb} ${flag}`));
-  }
+/** Each command with the flags in its help, and in the help of its subcommands. */
+async function commandsOf(main: string, words: string[] = []): Promise<string[]> {
+  const help = await output([process.execPath, main, ...words, "--help"]);
+  const section = (title: string): string => new RegExp(`^${title}:\\n(.*?)\\n\\n`, "ms").exec(help)?.[1] ?? "";
+  const flags = section("Options").match(/(?<=^ {2}(-\w, )?)--[\w-]+/gm) ?? [];
+  const found =
+    words.length === 0 ? [] : [`command ${words[0]}`, ...flags.map((flag) => `command ${words[0]} ${flag}`)];
+  for (const name of section("Commands").match(/(?<=^ {2})\w+/gm) ?? [])
+    found.push(...(await commandsOf(main, [...words, name])));
   return found;
 }

@@ -7,7 +7,7 @@ import * as pulumi from "../../../cli/lib/pulumi";
 import * as ssh from "../../../cli/lib/ssh/ssh";
 import * as stack from "../../../cli/lib/stack/stack";
 import * as reapply from "../../../cli/restore/reapply";
-import { restore } from "../../../cli/restore/restore";
+import { runCli } from "../cli";
 import { Elsewhere } from "./elsewhere";
 
 export const manifests = "/etc/kubernetes/manifests";
@@ -175,7 +175,7 @@ export class RestorableCluster {
       return { status: status ?? 255, stdout, stderr };
     });
     try {
-      return { status: await restore.run(args), output };
+      return { status: await runCli("restore", ...args), output };
     } catch (error) {
       return { status: 2, output: `${output}error: ${(error as Error).message}\n` };
     } finally {

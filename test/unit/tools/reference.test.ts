@@ -1,5 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { kubeadmHa } from "../../../cli/commands";
+import { commandsPage } from "../../../tools/reference/commands-page";
 import { componentsPage } from "../../../tools/reference/components-page";
 import { configurationPage } from "../../../tools/reference/configuration-page";
 import { declarationsIn } from "../../../tools/reference/declarations";
@@ -33,6 +35,7 @@ test("every configuration key has a description", () => {
 test.each([
   ["stacks/schema.json", `${JSON.stringify(schema, null, 2)}\n`],
   ["docs/reference/configuration.md", configurationPage(schema)],
+  ["docs/reference/commands.md", commandsPage(kubeadmHa)],
   ["docs/reference/components.md", componentsPage(declared, components)],
 ])("%s is up to date", async (file, text) => {
   await expect(text).toMatchFileSnapshot(join(root, file));

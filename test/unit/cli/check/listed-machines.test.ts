@@ -1,8 +1,8 @@
 import { readdirSync, rmSync } from "node:fs";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { check } from "../../../../cli/check/check";
 import { targetOfFlags } from "../../../../cli/check/listed-machines";
 import { hostList, startCannedMachines } from "../../../support/canned-machines";
+import { runCli } from "../../../support/cli";
 import { Sandbox } from "../../../support/shell/sandbox";
 import { newSshKey } from "../../../support/ssh-key";
 import type { Sshd } from "../../../support/sshd";
@@ -12,7 +12,7 @@ let home: Sandbox;
 let printed: string;
 
 const flags = () => ({ ssh: [hostList(machines.slice(0, 3))], "virtual-ip": "192.0.2.10" });
-const run = (...args: string[]) => check.run([`--ssh=${flags().ssh}`, "--virtual-ip=192.0.2.10", ...args]);
+const run = (...args: string[]) => runCli("check", `--ssh=${flags().ssh}`, "--virtual-ip=192.0.2.10", ...args);
 
 beforeEach(async () => {
   home = new Sandbox({ pulumi: "touch $there/pulumi-ran; exit 1" });
@@ -81,5 +81,5 @@ test("runs nothing on a machine whose host key has changed", async () => {
 test("refuses a flag that would have no effect", async () => {
   await expect(run("--stack=prod")).rejects.toThrow("--stack cannot be used with --ssh");
   await expect(run("--cluster=blue")).rejects.toThrow("--cluster cannot be used with --ssh");
-  await expect(check.run(["--workers=a"])).rejects.toThrow("--workers needs --ssh");
+  await expect(runCli("check", "--workers=a")).rejects.toThrow("--workers needs --ssh");
 });

@@ -1,8 +1,8 @@
 import { userInfo } from "node:os";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { init } from "../../../../cli/init/init";
 import { connect } from "../../../../cli/lib/login/connect";
 import { resolveDestinations } from "../../../../cli/lib/login/destinations";
+import { runCli } from "../../../support/cli";
 import { Sandbox } from "../../../support/shell/sandbox";
 import { startAgent } from "../../../support/ssh-agent";
 import { newSshKey } from "../../../support/ssh-key";
@@ -42,7 +42,7 @@ test.each([
   const { connections } = bastion;
   const hosts = [machine, bastion].map(({ login }) => `127.0.0.1:${login.port}`);
   const args = [`--ssh=${hosts},localhost:${machine.login.port}`, "--virtual-ip=192.0.2.10", "--stack=no-backend"];
-  await expect(init.run(args)).rejects.toThrow("run 'pulumi login', or 'pulumi login --local'");
+  await expect(runCli("init", ...args)).rejects.toThrow("run 'pulumi login', or 'pulumi login --local'");
   expect(bastion.connections).toBe(connections);
 });
 

@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { kubeconfig as command } from "../../../../cli/kubeconfig/kubeconfig";
 import { createClient } from "../../../../cli/lib/kubeconfig/client";
 import { newCredential } from "../../../../cli/lib/kubeconfig/credential";
 import { merging, replacing, writePrivate } from "../../../../cli/lib/kubeconfig/file";
 import { revokedWarnings } from "../../../../cli/restore/revoked";
 import { kubeconfig } from "../../../../components/kubeadm/kubeconfig";
+import { runCli } from "../../../support/cli";
 
 const own = (more = {}) =>
   kubeconfig({ clusterName: "prod", endpoint: "a.invalid:6443", caCertificate: "ca", user: "ci", token: "1", ...more });
@@ -31,9 +31,9 @@ test.each([
   ["issue a --role view --ttl 721h", '--ttl "721h"'],
   ["issue a --role view --ttl 1d", '--ttl "1d"'],
   ["--role view", "--role does not apply"],
-  ["revoke", "takes one name"],
+  ["revoke", "missing required argument 'NAME'"],
 ])("refuses %s", async (line, message) => {
-  await expect(command.run(line.split(" "))).rejects.toThrow(message);
+  await expect(runCli("kubeconfig", ...line.split(" "))).rejects.toThrow(message);
 });
 
 test.each([`# mine\n${other}`, JSON.stringify(parse(other))])(

@@ -1,12 +1,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { backup } from "../../../../cli/backup/backup";
 import { withEncryptedBackups } from "../../../../cli/init/backup-key";
-import { init } from "../../../../cli/init/init";
 import { writePrivate } from "../../../../cli/lib/kubeconfig/file";
 import { saveStack } from "../../../../cli/lib/new-stack/new-stack";
 import { hostList, startCannedMachines } from "../../../support/canned-machines";
+import { runCli } from "../../../support/cli";
 import { filesLike, textOf } from "../../../support/docs";
 import { root } from "../../../support/place";
 import { Sandbox } from "../../../support/shell/sandbox";
@@ -101,7 +100,7 @@ describe("a project from init", () => {
 
   test("ignores a backup key of any name, which init creates before the project", async () => {
     const machines = hostList(await startCannedMachines(3, sandbox));
-    expect(await init.run([`--ssh=${machines}`, "--virtual-ip=192.0.2.10", "--backup-key=age.txt"])).toBe(0);
+    expect(await runCli("init", `--ssh=${machines}`, "--virtual-ip=192.0.2.10", "--backup-key=age.txt")).toBe(0);
     expect(ignored(["age.txt", ...committed])).toEqual(["age.txt"]);
   });
 
@@ -138,7 +137,7 @@ describe("in any Pulumi project", () => {
   });
 
   test("a fetched backup is ignored, and so are later backups", async () => {
-    expect(await backup.run(["--fetch", `s3://backups/${archive}`])).toBe(0);
+    expect(await runCli("backup", "--fetch", `s3://backups/${archive}`)).toBe(0);
     const files = [archive, archive.replace("r2445", "r3000")];
     expect(ignored(files)).toEqual(files);
   });

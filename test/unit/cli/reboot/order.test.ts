@@ -21,7 +21,6 @@ test("selects the machines that match all criteria", () => {
 
 test.each([
   [["cp-9"], {}, /"cp-9".*cp-1/],
-  [[], { role: "master" }, /--role "master".*control-plane/],
   [[], { pool: "constructor" }, /--pool "constructor".*gpu/],
 ])("refuses the unknown selection %j %j", (named, criteria, message) => {
   expect(() => select(cluster, named, criteria)).toThrow(message);

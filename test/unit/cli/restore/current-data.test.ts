@@ -57,7 +57,7 @@ describe("the data that a restore replaces", { timeout: 240_000 }, () => {
     expect(status, output).toBe(0);
     const archive = cluster.undoArchive(output);
     expect(readFileSync(archive, "latin1")).toMatch(/^age-encryption/);
-    expect(output).toContain("--identity");
+    expect(output).toContain("--backup-key");
     expect(machine.below(archives)).toEqual([scheduled, ...old.slice(1), basename(archive)]);
   });
 

@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import { readRevisions } from "../../../../../cli/lib/stack/applied";
 import { parseRevision } from "../../../../../cli/lib/stack/revision";
 import { requireCluster } from "../../../../../cli/lib/stack/stack";
-import { repair } from "../../../../../cli/repair/repair";
 import { encryptionConfiguration } from "../../../../../components/kubeadm/security";
 import { renderStep } from "../../../../../components/remote/render";
+import { runCli } from "../../../../support/cli";
 import { fakeStack } from "../../../../support/cli-on-state";
 import { readFixture } from "../../../../support/releases/releases";
 import { Elsewhere } from "../../../../support/shell/elsewhere";
@@ -68,19 +68,19 @@ test("nothing is expected of a machine that an unfinished rollout may have chang
 
 test("repair names a machine with old settings although its baseline shows no drift", async () => {
   const stack = fakeStack(readFixture("0.4", "stack").state, { show: "revision-settings old\n" });
-  expect(await repair.run(["cp-2"])).toBe(1);
+  expect(await runCli("repair", "cp-2")).toBe(1);
   expect(stack.printed()).toMatch(/^cp-2: .*snapshot.*repair --rerun settings cp-2 --yes/);
 });
 
 test("repair --rerun settings repeats the rollout only on the named machine", async () => {
   const stack = fakeStack(readFixture("0.4", "stack").state, {});
-  expect(await repair.run(["--rerun", "settings", "cp-2", "--yes"])).toBe(0);
+  expect(await runCli("repair", "--rerun", "settings", "cp-2", "--yes")).toBe(0);
   expect(stack.tainted()).toEqual(["test-dns-place", "test-rollout-cp-2", "test-rollout-secrets"]);
 });
 
 test("repair --rerun nodes checks the pod CIDRs, and writes the allowlist", async () => {
   const stack = fakeStack(readFixture("0.4", "stack").state, { facts: "apiserver 200 0.1\nend\n" });
-  expect(await repair.run(["--rerun", "nodes", "--yes"])).toBe(0);
+  expect(await runCli("repair", "--rerun", "nodes", "--yes")).toBe(0);
   expect(stack.actions()).toContain("list");
   expect(stack.tainted()).toEqual(["test-admission-admit", "test-roster-settle"]);
 });

@@ -1,11 +1,8 @@
 import { rmSync } from "node:fs";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { backup } from "../../../../../cli/backup/backup";
-import { certs } from "../../../../../cli/certs/certs";
-import { check } from "../../../../../cli/check/check";
+import * as ssh from "../../../../../cli/lib/ssh/ssh";
 import { readCluster } from "../../../../../cli/lib/stack/stack";
-import { reboot } from "../../../../../cli/reboot/reboot";
-import { status } from "../../../../../cli/status/status";
+import { runCli } from "../../../../support/cli";
 import { readFixture } from "../../../../support/releases/releases";
 import { Sandbox } from "../../../../support/shell/sandbox";
 
@@ -28,7 +25,7 @@ const resource = (type: string, name: string, outputs?: object) => ({
 });
 const unfinished = [resource("KubeadmCluster", "green"), resource("Inventory", "green-inventory")];
 
-describe.each(Object.entries({ check, status, reboot, backup, certs }))("%s", (_, command) => {
+describe.each(["check", "status", "reboot", "backup", "certs"])("%s", (command) => {
   test.each([
     ["is new", undefined, /no cluster yet; 'pulumi up' creates it/],
     ["has only other resources", [{ type: "pulumi:pulumi:Stack", urn: "" }], /no cluster yet; 'pulumi up' creates it/],
@@ -37,13 +34,13 @@ describe.each(Object.entries({ check, status, reboot, backup, certs }))("%s", (_
     ["is from 0.1", readFixture("0.1", "library").state.deployment.resources, /0\.1.*restarts etcd.*docs\/updating/],
   ])("explains what 'pulumi up' does to a stack that %s", async (_, resources, expected) => {
     selectStack(resources);
-    await expect(command.run([])).rejects.toThrow(expected);
+    await expect(runCli(command)).rejects.toThrow(expected);
   });
 });
 
 test("check names the flag for machines that are not in the state yet", async () => {
   selectStack();
-  await expect(check.run([])).rejects.toThrow("--ssh");
+  await expect(runCli("check")).rejects.toThrow("--ssh");
 });
 
 test("a partly created cluster next to a complete cluster is not reported as unknown", async () => {
@@ -57,3 +54,19 @@ test("a partly created cluster next to a complete cluster is not reported as unk
   await expect(readCluster({ cluster: "red" })).rejects.toThrow('no cluster "red"');
   expect((await readCluster({})).name).toBe("blue");
 });
+
+test.each(["reboot", "repair", "defrag"])(
+  "%s from a stack that was taken over is refused by the machines",
+  async (command) => {
+    const login = { host: "192.0.2.11", port: 22, user: "root", hostKey: "ssh-ed25519 AAAA", privateKey: "key" };
+    const machines = [{ name: "cp-1", role: "control-plane", address: login.host, ssh: { login } }];
+    selectStack([
+      resource("KubeadmCluster", "blue"),
+      resource("Inventory", "blue-inventory", { cluster: { plaintext: JSON.stringify({ name: "blue", machines }) } }),
+    ]);
+    const sent = vi.spyOn(ssh, "onMachine").mockRejectedValue(new Error("stopped by the test"));
+    onTestFinished(() => sent.mockRestore());
+    await expect(runCli(command)).rejects.toThrow("stopped by the test");
+    expect(sent.mock.calls[0][1].text).toContain("but this stack has takeovers: 0");
+  },
+);

@@ -1,0 +1,39 @@
+import { docs } from "../../components/util/manual";
+import type { Declaration } from "../lib/command";
+import { clusterFlags } from "../lib/flags";
+import { machineFlags } from "../lib/login/flags";
+
+export const init = {
+  name: "init",
+  summary: "create a stack for a new cluster on existing machines",
+  description: [
+    "Inspects your machines over SSH, and creates a Pulumi stack for a new cluster on them. In a clone of " +
+      "kubeadm-ha, the command writes stacks/Pulumi.STACK.yaml. In a folder without a Pulumi project, it also " +
+      "writes the project. It runs 'kubeadm-ha check', changes no machine and overwrites no file. It adds rules " +
+      "for files with secrets to .gitignore. Run 'pulumi login' first.",
+    "A HOST can be a name from ~/.ssh/config. A key file is stored as a Pulumi secret. With an SSH agent, no " +
+      "key is stored. The keys in --settings override the detected settings.",
+  ],
+  flags: {
+    ...machineFlags,
+    "backup-key": {
+      value: "FILE",
+      description: "the age private key of the backups. Without --backup, it is created if it does not exist",
+    },
+    backup: {
+      value: "BACKUP",
+      description:
+        "take the keys and the settings from the encrypted backup of a lost cluster: a file, or the s3:// or " +
+        `sftp:// URL of a backup or its folder (see ${docs}/recovery.md). In the certificate mode kubeadm, this ` +
+        "copies the CA keys to the control-plane nodes",
+    },
+    stack: { ...clusterFlags.stack, description: "the name of the new stack", default: "prod" },
+  },
+  examples: [
+    "kubeadm-ha init --ssh admin@192.0.2.11,192.0.2.12,192.0.2.13 --virtual-ip 192.0.2.10",
+    "kubeadm-ha init --ssh cp-1,cp-2,cp-3 --backup s3://backups/prod --backup-key backup.key",
+  ],
+  exitStatus:
+    "0 if the stack is ready for 'pulumi up', 1 if it was created but a machine failed a check, 2 on any " +
+    "other error.",
+} as const satisfies Declaration;

@@ -1,0 +1,18 @@
+import { stripVTControlCharacters } from "node:util";
+import { say } from "../lib/output";
+import { type Preview, readErrors, readPreview } from "../lib/preview/preview";
+import { PulumiError, pulumi, updateProgram } from "../lib/pulumi";
+
+/** Runs `pulumi preview`. Throws with Pulumi's errors if the preview fails. */
+export async function runPreview(stack?: string): Promise<Preview> {
+  const args = ["preview", "--json", "--show-sames", ...(stack === undefined ? [] : ["--stack", stack])];
+  say(`running 'pulumi ${args.join(" ")}'`);
+  try {
+    return readPreview(await pulumi(args, { program: updateProgram() }));
+  } catch (error) {
+    // With --json, the errors of the program are part of the output.
+    const errors = error instanceof PulumiError ? readErrors(error.readOutput()) : [];
+    if (errors.length === 0) throw error;
+    throw new Error(`the preview failed:\n${stripVTControlCharacters(errors.join("\n"))}`);
+  }
+}

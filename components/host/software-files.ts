@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { defaultImageRepository } from "../kubeadm/versions/supported";
 import type { InputFiles } from "../remote/step-kinds";
 import { proxyFiles, proxyUnit } from "../util/proxy";
 import { prefixPaths, quote } from "../util/shell-words";
@@ -53,16 +54,14 @@ function bundleFiles({ install, sandboxImage }: SoftwareValues): Record<string, 
 function packageFiles({
   install,
   sandboxImage,
-  imageRepository,
+  imageRepository = defaultImageRepository,
   etcdTag,
   controlPlane,
 }: SoftwareValues): Record<string, string> {
   const values = { sandboxImage, restrictOomScoreAdj: install.restrictOomScoreAdj ?? false };
   return {
     "sources.env": packageSources(install),
-    ...(controlPlane
-      ? { "images.env": `IMAGE_REPOSITORY=${quote(imageRepository ?? "registry.k8s.io")}\nETCD_TAG=${etcdTag}\n` }
-      : {}),
+    ...(controlPlane ? { "images.env": `IMAGE_REPOSITORY=${quote(imageRepository)}\nETCD_TAG=${etcdTag}\n` } : {}),
     "containerd-2.toml": containerd1Config(values),
     "containerd-3.toml": containerdConfig(values),
     ...unitFiles("05-kubeadm-ha.conf"),

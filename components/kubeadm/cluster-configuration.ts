@@ -7,6 +7,8 @@ import { clusterRanges } from "./ranges";
 import type { ResolvedComponent, ResolvedOptions } from "./resolved-options";
 import { apiServerFlags, apiServerVolumes, componentFlags, etcdFlags, kubeletFields } from "./security";
 
+export const defaultKeyAlgorithm = KeyAlgorithm.EcdsaP256;
+
 const pki = "/etc/kubernetes/pki";
 /** The client certificate that API servers use for an external etcd. */
 const etcdClient = { certFile: `${pki}/apiserver-etcd-client.crt`, keyFile: `${pki}/apiserver-etcd-client.key` };
@@ -67,7 +69,7 @@ function clusterConfiguration(
     kind: "ClusterConfiguration",
     kubernetesVersion: `v${options.kubernetesVersion}`,
     controlPlaneEndpoint: endpoint,
-    encryptionAlgorithm: certificates.keyAlgorithm ?? KeyAlgorithm.EcdsaP256,
+    encryptionAlgorithm: certificates.keyAlgorithm ?? defaultKeyAlgorithm,
     certificateValidityPeriod: hours(certificates.validityDays),
     caCertificateValidityPeriod: hours(certificates.authorityValidityDays),
     imageRepository: options.imageRepository,

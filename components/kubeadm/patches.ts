@@ -1,9 +1,12 @@
 import { stringify } from "yaml";
 import { unixLines } from "../util/text";
 import { isTree, parseYaml } from "../util/yaml";
+import { PatchType } from "./options";
 import type { ResolvedInputs, ResolvedPatch } from "./resolved-options";
 
 export const patchesDirectory = "/etc/kubernetes/patches";
+
+export const defaultPatchType = PatchType.Strategic;
 
 /** The kubeadm patches for a control-plane node: the built-in startup probe patches, followed by the user's patches. */
 export function controlPlanePatches({ patches = [] }: ResolvedInputs, stacked: boolean): ResolvedPatch[] {
@@ -26,7 +29,7 @@ export function patchFiles(list: ResolvedPatch[]): Record<string, string> {
   // kubeadm reads the target and the patch type from the file name, and applies the files in alphabetical order.
   return Object.fromEntries(
     list.map(({ target, type, patch }, index) => [
-      `${target}${String(index).padStart(2, "0")}+${type ?? "strategic"}.yaml`,
+      `${target}${String(index).padStart(2, "0")}+${type ?? defaultPatchType}.yaml`,
       unixLines(patch),
     ]),
   );

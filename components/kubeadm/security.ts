@@ -8,12 +8,28 @@ import type { ResolvedSecurity } from "./resolved-options";
 import { PodSecurityLevel, type SecurityOptions, TlsVersion } from "./security-options";
 
 /** The directory on control-plane nodes for the files that this module renders. Only root can read it. */
-const securityDirectory = "/etc/kubernetes/security";
+export const securityDirectory = "/etc/kubernetes/security";
 const auditDirectory = "/var/log/kubernetes/audit";
 /** `kubeadm join --token` reads this ConfigMap before it has credentials. */
-const clusterInfo = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
+export const clusterInfo = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
+/** The paths that always allow anonymous requests. They precede `security.anonymousPaths`. */
+export const healthPaths = ["/livez", "/readyz", "/healthz"];
+/** The namespaces that Pod Security admission always skips. They precede `podSecurity.exemptNamespaces`. */
+export const alwaysExemptNamespaces = ["kube-system"];
 /** The reserved name in `security.encryption.keys` that means no encryption. */
 export const identity = "identity";
+
+/** The defaults of the features that are active; see {@link activeFeatures}. */
+export const securityDefaults = {
+  audit: { maxAge: 30, maxBackups: 10, maxSize: 100 },
+  podSecurity: {
+    enforce: PodSecurityLevel.Privileged,
+    audit: PodSecurityLevel.Baseline,
+    warn: PodSecurityLevel.Baseline,
+  },
+  tlsMinVersion: TlsVersion.Tls12,
+  kubeletServingCertificates: true,
+} satisfies SecurityOptions;
 
 /** TLS 1.2 cipher suites with forward secrecy and authenticated encryption. TLS 1.3 suites are not configurable. */
 const cipherSuites = [
@@ -65,9 +81,9 @@ export function apiServerFlags(security: ResolvedSecurity = {}): Record<string, 
     ...(active.audit && {
       "audit-policy-file": path("audit-policy"),
       "audit-log-path": `${auditDirectory}/audit.log`,
-      "audit-log-maxage": String(audit.maxAge ?? 30),
-      "audit-log-maxbackup": String(audit.maxBackups ?? 10),
-      "audit-log-maxsize": String(audit.maxSize ?? 100),
+      "audit-log-maxage": String(audit.maxAge ?? securityDefaults.audit.maxAge),
+      "audit-log-maxbackup": String(audit.maxBackups ?? securityDefaults.audit.maxBackups),
+      "audit-log-maxsize": String(audit.maxSize ?? securityDefaults.audit.maxSize),
     }),
     ...(active.hardening &&
       kubeletsSigned(security) && { "kubelet-certificate-authority": "/etc/kubernetes/pki/ca.crt" }),
@@ -83,7 +99,7 @@ export function componentFlags(security: SecurityOptions = {}): Record<string, s
 /** The TLS flags of etcd, which uses different names than the Kubernetes components. */
 export function etcdFlags(security: SecurityOptions = {}): Record<string, string> {
   if (!activeFeatures(security).tls) return {};
-  const { tlsMinVersion = TlsVersion.Tls12 } = security;
+  const { tlsMinVersion = securityDefaults.tlsMinVersion } = security;
   // etcd does not start if cipher suites are set and the minimum version is TLS 1.3.
   const version = { "tls-min-version": tlsMinVersion };
   return tlsMinVersion === TlsVersion.Tls12 ? { ...version, "cipher-suites": cipherSuites.join(",") } : version;
@@ -91,11 +107,11 @@ export function etcdFlags(security: SecurityOptions = {}): Record<string, string
 
 /** The security fields of the KubeletConfiguration. */
 export function kubeletFields(security: SecurityOptions = {}): object {
-  const { tlsMinVersion = TlsVersion.Tls12 } = security;
+  const { tlsMinVersion = securityDefaults.tlsMinVersion } = security;
   return {
     serverTLSBootstrap: kubeletsSigned(security),
     ...(activeFeatures(security).tls && {
-      tlsMinVersion: goName(tlsMinVersion),
+      tlsMinVersion: goTlsName(tlsMinVersion),
       tlsCipherSuites: tlsMinVersion === TlsVersion.Tls12 ? cipherSuites : undefined,
     }),
   };
@@ -176,8 +192,8 @@ function contentFiles(security: ResolvedSecurity): { name: string; text: string 
 
 /** https://kubernetes.io/docs/tasks/configure-pod-container/enforce-standards-admission-controller/ */
 function admission({ podSecurity = {} }: SecurityOptions): string {
-  const level = (mode: "enforce" | "audit" | "warn", defaultLevel: PodSecurityLevel) => ({
-    [mode]: podSecurity[mode] ?? defaultLevel,
+  const level = (mode: "enforce" | "audit" | "warn") => ({
+    [mode]: podSecurity[mode] ?? securityDefaults.podSecurity[mode],
     [`${mode}-version`]: "latest",
   });
   return yaml({
@@ -189,12 +205,8 @@ function admission({ podSecurity = {} }: SecurityOptions): string {
         configuration: {
           apiVersion: "pod-security.admission.config.k8s.io/v1",
           kind: "PodSecurityConfiguration",
-          defaults: {
-            ...level("enforce", PodSecurityLevel.Privileged),
-            ...level("audit", PodSecurityLevel.Baseline),
-            ...level("warn", PodSecurityLevel.Baseline),
-          },
-          exemptions: { namespaces: ["kube-system", ...(podSecurity.exemptNamespaces ?? [])] },
+          defaults: { ...level("enforce"), ...level("audit"), ...level("warn") },
+          exemptions: { namespaces: [...alwaysExemptNamespaces, ...(podSecurity.exemptNamespaces ?? [])] },
         },
       },
     ],
@@ -207,7 +219,7 @@ function admission({ podSecurity = {} }: SecurityOptions): string {
  */
 function authentication(security: ResolvedSecurity): string {
   const { anonymousPaths = [], oidc, tokenJoin } = security;
-  const paths = ["/livez", "/readyz", "/healthz", ...anonymousPaths];
+  const paths = [...healthPaths, ...anonymousPaths];
   if (tokenJoin && !paths.includes(clusterInfo)) paths.push(clusterInfo);
   return yaml({
     apiVersion: "apiserver.config.k8s.io/v1",
@@ -241,16 +253,16 @@ function yaml(value: object): string {
   return stringify(value, { version: "1.1", lineWidth: 0 });
 }
 
-function componentTls({ tlsMinVersion = TlsVersion.Tls12 }: SecurityOptions): Record<string, string> {
-  const version = { "tls-min-version": goName(tlsMinVersion) };
+function componentTls({ tlsMinVersion = securityDefaults.tlsMinVersion }: SecurityOptions): Record<string, string> {
+  const version = { "tls-min-version": goTlsName(tlsMinVersion) };
   return tlsMinVersion === TlsVersion.Tls12 ? { ...version, "tls-cipher-suites": cipherSuites.join(",") } : version;
 }
 
-function kubeletsSigned({ kubeletServingCertificates = true }: SecurityOptions): boolean {
-  return kubeletServingCertificates;
+function kubeletsSigned(security: SecurityOptions): boolean {
+  return security.kubeletServingCertificates ?? securityDefaults.kubeletServingCertificates;
 }
 
 /** The name of a TLS version in Go and in Kubernetes flags, such as `VersionTLS12`. */
-function goName(version: TlsVersion): string {
+export function goTlsName(version: TlsVersion): string {
   return `Version${version.replace(".", "")}`;
 }

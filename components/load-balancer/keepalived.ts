@@ -1,3 +1,5 @@
+export const defaultVirtualRouterId = 51;
+
 /** The VRRP settings of one load balancer machine. */
 export interface VirtualRouter {
   /** The machine's own address. */
@@ -5,7 +7,7 @@ export interface VirtualRouter {
   /** The addresses of the other load balancers. Empty if there is only one machine. */
   peers: string[];
   virtualAddress: string;
-  /** From 1 to 255. The default is 51. */
+  /** From 1 to 255. The default is {@link defaultVirtualRouterId}. */
   virtualRouterId?: number;
   /** Whether the machine is a control-plane node. */
   colocated?: boolean;
@@ -74,7 +76,7 @@ vrrp_script api {
 vrrp_instance kubernetes-api {
   state BACKUP
   interface $INTERFACE
-  virtual_router_id ${router.virtualRouterId ?? 51}
+  virtual_router_id ${router.virtualRouterId ?? defaultVirtualRouterId}
   priority 100
   # 1.2 to 1.7 s without a word from the other, and the address is taken over. A machine that stands still for a second,
   # as one does that is moved to another host, keeps it.

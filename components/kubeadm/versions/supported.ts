@@ -64,7 +64,9 @@ export function supportedVersions(): string {
     .join(", ");
 }
 
+export const defaultImageRepository = "registry.k8s.io";
+
 /** The pod sandbox image, from the same registry as the other Kubernetes images. */
-export function sandboxImage({ pause }: Release, imageRepository = "registry.k8s.io"): string {
-  return pause.replace("registry.k8s.io", imageRepository);
+export function sandboxImage({ pause }: Release, imageRepository = defaultImageRepository): string {
+  return pause.replace(defaultImageRepository, imageRepository);
 }

@@ -1,36 +1,42 @@
 import { defaultDnsDomain } from "../../components/cluster/validation/plan";
 import { hostOf } from "../../components/kubeadm/cluster-configuration";
+import { clusterRanges } from "../../components/kubeadm/ranges";
+import { defaultImageRepository } from "../../components/kubeadm/versions/supported";
 import { contains, isSameHost, parseCidr, plainHost } from "../../components/util/addresses";
-import type { NodeFacts } from "../lib/facts/node";
-import type { Json } from "../lib/json";
+import type { Config } from "../../stacks/program/schema";
 import { withoutEmpty } from "../lib/json";
 import { differences, type Warn, withoutDefaults } from "./compare";
 import { controlPlaneOptions } from "./control-plane";
-import type { ClusterFacts } from "./facts";
+import type { ClusterFacts, InspectedNode } from "./facts";
 import type { Machine } from "./machines";
 import { defaultServiceCidr, kubeletOptions, kubeProxyOptions } from "./node-settings";
+import type { ClusterConfiguration } from "./objects";
+
+/** The `cluster` key of a stack configuration. */
+export type ClusterConfig = Config["cluster"];
 
 /** Builds the `kubeadm-ha:cluster` section of the stack configuration. Settings with default values are omitted. */
 export function clusterOptions(
   cluster: ClusterFacts,
   machines: Machine[],
-  inspected: Record<string, NodeFacts>,
+  inspected: Record<string, InspectedNode>,
   warn: Warn,
-): Json {
+): ClusterConfig {
   const { configuration } = cluster;
   const { networking = {}, etcd = {}, imageRepository, encryptionAlgorithm } = configuration;
   const controlPlanes = machines.filter(({ controlPlane }) => controlPlane);
   const [nodes, servers] = [machines, controlPlanes].map((list) => list.map(({ name }) => inspected[name]));
   const { serverTLSBootstrap = false, ...kubelet } = kubeletOptions(cluster, nodes, warn);
   for (const path of unsupportedFields(configuration)) warn(`kubeadm-config: ${path} is not carried over`);
+  const ranges = clusterRanges({});
   return withoutEmpty({
     kubernetesVersion: configuration.kubernetesVersion.replace(/^v/, ""),
     controlPlaneEndpoint: configuration.controlPlaneEndpoint,
     etcdEndpoints: etcd.external?.endpoints,
-    podCidr: withoutDefaults(networking.podSubnet, "10.244.0.0/16"),
-    serviceCidr: withoutDefaults(networking.serviceSubnet, defaultServiceCidr),
+    podCidr: withoutDefaults(networking.podSubnet, ranges.podCidr),
+    serviceCidr: withoutDefaults(networking.serviceSubnet, ranges.serviceCidr),
     dnsDomain: withoutDefaults(networking.dnsDomain, defaultDnsDomain),
-    imageRepository: withoutDefaults(imageRepository, "registry.k8s.io"),
+    imageRepository: withoutDefaults(imageRepository, defaultImageRepository),
     extraSans: extraSans(configuration, controlPlanes, servers),
     // The CA keys stay on the control-plane nodes, and the user continues to manage the CNI plugin.
     certificates: { mode: "kubeadm", keyAlgorithm: encryptionAlgorithm ?? "RSA-2048" },
@@ -48,17 +54,17 @@ export function clusterOptions(
 }
 
 /** Includes the names that were added to a certificate but not to the ClusterConfiguration. */
-function extraSans(configuration: Json, controlPlanes: Machine[], servers: NodeFacts[]): string[] {
+function extraSans(configuration: ClusterConfiguration, controlPlanes: Machine[], servers: InspectedNode[]): string[] {
   const { dnsDomain = defaultDnsDomain, serviceSubnet = defaultServiceCidr } = configuration.networking ?? {};
   const services = parseCidr(serviceSubnet.split(",")[0]);
   const automatic = [
-    hostOf(configuration.controlPlaneEndpoint),
+    hostOf(configuration.controlPlaneEndpoint ?? ""),
     ...["", ".default", ".default.svc", `.default.svc.${dnsDomain}`].map((suffix) => `kubernetes${suffix}`),
     ...controlPlanes.map(({ name }) => name),
   ];
   const signed = servers.flatMap(({ documents }, i) =>
     (documents.sans ?? []).filter(
-      (san: string) => !isSameHost(san, controlPlanes[i].address) && !(services && contains(services, san)),
+      (san) => !isSameHost(san, controlPlanes[i].address) && !(services && contains(services, san)),
     ),
   );
   const all = new Set([...(configuration.apiServer?.certSANs ?? []), ...signed].map(plainHost));
@@ -72,7 +78,7 @@ const carriedOver = [
 ];
 
 /** The paths of the ClusterConfiguration's fields that are not carried over, unless they have their default value. */
-function unsupportedFields(configuration: Json): string[] {
+function unsupportedFields(configuration: ClusterConfiguration): string[] {
   const pki = "/etc/kubernetes/pki";
   const client = `${pki}/apiserver-etcd-client`;
   const httpEndpoints = configuration.etcd?.external?.endpoints;
@@ -84,7 +90,7 @@ function unsupportedFields(configuration: Json): string[] {
       external: { httpEndpoints, caFile: `${pki}/etcd/ca.crt`, certFile: `${client}.crt`, keyFile: `${client}.key` },
     },
   };
-  return differences(withoutDefaults(configuration, defaults), {}).filter(
+  return differences(withoutDefaults<object>(configuration, defaults), {}).filter(
     (path) => !carriedOver.some((pattern) => pattern.test(path)),
   );
 }

@@ -3,15 +3,26 @@
 import { optionOfEtcdFlag } from "../../components/cluster/validation/etcd";
 import { defaultDataDir } from "../../components/kubeadm/etcd-flags";
 import { unmentionedControllers } from "../../components/kubeadm/kept-defaults";
-import type { NodeFacts } from "../lib/facts/node";
-import type { Json } from "../lib/json";
+import type { LeaderElection } from "../../components/kubeadm/options";
+import type { ResolvedEtcd, ResolvedOptions } from "../../components/kubeadm/resolved-options";
 import { withoutEmpty } from "../lib/json";
 import type { Warn } from "./compare";
+import type { InspectedNode } from "./facts";
+import type { ClusterConfiguration, LocalEtcd } from "./objects";
 import { type PodSettings, podSettings } from "./static-pods";
 
 type Flags = Record<string, string>;
 
-export function controlPlaneOptions(configuration: Json, nodes: NodeFacts[], warn: Warn): Json {
+type PodOptions = Pick<
+  ResolvedOptions,
+  "featureGates" | "leaderElection" | "apiServer" | "controllerManager" | "scheduler" | "etcd"
+>;
+
+export function controlPlaneOptions(
+  configuration: ClusterConfiguration,
+  nodes: InspectedNode[],
+  warn: Warn,
+): PodOptions {
   const apiServer = podSettings("kube-apiserver", configuration.apiServer, nodes, warn);
   const controllerManager = podSettings("kube-controller-manager", configuration.controllerManager, nodes, warn);
   const scheduler = podSettings("kube-scheduler", configuration.scheduler, nodes, warn);
@@ -60,7 +71,7 @@ function dropEncryptionFile(pod: PodSettings): void {
   });
 }
 
-function adjustControllerManager(flags: Flags, { clusterName = "kubernetes" }: Json): void {
+function adjustControllerManager(flags: Flags, { clusterName = "kubernetes" }: ClusterConfiguration): void {
   if (clusterName !== "kubernetes") flags["cluster-name"] ??= clusterName;
   // Keep the controllers off that kubeadm-ha would otherwise add.
   if (flags.controllers !== undefined)
@@ -86,7 +97,7 @@ function featureGates(pods: PodSettings[], warn: Warn): Record<string, boolean> 
   return Object.fromEntries(gates);
 }
 
-function leaderElection(pods: PodSettings[], warn: Warn): Flags {
+function leaderElection(pods: PodSettings[], warn: Warn): LeaderElection {
   const flags = { leaseDuration: "lease-duration", renewDeadline: "renew-deadline", retryPeriod: "retry-period" };
   const options = Object.entries(flags).map(([option, flag]) => {
     const [first, second] = pods.map(({ extraArgs }) => take(extraArgs, `leader-elect-${flag}`));
@@ -97,18 +108,19 @@ function leaderElection(pods: PodSettings[], warn: Warn): Flags {
   return withoutEmpty(Object.fromEntries(options));
 }
 
-function etcdOptions(recorded: Json, nodes: NodeFacts[], warn: Warn): Json {
+function etcdOptions(recorded: LocalEtcd | undefined, nodes: InspectedNode[], warn: Warn): ResolvedEtcd {
   const { extraArgs, extraEnvs, extraVolumes } = podSettings("etcd", recorded, nodes, warn);
   const dataDir = recorded?.dataDir ?? defaultDataDir;
-  const options: Json = { dataDir: dataDir === defaultDataDir ? undefined : dataDir };
+  const options: ResolvedEtcd = { dataDir: dataDir === defaultDataDir ? undefined : dataDir };
   for (const { name } of extraVolumes) warn(`etcd: the volume ${name} is not carried over; add it to cluster.patches`);
   for (const [flag, option] of Object.entries(optionOfEtcdFlag)) {
     const value = option === "dataDir" ? undefined : take(extraArgs, flag);
-    if (value !== undefined) options[option] = flag.startsWith("auto-compaction") ? value : Number(value);
+    if (value !== undefined)
+      Object.assign(options, { [option]: flag.startsWith("auto-compaction") ? value : Number(value) });
   }
   if (options.autoCompactionRetention) options.autoCompactionMode ??= "periodic";
   // etcd reads a plain number as hours.
-  if (options.autoCompactionMode === "periodic" && /^\d+$/.test(options.autoCompactionRetention))
+  if (options.autoCompactionMode === "periodic" && /^\d+$/.test(options.autoCompactionRetention ?? ""))
     options.autoCompactionRetention += "h";
   return withoutEmpty({ ...options, extraArgs, extraEnvs });
 }

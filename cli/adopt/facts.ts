@@ -1,11 +1,33 @@
 import { parse } from "yaml";
 import { collect, decodeFacts, isComplete } from "../lib/facts/collect";
 import { type NodeFacts, nodeFacts } from "../lib/facts/node";
-import type { Json } from "../lib/json";
 import type { CommandResult, OwnLogin } from "../lib/ssh/ssh";
+import type {
+  ClusterConfiguration,
+  ConfigMap,
+  KubeletConfiguration,
+  KubeProxyConfiguration,
+  NodeObject,
+  Pod,
+  PodSpec,
+} from "./objects";
+
+export type StaticPod = "kube-apiserver" | "kube-controller-manager" | "kube-scheduler" | "etcd";
+
+/** The documents that settings.sh prints. Its header describes them. */
+interface NodeDocuments extends Partial<Record<StaticPod | `kubeadm-${StaticPod}`, Pod>> {
+  kubelet?: KubeletConfiguration;
+  "kubelet-flags"?: string[];
+  sans?: string[];
+  encryption?: unknown;
+}
+
+export interface InspectedNode extends Omit<NodeFacts, "documents"> {
+  documents: NodeDocuments;
+}
 
 /** Collects a node's facts and settings. Returns an error message if that fails. */
-export async function inspectNode(login: OwnLogin): Promise<NodeFacts | string> {
+export async function inspectNode(login: OwnLogin): Promise<InspectedNode | string> {
   const error = ({ stderr }: CommandResult): string =>
     stderr.split("\n").slice(-2).join(" ") || "the connection closed without an error message";
   const first = await collect(login, "node");
@@ -14,30 +36,46 @@ export async function inspectNode(login: OwnLogin): Promise<NodeFacts | string> 
     return `${error(first)}; expected: SSH access with your own keys and known_hosts, as root or with sudo`;
   if (facts.missing.length > 0) return facts;
   const second = await collect(login, "settings");
-  const documents = documentsIn(second.stdout);
+  const documents = parseDocuments<NodeDocuments>(second.stdout);
   return documents
     ? { ...facts, documents }
     : `cannot read the settings of its kubelet and static pods: ${error(second)}`;
 }
 
+/** The documents that `node.sh cluster` prints. A document is undefined if its object does not exist. */
+interface ClusterDocuments {
+  nodes?: { items?: NodeObject[] };
+  "kubeadm-config"?: ClusterConfiguration;
+  "kubelet-config"?: KubeletConfiguration;
+  "kube-proxy"?: KubeProxyConfiguration;
+  "kube-proxy-pod"?: PodSpec;
+  allowlist?: ConfigMap;
+  "managed-labels"?: ConfigMap;
+  /** The names of the add-ons' inventory ConfigMaps. */
+  addons?: string[];
+  /** The data of the extension-apiserver-authentication ConfigMap. */
+  aggregation?: ConfigMap["data"];
+  /** The name of Flannel's DaemonSet. */
+  flannel?: string;
+  /** The name of the DaemonSet that runs CoreDNS on every node. */
+  dns?: string;
+}
+
 /** The objects read from the cluster's API. */
 export interface ClusterFacts {
-  nodes: Json[];
-  /** kubeadm's ClusterConfiguration. */
-  configuration: Json;
-  /** The cluster-wide KubeletConfiguration. */
-  kubelet: Json;
-  /** The KubeProxyConfiguration. */
-  kubeProxy: Json;
+  nodes: NodeObject[];
+  configuration: ClusterConfiguration;
+  /** The cluster-wide configuration. A node's own file can differ. */
+  kubelet: KubeletConfiguration;
+  kubeProxy: KubeProxyConfiguration;
   /** The pod spec of the kube-proxy DaemonSet. Undefined if the cluster runs without kube-proxy. */
-  kubeProxyPod?: Json;
-  /** All documents that node.sh prints, by name. */
-  documents?: Record<string, Json>;
+  kubeProxyPod?: PodSpec;
+  documents?: ClusterDocuments;
 }
 
 /** Parses the output of `node.sh cluster`. Returns undefined if the Nodes or kubeadm-config are missing. */
 export function clusterFacts(text: string): ClusterFacts | undefined {
-  const documents = documentsIn(text) ?? {};
+  const documents = parseDocuments<ClusterDocuments>(text) ?? {};
   const { nodes, "kubeadm-config": configuration, "kubelet-config": kubelet, "kube-proxy": kubeProxy } = documents;
   if (!nodes?.items || !configuration) return undefined;
   return {
@@ -51,7 +89,7 @@ export function clusterFacts(text: string): ClusterFacts | undefined {
 }
 
 /** Parses the `document` lines of a script's output. Returns undefined if the output is incomplete. */
-function documentsIn(text: string): Record<string, Json> | undefined {
+function parseDocuments<Documents>(text: string): Documents | undefined {
   if (!isComplete(text)) return undefined;
   // Kubernetes accepts a key that was added to a file a second time, and uses the last value.
   const options = { uniqueKeys: false, prettyErrors: false };
@@ -59,5 +97,5 @@ function documentsIn(text: string): Record<string, Json> | undefined {
     Object.entries(decodeFacts(text, "document"))
       .filter(([, document]) => document !== "")
       .map(([name, document]) => [name, parse(document, options)]),
-  );
+  ) as Documents;
 }

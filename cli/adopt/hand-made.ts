@@ -2,7 +2,6 @@
 
 import { writeFileSync } from "node:fs";
 import { collect } from "../lib/facts/collect";
-import type { NodeFacts } from "../lib/facts/node";
 import type { Connected } from "../lib/login/connect";
 import { exists, newStackPath } from "../lib/new-stack/config";
 import { renderEncryption } from "../lib/new-stack/encryption";
@@ -11,7 +10,7 @@ import { proxyConfig } from "../lib/new-stack/settings";
 import { say } from "../lib/output";
 import { failures, runStep } from "../lib/ssh/run-step";
 import type { OwnLogin } from "../lib/ssh/ssh";
-import { clusterFacts, inspectNode } from "./facts";
+import { clusterFacts, type InspectedNode, inspectNode } from "./facts";
 import { findAdoptionProblems, type InspectedMachine, listNodeMachines, type Machine } from "./machines";
 import { type StackFile, stackFile } from "./stack-file";
 
@@ -37,7 +36,7 @@ export async function adoptHandMade(
   const problems = findAdoptionProblems(cluster, machines, inspected);
   if (problems.length > 0) return refuse(problems);
   const ssh = { user: login.user, port: login.port };
-  const written = stackFile(stack, cluster, machines, inspected as Record<string, NodeFacts>, ssh);
+  const written = stackFile(stack, cluster, machines, inspected as Record<string, InspectedNode>, ssh);
   if (written.problems.length > 0)
     return refuse(written.problems, "These keys stand for settings of the running cluster. Change them there first.\n");
   const { config, warnings } = written;

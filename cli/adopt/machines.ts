@@ -1,10 +1,9 @@
 import { hostOf } from "../../components/kubeadm/cluster-configuration";
 import { releaseOf, supportedVersions } from "../../components/kubeadm/versions/supported";
 import { clusterSizes } from "../../components/util/quorum";
-import type { NodeFacts } from "../lib/facts/node";
-import type { Json } from "../lib/json";
 import { parseEncryption } from "../lib/new-stack/encryption";
-import type { ClusterFacts } from "./facts";
+import type { ClusterFacts, InspectedNode } from "./facts";
+import type { ClusterConfiguration } from "./objects";
 
 /** A machine of the cluster, as described by its Node object. */
 export interface Machine {
@@ -36,18 +35,18 @@ const role = "node-role.kubernetes.io/control-plane";
 /** Returns the machines of a cluster, sorted by name. */
 export function listNodeMachines({ nodes }: Pick<ClusterFacts, "nodes">): Machine[] {
   return nodes
-    .map(({ metadata, spec, status }: Json) => {
+    .map(({ metadata, spec, status }) => {
       const labels = metadata.labels ?? {};
       const [address = "", secondAddress] = (status.addresses ?? [])
-        .filter(({ type }: Json) => type === "InternalIP")
-        .map((each: Json) => each.address);
+        .filter(({ type }) => type === "InternalIP")
+        .map((each) => each.address);
       return {
         name: metadata.name,
         address,
         secondAddress,
         controlPlane: role in labels,
-        ready: (status.conditions ?? []).some(({ type, status }: Json) => type === "Ready" && status === "True"),
-        tainted: (spec.taints ?? []).some(({ key }: Json) => key === role),
+        ready: (status.conditions ?? []).some(({ type, status }) => type === "Ready" && status === "True"),
+        tainted: (spec.taints ?? []).some(({ key }) => key === role),
         zone: labels["topology.kubernetes.io/zone"],
         region: labels["topology.kubernetes.io/region"],
       };
@@ -56,7 +55,7 @@ export function listNodeMachines({ nodes }: Pick<ClusterFacts, "nodes">): Machin
 }
 
 /** The facts of each machine by name, or an error message if the machine could not be inspected. */
-export type InspectedMachine = Record<string, NodeFacts | string>;
+export type InspectedMachine = Record<string, InspectedNode | string>;
 
 /** Returns every problem that prevents the adoption of a cluster. */
 export function findAdoptionProblems(
@@ -65,7 +64,7 @@ export function findAdoptionProblems(
   inspected: InspectedMachine,
 ): string[] {
   const controlPlanes = machines.filter(({ controlPlane }) => controlPlane);
-  const endpoint: string = configuration.controlPlaneEndpoint ?? "";
+  const endpoint = configuration.controlPlaneEndpoint ?? "";
   const host = hostOf(endpoint);
   const behind = machines.find(({ address, name }) => host === address || host === name);
   const problems: string[] = [];
@@ -73,7 +72,7 @@ export function findAdoptionProblems(
     problems.push(
       `the number of control-plane nodes is ${controlPlanes.length}; expected: 3, 5 or 7; join or remove nodes first`,
     );
-  const version: string = configuration.kubernetesVersion.replace(/^v/, "");
+  const version = configuration.kubernetesVersion.replace(/^v/, "");
   if (releaseOf(version) === undefined)
     problems.push(
       `the cluster runs Kubernetes ${version}; expected: ${supportedVersions()}; upgrade it with kubeadm first`,
@@ -94,7 +93,7 @@ export function findAdoptionProblems(
     "the scheduler": configuration.scheduler ?? {},
     etcd: configuration.etcd?.local ?? {},
   })) {
-    const names: string[] = Array.isArray(extraArgs) ? extraArgs.map(({ name }: Json) => name) : [];
+    const names = Array.isArray(extraArgs) ? extraArgs.map(({ name }) => name) : [];
     const twice = names.filter((name, i) => names.indexOf(name) !== i);
     if (twice.length > 0)
       problems.push(
@@ -113,7 +112,11 @@ export function findAdoptionProblems(
   return [...problems, ...machines.flatMap((machine) => ofMachine(machine, inspected[machine.name], configuration))];
 }
 
-function ofMachine({ name, controlPlane, ready }: Machine, facts: NodeFacts | string, { etcd }: Json): string[] {
+function ofMachine(
+  { name, controlPlane, ready }: Machine,
+  facts: InspectedNode | string,
+  { etcd }: ClusterConfiguration,
+): string[] {
   const problems = ready
     ? []
     : ["the Node is not Ready; it must be Ready so that it can be compared with its configuration"];
@@ -148,8 +151,8 @@ function ofMachine({ name, controlPlane, ready }: Machine, facts: NodeFacts | st
       `missing from /etc/kubernetes/pki: ${facts.keyless.join(", ")}; nodes that join later need the keys of all CAs`,
     );
   // After a manual restore, the manifest often points to a new directory. Returning to the old one would lose data.
-  const [live, recorded] = ["etcd", "kubeadm-etcd"].map(
-    (name) => facts.documents[name]?.spec.volumes.find((volume: Json) => volume.name === "etcd-data")?.hostPath?.path,
+  const [live, recorded] = [facts.documents.etcd, facts.documents["kubeadm-etcd"]].map(
+    (pod) => pod?.spec?.volumes?.find((volume) => volume.name === "etcd-data")?.hostPath?.path,
   );
   if (live !== recorded)
     problems.push(

@@ -3,13 +3,13 @@
 import { defaultDnsDomain } from "../../components/cluster/validation/plan";
 import { omitsEvictionDefaults } from "../../components/kubeadm/kept-defaults";
 import { dnsAddress } from "../../components/util/addresses";
-import type { NodeFacts } from "../lib/facts/node";
-import type { Json } from "../lib/json";
 import { withoutEmpty } from "../lib/json";
 import { agreed, type Warn, withoutDefaults } from "./compare";
-import type { ClusterFacts } from "./facts";
+import type { ClusterFacts, InspectedNode } from "./facts";
+import type { ClusterConfiguration, KubeletConfiguration, KubeProxyConfiguration, PodSpec } from "./objects";
 import { parseFlags } from "./static-pods";
 
+/** The CIDR that kubeadm uses if the ClusterConfiguration has no `serviceSubnet`. */
 export const defaultServiceCidr = "10.96.0.0/12";
 
 /** The values that kubeadm writes for fields that are not set. */
@@ -18,7 +18,10 @@ const buffer = { infoBufferSize: "0" };
 const logging = { flushFrequency: 0, verbosity: 0, options: { json: buffer, text: buffer } };
 
 /** Drops the fields that have kubeadm's default value. */
-function ownKubeletFields({ apiVersion, kind, containerRuntimeEndpoint, ...fields }: Json, networking: Json): Json {
+function ownKubeletFields(
+  { apiVersion, kind, containerRuntimeEndpoint, ...fields }: KubeletConfiguration,
+  { networking }: ClusterConfiguration,
+): KubeletConfiguration {
   const defaults = {
     authentication: {
       anonymous: { enabled: false },
@@ -46,13 +49,24 @@ function ownKubeletFields({ apiVersion, kind, containerRuntimeEndpoint, ...field
 }
 
 /** Returns `cluster.kubelet`, plus `serverTLSBootstrap`. The nodes' files take precedence over the ConfigMap. */
-export function kubeletOptions({ kubelet, configuration }: ClusterFacts, nodes: NodeFacts[], warn: Warn): Json {
-  const own = (fields: Json): Json => ownKubeletFields(fields, configuration.networking);
-  const byNode = nodes.map(({ node, documents: { kubelet: file = kubelet }, kubeletFlags }): [string, Json] => [
-    node,
-    own({ ...file, resolvConf: kubeletFlags["resolv-conf"] ?? file.resolvConf }),
-  ]);
-  const { healthzBindAddress, healthzPort, ...fields } = agreed(byNode, own(kubelet), (key) => `kubelet: ${key}`, warn);
+export function kubeletOptions(
+  { kubelet, configuration }: ClusterFacts,
+  nodes: InspectedNode[],
+  warn: Warn,
+): KubeletConfiguration {
+  const own = (fields: KubeletConfiguration): KubeletConfiguration => ownKubeletFields(fields, configuration);
+  const byNode = nodes.map(
+    ({ node, documents: { kubelet: file = kubelet }, kubeletFlags }): [string, KubeletConfiguration] => [
+      node,
+      own({ ...file, resolvConf: kubeletFlags["resolv-conf"] ?? file.resolvConf }),
+    ],
+  );
+  const { healthzBindAddress, healthzPort, ...fields }: KubeletConfiguration = agreed(
+    byNode,
+    own(kubelet),
+    (key) => `kubelet: ${key}`,
+    warn,
+  );
   for (const name of Object.keys(withoutEmpty({ healthzBindAddress, healthzPort })))
     warn(`kubelet: ${name} is not carried over, because the health checks need its default value`);
   if (omitsEvictionDefaults(fields.evictionHard)) fields.mergeDefaultEvictionSettings ??= false;
@@ -64,14 +78,17 @@ export function kubeletOptions({ kubelet, configuration }: ClusterFacts, nodes: 
 }
 
 /** The kubelet flags that kubeadm-ha neither manages nor removes, such as the flags in /etc/default/kubelet. */
-function localFlags({ documents, kubeletFlags }: NodeFacts): string[] {
+function localFlags({ documents, kubeletFlags }: InspectedNode): string[] {
   const registration = ["node-labels", "register-with-taints", "provider-id"];
   const managed = ["bootstrap-kubeconfig", "kubeconfig", "config", ...Object.keys(kubeletFlags)];
-  const running: string[] = documents["kubelet-flags"] ?? [];
+  const running = documents["kubelet-flags"] ?? [];
   return running.filter((flag) => registration.includes(flag) || !managed.includes(flag));
 }
 
-export function kubeProxyOptions({ kubeProxy, kubeProxyPod, configuration }: ClusterFacts, warn: Warn): Json {
+export function kubeProxyOptions(
+  { kubeProxy, kubeProxyPod, configuration }: ClusterFacts,
+  warn: Warn,
+): KubeProxyConfiguration {
   if (kubeProxyPod === undefined) return { enabled: false };
   const { apiVersion, kind, featureGates, clusterCIDR, mode, ...fields } = kubeProxy;
   if (clusterCIDR && clusterCIDR !== configuration.networking?.podSubnet)
@@ -91,13 +108,13 @@ export function kubeProxyOptions({ kubeProxy, kubeProxyPod, configuration }: Clu
   });
 }
 
-function kubeProxyEdits({ containers: [container], nodeSelector = {}, affinity }: Json): string[] {
+function kubeProxyEdits({ containers: [container], nodeSelector = {}, affinity }: PodSpec): string[] {
   const { command = [], args = [], env = [], resources } = container;
   const { config, "hostname-override": _, ...flags } = parseFlags([...command, ...args], () => {});
   const { "kubernetes.io/os": __, ...selector } = nodeSelector;
   return [
     ...Object.keys(flags).map((flag) => `--${flag}`),
-    ...env.flatMap(({ name }: Json) => (name === "NODE_NAME" ? [] : [`the variable ${name}`])),
+    ...env.flatMap(({ name }) => (name === "NODE_NAME" ? [] : [`the variable ${name}`])),
     ...Object.keys(withoutEmpty({ resources, affinity, nodeSelector: selector })),
   ];
 }

@@ -1,12 +1,11 @@
 import { secretKeys, visible } from "../../components/util/problems";
 import { pathText, without } from "../../components/util/schema-errors";
-import type { NodeFacts } from "../lib/facts/node";
 import { withoutEmpty } from "../lib/json";
 import { renderStackConfig, type StackConfig, staticMachinesConfig } from "../lib/new-stack/config";
 import { type Encryption, parseEncryption } from "../lib/new-stack/encryption";
 import { configProblems } from "../lib/new-stack/validate";
 import { clusterOptions } from "./cluster-options";
-import type { ClusterFacts } from "./facts";
+import type { ClusterFacts, InspectedNode } from "./facts";
 import type { Machine } from "./machines";
 
 export interface StackFile {
@@ -25,7 +24,7 @@ export function stackFile(
   name: string,
   cluster: ClusterFacts,
   machines: Machine[],
-  inspected: Record<string, NodeFacts>,
+  inspected: Record<string, InspectedNode>,
   ssh: { user: string; port?: number },
 ): StackFile {
   const listed = ({ name, address, secondAddress, zone, region }: Machine) =>
@@ -40,7 +39,7 @@ export function stackFile(
   };
   const read = parseEncryption(inspected[controlPlanes[0].name].documents.encryption);
   const encryption = typeof read === "string" ? undefined : read;
-  if (encryption) found.cluster.security.encryption.keys = encryption.names;
+  if (encryption) found.cluster.security = { ...found.cluster.security, encryption: { keys: encryption.names } };
   const secrets = secretKeys(found);
   for (const keys of secrets)
     warnings.add(`a possible secret was left out; set it with: pulumi config set --secret --path ${pathText(keys)}`);

@@ -1,14 +1,23 @@
 // Reads the settings of a control-plane component from the manifests that its nodes run.
 
-import type { NodeFacts } from "../lib/facts/node";
-import type { Json } from "../lib/json";
+import type { ExtraVolume } from "../../components/kubeadm/options";
 import { withoutEmpty } from "../lib/json";
 import { agreed, differences, type Warn } from "./compare";
+import type { InspectedNode, StaticPod } from "./facts";
+import { type ComponentSection, type Pod, valuesByName } from "./objects";
 
 export interface PodSettings {
   extraArgs: Record<string, string>;
   extraEnvs: Record<string, string>;
-  extraVolumes: Json[];
+  extraVolumes: ExtraVolume[];
+}
+
+/** The parts of a manifest that have a stack option, and the rest. */
+interface ManifestParts {
+  flags: Record<string, string>;
+  envs: Record<string, string>;
+  volumes: Record<string, ExtraVolume>;
+  rest: object;
 }
 
 /** These etcd flags depend on how a member joined. */
@@ -18,7 +27,12 @@ const joinFlags = /^(name|initial-cluster(-state)?)$/;
  * Combines `recorded`, the component's section of the ClusterConfiguration, with the edits to its manifests. An edit is
  * any difference from the manifest that kubeadm generates on the same node.
  */
-export function podSettings(pod: string, recorded: Json, nodes: NodeFacts[], warn: Warn): PodSettings {
+export function podSettings(
+  pod: StaticPod,
+  recorded: ComponentSection | undefined,
+  nodes: InspectedNode[],
+  warn: Warn,
+): PodSettings {
   const manifests = nodes.map(({ node, documents }) => {
     const own: Warn = (message) => warn(`${pod}: ${message}`);
     const [live, generated] = [
@@ -29,43 +43,40 @@ export function podSettings(pod: string, recorded: Json, nodes: NodeFacts[], war
       own(`the edit of ${path} is not carried over; add it to cluster.patches`);
     return { node, live, generated };
   });
-  const merge = (part: "flags" | "envs" | "volumes", base: Json, label: string): Json => {
+  const merge = <Value>(
+    select: (parts: ManifestParts) => Record<string, Value>,
+    base: Record<string, Value>,
+    label: string,
+  ): Record<string, Value> => {
     const describe = (key: string): string => `${pod}: ${label}${key}`;
-    const edited = manifests.map(({ node, live, generated }): [string, Json] => {
+    const edited = manifests.map(({ node, ...manifest }): [string, Record<string, Value>] => {
+      const [live, generated] = [manifest.live, manifest.generated].map(select);
       const settings = { ...base };
-      for (const key of Object.keys({ ...live[part], ...generated[part] })) {
-        if (differences(live[part][key], generated[part][key]).length === 0) continue;
-        if (!(key in live[part] || key in base))
-          warn(`${describe(key)} is not in the manifest, but kubeadm will add it`);
-        settings[key] = live[part][key];
+      for (const key of Object.keys({ ...live, ...generated })) {
+        if (differences(live[key], generated[key]).length === 0) continue;
+        if (!(key in live || key in base)) warn(`${describe(key)} is not in the manifest, but kubeadm will add it`);
+        settings[key] = live[key];
       }
       return [node, settings];
     });
     return agreed(edited, base, describe, warn);
   };
-  const volumes = Object.fromEntries((recorded?.extraVolumes ?? []).map((each: Json) => [each.name, each]));
+  const recordedVolumes = Object.fromEntries((recorded?.extraVolumes ?? []).map((each) => [each.name, each]));
   return {
-    extraArgs: merge("flags", valuesByName(recorded?.extraArgs), "--"),
-    extraEnvs: merge("envs", valuesByName(recorded?.extraEnvs), "the variable "),
-    extraVolumes: Object.values(merge("volumes", volumes, "the volume ")),
+    extraArgs: merge(({ flags }) => flags, valuesByName(recorded?.extraArgs), "--"),
+    extraEnvs: merge(({ envs }) => envs, valuesByName(recorded?.extraEnvs), "the variable "),
+    extraVolumes: Object.values(merge(({ volumes }) => volumes, recordedVolumes, "the volume ")),
   };
 }
 
-/** In kubeadm's configuration, `extraArgs` is a map up to v1beta3 and a list in later versions. */
-function valuesByName(list: Json = []): Record<string, string> {
-  if (!Array.isArray(list)) return list;
-  return Object.fromEntries(list.filter(({ valueFrom }) => !valueFrom).map(({ name, value = "" }) => [name, value]));
-}
-
-/** Splits a manifest into the parts that have a stack option, and the rest. */
-function splitManifest(manifest: Json, warn: Warn): Record<"flags" | "envs" | "volumes" | "rest", Json> {
+function splitManifest(manifest: Pod | undefined, warn: Warn): ManifestParts {
   const { containers: [container = {}, ...sidecars] = [], volumes = [], ...spec } = manifest?.spec ?? {};
   const { command = [], args = [], env = [], volumeMounts = [], ...fields } = container;
   for (const { name, valueFrom } of env)
     if (valueFrom) warn(`the variable ${name} uses valueFrom, and is not carried over; add it to cluster.patches`);
-  const mounted: Json = {};
+  const mounted: Record<string, ExtraVolume> = {};
   for (const { name, mountPath, readOnly, ...more } of volumeMounts) {
-    const { path: hostPath, type } = volumes.find((volume: Json) => volume.name === name)?.hostPath ?? {};
+    const { path: hostPath, type } = volumes.find((volume) => volume.name === name)?.hostPath ?? {};
     if (hostPath === undefined || name in mounted || Object.keys(more).length > 0)
       warn(`the mount ${mountPath} is not a plain hostPath volume, and is not carried over; add it to cluster.patches`);
     else mounted[name] = withoutEmpty({ name, hostPath, mountPath, readOnly, pathType: type || undefined });

@@ -1,33 +1,54 @@
 // Lists the machines of a cluster that kubeadm-ha created, from the copy of its settings and from its API.
 import { hostOf } from "../../../components/kubeadm/cluster-configuration";
 import { poolLabel } from "../../../components/kubeadm/worker-configuration";
+import type { StaticMachine } from "../../../components/machines/static";
+import type { Taint, TaintEffect, WorkerPool } from "../../../components/machines/worker-pool";
 import type { SavedSettings } from "../../../components/recovery/format";
 import type { Role } from "../../../components/remote/inventory";
-import type { Json } from "../../lib/json";
 import { withoutEmpty } from "../../lib/json";
 import type { ClusterFacts } from "../facts";
 import { listNodeMachines } from "../machines";
+import type { ConfigMap } from "../objects";
+
+/** A machine in a stack configuration. Unless it comes from the copy, it has no host key, and may have no name. */
+type Entry = Partial<StaticMachine> & Pick<StaticMachine, "address">;
+
+type Pool = Omit<WorkerPool, "machines">;
+
+/** The machine lists of a stack configuration. */
+interface MachineLists {
+  controlPlanes?: Entry[];
+  loadBalancers?: Entry[];
+  etcd?: Entry[];
+  workerPools?: (Pool & { machines: Entry[] })[];
+}
 
 export interface Listed {
   role: Role;
-  /** The machine in a stack configuration. Unless it comes from the copy, it has no host key, and may have no name. */
-  entry: Json;
-  /** A worker's pool, without its machines. */
-  pool?: Json;
+  entry: Entry;
+  /** Set only for a worker. */
+  pool?: Pool;
 }
 
 export const clusterAddress = ({ entry }: Listed): string => entry.privateAddress ?? entry.address;
+
+export const displayName = ({ entry }: Listed): string => entry.name ?? entry.address;
 
 /**
  * The copy describes the last complete update. If a later update failed, the cluster has different machines, and a
  * stack without them would remove them.
  */
 export function listMachines(copy?: SavedSettings, cluster?: ClusterFacts): Listed[] {
-  const { controlPlanes = [], loadBalancers = [], etcd = [], workerPools = [] } = copy?.config.machines ?? {};
-  const withRole = (role: Role, list: Json[], pool?: Json): Listed[] => list.map((entry) => ({ role, entry, pool }));
+  const {
+    controlPlanes = [],
+    loadBalancers = [],
+    etcd = [],
+    workerPools = [],
+  }: MachineLists = copy?.config.machines ?? {};
+  const withRole = (role: Role, list: Entry[], pool?: Pool): Listed[] => list.map((entry) => ({ role, entry, pool }));
   const nodes: Listed[] = [
     ...withRole("control-plane", controlPlanes),
-    ...workerPools.flatMap(({ machines, ...pool }: Json) => withRole("worker", machines, pool)),
+    ...workerPools.flatMap(({ machines, ...pool }) => withRole("worker", machines, pool)),
   ];
   const members = withRole("etcd", etcd);
   const balancers = withRole("load-balancer", loadBalancers);
@@ -35,12 +56,10 @@ export function listMachines(copy?: SavedSettings, cluster?: ClusterFacts): List
 
   const allowed = parseEntries(cluster.documents?.allowlist, " ");
   const kept = nodes.filter(
-    (each) => allowed.get(each.entry.name)?.includes(clusterAddress(each)) ?? allowed.size === 0,
+    (each) => allowed.get(displayName(each))?.includes(clusterAddress(each)) ?? allowed.size === 0,
   );
   const added = listNodes(cluster).filter(({ entry }) => !kept.some((each) => each.entry.name === entry.name));
-  const urls: string[] = copy?.config.cluster.etcdEndpoints
-    ? []
-    : (cluster.configuration.etcd?.external?.endpoints ?? []);
+  const urls = copy?.config.cluster.etcdEndpoints ? [] : (cluster.configuration.etcd?.external?.endpoints ?? []);
   const running = urls
     .map((url) => hostOf(url.replace("https://", "")))
     .map(
@@ -51,8 +70,8 @@ export function listMachines(copy?: SavedSettings, cluster?: ClusterFacts): List
 }
 
 /** Parses a ConfigMap that has one line for each node. */
-function parseEntries(configMap: Json, separator: string): Map<string, string[]> {
-  const lines: string[] = configMap?.data?.nodes?.match(/.+/g) ?? [];
+function parseEntries(configMap: ConfigMap | undefined, separator: string): Map<string, string[]> {
+  const lines = configMap?.data?.nodes?.match(/.+/g) ?? [];
   return new Map(lines.map((line) => line.split(separator)).map(([name, ...values]) => [name, values]));
 }
 
@@ -60,13 +79,13 @@ function parseEntries(configMap: Json, separator: string): Map<string, string[]>
 function listNodes(cluster: ClusterFacts): Listed[] {
   const allowed = parseEntries(cluster.documents?.allowlist, " ");
   const managed = parseEntries(cluster.documents?.["managed-labels"], "|");
-  const objects = new Map(cluster.nodes.map((node) => [node.metadata.name, node]));
+  const objects = Object.fromEntries(cluster.nodes.map((node) => [node.metadata.name, node]));
   return listNodeMachines(cluster).flatMap(({ name, address: internal, secondAddress, controlPlane }): Listed[] => {
     const names = allowed.get(name);
     if (names === undefined) return [];
-    const { metadata, spec } = objects.get(name);
+    const { metadata, spec } = objects[name];
     const [taints = [], keys = []] = (managed.get(name) ?? []).map((list) => list.split(",").filter(Boolean));
-    const all = Object.fromEntries(Object.entries(metadata.labels).filter(([key]) => keys.includes(key)));
+    const all = Object.fromEntries(Object.entries(metadata.labels ?? {}).filter(([key]) => keys.includes(key)));
     const {
       [poolLabel]: _,
       "topology.kubernetes.io/zone": zone,
@@ -75,34 +94,37 @@ function listNodes(cluster: ClusterFacts): Listed[] {
     } = all;
     // A kubelet may not set these labels, so they came from the pool.
     const ofPool = ([key]: [string, unknown]): boolean => !controlPlane && /(kubernetes|k8s)\.io\//.test(key);
-    const entry = withoutEmpty({
-      ...{
-        name,
-        address: names[0],
-        privateAddress: names.slice(1).includes(internal) ? internal : undefined,
-        secondAddress,
-      },
-      ...{ zone, region, providerId: spec.providerID },
+    const entry: Entry = {
+      name,
+      address: names[0],
+      privateAddress: names.slice(1).includes(internal) ? internal : undefined,
+      secondAddress,
+      zone,
+      region,
+      providerId: spec.providerID,
       labels: Object.fromEntries(Object.entries(labels).filter((label) => !ofPool(label))),
       dnsNames: names.flatMap((each) => /^DNS:(.*)/.exec(each)?.[1] ?? []),
-    });
-    if (controlPlane) return [{ role: "control-plane", entry }];
-    const pool = withoutEmpty({
-      name: metadata.labels[poolLabel] ?? "general",
+    };
+    if (controlPlane) return [{ role: "control-plane", entry: withoutEmpty(entry) }];
+    const pool: Pool = {
+      name: metadata.labels?.[poolLabel] ?? "general",
       labels: Object.fromEntries(Object.entries(labels).filter(ofPool)),
-      taints: taints
-        .map((taint) => taint.split(/[=:]/))
-        .map(([key, value, effect]) => ({ key, value: value || undefined, effect })),
-    });
-    return [{ role: "worker", entry, pool }];
+      taints: taints.map(parseTaint),
+    };
+    return [{ role: "worker", entry: withoutEmpty(entry), pool: withoutEmpty(pool) }];
   });
 }
 
-/** Returns the machine lists of a stack configuration. */
-export function machineLists(machines: Listed[]): Json {
-  const entries = (role: Role, pool?: string): Json[] =>
+/** Parses `KEY=VALUE:EFFECT`. */
+function parseTaint(text: string): Taint {
+  const [key, value, effect] = text.split(/[=:]/);
+  return { key, value: value || undefined, effect: effect as TaintEffect };
+}
+
+export function machineLists(machines: Listed[]): MachineLists {
+  const entries = (role: Role, pool?: string): Entry[] =>
     machines.filter((each) => each.role === role && each.pool?.name === pool).map(({ entry }) => entry);
-  const pools = new Map<string, Json>();
+  const pools = new Map<string, Pool>();
   for (const { pool } of machines) if (pool && !pools.has(pool.name)) pools.set(pool.name, pool);
   return withoutEmpty({
     controlPlanes: entries("control-plane"),

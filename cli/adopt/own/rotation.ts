@@ -3,6 +3,7 @@
 import { identityFile, signerFile } from "../../../components/kubeadm/key-sets";
 import { chainFile, readCertificates } from "../../../components/util/certificates";
 import { docs } from "../../../components/util/manual";
+import { displayName } from "./machine-list";
 import type { Survey } from "./survey";
 
 const caFiles = ["ca.crt", "front-proxy-ca.crt", "etcd/ca.crt"].map((name) => `pki/${name}`);
@@ -35,7 +36,7 @@ function findOutdatedTrust({ files, machines, cluster }: Survey): string[] {
   const { "client-ca-file": clients, "requestheader-client-ca-file": proxy } = cluster?.documents?.aggregation ?? {};
   return [
     ...(hasOther([clients, proxy]) ? ["aggregated API servers"] : []),
-    ...machines.filter((each) => hasOther(caFiles.map((path) => each.files[path]))).map(({ entry }) => entry.name),
+    ...machines.filter((each) => hasOther(caFiles.map((path) => each.files[path]))).map(displayName),
   ];
 }
 

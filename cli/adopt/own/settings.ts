@@ -3,12 +3,18 @@ import type { SavedSettings } from "../../../components/recovery/format";
 import { notRecovered, secretKeys } from "../../../components/util/problems";
 import { type Keys, leavesOf, replaceAt, valueAt } from "../../../components/util/tree";
 import type { NodeFacts } from "../../lib/facts/node";
-import type { Json } from "../../lib/json";
 import { withoutEmpty } from "../../lib/json";
+import type { ClusterConfig } from "../cluster-options";
 import type { Warn } from "../compare";
-import { backupOptions, balancerOptions, installOptions } from "./host-options";
+import { backupOptions, balancerOptions, type Install, installOptions } from "./host-options";
 import { kubernetesOptions } from "./kubernetes-options";
 import type { Survey } from "./survey";
+
+/** Only `install` and `backup` are known if the API does not respond. */
+type RunningOptions = Partial<ClusterConfig> & { install: Install };
+
+/** The name of an add-on's inventory ConfigMap starts with this (components/addons/inventory.sh). */
+const inventoryPrefix = "kubeadm-ha-addon-";
 
 /** `complete` is the copy with its secrets, if the user has the key of the backups. */
 export function recoverSettings(
@@ -16,10 +22,10 @@ export function recoverSettings(
   node: NodeFacts,
   complete: SavedSettings | undefined,
   warn: Warn,
-): { cluster: Json; secrets: Keys[] } {
+): { cluster: Partial<ClusterConfig>; secrets: Keys[] } {
   const { copy } = found;
   const running = runningOptions(found, node);
-  const cluster = copy ? structuredClone(copy.config.cluster) : withoutCopy(running, warn);
+  const cluster: Partial<ClusterConfig> = copy ? structuredClone(copy.config.cluster) : withoutCopy(running, warn);
   const secrets = copy?.secrets.filter(([key]) => key === "cluster") ?? secretKeys({ cluster });
   for (const [, ...keys] of copy ? secrets : []) {
     const value = counterpart(cluster, complete?.config.cluster, keys) ?? counterpart(cluster, running, keys);
@@ -27,7 +33,8 @@ export function recoverSettings(
   }
   for (const addon of cluster.addons ?? []) {
     if (!Object.values(addon).includes(notRecovered)) continue;
-    for (const key of ["url", "sha256"]) delete addon[key];
+    delete addon.url;
+    delete addon.sha256;
     addon.manifest = notRecovered;
     warn(
       `the manifest of the add-on ${addon.name} was not recovered; its objects stay as they are until you supply it`,
@@ -42,22 +49,22 @@ export function recoverSettings(
   return { cluster, secrets };
 }
 
-function runningOptions(found: Survey, node: NodeFacts): Json {
+function runningOptions(found: Survey, node: NodeFacts): RunningOptions {
   const { cluster, files, machines } = found;
   const options = cluster && kubernetesOptions(cluster, found, node);
-  const addons: string[] = cluster?.documents?.addons ?? [];
+  const addons = cluster?.documents?.addons ?? [];
   return {
     ...withoutEmpty({
       ...options,
       ...(options && balancerOptions(machines, options)),
       install: installOptions(files),
-      addons: addons.map((name) => ({ name: name.replace("kubeadm-ha-addon-", ""), manifest: notRecovered })),
+      addons: addons.map((name) => ({ name: name.replace(inventoryPrefix, ""), manifest: notRecovered })),
     }),
     backup: backupOptions(machines.find((each) => "backup/settings" in each.files)?.files),
   };
 }
 
-function withoutCopy(running: Json, warn: Warn): Json {
+function withoutCopy(running: RunningOptions, warn: Warn): RunningOptions {
   warn(
     "the nodes have no copy of the settings, so the stack has what the machines run with. If you had set them, add " +
       "ignorePreflightErrors, kubeconfigEndpoint, upgrade, loadBalancer.interface, protect, and the keys timeSync, " +
@@ -82,12 +89,13 @@ function withoutCopy(running: Json, warn: Warn): Json {
 }
 
 /** Returns the value in `other` that corresponds to a path in `own`. List entries are matched by their name or host. */
-function counterpart(own: Json, other: Json, [key, ...rest]: Keys): unknown {
+function counterpart(own: unknown, other: unknown, [key, ...rest]: Keys): unknown {
   if (key === undefined || other === undefined || own === undefined) return other;
-  const idOf = (entry: Json): unknown => entry?.name ?? entry?.host;
-  const next =
-    Array.isArray(other) && idOf(own[key]) ? other.find((each) => idOf(each) === idOf(own[key])) : other[key];
-  return counterpart(own[key], next, rest);
+  const identify = (entry: unknown): unknown => valueAt(entry, ["name"]) ?? valueAt(entry, ["host"]);
+  const child = valueAt(own, [key]);
+  const id = identify(child);
+  const next = Array.isArray(other) && id ? other.find((each) => identify(each) === id) : valueAt(other, [key]);
+  return counterpart(child, next, rest);
 }
 
 /** Returns the paths of the values that were secrets. The machines may have new positions. */

@@ -1,7 +1,7 @@
 // Finds and reads all machines of a cluster that kubeadm-ha created, starting at one control-plane node.
 import { hostKeyProblems, loginFieldProblems } from "../../../components/machines/checks";
 import type { SavedSettings } from "../../../components/recovery/format";
-import type { SshRoute } from "../../../components/remote/ssh-files";
+import type { SshLogin, SshRoute } from "../../../components/remote/ssh-files";
 import { isHost } from "../../../components/util/addresses";
 import { sshPort } from "../../../components/util/ports";
 import { visible } from "../../../components/util/problems";
@@ -102,16 +102,16 @@ async function withRoutes(
   ];
   // The user's login replaces the recorded one, whose account may be lost with the state.
   const { user: former = "root" } = found.find(({ entry }) => entry.name === first.facts.node)?.entry ?? {};
-  const logins = listed.map(({ entry: { address: host, hostKey, user = "root", port = sshPort } }) => {
+  const logins = listed.map(({ entry: { address: host, hostKey, user = "root", port = sshPort } }): SshLogin => {
     const own = hostKey === undefined ? {} : { port, user: user === former ? login.user : user };
     // These values become lines of an ssh_config.
     if (!isHost(host) || [...loginFieldProblems(own, ""), ...(hostKey ? hostKeyProblems("", hostKey) : [])].length > 0)
       throw new Error(
         `the cluster lists an invalid SSH login for "${visible(`${host}`)}"; try a different control-plane node`,
       );
-    return { ...login, ...own, host, hostKey };
+    return { ...login, ...own, host, hostKey: hostKey ?? "" };
   });
-  const unknown = logins.filter(({ hostKey }) => hostKey === undefined);
+  const unknown = logins.filter((_, i) => listed[i].entry.hostKey === undefined);
   for (const [i, route] of (await trustedRoutes(unknown, flags, proxy)).entries())
     unknown[i].hostKey = route.login.hostKey;
   return listed.map((machine, i) => {

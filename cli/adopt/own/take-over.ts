@@ -16,7 +16,7 @@ import { configProblems } from "../../lib/new-stack/validate";
 import { say } from "../../lib/output";
 import { runOrThrow } from "../../lib/ssh/run-step";
 import type { Warn } from "../compare";
-import { machineLists } from "./machine-list";
+import { displayName, machineLists } from "./machine-list";
 import { rotationWarnings } from "./rotation";
 import { machineSecrets, recoverSettings } from "./settings";
 import { type Contact, newestFirst, type Survey, type Surveyed, survey } from "./survey";
@@ -50,10 +50,10 @@ export async function takeOver(connected: Connected<Contact>, flags: Flags): Pro
 
   if (machines.etcd && keys["pki/etcd/ca.key"] === undefined) warn(keylessEtcd(found.files));
   for (const warning of rotationWarnings(found)) warn(warning);
-  for (const { entry, absent } of found.machines)
-    if (absent)
+  for (const machine of found.machines)
+    if (machine.absent)
       warn(
-        `${entry.name ?? entry.address} was not taken over (${absent}); repair, replace or remove it before 'pulumi up'`,
+        `${displayName(machine)} was not taken over (${machine.absent}); repair, replace or remove it before 'pulumi up'`,
       );
   const problems = configProblems(config, secrets);
   warnings.push(...problems);
@@ -61,7 +61,7 @@ export async function takeOver(connected: Connected<Contact>, flags: Flags): Pro
 
   const present = found.machines
     .filter(({ absent }) => !absent)
-    .map((each) => ({ ...each, name: each.entry.name, takeovers }));
+    .map((each) => ({ ...each, name: displayName(each), takeovers }));
   const mode = cluster.certificates?.mode === CertificateMode.Kubeadm && { "kubeadm-mode": "" };
   await saveStack({ name: flags.stack, config, secrets, warnings, sshKeys: sshKeysOf(connected) }, () =>
     runOrThrow(present, { kind: "takeOver", input: ({ role }) => ({ role, ...mode }), deadline: 60 }),

@@ -106,10 +106,11 @@ function memberSettings(member: Surveyed, { tlsMinVersion }: SecurityOptions): L
 }
 
 function parseEtcdUnit(unit: string): LocalEtcd {
-  const read = (line: RegExp): NamedValue[] =>
-    [...unit.matchAll(line)].map(([, name, value]) => ({ name, value: value.replaceAll(/\\(.)|([%$])\2/g, "$1$2") }));
-  const extraArgs = read(/^ {2}"?--([\w-]+)=(.*?)"?(?: \\)?$/gm);
-  const extraEnvs = read(/^Environment="(\w+)=(.*)"$/gm);
+  const read = (line: RegExp, escaped: RegExp): NamedValue[] =>
+    [...unit.matchAll(line)].map(([, name, value]) => ({ name, value: value.replaceAll(escaped, "$1$2") }));
+  const extraArgs = read(/^ {2}"?--([\w-]+)=(.*?)"?(?: \\)?$/gm, /\\(.)|([%$])\2/g);
+  // systemd expands no variables in `Environment=`, so a dollar sign is not doubled there.
+  const extraEnvs = read(/^Environment="(\w+)=(.*)"$/gm, /\\(.)|(%)%/g);
   return { dataDir: extraArgs.find(({ name }) => name === "data-dir")?.value, extraArgs, extraEnvs };
 }
 

@@ -65,7 +65,9 @@ export function securityOptions({ configuration, kubelet }: ClusterFacts, files:
     kubeletServingCertificates: kubelet.serverTLSBootstrap === true,
     oidc: jwt && oidcOptions(jwt),
   };
-  return withoutDefaults(options, defaultOptions(hardening)) ?? {};
+  const chosen = withoutDefaults(options, defaultOptions(hardening));
+  // Without hardening, even an empty list limits anonymous requests to the health endpoints.
+  return { ...chosen, ...(!hardening && paths && { anonymousPaths: options.anonymousPaths }) };
 }
 
 /** Without hardening, an option activates its feature, so the option must stay even if it has the default value. */

@@ -156,7 +156,8 @@ function ofMachine(
   );
   if (live !== recorded)
     problems.push(
-      `etcd has its data in ${live}, but the kubeadm-config ConfigMap has the dataDir ${recorded}; correct the ConfigMap`,
+      `etcd has its data in ${live}, but the kubeadm-config ConfigMap has the dataDir ${recorded}; ` +
+        "correct the ConfigMap",
     );
   if (!facts.etcd && !etcd?.external)
     problems.push("the node runs no etcd member, and the cluster has no external etcd");

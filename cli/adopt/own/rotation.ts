@@ -13,8 +13,8 @@ const shown = 10;
 export function rotationWarnings(found: Survey): string[] {
   if (`pki/${signerFile}` in found.files)
     return [
-      "a rotation is unfinished. The stack has only the signing key set, so its first update restarts the control plane " +
-        `without the other set. Afterwards, run a complete rotation (${docs}/rotation.md)`,
+      "a rotation is unfinished. The stack has only the signing key set, so its first update restarts the control " +
+        `plane without the other set. Afterwards, run a complete rotation (${docs}/rotation.md)`,
     ];
   const names = findOutdatedTrust(found);
   if (names.length === 0) return [];

@@ -68,21 +68,24 @@ function withoutCopy(running: RunningOptions, warn: Warn): RunningOptions {
   warn(
     "the nodes have no copy of the settings, so the stack has what the machines run with. If you had set them, add " +
       "ignorePreflightErrors, kubeconfigEndpoint, upgrade, loadBalancer.interface, protect, and the keys timeSync, " +
-      "selinuxPermissive, swapInContainers and etcdArchive of install. Move labels that belong to a pool from its machines " +
-      "to the pool, and encrypt secret values with 'pulumi config set --secret'",
+      "selinuxPermissive, swapInContainers and etcdArchive of install. Move labels that belong to a pool from " +
+      "its machines to the pool, and encrypt secret values with 'pulumi config set --secret'",
   );
   if (running.controlPlaneEndpoint !== undefined)
     warn(
-      "the stack does not manage the load balancer; if kubeadm-ha installed it, adopt the cluster again with --load-balancers",
+      "the stack does not manage the load balancer; if kubeadm-ha installed it, " +
+        "adopt the cluster again with --load-balancers",
     );
   if (running.etcdEndpoints !== undefined)
     warn(
-      "the stack does not manage etcd; if kubeadm-ha installed it, add its machines to known_hosts and adopt the cluster again",
+      "the stack does not manage etcd; if kubeadm-ha installed it, add its machines to known_hosts " +
+        "and adopt the cluster again",
     );
   const { mode, repository, containerdRepository } = running.install;
   if (mode === "preinstalled" || (mode === "packages" && !repository && !containerdRepository)) return running;
+  const missing = mode === "bundle" ? "the bundle's source" : "the fingerprints of your repositories";
   warn(
-    `cluster.install was not recovered, because the nodes do not record ${mode === "bundle" ? "the bundle's source" : "the fingerprints of your repositories"}; ` +
+    `cluster.install was not recovered, because the nodes do not record ${missing}; ` +
       `set it again, with mode: ${mode} and your registries, before you add a node or upgrade`,
   );
   return { ...running, install: { mode: "preinstalled" } };

@@ -53,7 +53,8 @@ export async function takeOver(connected: Connected<Contact>, flags: Flags): Pro
   for (const machine of found.machines)
     if (machine.absent)
       warn(
-        `${displayName(machine)} was not taken over (${machine.absent}); repair, replace or remove it before 'pulumi up'`,
+        `${displayName(machine)} was not taken over (${machine.absent}); ` +
+          "repair, replace or remove it before 'pulumi up'",
       );
   const problems = configProblems(config, secrets);
   warnings.push(...problems);
@@ -98,7 +99,8 @@ async function sealedFiles({ machines, files }: Survey, { backup, "backup-key": 
     );
   if (!["pki/ca.crt", "pki/etcd/ca.crt"].every((ca) => isSameCertificate(archive[ca], files[ca])))
     throw new Error(
-      `${backup} belongs to another cluster, or is older than the last rotation; choose a different backup; nothing was changed`,
+      `${backup} belongs to another cluster, or is older than the last rotation; ` +
+        "choose a different backup; nothing was changed",
     );
   // The settings of a backup may be outdated, and the machines may have a newer age key.
   const current = await unseal(newest ?? {}, identity).catch((error: Error): Texts => {
@@ -111,8 +113,8 @@ async function sealedFiles({ machines, files }: Survey, { backup, "backup-key": 
 function keylessEtcd(files: Texts): string {
   const [certificate] = readCertificates(files["pki/apiserver-etcd-client.crt"] ?? "") ?? [];
   return (
-    "the key of the etcd CA was not recovered. Until that CA is replaced, no etcd member can be added or replaced, and " +
-    `the etcd certificates cannot be renewed; the API servers' certificate expires on ${certificate?.validTo}. ` +
+    "the key of the etcd CA was not recovered. Until that CA is replaced, no etcd member can be added or replaced, " +
+    `and the etcd certificates cannot be renewed; the API servers' certificate expires on ${certificate?.validTo}. ` +
     `If you have encrypted backups, adopt the cluster again with --backup-key. Otherwise see ${docs}/recovery.md`
   );
 }

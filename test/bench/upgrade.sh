@@ -6,11 +6,9 @@ UPGRADE_FROM=1.36.8
 
 # use_version VERSION: rewrites the input files of both methods for this Kubernetes version.
 use_version() {
-  local environment
   export KUBERNETES=$1
   "$LAB/setup"
-  environment=$(STACK=bench-pulumi "$LAB/env")
-  eval "$environment"
+  load_environment
   rm -r "$files/hand"
   script files.ts "$files" "$PREFIX" "$1"
 }

@@ -69,14 +69,18 @@ cluster_up() {
   "by_$1" >"$LOGS/$1.log" 2>&1 || die "method '$1' failed: $(tail -n 15 "$LOGS/$1.log")"
 }
 
+load_environment() {
+  local environment
+  environment=$(STACK=bench-pulumi "$LAB/env")
+  eval "$environment"
+}
+
 # begin CLEANUP: loads the lab's environment and creates $files. On exit, CLEANUP runs and $files is deleted.
 begin() {
-  local environment
   umask 077
   export LC_ALL=C # numbers must use a decimal point
   mkdir -p "$LOGS"
-  environment=$(STACK=bench-pulumi "$LAB/env")
-  eval "$environment"
+  load_environment
   files=$(mktemp -d)
   # shellcheck disable=SC2064  # $1 must be expanded now
   trap "$1; "'rm -rf "$files"' EXIT

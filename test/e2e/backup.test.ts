@@ -59,7 +59,6 @@ describe("backup and restore", () => {
     await lab.begin();
     await output([join(lab.facts.bundle.path, "bin/age-keygen"), "-o", identity]);
     const [, recipient] = /public key: (\S+)/.exec(readFileSync(identity, "utf8")) ?? [];
-    await s3.start();
     const copyTo = {
       url: `s3://${s3.bucket}/${lab.stack}`,
       endpoint: `http://${lab.gateway}:${s3.port}`,
@@ -69,6 +68,8 @@ describe("backup and restore", () => {
     const etcd = { quotaBackendBytes: 64 * 2 ** 20 };
     lab.configure({ cluster: { schedulable: true, etcd, backup: { recipients: [recipient], copyTo, keep: 2 } } });
     await lab.up();
+    // The gateway's address exists only while a machine runs.
+    await s3.start(lab.gateway);
     await lab.kubectl(["create", "secret", "generic", "early", "--from-literal=word=first"]);
   });
   afterAll(async () => {
@@ -116,7 +117,7 @@ describe("backup and restore", () => {
     expect(await lab.on("cp-1", "cat /var/lib/kubeadm-ha/metrics/kubeadm-ha-backup.prom")).toContain(
       "kubeadm_ha_backup_failed 1\n",
     );
-    await s3.start();
+    await s3.start(lab.gateway);
     await lab.on("cp-1", "systemctl start kubeadm-ha-backup; systemctl start kubeadm-ha-backup");
     expect(await condition("cp-1")).toMatchObject({ status: "False" });
     expect(s3.objects(lab.stack).filter((file) => file.includes("/cp-1-"))).toHaveLength(2);
@@ -143,7 +144,7 @@ describe("backup and restore", () => {
   test("restore --undo reverts an interrupted restore without data loss, even if a machine is down", async () => {
     await write("meanwhile");
     const file = join(there, "good.tar.gz.age");
-    const restore = begin("restore", file, "--identity", identity, "--yes");
+    const restore = begin("restore", file, "--backup-key", identity, "--yes");
     await poll("the restore to replace the data", 300, () =>
       expect(restore.output).toContain("restoring the etcd data"),
     );
@@ -166,10 +167,10 @@ describe("backup and restore", () => {
     await write("after");
     await lab.kubectl(["delete", "configmap", "before"]);
     const file = join(there, "good.tar.gz.age");
-    const tried = await command("restore", file, "--identity", identity);
+    const tried = await command("restore", file, "--backup-key", identity);
     expect(tried.status, tried.output).toBe(0);
     expect(await names("configmaps")).toContain("after");
-    const { status, output } = await command("restore", file, "--identity", identity, "--yes");
+    const { status, output } = await command("restore", file, "--backup-key", identity, "--yes");
     expect(status, output).toBe(0);
     const { findings } = JSON.parse((await command("status", "--output", "json")).stdout);
     expect(findings.filter(({ kind }: Any) => ["component-down", "no-leader"].includes(kind))).toEqual([]);
@@ -228,6 +229,7 @@ describe("backup and restore", () => {
     lab.configure({ cluster: { ...lab.config.cluster, generation: "2" } });
     await lab.up(...urns.flatMap((urn) => ["--replace", urn]));
     expect(await names("configmaps")).not.toContain("before");
+    // `--identity` is the earlier name of `--backup-key`, and must keep working.
     const { status, output } = await command(
       "restore",
       join(there, "good.tar.gz.age"),

@@ -148,7 +148,7 @@ describe.each(encryptedBackups)("an encrypted backup of release %s", (version) =
   });
 
   test("is restored with its ConfigMap and its encrypted Secret, and the cluster works", async () => {
-    await project.run(`kubeadm-ha restore ${archive} --identity ${key} --yes`);
+    await project.run(`kubeadm-ha restore ${archive} --backup-key ${key} --yes`);
     await hasFrozenData(lab, version);
     await runsPods(lab);
     await project.isHealthy();

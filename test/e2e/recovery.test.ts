@@ -101,7 +101,7 @@ test("the new stack replaces a lost node", async () => {
 
 test("the new stack restores a machine's backup from before the takeover, and rotates the encryption key", async () => {
   await lab.kubectl(["delete", "secret", "early"]);
-  await project.run("kubeadm-ha restore cp-2 --identity ~/backup.key --yes");
+  await project.run("kubeadm-ha restore cp-2 --backup-key ~/backup.key --yes");
   await site.hasItsSecret();
   for (const keys of [["key-2", "key-1"], ["key-2"]]) {
     project.edit(({ cluster }) => Object.assign(cluster.security.encryption, { keys }));

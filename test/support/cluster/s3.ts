@@ -16,12 +16,12 @@ export class S3 {
 
   constructor(readonly port: number) {}
 
-  /** Starts the server on all interfaces. */
-  async start(...flags: string[]): Promise<void> {
+  /** Starts the server on `address`, which this machine must already have. */
+  async start(address: string, ...flags: string[]): Promise<void> {
     this.program ||= (await output([join(root, "test/support/cluster/versitygw.sh")], { deadline: 600 })).trim();
     mkdirSync(join(this.directory, this.bucket), { recursive: true });
     const login = { ROOT_ACCESS_KEY: this.accessKeyId, ROOT_SECRET_KEY: this.secretAccessKey };
-    this.server = new Running([this.program, "--port", `:${this.port}`, ...flags, "posix", this.directory], {
+    this.server = new Running([this.program, "--port", `${address}:${this.port}`, ...flags, "posix", this.directory], {
       deadline: 7200,
       env: { ...process.env, ...login },
     });
@@ -35,7 +35,7 @@ export class S3 {
     await output(["openssl", ...request.split(" "), "-out", certificate, "-keyout", key]);
     const user = { access: "uploader", secret: "Only-Uploads-Allowed", role: "user" };
     writeFileSync(join(files, "users.json"), JSON.stringify({ accessAccounts: { uploader: user } }));
-    await this.start("--cert", certificate, "--key", key, "--iam-dir", files);
+    await this.start(address, "--cert", certificate, "--key", key, "--iam-dir", files);
     const endpoint = `https://${address}:${this.port}`;
     const { Statement } = JSON.parse(backupPolicy(this.bucket, true));
     const policy = JSON.stringify({ Statement: [{ ...Statement[0], Principal: user.access }] });

@@ -1,7 +1,9 @@
 import { describe } from "vitest";
 import { Lab } from "../support/cluster/lab";
 import { savesEtcd } from "./cluster/backup";
+import { refusesMode } from "./cluster/mode";
 import { changesSettings, refusesSettings } from "./cluster/settings";
+import { tellsStatus } from "./cluster/status";
 import { aCluster } from "./cluster/suite";
 
 describe("a cluster", () => {
@@ -17,6 +19,9 @@ describe("a cluster", () => {
     // kubeadm-certs.test.ts covers scaling, and resume.test.ts covers replacing a control-plane node.
     grows: false,
     besides: (lab) => {
+      describe("kubeadm-ha status", () => tellsStatus(lab));
+      // No other suite tests a change of certificates.mode from pulumi to kubeadm.
+      refusesMode(lab, "kubeadm");
       changesSettings(lab);
       refusesSettings(lab);
       savesEtcd(lab);

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Any, Lab } from "../support/cluster/lab";
 import { expectUnnoticed, trafficDuring } from "../support/cluster/traffic";
+import { resumesBlockedReplacements } from "./membership/blocked";
 import { listsOf } from "./membership/lists";
 
 const lab = new Lab("leaves", "lab");
@@ -55,6 +56,8 @@ describe("adding, removing and replacing machines", () => {
     await lab.kubectl(["delete", "deployment", "pause"]);
     await consistsOf([1, 4, 5], [2, 3]);
   });
+
+  resumesBlockedReplacements(lab);
 
   test("removes all workers", async () => {
     const { controlPlanes } = lab.configured;

@@ -2,33 +2,38 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Issuer } from "../support/cluster/issuer";
 import { Lab } from "../support/cluster/lab";
 import { poll } from "../support/process";
-import { deployEcho } from "./cluster/echo";
+import { deployEcho, type EchoPod } from "./cluster/echo";
+import { usesFamilies } from "./cluster/families";
 import { isObserved } from "./cluster/journal";
-import { isWhole } from "./cluster/kubernetes";
 import { streamsLiveThrough } from "./cluster/streams";
 import { chosen, heedsSettings } from "./nginx/security";
 
 // Repeats the HAProxy tests of cluster.test.ts for the features that NGINX supports. Also tests non-default settings
 // that cluster.test.ts does not use.
-describe("a cluster behind NGINX", () => {
-  const lab = new Lab("nginx", "lab-nginx");
+describe("a dual-stack cluster behind NGINX", () => {
+  const lab = new Lab("nginx", "lab-dual-stack");
+  const families = ["IPv4", "IPv6"];
   const issuer = new Issuer();
+  let pods: EchoPod[];
 
   beforeAll(async () => {
     await lab.begin();
-    await issuer.start(lab.gateway);
+    const [ipv4Subnet] = lab.configured.subnet.split(",");
+    await issuer.start(ipv4Subnet.replace(/0\/24$/, "1"));
     lab.configure({ cluster: { security: chosen(issuer), certificates: { keyAlgorithm: "RSA-2048" } } });
     await lab.up();
+    pods = await deployEcho(lab, families);
   });
   afterAll(async () => {
     await lab.end();
     await issuer.stop();
   });
 
-  describe("is healthy after its first up", () => isWhole(lab));
+  usesFamilies(lab, families, () => pods);
 
-  test("a second up changes nothing", async () => {
-    await lab.up("--expect-no-changes");
+  test("clients can also reach the API over the second address family", async () => {
+    const [{ secondAddress: host }] = lab.configured.loadBalancers;
+    expect(await lab.request("/readyz", 5_000, { host })).toBe(200);
   });
 
   test("every certificate uses the configured key algorithm", async () => {
@@ -45,8 +50,7 @@ describe("a cluster behind NGINX", () => {
   isObserved(lab, "nginx", /:6443 200 sent \d+/, "Active connections");
 
   test("a watch and a log stream survive an NGINX reload", async () => {
-    const [pod] = await deployEcho(lab);
-    await streamsLiveThrough(lab, pod, async () => {
+    await streamsLiveThrough(lab, pods[0], async () => {
       const workers = await lab.on("lb-1", "pgrep -x nginx");
       const main = () => lab.on("lb-1", "systemctl show --property=MainPID nginx");
       const before = await main();

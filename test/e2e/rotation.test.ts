@@ -8,7 +8,7 @@ import { startedDuring } from "./maintenance/processes";
 import { listsOf } from "./membership/lists";
 import { isSignedBy, leak, phases, setKeySets, staysAvailable } from "./rotation/checks";
 
-// Revokes kubeconfigs and rotates the CAs of the same cluster that upgrade.test.ts upgrades.
+// Revokes kubeconfigs and rotates the CAs of a cluster with three control-plane nodes and a worker.
 
 const lab = new Lab("rotation");
 const { list, refused } = listsOf(lab);

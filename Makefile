@@ -4,10 +4,11 @@ export STACK
 MAKEFLAGS += --no-print-directory
 MODULES := node_modules/.package-lock.json
 
-.PHONY: ready help up preview status backup drill replace down kubeconfig doctor lab check test e2e test-all bench
+.PHONY: ready help up preview status backup drill replace down kubeconfig doctor lab
+.PHONY: check test e2e suites test-all bench
 
 help: ## List the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 up: ready ## Create or update the cluster in stacks/Pulumi.$STACK.yaml (STACK=lab); asks before recreating all machines
 	@lab/pulumi up --yes --skip-preview --suppress-outputs
@@ -46,10 +47,13 @@ check: $(MODULES) ## Run the type checker and the linters
 test: $(MODULES) ## Run the linters, the unit and integration tests, and the smoke test
 	@test/run check unit integration smoke
 
-e2e: $(MODULES) ## Run one suite from test/suites.txt (SUITE=upgrade)
-	@test/run $(SUITE)
+e2e: $(MODULES) ## Run a suite from test/suites.txt (SUITE=backup), or the suites that cover a change (SINCE=commit)
+	@test/run $(or $(SUITE),$(if $(SINCE),--since '$(SINCE)'))
 
-test-all: $(MODULES) ## Run every suite that has not passed at this commit, or since SINCE=commit (many hours)
+suites: $(MODULES) ## List the suites that `make e2e SINCE=commit` would run, and why
+	@node -r ts-node/register/transpile-only tools/suites/main.ts '$(SINCE)'
+
+test-all: $(MODULES) ## Run each non-weekly suite that has not passed at this commit or since SINCE=commit (hours)
 	@test/run --all
 
 bench: lab $(MODULES) ## Compare creation and upgrades with plain kubeadm, and time previews and a full cluster

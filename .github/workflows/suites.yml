@@ -1,4 +1,5 @@
-# Runs every suite of test/suites.txt, and the Kubernetes conformance tests, with upstream releases.
+# Runs every suite of test/suites.txt, including those marked `weekly`, and the Kubernetes conformance tests, with
+# upstream releases.
 name: suites
 on:
   schedule:

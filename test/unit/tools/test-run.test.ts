@@ -1,27 +1,17 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { LabHome } from "../../support/lab-home";
 import { root } from "../../support/place";
 import { run } from "../../support/process";
 
-test("every test file outside of test/unit is in exactly one suite", () => {
-  const listed = readFileSync(join(root, "test/suites.txt"), "utf8")
-    .split("\n")
-    .filter((line) => /^[a-z]/.test(line))
-    .flatMap((line) => line.split(/ +/).slice(1));
-  const found = readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".test.ts") && !file.startsWith("unit/"))
-    .map((file) => file.replace(".test.ts", ""));
-  expect(listed.sort()).toEqual(found.sort());
-});
-
 describe("test/run", () => {
   let home: LabHome;
   let clone: string;
   let since: string;
   const write = (file: string, text: string) => writeFileSync(join(clone, file), text, { mode: 0o755 });
+  const started = ({ output }) => [...output.matchAll(/^== (\w+)$/gm)].map((match) => match[1]);
   const keptRuns = () => readdirSync(join(home.cache, "runs"));
 
   // Create a minimal copy of the repository: the real test/run script and vitest reporter, and three tiny test suites.
@@ -75,7 +65,12 @@ describe("test/run", () => {
     expect((await runTiers("check", "good")).output).toMatch(/\nFAILED check .*\nbad style\n0 passed, 1 failed\n$/);
   });
 
-  describe("--all", () => {
+  test("the name of a former suite runs the suites that replace it, each once", async () => {
+    write("test/suites.txt", "good e2e/good\n  replaces former\nbad e2e/bad\nhook e2e/hook\n  replaces former\n");
+    expect(started(await runTiers("good", "former"))).toEqual(["good", "hook"]);
+  });
+
+  describe("in a git repository", () => {
     const git = (...args) =>
       execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.com", ...args], {
         cwd: clone,
@@ -86,7 +81,6 @@ describe("test/run", () => {
       git("commit", "--allow-empty", "--no-gpg-sign", "-m", "change");
       return git("rev-parse", "--short=12", "HEAD");
     };
-    const started = ({ output }) => [...output.matchAll(/^== (\w+)$/gm)].map((match) => match[1]);
     const all = ["check", "unit", "good", "bad", "hook"];
     const vitest = (onBad) =>
       write(
@@ -105,7 +99,7 @@ describe("test/run", () => {
       first = commit();
     });
 
-    test("continues after the suites that passed, and reports all of them", async () => {
+    test("--all continues after the suites that passed, and reports all of them", async () => {
       await runTiers("check", "unit", "good");
       vitest("exit 1");
       const failed = await runTiers("--all");
@@ -118,7 +112,7 @@ describe("test/run", () => {
       expect(passed.output).toMatch(/\n8 passed, 0 failed\n$/);
     });
 
-    test("accepts the passes of earlier commits only with SINCE", async () => {
+    test("--all accepts the passes of earlier commits only with SINCE", async () => {
       await runTiers("check");
       since = commit();
       await runTiers("unit");
@@ -133,12 +127,52 @@ describe("test/run", () => {
       });
     });
 
-    test("reuses no result for, or from, uncommitted changes", async () => {
+    test("--all reuses no result for, or from, uncommitted changes", async () => {
       await runTiers("--all");
       write("new.txt", "");
       expect(started(await runTiers("--all"))).toEqual(all);
       unlinkSync(join(clone, "new.txt"));
       expect(started(await runTiers("--all"))).toEqual(all);
+    });
+
+    test("--all leaves out a weekly suite, which still runs by its name", async () => {
+      write("test/suites.txt", "good e2e/good\n  weekly\nbad e2e/bad\n");
+      expect(started(await runTiers("--all"))).toEqual(["check", "unit", "bad"]);
+      expect(started(await runTiers("good"))).toEqual(["good"]);
+    });
+
+    describe("--since", () => {
+      beforeEach(() => {
+        for (const path of ["tools", "tsconfig.json", "node_modules/ts-node"])
+          symlinkSync(join(root, path), join(clone, path));
+        first = commit();
+      });
+
+      test("prints and runs the suites that cover a change, even if they passed before it", async () => {
+        await runTiers("good");
+        write("test/e2e/good.test.ts", "");
+        commit();
+        // `make e2e SINCE=commit` also exports the variable.
+        since = first;
+        const selected = await runTiers("--since", first);
+        expect([selected.status, started(selected)]).toEqual([0, ["good"]]);
+        expect(selected.output).toMatch(/^good {2}test\/e2e\/good.test.ts\n/);
+      });
+
+      test("passes if no suite covers the changes", async () => {
+        write("notes.md", "");
+        expect(await runTiers("--since", first)).toMatchObject({
+          status: 0,
+          output: expect.stringMatching(/^No suite covers .*\n0 passed, 0 failed\n$/),
+        });
+      });
+
+      test("fails with one line if the commit does not exist", async () => {
+        expect(await runTiers("--since", "nothing")).toMatchObject({
+          status: 1,
+          output: expect.stringMatching(/^error: SINCE is 'nothing'.*\n$/),
+        });
+      });
     });
   });
 

@@ -1,4 +1,4 @@
-import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { shellSources } from "../../../components/remote/sources";
 import { Sandbox } from "./sandbox";
@@ -39,6 +39,21 @@ export class Elsewhere {
   /** Writes a file on the fake machine. */
   write(path: string, text: string, mode?: number): void {
     this.sandbox.write(join("root", path), text, mode);
+  }
+
+  /** Reads a file of the fake machine. Returns "" if the file does not exist. */
+  content(path: string): string {
+    return this.sandbox.read(join("root", path));
+  }
+
+  /** Creates a directory on the fake machine. */
+  mkdir(path: string): void {
+    mkdirSync(join(this.root, path), { recursive: true });
+  }
+
+  /** Removes these binaries from the fake machine's PATH. */
+  hide(binaries: string[]): void {
+    this.sandbox.hide(binaries);
   }
 
   /** Removes a file or directory from the fake machine. */

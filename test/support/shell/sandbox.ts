@@ -1,7 +1,16 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 
 /** Environment variables that give bash a fake clock: only `sleep` advances $SECONDS. */
 export const sleepClock = { BASH_ENV: join(__dirname, "clock.sh") };
@@ -12,6 +21,8 @@ export const wallClock = { BASH_ENV: "" };
 export class Sandbox {
   /** The path of the sandbox directory. */
   readonly there = mkdtempSync(join(tmpdir(), "sandbox-"));
+  /** The directories with the real binaries. */
+  private path = process.env.PATH ?? "";
 
   /** `programs` maps a binary's name to the bash code that replaces it. In that code, `$there` is the sandbox. */
   constructor(programs: Record<string, string>) {
@@ -23,6 +34,19 @@ export class Sandbox {
   write(path: string, text: string, mode = 0o644): void {
     mkdirSync(dirname(join(this.there, path)), { recursive: true });
     writeFileSync(join(this.there, path), text, { mode });
+  }
+
+  /** Removes these binaries from PATH, whether they are fake or real. */
+  hide(names: string[]): void {
+    const links = mkdtempSync(join(this.there, "path-"));
+    const skipped = new Set(names);
+    for (const directory of this.path.split(":").filter(existsSync))
+      for (const name of readdirSync(directory)) {
+        if (!skipped.has(name)) symlinkSync(resolve(directory, name), join(links, name));
+        skipped.add(name);
+      }
+    for (const name of names) rmSync(join(this.there, "bin", name), { force: true });
+    this.path = links;
   }
 
   /** Reads a file. Returns "" if the file does not exist. */
@@ -45,7 +69,7 @@ export class Sandbox {
       input,
       encoding: "utf8",
       timeout,
-      env: { ...process.env, PATH: `${join(this.there, "bin")}:${process.env.PATH}`, ...sleepClock, ...env },
+      env: { ...process.env, PATH: `${join(this.there, "bin")}:${this.path}`, ...sleepClock, ...env },
     });
     return { status, stdout, stderr, read: (path: string) => this.read(path) };
   }

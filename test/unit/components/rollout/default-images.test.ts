@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { prepareInput } from "../../../../cli/lib/check/input";
+import { outdatedNode } from "../../../support/shell/outdated-node";
 import { shell } from "../../../support/shell/shell";
 
 // A node switches between kubeadm's default images and the version table when it is upgraded to an untested version,
@@ -19,12 +20,13 @@ test.each([
 ])("%s changes the etcd manifest: %s", (_, changes, image, before) => {
   const current = manifest("a.test/etcd:3.7.10-0");
   const { stdout, stderr } = shell(
-    `MANIFESTS=$INPUT/current ROLLOUT_WANTED=$INPUT/wanted; rollout_kubeadm() { :; }
+    `MANIFESTS=$INPUT/current; mkdir "$ROLLOUT_WANTED"
      ${before}
      static_pods_render; cat "$ROLLOUT_WANTED/etcd.yaml"`,
     {
-      libraries: ["rollout/static-pods"],
-      input: { "current/etcd.yaml": current, "wanted/etcd.yaml": manifest(image) },
+      libraries: ["rollout/rollout", "rollout/static-pods"],
+      input: { "current/etcd.yaml": current, rendered: manifest(image), "etcd-data-dir": "/var/lib/etcd\n" },
+      programs: { kubeadm: '[ "$3" != etcd ] || cp $there/input/rendered $KUBEADM_INIT_DRYRUN_DIR/etcd.yaml' },
     },
   );
   expect(stdout, stderr).toContain(changes ? image : "a.test/etcd:3.7.10-0");
@@ -32,14 +34,13 @@ test.each([
 });
 
 test("containerd needs a restart only if the table's pause image differs from kubeadm's default", () => {
-  const [untested, same, different] = ["kubeadm-default", "3.11", "3.12"].map(
-    (tag) =>
-      shell('bundle_runtime() { cat "$INPUT/software/containerd-3.toml"; }; software_runtime', {
-        libraries: ["shell/software/install"],
-        input: { "software/way": "bundle", "software/containerd-3.toml": `sandbox = 'a.test/pause:${tag}'\n` },
-        programs: { kubeadm: "echo registry.k8s.io/pause:3.11" },
-      }).stdout,
-  );
+  const [untested, same, different] = ["kubeadm-default", "3.11", "3.12"].map((tag) => {
+    const machine = outdatedNode("worker", { kubeadm: '[ "$1" != config ] || echo registry.k8s.io/pause:3.11' });
+    machine.input("software/containerd-3.toml", `sandbox = 'a.test/pause:${tag}'\n`);
+    const { status, stdout, stderr } = machine.run(["shell/software/install"], "software_runtime");
+    expect(status, stderr).toBe(0);
+    return stdout;
+  });
   expect(same).toBe(untested);
   expect(different).not.toBe(untested);
 });

@@ -1,75 +1,67 @@
 import { describe, expect, test } from "vitest";
-import { shell } from "../../../support/shell/shell";
+import type { Elsewhere } from "../../../support/shell/elsewhere";
+import { outdatedNode, readManifests, staticPods, takeEvents } from "../../../support/shell/outdated-node";
 
-const pods = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
-
-/** Runs `lines` on a control-plane node whose kubelet gets a new minor version. Returns the events in order. */
-function change(lines: string) {
-  const { stdout, ...ended } = shell(
-    `MANIFESTS=$there/manifests ROLLBACK=$there/backup
-     mkdir -p "$MANIFESTS" "$ROLLOUT_WANTED"
-     for pod in ${pods.join(" ")}; do echo old >"$MANIFESTS/$pod.yaml"; echo new >"$ROLLOUT_WANTED/$pod.yaml"; done
-     NODE_ETCD_DATA=/var/lib/etcd
-     static_pods_spare_etcd() { echo "etcd lock"; }
-     static_pods_logs() { echo "/var/log/pods/kube-system_$1-cp-1_hash/$1"; }
-     static_pods_has_ended() { true; }
-     static_pods_await() { echo "$1 is $(cat "$MANIFESTS/$1.yaml")"; }
-     static_pods_is_healthy() { echo "$1 is $(cat "$MANIFESTS/$1.yaml")" >>"$there/healthy"; }
-     runtime_start() { echo "kubelet with $(ls "$MANIFESTS" | wc -l) manifests"; }
-     runtime_undo() { echo "old kubelet with $(ls "$MANIFESTS" | wc -l) manifests"; }
-     for function in runtime_install kubelet_place kubelet_await kubelet_undo; do eval "$function() { :; }"; done
-     software_is_replaced() { false; }
-     ${lines}
-     cat "$MANIFESTS"/*`,
-    {
-      libraries: ["rollout/rollout", "rollout/minor-version"],
-      input: { "software/way": "preinstalled\n", "kubeadm.yaml": "", "etcd-data-dir": "/var/lib/etcd\n" },
-    },
-  );
-  return { ...ended, events: stdout.trimEnd().split("\n") };
+/** Runs `minor_version_apply` or `minor_version_undo`, and returns what happened on the node. */
+function run(machine: Elsewhere, action: "apply" | "undo") {
+  const result = machine.run(["rollout/rollout", "rollout/minor-version"], `minor_version_${action} cp-1 10.0.0.1`);
+  // The controller manager and the scheduler stop in parallel with the other pods.
+  const events = takeEvents(machine).filter((event) => !/^stop kube-(controller-manager|scheduler)$/.test(event));
+  return { ...result, events };
 }
+
+const stopped = ["stop kube-apiserver", "stop etcd"];
+const started = (version: string) => staticPods.map((pod) => `start ${version} ${pod}`);
+const restarted = (version: string, pods = 0) => `restart ${version} kubelet with ${version} settings and ${pods} pods`;
+const rolledBack = [...stopped, "restart containerd", restarted("old"), restarted("old"), ...started("old")];
 
 describe("the upgrade of a kubelet to a new minor version", () => {
   test("starts the kubelet under the etcd lock with no static pods, then starts each pod with its new manifest", () => {
-    const { status, stderr, events } = change("minor_version_apply cp-1 10.0.0.1");
+    const machine = outdatedNode("control-plane");
+    const { status, stderr, events } = run(machine, "apply");
     expect(status, stderr).toBe(0);
-    expect(events).toEqual([
-      "etcd lock",
-      "kubelet with 0 manifests",
-      ...pods.map((pod) => `${pod} is new`),
-      ...pods.map(() => "new"),
-    ]);
+    expect(events).toEqual(["lock etcd", ...stopped, "restart containerd", restarted("new"), ...started("new")]);
+    const healthChecks = /127\.0\.0\.1:2379.* endpoint health\n.*\/readyz\n.*:10257\/healthz\n.*:10259\/healthz\n/s;
+    expect(machine.read("calls")).toMatch(healthChecks);
   });
 
   test.each([
-    ["fails", "exit 1"],
-    ["loses its SSH connection", 'kill -PIPE "$BASHPID"; sleep 5'],
-    ["times out", 'kill -TERM "$BASHPID"; sleep 5'],
-  ])("restores the previous manifests if the step %s", (_, end) => {
-    const { status, stderr, events } = change(`runtime_start() { ${end}; }; attempt minor_version_apply cp-1 10.0.0.1
-      [ "$attempted" != 0 ]`);
-    expect(status, stderr).toBe(0);
-    expect(events).toEqual(["etcd lock", ...pods.map(() => "old")]);
+    ["fails", "exit 1", 1],
+    ["loses its SSH connection", "kill -PIPE $PPID; exit", 141],
+    ["times out", "kill -TERM $PPID; exit", 143],
+  ])("restores the previous manifests if the step %s", (_, end, expected) => {
+    const machine = outdatedNode("control-plane", { systemctl: `[ "$*" != "restart containerd" ] || { ${end}; }` });
+    const { status, stderr, events } = run(machine, "apply");
+    expect(status, stderr).toBe(expected);
+    expect(events).toEqual(["lock etcd", ...stopped, ...started("old")]);
+    expect(readManifests(machine)).toEqual(staticPods.map(() => "old"));
   });
 
   test("stops no pod if the installation fails", () => {
-    const { status, stderr, events } = change(`runtime_install() { fail "disk full"; }
-      attempt minor_version_apply cp-1 10.0.0.1; minor_version_undo cp-1 10.0.0.1`);
+    const machine = outdatedNode("control-plane");
+    machine.write("/opt/bundle/bin/runc", "damaged\n");
+    expect(run(machine, "apply")).toMatchObject({ status: 1, stderr: expect.stringContaining("bin/runc"), events: [] });
+    const { status, stderr, events } = run(machine, "undo");
     expect(status, stderr).toBe(0);
-    expect(events).toEqual(["old kubelet with 4 manifests", ...pods.map(() => "old")]);
+    expect(events).toEqual(["restart containerd", restarted("old", 4)]);
+    expect(readManifests(machine)).toEqual(staticPods.map(() => "old"));
   });
 
   test("is rolled back by starting the old kubelet before the previous pods", () => {
-    const { status, stderr, events } = change(
-      "minor_version_apply cp-1 10.0.0.1 >/dev/null; minor_version_undo cp-1 10.0.0.1",
-    );
+    const etcdctl = "[[ $* != *127.0.0.1*health || ! -e $there/broken || ! -e $cgroups/podetcd-new ]] || exit 1";
+    const machine = outdatedNode("control-plane", { etcdctl });
+    expect(run(machine, "apply").status).toBe(0);
+    machine.note("broken", "");
+    const { status, stderr, events } = run(machine, "undo");
     expect(status, stderr).toBe(0);
-    expect(events).toEqual(["old kubelet with 0 manifests", ...pods.map(() => "old")]);
+    expect(events).toEqual(rolledBack);
   });
 
   test("takes the etcd lock again before a rollback stops a healthy member", () => {
-    const { events } = change(`minor_version_apply cp-1 10.0.0.1 >/dev/null; etcd_is_healthy() { true; }
-      minor_version_undo cp-1 10.0.0.1`);
-    expect(events.slice(0, 2)).toEqual(["etcd lock", "old kubelet with 0 manifests"]);
+    const machine = outdatedNode("control-plane");
+    expect(run(machine, "apply").status).toBe(0);
+    const { status, stderr, events } = run(machine, "undo");
+    expect(status, stderr).toBe(0);
+    expect(events).toEqual(["lock etcd", ...rolledBack]);
   });
 });

@@ -1,55 +1,68 @@
 import { expect, test } from "vitest";
+import type { Elsewhere } from "../../../support/shell/elsewhere";
+import { outdatedNode, takeEvents } from "../../../support/shell/outdated-node";
+import { state } from "../../../support/shell/running-node";
 import { shell } from "../../../support/shell/shell";
 
-/** Runs a node update with two fake components, `one` and `two`, whose functions only print that they were called. */
-const rollOut = (lines: string) =>
-  shell(
-    `guard() { echo guard; touch "$UPGRADE_EMPTIED"; }
-     upgrade_uncordon() { echo uncordoned; }
-     for part in one two; do
-       eval "\${part}_name() { echo part $part; }
-             \${part}_render() { echo $part render; }
-             \${part}_differs() { echo what; }
-             \${part}_apply() { echo $part apply; }
-             \${part}_log() { echo last log line; }
-             \${part}_undo() { echo $part undo; }"
-     done
-     rollback_drop() { echo verified; }
-     ${lines}
-     rollout_run cp-1 10.0.0.1 one two`,
-    { libraries: ["rollout/rollout"] },
-  );
+/** Upgrades a worker. Its parts are the runtime and the kubelet, and its guard checks the disk and drains the node. */
+function rollOut(machine: Elsewhere) {
+  return { ...machine.step("rollout/worker.sh", ["w-1", ""]), events: takeEvents(machine) };
+}
+
+/** The files that an update installs. */
+const installed = (machine: Elsewhere) =>
+  machine.files().filter((file) => /^\/(etc|usr|var\/lib\/kubelet)\//.test(file));
+
+const drained = ["inspect pods", "cordon", "evict"];
+const kubelet = (binary: string, settings: string) => `restart ${binary} kubelet with ${settings} settings and 0 pods`;
+const applied = ["restart containerd", kubelet("new", "new"), kubelet("new", "new")];
 
 test("applies the parts that differ in order, after the guard", () => {
-  const { status, stdout } = rollOut("");
-  expect(status).toBe(0);
-  expect(stdout).toBe("one render\ntwo render\nguard\none apply\ntwo apply\n");
+  const { status, stderr, events } = rollOut(outdatedNode("worker"));
+  expect(status, stderr).toBe(0);
+  expect(events).toEqual([...drained, ...applied, "uncordon"]);
 });
 
 test("skips the guard if no part differs", () => {
-  const { status, stdout } = rollOut("one_differs() { return 1; }; two_differs() { return 1; }");
-  expect({ status, stdout }).toEqual({ status: 0, stdout: "one render\ntwo render\n" });
+  // The guard would drain a Node whose status still has the old version.
+  const kubectl = "[[ $* != *kubeletVersion* || ! -e $there/stale ]] || { rm $there/stale; echo v1.36.3; exit; }";
+  const machine = outdatedNode("worker", { kubectl });
+  expect(rollOut(machine).status).toBe(0);
+  machine.remove(`${state}/applied`);
+  machine.note("stale", "");
+  const { status, stderr, events } = rollOut(machine);
+  expect({ status, events }, stderr).toEqual({ status: 0, events: [] });
+  expect(stderr).toContain("comparing w-1 with the configuration");
 });
 
-test("fails before any comparison or change if a part cannot be rendered", () => {
-  const { status, stdout, stderr } = rollOut('two_render() { fail "kubeadm refuses it"; }');
-  expect({ status, stdout }).toEqual({ status: 1, stdout: "one render\n" });
-  expect(stderr).toContain("error: kubeadm refuses it");
-});
-
-test("changes nothing if the guard fails", () => {
-  const { status, stdout } = rollOut('guard() { fail "no"; }');
-  expect({ status, stdout }).toEqual({ status: 1, stdout: "one render\ntwo render\n" });
+test.each([
+  ["a part cannot be rendered", { kubeadm: '[ "$1" != init ] || exit 1' }, /^error: kubeadm rejected /m, false],
+  ["the guard fails", { df: "echo 1; exit" }, /^error: .* has only 1 MiB free/m, true],
+])("changes nothing if %s", (_, programs, error, compared) => {
+  const machine = outdatedNode("worker", programs);
+  const before = installed(machine);
+  const { status, stderr, events } = rollOut(machine);
+  expect({ status, events }).toEqual({ status: 1, events: [] });
+  expect(stderr).toMatch(error);
+  expect(stderr.includes("changes to apply")).toBe(compared);
+  expect(installed(machine)).toEqual(before);
 });
 
 test("rolls back a failed part and the parts before it, and reports the failed part's log", () => {
-  const { status, stdout, stderr } = rollOut("two_apply() { echo two apply; false; echo and on; }");
+  const machine = outdatedNode("worker", {
+    // The part `runtime` restarts the kubelet first. The kubelet is unhealthy only after the second restart.
+    curl: '[[ $* != *:10248/healthz ]] || [ "$(grep -c kubelet $there/events)" != 2 ]',
+    journalctl: "echo 'error: unknown flag'",
+  });
+  const before = installed(machine);
+  const { status, stderr, events } = rollOut(machine);
   expect(status).toBe(1);
-  expect(stdout).toBe(
-    "one render\ntwo render\nguard\none apply\ntwo apply\ntwo undo\none undo\nverified\nuncordoned\n",
-  );
-  expect(stderr).toMatch(/^error: part two on cp-1 .*not become healthy.*: last log line$/m);
-  expect(stderr).toMatch(/cp-1 was rolled back .*remaining nodes were not changed/);
+  const undone = [kubelet("new", "old"), "restart containerd", kubelet("old", "old")];
+  expect(events).toEqual([...drained, ...applied, ...undone, "uncordon"]);
+  expect(installed(machine)).toEqual(before);
+  expect(machine.below(state)).not.toContain("backup");
+  expect(stderr).toMatch(/^error: the kubelet on w-1 .*not become healthy.*: error: unknown flag$/m);
+  expect(stderr).toMatch(/w-1 was rolled back .*remaining nodes were not changed/);
 });
 
 test("keeps the kubelet's label, taint and provider ID flags, so that changing them restarts no kubelet", () => {

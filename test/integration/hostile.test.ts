@@ -63,11 +63,14 @@ afterAll(() => api.stop());
 
 /** Runs bash code against the stand-in API server, and returns its standard output. */
 function query(lines: string, ...libraries: string[]): string {
-  const { status, stdout, stderr } = shell(
-    `export HOME=$there; cd $there; server=${api.url}; kube() { ${kubectl} --server=$server "$@"; }
-     ${lines}`,
-    { libraries: ["shell/kube/api", ...libraries] },
-  );
+  // The stand-in serves only lists, so the wrapper prints the allowlist. It also drops the --kubeconfig argument.
+  const wrapper = `[[ $* != *" configmap kubeadm-ha-nodes "* ]] || exec printf '%s\\n' cp-1 worker-1
+    exec ${kubectl} --server=$server "\${@:3}"`;
+  const { status, stdout, stderr } = shell(`export HOME=$there server=${api.url}; cd $there\n${lines}`, {
+    libraries: ["shell/kube/api", ...libraries],
+    input: { "software/way": "preinstalled\n" },
+    programs: { kubectl: wrapper },
+  });
   expect(status, stderr).toBe(0);
   return stdout;
 }
@@ -84,10 +87,7 @@ test("the Node list has one line per Node despite injected line breaks, and omit
 });
 
 test("the version skew check does not run a command that is embedded in a kubelet's version", () => {
-  const checks = `${own("rollout/upgrade.sh", "upgrade_minor")}
-    ${own("rollout/upgrade-checks.sh", "upgrade_refuse_skew")}
-    (upgrade_refuse_skew 1.37.1 1.37.2) 2>&1 || true; ls`;
-  const printed = query(checks);
+  const printed = query("(upgrade_refuse_skew 1.37.1 1.37.2) 2>&1 || true; ls", "rollout/upgrade-checks");
   expect(printed).toMatch(/^error: .*cp-1 .* 1\.a%5B.*%0Acp-2\+v1\.30\.0,.* too old/);
   expect(printed).not.toContain("\nran\n");
 });
@@ -107,7 +107,6 @@ test("the add-on upgrade ignores a worker's pod that poses as an API server", as
   });
   onTestFinished(() => other.stop());
   const read = `${own("rollout/control-plane.sh", "api_servers_read")}
-    allowlist_read() { printf 'cp-1\\nworker-1\\n' >$ALLOWLIST; }
     server=${other.url} api_servers_read; cat $INPUT/api-servers`;
   expect(query(read, "shell/membership/allowlist")).toBe("cp-1 a:v1.37.2\n");
 });

@@ -4,6 +4,7 @@ import { findProblems } from "../../../../cli/lib/check/problems";
 import { targetOfConfig } from "../../../../cli/lib/check/target";
 import { checkConfig } from "../../../../stacks/program/config";
 import { staticConfig } from "../../../support/fixtures";
+import { minimalImage } from "../../../support/shell/minimal-image";
 import { shell } from "../../../support/shell/shell";
 
 const result = (name: string, text: string) => ({
@@ -63,9 +64,17 @@ describe("the checks on a machine", () => {
       before:
         'ln -s "$SCRIPT_ROOT"/* "$SCRIPT_ROOT/../cli" "$WORK"; SCRIPT_ROOT=$WORK; echo "$there" >"$INPUT/etcd-directory"',
     });
-    return problems(result("cp-1", `== ${name} ${status}\n${stdout}`)).map(
-      ({ severity, found }) => `${severity}: ${found}`,
-    );
+    return summarize(name, status, stdout);
+  }
+  const summarize = (name: string, status: number | null, stdout: string) =>
+    problems(result("cp-1", `== ${name} ${status}\n${stdout}`)).map(({ severity, found }) => `${severity}: ${found}`);
+
+  /** Like `check`, on a machine that lacks these system tools. */
+  function checkWithout(tools: string[], name: string, programs: Record<string, string>, setup = "") {
+    const machine = minimalImage(tools, programs);
+    for (const [file, text] of files) machine.input(file, text);
+    const { status, stdout } = machine.run(["cli/lib/check/host", "cli/lib/check/sources"], `${setup}\n${name} 2>&1`);
+    return summarize(name, status, stdout).join();
   }
   const curl = '[[ $* == *mirror.example.com* ]] || { echo "curl: (6) no such host" >&2; exit 6; }';
 
@@ -74,9 +83,9 @@ describe("the checks on a machine", () => {
     ["theirs", 1],
   ])("a holder of the virtual IP whose CA is %s gives %i errors", (ca, errors) => {
     const verify = `while [ "$1" != --cacert ]; do shift; done; grep -qs ${ca} "$2"`;
-    const setup =
-      'keepalived_hardware() { echo 02:00; }; : >"$INPUT/keepalived.conf"; taken() { keepalived_refuse_taken 192.0.2.10 eth0 eth0; }';
-    expect(check("taken", { curl: verify, ip: "" }, setup)).toHaveLength(errors);
+    const setup = ': >"$INPUT/keepalived.conf"; taken() { keepalived_refuse_taken 192.0.2.10 eth0 eth0; }';
+    const ip = '[ "$1" != neighbour ] || echo "$4 lladdr 02:00 REACHABLE"';
+    expect(check("taken", { curl: verify, ip, timeout: "exit 1" }, setup)).toHaveLength(errors);
   });
 
   test("report an unreachable repository with its URL", () => {
@@ -90,10 +99,9 @@ describe("the checks on a machine", () => {
   });
 
   test("only warn about a repository that cannot be verified before ca-certificates is installed", () => {
-    const found = (has: boolean) =>
-      check("sources_kubernetes_repository", { curl: "exit 77" }, `tools_has() { ${has}; }`).join();
-    expect(found(false)).toMatch(/^warning: .*no CA certificates$/);
-    expect(found(true)).toMatch(/^error: /);
+    const found = (missing: string[]) => checkWithout(missing, "sources_kubernetes_repository", { curl: "exit 77" });
+    expect(found(["ca-certificates"])).toMatch(/^warning: .*no CA certificates$/);
+    expect(found([])).toMatch(/^error: /);
   });
 
   test.each([
@@ -101,9 +109,7 @@ describe("the checks on a machine", () => {
     ["bundle", /^warning: .*openssl$/],
     ["preinstalled", /^error: .*openssl$/],
   ])("rate a missing openssl in %s mode", (mode, expected) => {
-    expect(check("host_tools", {}, `INSTALL_MODE=${mode}; tools_has() { [ $1 != openssl ]; }`).join()).toMatch(
-      expected,
-    );
+    expect(checkWithout(["openssl"], "host_tools", {}, `INSTALL_MODE=${mode}`)).toMatch(expected);
   });
 
   test.each([

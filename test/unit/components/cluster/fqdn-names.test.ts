@@ -62,16 +62,14 @@ test("uses fully qualified names in the load balancer, etcd and membership input
   expect(input("lab-roster-settle", "workers/worker-1.example.com.yaml")).toContain('name: "worker-1.example.com"');
 });
 
+const neverReady = '[[ $* != *" wait "* ]] || exit 1';
+
 test("kube_pods_ready does not treat a dot in the node name as a wildcard", () => {
   const ready = (pod: string) =>
-    shell(
-      'kube_await_ready() { false; }; MANIFESTS=$there; touch "$there/etcd.yaml"; ' +
-        "kube_pods_ready cp-1.example kube-system",
-      {
-        libraries: ["shell/kube/api"],
-        programs: { kubectl: `printf 'pod/%s Running True\\n' coredns-1 ${pod}` },
-      },
-    );
+    shell('MANIFESTS=$there; touch "$there/etcd.yaml"; kube_pods_ready cp-1.example kube-system', {
+      libraries: ["shell/kube/api"],
+      programs: { kubectl: `${neverReady}; printf 'pod/%s Running True\\n' coredns-1 ${pod}` },
+    });
   expect(ready("etcd-cp-1xexample")).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(/etcd-cp-1\.example does not exist/),
@@ -81,9 +79,9 @@ test("kube_pods_ready does not treat a dot in the node name as a wildcard", () =
 
 test("kube_pods_ready does not wait for a pod that the kubelet rejected, which has no Ready condition", () => {
   const ready = (line: string) =>
-    shell("kube_await_ready() { false; }; MANIFESTS=$there; kube_pods_ready cp-1 kube-system", {
+    shell("MANIFESTS=$there; kube_pods_ready cp-1 kube-system", {
       libraries: ["shell/kube/api"],
-      programs: { kubectl: `printf 'pod/%s\\n' 'kube-proxy-b Running True' '${line}'` },
+      programs: { kubectl: `${neverReady}; printf 'pod/%s\\n' 'kube-proxy-b Running True' '${line}'` },
     }).status;
   expect([ready("kube-proxy-a Failed "), ready("kube-proxy-a Failed False"), ready("kube-proxy-a Running ")]).toEqual([
     0, 0, 1,

@@ -1,5 +1,3 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { own } from "../../../support/shell/own";
 import { shell } from "../../../support/shell/shell";
@@ -16,20 +14,23 @@ const manifest = `spec:
       path: /var/lib/etcd
 `;
 
+/** A fake etcdctl that lists the members in the input file `list`, and records all other calls. */
+const etcdctl = `[[ $* != *" member list "* ]] || exec cat $there/input/list; echo "\${*:7}" >>$there/calls`;
+
 /** Runs bash `lines` with control-plane/handover.sh loaded, as the joining node cp-2. `members` lists etcd members. */
 function joining(lines: string, members: string[], programs: Record<string, string> = {}) {
   const before = `LEARNER=$INPUT NODE_ETCD_DATA=$there/data MANIFESTS=$there
     sed -i "s|path: .*|path: $NODE_ETCD_DATA|" $INPUT/etcd.yaml`;
-  return shell(`${before}\netcd_members() { cat $INPUT/list; }\n${lines}`, {
-    libraries: ["control-plane/handover"],
-    input: { "etcd.yaml": manifest, list: `${members.join("\n")}\n` },
-    programs,
+  return shell(`${before}\n${lines}`, {
+    libraries: ["control-plane/handover", "control-plane/learner", "shell/etcd/lock"],
+    input: { "etcd.yaml": manifest, list: `${members.join("\n")}\n`, "kubeadm.yaml": "", record: "" },
+    programs: { etcdctl, kubectl: "exit 1", curl: "exit 7", ctr: "exit 1", ...programs },
   });
 }
 
-const cp1 = "a1|started|cp-1|https://10.0.0.11:2380|https://10.0.0.11:2379|false";
-const cp2 = "b2|unstarted||https://10.0.0.12:2380||true";
-const cp3 = "c3|started|cp-3|https://10.0.0.13:2380|https://10.0.0.13:2379|false";
+const cp1 = "a1, started, cp-1, https://10.0.0.11:2380, https://10.0.0.11:2379, false";
+const cp2 = "b2, unstarted, , https://10.0.0.12:2380, , true";
+const cp3 = "c3, started, cp-3, https://10.0.0.13:2380, https://10.0.0.13:2379, false";
 const url = "https://10.0.0.12:2380";
 
 describe("the etcd member of a joining control-plane node", () => {
@@ -71,20 +72,19 @@ describe("the etcd member of a joining control-plane node", () => {
     expect(joining(`${program} learner_fill cp-2`, [], { curl: "exit 7" })).toMatchObject({ status: 0, stderr: "" });
   });
 
-  const etcdctl = "echo $* >>$there/calls";
   test.each([
     ["is promoted once it serves clients", [cp1, cp2], "exit 0", 0, "member promote b2"],
     ["is not promoted before it serves clients", [cp1, cp2], "exit 7", 1, undefined],
     [
       "is not promoted again if it is already a voting member",
-      [cp1, cp2.replace("|true", "|false")],
+      [cp1, cp2.replace("true", "false")],
       "exit 7",
       0,
       undefined,
     ],
     ["fails the promotion if it was removed from the member list", [cp1], "exit 0", 1, undefined],
   ])("%s", (_, members, curl, status, calls) => {
-    const result = joining(`learner_has_vote ${url}`, members, { curl, etcdctl });
+    const result = joining(`learner_has_vote ${url}`, members, { curl });
     expect(result.status, result.stderr).toBe(status);
     expect(result.read("calls").match(/member promote .*/)?.[0]).toBe(calls);
   });
@@ -99,52 +99,46 @@ describe("the etcd member of a joining control-plane node", () => {
 });
 
 describe("running kubeadm join and the etcd join in parallel", () => {
-  /** Runs run_kubeadm with these stand-ins for kubeadm and for learner_join. */
-  const run = (kubeadm: string, etcd: string) =>
+  /**
+   * Runs run_kubeadm. `join` is the bash code for `kubeadm join`. etcd rejects the learner, and the clock runs only
+   * after kubeadm has written its manifests.
+   */
+  const run = (join: string) =>
     joining(
       `${own("control-plane/join.sh", "kubeadm_join")}
        ${own("control-plane/join.sh", "run_kubeadm")}
-       learner_join() { ${etcd}; }
-       HANDOVER_FAILED=$there/failed
+       sleep() { [ ! -e $MANIFESTS/kube-apiserver.yaml ] || SECONDS=$((SECONDS + 120)); command sleep 0.05; }
        run_kubeadm cp-2 10.0.0.12`,
       [],
-      { kubeadm },
+      { kubeadm: `[ "$1" = join ] || exit 0; ${join}`, etcdctl: "echo 'Error: too many learners' >&2; exit 1" },
     );
 
   test("stops kubeadm and reports only the etcd error if the etcd join fails", () => {
-    const waits = `touch $there/began; exec sleep 60`;
-    const result = run(waits, 'poll 5 "kubeadm" test -e $there/began; fail "etcd rejected the member"');
+    const result = run("touch $there/kube-apiserver.yaml; exec sleep 60");
     expect(result.status).toBe(1);
-    expect(result.stderr).toMatch(/^.*kubeadm join on cp-2\nerror: etcd rejected the member\n$/);
+    expect(result.stderr).toMatch(/^.*kubeadm join on cp-2\nerror: .*add cp-2 as a learner.*too many learners\n$/);
   });
 
   test("stops the etcd join and shows the end of the log if kubeadm fails", () => {
-    const { status, stderr } = run("echo no route >&2; exit 3", "exec sleep 60");
+    const { status, stderr } = run("echo no route >&2; exit 3");
     expect(status).toBe(1);
-    expect(stderr).toMatch(
-      /^kubeadm_join .*status 3;.*join\.log:$[\s\S]*^ {2}\| no route\nerror: kubeadm join failed on cp-2\n/m,
-    );
+    expect(stderr).toMatch(/^kubeadm_join .*status 3;.*join\.log:$[\s\S]*^ {2}\| no route\n/m);
+    expect(stderr.match(/^error: .*/gm)).toEqual(["error: kubeadm join failed on cp-2"]);
   });
 });
 
 test("a joining learner blocks the removal of other members, but can itself be removed", () => {
-  const removal = (id: string, members: string[]) =>
-    shell(
-      `etcd_members() { cat $INPUT/list; }
-       etcd_ctl() { echo "$*" >>$there/calls; }
-       etcd_try_remove ${id}`,
-      { libraries: ["shell/etcd/lock"], input: { list: `${members.join("\n")}\n` } },
-    );
+  const removal = (id: string, members: string[]) => joining(`etcd_try_remove ${id}`, members);
   const refused = removal("c3", [cp1, cp2, cp3]);
   expect(refused.status).toBe(1);
   expect(refused.stdout).toMatch(/learner https:\/\/10\.0\.0\.12:2380 .*not responded for 0 s/);
-  expect(existsSync(join(refused.there, "calls"))).toBe(false);
+  expect(refused.read("calls")).toBe("");
   for (const [id, members] of [
     ["c3", [cp1, cp3]],
     ["b2", [cp1, cp2, cp3]],
   ] as const) {
-    const { status, there } = removal(id, [...members]);
+    const { status, read } = removal(id, [...members]);
     expect(status).toBe(0);
-    expect(readFileSync(join(there, "calls"), "utf8")).toBe(`member remove ${id}\n`);
+    expect(read("calls")).toBe(`member remove ${id}\n`);
   }
 });

@@ -1,13 +1,10 @@
-import { spawnSync } from "node:child_process";
-import { chmodSync, mkdtempSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { clientUrl, etcdUnit } from "../../../../components/etcd/unit";
 import { initConfiguration } from "../../../../components/kubeadm/configuration";
 import { tuningFlags } from "../../../../components/kubeadm/etcd-flags";
 import { AutoCompactionMode, type EtcdOptions } from "../../../../components/kubeadm/etcd-options";
+import { shell } from "../../../support/shell/shell";
 
 const everything: EtcdOptions = {
   heartbeatInterval: 250,
@@ -83,30 +80,33 @@ describe("the kubeadm configuration", () => {
   });
 });
 
-/** Runs bash with the etcd libraries, and with a stand-in for etcdctl that reports these members. */
-function quorum(members: { id: string; learner?: boolean; healthy?: boolean; started?: boolean }[], lines: string) {
-  const bin = mkdtempSync(join(tmpdir(), "etcdctl-"));
-  const list = members.map(({ id, learner, started }) => {
-    const up = started ?? true;
-    return `${id}, ${up ? "started" : "unstarted"}, ${up ? id : ""}, https://${id}:2380, ${up ? `https://${id}:2379` : ""}, ${learner ?? false}`;
-  });
-  const healthy = members.filter((member) => member.healthy ?? true).map(({ id }) => `https://${id}:2379`);
-  writeFileSync(
-    join(bin, "etcdctl"),
-    `#!/bin/bash
-case "$*" in
-  *"member list"*) printf '%s\\n' ${list.map((line) => `'${line}'`).join(" ")} ;;
-  *"endpoint health"*) for url in ${healthy.join(" ")}; do [[ $1 != "--endpoints=$url" ]] || exit 0; done; exit 1 ;;
-  *) exit 2 ;;
-esac
-`,
+interface Member {
+  id: string;
+  learner?: boolean;
+  healthy?: boolean;
+  started?: boolean;
+}
+
+/** Runs bash with the etcd libraries. The fake etcdctl reports these members, or fails if there are none. */
+function quorum(members: Member[], lines: string, input: Record<string, string> = {}) {
+  const list = members.map(({ id, learner = false, started = true }) =>
+    started
+      ? `${id}, started, ${id}, https://${id}:2380, https://${id}:2379, ${learner}\n`
+      : `${id}, unstarted, , https://${id}:2380, , ${learner}\n`,
   );
-  chmodSync(join(bin, "etcdctl"), 0o755);
-  const components = join(__dirname, "../../../../components");
-  const script = `set -euo pipefail\n. ${components}/shell/load.sh\nload shell/etcd/lock\netcd_use https://a:2379\n${lines}\n`;
-  const env = { ...process.env, PATH: `${bin}:${process.env.PATH}` };
-  const { status, stdout, stderr } = spawnSync("bash", ["-c", script], { encoding: "utf8", timeout: 20_000, env });
-  return { status, stdout: stdout.trim(), stderr };
+  const healthy = members.filter((member) => member.healthy ?? true).map(({ id }) => `--endpoints=https://${id}:2379`);
+  const etcdctl = `echo "$*" >>$there/calls
+    case $* in
+      *"member list"*) grep . $there/input/list ;;
+      *"endpoint health"*) [[ " ${healthy.join(" ")} " == *" $1 "* ]] ;;
+      *) exit 2 ;;
+    esac`;
+  const { stdout, ...result } = shell(`etcd_use https://a:2379\n${lines}`, {
+    libraries: ["shell/etcd/client", "shell/etcd/quorum", "shell/etcd/lock"],
+    input: { list: list.join(""), ...input },
+    programs: { etcdctl, kubectl: "exit 1", curl: "cat $there/input/response" },
+  });
+  return { ...result, stdout: stdout.trim() };
 }
 
 describe("the quorum check", () => {
@@ -142,48 +142,34 @@ describe("the quorum check", () => {
   });
 
   test("fails an unsafe removal with the counts, and sends no removal request to etcd", () => {
-    const { status, stderr } = quorum(
-      [a, b, dead(c)],
-      'DEADLINE=1; etcd_try_remove() { echo "$1 was removed"; }; etcd_remove b "the member"',
-    );
+    const { status, stderr, read } = quorum([a, b, dead(c)], 'DEADLINE=0; etcd_remove b "the member"');
+    expect(read("calls")).not.toContain("member remove");
     expect(status).toBe(1);
     expect(stderr).toMatch(/^removing the member \(b\).*\nerror: waited \d+ s .*quorum without the member.*\n$/);
     expect(stderr.trimEnd()).toMatch(counts);
   });
 
   test("refuses removals and restarts if the members cannot be listed", () => {
-    expect(quorum([], "etcd_members() { return 1; }; etcd_quorum_after_removal a").status).toBe(1);
-    expect(quorum([], "etcd_members() { return 1; }; etcd_quorum_during_restart a").status).toBe(1);
+    expect(quorum([], "etcd_quorum_after_removal a").status).toBe(1);
+    expect(quorum([], "etcd_quorum_during_restart a").status).toBe(1);
   });
 });
 
 test("member_unwanted prints only unlisted members, and fails if the members cannot be listed", () => {
-  const directory = mkdtempSync(join(tmpdir(), "input-"));
-  writeFileSync(join(directory, "members"), "x a\ny b\nz c\n");
-  writeFileSync(join(directory, "data-dir"), "/var/lib/etcd\n");
-  const ask = (ids: string[], lines = "") =>
-    quorum(
-      ids.map((id) => ({ id })),
-      `INPUT=${directory}\nload shell/etcd/member\n${lines}\nmember_unwanted`,
-    );
-  expect(ask(["a", "b", "c"])).toMatchObject({ status: 0, stdout: "" });
-  expect(ask(["d", "a", "b", "c", "e"])).toMatchObject({ status: 0, stdout: "d\ne" });
+  const input = { members: "x a\ny b\nz c\n", "data-dir": "/var/lib/etcd\n" };
+  const unwanted = (members: Member[]) => quorum(members, "load shell/etcd/member; member_unwanted", input);
+  const voters = (...ids: string[]) => ids.map((id) => ({ id }));
+  expect(unwanted(voters("a", "b", "c"))).toMatchObject({ status: 0, stdout: "" });
+  expect(unwanted(voters("d", "a", "b", "c", "e"))).toMatchObject({ status: 0, stdout: "d\ne" });
   // The learner comes first, because it blocks the removal of every voting member.
-  const both =
-    "etcd_members() { printf '%s\\n' 'd|started|d|https://d:2380|https://d:2379|false' 'e|started|e|https://e:2380|https://e:2379|true'; }";
-  expect(ask([], both)).toMatchObject({ status: 0, stdout: "e\nd" });
-  expect(ask([], "etcd_members() { return 1; }")).toMatchObject({ status: 1, stdout: "" });
+  expect(unwanted([{ id: "d" }, { id: "e", learner: true }])).toMatchObject({ status: 0, stdout: "e\nd" });
+  expect(unwanted([])).toMatchObject({ status: 1, stdout: "" });
 });
 
 test("reads the member list from a peer port, which needs no quorum", () => {
   const json =
     '[{"id":1,"peerURLs":["https://10.0.0.21:2380"],"name":"etcd-1","clientURLs":["https://10.0.0.21:2379"]},{"id":2,"peerURLs":["https://10.0.0.22:2380"],"name":"etcd-2"}]';
-  const directory = mkdtempSync(join(tmpdir(), "input-"));
-  writeFileSync(join(directory, "members"), "etcd-1 10.0.0.21\netcd-2 10.0.0.22\n");
-  writeFileSync(join(directory, "data-dir"), "/var/lib/etcd\n");
-  const { stdout } = quorum(
-    [],
-    `INPUT=${directory}\nload shell/etcd/member\ncurl() { echo '${json}'; }\nmember_list_at_peer etcd-1`,
-  );
+  const input = { members: "etcd-1 10.0.0.21\netcd-2 10.0.0.22\n", "data-dir": "/var/lib/etcd\n", response: json };
+  const { stdout } = quorum([], "load shell/etcd/member; member_list_at_peer etcd-1", input);
   expect(stdout).toBe("https://10.0.0.21:2380 etcd-1 started\nhttps://10.0.0.22:2380 etcd-2 unstarted");
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { nodeRequirements } from "../../../../components/cluster/requirements";
 import { preflightFiles } from "../../../../components/host/host";
+import { Elsewhere } from "../../../support/shell/elsewhere";
 import { own } from "../../../support/shell/own";
 import { shell } from "../../../support/shell/shell";
 
@@ -32,13 +33,11 @@ describe("the addresses of a new machine", () => {
 });
 
 describe("a kernel without br_netfilter", () => {
-  const settings = (input: Record<string, string>) =>
-    shell(
-      // Replace this machine's /proc/sys/net/bridge with a folder that does not exist.
-      `eval "$(sed "s|/proc/sys/net/bridge|$there/none|g" "$SCRIPT_ROOT/host/kernel.sh")"
-       write_if_changed() { :; }; kernel_settings bundle`,
-      { input, programs: { modprobe: "exit 1", sysctl: "" } },
-    );
+  function settings(input: Record<string, string>) {
+    const machine = new Elsewhere({ modprobe: "exit 1" });
+    for (const [name, text] of Object.entries(input)) machine.input(name, text);
+    return machine.run(["host/kernel"], "kernel_settings bundle");
+  }
 
   test("is rejected with flannel", () => {
     const { status, stderr } = settings({ "flannel-cidrs": "10.244.0.0/16" });
@@ -166,14 +165,16 @@ describe("the checks that kubeadm would run after the installation", () => {
     stat: "echo 1021994",
     ss: `[[ $* != *:2379 ]] || echo 'LISTEN 0 128 *:2379 *:* users:(("etcd",pid=9,fd=7))'`,
   };
-  function check(name: string, ignorePreflightErrors: string[], before = "") {
+  function check(name: string, ignorePreflightErrors: string[], joined = false) {
     const { controlPlane } = nodeRequirements({
       stackedEtcd: true,
       colocated: false,
       options: { ignorePreflightErrors },
     });
-    const options = { libraries: ["host/preflight"], input: preflightFiles([], controlPlane), programs, before };
-    return shell(`node_has_traces() { false; }; preflight_${name}`, options);
+    const machine = new Elsewhere(programs);
+    for (const [file, text] of Object.entries(preflightFiles([], controlPlane))) machine.input(file, text);
+    if (joined) machine.write("/var/lib/kubeadm-ha/member", "");
+    return machine.run(["host/preflight"], `preflight_${name}`);
   }
 
   test.each([
@@ -183,7 +184,7 @@ describe("the checks that kubeadm would run after the installation", () => {
     ["ports", "Port-2379", "2379 (etcd)"],
   ])("%s fails on a new machine, unless %s is ignored", (name, ignored, found) => {
     expect(check(name, [])).toMatchObject({ status: 1, stderr: expect.stringContaining(found) });
-    const accepted = [check(name, [ignored]), check(name, ["all"]), check(name, [], 'touch "$STATE/member"')];
+    const accepted = [check(name, [ignored]), check(name, ["all"]), check(name, [], true)];
     expect(accepted.map(({ status }) => status)).toEqual([0, 0, 0]);
   });
 });

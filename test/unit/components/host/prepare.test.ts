@@ -1,26 +1,30 @@
-import { existsSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { Elsewhere } from "../../../support/shell/elsewhere";
 import { shell } from "../../../support/shell/shell";
 
+const libraries = [
+  "shell/host/boot",
+  "shell/host/clock",
+  "shell/host/packages",
+  "shell/software/packages",
+  "host/swap",
+  "host/kernel",
+];
+
 /**
- * Runs bash `lines` with the host preparation libraries loaded. Files are written to the temporary directory `$there`,
- * and systemctl only records its calls. `programs` maps the names of more fake binaries to bash code.
+ * Runs bash `lines` on a fake machine that has these fake binaries and files. The result's `calls` lists the calls of
+ * the given binaries, and `content` reads a file of the machine.
  */
-function bash(lines: string, programs: Record<string, string> = {}, env: Record<string, string> = {}) {
-  return shell(lines, {
-    libraries: [
-      "shell/host/boot",
-      "shell/host/clock",
-      "shell/host/packages",
-      "shell/software/packages",
-      "host/swap",
-      "host/kernel",
-    ],
-    programs: { systemctl: 'echo "systemctl $*" >>"$there/calls"', ...programs },
-    env,
-    before: `load shell/host/boot; boot_in_container() { return 1; }; write_if_changed() { cp "$1" "$there/\${2##*/}"; }`,
-  });
+function bash(lines: string, programs: Record<string, string> = {}, files: Record<string, string> = {}) {
+  const machine = new Elsewhere({ "systemd-detect-virt": "exit 1", sync: "", ...programs });
+  for (const [path, text] of Object.entries(files)) machine.write(path, text);
+  const { status, stderr } = machine.run(libraries, lines);
+  const all = machine.read("calls").replaceAll(machine.root, "").split("\n");
+  const calls = (...binaries: string[]) => all.filter((line) => binaries.includes(line.split(" ")[0]));
+  return { status, stderr, calls, content: (path: string) => machine.content(path) };
 }
+
+const container = { "systemd-detect-virt": "exit 0" };
 
 describe("swap", () => {
   const fstab = `# /etc/fstab
@@ -29,44 +33,43 @@ UUID=2 none swap sw 0 0
 /swapfile\tswap\tswap\tdefaults 0 0
 UUID=3 /swap ext4 defaults 0 2
 `;
-  // Fakes the fstab, swap devices and units, and keeps swap_off from deleting this machine's unit files.
-  const machine = `cat >"$there/before" <<'FSTAB'\n${fstab}FSTAB
-sed() { command sed "\${@/#\\/etc\\/fstab/$there/before}"; }
-rm() { :; }
-swap_devices() { [ -e "$there/off" ] || echo /dev/sdb2 /dev/zram0; }
-systemctl() { case $1 in
-  list-units) echo "dev-zram0.swap loaded active active zram" ;;
-  is-enabled) [ "$3" = zramswap ] ;;
-  *) echo "$*" >>"$there/calls" ;;
-esac; }
-`;
+  const files = { "/etc/fstab": fstab, "/proc/swaps": "Filename Type\n/dev/sdb2 partition\n/dev/zram0 partition\n" };
+  const programs = {
+    swapoff: "echo Filename Type >$there/root/proc/swaps",
+    systemctl: `case $1 in
+      list-units) echo "dev-zram0.swap loaded active active zram" ;;
+      is-enabled) [ "$3" = zramswap ] ;;
+    esac`,
+  };
 
   test("is disabled now and for the next boot", () => {
-    const { status, stderr, read } = bash(`${machine}swap_off`, { swapoff: 'touch "$there/off"' });
+    const { status, stderr, calls, content } = bash("swap_off", programs, files);
     expect(status, stderr).toBe(0);
     expect(stderr).toMatch(/disabling swap.* \/dev\/sdb2 \/dev\/zram0\n/);
-    expect(read("fstab")).toBe(
+    expect(content("/etc/fstab")).toBe(
       fstab.replace("UUID=2", "# kubeadm-ha: UUID=2").replace("/swapfile", "# kubeadm-ha: /swapfile"),
     );
-    expect(read("calls")).toBe("disable --quiet --now zramswap\nmask --quiet dev-zram0.swap\n");
+    expect(calls("systemctl", "swapoff").filter((call) => !/is-enabled|list-units/.test(call))).toEqual([
+      "systemctl disable --quiet --now zramswap",
+      "swapoff -a",
+      "systemctl mask --quiet dev-zram0.swap",
+    ]);
   });
 
   test("is neither disabled nor refused if the kubelet allows it", () => {
-    const { status, read } = bash(`${machine}touch "$INPUT/keep-swap"; swap_refuse; swap_off`, { swapoff: "exit 255" });
-    expect([status, read("fstab"), read("calls")]).toEqual([0, "", ""]);
+    const { status, calls, content } = bash('touch "$INPUT/keep-swap"; swap_refuse; swap_off', programs, files);
+    expect([status, content("/etc/fstab"), calls("systemctl", "swapoff")]).toEqual([0, fstab, []]);
   });
 
   test("fails the step and leaves fstab unchanged if swapoff fails", () => {
-    const { status, stderr, read } = bash(`${machine}swap_off`, { swapoff: "exit 255" });
+    const { status, stderr, content } = bash("swap_off", { ...programs, swapoff: "exit 255" }, files);
     expect(status).toBe(1);
     expect(stderr).toMatch(/error: cannot disable swap /);
-    expect(read("fstab")).toBe("");
+    expect(content("/etc/fstab")).toBe(fstab);
   });
 
   test("fails the step in a container, where it belongs to the host", () => {
-    const { status, stderr } = bash(`${machine}boot_in_container() { return 0; }; swap_off`, {
-      swapoff: 'touch "$there/off"',
-    });
+    const { status, stderr } = bash("swap_off", { ...programs, ...container }, files);
     expect(status).toBe(1);
     expect(stderr).toMatch(/error: swap is enabled.* \/dev\/sdb2 \/dev\/zram0\n/);
   });
@@ -74,86 +77,81 @@ esac; }
 
 describe("the time synchronization check", () => {
   const unsynchronized = { timedatectl: "case $* in *--value) echo no ;; *) echo NTPSynchronized=no ;; esac" };
-  const noService = "clock_service() { return 1; }\n";
-  const withService = "clock_service() { return 0; }\n";
+  const noService = { systemctl: '[ "$1" != is-active ]' };
 
   test("waits until the clock is synchronized", () => {
-    const timedatectl = 'echo x >>"$there/calls"; [ "$(wc -l <"$there/calls")" -gt 4 ] && echo yes || echo no';
-    const { status, stderr, read } = bash(`${withService}clock_await ""`, { timedatectl, chronyc: "exit 1" });
+    const timedatectl = '[ "$(grep -c ^timedatectl $there/calls)" -gt 4 ] && echo yes || echo no';
+    const { status, stderr, calls } = bash('clock_await ""', { timedatectl, chronyc: "exit 1" });
     expect(status, stderr).toBe(0);
-    expect(read("calls").length).toBeGreaterThan(8);
+    expect(calls("timedatectl").length).toBeGreaterThan(4);
   });
 
   test("passes if only chrony reports that the clock is synchronized", () => {
     const chronyc = 'echo "64.2,Normal"';
-    expect(bash(`${withService}clock_await ""`, { ...unsynchronized, chronyc }).status).toBe(0);
+    expect(bash('clock_await ""', { ...unsynchronized, chronyc }).status).toBe(0);
   });
 
   test("fails if the clock is not synchronized before the deadline", () => {
     const programs = { ...unsynchronized, chronyc: 'echo "64.2,Not synchronised"' };
-    const { status, stderr } = bash(`${withService}clock_await ""`, programs, { DEADLINE: "1" });
+    const { status, stderr } = bash('DEADLINE=1; clock_await ""', programs);
     expect(status).toBe(1);
     expect(stderr).toMatch(/error: waited \d+ s for the clock .*synchronized.*timedatectl.*chronyc.*last seen: /);
   });
 
   test("fails without a time service, unless a service can be installed", () => {
-    const programs = { ...unsynchronized, chronyc: '[ -e "$there/calls" ] && echo "64.2,Normal"' };
-    const refused = bash(`${noService}clock_await ""`, programs);
+    const programs = {
+      ...unsynchronized,
+      ...noService,
+      chronyc: 'grep -q "^systemctl enable" $there/calls && echo "64.2,Normal"',
+    };
+    const refused = bash('clock_await ""', programs);
     expect(refused.status).toBe(1);
     expect(refused.stderr).toMatch(/error: \S+ has no time synchronization service\n.*systemd-timesyncd.*chrony.*ntpd/);
-    const { status, stderr } = bash(`${noService}install() { touch "$there/calls"; }; clock_await install`, programs);
+    const { status, stderr } = bash("clock_await packages_install_clock", programs);
     expect(status, stderr).toBe(0);
   });
 
   test("is skipped in a container, or if install.timeSync is false", () => {
-    const timedatectl = 'touch "$there/calls"';
-    for (const lines of ['touch "$INPUT/no-time-sync"', "boot_in_container() { return 0; }"]) {
-      const { status, read } = bash(`${noService}${lines}; clock_await ""`, { timedatectl });
-      expect([status, read("calls")], lines).toEqual([0, ""]);
-    }
+    const programs = { ...unsynchronized, ...noService };
+    const disabled = bash('touch "$INPUT/no-time-sync"; clock_await ""', programs);
+    for (const { status, calls } of [disabled, bash('clock_await ""', { ...programs, ...container })])
+      expect([status, calls("timedatectl")]).toEqual([0, []]);
   });
 
   test.each([
     ["apt", "apt-get", "systemd-timesyncd", "systemd-timesyncd"],
     ["dnf", "dnf", "chrony", "chronyd"],
   ])("installs and starts a time service with %s", (manager, program, name, service) => {
-    const { status, stderr, read } = bash(`PACKAGES=${manager}; packages_install_clock`, {
-      [program]: `echo "${program} $*" >>"$there/calls"`,
-      dpkg: "",
-    });
-    expect(status, stderr).toBe(0);
-    const calls = read("calls").trim().split("\n");
+    const result = bash(`PACKAGES=${manager}; packages_install_clock`, { [program]: "" });
+    expect(result.status, result.stderr).toBe(0);
+    const calls = result.calls(program, "systemctl");
     expect(calls.at(-2)).toMatch(new RegExp(`^${program} .*install.* ${name}$`));
     expect(calls.at(-1)).toBe(`systemctl enable --quiet --now ${service}`);
   });
 });
 
 describe("kernel settings", () => {
-  const programs = { modprobe: 'echo "modprobe $*" >>"$there/calls"' };
+  const programs = { modprobe: "" };
+  const sysctls = "/etc/sysctl.d/90-kubeadm-ha.conf";
 
-  test("are applied now and persist after a reboot", () => {
-    const { status, stderr, read } = bash("kernel_settings bundle", {
-      ...programs,
-      sysctl: 'echo "sysctl $*" >>"$there/calls"',
-    });
+  test.each([
+    ["with", "net.bridge.bridge-nf-call-iptables = 1\nnet.bridge.bridge-nf-call-ip6tables = 1\n"],
+    ["without", ""],
+  ])("are applied now and persist after a reboot, %s br_netfilter", (_, bridges) => {
+    const files: Record<string, string> = bridges ? { "/proc/sys/net/bridge/bridge-nf-call-iptables": "0\n" } : {};
+    const { status, stderr, calls, content } = bash("kernel_settings bundle", programs, files);
     expect(status, stderr).toBe(0);
-    const bridges = existsSync("/proc/sys/net/bridge/bridge-nf-call-iptables")
-      ? "net.bridge.bridge-nf-call-iptables = 1\nnet.bridge.bridge-nf-call-ip6tables = 1\n"
-      : "";
-    expect(read("90-kubeadm-ha.conf")).toBe(`net.ipv4.ip_forward = 1\n${bridges}`);
-    expect(read("kubeadm-ha.conf")).toBe("overlay\nbr_netfilter\n");
-    expect(read("calls")).toBe("modprobe -a overlay br_netfilter\nsysctl -q -p /etc/sysctl.d/90-kubeadm-ha.conf\n");
+    expect(content(sysctls)).toBe(`net.ipv4.ip_forward = 1\n${bridges}`);
+    expect(content("/etc/modules-load.d/kubeadm-ha.conf")).toBe("overlay\nbr_netfilter\n");
+    expect(calls("modprobe", "sysctl")).toEqual(["modprobe -a overlay br_netfilter", `sysctl -q -p ${sysctls}`]);
   });
 
   test("enable IPv6 forwarding on an IPv6 machine, which keeps accepting router advertisements", () => {
-    const programs = {
-      modprobe: "",
-      sysctl: "",
-      ip: "echo default via fe80::1 dev lo proto ra metric 1024 expires 1700sec",
-    };
-    const { status, stderr, read } = bash("touch $INPUT/ipv6; kernel_settings bundle", programs);
+    const ip = "echo default via fe80::1 dev lo proto ra metric 1024 expires 1700sec";
+    const files = { "/proc/sys/net/ipv6/conf/all/forwarding": "0\n", "/proc/sys/net/ipv6/conf/lo/accept_ra": "1\n" };
+    const { status, stderr, content } = bash("touch $INPUT/ipv6; kernel_settings bundle", { ...programs, ip }, files);
     expect(status, stderr).toBe(0);
-    expect(read("90-kubeadm-ha.conf").split("\n").slice(-4)).toEqual([
+    expect(content(sysctls).split("\n").slice(-4)).toEqual([
       "net/ipv6/conf/lo/accept_ra = 2",
       "net.ipv6.conf.all.forwarding = 1",
       "net.ipv6.conf.default.forwarding = 1",
@@ -177,11 +175,11 @@ describe.each([
   const install = `PACKAGES=${manager}; sleep() { SECONDS=$((SECONDS + 120)); }; ${manager}_run install x`;
 
   test("waits while another process holds the package manager's lock", () => {
-    const text = `echo x >>"$there/calls"; [ "$(wc -l <"$there/calls")" -gt 2 ] || { ${locked}; }`;
-    const { status, stderr, read } = bash(install, { [program]: text });
+    const text = `[ "$(grep -c ^${program} $there/calls)" -gt 2 ] || { ${locked}; }`;
+    const { status, stderr, calls } = bash(install, { [program]: text });
     expect(status, stderr).toBe(0);
     expect(stderr.match(/waiting for .*lock: /g)).toHaveLength(1);
-    expect(read("calls")).toBe("x\nx\nx\n");
+    expect(calls(program)).toHaveLength(3);
   });
 
   test("fails if the lock is still held after 600 s", () => {
@@ -198,9 +196,9 @@ describe.each([
 });
 
 test("rejects Docker's repository on Amazon Linux, for which Docker has no packages", () => {
-  const { status, stderr } = bash(`software_keys_fetch() { echo fetched >&2; }
-.() { ID=amzn; }
-software_dnf_add_docker https://download.docker.com/linux F`);
+  const lines = "software_dnf_add_docker https://docker.test/linux F";
+  const { status, stderr, calls } = bash(lines, { curl: "exit 6" }, { "/etc/os-release": "ID=amzn\n" });
+  expect(calls("curl")).toEqual([]);
   expect(status).toBe(1);
   expect(stderr).toMatch(/^error: Docker .*no packages .*Amazon Linux/);
 });

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { downState, haproxyConfig } from "../../../../components/load-balancer/haproxy";
 import { keepalivedConfig } from "../../../../components/load-balancer/keepalived";
 import { nginxConfig } from "../../../../components/load-balancer/nginx";
+import { Elsewhere } from "../../../support/shell/elsewhere";
 import { shell } from "../../../support/shell/shell";
 
 const backends = [
@@ -93,11 +94,8 @@ test("keepalived keeps a removed peer while that peer is still running, and drop
 /** Returns the error, if any, for a machine on which an unmanaged HAProxy or NGINX listens on these ports. */
 function refusedFor(kind: string, ...ports: number[]): string {
   const line = (program: string, port: number) => `echo 'LISTEN 0 128 *:${port} *:* users:(("${program}",pid=9,fd=7))'`;
-  const { stderr } = shell(`service_drop_in() { echo /nowhere; }; ports_refuse_used ${kind}`, {
-    libraries: ["load-balancer/ports"],
-    programs: { ss: [line("sshd", 22), ...ports.map((port) => line(kind, port))].join("\n") },
-  });
-  return stderr;
+  const machine = new Elsewhere({ ss: [line("sshd", 22), ...ports.map((port) => line(kind, port))].join("\n") });
+  return machine.run(["load-balancer/ports"], `ports_refuse_used ${kind}`).stderr;
 }
 
 test("rejects an existing load balancer that serves other ports, and accepts it if it serves only the API", () => {

@@ -1,10 +1,6 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { staticMachines } from "../../../../components";
-import { shell } from "../../../support/shell/shell";
-
-const leave = readFileSync(join(__dirname, "../../../../components/load-balancer/leave.sh"), "utf8");
+import { Elsewhere } from "../../../support/shell/elsewhere";
 
 const ssh = { user: "root", port: 22, privateKey: "KEY" };
 const identity = (hostKey: string, more: object = {}) => {
@@ -28,18 +24,18 @@ test("identifies a reinstalled machine by its instanceId if its address and host
 });
 
 /**
- * Runs the check that decides whether removing lb-1 (host key AAAA) stops the load balancer on a machine. `owner` is
- * the content of the file that records who installed that load balancer. Returns "removed" or "kept".
+ * Removes the load balancer lb-1 (host key AAAA) from a machine. `owner` is the content of the file that records who
+ * installed the load balancer. Returns "removed" or "kept".
  */
 const outcomeFor = (owner: string) => {
-  const { status, stdout, stderr, there } = shell(
-    `still_owner() { ${/still_owner\(\) \{\n([\s\S]*?)\n\}/.exec(leave)?.[1]}\n}
-     ${/^is_input\(\) .*$/m.exec(leave)?.[0]}
-     SERVICE_OWNER=$INPUT/owner; if still_owner lb-1; then echo removed; else echo kept; fi`,
-    { input: { owner, "instance-id": "192.0.2.8 ssh-ed25519 AAAA\n", component: "urn:prod-lb-1\n" } },
-  );
-  expect(status, `${stderr} in ${there}`).toBe(0);
-  return stdout.trim();
+  const machine = new Elsewhere();
+  machine.write("/var/lib/kubeadm-ha/load-balancer", owner);
+  machine.write("/etc/haproxy/haproxy.cfg", "global\n");
+  machine.input("instance-id", "192.0.2.8 ssh-ed25519 AAAA\n");
+  machine.input("component", "urn:prod-lb-1\n");
+  const { status, stderr } = machine.step("load-balancer/leave.sh", ["lb-1"]);
+  expect(status, stderr).toBe(0);
+  return machine.content("/etc/haproxy/haproxy.cfg") === "" ? "removed" : "kept";
 };
 
 test.each([

@@ -7,6 +7,7 @@ import { renderStep } from "../../../../components/remote/render";
 import { shellSources } from "../../../../components/remote/sources";
 import { fingerprint, registerGuessableSecret, secretFingerprint } from "../../../../components/util/fingerprint";
 import { quote } from "../../../../components/util/shell-words";
+import { Elsewhere } from "../../../support/shell/elsewhere";
 import { shell } from "../../../support/shell/shell";
 
 const bash = (lines: string, env: Record<string, string> = {}) => shell(lines, { env });
@@ -95,11 +96,11 @@ test("logged prints the end of the log after a failure, and only the owner can r
 });
 
 describe("swap", () => {
-  const swap = (container: boolean, input: string) =>
-    bash(
-      `INPUT=$(mktemp -d); load host/swap; hostname() { echo cp-1; }
-       swap_devices() { echo /swapfile; }; boot_in_container() { ${container}; }; ${input}; swap_refuse`,
-    );
+  function swap(container: boolean, before: string) {
+    const machine = new Elsewhere({ hostname: "echo cp-1", "systemd-detect-virt": `${container}` });
+    machine.write("/proc/swaps", "Filename Type\n/swapfile file\n");
+    return machine.run(["host/swap"], `${before}; swap_refuse`);
+  }
 
   test("is refused on a machine, and in a container without install.swapInContainers", () => {
     const machine = swap(false, "touch $INPUT/swap-in-containers");

@@ -9,10 +9,13 @@ import { shell } from "../../../support/shell/shell";
 function repaired(present: string, ready = false): string {
   const { stdout, stderr } = shell(
     `MANIFESTS=$there; echo '    - --etcd-servers=${present}' >"$there/kube-apiserver.yaml"
-     kube_ready_at() { ${ready}; }
      ${own("rollout/control-plane.sh", "repair_etcd_servers")}
      repair_etcd_servers 10.0.0.11; cat "$there/kube-apiserver.yaml"`,
-    { input: { "etcd-endpoints": "https://b:2379,https://c:2379\n" } },
+    {
+      libraries: ["shell/kube/api"],
+      input: { "etcd-endpoints": "https://b:2379,https://c:2379\n" },
+      programs: { curl: `exit ${ready ? 0 : 7}` },
+    },
   );
   expect(stderr).not.toContain("error");
   return stdout.trim().replace("- --etcd-servers=", "");

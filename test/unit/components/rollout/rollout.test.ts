@@ -9,7 +9,10 @@ import { shell } from "../../../support/shell/shell";
 /** Runs bash with these libraries and input files. `$there` is the test's temporary directory. */
 const bash = (libraries: string[], input: Record<string, string>, lines: string) => shell(lines, { libraries, input });
 
-const value = (key: string) => `${key} default/a\n`;
+/** A Secret that is encrypted with this key, as etcdctl prints it. */
+const value = (key: string) =>
+  `"Key" : "/registry/secrets/default/${key}"\n` +
+  `"Value" : "${key === "identity" ? "k8s\\x00" : `k8s:enc:aescbc:v1:${key}:`}data"\n`;
 const keysAs = (keys: string[]) => {
   const files = securityFiles(
     { encryption: { keys } },
@@ -19,12 +22,16 @@ const keysAs = (keys: string[]) => {
 };
 
 describe("the encryption key that a joining node writes with", () => {
+  const etcdctl = `case $* in
+    *" /registry/secrets/ "*--keys-only*) grep -o '/registry/[^"]*' $there/input/stored || true ;;
+    *--write-out=fields) cat $there/input/stored ;;
+  esac`;
   const start = (keys: string[], secrets: string) =>
-    bash(
-      ["shell/kube/encryption"],
-      { ...keysAs(keys), stored: secrets },
-      `secrets_list() { cat "$INPUT/stored"; }; ENCRYPTION_FILE=$there/encryption.yaml; encryption_place; encryption_keys "$ENCRYPTION_FILE" | xargs`,
-    );
+    shell('ENCRYPTION_FILE=$there/encryption.yaml; encryption_place; encryption_keys "$ENCRYPTION_FILE" | xargs', {
+      libraries: ["shell/kube/encryption"],
+      input: { ...keysAs(keys), stored: secrets, "etcd-endpoints": "https://a:2379\n" },
+      programs: { etcdctl },
+    });
 
   test.each([
     ["is the configured key if no Secret exists yet", ["key-1"], "", "key-1\n"],
@@ -51,12 +58,18 @@ describe("the encryption key that a joining node writes with", () => {
 });
 
 describe("loading a new encryption key before a control-plane node writes with it", () => {
+  // The fake API server loads the file immediately.
+  const kubectl = `read -r sum _ < <(sha256sum $there/encryption.yaml)
+    echo 'apiserver_encryption_config_controller_last_config_info{apiserver_id_hash="a",hash="sha256:'$sum'"} 1'`;
   const read = (now: string[], keys: string[]) =>
-    bash(
-      ["shell/kube/encryption"],
-      { ...keysAs(keys), now: keysAs(now)["security/encryption.yaml"] },
-      `ENCRYPTION_FILE=$there/encryption.yaml; cp "$INPUT/now" "$ENCRYPTION_FILE"; encryption_loaded() { [ "$2" = "$(encryption_sum "$ENCRYPTION_FILE")" ]; }
+    shell(
+      `MANIFESTS=$there ENCRYPTION_FILE=$there/encryption.yaml; cp "$INPUT/now" "$ENCRYPTION_FILE"
        encryption_read_new cp-1 192.0.2.1; encryption_keys "$ENCRYPTION_FILE" | xargs`,
+      {
+        libraries: ["shell/kube/encryption"],
+        input: { ...keysAs(keys), now: keysAs(now)["security/encryption.yaml"] },
+        programs: { kubectl },
+      },
     );
 
   test.each([

@@ -1,23 +1,52 @@
 import { describe, expect, test } from "vitest";
 import { initConfiguration } from "../../../../components/kubeadm/configuration";
+import { Elsewhere } from "../../../support/shell/elsewhere";
 import { memberLine, members } from "../../../support/shell/leaver";
-import { own } from "../../../support/shell/own";
 import { type ShellRun, shell } from "../../../support/shell/shell";
 
 // The snapshot of this file is the only place that pins the exact wording of script errors. Other tests assert only the
 // values and the kind of problem. This file also covers errors in docs/troubleshooting.md that no other test causes.
 
-/**
- * Runs bash `lines` with a fixed host name. The result's `error` is the stderr text that starts at "error:", with the
- * temporary directory's path masked.
- */
-function run(lines: string, options: ShellRun) {
-  const result = shell(lines, { ...options, programs: { hostname: "echo machine-1", ...options.programs } });
-  const [error = ""] = /^error: [\s\S]*/m.exec(result.stderr) ?? [];
-  return { ...result, error: error.replaceAll(result.there, "<sandbox>") };
+interface Result {
+  status: number | null;
+  stderr: string;
+  /** The stderr text that starts at "error:", without the path of the temporary directory. */
+  error: string;
 }
 
-function expectFailure({ status, stderr, error }: ReturnType<typeof run>): void {
+const hostname = "echo machine-1";
+const findError = (stderr: string) => /^error: [\s\S]*/m.exec(stderr)?.[0] ?? "";
+
+/** Runs bash `lines` with a fixed host name. */
+function run(lines: string, options: ShellRun): Result {
+  const { status, stderr, there } = shell(lines, { ...options, programs: { hostname, ...options.programs } });
+  return { status, stderr, error: findError(stderr).replaceAll(there, "<sandbox>") };
+}
+
+/** A fake machine that is prepared to become a node, with the input for an init or a join. */
+function preparedMachine(programs: Record<string, string> = {}): Elsewhere {
+  const machine = new Elsewhere({ hostname, kubeadm: "", kubectl: "", etcdctl: "", curl: "", sync: "", ...programs });
+  machine.write("/etc/sysctl.d/90-kubeadm-ha.conf", "");
+  machine.input("software/way", "preinstalled\n");
+  for (const name of [
+    "kubeadm.yaml",
+    "peers",
+    "discovery.conf",
+    "pki/ca.crt",
+    "pki/ca.key",
+    "security/encryption.yaml",
+  ])
+    machine.input(name, "\n");
+  return machine;
+}
+
+/** Runs a whole script for this node. */
+function runScript(machine: Elsewhere, script: string, node: string): Result {
+  const { status, stderr } = machine.step(script, [node, ""]);
+  return { status, stderr, error: findError(stderr).replaceAll(machine.root, "") };
+}
+
+function expectFailure({ status, stderr, error }: Result): void {
   expect(status, stderr).toBe(1);
   expect(error, stderr).not.toBe("");
   expect(error).toMatchSnapshot();
@@ -117,61 +146,38 @@ describe("the first control-plane node", () => {
     expectFailure(result);
   });
 
-  const init = (name: string, lines: string, programs = {}) =>
-    run(
-      `foreign_refuse_cluster() { :; }; node_refuse_reset() { :; }; node_is_member() { return 1; }; living_peer() { return 1; }
-       node_has_traces() { return 1; }; node_clear_network() { :; }; ranges_refuse_taken() { :; }; node_place_shared() { :; }; write_if_changed() { :; }
-       disk_require() { :; }
-       ${own("control-plane/init.sh", name)}
-       ${lines}`,
-      {
-        libraries: ["shell/etcd/client", "shell/kube/bundled-etcd", "shell/kube/encryption", "shell/kube/foreign"],
-        before: "PKI=$there/pki",
-        programs,
-      },
-    );
-
   test("rejects an existing cluster that is not in the Pulumi state", () => {
-    const result = init(
-      "refuse_grown_etcd",
-      `mkdir -p "$PKI/etcd"; touch "$PKI/etcd/healthcheck-client.crt"; NODE_ETCD_DATA=/nowhere
-       etcd_members() { printf '%s\\n' a b; }; refuse_grown_etcd`,
-    );
-    expectFailure(result);
+    const machine = preparedMachine({ etcdctl: "echo a1, started, cp-1; echo b2, started, cp-2" });
+    machine.input("etcd-data-dir", `${machine.root}/var/lib/etcd\n`);
+    for (const name of ["apiserver.crt", "etcd/healthcheck-client.crt"])
+      machine.write(`/etc/kubernetes/pki/${name}`, "");
+    expectFailure(runScript(machine, "control-plane/init.sh", "cp-1"));
+    expect(machine.read("calls")).not.toContain("kubeadm reset");
   });
 
   test("shows the end of the log if kubeadm init fails", () => {
     const kubeadm = "echo '[ERROR NumCPU]: too few' >&2; exit 1";
-    const result = init("main", "main cp-1 ''", { kubeadm, etcdctl: "" });
+    const result = runScript(preparedMachine({ kubeadm }), "control-plane/init.sh", "cp-1");
     expectFailure(result);
     expect(result.stderr).toContain("  | [ERROR NumCPU]: too few\nerror: ");
   });
 });
 
 describe("a worker join", () => {
-  const join = (name: string, lines: string, programs = {}) =>
-    run(`${own("workers/join.sh", name)}\n${lines}`, {
-      libraries: ["shell/kube/applied-config", "shell/software/install", "shell/kube/ranges"],
-      ...way,
-      programs,
-    });
-  const way = { input: { "software/way": "preinstalled\n", "discovery.conf": "" } };
-
   test("shows the end of the log if kubeadm join fails", () => {
-    const quiet =
-      "node_clear_network node_place_patches place kube_use applied_read applied_version software_match_cluster";
-    const stubs = [...quiet.split(" "), "stale_node_down"].map((name) => `${name}() { :; };`).join(" ");
-    const kubeadm = "echo 'error execution phase preflight' >&2; exit 1";
-    const lines = `${stubs} node_has_traces() { return 1; }; DISCOVERY=$there/discovery; join_cluster node-1 ""`;
-    const result = join("join_cluster", lines, { kubeadm, kubectl: "exit 1" });
+    const machine = preparedMachine({
+      kubeadm: "[ $1 != version ] || exec echo v1.36.3; echo 'error execution phase preflight' >&2; exit 1",
+      kubectl: "[[ $* != *kubeadm-config* ]] || printf '\\nkubernetesVersion: v1.36.3\\n'",
+    });
+    const result = runScript(machine, "workers/join.sh", "node-1");
     expectFailure(result);
     expect(result.stderr).toContain("  | error execution phase preflight\nerror: ");
   });
 
   test("rejects a machine that is a control-plane node", () => {
-    const lines = 'MANIFESTS=$there; touch "$there/kube-apiserver.yaml"; refuse_control_plane';
-    const result = join("refuse_control_plane", lines);
-    expectFailure(result);
+    const machine = preparedMachine();
+    machine.write("/etc/kubernetes/manifests/kube-apiserver.yaml", "");
+    expectFailure(runScript(machine, "workers/join.sh", "node-1"));
   });
 });
 
@@ -186,16 +192,12 @@ test("shows kubeadm's error if it rejects the new settings in a rollout", () => 
 });
 
 test("rejects a different CA on the load balancer of a running cluster", () => {
-  const refuses = own("load-balancer/load-balancer.sh", "haproxy_refuse_other_ca", "load-balancer/haproxy.sh");
-  const result = run(
-    `${refuses.replace("/etc/haproxy/kubernetes-ca.crt", "$there/ca.crt")}
-     echo former >"$there/ca.crt"; haproxy_refuse_other_ca`,
-    {
-      input: { "ca.crt": "CA\n" },
-      programs: { socat: "cat >/dev/null; echo '1 control-planes 1 cp-1 192.0.2.11 2 0'", curl: "exit 60" },
-    },
-  );
-  expectFailure(result);
+  const socat = "cat >/dev/null; echo '1 control-planes 1 cp-1 192.0.2.11 2 0'";
+  const machine = new Elsewhere({ hostname, socat, curl: "exit 60" });
+  machine.write("/etc/haproxy/kubernetes-ca.crt", "former\n");
+  machine.input("ca.crt", "CA\n");
+  const result = machine.run(["load-balancer/haproxy"], "haproxy_refuse_other_ca");
+  expectFailure({ ...result, error: findError(result.stderr) });
 });
 
 describe("a load balancer with a virtual IP", () => {

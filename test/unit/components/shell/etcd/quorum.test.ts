@@ -21,6 +21,7 @@ const programs = {
       host=\${1#*//} host=\${host%:*}
       ! grep -qE "^($host $(leader)|$(leader) $host|$host)$" $there/input/cut ;;
     *" move-leader "*) [ ! -e $there/input/stays ] || exit 1; echo "\${*: -1}" >$there/input/leader ;;
+    *" lock "*) [ ! -e $there/input/lockable ] || { echo held; exec tail -f /dev/null; } ;;
     *" member remove "*) sed -i "/^\${*: -1},/d" $there/input/members; echo "removed \${*: -1}" >>$there/events ;;
   esac`,
   curl: "[ -e $there/input/alive ]",
@@ -109,8 +110,9 @@ describe("a learner", () => {
   });
 
   test("is removed within 30 s by a joining node that holds the etcd lock, if it is unreachable", () => {
-    const lines = `etcd_hold() { :; }; sleep() { SECONDS=$((SECONDS + 4)); }; etcd_join_lock; echo "$SECONDS"`;
-    const { status, stdout, events } = run(withLearner, lines, {}, ["control-plane/etcd-join-preflight"]);
+    // The clock starts when the node has the lock.
+    const lines = `sleep() { [ ! -s "$ETCD_HELD" ] || SECONDS=$((SECONDS + 4)); }; etcd_join_lock; echo "$SECONDS"`;
+    const { status, stdout, events } = run(withLearner, lines, { lockable: "" }, ["control-plane/etcd-join-preflight"]);
     expect({ status, events }).toEqual({ status: 0, events: "removed d4\n" });
     expect(Number(stdout)).toBeLessThan(30);
   });

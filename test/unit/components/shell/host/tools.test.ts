@@ -1,12 +1,11 @@
 import { expect, test } from "vitest";
 import { Elsewhere } from "../../../../support/shell/elsewhere";
-import { shell } from "../../../../support/shell/shell";
+import { installTools, minimalImage } from "../../../../support/shell/minimal-image";
 
-function ensure(args: string, missing: string, apt = '[[ $* != *install* ]] || echo "$*" >$there/installed') {
-  return shell(`tools_has() { [[ -e $there/installed || " ${missing} " != *" $1 "* ]]; }; tools_ensure ${args}`, {
-    libraries: ["shell/host/tools"],
-    programs: { "apt-get": apt, dpkg: "", "systemd-detect-virt": "exit 1" },
-  });
+const installing = `[[ $* == *install* ]] || exit 0\necho "$*" >$there/installed\n${installTools}`;
+
+function ensure(args: string, missing: string, apt = installing) {
+  return minimalImage(missing.split(" "), { "apt-get": apt }).run(["shell/host/tools"], `tools_ensure ${args}`);
 }
 
 test.each([

@@ -6,23 +6,26 @@ const images = (proxy: string, dns: string) => `${proxy && `kube-proxy ${proxy}\
 
 /** Returns the actions taken to upgrade kube-proxy to 1.37.2 and CoreDNS to 1.14.6, given their current images. */
 function published(proxy: string, dns: string, { settings = "2026-12-17T03:00:00Z", ignored = "" } = {}) {
-  const { status, stdout, stderr } = shell(
-    `kube_query() {
-       case "$*" in
-         *managedFields*) cat "$there/settings" ;;
-         *startTime*) printf '2026-12-17T03:00:0%sZ\\n' 7 1 ;;
-         *" get daemonset/kube-proxy deployment/coredns "*) printf '%s' '${images(proxy, dns)}' ;;
-       esac
-     }
-     kube() { echo "\${*:3:3}" >>"$there/did"; }
-     daemonset_await() { echo "await $4" >>"$there/did"; }
-     logged() { echo "\${*:5:2}" >>"$there/did"; echo ${settings} >"$there/settings"; }
-     kubeadm() { echo registry.k8s.io/coredns/coredns:v1.14.6; }
-     : >"$there/did"; addons_publish; cat "$there/did"`,
-    { libraries: ["shell/kube/addons"], input: { "kubeadm.yaml": `  - ${ignored}\nkubernetesVersion: v1.37.2\n` } },
-  );
+  const kubectl = `words=\${*:6}
+    case $words in
+      "get daemonset/kube-proxy deployment/coredns "*) printf '%s' '${images(proxy, dns)}' ;;
+      *managedFields*) cat $there/settings ;;
+      *startTime*) printf '2026-12-17T03:00:0%sZ\\n' 7 1 ;;
+      "get daemonset/"*observedGeneration*) echo "await \${7#*/}" >>$there/did; echo 'uid|RollingUpdate|2|2|3|3|3' ;;
+      "get daemonset/"*numberAvailable*) echo 'uid|3|3|3' ;;
+      rollout*) echo "\${*:6:3}" >>$there/did ;;
+    esac`;
+  const kubeadm = `case $* in
+      "config images list "*) echo registry.k8s.io/coredns/coredns:v1.14.6 ;;
+      "init phase "*) echo "$3 $4" >>$there/did; echo ${settings} >$there/settings ;;
+    esac`;
+  const { status, stderr, read } = shell("addons_publish", {
+    libraries: ["shell/kube/addons"],
+    input: { "kubeadm.yaml": `  - ${ignored}\nkubernetesVersion: v1.37.2\n` },
+    programs: { kubectl, kubeadm },
+  });
   expect(status, stderr).toBe(0);
-  return stdout.split("\n").filter((line) => line !== "" && !line.includes("poddisruptionbudget"));
+  return read("did").match(/.+/g) ?? [];
 }
 
 test.each([
@@ -36,13 +39,17 @@ test.each([
   ],
   ["a budget for all pods", "all ", "delete poddisruptionbudget kubeadm-ha-coredns --ignore-not-found"],
 ])("CoreDNS gets exactly one PodDisruptionBudget if the cluster has %s", (_, budgets, done) => {
-  const { status, stdout, stderr } = shell(
-    `kube_query() { echo '${budgets}'; }
-     kube() { case "$*" in *" get "*) return 1 ;; create*) echo created ;; *) echo "\${*:3}" ;; esac >>"$there/did"; }
-     : >"$there/did"; dns_guard_replicas; cat "$there/did"`,
-    { libraries: ["shell/kube/addons"] },
-  );
-  expect({ status, done: stdout.trim() }, stderr).toEqual({ status: 0, done });
+  const kubectl = `case $* in
+    *" get poddisruptionbudgets "*) echo '${budgets}' ;;
+    *" get "*) exit 1 ;;
+    *" create "*) ! grep -q PodDisruptionBudget || echo created >>$there/did ;;
+    *) echo "\${*:6}" >>$there/did ;;
+  esac`;
+  const { status, stderr, read } = shell("dns_guard_replicas", {
+    libraries: ["shell/kube/dns"],
+    programs: { kubectl },
+  });
+  expect({ status, done: read("did").trim() }, stderr).toEqual({ status: 0, done });
 });
 
 const proxy = (version: string) => `registry.k8s.io/kube-proxy:v${version}`;

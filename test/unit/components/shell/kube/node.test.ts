@@ -1,15 +1,14 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { shell } from "../../../../support/shell/shell";
 
-const script = readFileSync(join(__dirname, "../../../../../components/control-plane/sign.sh"), "utf8");
-const [signEtcdClient] = /^sign_etcd_client\(\) \{\n[\s\S]*?\n\}/m.exec(script) ?? [];
+/** A fake kubeadm that records its phase, and the etcd files that exist when it starts. */
+const kubeadm = 'echo "$4" $(ls $there/input/there/etcd) >>$there/signed';
 
 /** Runs bash lines on a machine that has these files in its PKI directory. */
 const run = (lines: string, files: Record<string, string>) =>
   shell(`${lines}`, {
-    libraries: ["shell/kube/node", "shell/kube/foreign"],
+    libraries: ["shell/kube/node", "shell/kube/foreign", "control-plane/sign"],
+    programs: { kubeadm },
     before: `PKI=$INPUT/there MANIFESTS=$there/manifests; mkdir -p $PKI/etcd`,
     input: {
       "pki/ca.crt": "the CA",
@@ -82,12 +81,13 @@ describe("kubeadm's files after a full disk", () => {
     ["missing", { "etcd/healthcheck-client.key": "KEY" }],
     ["empty", { "etcd/healthcheck-client.key": "KEY", "etcd/healthcheck-client.crt": "" }],
   ])("a join recreates the etcd client key pair if the certificate is %s", (_, files) => {
-    const kubeadm = "logged() { shift; ls $PKI/etcd; echo signed; }";
-    expect(run(`${kubeadm}\n${signEtcdClient}\nsign_etcd_client`, files).stdout).toBe("signed\n");
+    const { status, read } = run("sign_etcd_client", files);
+    expect([status, read("signed")]).toEqual([0, "etcd-healthcheck-client\n"]);
   });
 
   test("a join keeps a complete etcd client key pair", () => {
     const files = { "etcd/healthcheck-client.key": "KEY", "etcd/healthcheck-client.crt": "CERTIFICATE" };
-    expect(run(`logged() { echo signed; }\n${signEtcdClient}\nsign_etcd_client`, files).stdout).toBe("");
+    const { status, read } = run("sign_etcd_client", files);
+    expect([status, read("signed")]).toEqual([0, ""]);
   });
 });

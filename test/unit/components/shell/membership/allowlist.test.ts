@@ -5,13 +5,14 @@ import { shell } from "../../../../support/shell/shell";
  * Runs allowlist_control_planes, which prints the control-plane nodes that scripts must wait for. `nodes` has the
  * cluster's Nodes, and `list` has the allowed nodes.
  */
-const awaited = (nodes: string[], list: string[], after = "") =>
-  shell(
-    `kube() { case "$*" in *configmap*) printf '%s\\n' ${list.map((line) => `'${line}'`).join(" ")} --${after} ;; esac; }
-     kube_control_planes() { printf '%s\\n' ${nodes.map((line) => `'${line}'`).join(" ")}; }
-     allowlist_control_planes`,
-    { libraries: ["shell/membership/allowlist"] },
-  );
+function awaited(nodes: string[], list: string[]) {
+  const kubectl = `case $* in
+    *" get configmap "*) echo '${list.join("\n")}' ;;
+    *" get nodes "*) echo '${nodes.map((line) => line.replace(/ (.*)/, ' "$1"')).join("\n")}' ;;
+  esac`;
+  return shell("allowlist_control_planes", { libraries: ["shell/membership/allowlist"], programs: { kubectl } });
+}
+
 const nodes = ["cp-1 10.0.0.11", "cp-2 10.0.0.12", "cp-3 10.0.0.13"];
 
 test("omits a control-plane node that is being removed, because it may be down", () => {
@@ -25,8 +26,9 @@ test("returns all control-plane nodes if no allowlist exists yet", () => {
 });
 
 test("fails instead of returning an empty list if the API is unreachable", () => {
-  const run = shell("kube() { return 1; }; allowlist_control_planes && echo succeeded || echo failed", {
+  const run = shell("allowlist_control_planes && echo succeeded || echo failed", {
     libraries: ["shell/membership/allowlist"],
+    programs: { kubectl: "exit 1" },
   });
   expect(run.stdout).toBe("failed\n");
 });

@@ -34,7 +34,8 @@ describe("the reset of a control-plane node", () => {
     "reset_state",
   ])("completes on a second run if it was interrupted before %s", (part) => {
     const { machine, before } = controlPlane();
-    expect(run(machine, `${part}() { exit 9; }; reset_node`).status).toBe(9);
+    const interrupt = `set -o functrace; trap '[ "$BASH_COMMAND" != ${part} ] || exit 9' DEBUG`;
+    expect(run(machine, `${interrupt}; reset_node`).status).toBe(9);
     expect(run(machine).status).toBe(0);
     expect(left(machine)).toEqual(before.filter(stays));
   });

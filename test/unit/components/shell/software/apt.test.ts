@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { Elsewhere } from "../../../../support/shell/elsewhere";
 import { shell } from "../../../../support/shell/shell";
 
 const url = "https://pkgs.k8s.io/core:/stable:/v1.36/deb/";
@@ -67,16 +68,27 @@ describe("the keyring of the Kubernetes apt repository", () => {
 });
 
 test("a rollback installs the previous minor version from the repository of that version", () => {
-  const versions = "containerd 1.7.1\nkubeadm 1.36.5-1.1\nkubelet 1.36.5-1.1\n";
-  const { stdout } = shell(
-    `software_packages_versions() { echo later; }; software_packages() { echo "$*"; }
-     KUBERNETES_REPOSITORY=https://pkgs.k8s.io KUBERNETES_KEY=${key}
+  const machine = new Elsewhere({
+    "dpkg-query": "echo installed 9.9.9",
+    curl: 'while [ "$1" != -o ]; do shift; done; echo downloaded >"$2"',
+    gpg: `case $* in *--show-keys*) printf 'pub:\\nfpr:::::::::${key}:\\n' ;; *--export*) echo exported ;; esac`,
+  });
+  machine.input("versions", "containerd 1.7.1\nkubeadm 1.36.5-1.1\nkubelet 1.36.5-1.1\n");
+  const { status, stderr } = machine.run(
+    ["shell/software/packages"],
+    `WORK=$INPUT PACKAGES=apt KUBERNETES_REPOSITORY=https://packages.test KUBERNETES_KEY=${key}
      software_packages_restore "$INPUT/versions"`,
-    { libraries: ["shell/software/packages"], input: { versions } },
   );
-  expect(stdout).toBe(
-    `add_kubernetes https://pkgs.k8s.io/v1.36 ${key}\nreinstall ${versions.trim().replaceAll("\n", " ")}\n`,
+  expect(status, stderr).toBe(0);
+  expect(machine.content("/etc/apt/sources.list.d/kubeadm-ha-kubernetes.sources")).toContain(
+    "URIs: https://packages.test/v1.36/deb/\n",
   );
+  expect(machine.read("calls").match(/^apt-get .*/gm)).toEqual([
+    expect.stringMatching(/ update .*kubeadm-ha-kubernetes\.sources/),
+    expect.stringMatching(
+      / install .*--allow-downgrades containerd=1\.7\.1 kubeadm=1\.36\.5-1\.1 kubelet=1\.36\.5-1\.1$/,
+    ),
+  ]);
 });
 
 test("reports whether the package or only the requested version is unavailable", () => {

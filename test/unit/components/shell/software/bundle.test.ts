@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
-import { own } from "../../../../support/shell/own";
+import { Elsewhere } from "../../../../support/shell/elsewhere";
 import { shell } from "../../../../support/shell/shell";
 
 test.each([
@@ -8,15 +8,16 @@ test.each([
   ["is kept if the bundle has no etcdutl", "former", "bin/etcdctl", "former\n"],
 ])("an installed etcdutl %s", (_, before, file, after) => {
   const sums = `${createHash("sha256").update("of the bundle\n").digest("hex")}  ${file}\n`;
-  const { status, stdout, stderr } = shell(
-    `mkdir -p $there/bundle/bin $there/bin $INPUT/software && cp $INPUT/program $there/bundle/${file}
-     cp $INPUT/sums $there/bundle/SHA256SUMS && echo ${before} >$there/bin/etcdutl
-     bundle_name $there/bundle $(sha256sum <$INPUT/sums | cut -d' ' -f1)
-     ${own("shell/software/bundle.sh", "bundle_renew_etcdutl").replaceAll("/usr/local", "$there")}
-     bundle_use; bundle_renew_etcdutl; cat $there/bin/etcdutl`,
-    { libraries: ["shell/software/bundle"], input: { program: "of the bundle\n", sums } },
+  const machine = new Elsewhere({ sync: "" });
+  machine.write(`/opt/bundle/${file}`, "of the bundle\n");
+  machine.write("/opt/bundle/SHA256SUMS", sums);
+  machine.write("/usr/local/bin/etcdutl", `${before}\n`);
+  machine.mkdir("/var/tmp");
+  const { status, stderr } = machine.run(
+    ["shell/software/bundle"],
+    "bundle_name /opt/bundle $(sha256sum </opt/bundle/SHA256SUMS | cut -d' ' -f1); bundle_use; bundle_renew_etcdutl",
   );
-  expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: after });
+  expect([status, machine.content("/usr/local/bin/etcdutl")], stderr).toEqual([0, after]);
 });
 
 test("installs only the binaries that differ, and installs nothing if a checksum is wrong", () => {

@@ -10,7 +10,8 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load rollout/renewal/renewal rollout/renewal/report shell/kube/health shell/kube/node
+load rollout/renewal/renewal rollout/renewal/report shell/kube/health shell/kube/node shell/host/operation
+load shell/kube/expiry shell/kube/explain
 
 has_serving_certificate() {
   local file=${EXPIRY_KUBELET/client/server}

@@ -14,7 +14,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/etcd/client shell/etcd/lock shell/kube/pods shell/host/operation
+load shell/etcd/client shell/etcd/lock shell/kube/pods shell/host/operation shell/etcd/quorum shell/progress
 
 # status_of URL KEY: prints a numeric field of the member's endpoint status.
 status_of() {

@@ -174,6 +174,7 @@ main() {
     now)
       trap 'exit 1' TERM
       trap set_right EXIT
+      # lint: calls fault_{killed,frozen,stopped,kubelet,link,full}
       "fault_$2" "${@:3}"
       return
       ;;

@@ -6,7 +6,7 @@
 set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/kube/foreign
+load shell/kube/foreign shell/kube/node
 
 main() {
   foreign_refuse_cluster

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the command of `kubeadm-ha reboot --command`, so that package upgrades need no operator. Sourced, never run.
 # Input: command; proxy.env, if a proxy is configured.
-load shell/host/packages
+load shell/host/packages shell/host/apt shell/host/dnf
 
 # The package managers are wrapped in exported functions, because /run may forbid executable files. Only they get the
 # proxy: kubectl would send its requests through it, and kubeadm would copy it into the manifests.

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Waits for a node's pod network after a reboot. The Node is Ready without it, because the CNI configuration survives.
 # Sourced, never run. The caller sets MARKS to a directory, and creates the file `stopped` there before the reboot.
-load shell/kube/api
+# lint: requires MARKS
+load shell/kube/api shell/kube/explain
 
 # flannel has no readiness probe. It writes this file when it works.
 NETWORK_FLANNEL=/run/flannel/subnet.env

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs one action of `kubeadm-ha reboot` on this machine.
 #
-#   reboot.sh ACTION
+#   reboot.sh state|allowed|preview|enqueue|reboot|finish|cancel
 #
 #   state     prints those of the following words that apply. pending: the machine is part of an unfinished reboot.
 #             started: it may be drained. rebooted: it has booted since. needed: an update needs a reboot. holder: it
@@ -21,7 +21,8 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/health shell/kube/pods shell/kube/drain shell/kube/evict shell/etcd/lock shell/membership/allowlist
-load shell/host/virtual-ip shell/host/operation shell/host/boot cli/reboot/command cli/reboot/network
+load shell/host/virtual-ip shell/host/operation shell/host/boot cli/reboot/command cli/reboot/network shell/etcd/client
+load shell/etcd/quorum shell/kube/api shell/kube/disruption shell/kube/expiry shell/kube/node
 
 NAME=$(cat "$INPUT/name") TIMEOUT=$(cat "$INPUT/timeout")
 MARKS=$STATE/reboot

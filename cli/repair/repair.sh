@@ -18,7 +18,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 load rollout/rollout rollout/static-pods cli/repair/services shell/host/baseline shell/kube/health shell/kube/pods
-load shell/membership/allowlist shell/host/duplicates
+load shell/membership/allowlist shell/host/duplicates shell/host/operation shell/host/rollback shell/kube/api
 
 ROLE=$(cat "$INPUT/role") ADDRESS=$(cat "$INPUT/address")
 
@@ -56,6 +56,7 @@ repair() {
     # With a saved copy, static-pods.sh skips the quorum check if the edited manifest keeps the member down.
     [[ $(static_pods_differing "$name") != etcd* ]] || rollback_keep "$MANIFESTS/etcd.yaml"
   fi
+  # lint: calls {services,static_pods}_{differs,apply,name,log,undo}
   rollout_apply "$name" "$ADDRESS" "$part"
   rollback_is_unverified || return 0
   (umask 077 && mkdir -p /var/backups/kubeadm-ha-repair)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Repairs everything except the static pods, with the functions that rollout/rollout.sh calls. Sourced, never run.
 load shell/host/baseline shell/host/rollback shell/host/packages shell/kube/health shell/etcd/lock rollout/kubelet
-load shell/software/containerd load-balancer/haproxy
+load shell/software/containerd load-balancer/haproxy shell/etcd/client
 
 services_name() {
   echo "a repaired service"

@@ -10,7 +10,8 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/kube/encryption shell/kube/trust shell/membership/allowlist cli/restore/node-state
+load shell/kube/encryption shell/kube/trust shell/membership/allowlist cli/restore/node-state shell/host/ca
+load shell/kube/api
 
 recalled() {
   # The mark of an earlier restore is older than the file that this restore created when the API server became ready.

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Checks that this machine has the components and the binaries that a restore needs. Sourced, never run.
 # The caller sets RESTORE to the working directory of the restore.
-load shell/kube/pods shell/host/baseline shell/software/images
+# lint: requires RESTORE
+load shell/kube/pods shell/host/baseline shell/software/images shell/etcd/member shell/kube/api
 
 # components_require ROLE COMPONENT…: fails if a manifest, or the unit of an external etcd, is missing. Operators stop
 # a component by moving that file away. A restore would skip the component, which could return with the old data.

@@ -2,7 +2,9 @@
 # Saves this member's data as a backup archive before a restore replaces it, so that a second restore can undo the
 # first. Sourced, never run. The caller sets RESTORE to the working directory of the restore.
 # shellcheck disable=SC2154,SC2030,SC2031  # load.sh sets `attempted`; each subshell reads the settings itself
-load shell/backup/save shell/backup/keys shell/kube/pods shell/kube/encryption
+# lint: requires RESTORE
+load shell/backup/save shell/backup/keys shell/kube/pods shell/kube/encryption shell/backup/retention shell/etcd/client
+load shell/host/ca shell/kube/api shell/progress
 
 # The path of the archive that the unfinished restore has saved.
 CURRENT_ARCHIVE=$RESTORE/archive

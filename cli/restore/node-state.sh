@@ -2,7 +2,8 @@
 # Saves the Nodes, the cluster configuration and the add-on images before an etcd restore, and reapplies them
 # afterwards. These objects must describe the current machines, not the machines at the time of the backup.
 # Sourced, never run. The caller sets RESTORE to the directory for the saved state.
-load shell/kube/api shell/kube/dns membership/removed-machines
+# lint: requires RESTORE
+load shell/kube/api shell/kube/dns membership/removed-machines shell/kube/explain shell/kube/explain-webhook
 
 # The ConfigMaps to preserve, as "NAMESPACE NAME".
 NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "kube-system kube-proxy"

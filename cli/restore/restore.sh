@@ -47,7 +47,8 @@ set -euo pipefail
 . "$(dirname "$0")/../../shell/load.sh"
 RESTORE=$STATE/restore
 load shell/backup/save shell/kube/pods shell/kube/encryption shell/etcd/member cli/restore/node-state shell/kube/trust
-load cli/restore/components cli/restore/current-data shell/backup/keys
+load cli/restore/components cli/restore/current-data shell/backup/keys shell/backup/retention shell/etcd/client
+load shell/host/ca shell/host/operation shell/kube/api shell/progress
 
 # This file is created when the local API server becomes ready with restored data. The next restore deletes it.
 SERVED=$STATE/restored

@@ -12,7 +12,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/kube/pods shell/host/operation
+load shell/kube/pods shell/host/operation shell/etcd/client shell/etcd/member shell/kube/api shell/progress
 
 ALONE=/run/systemd/system/etcd.service.d/alone.conf
 

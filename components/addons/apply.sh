@@ -12,6 +12,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/api addons/hooks addons/inventory addons/objects addons/ownership addons/ready addons/submit
+load shell/kube/explain-webhook
 
 MANIFEST=$INPUT/manifest.yaml
 # The objects that are not Helm hooks, in the format of inventory.sh.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the Helm hooks in a manifest that `helm template` has rendered. Sourced, never run.
 # https://helm.sh/docs/topics/charts_hooks/
-load addons/objects addons/ready addons/submit
+load addons/objects addons/ready addons/submit addons/inventory shell/kube/api
 
 # The hooks that have been applied, in the format of inventory.sh.
 HOOKS_APPLIED=$INPUT/hooks-applied

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Waits until the objects of an add-on are ready. Sourced, never run.
-load shell/kube/api shell/kube/daemonset
+load shell/kube/api shell/kube/daemonset shell/kube/explain
 
 # The kinds that ready_is can check.
 READY_WORKLOADS='DaemonSet.apps|Deployment.apps|StatefulSet.apps|Job.batch'

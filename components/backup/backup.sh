@@ -12,7 +12,7 @@ set -euo pipefail
 DEADLINE=21600
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/backup/save
+load shell/backup/save shell/backup/listing shell/backup/retention
 
 # reason LOG: prints the cause of the failure, as one line.
 reason() {

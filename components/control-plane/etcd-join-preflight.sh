@@ -5,7 +5,7 @@
 # versions accept it if the reachable members are a quorum of the enlarged cluster, in which the new member counts as
 # unreachable. So 4 reachable members of 5 are enough, but 2 of 3 are not. See
 # isConnectedToQuorumAfterAddingNewMemberSince in https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/util.go
-load shell/etcd/client shell/etcd/lock shell/etcd/lost shell/membership/allowlist
+load shell/etcd/client shell/etcd/lock shell/etcd/lost shell/membership/allowlist shell/etcd/quorum
 
 # The unreachable voting members, one "ID NAME" per line.
 ETCD_JOIN_UNREACHABLE=$INPUT/away

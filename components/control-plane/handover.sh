@@ -2,7 +2,7 @@
 # Points the kubelet of a joining control-plane node at the API server of a different node until the local API server is
 # ready. This lets the Node, its pods and the pod network start while the local etcd member is still receiving data.
 # Sourced, never run.
-load shell/kube/api shell/kube/applied-config control-plane/sign control-plane/learner shell/etcd/lock
+load shell/kube/api shell/kube/applied-config control-plane/sign control-plane/learner shell/etcd/lock shell/kube/node
 
 # HANDOVER_OWN is the kubelet's final kubeconfig. HANDOVER_FAILED exists if the switch to that kubeconfig failed.
 HANDOVER_OWN=$INPUT/kubelet.conf HANDOVER_FAILED=$INPUT/handover-failed

@@ -15,7 +15,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/client shell/kube/applied-config shell/kube/encryption shell/kube/approver shell/software/install
-load shell/kube/foreign shell/kube/ranges control-plane/disk shell/kube/bundled-etcd
+load shell/kube/foreign shell/kube/ranges control-plane/disk shell/kube/bundled-etcd shell/kube/node
 
 # Prints the address of the first other control-plane node that already runs an API server of this cluster.
 living_peer() {

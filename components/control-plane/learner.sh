@@ -7,7 +7,7 @@
 #   and serves no clients until then. This script first runs etcd once outside the pod to receive the data, so the pod
 #   serves immediately. See publishV3 in https://github.com/etcd-io/etcd/blob/v3.7.0/server/etcdserver/server.go
 # - kubeadm promotes the learner as soon as its log has caught up. This script also waits until it serves clients.
-load shell/etcd/client shell/etcd/lock shell/software/images shell/progress
+load shell/etcd/client shell/etcd/lock shell/software/images shell/progress shell/kube/applied-config shell/kube/node
 
 # LEARNER is the directory into which kubeadm renders the etcd manifest. LEARNER_METRICS is the metrics URL of the
 # temporary etcd process that receives the cluster's data before the pod starts.

@@ -20,7 +20,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/node shell/membership/removal shell/membership/teardown shell/kube/pods shell/reset/machine
-load shell/etcd/lock shell/host/virtual-ip
+load shell/etcd/lock shell/host/virtual-ip shell/etcd/client shell/kube/api shell/kube/expiry
 
 # A kubeconfig for the API server of a control-plane node that is not being removed.
 ELSEWHERE=$INPUT/elsewhere.conf

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Signs the certificates that a joining control-plane node needs, with the shared CA keys. Sourced, never run.
-load shell/kube/node shell/kube/api
+load shell/kube/node shell/kube/api shell/host/ca
 
 SIGN_DISCOVERY=/etc/kubernetes/discovery.conf
 SIGN_ADMINISTRATOR=$INPUT/admin.conf

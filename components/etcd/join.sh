@@ -13,7 +13,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/instance shell/etcd/member shell/membership/teardown shell/etcd/software shell/etcd/lock
-load shell/host/operation shell/progress
+load shell/host/operation shell/progress shell/etcd/client shell/etcd/quorum
 
 # initial_cluster NAME: prints the value for --initial-cluster while a new etcd cluster has no quorum yet. Succeeds only
 # if a different member lists this machine and no member has ever served clients. Such a cluster has no data, so

@@ -18,6 +18,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/instance shell/etcd/member shell/membership/removal shell/membership/teardown shell/reset/machine
+load shell/etcd/client
 
 # use_others NAME: sends later etcd requests to the other members. Their URLs are read from the local peer port, which
 # works without quorum, or else from ETCD_INITIAL_CLUSTER. The local client port is not used, because the local member

@@ -12,7 +12,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/etcd/member shell/kube/node shell/etcd/lock
+load shell/etcd/member shell/kube/node shell/etcd/lock shell/etcd/client
 
 # Fails if a configured machine is not an etcd member, although the Pulumi state says that it has joined. This happens
 # after a manual removal, or if a failed update removed the member and the configuration was then reverted.

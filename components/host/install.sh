@@ -14,7 +14,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/software/install shell/etcd/client shell/etcd/lock
+load shell/software/install shell/etcd/client shell/etcd/lock shell/software/containerd shell/software/packages
 
 # prefetch VERSION: downloads new software. Pulling images keeps the disk busy for about 30 s, which slows down etcd.
 # Nodes with an etcd member therefore take a cluster-wide lock, so that the majority of members stays fast. If this

@@ -3,7 +3,7 @@
 # demand. Sourced, never run.
 # Input, each optional: addresses, ports, flannel-cidrs, vrrp-peers, and kubeadm-checks. The last file names the kubeadm
 # preflight checks that apply to the machine. They are repeated here, because kubeadm is not installed yet.
-load shell/kube/node shell/host/firewall host/address
+load shell/kube/node shell/host/firewall host/address shell/host/instance
 
 # The checks that take no arguments. Each is the name of a function below, without its prefix.
 # shellcheck disable=SC2034  # for the scripts that source this

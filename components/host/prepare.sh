@@ -18,7 +18,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/boot shell/host/clock shell/host/instance shell/host/packages host/preflight host/swap
-load host/kernel host/selinux host/resolver shell/host/baseline shell/host/tools shell/host/inotify
+load host/kernel host/selinux host/resolver shell/host/baseline shell/host/tools shell/host/inotify shell/kube/node
 
 main() {
   local role=$1 mode=$2 check

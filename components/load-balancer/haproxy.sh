@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs and configures HAProxy on this machine. Sourced, never run.
-load load-balancer/service
+load load-balancer/service shell/host/packages
 
 # Installs HAProxy if it is missing, and validates the new configuration.
 haproxy_prepare() {
@@ -43,7 +43,7 @@ ExecStartPre=-/usr/bin/install -m 0644 /etc/haproxy/down-state /var/lib/haproxy/
 Restart=always
 RestartSec=250ms
 UNIT
-  service_run haproxy
+  service_run haproxy haproxy_reloads
 }
 
 # Writes HAProxy's server state file before a reload. A backend with an unchanged name and address keeps its current

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs and configures keepalived, which manages the virtual IP on this machine. Sourced, never run.
 load load-balancer/service load-balancer/vrrp-owner load-balancer/members-service shell/host/virtual-ip
+load shell/host/packages
 
 # The addresses of the running peers that this update removes.
 keepalived_former=()

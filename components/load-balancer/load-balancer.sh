@@ -19,7 +19,7 @@ set -euo pipefail
 load shell/host/operation
 load shell/host/original-files shell/host/boot shell/host/clock shell/host/firewall shell/host/instance shell/host/baseline
 load load-balancer/haproxy load-balancer/nginx load-balancer/keepalived load-balancer/ports shell/kube/node
-load shell/host/tools
+load shell/host/tools load-balancer/service load-balancer/vrrp-owner shell/host/packages
 
 # Removes the IPv6 listeners from the configuration if the kernel has no IPv6.
 without_ipv6() {

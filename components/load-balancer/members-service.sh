@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the service that runs members.sh. Sourced, never run.
-load load-balancer/service
+load load-balancer/service shell/host/packages shell/host/unit
 
 MEMBERS_SERVICE=kubeadm-ha-vrrp-members.service
 MEMBERS_UNIT=/etc/systemd/system/$MEMBERS_SERVICE

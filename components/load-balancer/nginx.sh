@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs and configures NGINX on this machine. Sourced, never run.
-load load-balancer/service
+load load-balancer/service shell/host/packages shell/host/selinux-mode
 
 # Installs NGINX and its stream module if they are missing, validates the new configuration, and allows its ports in
 # SELinux.

@@ -46,8 +46,8 @@ service_allow() {
     fail "SELinux on $(hostname) prevents $2" "" "run 'setsebool -P $1 1' on that machine"
 }
 
-# service_run SERVICE: enables and starts the service, or reloads it if its configuration has changed. Before a reload,
-# it calls the function SERVICE_reloads, if that exists.
+# service_run SERVICE [PREPARE]: enables and starts the service, or reloads it if its configuration has changed. The
+# function PREPARE runs before a reload.
 service_run() {
   local service=$1
   unit_install "$INPUT/$service.service.conf" "$(service_drop_in "$service")" || true
@@ -57,7 +57,7 @@ service_run() {
     logged load-balancer systemctl start "$service" ||
       fail "$service did not start on $(hostname)" "" "check 'journalctl -u $service' on that machine"
   elif [ -e "$(service_not_loaded "$service")" ]; then
-    if declare -F "${service}_reloads" >/dev/null; then "${service}_reloads"; fi
+    "${2:-true}"
     logged load-balancer systemctl reload "$service" ||
       fail "$service did not reload on $(hostname)" "" "check 'journalctl -u $service' on that machine"
   fi

@@ -10,7 +10,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/membership/allowlist
+load shell/membership/allowlist shell/kube/api
 
 main() {
   kube_require_here

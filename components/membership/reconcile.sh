@@ -26,7 +26,8 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/api shell/kube/drain shell/membership/removal membership/managed-labels
+load shell/kube/api shell/kube/drain shell/membership/removal membership/managed-labels shell/etcd/client
+load shell/etcd/quorum shell/kube/explain-webhook shell/kube/node shell/membership/allowlist
 
 # A file with one line per Node, as the Nodes were when this script started. Each line has these fields:
 # NAME|has the annotation kubeadm-ha/taints|is being drained|TAINTS|=POOL|Ready status|provider ID

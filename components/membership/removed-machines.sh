@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Records the machines that were removed from the configuration, and keeps their kubelets from registering again. A
 # machine that was unreachable during its removal still has a valid kubelet certificate. Sourced, never run.
-load shell/membership/allowlist
+load shell/membership/allowlist shell/kube/api
 
 # Keeps the policy's expression below the API server's limit of 100,000 characters.
 REMOVED_LIMIT=256

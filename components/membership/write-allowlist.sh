@@ -13,7 +13,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/membership/allowlist membership/removed-machines
+load shell/membership/allowlist membership/removed-machines shell/kube/api
 
 # Writes the allowlist ConfigMap. Do not rename its key `nodes`, because the script that approves kubelet serving
 # certificates (approve.sh) reads that key.

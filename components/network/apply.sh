@@ -12,7 +12,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/applied-config shell/software/bundle
+load shell/kube/applied-config shell/software/bundle shell/kube/api
 
 # local_images: lists the images that are on the nodes without a pull from a registry.
 local_images() {

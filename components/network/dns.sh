@@ -10,7 +10,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/api shell/kube/dns
+load shell/kube/api shell/kube/dns shell/kube/explain
 
 # Prints "yes" for an adopted cluster. Only the nodes that were adopted have a mark. After they have been replaced, the
 # cluster is still older than the ConfigMap that its first `pulumi up` created.

@@ -12,7 +12,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/api shell/kube/addons network/probe
+load shell/kube/api shell/kube/addons network/probe shell/kube/explain shell/kube/explain-webhook
 
 # A file with one line per configured node: "NAME READY". The word "uninitialized" follows if the node still waits for
 # the cloud controller manager.

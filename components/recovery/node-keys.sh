@@ -8,7 +8,7 @@
 set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load recovery/seal
+load recovery/seal shell/kube/api
 
 main() {
   kube_require_here

@@ -2,7 +2,7 @@
 # Encrypts files for the recipients of the backups, so that a machine can keep secrets that it may not read. Sourced,
 # never run.
 # Input: recipients; way (the install mode, as in backup/files.ts); optionally proxy.env.
-load shell/backup/schedule
+load shell/backup/schedule shell/software/bundle
 
 seal_install() {
   local mode source sha256

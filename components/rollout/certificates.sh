@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Updates the API server's certificates, with the functions that rollout.sh calls. The API server reloads certificates
 # without a restart. Sourced, never run.
-load shell/kube/node shell/host/rollback shell/host/key-pair
+load shell/kube/node shell/host/rollback shell/host/key-pair rollout/rollout
 
 # The API server's serving certificate, and its client certificate for an external etcd.
 CERTIFICATES_SERVING=$PKI/apiserver

@@ -11,7 +11,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/node shell/kube/api shell/kube/applied-config rollout/upgrade-checks
+load shell/kube/node shell/kube/api shell/kube/applied-config rollout/upgrade-checks shell/software/install
 
 main() {
   local running

@@ -23,7 +23,8 @@ load shell/kube/node shell/kube/api shell/kube/applied-config shell/kube/encrypt
 load rollout/runtime rollout/certificates rollout/static-pods rollout/kubelet rollout/minor-version rollout/upgrade
 load rollout/upgrade-checks shell/kube/addons rollout/adopted shell/backup/schedule shell/etcd/quota
 load shell/membership/teardown shell/kube/expiry shell/host/duplicates rollout/keys shell/kube/bundled-etcd
-load rollout/broken-pods
+load rollout/broken-pods rollout/space rollout/upgrade-etcd shell/host/operation shell/host/rollback
+load shell/kube/await-node shell/membership/allowlist shell/software/images shell/software/install
 
 # repair_etcd_servers ADDRESS: updates --etcd-servers if it contains no current member of the external etcd. Such an API
 # server cannot serve requests, and the rest of the rollout needs a working API.

@@ -9,7 +9,8 @@
 set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/node shell/kube/api rollout/rollout rollout/kubelet
+load shell/kube/node shell/kube/api rollout/rollout rollout/kubelet shell/host/ca shell/host/operation
+load shell/host/rollback shell/kube/expiry shell/kube/explain
 
 KUBELET_CONF=${PKI%/*}/kubelet.conf
 SERVING=${EXPIRY_KUBELET/client/server}

@@ -15,7 +15,8 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/member shell/host/rollback shell/etcd/software shell/backup/schedule shell/etcd/quota
-load shell/membership/teardown shell/etcd/lock shell/host/baseline shell/host/unit
+load shell/membership/teardown shell/etcd/lock shell/host/baseline shell/host/unit shell/etcd/client shell/host/ca
+load shell/host/operation shell/progress shell/software/files
 
 # The configured CAs. During a rotation, pki/ca.crt has the installed CAs instead (shell/host/ca.sh).
 WANTED_CA=$CA_GIVEN/ca.crt

@@ -2,7 +2,7 @@
 # Installs the key sets on a control-plane node, with the functions that rollout.sh calls. The part `static_pods` then
 # restarts the components. Sourced, never run.
 # Input: keys/ (the shared files of $PKI), which exists from the cluster's first rotation on.
-load shell/kube/node shell/kube/approver shell/host/rollback rollout/renewal/sign
+load shell/kube/node shell/kube/approver shell/host/rollback rollout/renewal/sign shell/host/ca
 
 KEYS=$INPUT/keys
 KEYS_TRUSTED=(ca.crt front-proxy-ca.crt etcd/ca.crt sa.pub)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Updates the kubelet's configuration file and flags, with the functions that rollout.sh calls. Pods keep running while
 # the kubelet restarts. Sourced, never run.
-load shell/host/rollback shell/software/files
+load shell/host/rollback shell/software/files rollout/rollout
 
 KUBELET_HOME=/var/lib/kubelet
 # The kubelet uses these flags only to register its Node. For an existing Node, membership/reconcile.sh sets the values.

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Compares the static pod manifests that kubeadm renders with the manifests on the node. Sourced, never run.
+load rollout/rollout
 
 # manifests_flags POD: prints the names of the flags that differ. Values are omitted because they may be secret.
 manifests_flags() {

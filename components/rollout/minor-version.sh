@@ -5,7 +5,8 @@
 # every static pod as changed, and would stop all of them at once, including etcd. This script instead stops the pods
 # gracefully before the new kubelet starts, and then starts them once, with the new configuration. See applyDefaults in
 # https://github.com/kubernetes/kubernetes/blob/v1.37.2/pkg/kubelet/config/common.go
-load rollout/runtime rollout/kubelet rollout/static-pods
+load rollout/runtime rollout/kubelet rollout/static-pods rollout/rollout shell/host/rollback shell/kube/api
+load shell/kube/node shell/software/files
 
 minor_version_name() {
   if [ -f "$STATIC_PODS/last" ]; then static_pods_name; else runtime_name; fi

@@ -11,7 +11,8 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/etcd/quota shell/kube/pods rollout/rollout rollout/static-pods
+load shell/etcd/quota shell/kube/pods rollout/rollout rollout/static-pods shell/etcd/client shell/etcd/member
+load shell/etcd/quorum shell/host/operation shell/host/rollback
 
 ROLLOUT_WANTED=$INPUT
 

@@ -11,7 +11,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/encryption
+load shell/kube/encryption shell/kube/api shell/kube/explain-webhook
 
 STALE=$INPUT/stale
 

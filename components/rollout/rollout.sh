@@ -12,6 +12,7 @@
 #   PART_undo NODE ADDRESS       restores the previous files, and waits until the component is healthy
 #
 # The script that loads this library must define `guard NODE`, which returns when it is safe to change the node.
+# lint: requires guard
 # shellcheck disable=SC2154  # load.sh sets `attempted`
 load shell/host/baseline shell/host/rollback shell/kube/api rollout/upgrade
 

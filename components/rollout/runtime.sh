@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Updates the container runtime and the Kubernetes binaries, with the functions that rollout.sh calls. Pods keep running
 # while containerd and the kubelet restart. Sourced, never run.
-load shell/kube/node shell/software/install rollout/kubelet
+load shell/kube/node shell/software/install rollout/kubelet shell/host/rollback shell/software/containerd
 
 runtime_name() {
   echo "the container runtime"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/etcd/member shell/backup/schedule
+load shell/etcd/member shell/backup/schedule shell/etcd/client shell/software/bundle
 
 main() {
   local running mode

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks that a machine has enough free disk space for a Kubernetes upgrade. Sourced, never run.
-load shell/software/install shell/host/rollback
+load shell/software/install shell/host/rollback shell/software/containerd
 
 # The required free space in MiB, for the new images and for the new binaries.
 SPACE_IMAGES=2048

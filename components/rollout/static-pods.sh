@@ -2,7 +2,7 @@
 # Updates the static pods of a control-plane node, with the functions that rollout.sh calls. The pods are replaced one
 # at a time, except in a rotation. The etcd pod is restarted only if etcd keeps quorum without it. Sourced, never run.
 load shell/kube/node shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/host/rollback
-load rollout/manifests rollout/upgrade-etcd shell/progress
+load rollout/manifests rollout/upgrade-etcd shell/progress rollout/rollout
 
 # A directory with progress files: `changed` lists the static pods to update, `last` names the most recently updated
 # pod, and `POD.before` holds the path of the pod's log directory from before the update.

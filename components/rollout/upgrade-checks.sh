@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # The checks that run before a Kubernetes upgrade changes any node. Sourced, never run.
 load shell/kube/applied-config shell/etcd/client shell/etcd/lost shell/software/install shell/backup/schedule
-load rollout/upgrade rollout/upgrade-etcd rollout/space
+load rollout/upgrade rollout/upgrade-etcd rollout/space shell/host/rollback shell/kube/api shell/kube/node
+load shell/membership/allowlist
 
 # upgrade_refuse RUNNING: fails if the configured version is older than RUNNING or skips a minor version. See
 # https://kubernetes.io/releases/version-skew-policy/

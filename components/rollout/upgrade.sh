@@ -2,7 +2,7 @@
 # Drains and uncordons a node during a Kubernetes upgrade. A node is drained only if its kubelet gets a new minor
 # version. Sourced, never run.
 # shellcheck disable=SC2154  # load.sh sets `attempted`
-load shell/kube/node shell/kube/api shell/kube/drain shell/kube/evict
+load shell/kube/node shell/kube/api shell/kube/drain shell/kube/evict shell/kube/disruption
 
 # Seconds to wait for the drain.
 UPGRADE_DRAIN=300

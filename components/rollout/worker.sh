@@ -16,7 +16,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/node shell/kube/api shell/kube/applied-config rollout/rollout rollout/runtime rollout/kubelet
 load rollout/upgrade rollout/adopted rollout/space shell/kube/expiry rollout/broken-pods
-load shell/membership/fence
+load shell/membership/fence shell/host/operation shell/host/rollback shell/kube/await-node shell/software/install
 
 # Runs before the worker is changed. Only an upgrade needs a disk space check or a drain, because restarting containerd
 # or the kubelet does not stop any pod.

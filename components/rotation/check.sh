@@ -9,7 +9,7 @@
 set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/trust
+load shell/kube/trust shell/kube/api
 
 # The number of names in each list.
 SHOWN=40

@@ -9,7 +9,7 @@
 set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/trust shell/kube/addons
+load shell/kube/trust shell/kube/addons shell/kube/api shell/kube/daemonset shell/kube/dns shell/kube/explain
 
 # "NAMESPACE OBJECT" for each workload that has ready pods.
 WORKLOADS=()

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs and measures work that grows with the cluster's data. Such work has no fixed time limit, and fails only if it
 # stalls. Sourced, never run.
+# lint: requires begun  # a local variable of `poll`
 
 # Seconds without progress after which work counts as stalled.
 PROGRESS_PATIENCE=300

@@ -19,7 +19,7 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/applied-config shell/software/install shell/kube/drain shell/kube/foreign shell/kube/ranges
-load shell/membership/fence
+load shell/membership/fence shell/host/ca shell/host/instance shell/kube/api shell/kube/await-node shell/kube/node
 
 DISCOVERY=/etc/kubernetes/discovery.conf
 # The kubelet's credentials can read its Node and the pods on it, which is all that this script needs after the join.

@@ -19,7 +19,8 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/node shell/kube/drain shell/kube/evict shell/membership/teardown shell/reset/machine
+load shell/kube/node shell/kube/drain shell/kube/evict shell/membership/teardown shell/reset/machine shell/kube/api
+load shell/kube/disruption
 
 KUBELET=/etc/kubernetes/kubelet.conf
 # Seconds to wait for the evictions.

@@ -12,6 +12,7 @@
 # that name, such as a leftover of an interrupted run, is recreated. 'down' removes the container and its volumes, or
 # the network, and succeeds if they do not exist. Every object has the labels kubeadm-ha.stack=LAB and kubeadm-ha.owner,
 # which includes the Pulumi backend's URL. Objects of a different backend are never used or removed.
+# lint: external PULUMI_BACKEND_URL
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
@@ -27,6 +28,7 @@ volumes=(containerd etcd kubelet)
 exec 4>&2
 ask() {
   local status=0 left=$((DEADLINE - SECONDS))
+  # lint: calls podman docker
   timeout --foreground -k 5 "$((left > 0 ? left : 1))" "$engine" "$@" 4>&- || status=$?
   case $status in
     124 | 137)

@@ -7,7 +7,7 @@
 set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../../shell/load.sh"
-load shell/kube/node
+load shell/kube/node shell/host/instance
 
 main() {
   local role

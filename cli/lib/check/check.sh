@@ -22,6 +22,7 @@ main() {
   local check status
   local -A pids
   if [ $# = 1 ]; then
+    # lint: calls "${CHECKS[@]}"
     "$1"
     return
   fi

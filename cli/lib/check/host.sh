@@ -4,7 +4,7 @@
 # the install mode of an external etcd; approver, if the machine will approve kubelet certificates; kubelet-keys, the names
 # of the configured kubelet settings, on a control-plane node that runs workloads.
 load host/preflight host/kernel host/swap host/selinux shell/host/boot shell/host/clock shell/kube/node
-load shell/software/install shell/host/tools shell/host/inotify
+load shell/software/install shell/host/tools shell/host/inotify shell/host/instance
 
 HOST_ROLE=$(cat "$INPUT/role")
 

@@ -3,6 +3,7 @@
 # Input: targets, with one line "NAME ADDRESS PORT" for each port that this machine must reach. On a load balancer:
 # balancer, with the line "KIND [VIRTUAL-ADDRESS [INTERFACE]]", and the input of load-balancer.sh.
 load cli/lib/check/host host/resolver shell/kube/node shell/kube/ranges load-balancer/keepalived load-balancer/ports
+load load-balancer/vrrp-owner shell/host/boot
 
 NETWORK_VENDOR=/sys/class/dmi/id/sys_vendor
 

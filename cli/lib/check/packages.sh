@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks for `kubeadm-ha check` that a machine has the distribution packages that a bundle lacks, or can install them.
 # Sourced, never run. Input: balancer, on a load balancer.
-load cli/lib/check/host shell/host/tools
+load cli/lib/check/host shell/host/tools shell/software/install
 
 packages_distribution() {
   local missing status=0

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Checks for `kubeadm-ha check` that a node can get its software and images. Sourced, never run.
 # Input: version; the input of shell/software/install.sh; registries, with one line of alternative URLs per registry.
-load cli/lib/check/host shell/software/install
+load cli/lib/check/host shell/software/install shell/host/packages shell/host/tools shell/software/keys
+load shell/software/packages
 
 SOURCES_VERSION=$(cat "$INPUT/version")
 

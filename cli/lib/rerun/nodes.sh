@@ -13,7 +13,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../../shell/load.sh"
-load shell/kube/api
+load shell/kube/api shell/kube/explain-webhook
 
 # Prints "CIDR ADDRESS" for the IPv4 network of the bridge, which has the first address of that network.
 bridge_ipv4() {

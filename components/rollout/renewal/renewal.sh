@@ -4,7 +4,7 @@
 # because all other components reload their certificates. If they do not become healthy, the old files are restored.
 # If a certificate has expired or is not yet valid, etcd may be unreachable, so neither the lock nor the rollback applies.
 load shell/kube/expiry shell/kube/api shell/kube/node shell/kube/pods shell/kube/approver shell/etcd/lock
-load shell/host/rollback rollout/renewal/sign
+load shell/host/rollback rollout/renewal/sign shell/host/operation
 
 # These components read their kubeconfig only when they start.
 RENEWAL_CLIENTS=(kube-controller-manager kube-scheduler)

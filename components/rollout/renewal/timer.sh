@@ -5,6 +5,7 @@
 #   timer.sh            renews the certificates if they are due, and updates the metrics
 #
 # Input for install: settings.
+# lint: external RUNTIME_DIRECTORY  # set by systemd
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

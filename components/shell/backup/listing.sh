@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Lists this machine's backups by their file names, NAME-TIME-rREVISION[-MARK].tar.gz[.age]. Sourced, never run.
-# MARK is `no-leader` (save.sh) or `before-restore` (the data that a restore replaced). Uses NAME and DIRECTORY.
+# MARK is `no-leader` (save.sh) or `before-restore` (the data that a restore replaced).
 # It loads no other library, because `kubeadm-ha backup --list` includes its text.
+# lint: external NAME DIRECTORY  # the machine's settings file
 
 # backup_own: reads file names from standard input, and prints the names of this machine's backups, newest first. A
 # backup with a time in the future comes last, because it was taken before the clock was set back.
 backup_own() {
+  # shellcheck disable=SC2153  # from the settings file
   awk -v name="$NAME-" -v future="$NAME-$(date -u -d '+10 minutes' +%Y%m%dT%H%M%SZ)" 'index($0, name) == 1 &&
     substr($0, length(name) + 1) ~ /^[0-9]+T[0-9]+Z-r[0-9]+(-no-leader|-before-restore)?\.tar\.gz(\.age)?$/ {
       print ($0 < future) " " $0

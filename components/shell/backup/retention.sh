@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Retention, remote copies and status reporting of etcd backups. Sourced, never run.
-# Uses these variables from the machine's settings file: DIRECTORY, KEEP, KEEP_DAYS, COPY_TO, MOUNT, METRICS, NAME,
-# and WRITE_ONLY, which may be unset.
+# Uses these variables from the machine's settings file. WRITE_ONLY may be unset.
+# lint: external DIRECTORY KEEP KEEP_DAYS COPY_TO MOUNT METRICS NAME WITH_PKI WRITE_ONLY
 load shell/kube/api shell/progress shell/backup/listing
 
 # The backup configuration directory. Its files are `settings` (shell variables), `recipients`, `rclone.conf`, `key`,
@@ -32,6 +32,7 @@ backup_value() {
 # age only if a newer good backup exists.
 backup_stale() {
   local oldest
+  # shellcheck disable=SC2153  # from the settings file
   oldest=$NAME-$(date -u -d "-$KEEP_DAYS days" +%Y%m%dT%H%M%SZ)
   backup_own | awk -v keep="$KEEP" -v oldest="$oldest" -v last="$BACKUP_KEEP_LAST" -v marked="$BACKUP_KEEP_MARKED" '
     /-before-restore\.tar\.gz(\.age)?$/ { if (++replaced > marked) print; next }

@@ -11,7 +11,7 @@
 #   encryption.yaml  the keys of the Secrets, on a control-plane node
 #   recovery/        the settings, and the secrets that this machine may not read (recovery/store.sh)
 load shell/etcd/client shell/kube/api shell/backup/retention shell/etcd/secrets shell/progress shell/host/operation
-load shell/backup/keys
+load shell/backup/keys shell/host/ca
 
 # The version of the backup format, stored in the metadata file `about` in each backup. Increase it if an earlier
 # release would restore a new backup incorrectly. Every earlier format must stay restorable (docs/integrations.md).
@@ -167,6 +167,7 @@ backup_add_configuration() {
 }
 
 backup_add_keys() {
+  # shellcheck disable=SC2153  # from the settings file
   local file with_pki=$WITH_PKI
   if [ -f "$BACKUP_SETTINGS/recipients" ]; then
     with_pki=yes

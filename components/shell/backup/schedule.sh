@@ -3,6 +3,7 @@
 # it needs. Sourced, never run.
 # Input: backup.sh, and snapshots/ (see backup/files.ts) unless backups are disabled.
 load shell/software/bundle shell/host/packages shell/software/images shell/backup/save shell/host/unit
+load shell/backup/retention
 
 BACKUP_UNITS=/etc/systemd/system
 BACKUP_TIMER=kubeadm-ha-backup.timer

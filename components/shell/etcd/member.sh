@@ -6,6 +6,7 @@ load shell/etcd/client shell/host/original-files shell/host/ca shell/host/unit s
 MEMBER_UNIT=/etc/systemd/system/etcd.service
 MEMBER_KEEPS=$MEMBER_UNIT.d/kubeadm-ha-data.conf
 # The file with etcd's --initial-cluster settings. etcd uses them only when it starts with an empty data directory.
+# shellcheck disable=SC2153  # load.sh sets STATE
 MEMBER_INITIAL=$STATE/etcd-initial.env
 # A file with two lines: the checksum of the cluster's etcd CA, and the data directory. Written before etcd first
 # starts.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs etcd and etcdctl on an external etcd machine, for host/install-etcd.sh and rollout/etcd.sh.
 # Sourced, never run.
-load shell/software/bundle
+load shell/software/bundle shell/software/files
 
 ETCD_PROGRAMS=(etcd etcdctl)
 

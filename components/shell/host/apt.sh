@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Installs packages with apt and dpkg. Sourced, never run. Use it through packages.sh.
+# lint: requires packages_unlocked
 
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l LC_ALL=C
 

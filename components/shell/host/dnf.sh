@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Installs packages with dnf and rpm. Sourced, never run. Use it through packages.sh.
+# lint: requires packages_unlocked
 
 export LC_ALL=C
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Updates kubeadm's add-ons, kube-proxy and CoreDNS. An add-on that the user has deleted, such as kube-proxy when Cilium
 # replaces it, is not reinstalled. Sourced, never run.
-load shell/kube/api shell/kube/node shell/kube/applied-config shell/kube/dns shell/kube/daemonset
+load shell/kube/api shell/kube/node shell/kube/applied-config shell/kube/dns shell/kube/daemonset shell/kube/explain
 
 # A file with one "NAME IMAGE" line for each installed add-on (kube-proxy and CoreDNS).
 ADDONS=$INPUT/addons

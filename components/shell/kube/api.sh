@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Helpers for calling the Kubernetes API from this machine, and for waiting until a node is ready. Sourced, never run.
-load shell/kube/explain shell/kube/expiry shell/host/ca
+# Helpers for calling the Kubernetes API from this machine, and for checking that a node is ready. Sourced, never run.
+load shell/kube/explain-webhook shell/kube/expiry shell/host/ca
 
 # kubeadm's static pods.
 KUBE_PODS=(etcd kube-apiserver kube-controller-manager kube-scheduler)
@@ -163,21 +163,4 @@ kube_register() {
     systemctl restart kubelet
     say "note: Node $1 was deleted and is registering again; reboot the machine to restore its pod network"
   }
-}
-
-# kube_await_node NODE NAMESPACES: waits until the node is Ready, its pods in NAMESPACES are ready, and its kubelet has
-# the serving certificate that `kubectl logs` needs. Returns at once if NAMESPACES is empty, because no CNI is installed
-# then and the node cannot become Ready. With the value NodeOnly, no pods are checked.
-kube_await_node() {
-  local node=$1 namespaces=$2 namespace
-  [ -n "$namespaces" ] || return 0
-  [ "$namespaces" != NodeOnly ] || namespaces=""
-  CAUSE="explain_node $node ${namespaces//,/ }" poll 300 "node $node to be Ready" kube_node_ready "$node"
-  for namespace in ${namespaces//,/ }; do
-    CAUSE="explain_node $node $namespace" \
-      poll 300 "the $namespace pods on $node to be ready" kube_pods_ready "$node" "$namespace"
-  done
-  ! expiry_kubelet_serves ||
-    CAUSE="explain_serving_certificate $node" poll 300 "the kubelet on $node to receive its serving certificate" \
-      test -s /var/lib/kubelet/pki/kubelet-server-current.pem
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Selects the image of a stacked etcd member from the bundle. Sourced, never run.
 # Input: kubeadm.yaml and software/ (see shell/software/install.sh).
-load shell/kube/applied-config shell/software/bundle
+load shell/kube/applied-config shell/software/bundle shell/kube/node
 
 # Older versions cannot add a member while a member is down.
 BUNDLED_ETCD_OLDEST=3.6.16

@@ -2,7 +2,7 @@
 # Runs CoreDNS on every node, so that a pod's DNS queries do not depend on any other node. Sourced, never run.
 # The DaemonSet is a copy of kubeadm's Deployment. The Deployment stays with no replicas, because kubeadm needs it to
 # upgrade CoreDNS and to migrate the Corefile.
-load shell/kube/api
+load shell/kube/api shell/kube/explain
 
 DNS_DAEMONSET=coredns-local
 DNS_BUDGET=kubeadm-ha-coredns

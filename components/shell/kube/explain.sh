@@ -1,21 +1,7 @@
 #!/usr/bin/env bash
 # Finds in the Kubernetes API why a wait does not finish. The functions are values for CAUSE (shell/cause.sh). Sourced,
 # never run.
-load shell/kube/api
-
-# The API server's errors for an admission webhook that is down or that denies a request.
-EXPLAIN_WEBHOOK='failed calling webhook|admission webhook .* denied'
-# A webhook may take 30 s. If the request times out earlier, the error does not name the webhook.
-EXPLAIN_WEBHOOK_TIMEOUT=35
-
-# explain_webhook [ERROR]: prints advice if a webhook caused ERROR, by default the error of the polled command. The
-# cause is permanent after 30 s, which is enough for a webhook whose pod is only moving to a different node.
-# shellcheck disable=SC2154,SC2120  # `poll` sets `seen` and `begun`
-explain_webhook() {
-  [[ ${1:-$seen} =~ $EXPLAIN_WEBHOOK ]] || return 0
-  echo "repair or delete that webhook, or exempt this object from it, then run the command again"
-  [ $((SECONDS - begun)) -lt 30 ] || return "$CAUSE_PERMANENT"
-}
+load shell/kube/api shell/kube/explain-webhook
 
 # explain_rejected_pods NAMESPACE: succeeds, and prints the error, if a webhook that is down blocks new pods. It tries a
 # dry run, because the events of a controller stay after the webhook has recovered.
@@ -28,6 +14,7 @@ explain_rejected_pods() {
 
 # explain_node NODE NAMESPACE…: prints why the node's system pods do not exist or do not start, or else the kubelet's
 # last error.
+# shellcheck disable=SC2154  # `poll` sets `seen`
 explain_node() {
   local namespace pods found reason=""
   for namespace in "${@:2}"; do

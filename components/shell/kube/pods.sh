@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Stops and starts this machine's control-plane static pods and its etcd member. Sourced, never run.
-load shell/kube/api shell/etcd/member shell/progress
+load shell/kube/api shell/etcd/member shell/progress shell/etcd/client
 
 # The manifests of stopped pods are moved here, so the pods stay stopped after a reboot.
 PODS_STOPPED=$STATE/stopped

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Updates the copies of the CAs that are stored in the cluster. Sourced, never run.
-load shell/kube/api
+load shell/kube/api shell/host/ca shell/kube/explain-webhook
 
 # This ConfigMap exists during a rotation. `trusted` is the time from which new pods get both CAs, and `switched` is the
 # time from which all API servers sign with the first key set.

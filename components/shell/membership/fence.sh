@@ -7,6 +7,7 @@
 # - That allowlist is newer than every allowlist that listed the node. A restore can bring back an older allowlist.
 # - The removal is complete: the Node is deleted or has a different machine's address, and the etcd member is removed.
 # If a request fails, the node keeps running.
+# lint: external RUNTIME_DIRECTORY  # set by systemd
 load shell/host/unit shell/kube/api shell/kube/node shell/kube/pods shell/etcd/client shell/reset/pods
 load shell/membership/allowlist
 

@@ -2,7 +2,7 @@
 # Removes a control-plane node from the cluster. Sourced, never run. The caller must use the API server of a node that
 # stays.
 load shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/kube/node shell/kube/drain
-load shell/membership/allowlist
+load shell/membership/allowlist shell/etcd/quorum
 
 # The timeout for draining a node, in seconds.
 REMOVAL_DRAIN=300

@@ -7,7 +7,7 @@
 # (original-files.sh). reset_node and reset_etcd can be interrupted at any point and run again. They need neither
 # kubeadm nor a working containerd, and every wait has a timeout. A machine of a different cluster is refused unchanged.
 load shell/host/original-files shell/kube/node shell/etcd/member shell/kube/approver shell/backup/schedule
-load shell/reset/pods shell/reset/network shell/reset/software
+load shell/reset/pods shell/reset/network shell/reset/software shell/etcd/client shell/host/ca shell/reset/directories
 
 # The files and directories in /etc/kubernetes that a reset deletes. The entries in RESET_SIGNS are deleted last,
 # because a retry after an interrupted reset needs them to recognize the node and its cluster.
@@ -131,11 +131,6 @@ reset_configuration() {
     rm -rf "${RESET_HOME:?}/$name"
   done
   reset_remove_empty "$RESET_HOME"
-}
-
-# reset_remove_empty DIRECTORY…: deletes each directory, unless it is a mount point or is not empty.
-reset_remove_empty() {
-  rmdir "$@" 2>/dev/null || true
 }
 
 # Reverts kubeadm-ha's edits to /etc/fstab and the SELinux configuration. Only those lines are reverted, because the

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Removes the network interfaces and packet filter rules of pods and Services from a machine. Sourced, never run.
-load shell/kube/node shell/reset/cni
+load shell/kube/node shell/reset/cni shell/reset/software
 
 # Patterns that match the cluster's iptables rules. The first matches chains and IP sets. The second matches the comment
 # of a rule in a shared chain: Calico's own, or the name of a pod network, which the portmap plugin adds.

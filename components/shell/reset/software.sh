@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # Removes the services, units, binaries and package holds from a machine that has left the cluster. Sourced, never run.
 load shell/host/original-files shell/software/containerd shell/software/packages shell/etcd/software
-load shell/kube/approver shell/etcd/member
+load shell/kube/approver shell/etcd/member shell/kube/node shell/reset/directories shell/reset/pods shell/software/apt
+load shell/software/bundle shell/software/dnf
 
 RESET_SOFTWARE_PROGRAMS=/usr/local/bin
 RESET_SOFTWARE_UNITS=/etc/systemd/system
 # This file records that a bundle was installed. For earlier versions of kubeadm-ha, the only other sign of a bundle is
 # in containerd's data directory, which the reset deletes.
+# shellcheck disable=SC2153  # load.sh sets STATE
 RESET_SOFTWARE_BUNDLE=$STATE/had-bundle
 
 # Removes the software, package holds and repositories that kubeadm-ha added, and disables the services that it enabled.

@@ -1,5 +1,8 @@
 #!/usr/bin/env bash
 # Installs Kubernetes and containerd with apt. Sourced, never run. Use it through software/packages.sh.
+# lint: requires software_packages_fits
+# lint: external DOCKER_KEY_URL  # software/sources.env
+load shell/host/apt shell/host/packages shell/software/keys
 
 APT_KEYRINGS=/etc/apt/keyrings
 APT_SOURCES=/etc/apt/sources.list.d

@@ -3,7 +3,8 @@
 # verified. Sourced, never run.
 # Input: software/bundle.env (SOURCE, and SHA256, the checksum of the bundle's SHA256SUMS file),
 # software/containerd-3.toml and software/units/.
-load shell/software/containerd
+# lint: external SOURCE SHA256
+load shell/software/containerd shell/software/files
 
 # The binaries that a node needs.
 BUNDLE_PROGRAMS=(kubeadm kubelet kubectl containerd containerd-shim-runc-v2 ctr runc etcdctl)

@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
 # Installs Kubernetes and containerd with dnf. Sourced, never run. Use it through software/packages.sh.
+# lint: external DOCKER_KEY_URL  # software/sources.env
+load shell/host/dnf shell/host/packages shell/software/keys
 
 DNF_KEYS=/etc/pki/rpm-gpg
 DNF_REPOSITORIES=/etc/yum.repos.d

@@ -2,6 +2,7 @@
 # Pulls the control-plane images before kubeadm runs, and extracts etcdctl and etcdutl from the etcd image, because no
 # package provides them. Sourced, never run.
 # Input: software/images.env (IMAGE_REPOSITORY and ETCD_TAG). Without it, nothing is pulled.
+# lint: external IMAGE_REPOSITORY ETCD_TAG
 load shell/software/files
 
 # images_pull VERSION: pulls the images of a control-plane node, and installs etcdctl.

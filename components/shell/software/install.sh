@@ -3,7 +3,8 @@
 # scripts that install, join or update a node use it.
 # Input: software/way (the install mode: bundle, packages or preinstalled), and the files listed in the header of
 # bundle.sh or packages.sh.
-load shell/software/bundle shell/software/packages shell/software/images
+load shell/software/bundle shell/software/packages shell/software/images shell/host/rollback shell/software/containerd
+load shell/software/containerd-config shell/software/files
 
 INSTALL_MODE=$(cat "$INPUT/software/way")
 # A file with the package versions from before the current update, for a rollback.

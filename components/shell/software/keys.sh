@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Downloads and verifies the signing keys of package repositories. Sourced, never run. Use it through
 # software/packages.sh.
+# lint: external KUBERNETES_KEY_URL  # software/sources.env
+load shell/host/packages
 
 # The number of newer Kubernetes repositories that are searched for a valid key. Nine minor versions take three years,
 # and upstream extends the key by about two years at a time.

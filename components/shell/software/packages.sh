@@ -3,7 +3,9 @@
 # Fedora. Sourced, never run.
 # Input: software/sources.env (repositories, key fingerprints and the source of containerd), software/containerd-2.toml
 # and software/containerd-3.toml (for containerd 1 and 2), software/05-kubeadm-ha.conf (a drop-in for the kubelet unit).
+# lint: external KUBERNETES_REPOSITORY KUBERNETES_KEY DOCKER_REPOSITORY CONTAINERD CONTAINERD_VERSION
 load shell/host/packages shell/software/containerd shell/software/keys shell/software/apt shell/software/dnf
+load shell/software/files
 
 # Lists the packages that were already held before kubeadm-ha added its holds.
 SOFTWARE_PACKAGES_HELD=$STATE/held-before
@@ -41,6 +43,7 @@ software_packages_refresh_keys() {
 # software_packages_containerd: prints the name of the containerd package to use: the configured package, else the
 # installed package, else the distribution's default. Fails if the other containerd package is installed.
 software_packages_containerd() {
+  # shellcheck disable=SC2153  # from software/sources.env
   local wanted=$CONTAINERD package other
   if [ -z "$wanted" ]; then
     if [ -n "$(packages_version containerd.io)" ]; then

@@ -5,7 +5,7 @@ const fastClock = "sleep() { SECONDS=$((SECONDS + 10)); }";
 const journalctl = 'echo "E0101 cannot pull the image"; echo "I0101 routine message"';
 
 function errorOf(machine: Elsewhere, lines: string): string {
-  const { status, stderr } = machine.run(["shell/kube/health"], `${fastClock}\n${lines}`);
+  const { status, stderr } = machine.run(["shell/kube/health", "shell/kube/await-node"], `${fastClock}\n${lines}`);
   expect(status, stderr).toBe(1);
   return stderr.slice(stderr.search(/^error: /m));
 }

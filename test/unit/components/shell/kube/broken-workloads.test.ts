@@ -5,7 +5,7 @@ import { shell } from "../../../../support/shell/shell";
 const rejected = `echo 'Error from server (InternalError): failed calling webhook "policy.example.com"' >&2; exit 1`;
 const run = (code: string, kubectl: string) =>
   shell(`sleep() { SECONDS=$((SECONDS + 10)); }; MANIFESTS=$there; ${code}`, {
-    libraries: ["shell/kube/api"],
+    libraries: ["shell/kube/api", "shell/kube/await-node"],
     programs: { kubectl },
   });
 

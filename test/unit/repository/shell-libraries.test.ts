@@ -1,6 +1,6 @@
 import { basename, dirname, relative } from "node:path";
 import { describe, expect, test } from "vitest";
-import { needs, shellSources, sourceFile } from "../../../components/remote/sources";
+import { needs, sourceFile } from "../../../components/remote/sources";
 import { stepKinds } from "../../../components/remote/step-kinds";
 import { filesLike, textOf as text } from "../../support/docs";
 import { root } from "../../support/place";
@@ -76,21 +76,6 @@ describe("shell scripts", () => {
         own.filter((name) => binaries.split(" ").includes(name)),
         file,
       ).toEqual([]);
-    }
-  });
-
-  test("a script loads every library whose functions it calls", () => {
-    const definedIn = Object.fromEntries(libraries.flatMap((file) => functions(file).map((name) => [name, file])));
-    for (const file of scripts.filter((name) => !isLibrary(name))) {
-      const files = Object.keys(shellSources(stepPath(file))).map((path) => relative(root, sourceFile(path)));
-      const calls = files.flatMap((each) =>
-        text(each)
-          .split("\n")
-          .filter((line) => !/^\s*#/.test(line))
-          .flatMap((line) => line.match(/\b[a-z]+(?:_[a-z0-9]+)+\b/g) ?? []),
-      );
-      const missing = calls.filter((name) => definedIn[name] !== undefined && !files.includes(definedIn[name]));
-      expect([...new Set(missing)], file).toEqual([]);
     }
   });
 });

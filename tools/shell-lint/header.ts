@@ -1,0 +1,24 @@
+// Reads what a shell file declares in its comments.
+
+import { basename } from "node:path";
+import { expandBraces } from "./words";
+
+/** Returns the names in the comments `# lint: KIND NAME…  # reason`. */
+export function readDeclared(text: string, kind: "requires" | "external"): string[] {
+  const lines = text.matchAll(new RegExp(`^ *# lint: ${kind} ([^#\\n]*)`, "gm"));
+  return [...lines].flatMap(([, names]) => names.trim().split(/ +/));
+}
+
+/**
+ * Returns the fixed leading arguments of each usage line. `#   container.sh machine up|down NAME` results in
+ * `machine up` and `machine down`.
+ */
+export function readUsages(text: string, path: string): string[][] {
+  const name = basename(path).replaceAll(".", "\\.");
+  const lines = text.matchAll(new RegExp(`^#   ${name}((?: [a-z][a-z|-]*)*)(?= |$)`, "gm"));
+  return [...lines].flatMap(([, words]) =>
+    expandBraces(words.replaceAll(/\S+\|\S+/g, (choice) => `{${choice.replaceAll("|", ",")}}`)).map((usage) =>
+      usage.split(" ").slice(1),
+    ),
+  );
+}

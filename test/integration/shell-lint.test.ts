@@ -9,6 +9,7 @@ import { createParser, type Parse } from "../../tools/shell-lint/syntax";
 import { root } from "../support/place";
 import { output } from "../support/process";
 
+const sources = readSources();
 let parse: Parse;
 beforeAll(async () => {
   parse = createParser((await output(["lab/shfmt", "--path"], { cwd: root, deadline: 600 })).trim());
@@ -16,19 +17,21 @@ beforeAll(async () => {
 
 describe("samples", () => {
   const library = "# Sourced, never run.\n";
-  const loader = `${library}load() { :; }
-CAUSE=
-poll() { shift 2; \${CAUSE:-true}; "$@"; }
-attempt() { ("$@"); }`;
+  let loader: Script[];
+  beforeAll(async () => {
+    const files = ["components/shell/load.sh", "components/shell/cause.sh"].map((path) => [path, sources[path]]);
+    // Some file must set the optional parameters that load.sh reads.
+    const parameters = ["components/parameters.sh", `${library}CAUSE= PROGRESS= PAUSE= FIX=`];
+    loader = await readScripts(Object.fromEntries([...files, parameters]), parse);
+  });
 
   /** Lints a script, whose code starts in line 2, and libraries by name. */
   async function lintSample(code: string, libraries: Record<string, string> = {}): Promise<string[]> {
     const files = {
-      "components/shell/load.sh": loader,
       "components/main.sh": `. "/shell/load.sh"\n${code}`,
       ...Object.fromEntries(Object.entries(libraries).map(([name, text]) => [`components/${name}.sh`, library + text])),
     };
-    return lint(await readScripts(files, parse));
+    return lint([...loader, ...(await readScripts(files, parse))]);
   }
   const only = (pattern: RegExp) => [expect.stringMatching(pattern)];
 
@@ -84,7 +87,7 @@ attempt() { ("$@"); }`;
   test.each([
     '"$(cat file)"',
     'read -r name; "$name"',
-    'main() { "phase_$1"; }; main "$@"',
+    'f() { "phase_$1"; }; f "$@"',
     'f() { [ -z "$1" ] || shift; "$1"; }; f true true',
     'poll 5 "the node" "$(cat file)"',
   ])("a computed command that cannot be worked out is an error: %s", async (code) => {
@@ -132,7 +135,6 @@ attempt() { ("$@"); }`;
 });
 
 describe("the product's scripts", () => {
-  const sources = readSources();
   let scripts: Script[];
   beforeAll(async () => {
     scripts = await readScripts(sources, parse);

@@ -18,7 +18,12 @@ load shell/backup/save shell/backup/listing shell/backup/retention
 reason() {
   local said
   said=$(sed -n 's/^error: //p' "$1" | tail -n 1)
-  [ -n "$said" ] || said=$(tail -n 1 "$1")
+  if [ -z "$said" ]; then
+    said=$(tail -n 1 "$1")
+    # A killed process prints no error, so the last line is only a progress message. Linux has 64 signals.
+    ((attempted <= 128 || attempted > 192)) ||
+      said="the backup was killed by SIG$(kill -l "$attempted")${said:+; last output: $said}"
+  fi
   echo "${said:-the backup exited with status $attempted}"
 }
 

@@ -6,14 +6,15 @@ const data = "x".repeat(512);
 const checksum = createHash("sha256").update(data).digest("hex").replaceAll(/../g, "\\x$&");
 
 /** Takes a backup. `leader` is a shell condition, which decides whether a linearizable read succeeds. */
-function backUp(leader: string) {
+function backUp(leader: string, programs: Record<string, string> = {}) {
   const etcdctl = `case $* in
     *" snapshot save "*) printf '${data}${checksum}' >"\${@: -1}"; touch $there/saved ;;
     *" endpoint status "*) echo '{"version":"3.7.0","dbSize":512}' ;;
     *--consistency=s*) ;;
     *" get "*) ${leader} ;;
   esac`;
-  const machine = runningMachine("etcd", { etcdctl, etcdutl: `echo '{"revision":12}'`, df: "echo 9999999 9999999" });
+  const etcdutl = `echo '{"revision":12}'`;
+  const machine = runningMachine("etcd", { etcdctl, etcdutl, df: "echo 9999999 9999999", ...programs });
   const { root } = machine;
   machine.write("/etc/kubernetes/pki/etcd/ca.crt", "");
   machine.write(
@@ -53,4 +54,10 @@ test.each([
   expect(about).toContain("\nleader=no\n");
   expect(report).toMatch(new RegExp(`^tried=.*\nerror=.*no leader.*${file}.*\n$`));
   expect(metrics).toMatch(/^kubeadm_ha_backup_failed 1$.*_timestamp_seconds 0$/ms);
+});
+
+test("a backup that is killed reports the signal, not its last progress line", () => {
+  const { status, report } = backUp("true", { mv: '[[ $1 != *.part ]] || exec kill -KILL $PPID; command -p mv "$@"' });
+  expect(status).toBe(137);
+  expect(report).toMatch(/^error=the backup was killed by SIGKILL; last output: backing up etcd on cp-1$/m);
 });

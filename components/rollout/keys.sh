@@ -2,13 +2,16 @@
 # Installs the key sets on a control-plane node, with the functions that rollout.sh calls. The part `static_pods` then
 # restarts the components. Sourced, never run.
 # Input: keys/ (the shared files of $PKI), which exists from the cluster's first rotation on.
-load shell/kube/node shell/kube/approver shell/host/rollback rollout/renewal/sign shell/host/ca
+load shell/kube/node shell/kube/approver shell/host/rollback rollout/renewal/sign shell/host/ca rollout/rollout
 
 KEYS=$INPUT/keys
 KEYS_TRUSTED=(ca.crt front-proxy-ca.crt etcd/ca.crt sa.pub)
 KEYS_OPTIONAL=(ca-signer.crt ca-chain.crt)
 # This file exists while the installed keys may not match their certificates.
 KEYS_PARTIAL=$STATE/placing-keys
+# The components must find the previous keys when a rollback restarts them.
+# shellcheck disable=SC2034  # read by rollout.sh
+ROLLOUT_UNDO_FIRST=keys
 
 keys_name() {
   echo "the certificates"

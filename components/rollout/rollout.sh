@@ -24,6 +24,8 @@ ROLLOUT_WANTED=$INPUT/wanted
 ROLLOUT_WAITS=$INPUT/waits
 # The command that retries a failed rollout, for error messages.
 ROLLOUT_COMMAND="pulumi up"
+# A part that the other parts depend on sets this to its name, and is then rolled back before them.
+ROLLOUT_UNDO_FIRST=""
 
 # rollout_kubeadm ARGUMENT…: runs a phase of `kubeadm init` that writes into ROLLOUT_WANTED. If kubeadm rejects the
 # configuration, the script fails before anything is changed.
@@ -83,12 +85,11 @@ rollout_back() {
     say "${words:-none}"
   fi
   begin "rolling back $node to its previous settings"
-  # The components must find the previous keys when they restart.
-  for part; do [ "$part" != keys ] || "${part}_undo"; done
-  # Roll back the failed component first, because the other components may not become healthy without it.
+  for part; do [ "$part" != "$ROLLOUT_UNDO_FIRST" ] || "${part}_undo" "$node" "$address"; done
+  # Roll back the failed component next, because the other components may not become healthy without it.
   "${culprit}_undo" "$node" "$address"
   for part; do
-    [[ $part == @("$culprit"|keys) ]] || "${part}_undo" "$node" "$address"
+    [[ $part == "$culprit" || $part == "$ROLLOUT_UNDO_FIRST" ]] || "${part}_undo" "$node" "$address"
   done
   rollback_drop
   upgrade_revert "$node"

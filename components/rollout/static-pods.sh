@@ -236,7 +236,7 @@ static_pods_undo() {
       cmp -s "$ROLLBACK$MANIFESTS/$pod.yaml" "$MANIFESTS/$pod.yaml" || logs[$pod]=$(static_pods_logs "$pod")
   done
   [ -z "${logs[etcd]+changed}" ] || { static_pods_spare_again "$1" && static_pods_end kube-apiserver; }
-  for pod in "${!logs[@]}"; do static_pods_end "$pod"; done
+  [ "${#logs[@]}" = 0 ] || static_pods_end "${!logs[@]}"
   for pod in "${KUBE_PODS[@]}"; do rollback_restore "$MANIFESTS/$pod.yaml"; done
   for pod in "${!logs[@]}"; do
     CAUSE="cause_in $pod" \

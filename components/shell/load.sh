@@ -263,6 +263,11 @@ install_script() {
   for file in $loaded shell/load "$1"; do write_if_changed "$SCRIPT_ROOT/$file.sh" "$2/$file.sh" || true; done
 }
 
+# install_library LIBRARY DIRECTORY: like install_script, but copies only LIBRARY and the libraries that it loads.
+install_library() {
+  (loaded=" " && load shell/cause "$1" && install_script "$@")
+}
+
 # url_host ADDRESS: prints the address for use in a URL, with brackets around an IPv6 address.
 url_host() {
   case $1 in *:*) echo "[$1]" ;; *) echo "$1" ;; esac

@@ -42,10 +42,7 @@ backup_configure() {
 
 # Installs the backup script and the shell libraries that it needs.
 backup_install_script() {
-  local library
-  for library in $(loaded=" " && load shell/cause shell/backup/save >/dev/null && echo "$loaded") shell/load; do
-    write_if_changed "$SCRIPT_ROOT/$library.sh" "$BACKUP_HOME/$library.sh" || true
-  done
+  install_library shell/backup/save "$BACKUP_HOME"
   write_if_changed "$INPUT/backup.sh" "$BACKUP_PROGRAM" 0755 || true
   # Delete the libraries that kubeadm-ha 0.2 installed under different names.
   rm -f "$BACKUP_HOME"/shell/{etcd,kube,snapshots-keep,snapshots-save}.sh

@@ -21,9 +21,7 @@ FENCE_DISABLED=$STATE/fenced
 
 fence_install() {
   local file
-  # Install only the libraries that this library loads.
-  # shellcheck disable=SC2034  # read by load.sh
-  (loaded=" " && load shell/cause shell/membership/fence && install_script shell/membership/fence "$FENCE_HOME")
+  install_library shell/membership/fence "$FENCE_HOME"
   fence_write_units
   for file in kubeadm-ha-fence.{service,timer}; do unit_install "$INPUT/$file" "$FENCE_UNITS/$file" || true; done
   save_original "$FENCE_UNITS/timers.target.wants/$FENCE_TIMER"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Does nothing, because the wrapper of every step refuses a machine that was taken over (remote/render.ts).
+# Lets recovery/owner.ts check whether a different stack has taken over this machine, before an update changes anything.
+# `main` is empty because the check is in the wrapper that runs every step (remote/render.ts).
 set -euo pipefail
 
 main() { :; }

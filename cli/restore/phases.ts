@@ -4,10 +4,39 @@ import { say } from "../lib/output";
 import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
 import { withEach } from "../lib/ssh/ssh";
 
-/** The phases whose work grows with the data. They show their progress, and fail by themselves if they stall. */
-const longPhases = ["check", "save", "replace-data", "start-etcd", "start-api", "reapply-nodes", "undo"];
+/** The phases that the header of restore.sh describes. */
+export const phases = [
+  "inspect",
+  "check-space",
+  "check",
+  "compare",
+  "list-revoked",
+  "save-nodes",
+  "has-served",
+  "start-over",
+  "quiesce",
+  "save",
+  "stop",
+  "replace-data",
+  "start-etcd",
+  "start-api",
+  "commit",
+  "reapply-nodes",
+  "start-controllers",
+  "verify",
+  "list-addons",
+  "check-undo",
+  "undo",
+  "clean-up",
+] as const;
 
-function restoreStep(args: string[]): MachineStep<"restore"> {
+type Phase = (typeof phases)[number];
+type PhaseCall = [name: Phase, ...args: string[]];
+
+/** The phases whose work grows with the data. They show their progress, and fail by themselves if they stall. */
+const longPhases: Phase[] = ["check", "save", "replace-data", "start-etcd", "start-api", "reapply-nodes", "undo"];
+
+function restoreStep(args: PhaseCall): MachineStep<"restore"> {
   const verbose = longPhases.includes(args[0]);
   return { kind: "restore", args, deadline: verbose ? dataDeadline : 900, verbose };
 }
@@ -20,12 +49,12 @@ export function affectedMachines(machines: ListedMachine[], members: ListedMachi
 }
 
 /** Runs a phase of restore.sh on machines. Returns the results, including failures, in the order of `machines`. */
-export function tryPhase(machines: ListedMachine[], ...args: string[]) {
+export function tryPhase(machines: ListedMachine[], ...args: PhaseCall) {
   return runStep(machines, restoreStep(args));
 }
 
 /** Like `tryPhase`, and passes each machine its role and the components that it must have. */
-export async function tryWithComponents(machines: ListedMachine[], members: ListedMachine[], name: string) {
+export async function tryWithComponents(machines: ListedMachine[], members: ListedMachine[], name: Phase) {
   const pods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
   const answers = await withEach(machines, (machine) => {
     const components = [...(members.includes(machine) ? ["etcd"] : []), ...(machine.role === "etcd" ? [] : pods)];
@@ -35,12 +64,12 @@ export async function tryWithComponents(machines: ListedMachine[], members: List
 }
 
 /** Runs a phase of restore.sh and returns each machine's output. Throws with all errors if any machine fails. */
-export function phase(machines: ListedMachine[], ...args: string[]): Promise<string[]> {
+export function phase(machines: ListedMachine[], ...args: PhaseCall): Promise<string[]> {
   return runOrThrow(machines, restoreStep(args));
 }
 
 /** Runs a phase of restore.sh and returns the machines on which it succeeded. Passes failures to `log`, if given. */
-export async function succeed(machines: ListedMachine[], name: string, log?: typeof say): Promise<ListedMachine[]> {
+export async function succeed(machines: ListedMachine[], name: Phase, log?: typeof say): Promise<ListedMachine[]> {
   const answers = await tryPhase(machines, name);
   for (const each of failures(machines, answers)) log?.(`note: ${each}`);
   return machines.filter((_, i) => answers[i].status === 0);

@@ -2,6 +2,24 @@
 import { refuseStaleBuild } from "./util/stale-build";
 
 export { AwsMachines } from "./machines/aws/aws";
-export * from "./machines/aws/options";
+export {
+  type AwsBalancerOptions,
+  type AwsBastionOptions,
+  AwsNat,
+  type AwsNetworkOptions,
+  type AwsPodNetwork,
+  AwsProtocol,
+  AwsScheme,
+} from "./machines/aws/network-options";
+export {
+  type AwsEtcdVolumeOptions,
+  AwsImage,
+  type AwsInstanceTypes,
+  type AwsMachine,
+  type AwsMachinesArgs,
+  type AwsRole,
+  awsDefaults,
+  type MadeMachines,
+} from "./machines/aws/options";
 
 refuseStaleBuild();

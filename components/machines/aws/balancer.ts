@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { withOldType } from "../../util/aliases";
 import { apiPort } from "../../util/ports";
 import { balancerName } from "./names";
-import { type AwsBalancerOptions, AwsScheme } from "./options";
+import { type AwsBalancerOptions, AwsScheme } from "./network-options";
 
 export interface AwsBalancerArgs extends AwsBalancerOptions {
   cluster: string;

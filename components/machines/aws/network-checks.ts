@@ -1,7 +1,8 @@
 import { parseCidr } from "../../util/addresses";
 import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, sshPort } from "../../util/ports";
 import type { Check } from "../../util/problems";
-import { type AwsMachinesArgs, AwsNat, AwsProtocol, AwsScheme, awsDefaults } from "./options";
+import { AwsNat, AwsProtocol, AwsScheme } from "./network-options";
+import { type AwsMachinesArgs, awsDefaults } from "./options";
 
 /** Validates the VPC, its subnets, the allowed CIDRs and the SSH access path. */
 export function networkProblems(args: AwsMachinesArgs, expect: Check): void {

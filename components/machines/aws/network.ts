@@ -1,7 +1,8 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import { withOldType } from "../../util/aliases";
-import { AwsNat, type AwsNetworkOptions, awsDefaults } from "./options";
+import { AwsNat, type AwsNetworkOptions } from "./network-options";
+import { awsDefaults } from "./options";
 import { subnetCidrs } from "./placement";
 
 export interface AwsNetworkArgs extends AwsNetworkOptions {

@@ -8,8 +8,6 @@ import {
   AwsProtocol,
 } from "./network-options";
 
-export * from "./network-options";
-
 /** The operating system images. Each is the official AMI of its distribution. */
 export const AwsImage = {
   Ubuntu2404: "ubuntu-24.04",

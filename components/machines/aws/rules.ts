@@ -1,5 +1,6 @@
 import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort, sshPort } from "../../util/ports";
-import { type AwsMachinesArgs, type AwsPodNetwork, type AwsRole, AwsScheme, awsDefaults } from "./options";
+import { type AwsPodNetwork, AwsScheme } from "./network-options";
+import { type AwsMachinesArgs, type AwsRole, awsDefaults } from "./options";
 
 /** The security groups. */
 export type Group = AwsRole | "network-load-balancer" | "bastion";

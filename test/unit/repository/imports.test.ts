@@ -1,5 +1,6 @@
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import packageJson from "../../../package.json";
 import { filesLike, textOf } from "../../support/docs";
 
 const sources = filesLike("*.ts", ":!test", ":!examples");
@@ -75,6 +76,14 @@ test("only cli/lib/process.ts starts the processes of the CLI", () => {
 
 test("there are no import cycles, not even of types", () => {
   expect(sources.filter((file) => reachable(file).has(file))).toEqual([]);
+});
+
+test("the entry points list their exports by name, so that no export becomes public by accident", () => {
+  const entryPoints = Object.values(packageJson.exports).flatMap((entry) =>
+    typeof entry === "string" ? [] : entry.default.replace(/^\.\/dist\/(.*)\.js$/, "$1.ts"),
+  );
+  expect(entryPoints).toContain("components/index.ts");
+  expect(entryPoints.filter((file) => /^export (type )?\*/m.test(textOf(file)))).toEqual([]);
 });
 
 test("renderers load nothing from Pulumi", () => {

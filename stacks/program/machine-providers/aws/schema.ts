@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { AwsImage, AwsNat, AwsProtocol, AwsScheme } from "../../../../components/machines/aws/options";
+import { AwsNat, AwsProtocol, AwsScheme } from "../../../../components/machines/aws/network-options";
+import { AwsImage } from "../../../../components/machines/aws/options";
 import { lists } from "../lists";
 import { proxySchema } from "../ssh";
 

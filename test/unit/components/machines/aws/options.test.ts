@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "vitest";
 import { AwsMachines } from "../../../../../components/machines/aws/aws";
-import { AwsImage, type AwsMachinesArgs, AwsNat, AwsScheme } from "../../../../../components/machines/aws/options";
+import { AwsNat, AwsScheme } from "../../../../../components/machines/aws/network-options";
+import { AwsImage, type AwsMachinesArgs } from "../../../../../components/machines/aws/options";
 import { hostKey } from "../../../../support/fixtures";
 import { type Entry, recordAws } from "../../../../support/pulumi/aws";
 import { talk } from "../../../../support/pulumi/aws-traffic";

@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machines/machine";
+import { instanceOf } from "../machines/machine";
 import { changeToken } from "../remote/change-token";
 import { childOptions, withDependencies } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { resolveOptions } from "../remote/secrets";
+import type { ManagedMachine } from "../remote/takeovers";
 import { userError } from "../util/errors";
 import { requireText } from "../util/files";
 import { fingerprint, hasGuessableSecret, registerGuessableSecret, secretFingerprint } from "../util/fingerprint";
@@ -16,9 +17,9 @@ import type { Addon } from "./options";
 export interface AddonsArgs {
   addons: Addon[];
   /** The control-plane nodes. Any of them can apply an add-on. */
-  controlPlanes: MachineArgs[];
+  controlPlanes: ManagedMachine[];
   /** All nodes, including the control-plane nodes. */
-  nodes: MachineArgs[];
+  nodes: ManagedMachine[];
   caCertificate: pulumi.Input<string>;
   proxy?: ProxyOptions;
   /** A new `generation` creates an empty cluster, so every add-on is applied again. */

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isProtected, lifecycleOptions } from "../remote/lifecycle";
 import { withRenameCheck } from "../remote/renames";
-import { setTakeovers } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import type { KubeadmClusterArgs } from "./args";
 import { withoutSecretOptions } from "./backup";
@@ -49,7 +48,6 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const named = { word: "cluster", name };
     const ownOpts = withOldType(withRenameCheck(lifecycleOptions(opts), "KubeadmCluster", named), oldClusterType);
     super("kubeadm-ha:index:KubeadmCluster", name, { ...withoutSecretOptions(settings), cni: spec.cni }, ownOpts);
-    setTakeovers([...spec.nodes, ...spec.loadBalancers, ...spec.etcdMachines], args.takeovers);
     const { endpoint, alsoAt } = resolveEndpoint(args);
     const protect = isProtected(`KubeadmCluster "${name}"`, args.protect, opts);
     const guard = clusterGuard(spec, endpoint, this, protect);
@@ -73,7 +71,7 @@ export class KubeadmCluster extends pulumi.ComponentResource {
     const controlPlane = initControlPlane(cluster, { hosts, pki, etcd, balancers });
     const network = installNetwork(cluster, { hosts, pki, controlPlane });
     const joined = joinNodes(cluster, { hosts, pki, etcd, controlPlane, network });
-    const migrated = retireWorkerPools(name, { machine: controlPlanes[0], removals }, this, opts);
+    const migrated = retireWorkerPools(name, { machine: spec.controlPlanes[0], removals }, this, opts);
     guard.recordAfter([...joined.controlPlanes, ...(etcd?.cluster.joined ?? []), migrated.then(({ urn }) => urn)]);
     const addons = startAddons(cluster, { pki, joined }, guard.hadAddons());
     const recovery = startRecovery(cluster, { pki, etcd, controlPlane });

@@ -18,6 +18,7 @@ import { agentProblems } from "../remote/agent";
 import { isProtected, lifecycleOptions } from "../remote/lifecycle";
 import { withRenameCheck } from "../remote/renames";
 import { childOptions } from "../remote/run-on";
+import { noTakeovers, withTakeovers } from "../remote/takeovers";
 import { Rollout } from "../rollout/rollout";
 import { refuseProblems } from "../util/errors";
 import type { Problem } from "../util/problems";
@@ -116,7 +117,8 @@ export class ExternalEtcd extends pulumi.ComponentResource {
       argumentProblems(given, () => named(name, given, opts));
     refuseProblems(problemsOf(withoutDeferredOptions(args)), title);
     reserveNames(named(name, args, opts));
-    const { machines, install = preinstalled, authority, generation = "1" } = args;
+    const { install = preinstalled, authority, generation = "1" } = args;
+    const machines = withTakeovers(args.machines, noTakeovers);
     super(
       "kubeadm-ha:index:ExternalEtcd",
       name,
@@ -136,6 +138,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
       name,
       {
         ...args,
+        machines,
         install,
         generation,
         options: args.etcd,

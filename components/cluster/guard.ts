@@ -5,7 +5,6 @@ import { z } from "zod";
 import { InstallMode } from "../host/options";
 import { initialKeySet, keySetNames } from "../kubeadm/key-sets";
 import { selectEtcdTag } from "../kubeadm/versions/etcd-tag";
-import type { MachineArgs } from "../machines/machine";
 import {
   checkColocation,
   checkEndpoint,
@@ -21,6 +20,7 @@ import { keyHistorySchema, keysRevision } from "../pki/encryption-history";
 import { machinesRevision, refuseTakenOver } from "../recovery/owner";
 import { StateRecord } from "../remote/record";
 import { Removals } from "../remote/run-on-delete";
+import type { ManagedMachine } from "../remote/takeovers";
 import { refuseProblems } from "../util/errors";
 import { knownValue } from "../util/sdk-internals";
 import { versionPattern } from "../util/versions";
@@ -74,8 +74,8 @@ export interface GuardArgs {
   /** The component's name in error messages. If it is omitted, the messages refer to the stack configuration. */
   title?: string;
   generation: string;
-  controlPlanes: MachineArgs[];
-  etcd: MachineArgs[];
+  controlPlanes: ManagedMachine[];
+  etcd: ManagedMachine[];
   giveUp?: string[];
   /** Whether the component is protected from a destroy. */
   protect?: boolean;

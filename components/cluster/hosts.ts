@@ -7,9 +7,9 @@ import type { ControlPlaneOptions } from "../kubeadm/options";
 import { patchesKubelet } from "../kubeadm/patches";
 import type { ResolvedPatch } from "../kubeadm/resolved-options";
 import { type Release, sandboxImage } from "../kubeadm/versions/supported";
-import type { MachineArgs } from "../machines/machine";
 import { plainValues } from "../machines/plain-values";
 import type { InputFiles } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { etcdRequirements } from "./requirements";
 
 export interface PrepareArgs {
@@ -59,7 +59,7 @@ export interface Prepared<Installer> {
 /** Prepares the operating system of each future node and then installs its software. The machines run in parallel. */
 export function prepareNodes(
   name: string,
-  machines: MachineArgs[],
+  machines: ManagedMachine[],
   files: Files,
   { kubernetesVersion, install, endpointName, kubelet, patches }: PrepareArgs,
   parent: pulumi.ComponentResourceOptions,
@@ -82,7 +82,7 @@ export function prepareNodes(
 /** Prepares dedicated etcd machines. They get no Kubernetes software. */
 export function prepareEtcd(
   name: string,
-  machines: MachineArgs[],
+  machines: ManagedMachine[],
   install: InstallOptions,
   parent: pulumi.ComponentResourceOptions,
 ): Prepared<EtcdSoftware>[] {

@@ -13,6 +13,7 @@ import { lifecycleOptions } from "../remote/lifecycle";
 import { childOptions } from "../remote/run-on";
 import { hideConfigSecrets } from "../remote/secrets";
 import type { InputFiles } from "../remote/step-kinds";
+import { noTakeovers, withTakeovers } from "../remote/takeovers";
 import { userError } from "../util/errors";
 import { type Problem, problemText } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
@@ -103,7 +104,13 @@ export class KubeadmHosts extends pulumi.ComponentResource {
     const skipJoined = (files: InputFiles<"installNode">) => ({ ...files, "leave-nodes": "" });
     const parent = { ...childOptions(this, opts), protect: false };
     const prepare = (machines: MachineArgs[], files: pulumi.Input<InputFiles<"installNode">>) =>
-      prepareNodes(name, machines, pulumi.output(files).apply(skipJoined), prepared, parent);
+      prepareNodes(
+        name,
+        withTakeovers(machines, noTakeovers),
+        pulumi.output(files).apply(skipJoined),
+        prepared,
+        parent,
+      );
     const hosts = [...prepare(controlPlanes, software.controlPlane), ...prepare(workers, software.worker)];
     this.ready = pulumi
       .all(hosts.map(({ software }) => software.staged))

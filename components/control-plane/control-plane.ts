@@ -10,13 +10,14 @@ import type { ControlPlaneOptions } from "../kubeadm/options";
 import { controlPlanePatches, patchFiles } from "../kubeadm/patches";
 import { securityFiles } from "../kubeadm/security";
 import { withoutPortCheck, withSharedPort } from "../kubeadm/shared-port";
-import { clusterAddress, instanceOf, type MachineArgs } from "../machines/machine";
+import { clusterAddress, instanceOf } from "../machines/machine";
 import { nodeOf } from "../machines/node";
 import { scriptFiles, serviceScripts, updateScripts } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import type { BundledStep } from "../remote/ssh-bundle";
 import { dataDeadline, type Files, type InputFiles } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import { chainFile } from "../util/certificates";
 import { pkiFiles, prefixPaths } from "../util/shell-words";
@@ -49,7 +50,7 @@ export interface ControlPlaneArgs {
 
 export interface InitArgs extends ControlPlaneArgs {
   /** All control-plane nodes. `kubeadm init` runs on the first node. */
-  machines: MachineArgs[];
+  machines: ManagedMachine[];
   /** The namespaces of the CNI and of the control plane. Empty if the user installs the CNI. */
   namespaces: string[];
   /**
@@ -61,7 +62,7 @@ export interface InitArgs extends ControlPlaneArgs {
 }
 
 export interface ControlPlaneMachineArgs extends ControlPlaneArgs {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   /**
    * The namespaces whose pods on this node must be ready. Empty without a CNI, because the node cannot become Ready.
    */
@@ -203,7 +204,7 @@ type SettingsFile = "kubeadm.yaml" | "software/way";
 /** The input files for the scripts on a control-plane node. */
 export function controlPlaneFiles(
   args: ControlPlaneArgs,
-  machine: MachineArgs,
+  machine: ManagedMachine,
 ): pulumi.Output<Files<SettingsFile | "address">> {
   return pulumi
     .all([nodeOf(machine), settingsFiles(args, machine)])
@@ -211,7 +212,7 @@ export function controlPlaneFiles(
 }
 
 /** If `machine` is omitted, returns only the content that is the same for all control-plane nodes. */
-export function settingsFiles(args: ControlPlaneArgs, machine?: MachineArgs): pulumi.Output<Files<SettingsFile>> {
+export function settingsFiles(args: ControlPlaneArgs, machine?: ManagedMachine): pulumi.Output<Files<SettingsFile>> {
   const cluster = pulumi.all([args.endpoint, pulumi.all(args.alsoAt ?? []), args.etcdTag]);
   const later = [args.pki, args.encryptionKeys, args.etcdEndpoints, args.software, args.backup] as const;
   return pulumi

@@ -1,19 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
 import type { EtcdOptions } from "../kubeadm/etcd-options";
-import { addressLines, clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machines/machine";
+import { addressLines, clusterAddress, clusterAddresses, instanceOf } from "../machines/machine";
 import { updateScripts } from "../remote/installed-scripts";
 import { runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import { hideConfigSecrets, resolveOptions } from "../remote/secrets";
 import { dataDeadline, type Files, type InputFiles } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import { pkiFiles } from "../util/shell-words";
 import { clientUrl, etcdUnit } from "./unit";
 
 export interface EtcdClusterArgs {
   /** 3, 5 or 7 machines. `hosts`, `software` and `certificates` have one entry per machine, in the same order. */
-  machines: MachineArgs[];
+  machines: ManagedMachine[];
   /**
    * The first resource that connects to each machine. The resource that removes the member depends on it, so an
    * existing member is not removed if its replacement machine is unreachable.

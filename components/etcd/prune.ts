@@ -1,11 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
-import { addressLines, type MachineArgs } from "../machines/machine";
+import { addressLines } from "../machines/machine";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
+import type { ManagedMachine } from "../remote/takeovers";
 
 export interface EtcdMembersArgs {
-  machines: MachineArgs[];
+  machines: ManagedMachine[];
   dataDir?: string;
   /**
    * A trigger that changes whenever `machines` changes, even if that update fails. A member that joined in a failed

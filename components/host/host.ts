@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress, type MachineArgs } from "../machines/machine";
 import { childOptions, runOn } from "../remote/run-on";
+import type { ManagedMachine } from "../remote/takeovers";
 import { isIp } from "../util/addresses";
 import { withOldType } from "../util/aliases";
 import { type ProxyOptions, proxyFiles } from "../util/proxy";
@@ -10,7 +11,7 @@ export const HostRole = { Node: "node", Etcd: "etcd" } as const;
 export type HostRole = (typeof HostRole)[keyof typeof HostRole];
 
 export interface HostArgs {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   /** @default HostRole.Node */
   role?: HostRole;
   /**

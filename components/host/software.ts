@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
 import { childOptions, runOn } from "../remote/run-on";
 import { hideConfigSecrets } from "../remote/secrets";
 import type { InputFiles } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { proxyFiles } from "../util/proxy";
 import { InstallMode, type InstallOptions } from "./options";
 import { withoutPasswords } from "./registries";
 
 export interface SoftwareArgs {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   /** The Kubernetes version without a leading `v`, such as `1.36.3`. */
   kubernetesVersion: string;
   install: InstallOptions;
@@ -50,7 +50,7 @@ export class Software extends pulumi.ComponentResource {
 }
 
 export interface EtcdSoftwareArgs {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   install: InstallOptions;
 }
 

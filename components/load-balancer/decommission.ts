@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
 import type { Removal, Removals } from "../remote/run-on-delete";
+import type { ManagedMachine } from "../remote/takeovers";
 
 interface DecommissionArgs {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   /** The URN of the component that configures the machine's load balancer. */
   component: pulumi.Input<string>;
   virtualAddress?: string;

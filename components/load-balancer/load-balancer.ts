@@ -4,6 +4,7 @@ import { changeToken } from "../remote/change-token";
 import { codeRevision, scriptFiles } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import type { Removal, Removals } from "../remote/run-on-delete";
+import type { ManagedMachine } from "../remote/takeovers";
 import { socketAddress } from "../util/addresses";
 import { withOldType } from "../util/aliases";
 import { apiPort } from "../util/ports";
@@ -19,9 +20,9 @@ import { LoadBalancerKind } from "./options";
 import { VirtualAddress } from "./virtual-address";
 
 interface LoadBalancerArgs extends Omit<LoadBalancersArgs, "machines"> {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   /** The other machines that share the virtual IP. */
-  peers: MachineArgs[];
+  peers: ManagedMachine[];
   /**
    * A trigger that changes whenever the load balancer settings change. It also changes when a failed update is
    * reverted, because the failed update may have reconfigured the machine.
@@ -100,6 +101,11 @@ export function checkScripts(colocated = false): string[] {
   return ["load-balancer/check.sh", ...(colocated ? ["load-balancer/check-node.sh"] : [])];
 }
 
+interface BalancersArgs extends LoadBalancersArgs {
+  machines: ManagedMachine[];
+  removals: Removals;
+}
+
 export interface Balancers {
   loadBalancers: LoadBalancer[];
   /** The virtual IP, if one is configured. The machines release it when this component is deleted. */
@@ -111,7 +117,7 @@ export interface Balancers {
 /** Creates the load balancers of a cluster, and their virtual IP if one is configured. */
 export function createBalancers(
   name: string,
-  args: LoadBalancersArgs & Pick<LoadBalancerArgs, "removals" | "ownerStack">,
+  args: BalancersArgs & Pick<LoadBalancerArgs, "ownerStack">,
   opts: pulumi.ComponentResourceOptions,
 ): Balancers {
   const { machines, virtualAddress, ...rest } = args;
@@ -137,7 +143,7 @@ export function createBalancers(
  */
 export function createColocatedBalancers(
   name: string,
-  args: Omit<LoadBalancersArgs, "controlPlanes"> & Pick<LoadBalancerArgs, "removals"> & { prepared: pulumi.Resource[] },
+  args: Omit<BalancersArgs, "controlPlanes"> & { prepared: pulumi.Resource[] },
   opts: pulumi.ComponentResourceOptions,
 ): Balancers {
   const { machines, prepared } = args;

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import type { MachineArgs } from "../machines/machine";
 import type { Removal, Removals } from "../remote/run-on-delete";
+import type { ManagedMachine } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import { decommission } from "./decommission";
 
 export interface VirtualAddressArgs {
   address: string;
-  machines: MachineArgs[];
+  machines: ManagedMachine[];
 }
 
 /** The virtual IP of the load balancers. Its child resources make a removed machine release the address. */
@@ -38,7 +38,7 @@ export class VirtualAddress extends pulumi.ComponentResource {
    * balancers are configured with their current names, so a machine that was only renamed keeps running.
    */
   onRemoval(
-    machine: MachineArgs,
+    machine: ManagedMachine,
     loadBalancer: pulumi.Resource & { owner: Promise<string> },
     removals: Removals,
   ): Removal {

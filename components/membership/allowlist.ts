@@ -2,14 +2,15 @@ import * as pulumi from "@pulumi/pulumi";
 import type { MachineArgs } from "../machines/machine";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
+import type { ManagedMachine } from "../remote/takeovers";
 import { fingerprint } from "../util/fingerprint";
 import { allowlistLine } from "./node";
 
 export interface NodeAllowlistArgs {
   /** The control-plane nodes. Any available node can write the allowlist. */
-  controlPlanes: MachineArgs[];
+  controlPlanes: ManagedMachine[];
   /** All machines that should be Nodes of the cluster. */
-  nodes: MachineArgs[];
+  nodes: ManagedMachine[];
   /** The cluster CA's certificate in PEM. It is used to check that a machine belongs to this cluster. */
   caCertificate: pulumi.Input<string>;
   /** Changing this cluster option creates a new, empty cluster, so the allowlist ConfigMap must be written again. */

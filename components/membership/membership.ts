@@ -8,13 +8,14 @@ import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { type BundledStep, sshBundle } from "../remote/ssh-bundle";
 import { type Files, stepName } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { fingerprint } from "../util/fingerprint";
 import { prefixPaths } from "../util/shell-words";
 import { controlPlaneTaint, nodeManifest } from "./node";
 
 export interface MembershipArgs {
   /** The control-plane nodes. The script that reconciles the Node objects runs on the first available node. */
-  controlPlanes: MachineArgs[];
+  controlPlanes: ManagedMachine[];
   pools: WorkerPool[];
   /** Whether workloads may run on control-plane nodes. */
   schedulable: boolean;

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
 import { listing, listingKeys } from "../remote/listed";
 import { localStep } from "../remote/local-step";
 import { sshBundle } from "../remote/ssh-bundle";
 import { stepName } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 
 export interface TeardownArgs {
   /** The machines that `pulumi destroy` may remove without a drain or an etcd quorum check. */
-  machines: MachineArgs[];
+  machines: ManagedMachine[];
   /** The resources that `pulumi destroy` may delete only after it has turned off the drain and etcd quorum checks. */
   before: pulumi.Input<pulumi.Resource>[];
   /** The cluster CA's certificate, if it is available when this resource is created. */

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
 import { changeToken } from "../remote/change-token";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
+import type { ManagedMachine } from "../remote/takeovers";
 
 export interface ClusterDnsArgs {
   /** The control-plane nodes. Any of them can make the change. */
-  controlPlanes: MachineArgs[];
+  controlPlanes: ManagedMachine[];
   /** Whether CoreDNS runs on every node. If undefined, it does unless the cluster was adopted. */
   onEveryNode?: boolean;
   caCertificate: pulumi.Input<string>;

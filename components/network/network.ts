@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
 import { childOptions, withDependencies } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
+import type { ManagedMachine } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import { fingerprint } from "../util/fingerprint";
 import { flannelManifest } from "./flannel/flannel";
@@ -20,7 +20,7 @@ export function cniOf({ cni, addons }: { cni?: Cni; addons?: { cni?: boolean }[]
 
 export interface NetworkArgs {
   /** The control-plane nodes. The first node that is available applies the manifest. */
-  machines: MachineArgs[];
+  machines: ManagedMachine[];
   /** The cluster CA's certificate in PEM. apply.sh uses it to check that a machine belongs to this cluster. */
   caCertificate: pulumi.Input<string>;
   podCidr: string;

@@ -1,16 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machines/machine";
+import { instanceOf } from "../machines/machine";
 import { newReports } from "../remote/reports";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
+import type { ManagedMachine } from "../remote/takeovers";
 import { fingerprint } from "../util/fingerprint";
 import type { Cni } from "./network";
 
 export interface NetworkCheckArgs {
   /** The control-plane nodes. Any of them can run the check. */
-  controlPlanes: MachineArgs[];
+  controlPlanes: ManagedMachine[];
   /** All nodes, including the control-plane nodes. */
-  nodes: MachineArgs[];
+  nodes: ManagedMachine[];
   cni: Cni;
   /** The image of the test pods. Set only if an add-on provides the pod network. */
   image?: string;

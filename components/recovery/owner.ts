@@ -4,6 +4,7 @@ import { instanceOf, type MachineArgs } from "../machines/machine";
 import { renderStep, takenOverError } from "../remote/render";
 import { shellSources } from "../remote/sources";
 import { sshBundle } from "../remote/ssh-bundle";
+import type { ManagedMachine } from "../remote/takeovers";
 import { userError } from "../util/errors";
 import { fingerprint } from "../util/fingerprint";
 import { visible } from "../util/problems";
@@ -14,7 +15,7 @@ import { enginePort, knownValue } from "../util/sdk-internals";
  * prepare a new machine, or run a delete command that an earlier release has stored. An update without such work needs no
  * check. Other errors are left to the steps, so that an update can replace a broken machine.
  */
-export async function refuseTakenOver(machines: MachineArgs[]): Promise<void> {
+export async function refuseTakenOver(machines: ManagedMachine[]): Promise<void> {
   if (pulumi.runtime.isDryRun() || enginePort() === undefined) return;
   const command = { kind: "checkOwner", args: (): string[] => [], input: {}, deadline: 10 } as const;
   const files = await knownValue(sshBundle(machines, { command }));

@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machines/machine";
+import { instanceOf } from "../machines/machine";
 import { runOnAny, runOnEach } from "../remote/run-on-any";
 import type { Files } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { fingerprint, registerGuessableSecret, secretFingerprint } from "../util/fingerprint";
 import { notRecovered } from "../util/problems";
 import { prefixPaths } from "../util/shell-words";
@@ -9,8 +10,8 @@ import { replaceAt } from "../util/tree";
 import type { SavedSettings } from "./format";
 
 export interface RecoveryArgs {
-  controlPlanes: MachineArgs[];
-  etcdMachines: MachineArgs[];
+  controlPlanes: ManagedMachine[];
+  etcdMachines: ManagedMachine[];
   generation: string;
   /** The input files of seal.sh. `recipients` is empty unless backups are encrypted. */
   sealing: pulumi.Output<Files<"recipients" | "way">>;
@@ -60,7 +61,7 @@ export class Recovery extends pulumi.ComponentResource {
 
   private store(
     kind: "storeKeys" | "storeSettings",
-    machines: MachineArgs[],
+    machines: ManagedMachine[],
     files: pulumi.OutputInstance<Record<"plain" | "secret", Files>>,
     dependsOn: Dependencies,
   ): pulumi.Resource {

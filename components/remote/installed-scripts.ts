@@ -3,12 +3,12 @@
 // file, because a rollout would treat a fix as a configuration change.
 
 import type * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
 import { fingerprint } from "../util/fingerprint";
 import { memoize } from "../util/memoize";
 import { blankComments } from "./render";
 import { runOn, type Step } from "./run-on";
 import { type ShellSources, shellSources } from "./sources";
+import type { ManagedMachine } from "./takeovers";
 
 const withoutComments = memoize((sources: ShellSources) =>
   Object.values(sources).map((text) => blankComments(text).replaceAll(/\n+/g, "\n")),
@@ -34,7 +34,7 @@ export const serviceScripts = ["control-plane/approver/approve.sh", "backup/back
 export function updateScripts(
   kind: "updateScripts" | "updateEtcdScripts",
   component: string,
-  machine: MachineArgs,
+  machine: ManagedMachine,
   opts: pulumi.CustomResourceOptions,
 ): Step {
   const code = { untracked: scriptFiles(serviceScripts), also: [codeRevision(serviceScripts)] };

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { clusterAddress, type MachineArgs } from "../machines/machine";
+import { clusterAddress } from "../machines/machine";
 import { loginOf } from "./login";
 import type { SshRoute } from "./ssh-files";
-import { takeoversOf } from "./takeovers";
+import type { ManagedMachine } from "./takeovers";
 
 export type Role = "control-plane" | "worker" | "load-balancer" | "etcd";
 
@@ -50,7 +50,7 @@ export interface InventoryArgs
   etcdEndpoints?: pulumi.Input<string[]>;
   etcdAuthority?: Record<"certificate" | "privateKey", pulumi.Input<string>>;
   copyTo?: { url: pulumi.Input<string> };
-  machines: Record<Role, MachineArgs[]>;
+  machines: Record<Role, ManagedMachine[]>;
 }
 
 /**
@@ -69,7 +69,7 @@ export class Inventory extends pulumi.ComponentResource {
         role,
         address: clusterAddress(machine),
         ssh: loginOf(machine),
-        takeovers: takeoversOf(machine) || undefined,
+        takeovers: machine.takeovers || undefined,
       })),
     );
     this.registerOutputs({ cluster: pulumi.secret({ ...plain, machines: listed }) });

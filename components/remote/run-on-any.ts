@@ -1,16 +1,16 @@
 import type { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
 import { localStep } from "./local-step";
 import { forwardWarnings } from "./reports";
 import type { StepInput } from "./run-on";
 import { sshBundle } from "./ssh-bundle";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
+import type { ManagedMachine } from "./takeovers";
 
 /** The settings of a script that acts on the whole cluster, and that any available control-plane node can run. */
 export interface RunOnAnyArgs<Kind extends StepKind> {
   /** The machines, in the order in which they are tried. */
-  machines: MachineArgs[];
+  machines: ManagedMachine[];
   /** If a component has several steps of this kind, the name that distinguishes this step. */
   subject?: string;
   /** The script's arguments. Keep them short and free of secrets, because previews and error messages show them. */

@@ -10,12 +10,12 @@ import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
-import { takeoversOf } from "./takeovers";
+import type { ManagedMachine } from "./takeovers";
 import { refusal, refuseInPreview, type UnguardedCommand, unguardedCommands, updateOnly } from "./unguarded";
 
 /** The settings of a script that runs on a machine when the machine is removed from the stack. */
 export interface RunOnDeleteArgs<Kind extends StepKind> {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   args: string[];
   /** The script's input files, by name. The file `instance-id` is added automatically. */
   input: StepInput<Kind>;
@@ -152,7 +152,7 @@ function remoteStep(
     .all([loginOf(machine), instanceOf(machine), own])
     .apply(([{ login, proxy }, instanceId, files]) => {
       const input = { ...files, "instance-id": `${instanceId}\n` };
-      const takeovers = takeoversOf(machine);
+      const { takeovers } = machine;
       const step = renderStep({ script, sources, input, deadline, remote: { id, instanceId }, takeovers });
       return { ...sshFiles(login, proxy), step };
     });

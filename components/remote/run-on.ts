@@ -11,14 +11,14 @@ import { forwardWarnings } from "./reports";
 import { warnOfRsaHostKeys } from "./rsa-host-key";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { type InputFiles, type ScriptKind, type StepKind, stepKinds, stepName } from "./step-kinds";
-import { takeoversOf } from "./takeovers";
+import type { ManagedMachine } from "./takeovers";
 
 /** The input files of a kind of script, which may be Outputs. */
 export type StepInput<Kind extends ScriptKind> = pulumi.Input<InputFiles<Kind, pulumi.Input<string>>>;
 
 /** The settings of a script that runs on one machine, over one SSH connection. */
 export interface RunOnArgs<Kind extends StepKind> {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   /** The script's arguments. Keep them short and free of secrets, because previews and error messages show them. */
   args: string[];
   /**
@@ -71,7 +71,7 @@ export function runOn<Kind extends StepKind>(
       create: typeof user === "string" ? line(user) : pulumi.output(user).apply(line),
       // Calling `secret` before `apply`, instead of after it, saves one Output per Command in a large stack.
       stdin: pulumi.secret([tracked, args.untracked, instanceId] as const).apply(([files, untracked, instanceId]) => {
-        const takeovers = takeoversOf(args.machine);
+        const { takeovers } = args.machine;
         const input = { ...files, ...untracked, name: `${args.machine.name}\n`, "instance-id": `${instanceId}\n` };
         return renderStep({ script, sources, input, deadline: args.deadline, remote: { id, instanceId }, takeovers });
       }),

@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
 import { prefixPaths } from "../util/shell-words";
 import { loginOf } from "./login";
 import { commandLine, renderStep } from "./render";
@@ -7,13 +6,13 @@ import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
 import { type Files, type ScriptKind, stepKinds } from "./step-kinds";
-import { takeoversOf } from "./takeovers";
+import type { ManagedMachine } from "./takeovers";
 
 /** A script that runs on remote machines, and that a local script starts through ssh(1). */
 export interface BundledStep<Kind extends ScriptKind> {
   kind: Kind;
   /** Returns the script's arguments for one machine. They must not contain secrets. */
-  args: (machine: MachineArgs) => string[];
+  args: (machine: ManagedMachine) => string[];
   /** The script's input files, by name. */
   input: StepInput<NoInfer<Kind>>;
   /** The time limit on one machine, in seconds. */
@@ -30,7 +29,7 @@ export interface BundledStep<Kind extends ScriptKind> {
  * `<script>` is the key under which the caller passes the remote script.
  */
 export function sshBundle<Kinds extends Record<string, ScriptKind>>(
-  machines: MachineArgs[],
+  machines: ManagedMachine[],
   steps: { [Name in keyof Kinds]: BundledStep<Kinds[Name]> },
 ): pulumi.Output<Files> {
   const names = Object.keys(steps);
@@ -45,7 +44,7 @@ export function sshBundle<Kinds extends Record<string, ScriptKind>>(
       return prefixPaths(machine.name, { ...sshFiles(login, proxy), ...Object.fromEntries(commands) });
     }),
   );
-  const takeovers = takeoversOf(machines[0]);
+  const [{ takeovers }] = machines;
   const texts = names.map((name) => {
     const { kind, deadline } = steps[name];
     const input: StepInput<never> = steps[name].input;

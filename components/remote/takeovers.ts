@@ -1,13 +1,16 @@
 // After `kubeadm-ha adopt`, the machines have a higher takeover count than the previous stack, and refuse its steps.
 import type { MachineArgs } from "../machines/machine";
 
-const counts = new WeakMap<MachineArgs, number>();
-
-/** Makes every step on these machines carry their cluster's `takeovers`. */
-export function setTakeovers(machines: MachineArgs[], count = 0): void {
-  for (const machine of machines) counts.set(machine, count);
+/** A machine on which a component runs steps. */
+export interface ManagedMachine extends MachineArgs {
+  /** The `takeovers` of the machine's cluster. Every step sends this count to the machine. */
+  takeovers: number;
 }
 
-export function takeoversOf(machine: MachineArgs): number {
-  return counts.get(machine) ?? 0;
+/** The count of the components that `kubeadm-ha adopt` cannot take over: all except `KubeadmCluster`. */
+export const noTakeovers = 0;
+
+/** Copies the machines, because the originals belong to the user's program. */
+export function withTakeovers(machines: MachineArgs[], takeovers: number): ManagedMachine[] {
+  return machines.map((machine) => ({ ...machine, takeovers }));
 }

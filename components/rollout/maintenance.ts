@@ -1,16 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type CertificateOptions, KeyAlgorithm } from "../kubeadm/certificate-options";
 import { leafHours } from "../kubeadm/validity";
-import type { MachineArgs } from "../machines/machine";
 import { codeRevision } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import { stepKinds } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { quote } from "../util/shell-words";
 
 export interface MaintenanceArgs {
   /** The control-plane nodes and the members of an external etcd. */
-  machines: MachineArgs[];
-  loadBalancers?: MachineArgs[];
+  machines: ManagedMachine[];
+  loadBalancers?: ManagedMachine[];
   certificates?: CertificateOptions;
   /** The directory of node-exporter's textfile collector. */
   metricsDirectory?: string;

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { identityFile } from "../kubeadm/key-sets";
-import type { MachineArgs } from "../machines/machine";
 import { changeToken } from "../remote/change-token";
 import { scriptFiles, serviceScripts } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { dataDeadline, type Files, type InputName, type ResourceKind, type StepKind } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { batches } from "../util/batches";
 import { secretFingerprint } from "../util/fingerprint";
 import { pkiFiles, prefixPaths } from "../util/shell-words";
@@ -18,7 +18,7 @@ type Options = pulumi.CustomResourceOptions;
 
 /** A running machine, and the input files of its script. */
 interface RolloutMachine<Name extends string> {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   files: pulumi.OutputInstance<Files<Name>>;
 }
 
@@ -215,7 +215,7 @@ function withCertificates(
   };
 }
 
-function machinesOf({ machines }: { machines: { machine: MachineArgs }[] }): MachineArgs[] {
+function machinesOf({ machines }: { machines: { machine: ManagedMachine }[] }): ManagedMachine[] {
   return machines.map(({ machine }) => machine);
 }
 

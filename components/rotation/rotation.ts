@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import type { MachineArgs } from "../machines/machine";
 import { StateRecord } from "../remote/record";
 import { runOn } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { dataDeadline } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { batches } from "../util/batches";
 import { fingerprint } from "../util/fingerprint";
 import { type Edit, editSchema, phaseOf } from "./phases";
@@ -12,8 +12,8 @@ import { type Edit, editSchema, phaseOf } from "./phases";
 const recordSchema = editSchema.extend({ identity: z.string().optional() });
 
 export interface KeyRotationArgs {
-  controlPlanes: MachineArgs[];
-  workers: MachineArgs[];
+  controlPlanes: ManagedMachine[];
+  workers: ManagedMachine[];
   kubernetesVersion: string;
   maxUnavailable?: number;
   protect?: boolean;

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import type { ResolvedPatch } from "../kubeadm/resolved-options";
 import { type WorkerOptions, workerConfiguration, workerKubeadm, workerPatches } from "../kubeadm/worker-configuration";
-import { instanceOf, type MachineArgs } from "../machines/machine";
+import { instanceOf } from "../machines/machine";
 import { nodeOf, registered } from "../machines/node";
 import type { WorkerPool } from "../machines/worker-pool";
 import { childOptions, runOn, withDependencies } from "../remote/run-on";
@@ -10,15 +10,16 @@ import { runOnAny } from "../remote/run-on-any";
 import { type Removals, removalArgs } from "../remote/run-on-delete";
 import { resolveOptions } from "../remote/secrets";
 import type { Files, InputFiles } from "../remote/step-kinds";
+import type { ManagedMachine } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import { memoize } from "../util/memoize";
 import { prefixPaths } from "../util/shell-words";
 
 export interface WorkerArgs {
-  machine: MachineArgs;
+  machine: ManagedMachine;
   pool: WorkerPool;
   /** The control-plane nodes. If this worker replaces a machine, one of them deletes the old machine's Node. */
-  controlPlanes: MachineArgs[];
+  controlPlanes: ManagedMachine[];
   /** A short-lived kubeconfig with which the kubelet requests its certificate. A secret. */
   discovery: pulumi.Input<string>;
   /** The API endpoint, as `host:port`. */
@@ -114,7 +115,7 @@ type WorkerSettings = Pick<WorkerArgs, "endpoint" | "caCertificate" | "software"
 /** The input files for the scripts on a worker. */
 function workerFiles(
   { options, ...args }: WorkerSettings,
-  machine: MachineArgs,
+  machine: ManagedMachine,
 ): pulumi.Output<InputFiles<"updateWorker">> {
   const later = [args.endpoint, args.caCertificate, args.software, patchesOf(options)] as const;
   return pulumi.all([nodeOf(registered(machine)), ...later]).apply(

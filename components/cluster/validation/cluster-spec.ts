@@ -10,10 +10,12 @@ import { listProblems, machinesWithPaths, poolLists, withPaths } from "../../mac
 import { addressesOf, nameConflicts, reserveNames, sharedAddress } from "../../machines/names";
 import { deferredProblems, plainValues } from "../../machines/plain-values";
 import { machineShapeProblems } from "../../machines/schema";
+import type { WorkerPool } from "../../machines/worker-pool";
 import { giveUpSchema } from "../../membership/members";
 import { cniOf, namespacesOf } from "../../network/network";
 import { customCasSchema, importedKeysSchema } from "../../pki/schema";
 import { agentProblems } from "../../remote/agent";
+import { type ManagedMachine, withTakeovers } from "../../remote/takeovers";
 import { userError } from "../../util/errors";
 import { type Problem, problemText } from "../../util/problems";
 import { shapeProblems } from "../../util/schema-errors";
@@ -25,20 +27,24 @@ import { clusterNames } from "./resource-names";
 import { clusterSchema, deferredOptions } from "./schema";
 import { checkDeferredOptions, type WithPlainOptions, withoutDeferredOptions } from "./secret-options";
 
-type Defaulted = "loadBalancers" | "etcdMachines" | "workerPools" | "cni" | "install" | "generation" | "schedulable";
+type Defaulted = "cni" | "dnsDomain" | "install" | "generation" | "schedulable";
 
 /** A cluster's validated arguments, with defaults applied and derived values added. */
-export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, "controlPlanes" | "dnsDomain" | Defaulted>> {
+export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, Defaulted>> {
   name: string;
   /**
    * The arguments without defaults. kubeadm's configuration is built from them, so unset options keep kubeadm's
    * defaults.
    */
   options: KubeadmClusterArgs;
+  controlPlanes: ManagedMachine[];
+  loadBalancers: ManagedMachine[];
+  etcdMachines: ManagedMachine[];
+  workerPools: (Omit<WorkerPool, "machines"> & { machines: ManagedMachine[] })[];
   /** The machines of all worker pools. */
-  workers: MachineArgs[];
+  workers: ManagedMachine[];
   /** The control-plane nodes and the workers. */
-  nodes: MachineArgs[];
+  nodes: ManagedMachine[];
   /** Whether the control-plane nodes run etcd. */
   stackedEtcd: boolean;
   /** Whether the CA that signs for the etcd machines has no key. */
@@ -63,7 +69,11 @@ export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: 
   const release =
     problems.length === 0 ? releaseOf(options.kubernetesVersion, options.allowUntestedKubernetesVersion) : undefined;
   if (release === undefined) throw userError(problemText(problems, title));
-  const { controlPlanes, loadBalancers = [], etcdMachines = [], workerPools = [] } = options;
+  const manage = (machines: MachineArgs[] = []): ManagedMachine[] => withTakeovers(machines, options.takeovers ?? 0);
+  const controlPlanes = manage(options.controlPlanes);
+  const loadBalancers = manage(options.loadBalancers);
+  const etcdMachines = manage(options.etcdMachines);
+  const workerPools = (options.workerPools ?? []).map((pool) => ({ ...pool, machines: manage(pool.machines) }));
   const cni = cniOf(options);
   const workers = workerPools.flatMap((pool) => pool.machines);
   return {

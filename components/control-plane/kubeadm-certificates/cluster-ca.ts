@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { initConfiguration } from "../../kubeadm/configuration";
 import type { ControlPlaneOptions } from "../../kubeadm/options";
-import type { MachineArgs } from "../../machines/machine";
 import { nodeOf } from "../../machines/node";
 import { childOptions, printed, runOn } from "../../remote/run-on";
+import type { ManagedMachine } from "../../remote/takeovers";
 import { withOldType } from "../../util/aliases";
 import { resolvedOptions } from "../resolve-options";
 
 export interface ClusterCaArgs {
   /** The control-plane nodes. The first node creates the CA, before the cluster exists. */
-  machines: MachineArgs[];
+  machines: ManagedMachine[];
   /** The API endpoint, as `host:port`. */
   endpoint: pulumi.Input<string>;
   options: ControlPlaneOptions;
@@ -55,7 +55,7 @@ export class ClusterCa extends pulumi.ComponentResource {
 
 /** The kubeadm configuration for signing certificates on a machine. */
 export function configuration(
-  machine: MachineArgs,
+  machine: ManagedMachine,
   { endpoint, options }: Pick<ClusterCaArgs, "endpoint" | "options">,
 ): pulumi.Output<string> {
   return pulumi

@@ -4,10 +4,11 @@ import { downloadConfiguration, initConfiguration } from "../../kubeadm/configur
 import { deriveCredentials, identifyBatch, type JoinCredentials } from "../../kubeadm/join-credentials";
 import { kubeconfig } from "../../kubeadm/kubeconfig";
 import { leafHours } from "../../kubeadm/validity";
-import { instanceOf, type MachineArgs } from "../../machines/machine";
+import { instanceOf } from "../../machines/machine";
 import { nodeOf } from "../../machines/node";
 import { childOptions, printed, runOn } from "../../remote/run-on";
 import { runOnAny } from "../../remote/run-on-any";
+import type { ManagedMachine } from "../../remote/takeovers";
 import { withOldType } from "../../util/aliases";
 import { resolvedOptions } from "../resolve-options";
 import { type ClusterCaArgs, configuration } from "./cluster-ca";
@@ -17,7 +18,7 @@ export interface KubeadmCertificatesArgs extends ClusterCaArgs {
   /** The resource that prepares each control-plane machine, in the order of `machines`. */
   hosts: pulumi.Resource[];
   /** Workers join with the same bootstrap token as the control-plane nodes. */
-  workers: MachineArgs[];
+  workers: ManagedMachine[];
   /** The cluster CA's certificate in PEM. */
   caCertificate: pulumi.Input<string>;
   /** The cluster's name in a kubeconfig. */
@@ -139,7 +140,7 @@ export function discoveryFor(
 
 export interface RevokeCredentialsArgs {
   /** The control-plane nodes. Any available node can revoke the credentials. */
-  machines: MachineArgs[];
+  machines: ManagedMachine[];
   shared: KubeadmCertificates;
 }
 

@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { KubeadmCluster, type KubeadmClusterArgs, type MachineArgs, staticMachines } from "../../../../components";
+import { clusterSpec } from "../../../../components/cluster/validation/cluster-spec";
+import { runOn } from "../../../../components/remote/run-on";
+import { hostKey, sshKey } from "../../../support/fixtures";
+import { type Registration, recordProgram } from "../../../support/pulumi/graph";
+
+function listMachines(prefix: string, ...hosts: number[]): MachineArgs[] {
+  const machines = hosts.map((host) => ({ name: `${prefix}-${host}`, address: `192.0.2.${host}`, hostKey }));
+  return staticMachines(machines, { privateKey: sshKey });
+}
+
+const createArgs = (): KubeadmClusterArgs => ({
+  kubernetesVersion: "1.36.3",
+  takeovers: 3,
+  controlPlanes: listMachines("cp", 11, 12, 13),
+  loadBalancers: listMachines("lb", 10),
+  etcdMachines: listMachines("etcd", 21, 22, 23),
+  workerPools: [{ name: "general", machines: listMachines("w", 31) }],
+});
+
+/** The distinct takeover counts that the steps compare with the count on their machines. */
+function findCounts(graph: Registration[]): string[] {
+  const steps = graph.filter(({ clear }) => clear.stdin !== undefined);
+  return [...new Set(steps.flatMap(({ clear }) => `${clear.stdin}`.match(/(?<=takeovers\)" -le )\d+/g) ?? "none"))];
+}
+
+test("a copy of a machine keeps the takeover count of its cluster", async () => {
+  const graph = await recordProgram(
+    () => {
+      const machine = { ...clusterSpec("prod", createArgs()).controlPlanes[0] };
+      runOn("recordBaseline", "prod", { machine, args: [], input: {}, deadline: 60 }, {});
+    },
+    { config: {} },
+  );
+  expect(findCounts(graph)).toEqual(["3"]);
+});
+
+test("the steps of every role have the count, and the program's own machines are not changed", async () => {
+  const args = createArgs();
+  const graph = await recordProgram(() => new KubeadmCluster("prod", args), { config: {} });
+  expect(findCounts(graph)).toEqual(["3"]);
+  expect(args).toEqual(createArgs());
+});

@@ -53,11 +53,12 @@ export class LoadBalancers extends pulumi.ComponentResource {
       return unixLines(text);
     });
     const names = (list: { name: string }[]) => list.map((each) => each.name);
+    const ownOpts: OwnOptions = { ...lifecycleOptions(opts), leaves: [] };
     super(
       "kubeadm-ha:index:LoadBalancers",
       name,
       { machines: names(machines), controlPlanes: names(controlPlanes), kind, virtualAddress },
-      lifecycleOptions(opts),
+      ownOpts,
     );
     // The presence of this record in the Pulumi state also shows that the state has no delete commands from an earlier
     // version of kubeadm-ha.
@@ -68,7 +69,7 @@ export class LoadBalancers extends pulumi.ComponentResource {
       { ...args, machines: withTakeovers(machines, noTakeovers), caCertificate, removals },
       childOptions(this, opts),
     );
-    removalsOf.set(this, leaves);
+    ownOpts.leaves.push(...leaves);
     const protect = hasProtectOption(opts);
     // Pulumi cannot delete a protected resource, so the resource stays in the program after the option is removed.
     const hasProtection = record.previous.then((previous) => {
@@ -88,19 +89,25 @@ export class LoadBalancers extends pulumi.ComponentResource {
    * Makes a `dependsOn` on this component also wait for the resources that stop the load balancers on deletion. Those
    * resources are registered only after the constructor returns.
    */
-  protected override async initialize(): Promise<object> {
+  protected override async initialize(
+    _inputs?: pulumi.Inputs,
+    opts?: pulumi.ComponentResourceOptions,
+  ): Promise<object> {
     // Pulumi calls this from `super`. Awaiting lets the constructor finish first.
     await Promise.resolve();
-    await Promise.all(removalsOf.get(this) ?? []);
+    await Promise.all((opts as OwnOptions).leaves);
     return {};
   }
 }
 
-/**
- * The resources that stop each component's load balancers on deletion. This is not a field of `LoadBalancers`, because
- * a Pulumi component package exposes every field as an output.
- */
-const removalsOf = new WeakMap<LoadBalancers, Removal[]>();
+/** The options that the constructor passes to Pulumi, and that Pulumi passes to `initialize`. */
+interface OwnOptions extends pulumi.ComponentResourceOptions {
+  /**
+   * The resources that stop the load balancers on deletion. This is not a field of `LoadBalancers`, because a Pulumi
+   * component package exposes every field as an output.
+   */
+  leaves: Removal[];
+}
 
 const optionsSchema = loadBalancerSchema.extend({ proxy: proxySchema.optional(), timeSync: z.boolean().optional() });
 const expectedCa = "the cluster CA certificate in PEM format (/etc/kubernetes/pki/ca.crt on a control-plane node)";

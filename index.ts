@@ -1,10 +1,10 @@
-import { KubeadmCluster } from "./components";
 import { checkedClusterName } from "./stacks/program/cluster-name";
 import { readConfig } from "./stacks/program/config";
 import { withDefaults } from "./stacks/program/defaults";
 import { sourceOf } from "./stacks/program/machine-providers";
-import { inStack, listMembers } from "./stacks/program/members";
+import { listMembers } from "./stacks/program/members";
 import { keepSecret, keepSecretInStack } from "./stacks/program/secret-propagation";
+import { StackCluster } from "./stacks/program/stack-cluster";
 
 /**
  * Converts the stack configuration into a cluster, and returns the stack's outputs.
@@ -19,7 +19,7 @@ async function program(directory?: string): Promise<Record<string, unknown>> {
   keepSecretInStack(secrets);
   const { defaults, bastion, ...sourced } = sourceOf(machines).machines(name, machines, config);
   const args = { ...withDefaults(options, defaults), authorities, importedKeys, giveUp, ...sourced };
-  const cluster = new KubeadmCluster(name, inStack(args, config, secrets));
+  const cluster = new StackCluster(name, args, config).outputs;
 
   const { controlPlanes, etcdMachines = [], workerPools = [] } = sourced;
   return {

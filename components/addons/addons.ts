@@ -37,7 +37,8 @@ interface Prepared {
 
 /**
  * Applies the add-ons in order. The constructor applies the CNI and the add-ons before it, because the rest of the
- * update needs a pod network. `finish` applies the others, because they may need the nodes' final labels and taints.
+ * update needs a pod network. `applyRemaining` applies the others, because they may need the nodes' final labels and
+ * taints.
  */
 export class Addons extends pulumi.ComponentResource {
   /** The step that ends when the nodes are Ready, and the CNI's revision. Undefined if no add-on is the CNI. */
@@ -64,7 +65,7 @@ export class Addons extends pulumi.ComponentResource {
   }
 
   /** Applies the remaining add-ons, then deletes the objects to prune. Returns the last step. */
-  finish(after: pulumi.Resource): pulumi.Resource {
+  applyRemaining(after: pulumi.Resource): pulumi.Resource {
     this.next = withDependencies(this.next, after);
     for (const each of this.remaining) this.apply(each, "after-rollout");
     const { controlPlanes: machines, caCertificate } = this.args;

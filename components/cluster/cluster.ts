@@ -1,20 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isProtected, lifecycleOptions } from "../remote/lifecycle";
-import { withRenameCheck } from "../remote/renames";
-import { withOldType } from "../util/aliases";
 import type { KubeadmClusterArgs } from "./args";
-import { withoutSecretOptions } from "./backup";
-import { resolveEndpoint } from "./endpoint";
-import { clusterGuard } from "./guard";
-import { oldClusterType, oldEtcdPkiUrns, retireWorkerPools } from "./migrations";
-import { startAddons } from "./phases/addons";
-import { initControlPlane, installNetwork, joinNodes } from "./phases/create";
-import { type Cluster, createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
-import { startRecovery } from "./phases/recovery";
-import { startRotation } from "./phases/rotation";
-import { maintain, placeDns, reconcileMembership, rollOut, verify } from "./phases/update";
-import { canonical } from "./validation/canonical";
-import { clusterSpec } from "./validation/cluster-spec";
+import type { StackContext } from "./guard";
+import { applyNetworkAddons, applyRemainingAddons } from "./phases/addons";
+import { checkChanges } from "./phases/check";
+import { initControlPlane, installFlannel, joinNodes, recordMembers } from "./phases/create";
+import { createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
+import { storeBackupKeys, storeSettings } from "./phases/recovery";
+import { completeRotation, configureDns, reconcileMembership, rollOutChanges, setUpMaintenance } from "./phases/update";
+import { type ClusterOutputs, verifyCluster } from "./phases/verify";
+import { clusterType, recordedInputs, resourceOptions } from "./registration";
+import { type ClusterSpec, validateCluster } from "./validation/cluster-spec";
 
 /** Creates and operates a highly available Kubernetes cluster with kubeadm on existing machines. */
 export class KubeadmCluster extends pulumi.ComponentResource {
@@ -32,63 +27,57 @@ export class KubeadmCluster extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
 
   constructor(name: string, args: KubeadmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
-    args = canonical(args);
-    const spec = clusterSpec(name, args, opts?.parent);
-    const {
-      controlPlanes,
-      loadBalancers,
-      workerPools,
-      etcdMachines,
-      authorities,
-      importedKeys,
-      giveUp,
-      addons: _,
-      ...settings
-    } = args;
-    const named = { word: "cluster", name };
-    const ownOpts = withOldType(withRenameCheck(lifecycleOptions(opts), "KubeadmCluster", named), oldClusterType);
-    super("kubeadm-ha:index:KubeadmCluster", name, { ...withoutSecretOptions(settings), cni: spec.cni }, ownOpts);
-    const { endpoint, alsoAt } = resolveEndpoint(args);
-    const protect = isProtected(`KubeadmCluster "${name}"`, args.protect, opts);
-    const guard = clusterGuard(spec, endpoint, this, protect);
-    const { removals } = guard;
-    const rotation = startRotation({ ...spec, protect }, guard, this);
-    const cluster: Cluster = {
-      ...spec,
-      endpoint,
-      alsoAt,
-      removals,
-      etcdTag: guard.etcdTag(),
-      encryptionRevision: guard.encryptionRevision(),
-      protect,
-      opts: { parent: this, dependsOn: rotation.passed },
-    };
+    const spec = validateCluster(name, args, opts?.parent);
+    super(clusterType, name, recordedInputs(spec), resourceOptions(name, opts));
+    const outputs = declarePhases(this, spec, opts);
 
-    const hosts = prepareHosts(cluster);
-    const pki = createPki(cluster, hosts, rotation);
-    const etcd = createEtcd(cluster, pki, oldEtcdPkiUrns(name, this, opts));
-    const balancers = createLoadBalancers(cluster, pki, hosts);
-    const controlPlane = initControlPlane(cluster, { hosts, pki, etcd, balancers });
-    const network = installNetwork(cluster, { hosts, pki, controlPlane });
-    const joined = joinNodes(cluster, { hosts, pki, etcd, controlPlane, network });
-    const migrated = retireWorkerPools(name, { machine: spec.controlPlanes[0], removals }, this, opts);
-    guard.recordAfter([...joined.controlPlanes, ...(etcd?.cluster.joined ?? []), migrated.then(({ urn }) => urn)]);
-    const addons = startAddons(cluster, { pki, joined }, guard.hadAddons());
-    const recovery = startRecovery(cluster, { pki, etcd, controlPlane });
-    const rollout = rollOut(cluster, { etcd, controlPlane, joined, addons }, recovery.keys);
-    const membership = reconcileMembership(cluster, { pki, controlPlane, joined, rollout });
-    maintain(cluster, { controlPlane, membership });
-    const dns = placeDns(cluster, { pki, membership });
-    const later = [addons.finish(membership), rotation.finish(pki.caCertificate, dns)];
-    const updated = Promise.all(later).then((steps) => [membership, dns, ...steps.flat()]);
-    recovery.finish(updated);
-    const { kubeconfig, checked } = verify(cluster, { pki, controlPlane, network, joined, addons, updated }, this);
-
-    this.endpoint = endpoint;
-    this.caCertificate = pki.trusted;
-    this.kubeconfig = kubeconfig;
-    // `checked` has no value. It resolves after the test connection to the API server. Registering it as an output
-    // keeps the component provider's process running until a failed connection has been logged as a warning.
-    this.registerOutputs({ endpoint, caCertificate: pki.trusted, kubeconfig, checked });
+    this.endpoint = outputs.endpoint;
+    this.caCertificate = outputs.caCertificate;
+    this.kubeconfig = outputs.kubeconfig;
+    this.registerOutputs(outputs);
   }
+}
+
+/**
+ * Every update has the same phases, whether it creates, scales or upgrades the cluster. A phase only declares
+ * resources, and receives the earlier results that it uses or waits for. Pulumi then runs the steps whose triggers have
+ * changed, in parallel unless one step depends on another.
+ */
+export function declarePhases(
+  component: pulumi.ComponentResource,
+  spec: ClusterSpec,
+  opts?: pulumi.ComponentResourceOptions,
+  stack?: StackContext,
+): ClusterOutputs {
+  // Refuse unsafe changes before any machine is modified.
+  const cluster = checkChanges(component, spec, opts, stack);
+
+  // Set up what `kubeadm init` needs.
+  const hosts = prepareHosts(cluster);
+  const pki = createPki(cluster, { hosts }); // in kubeadm mode, the first control-plane node creates the CAs
+  const etcd = createEtcd(cluster, { pki });
+  const balancers = createLoadBalancers(cluster, { hosts, pki }); // kubeadm reaches its own API server through them
+
+  // Create the cluster. New nodes join before unlisted nodes leave, so that the cluster keeps its capacity.
+  const controlPlane = initControlPlane(cluster, { hosts, pki, etcd, balancers });
+  const flannel = installFlannel(cluster, { hosts, pki, controlPlane }); // a join waits until its node is Ready
+  const joined = joinNodes(cluster, { hosts, pki, etcd, controlPlane, flannel });
+  recordMembers(cluster, { etcd, joined }); // the next update is checked against the members that have joined
+
+  // Update the running nodes, and then remove the nodes that are no longer listed.
+  const addons = applyNetworkAddons(cluster, { pki, joined }); // the rollout needs a pod network
+  const recovery = storeBackupKeys(cluster, { pki, etcd, controlPlane }); // backups need a new key before Secrets use it
+  const rollout = rollOutChanges(cluster, { etcd, controlPlane, joined, addons, recovery });
+  const membership = reconcileMembership(cluster, { pki, controlPlane, joined, rollout });
+
+  // Configure what depends on the final set of nodes, and on their labels and taints.
+  setUpMaintenance(cluster, { controlPlane, membership });
+  const dns = configureDns(cluster, { pki, membership });
+  const remainingAddons = applyRemainingAddons(cluster, { pki, joined, addons, membership });
+  const rotation = completeRotation(cluster, { pki, dns }); // the updated control plane signs for the kubelets
+
+  // Finish after all changes, so that a recovery never starts from settings that were not applied.
+  const changes = { membership, dns, remainingAddons, rotation };
+  storeSettings(cluster, { recovery, changes });
+  return verifyCluster(cluster, { pki, controlPlane, flannel, joined, addons, changes });
 }

@@ -111,40 +111,40 @@ export class ExternalEtcd extends pulumi.ComponentResource {
   readonly clientKey: pulumi.Output<string>;
 
   constructor(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentResourceOptions) {
-    args = canonical(args);
+    const options = canonical(args);
     const title = `ExternalEtcd "${name}"`;
     const problemsOf = (given: WithPlainOptions<ExternalEtcdArgs>) =>
       argumentProblems(given, () => named(name, given, opts));
-    refuseProblems(problemsOf(withoutDeferredOptions(args)), title);
-    reserveNames(named(name, args, opts));
-    const { install = preinstalled, authority, generation = "1" } = args;
-    const machines = withTakeovers(args.machines, noTakeovers);
+    refuseProblems(problemsOf(withoutDeferredOptions(options)), title);
+    reserveNames(named(name, options, opts));
+    const { install = preinstalled, authority, generation = "1" } = options;
+    const machines = withTakeovers(options.machines, noTakeovers);
     super(
       "kubeadm-ha:index:ExternalEtcd",
       name,
       {
         machines: machines.map((machine) => machine.name),
-        ...withoutSecretOptions({ etcd: args.etcd, install, backup: args.backup }),
+        ...withoutSecretOptions({ etcd: options.etcd, install, backup: options.backup }),
       },
-      withRenameCheck(lifecycleOptions(opts), "ExternalEtcd", named(name, args, opts)),
+      withRenameCheck(lifecycleOptions(opts), "ExternalEtcd", named(name, options, opts)),
     );
     const paths = { controlPlanes: "", etcd: "machines" };
-    const wanted = { generation, controlPlanes: [], etcd: machines, giveUp: args.giveUp };
-    const validated = checkDeferredOptions(title, args, problemsOf);
-    const protect = isProtected(title, args.protect, opts);
+    const wanted = { generation, controlPlanes: [], etcd: machines, giveUp: options.giveUp };
+    const validated = checkDeferredOptions(title, options, problemsOf);
+    const protect = isProtected(title, options.protect, opts);
     const guard = new Guard(`${name}-etcd`, { ...wanted, title, paths, validated, protect }, this);
     const parent = pulumi.mergeOptions(childOptions(this, opts), { dependsOn: guard.passed });
     const { cluster, certificates, members, rollout } = etcdOnMachines(
       name,
       {
-        ...args,
+        ...options,
         machines,
         install,
         generation,
-        options: args.etcd,
+        options: options.etcd,
         protect,
         authority: authority && customCa(authority),
-        backup: backupFiles(args.backup, install),
+        backup: backupFiles(options.backup, install),
         removals: guard.removals,
       },
       parent,
@@ -152,7 +152,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     guard.recordAfter(cluster.joined);
     new Rollout(
       `${name}-rollout`,
-      { etcd: rollout, etcdQuota: args.etcd?.quotaBackendBytes, pki: {}, encryptionKeys: [], namespaces: [] },
+      { etcd: rollout, etcdQuota: options.etcd?.quotaBackendBytes, pki: {}, encryptionKeys: [], namespaces: [] },
       { ...parent, dependsOn: [cluster, members] },
     );
 

@@ -54,7 +54,7 @@ const recordSchema = membersSchema.extend({
  */
 export type ClusterRecord = z.infer<typeof recordSchema>;
 
-/** Extra information that the Pulumi program in stacks/ passes to `KubeadmCluster`, outside the public arguments. */
+/** Extra information that the stack program has about its cluster. It is not part of the public arguments. */
 export interface StackContext {
   /** The prefixes that turn an argument name into its key in the stack configuration, for error messages. */
   paths: Paths;
@@ -63,11 +63,6 @@ export interface StackContext {
   /** Reads the data about the previous update from the stack outputs, where kubeadm-ha 0.2 saved it. */
   formerRecord(): Promise<ClusterRecord | undefined>;
 }
-
-/**
- * Maps a cluster's arguments object to its `StackContext`, so that the context does not have to be a public argument.
- */
-export const stackContexts = new WeakMap<object, StackContext>();
 
 /** The desired state of a cluster or an external etcd. */
 export interface GuardArgs {
@@ -232,14 +227,17 @@ export class Guard {
   }
 }
 
-export function clusterGuard(
-  spec: ClusterSpec,
-  endpoint: pulumi.Output<string>,
-  parent: pulumi.Resource,
-  protect?: boolean,
-): Guard {
-  const { name, options: args, controlPlanes, etcdMachines, generation, validated } = spec;
-  const stack = stackContexts.get(args);
+/** The validated settings of a cluster, and the values that its checks need in addition. */
+export interface GuardedSpec extends ClusterSpec {
+  endpoint: pulumi.Output<string>;
+  /** Whether the argument or the resource option `protect` protects the cluster. */
+  protect: boolean;
+  /** Set only in the stack program. */
+  stack?: StackContext;
+}
+
+export function createClusterGuard(spec: GuardedSpec, parent: pulumi.Resource): Guard {
+  const { name, options: args, controlPlanes, etcdMachines, generation, validated, endpoint, protect, stack } = spec;
   const paths = stack?.paths ?? argumentPaths;
   const warnings = [...versionWarnings(args, paths), ...componentConfigWarnings(args, paths)];
   for (const { path, message } of warnings) pulumi.log.warn(`${path}: ${message}`, parent);

@@ -74,12 +74,12 @@ export class KubeadmHosts extends pulumi.ComponentResource {
   readonly etcdImageTag: pulumi.Output<string>;
 
   constructor(name: string, args: KubeadmHostsArgs, opts?: pulumi.ComponentResourceOptions) {
-    args = canonical(args);
-    const { kubernetesVersion, controlPlanes = [], workers = [], install, imageRepository } = args;
-    const release = releaseOf(kubernetesVersion, args.allowUntestedKubernetesVersion);
-    const problems = argumentProblems(args, () => named(name, args, opts));
+    const options = canonical(args);
+    const { kubernetesVersion, controlPlanes = [], workers = [], install, imageRepository } = options;
+    const release = releaseOf(kubernetesVersion, options.allowUntestedKubernetesVersion);
+    const problems = argumentProblems(options, () => named(name, options, opts));
     if (problems.length > 0 || release === undefined) throw userError(problemText(problems, `KubeadmHosts "${name}"`));
-    reserveNames(named(name, args, opts));
+    reserveNames(named(name, options, opts));
     const names = (machines: MachineArgs[]) => machines.map((machine) => machine.name);
     super(
       "kubeadm-ha:index:KubeadmHosts",
@@ -93,7 +93,8 @@ export class KubeadmHosts extends pulumi.ComponentResource {
       // This component changes no machine on deletion, so protecting the component itself is enough.
       { ...lifecycleOptions(opts), protect: opts?.protect },
     );
-    for (const { path, message } of versionWarnings(args, argumentPaths)) pulumi.log.warn(`${path}: ${message}`, this);
+    for (const { path, message } of versionWarnings(options, argumentPaths))
+      pulumi.log.warn(`${path}: ${message}`, this);
     const prepared = { kubernetesVersion, release, install, imageRepository };
     // Pulumi discards the previous outputs when an input changes. Until then, a program that passes the tag to kubeadm
     // sees no change from an update of kubeadm-ha.

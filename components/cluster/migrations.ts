@@ -9,6 +9,15 @@ import { refuseInPreview, replacedMark, retiredStep } from "../remote/unguarded"
 /** The Pulumi resource type that `KubeadmCluster` had in kubeadm-ha 0.1. */
 export const oldClusterType = "kubeadm-ha:cluster:KubeadmCluster";
 
+/** The values from which the URNs of a cluster's resources are built. */
+export interface ClusterPosition {
+  name: string;
+  /** The `KubeadmCluster` resource. */
+  component: pulumi.Resource;
+  /** The parent of `component`. */
+  parent?: pulumi.Resource;
+}
+
 /**
  * Returns alias URNs for a resource that had a different parent in kubeadm-ha 0.1. One URN contains the old resource
  * type of `KubeadmCluster`, and the other contains the current type. The state can contain the second URN after a
@@ -16,19 +25,18 @@ export const oldClusterType = "kubeadm-ha:cluster:KubeadmCluster";
  */
 function oldUrns(
   path: [name: string, type: string][],
-  name: string,
-  cluster: pulumi.Resource,
-  opts?: pulumi.ComponentResourceOptions,
+  { name, component, parent }: ClusterPosition,
 ): pulumi.Output<string>[] {
-  const parents = [pulumi.createUrn(name, oldClusterType, opts?.parent), cluster.urn];
+  const parents = [pulumi.createUrn(name, oldClusterType, parent), component.urn];
   return parents.map((parent) => path.reduce((urn, [name, type]) => pulumi.createUrn(name, type, urn), parent));
 }
 
 /** Returns alias URNs for the certificates of an external etcd. In kubeadm-ha 0.1, their parent was `EtcdCluster`. */
-export function oldEtcdPkiUrns(name: string, cluster: pulumi.Resource, opts?: pulumi.ComponentResourceOptions) {
+export function oldEtcdPkiUrns(cluster: ClusterPosition): pulumi.Output<string>[] {
+  const { name } = cluster;
   const certificates: [string, string] = [`${name}-etcd-pki`, "kubeadm-ha:pki:EtcdCertificates"];
   return ["kubeadm-ha:etcd:EtcdCluster", "kubeadm-ha:index:EtcdCluster"].flatMap((type) =>
-    oldUrns([[name, type], certificates], name, cluster, opts),
+    oldUrns([[name, type], certificates], cluster),
   );
 }
 
@@ -38,17 +46,16 @@ export function oldEtcdPkiUrns(name: string, cluster: pulumi.Resource, opts?: pu
  * component cannot reuse the old resource, because Pulumi would replace it and run the `delete` command.
  */
 export async function retireWorkerPools(
-  name: string,
+  cluster: ClusterPosition,
   { machine, removals }: { machine: MachineArgs; removals: Removals },
-  cluster: pulumi.Resource,
-  opts?: pulumi.ComponentResourceOptions,
 ): Promise<pulumi.Resource> {
+  const { name, component } = cluster;
   const pools: [string, string] = [`${name}-workers`, "kubeadm-ha:workers:WorkerPools"];
   const settle: [string, string] = [`${name}-workers-settle`, "command:remote:Command"];
-  const aliases = oldUrns([pools, settle], name, cluster, opts);
+  const aliases = oldUrns([pools, settle], cluster);
   const isStored = (await removals.unguarded).some((each) => each.name === settle[0]);
   const mark = isStored ? [replacedMark] : undefined;
-  const former = retiredStep(stepName("retiredWorkerPools", name), machine, { parent: cluster, aliases }, mark);
+  const former = retiredStep(stepName("retiredWorkerPools", name), machine, { parent: component, aliases }, mark);
   if (isStored) await refuseInPreview(former.triggers, settle[0], "every worker");
   return former;
 }

@@ -13,13 +13,15 @@ import { secretKeys } from "../util/problems";
 import { unixLines } from "../util/text";
 import { type Keys, leavesOf, replaceAt } from "../util/tree";
 import type { KubeadmClusterArgs } from "./args";
-import { stackContexts } from "./guard";
 
-export function savedSettings(args: KubeadmClusterArgs): pulumi.Output<SavedSettings> {
+/** `isSecretText` recognizes the secrets that are plain strings, as they are in a stack configuration. */
+export function savedSettings(
+  args: KubeadmClusterArgs,
+  isSecretText?: (text: string) => boolean,
+): pulumi.Output<SavedSettings> {
   const given = toStackConfig(args);
   const deferred = leavesOf(given).filter(({ value }) => isDeferred(value));
   const outputs = deferred.map(({ value }) => pulumi.output(value));
-  const isSecretText = stackContexts.get(args)?.isSecret;
   // `pulumi.output(given)` would be slow for hundreds of machines, and would not show which values are secret.
   return pulumi
     .all([pulumi.all(outputs), Promise.all(outputs.map(pulumi.isSecret))])

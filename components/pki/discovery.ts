@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { kubeconfig } from "../kubeadm/kubeconfig";
 import { certificatesIn } from "../util/certificates";
-import type { Pki } from "./pki";
+import type { Keys } from "./keys";
 import { signClient } from "./sign";
 
 /**
@@ -13,7 +13,7 @@ import { signClient } from "./sign";
  * caches the parsed CA for each object.
  */
 export function discovery(
-  pki: Pki,
+  pki: Pick<Keys, "caCertificate" | "caKey">,
   { clusterName, endpoint }: { clusterName: string; endpoint: pulumi.Input<string> },
 ): (machine: string) => pulumi.Output<string> {
   const joining = pulumi

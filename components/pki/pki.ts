@@ -1,22 +1,19 @@
 import * as pulumi from "@pulumi/pulumi";
-import * as tls from "@pulumi/tls";
 import type { CustomCas, SigningOptions } from "../kubeadm/certificate-options";
-import { keySetNames } from "../kubeadm/key-sets";
-import { kubeconfig } from "../kubeadm/kubeconfig";
-import { leafHours } from "../kubeadm/validity";
 import { type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
 import { deferredProblems, plainValues } from "../machines/plain-values";
 import { isProtected, lifecycleOptions } from "../remote/lifecycle";
 import { withRenameCheck } from "../remote/renames";
-import { isSocketAddress, normalizeEndpoint } from "../util/addresses";
+import { isSocketAddress } from "../util/addresses";
 import { withOldType } from "../util/aliases";
 import { refuseProblems } from "../util/errors";
 import { apiPort } from "../util/ports";
 import type { Problem } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
-import { type Authority, type LeafKeyOptions, newLeafKey } from "./authority";
+import type { Authority } from "./authority";
 import { authorityProblems, signingProblems } from "./checks";
-import { caSuffixes, joinKeySets, type KeySet, type KeySetArgs, newKeySet, sharedFiles } from "./key-set";
+import { caSuffixes } from "./key-set";
+import { createKeys, type Keys, type KeysArgs } from "./keys";
 import { pkiSchema } from "./schema";
 
 /** The arguments of {@link Pki}. */
@@ -48,12 +45,6 @@ export interface PkiArgs extends SigningOptions {
   authorities?: CustomCas;
 }
 
-/** Maps the arguments of a `Pki` to the settings that only `KubeadmCluster` can pass. */
-export const pkiContexts = new WeakMap<PkiArgs, KeySetArgs & LeafKeyOptions & { keySets?: string[] }>();
-
-/** The key sets of each `Pki`, which are not part of its public outputs. */
-export const pkiKeySets = new WeakMap<Pki, KeySet[]>();
-
 /**
  * Creates the certificate authorities (CAs) and the service account key that all control-plane nodes share, and an
  * administrator kubeconfig. kubeadm uses these CAs to sign each node's certificates on the node itself, so Pulumi does
@@ -80,81 +71,53 @@ export class Pki extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
 
   constructor(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions) {
-    const context = pkiContexts.get(args) ?? {};
-    const component = named(name, args, opts);
-    const problems = [...pkiProblems(args), ...nameConflicts(component)];
-    refuseProblems(problems, `Pki "${name}"`);
-    reserveNames(component);
-    const ownOpts = withOldType(lifecycleOptions(opts), "kubeadm-ha:pki:Pki");
-    super(
-      "kubeadm-ha:index:Pki",
-      name,
-      { algorithm: args.keyAlgorithm },
-      // A cluster checks its own name, and its children inherit its aliases.
-      pkiContexts.has(args) ? ownOpts : withRenameCheck(ownOpts, "Pki", component),
-    );
-    const { keyAlgorithm } = args;
+    const component = validatePki(name, args, opts?.parent);
+    super(pkiType, name, { algorithm: args.keyAlgorithm }, withRenameCheck(pkiOptions(opts), "Pki", component));
     const protect = isProtected(`Pki "${name}"`, args.protect, opts);
-    const leaf = { parent: this };
-    // A set that does not sign is unprotected, so that the next update can retire it.
-    const sets = keySetNames(context).map((set, i) =>
-      newKeySet(name, set, { ...args, ...context, protect: protect && i === 0 }, this),
-    );
-    pkiKeySets.set(this, sets);
-    const [{ cluster: ca, etcd }] = sets;
+    const keys = createKeys(name, { ...args, protect }, this);
 
-    this.caCertificate = joinKeySets(sets, ({ cluster }) => cluster.certPem);
-    this.trusted = joinKeySets(sets, ({ cluster }) => cluster.chainPem);
-    this.caKey = pulumi.secret(ca.privateKeyPem);
-    this.etcd = etcd;
-    this.files = sharedFiles(sets, args.externalEtcd);
-
-    const adminKey = newLeafKey(`${name}-admin`, { keyAlgorithm, signerChanges: context.signerChanges }, this);
-    // `kubeadm init` binds the group `kubeadm:cluster-admins` to the role cluster-admin. That binding can be revoked.
-    // The group `system:masters` is not used, because it bypasses authorization and cannot be revoked.
-    const request = new tls.CertRequest(
-      `${name}-admin`,
-      {
-        privateKeyPem: adminKey,
-        subject: { commonName: "kubeadm-ha-admin", organization: "kubeadm:cluster-admins" },
-      },
-      leaf,
-    );
-    const admin = new tls.LocallySignedCert(
-      `${name}-admin`,
-      {
-        certRequestPem: request.certRequestPem,
-        caCertPem: ca.certPem,
-        caPrivateKeyPem: ca.privateKeyPem,
-        allowedUses: ["digital_signature", "key_encipherment", "client_auth"],
-        validityPeriodHours: leafHours(args),
-        earlyRenewalHours: leafHours(args) / 12,
-      },
-      leaf,
-    );
-    this.kubeconfig = pulumi.secret(
-      pulumi
-        .all([pulumi.output(args.endpoint).apply(normalizeEndpoint), this.trusted, admin.certPem, adminKey])
-        .apply(([endpoint, caCertificate, certificate, privateKey]) =>
-          kubeconfig({
-            clusterName: args.clusterName ?? name,
-            endpoint,
-            caCertificate,
-            user: "kubeadm-ha-admin",
-            certificate,
-            privateKey,
-          }),
-        ),
-    );
+    this.caCertificate = keys.caCertificate;
+    this.trusted = keys.trusted;
+    this.caKey = keys.caKey;
+    this.etcd = keys.etcd;
+    this.files = keys.files;
+    this.kubeconfig = keys.kubeconfig;
     this.registerOutputs();
   }
 }
 
-function named(name: string, args: PkiArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
+/** The settings of a PKI that only `KubeadmCluster` has. */
+type ClusterSettings = Omit<KeysArgs, keyof PkiArgs>;
+
+/** The `Pki` of a `KubeadmCluster`. It can import and rotate key sets, which the public component cannot. */
+export class RotatablePki extends pulumi.ComponentResource {
+  readonly keys: Keys;
+
+  constructor(name: string, args: PkiArgs, settings: ClusterSettings, opts: pulumi.ComponentResourceOptions) {
+    validatePki(name, args, opts.parent);
+    // No rename check is needed, because the cluster checks its own name, and its children inherit its aliases.
+    super(pkiType, name, { algorithm: args.keyAlgorithm }, pkiOptions(opts));
+    const protect = isProtected(`Pki "${name}"`, args.protect, opts);
+    this.keys = createKeys(name, { ...args, ...settings, protect }, this);
+    this.registerOutputs();
+  }
+}
+
+const pkiType = "kubeadm-ha:index:Pki";
+
+function pkiOptions(opts?: pulumi.ComponentResourceOptions): pulumi.ComponentResourceOptions {
+  return withOldType(lifecycleOptions(opts), "kubeadm-ha:pki:Pki");
+}
+
+/** Throws one error that lists every problem. Otherwise, reserves the names of the component's resources. */
+function validatePki(name: string, args: PkiArgs, parent?: pulumi.Resource): NamedComponent {
   const own = Object.keys(plainValues(args).authorities ?? {});
-  const made = Object.entries(caSuffixes).filter(([which]) => !own.includes(which));
-  const names = made.map(([, suffix]) => ({ kind: "Ca", name: `${name}-${suffix}`, path: "name", given: name }));
-  return { word: "PKI", name, parent: opts?.parent, names };
+  const generated = Object.entries(caSuffixes).filter(([which]) => !own.includes(which));
+  const names = generated.map(([, suffix]) => ({ kind: "Ca", name: `${name}-${suffix}`, path: "name", given: name }));
+  const component = { word: "PKI", name, parent, names };
+  refuseProblems([...pkiProblems(args), ...nameConflicts(component)], `Pki "${name}"`);
+  reserveNames(component);
+  return component;
 }
 
 function pkiProblems(args: PkiArgs): Problem[] {

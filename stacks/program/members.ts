@@ -1,29 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import type { KubeadmClusterArgs } from "../../components";
-import { type ClusterRecord, stackContexts } from "../../components/cluster/guard";
+import type { ClusterRecord } from "../../components/cluster/guard";
 import { userError } from "../../components/util/errors";
 import { previousOutputs } from "../../components/util/sdk-internals";
 import { versionPattern } from "../../components/util/versions";
 import { sourceOf } from "./machine-providers";
-import { configPaths } from "./machine-providers/lists";
 import type { Config } from "./schema";
-import { hasSecret, type SecretText } from "./secrets";
 
 type Lists = Pick<Config, "machines" | "cluster">;
-
-/**
- * Makes the cluster's checks for unsafe changes name stack configuration keys in their messages. Also lets those checks
- * read the previous machines from the stack outputs, where version 0.2 stored them.
- */
-export function inStack(args: KubeadmClusterArgs, config: Lists, secrets: SecretText[] = []): KubeadmClusterArgs {
-  stackContexts.set(args, {
-    paths: configPaths,
-    isSecret: hasSecret(secrets),
-    formerRecord: () => recordFromOutputs(config, args.generation ?? "1"),
-  });
-  return args;
-}
 
 /** Returns the stack output `members`, which lists the control-plane nodes and the etcd machines. */
 export function listMembers<Address>(
@@ -54,7 +38,10 @@ const shape = z.object({
 });
 
 /** Returns the cluster's previous state from the stack outputs `members`, `version` and `endpoint`, if they exist. */
-async function recordFromOutputs({ machines, cluster }: Lists, generation: string): Promise<ClusterRecord | undefined> {
+export async function readFormerRecord(
+  { machines, cluster }: Lists,
+  generation: string,
+): Promise<ClusterRecord | undefined> {
   const stack = pulumi.runtime.getStackResource();
   const outputs = stack === undefined ? {} : await previousOutputs(stack);
   if (outputs.members === undefined) return undefined;

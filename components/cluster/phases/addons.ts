@@ -1,26 +1,32 @@
+// The phases that apply the add-ons: one before the rollout, and one after it.
+
 import type * as pulumi from "@pulumi/pulumi";
 import { Addons } from "../../addons/addons";
-import type { Created } from "./create";
-import type { Cluster } from "./prepare";
+import type { Cluster } from "./check";
+import type { Earlier } from "./results";
 
-export interface StartedAddons {
-  network?: Addons["network"];
-  /** Applies the add-ons that follow the CNI, after the given resource. Resolves to the steps to wait for. */
-  finish(after: pulumi.Resource): Promise<pulumi.Resource[]>;
+/** Applies the add-on that is the CNI, and the add-ons that are listed before it. */
+export function applyNetworkAddons(cluster: Cluster, earlier: Earlier<"pki" | "joined">): Addons | undefined {
+  return cluster.options.addons?.length ? createAddons(cluster, earlier) : undefined;
 }
 
 /**
- * Applies the add-ons up to the CNI. A cluster that has never had add-ons gets no steps. A cluster that `hadAddons`
- * keeps the step that prunes them, because the deletion of a Pulumi resource must not delete workloads.
+ * Applies all other add-ons, and prunes the removed add-ons. A cluster that has never had add-ons gets no steps. Any
+ * other cluster keeps the step that prunes, because the deletion of a Pulumi resource must not delete workloads.
  */
-export function startAddons(
+export async function applyRemainingAddons(
+  cluster: Cluster,
+  { pki, joined, addons, membership }: Earlier<"pki" | "joined" | "addons" | "membership">,
+): Promise<pulumi.Resource[]> {
+  if (addons) return [addons.applyRemaining(membership)];
+  if (!(await cluster.guard.hadAddons())) return [];
+  return [createAddons(cluster, { pki, joined }).applyRemaining(membership)];
+}
+
+function createAddons(
   { name, options: { addons = [] }, controlPlanes, nodes, install, generation, opts }: Cluster,
-  { pki: { caCertificate }, joined }: Pick<Created, "pki" | "joined">,
-  hadAddons: Promise<boolean>,
-): StartedAddons {
+  { pki: { caCertificate }, joined }: Earlier<"pki" | "joined">,
+): Addons {
   const args = { addons, controlPlanes, nodes, caCertificate, generation, proxy: install.proxy };
-  const create = (): Addons => new Addons(`${name}-addons`, args, { ...opts, dependsOn: joined.nodes });
-  if (addons.length === 0) return { finish: async (after) => ((await hadAddons) ? [create().finish(after)] : []) };
-  const started = create();
-  return { network: started.network, finish: async (after) => [started.finish(after)] };
+  return new Addons(`${name}-addons`, args, { ...opts, dependsOn: joined.nodes });
 }

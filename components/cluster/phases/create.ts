@@ -8,7 +8,6 @@ import {
   RevokeCredentials,
 } from "../../control-plane/kubeadm-certificates/kubeadm-certificates";
 import { identity } from "../../kubeadm/security";
-import type { Balancers } from "../../load-balancer/load-balancer";
 import { LoadBalancerKind } from "../../load-balancer/options";
 import { NodeAllowlist } from "../../membership/allowlist";
 import { teardown } from "../../membership/teardown";
@@ -16,37 +15,12 @@ import { Cni, Network } from "../../network/network";
 import { discovery } from "../../pki/discovery";
 import { EncryptionKeys } from "../../pki/encryption-keys";
 import { Inventory } from "../../remote/inventory";
-import type { InputName } from "../../remote/step-kinds";
-import type { RolloutRole } from "../../rollout/rollout";
 import { sharedWorkerFiles, Worker } from "../../workers/workers";
 import { backupFiles } from "../backup";
 import type { EtcdOnMachines } from "../etcd";
-import type { Cluster, ClusterPki, Hosts } from "./prepare";
-
-/** The resources that each phase of the cluster's creation returns. Later phases take the fields that they need. */
-export interface Created {
-  hosts: Hosts;
-  pki: ClusterPki;
-  etcd: EtcdOnMachines | undefined;
-  balancers: Balancers;
-  controlPlane: {
-    /** The configuration that all control-plane nodes share. */
-    args: ControlPlaneArgs;
-    members: ControlPlane[];
-    init: Init;
-  };
-  network: Network[];
-  joined: {
-    /** Each Output resolves when its node has joined. */
-    controlPlanes: pulumi.Output<string>[];
-    workers: RolloutRole<InputName<"updateWorker">>;
-    /** The resources of all nodes, for use in `dependsOn`. */
-    nodes: pulumi.Resource[];
-    allowlist: NodeAllowlist;
-    /** The administrator's kubeconfig. It is a secret. */
-    kubeconfig: pulumi.Output<string>;
-  };
-}
+import { retireWorkerPools } from "../migrations";
+import type { Cluster } from "./check";
+import type { Earlier, Results } from "./results";
 
 /**
  * Runs `kubeadm init`. The resources that reset each control-plane node on deletion are created first, so that `pulumi
@@ -54,8 +28,8 @@ export interface Created {
  */
 export function initControlPlane(
   cluster: Cluster,
-  { hosts, pki, etcd, balancers }: Pick<Created, "hosts" | "pki" | "etcd" | "balancers">,
-): Created["controlPlane"] {
+  { hosts, pki, etcd, balancers }: Earlier<"hosts" | "pki" | "etcd" | "balancers">,
+): Results["controlPlane"] {
   const { name, options, controlPlanes: machines, endpoint, alsoAt, namespaces, generation, removals, opts } = cluster;
   const names = cluster.encryptionKeys.filter((key) => key !== identity);
   const imported = options.importedKeys?.encryption;
@@ -89,9 +63,9 @@ export function initControlPlane(
 }
 
 /** Installs flannel, unless the user installs a different CNI. */
-export function installNetwork(
+export function installFlannel(
   cluster: Cluster,
-  { hosts, pki, controlPlane }: Pick<Created, "hosts" | "pki" | "controlPlane">,
+  { hosts, pki, controlPlane }: Earlier<"hosts" | "pki" | "controlPlane">,
 ): Network[] {
   if (cluster.cni !== Cni.Flannel) return [];
   const { controlPlanes: machines, endpoint, podCidr, install, release } = cluster;
@@ -110,8 +84,8 @@ export function installNetwork(
 /** Joins all control-plane nodes and workers. Nodes that have already joined are not changed. */
 export function joinNodes(
   cluster: Cluster,
-  { hosts, pki, etcd, controlPlane, network }: Pick<Created, "hosts" | "pki" | "etcd" | "controlPlane" | "network">,
-): Created["joined"] {
+  { hosts, pki, etcd, controlPlane, flannel }: Earlier<"hosts" | "pki" | "etcd" | "controlPlane" | "flannel">,
+): Results["joined"] {
   const { name, options, controlPlanes, nodes, endpoint, namespaces, removals, opts } = cluster;
   const { caCertificate } = pki;
   const { init, members } = controlPlane;
@@ -119,8 +93,8 @@ export function joinNodes(
   const allowlist = new NodeAllowlist(`${name}-admission`, listed, { ...opts, dependsOn: init });
   // A joining node waits for these resources through `dependsOn`, not inside its join script. Pulumi runs a limited
   // number of commands in parallel, so waiting join scripts could block the commands that they are waiting for.
-  const joinable = [init, allowlist, ...network];
-  const { kubeconfig, discoveryOf, shared } = joinCredentials(cluster, { hosts, pki, controlPlane });
+  const joinable = [init, allowlist, ...flannel];
+  const { kubeconfig, createDiscovery, shared } = joinCredentials(cluster, { hosts, pki, controlPlane });
   recordInventory(cluster, kubeconfig, etcd);
 
   const joined = members.map((member, i) =>
@@ -141,7 +115,7 @@ export function joinNodes(
   const pooled = cluster.workerPools.flatMap((pool) => pool.machines.map((machine) => ({ pool, machine })));
   const workers = pooled.map(({ pool, machine }, i) => {
     const dependsOn = [...joinable, hosts.workers[i].software, ...(shared ? [shared.uploaded] : []), ...servers];
-    const args = { ...common, machine, pool, discovery: discoveryOf(machine.name) };
+    const args = { ...common, machine, pool, discovery: createDiscovery(machine.name) };
     return new Worker(`${name}-${machine.name}`, args, { ...opts, dependsOn });
   });
   const all = [...members, ...workers];
@@ -158,19 +132,30 @@ export function joinNodes(
   };
 }
 
+/**
+ * Saves the members, the version and the endpoint in the Pulumi state. Until all members have joined, the state keeps
+ * the values of the last update.
+ */
+export function recordMembers(cluster: Cluster, { etcd, joined }: Earlier<"etcd" | "joined">): void {
+  // A state with a record is never searched for old delete commands again, so retire them first.
+  const retired = retireWorkerPools(cluster, { machine: cluster.controlPlanes[0], removals: cluster.removals });
+  cluster.guard.recordAfter([...joined.controlPlanes, ...(etcd?.cluster.joined ?? []), retired.then(({ urn }) => urn)]);
+}
+
 interface Credentials {
   kubeconfig: pulumi.Output<string>;
   /** Returns the secret kubeconfig that a worker's kubelet uses to request its certificate. */
-  discoveryOf(worker: string): pulumi.Output<string>;
+  createDiscovery(worker: string): pulumi.Output<string>;
   /** Set if kubeadm distributes the certificates. The join credentials are revoked after all nodes have joined. */
   shared?: KubeadmCertificates;
 }
 
 function joinCredentials(
   { name, options, controlPlanes: machines, workers, endpoint, generation, opts }: Cluster,
-  { hosts, pki: { signer, caCertificate }, controlPlane }: Pick<Created, "hosts" | "pki" | "controlPlane">,
+  { hosts, pki: { signer, caCertificate }, controlPlane }: Earlier<"hosts" | "pki" | "controlPlane">,
 ): Credentials {
-  if (signer) return { kubeconfig: signer.kubeconfig, discoveryOf: discovery(signer, { clusterName: name, endpoint }) };
+  if (signer)
+    return { kubeconfig: signer.kubeconfig, createDiscovery: discovery(signer, { clusterName: name, endpoint }) };
   const args = {
     ...{ machines, workers, endpoint, options, generation, caCertificate, clusterName: name },
     hosts: hosts.controlPlanes.map(({ software }) => software),
@@ -179,7 +164,7 @@ function joinCredentials(
   const shared = new KubeadmCertificates(`${name}-sharing`, args, { ...opts, dependsOn: controlPlane.init });
   return {
     kubeconfig: shared.kubeconfig,
-    discoveryOf: (worker) => discoveryFor(worker, args, shared.credentials),
+    createDiscovery: (worker) => discoveryFor(worker, args, shared.credentials),
     shared,
   };
 }

@@ -1,3 +1,5 @@
+// The phases that prepare the cluster for a recovery without the Pulumi state.
+
 import * as pulumi from "@pulumi/pulumi";
 import { encryptionConfiguration } from "../../kubeadm/security";
 import { fingerprintLines } from "../../pki/encryption-history";
@@ -6,23 +8,16 @@ import type { Files } from "../../remote/step-kinds";
 import { proxyFiles } from "../../util/proxy";
 import { prefixPaths } from "../../util/shell-words";
 import { savedSettings } from "../saved-settings";
-import type { Created } from "./create";
-import type { Cluster } from "./prepare";
+import type { Cluster } from "./check";
+import { type Earlier, listSteps, type Results } from "./results";
 
-export interface StartedRecovery {
-  /** The rollout waits for these steps, so that backups have a new encryption key before any Secret uses it. */
-  keys: pulumi.Resource[];
-  /** Stores the settings on the machines, after the given steps have applied them. */
-  finish(after: Promise<pulumi.Resource[]>): void;
-}
-
-/** Prepares the cluster for a recovery without the Pulumi state. */
-export function startRecovery(
+/** Gives the machines of an external etcd the keys that their backups must contain. */
+export function storeBackupKeys(
   cluster: Cluster,
-  created: Pick<Created, "pki" | "etcd" | "controlPlane">,
-): StartedRecovery {
-  const { name, options, controlPlanes, etcdMachines, install, generation, opts } = cluster;
-  const sealing = pulumi.output(created.controlPlane.args.backup).apply(
+  earlier: Earlier<"pki" | "etcd" | "controlPlane">,
+): Results["recovery"] {
+  const { name, controlPlanes, etcdMachines, install, generation, opts } = cluster;
+  const sealing = pulumi.output(earlier.controlPlane.args.backup).apply(
     (files = {}): Files<"recipients" | "way"> => ({
       ...proxyFiles(install.proxy),
       recipients: files["snapshots/recipients"] ?? "",
@@ -30,17 +25,22 @@ export function startRecovery(
     }),
   );
   const recovery = new Recovery(`${name}-recovery`, { controlPlanes, etcdMachines, generation, sealing }, opts);
-  return {
-    keys: storeKeys(recovery, cluster, created),
-    finish: (after) => recovery.storeSettings(savedSettings(options), after),
-  };
+  return { component: recovery, keySteps: storeKeys(recovery, cluster, earlier) };
+}
+
+/** Stores a copy of the cluster's settings on the machines. */
+export function storeSettings(
+  { options, stack }: Cluster,
+  { recovery, changes }: Earlier<"recovery" | "changes">,
+): void {
+  recovery.component.storeSettings(savedSettings(options, stack?.isSecret), listSteps(changes));
 }
 
 /** With stacked etcd, a backup reads the keys from its own node instead. */
 function storeKeys(
   recovery: Recovery,
   { options: { backup, importedKeys }, encryptionKeys: names, etcdKeyIsLost }: Cluster,
-  { pki, etcd, controlPlane: { args, init } }: Pick<Created, "pki" | "etcd" | "controlPlane">,
+  { pki, etcd, controlPlane: { args, init } }: Earlier<"pki" | "etcd" | "controlPlane">,
 ): pulumi.Resource[] {
   const { recipients = [] } = backup ?? {};
   if (etcd === undefined) return [];

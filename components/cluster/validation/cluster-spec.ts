@@ -20,6 +20,7 @@ import { userError } from "../../util/errors";
 import { type Problem, problemText } from "../../util/problems";
 import { shapeProblems } from "../../util/schema-errors";
 import type { KubeadmClusterArgs } from "../args";
+import { canonical } from "./canonical";
 import { validate } from "./checks";
 import { checkImportedKeys } from "./imported-keys";
 import { argumentPaths, defaultDnsDomain, isColocated, placeholderEndpoint } from "./plan";
@@ -62,7 +63,8 @@ export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, Defaulted
 }
 
 /** Validates the arguments before any resource is registered. Throws one error that lists every problem. */
-export function clusterSpec(name: string, options: KubeadmClusterArgs, parent?: pulumi.Resource): ClusterSpec {
+export function validateCluster(name: string, args: KubeadmClusterArgs, parent?: pulumi.Resource): ClusterSpec {
+  const options = canonical(args);
   const title = `KubeadmCluster "${name}"`;
   const problemsOf = (given: WithPlainOptions<KubeadmClusterArgs>) => clusterProblems(name, given, parent);
   const problems = problemsOf(withoutDeferredOptions(options));

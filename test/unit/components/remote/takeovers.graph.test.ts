@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { KubeadmCluster, type KubeadmClusterArgs, type MachineArgs, staticMachines } from "../../../../components";
-import { clusterSpec } from "../../../../components/cluster/validation/cluster-spec";
+import { validateCluster } from "../../../../components/cluster/validation/cluster-spec";
 import { runOn } from "../../../../components/remote/run-on";
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { type Registration, recordProgram } from "../../../support/pulumi/graph";
@@ -28,7 +28,7 @@ function findCounts(graph: Registration[]): string[] {
 test("a copy of a machine keeps the takeover count of its cluster", async () => {
   const graph = await recordProgram(
     () => {
-      const machine = { ...clusterSpec("prod", createArgs()).controlPlanes[0] };
+      const machine = { ...validateCluster("prod", createArgs()).controlPlanes[0] };
       runOn("recordBaseline", "prod", { machine, args: [], input: {}, deadline: 60 }, {});
     },
     { config: {} },

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect, test } from "vitest";
 import type { KubeadmClusterArgs } from "../../../../../components";
-import { clusterSpec } from "../../../../../components/cluster/validation/cluster-spec";
+import { validateCluster } from "../../../../../components/cluster/validation/cluster-spec";
 import { hostKey } from "../../../../support/fixtures";
 import { errorLines, problem, report } from "./expected";
 
-const release = (given: KubeadmClusterArgs) => clusterSpec("prod", given).release;
+const release = (given: KubeadmClusterArgs) => validateCluster("prod", given).release;
 const title = 'KubeadmCluster "prod"';
 
 const ssh = { privateKey: pulumi.secret("KEY"), hostKey };

@@ -4,7 +4,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect, test } from "vitest";
 import type { KubeadmClusterArgs } from "../../../../../components";
-import { clusterSpec } from "../../../../../components/cluster/validation/cluster-spec";
+import { validateCluster } from "../../../../../components/cluster/validation/cluster-spec";
 import { hostKey, sshKey, staticConfig } from "../../../../support/fixtures";
 import { problems } from "../../../../support/problems";
 import { errorLines } from "./expected";
@@ -382,7 +382,7 @@ const node = (name: string, host: number, fields: object = {}) => ({
   ...fields,
 });
 const specOf = (args: object) =>
-  clusterSpec("prod", {
+  validateCluster("prod", {
     kubernetesVersion: "1.36.3",
     controlPlanes: [1, 2, 3].map((i) => node(`cp-${i}`, 10 + i)),
     loadBalancers: [node("lb-1", 1)],

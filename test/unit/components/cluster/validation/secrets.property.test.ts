@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { clusterSpec } from "../../../../../components/cluster/validation/cluster-spec";
+import { validateCluster } from "../../../../../components/cluster/validation/cluster-spec";
 import { checkEndpoint, checkMembers } from "../../../../../components/membership/change-guards";
 import { quote } from "../../../../../components/util/shell-words";
 import { readConfig } from "../../../../../stacks/program/config";
@@ -40,7 +40,7 @@ test("no message about a component argument contains its secret value", async ()
     (value) => ({ patches: [{ target: "etcd", patch: pulumi.secret(JSON.stringify(value)) }] }),
   );
   const property = fc.asyncProperty(invalid, secret, async (options, value) => {
-    const error = await clusterSpec("prod", { ...valid, ...options(value) }).validated.catch((error) => error);
+    const error = await validateCluster("prod", { ...valid, ...options(value) }).validated.catch((error) => error);
     expect(error.message).toContain('KubeadmCluster "prod" has');
     expect(error.message).not.toContain(marker);
   });

@@ -1,0 +1,46 @@
+// The first phase. It compares the arguments with the last update, and modifies no machine.
+
+import type * as pulumi from "@pulumi/pulumi";
+import { isProtected } from "../../remote/lifecycle";
+import type { Removals } from "../../remote/run-on-delete";
+import { type Endpoint, resolveEndpoint } from "../endpoint";
+import { createClusterGuard, type Guard, type GuardedSpec, type StackContext } from "../guard";
+import type { ClusterPosition } from "../migrations";
+import { checkRotation, type Rotation } from "../rotation-guard";
+import type { ClusterSpec } from "../validation/cluster-spec";
+
+/** The validated settings and the shared objects that every later phase receives. */
+export interface Cluster extends GuardedSpec, Endpoint, ClusterPosition {
+  guard: Guard;
+  removals: Removals;
+  /** Undefined if the cluster has never set `certificates.keySets`. */
+  rotation: Promise<Rotation | undefined>;
+  /** The image tag of a stacked etcd. An existing cluster may have an earlier tag than `release`. */
+  etcdTag: Promise<string>;
+  /** Options for the cluster's child resources. Each child waits until the checks of this phase have passed. */
+  opts: pulumi.ComponentResourceOptions;
+}
+
+/** Refuses unsafe changes, such as the removal of too many etcd members or a skipped phase of a CA rotation. */
+export function checkChanges(
+  component: pulumi.Resource,
+  spec: ClusterSpec,
+  opts?: pulumi.ComponentResourceOptions,
+  stack?: StackContext,
+): Cluster {
+  const protect = isProtected(`KubeadmCluster "${spec.name}"`, spec.options.protect, opts);
+  const guarded = { ...spec, ...resolveEndpoint(spec.options), protect, stack };
+  const guard = createClusterGuard(guarded, component);
+  const rotation = checkRotation(guarded, guard, component);
+  const passed = rotation.then((found) => found?.checks ?? []);
+  return {
+    ...guarded,
+    component,
+    parent: opts?.parent,
+    guard,
+    removals: guard.removals,
+    rotation,
+    etcdTag: guard.etcdTag(),
+    opts: { parent: component, dependsOn: passed },
+  };
+}

@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { Host, type HostArgs, type HostRequirements, HostRole } from "../host/host";
+import { Host, type HostRequirements, HostRole, type HostSettings } from "../host/host";
 import { InstallMode, type InstallOptions } from "../host/options";
+import type { Registry } from "../host/registries";
 import { EtcdSoftware, etcdInstallArgs, Software } from "../host/software";
-import { softwareFiles } from "../host/software-files";
+import { type SoftwareValues, softwareFiles } from "../host/software-files";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import { patchesKubelet } from "../kubeadm/patches";
 import type { ResolvedPatch } from "../kubeadm/resolved-options";
@@ -12,7 +13,8 @@ import type { InputFiles } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
 import { etcdRequirements } from "./requirements";
 
-export interface PrepareArgs {
+/** `Text` is `string` if no value is an Output. */
+export interface PrepareArgs<Text = pulumi.Input<string>> {
   kubernetesVersion: string;
   /** The etcd, flannel and other versions that were tested with this Kubernetes version. */
   release: Release;
@@ -21,7 +23,7 @@ export interface PrepareArgs {
   kubelet?: ControlPlaneOptions["kubelet"];
   patches?: ControlPlaneOptions["patches"];
   /** The DNS name of the API endpoint. If it is set, each node must be able to resolve it. */
-  endpointName?: pulumi.Input<string>;
+  endpointName?: Text;
 }
 
 type Role = "controlPlane" | "worker";
@@ -30,22 +32,26 @@ type Role = "controlPlane" | "worker";
 type Files = pulumi.Input<InputFiles<"installNode">>;
 
 /** Renders the files that the software installation script reads: one set for control-plane nodes, one for workers. */
-export function nodeSoftware(
-  { release, install, imageRepository }: PrepareArgs,
-  etcdTag: Promise<string>,
-): Record<Role, Files> {
-  const { registries, ...plain } = install;
+export function nodeSoftware(args: PrepareArgs, etcdTag: Promise<string>): Record<Role, Files> {
+  const { registries } = args.install;
   const files = (controlPlane: boolean): Files =>
-    pulumi.all([registries && pulumi.secret(registries), etcdTag]).apply(([all, etcdTag]) =>
-      softwareFiles({
-        install: { ...plain, registries: all },
-        imageRepository,
-        sandboxImage: sandboxImage(release, imageRepository),
-        etcdTag,
-        controlPlane,
-      }),
-    );
+    pulumi
+      .all([registries && pulumi.secret(registries), etcdTag])
+      .apply(([registries, etcdTag]) => nodeSoftwareFiles(args, { registries, etcdTag, controlPlane }));
   return { controlPlane: files(true), worker: files(false) };
+}
+
+/** One set of `nodeSoftware`, after its Outputs have resolved. */
+export function nodeSoftwareFiles(
+  { release, install, imageRepository }: PrepareArgs,
+  { registries, ...node }: Pick<SoftwareValues, "etcdTag" | "controlPlane"> & { registries?: Registry[] },
+): InputFiles<"installNode"> {
+  return softwareFiles({
+    install: { ...install, registries },
+    imageRepository,
+    sandboxImage: sandboxImage(release, imageRepository),
+    ...node,
+  });
 }
 
 /** The resources that prepare one machine. */
@@ -61,19 +67,15 @@ export function prepareNodes(
   name: string,
   machines: ManagedMachine[],
   files: Files,
-  { kubernetesVersion, install, endpointName, kubelet, patches }: PrepareArgs,
+  args: PrepareArgs,
   parent: pulumi.ComponentResourceOptions,
   requirements?: HostRequirements,
 ): Prepared<Software>[] {
-  const hostArgs = {
-    installMode: install.mode,
-    looksUp: endpointName,
-    requirements,
-    ...nodeHostOptions(install, kubelet, patches),
-  };
+  const { kubernetesVersion, install } = args;
+  const settings = { ...nodeHostSettings(args), requirements };
   return machines.map((machine) => {
     const id = `${name}-${machine.name}`;
-    const host = new Host(id, { machine, ...hostArgs }, parent);
+    const host = new Host(id, { machine, ...settings }, parent);
     const software = new Software(id, { machine, kubernetesVersion, install, files }, { ...parent, dependsOn: host });
     return { host, software };
   });
@@ -86,20 +88,20 @@ export function prepareEtcd(
   install: InstallOptions,
   parent: pulumi.ComponentResourceOptions,
 ): Prepared<EtcdSoftware>[] {
-  const [installMode] = etcdInstallArgs(install);
-  const hostArgs = { role: HostRole.Etcd, installMode, requirements: etcdRequirements, ...hostOptions(install) };
+  const settings = etcdHostSettings(install);
   return machines.map((machine) => {
     const id = `${name}-${machine.name}`;
-    const host = new Host(id, { machine, ...hostArgs }, parent);
+    const host = new Host(id, { machine, ...settings }, parent);
     return { host, software: new EtcdSoftware(id, { machine, install }, { ...parent, dependsOn: host }) };
   });
 }
 
-export function nodeHostOptions(
-  install: InstallOptions,
-  kubelet: PrepareArgs["kubelet"] = {},
-  patches: PrepareArgs["patches"] = [],
-): Omit<HostArgs, "machine" | "installMode"> {
+export function nodeHostSettings<Text>({
+  install,
+  endpointName,
+  kubelet = {},
+  patches = [],
+}: PrepareArgs<Text>): HostSettings<Text> {
   const selinuxPermissive = install.mode === InstallMode.Packages ? (install.selinuxPermissive ?? false) : undefined;
   // `swapInContainers` also needs `failSwapOn: false`, but allows swap only on machines that are containers.
   const wantsSwap = !install.swapInContainers || kubelet.memorySwap?.swapBehavior === "LimitedSwap";
@@ -108,7 +110,19 @@ export function nodeHostOptions(
   const known = (plainValues(patches) ?? []).filter((each): each is ResolvedPatch => typeof each?.patch === "string");
   const protectKernelDefaults =
     kubelet.protectKernelDefaults === true || patchesKubelet(known, "protectKernelDefaults");
-  return { selinuxPermissive, keepSwap, protectKernelDefaults, ...hostOptions(install) };
+  return {
+    installMode: install.mode,
+    looksUp: endpointName,
+    selinuxPermissive,
+    keepSwap,
+    protectKernelDefaults,
+    ...hostOptions(install),
+  };
+}
+
+export function etcdHostSettings(install: InstallOptions): HostSettings<string> {
+  const [installMode] = etcdInstallArgs(install);
+  return { role: HostRole.Etcd, installMode, requirements: etcdRequirements, ...hostOptions(install) };
 }
 
 function hostOptions({ proxy, timeSync, swapInContainers }: InstallOptions) {

@@ -18,22 +18,24 @@ const etcdPorts = [etcdClientPort, etcdPeerPort];
 const tcp = (port: number): string => `${port}/tcp`;
 const isFree = (port: number): string => `Port-${port}`;
 
-export const etcdRequirements: HostRequirements = { ports: etcdPorts.map(tcp) };
+export const etcdRequirements: HostRequirements<string> = { ports: etcdPorts.map(tcp) };
 
-interface Layout {
+interface Layout<Text> {
   stackedEtcd: boolean;
   colocated: boolean;
+  controlPlaneAddresses: Text[];
   options: Pick<KubeadmClusterArgs, "cni" | "addons" | "podCidr" | "ignorePreflightErrors">;
 }
 
-export function nodeRequirements({
+export function nodeRequirements<Text>({
   stackedEtcd,
   colocated,
+  controlPlaneAddresses,
   options,
-}: Layout): Record<"controlPlane" | "worker", HostRequirements> {
+}: Layout<Text>): Record<"controlPlane" | "worker", HostRequirements<Text>> {
   const flannelCidrs = cniOf(options) === Cni.None ? undefined : clusterRanges(options).podCidr;
   const ignored = (options.ignorePreflightErrors ?? []).map((name) => name.toLowerCase());
-  const node = (ports: number[], checks: string[]): HostRequirements => ({
+  const node = (ports: number[], checks: string[]): HostRequirements<Text> => ({
     ports: [...ports.map(tcp), tcp(kubeletPort), ...(flannelCidrs === undefined ? [] : [`${vxlanPort}/udp`])],
     flannelCidrs,
     kubeadmChecks: ["SystemVerification", isFree(kubeletPort), ...checks].filter(
@@ -42,5 +44,9 @@ export function nodeRequirements({
   });
   const etcd = stackedEtcd ? etcdPorts : [];
   const exclusive = [...(colocated ? [] : [apiPort]), ...etcd, controllerManagerPort, schedulerPort];
-  return { controlPlane: node([apiPort, ...etcd], ["NumCPU", "Mem", ...exclusive.map(isFree)]), worker: node([], []) };
+  const controlPlane = node([apiPort, ...etcd], ["NumCPU", "Mem", ...exclusive.map(isFree)]);
+  return {
+    controlPlane: colocated ? { ...controlPlane, vrrpAddresses: controlPlaneAddresses } : controlPlane,
+    worker: node([], []),
+  };
 }

@@ -10,8 +10,12 @@ import { type ProxyOptions, proxyFiles } from "../util/proxy";
 export const HostRole = { Node: "node", Etcd: "etcd" } as const;
 export type HostRole = (typeof HostRole)[keyof typeof HostRole];
 
-export interface HostArgs {
+export interface HostArgs extends HostSettings {
   machine: ManagedMachine;
+}
+
+/** The arguments that all machines of a role share. `Text` is `string` if no value is an Output. */
+export interface HostSettings<Text = pulumi.Input<string>> {
   /** @default HostRole.Node */
   role?: HostRole;
   /**
@@ -38,19 +42,19 @@ export interface HostArgs {
    */
   selinuxPermissive?: boolean;
   /** The DNS name of the API endpoint. The machine must be able to resolve it. */
-  looksUp?: pulumi.Input<string>;
+  looksUp?: Text;
   /** If unset, the machine's firewall, addresses and resources are not checked. */
-  requirements?: HostRequirements;
+  requirements?: HostRequirements<Text>;
 }
 
 /** The requirements that are checked before a machine joins the cluster. */
-export interface HostRequirements {
+export interface HostRequirements<Text = pulumi.Input<string>> {
   /** The ports that must be open, such as `6443/tcp`. */
   ports: string[];
   /** The pod CIDRs that the firewall must forward. Set only for flannel, which also requires br_netfilter. */
   flannelCidrs?: string;
   /** The addresses of the machines that share a virtual IP through VRRP. Unset if this machine is not one of them. */
-  vrrpAddresses?: pulumi.Input<string>[];
+  vrrpAddresses?: Text[];
   /** The names of the kubeadm preflight checks that the machine must pass, such as `NumCPU` and `Port-10250`. */
   kubeadmChecks?: string[];
 }
@@ -81,18 +85,11 @@ export class Host extends pulumi.ComponentResource {
   }
 }
 
-/**
- * Returns the input files of host/prepare.sh. The file `ipv6` enables IPv6 forwarding. It is added only if the node
- * uses an IPv6 address for cluster traffic, and not just for SSH.
- */
-function hostInput(args: HostArgs, role: HostRole): pulumi.Input<Record<string, string>> {
-  const { machine, looksUp } = args;
-  if (role !== HostRole.Node) return hostFiles(args);
-  return pulumi.all([looksUp, clusterAddress(machine), machine.secondAddress]).apply(([name, ...addresses]) => ({
-    ...hostFiles(args),
-    ...(name === undefined ? {} : { "looks-up": `${name}\n` }),
-    ...(addresses.some((address) => address?.includes(":")) ? { ipv6: "" } : {}),
-  }));
+function hostInput({ machine, ...settings }: HostArgs, role: HostRole): pulumi.Input<Record<string, string>> {
+  if (role !== HostRole.Node) return hostFiles(settings);
+  return pulumi
+    .all([settings.looksUp, clusterAddress(machine), machine.secondAddress])
+    .apply(([looksUp, ...addresses]) => hostFiles(settings, { looksUp, addresses }));
 }
 
 function preflightInput(machine: MachineArgs, requirements: HostRequirements): pulumi.Output<Record<string, string>> {
@@ -106,12 +103,7 @@ function preflightInput(machine: MachineArgs, requirements: HostRequirements): p
 /** Returns the input files of host/preflight.sh for a machine with the addresses `own`. */
 export function preflightFiles(
   own: (string | undefined)[],
-  {
-    ports,
-    flannelCidrs,
-    kubeadmChecks,
-    vrrpAddresses = [],
-  }: Omit<HostRequirements, "vrrpAddresses"> & { vrrpAddresses?: (string | undefined)[] },
+  { ports, flannelCidrs, kubeadmChecks, vrrpAddresses = [] }: HostRequirements<string | undefined>,
 ): Record<string, string> {
   // An etcd member whose address is a DNS name listens on all addresses, so there is nothing to check.
   const addresses = own.filter((address) => address !== undefined && isIp(address));
@@ -125,8 +117,15 @@ export function preflightFiles(
   };
 }
 
-export function hostFiles(args: Omit<HostArgs, "machine" | "installMode">): Record<string, string> {
-  const { proxy, timeSync = true, swapInContainers, keepSwap, protectKernelDefaults, selinuxPermissive } = args;
+/**
+ * Returns the input files of host/prepare.sh. Only a node has the second argument. The file `ipv6` enables IPv6
+ * forwarding. It is added only if the node uses an IPv6 address for cluster traffic, and not just for SSH.
+ */
+export function hostFiles(
+  settings: HostSettings,
+  { looksUp, addresses = [] }: { looksUp?: string; addresses?: (string | undefined)[] } = {},
+): Record<string, string> {
+  const { proxy, timeSync = true, swapInContainers, keepSwap, protectKernelDefaults, selinuxPermissive } = settings;
   return {
     ...proxyFiles(proxy),
     ...(timeSync ? {} : { "no-time-sync": "" }),
@@ -134,5 +133,7 @@ export function hostFiles(args: Omit<HostArgs, "machine" | "installMode">): Reco
     ...(keepSwap ? { "keep-swap": "" } : {}),
     ...(protectKernelDefaults ? { "protect-kernel-defaults": "" } : {}),
     ...(selinuxPermissive === undefined ? {} : { selinux: selinuxPermissive ? "permit" : "refuse" }),
+    ...(looksUp === undefined ? {} : { "looks-up": `${looksUp}\n` }),
+    ...(addresses.some((address) => address?.includes(":")) ? { ipv6: "" } : {}),
   };
 }

@@ -8,14 +8,10 @@ import type { ManagedMachine } from "../remote/takeovers";
 import { socketAddress } from "../util/addresses";
 import { withOldType } from "../util/aliases";
 import { apiPort } from "../util/ports";
-import { proxyFiles } from "../util/proxy";
 import { urnOf } from "../util/sdk-internals";
 import type { LoadBalancersArgs } from "./args";
-import type { Backend } from "./backend";
 import { decommission } from "./decommission";
-import { downState, haproxyConfig } from "./haproxy";
-import { keepalivedConfig } from "./keepalived";
-import { nginxConfig } from "./nginx";
+import { type BalancerValues, balancerFiles, balancerScripts } from "./files";
 import { LoadBalancerKind } from "./options";
 import { VirtualAddress } from "./virtual-address";
 
@@ -55,28 +51,19 @@ class LoadBalancer extends pulumi.ComponentResource {
       { machine: machine.name, kind, backends: names, virtualAddress },
       withOldType(opts, "kubeadm-ha:load-balancer:LoadBalancer"),
     );
-    const backends = clusterAddresses(args.controlPlanes);
     const address = virtualAddress === undefined ? [] : [virtualAddress];
     const { ownerStack } = args;
     this.owner = urnOf(this).then((urn) =>
       ownerStack ? urn.replace(/^urn:pulumi:[^:]+/, `urn:pulumi:${ownerStack}`) : urn,
     );
-    const owner = pulumi.all([machine.name, instanceOf(machine), virtualAddress ?? "", this.owner]);
-    const scripts = [...checkScripts(args.colocated), ...(virtualAddress === undefined ? [] : memberScripts)];
+    const scripts = balancerScripts(args);
     const configure = runOn(
       "configureBalancer",
       name,
       {
         machine,
         args: [kind, names.join(","), ...address, ...(virtualAddress && args.interface ? [args.interface] : [])],
-        input: {
-          ...configOf[kind](backends, args.colocated ? virtualAddress : undefined),
-          ...(args.colocated ? {} : { owner: owner.apply((words) => words.map((word) => `${word}\n`).join("")) }),
-          "ca.crt": args.caCertificate,
-          ...proxyFiles(args.proxy),
-          ...(args.timeSync === false ? { "no-time-sync": "" } : {}),
-          ...(virtualAddress === undefined ? {} : virtualRouter(virtualAddress, args)),
-        },
+        input: resolveValues(args, this.owner).apply((values) => balancerFiles(args, values)),
         deadline: 600,
         untracked: scriptFiles(scripts),
         also: [args.settings, ...(virtualAddress === undefined ? [] : [codeRevision(scripts)])],
@@ -93,12 +80,16 @@ class LoadBalancer extends pulumi.ComponentResource {
   }
 }
 
-/** The service that keeps a removed machine from holding the virtual IP. */
-const memberScripts = ["load-balancer/members.sh", "shell/host/neighbour.sh"];
-
-/** keepalived's health checks. The other scripts recognize a control-plane node by check-node.sh. */
-export function checkScripts(colocated = false): string[] {
-  return ["load-balancer/check.sh", ...(colocated ? ["load-balancer/check-node.sh"] : [])];
+function resolveValues(args: LoadBalancerArgs, owner: Promise<string>): pulumi.Output<BalancerValues> {
+  const { machine, peers, virtualAddress, colocated, caCertificate } = args;
+  return pulumi.output({
+    backends: clusterAddresses(args.controlPlanes),
+    caCertificate,
+    owner: colocated ? undefined : [machine.name, instanceOf(machine), virtualAddress ?? "", owner],
+    // Without a virtual IP, the step must not depend on the resources that provide these addresses.
+    router:
+      virtualAddress === undefined ? undefined : { address: clusterAddress(machine), peers: peers.map(clusterAddress) },
+  });
 }
 
 interface BalancersArgs extends LoadBalancersArgs {
@@ -170,30 +161,4 @@ function settingsOf(args: LoadBalancersArgs): pulumi.Input<string>[] {
 /** The API endpoint, as `host:port`. Without a virtual IP, it is on `machine`, which is the only load balancer. */
 export function endpointAt(machine: MachineArgs, virtualAddress?: string): pulumi.Output<string> {
   return pulumi.output(virtualAddress ?? clusterAddress(machine)).apply((address) => socketAddress(address, apiPort));
-}
-
-type Files = Record<string, pulumi.Input<string>>;
-
-const configOf: Record<LoadBalancerKind, (backends: pulumi.Output<Backend[]>, onlyAddress?: string) => Files> = {
-  haproxy: (backends, onlyAddress) => ({
-    "haproxy.cfg": backends.apply((all) => haproxyConfig(all, onlyAddress)),
-    "down-state": backends.apply(downState),
-  }),
-  nginx: (backends) => ({ "nginx.conf": backends.apply(nginxConfig) }),
-};
-
-function virtualRouter(virtualAddress: string, args: LoadBalancerArgs): Files {
-  const { machine, peers, colocated, virtualRouterId } = args;
-  const address = pulumi.output(clusterAddress(machine));
-  // A single load balancer has no standby, so it keeps the address in any case.
-  const witnesses = peers.length === 0 ? [] : [args.controlPlanes, colocated ? [] : peers];
-  return {
-    witnesses: pulumi
-      .all(witnesses.map(clusterAddresses))
-      .apply((lines) => lines.map((line) => `${line.map(({ address }) => address).join(" ")}\n`).join("")),
-    address: address.apply((text) => `${text}\n`),
-    "keepalived.conf": pulumi
-      .all([address, pulumi.all(peers.map(clusterAddress))])
-      .apply(([address, peers]) => keepalivedConfig({ address, peers, virtualAddress, virtualRouterId, colocated })),
-  };
 }

@@ -50,7 +50,26 @@ export interface InventoryArgs
   etcdEndpoints?: pulumi.Input<string[]>;
   etcdAuthority?: Record<"certificate" | "privateKey", pulumi.Input<string>>;
   copyTo?: { url: pulumi.Input<string> };
-  machines: Record<Role, ManagedMachine[]>;
+  machines: MachinesByArgument<ManagedMachine>;
+}
+
+interface MachinesByArgument<Machine> {
+  controlPlanes: Machine[];
+  workerPools?: { machines: Machine[] }[];
+  loadBalancers?: Machine[];
+  etcdMachines?: Machine[];
+}
+
+/** Converts the machine lists of a cluster's arguments into one list, in the order in which the CLI shows them. */
+export function listWithRoles<Machine>(lists: MachinesByArgument<Machine>): { role: Role; machine: Machine }[] {
+  const { controlPlanes, workerPools = [], loadBalancers = [], etcdMachines = [] } = lists;
+  const withRole = (role: Role, machines: Machine[]) => machines.map((machine) => ({ role, machine }));
+  return [
+    ...withRole("control-plane", controlPlanes),
+    ...workerPools.flatMap((pool) => withRole("worker", pool.machines)),
+    ...withRole("load-balancer", loadBalancers),
+    ...withRole("etcd", etcdMachines),
+  ];
 }
 
 /**
@@ -63,15 +82,13 @@ export interface InventoryArgs
 export class Inventory extends pulumi.ComponentResource {
   constructor(name: string, { machines, ...plain }: InventoryArgs, opts?: pulumi.ComponentResourceOptions) {
     super("kubeadm-ha:index:Inventory", name, {}, opts);
-    const listed = Object.entries(machines).flatMap(([role, list]) =>
-      list.map((machine) => ({
-        name: machine.name,
-        role,
-        address: clusterAddress(machine),
-        ssh: loginOf(machine),
-        takeovers: machine.takeovers || undefined,
-      })),
-    );
+    const listed = listWithRoles(machines).map(({ role, machine }) => ({
+      name: machine.name,
+      role,
+      address: clusterAddress(machine),
+      ssh: loginOf(machine),
+      takeovers: machine.takeovers || undefined,
+    }));
     this.registerOutputs({ cluster: pulumi.secret({ ...plain, machines: listed }) });
   }
 }

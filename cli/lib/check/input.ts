@@ -1,18 +1,20 @@
 // Builds the input files of check.sh with the functions that `pulumi up` uses for its own scripts.
 
-import { nodeHostOptions } from "../../../components/cluster/hosts";
+import {
+  etcdHostSettings,
+  nodeHostSettings,
+  nodeSoftwareFiles,
+  type PrepareArgs,
+} from "../../../components/cluster/hosts";
 import { etcdRequirements, nodeRequirements } from "../../../components/cluster/requirements";
 import { isColocated } from "../../../components/cluster/validation/plan";
-import { type HostRequirements, hostFiles, preflightFiles } from "../../../components/host/host";
+import { hostFiles, preflightFiles } from "../../../components/host/host";
 import { InstallMode } from "../../../components/host/options";
-import { etcdInstallArgs } from "../../../components/host/software";
-import { softwareFiles } from "../../../components/host/software-files";
 import { kubeProxyDocuments, networking } from "../../../components/kubeadm/cluster-configuration";
 import { documents } from "../../../components/kubeadm/configuration";
 import { defaultDataDir } from "../../../components/kubeadm/etcd-flags";
 import { type Release, releaseOf, sandboxImage } from "../../../components/kubeadm/versions/supported";
-import { keepalivedConfig } from "../../../components/load-balancer/keepalived";
-import { checkScripts } from "../../../components/load-balancer/load-balancer";
+import { balancerFiles, balancerScripts } from "../../../components/load-balancer/files";
 import { LoadBalancerKind } from "../../../components/load-balancer/options";
 import { Cni, cniOf } from "../../../components/network/network";
 import { scriptFiles } from "../../../components/remote/installed-scripts";
@@ -22,67 +24,108 @@ import { apiPort, etcdClientPort, etcdPeerPort, kubeletPort } from "../../../com
 import { etcdMachines, runsBalancer } from "../roles";
 import type { Target, TargetMachine } from "./target";
 
+/** A target, and the values that the files of all its machines are built from. */
+interface Layout extends Target {
+  prepared: PrepareArgs<string>;
+  colocated: boolean;
+  controlPlanes: TargetMachine[];
+  balancers: TargetMachine[];
+  /** The machines that run etcd. */
+  members: TargetMachine[];
+}
+
 /** Returns a function that builds the input files for one machine of the target. */
-export function prepareInput({
-  machines,
-  options,
-  caCertificate = "",
-}: Target): (machine: TargetMachine) => InputFiles<"checkMachine"> {
-  const withRole = (role: Role): TargetMachine[] => machines.filter((machine) => machine.role === role);
-  const { install = { mode: InstallMode.Preinstalled }, kubernetesVersion, endpointName, imageRepository } = options;
-  const colocated = isColocated({ loadBalancers: withRole("load-balancer"), options });
-  const balancers = machines.filter((machine) => runsBalancer({ colocated }, machine));
-  const members = etcdMachines({ machines, etcdEndpoints: options.etcdEndpoints });
-  const nodes = nodeRequirements({ stackedEtcd: members[0]?.role === "control-plane", colocated, options });
-  const requirements: Record<Role, HostRequirements> = {
-    "control-plane": nodes.controlPlane,
-    worker: nodes.worker,
-    etcd: etcdRequirements,
-    "load-balancer": { ports: [`${apiPort}/tcp`] },
-  };
-  const release = releaseOf(kubernetesVersion, options.allowUntestedKubernetesVersion) as Release;
-  const sandbox = sandboxImage(release, imageRepository);
+export function prepareInput(target: Target): (machine: TargetMachine) => InputFiles<"checkMachine"> {
+  const layout = describeLayout(target);
+  const { options, prepared, caCertificate = "" } = layout;
+  const { release, install, imageRepository } = prepared;
+  const images = [sandboxImage(release, imageRepository), ...(cniOf(options) === Cni.None ? [] : [release.flannel])];
   const common = {
-    ...hostFiles(nodeHostOptions(install, options.kubelet, options.patches)),
-    // No check needs the registry passwords.
-    ...softwareFiles({
-      install: { ...install, registries: [] },
-      sandboxImage: sandbox,
-      etcdTag: release.etcd,
-      controlPlane: false,
-    }),
-    ...(endpointName === undefined ? {} : { "looks-up": endpointName }),
     // A load balancer of this cluster may hold the virtual IP, even if it is no longer listed.
     "ca.crt": caCertificate,
-    version: kubernetesVersion,
+    version: options.kubernetesVersion,
     "kubeadm.yaml": documents(networking(options), ...kubeProxyDocuments(options)),
-    registries: registryLines(
-      [sandbox, ...(cniOf(options) === Cni.None ? [] : [release.flannel])],
-      install.registryMirrors,
-    ),
+    registries: registryLines(images, install.registryMirrors),
   };
   return (machine) => {
-    const { name, role, address, secondAddress } = machine;
-    const isBalancer = balancers.includes(machine);
-    const vrrpAddresses = colocated && isBalancer ? balancers.map((each) => each.address) : [];
-    // A load balancer machine listens on all addresses, so a router may translate its address.
-    const own = role === "load-balancer" ? [] : [address, secondAddress];
+    const { name, role, address } = machine;
+    // check.sh reads the install mode on every machine. No check needs the registry passwords.
+    const software = { registries: [], etcdTag: release.etcd, controlPlane: role === "control-plane" };
     return {
+      ...nodeSoftwareFiles(prepared, software),
+      ...renderHostFiles(machine, layout),
+      ...renderBalancerFiles(machine, layout),
+      ...renderOwnFiles(machine, layout),
       ...{ ...common, name, role, address },
-      ...preflightFiles(own, { ...requirements[role], vrrpAddresses }),
-      ...(members.includes(machine) && { "etcd-directory": options.etcd?.dataDir ?? defaultDataDir }),
-      ...(role === "etcd" && { "etcd-install-mode": etcdInstallArgs(install)[0] }),
-      ...(role === "control-plane" && options.security?.kubeletServingCertificates !== false && { approver: "" }),
-      ...(role === "control-plane" &&
-        options.schedulable && { "kubelet-keys": Object.keys(options.kubelet ?? {}).join("\n") }),
-      ...(isBalancer && balancerFiles(machine, balancers, options)),
-      targets: machines
-        .filter((other) => other !== machine)
-        .flatMap((other) =>
-          portsBetween(machine, other, members).map((port) => `${other.name} ${other.address} ${port}`),
-        )
-        .join("\n"),
     };
+  };
+}
+
+function describeLayout(target: Target): Layout {
+  const { machines, options } = target;
+  const withRole = (role: Role): TargetMachine[] => machines.filter((machine) => machine.role === role);
+  const colocated = isColocated({ loadBalancers: withRole("load-balancer"), options });
+  // The options have been validated, so the version is in the table.
+  const release = releaseOf(options.kubernetesVersion, options.allowUntestedKubernetesVersion) as Release;
+  return {
+    ...target,
+    prepared: { ...options, release, install: options.install ?? { mode: InstallMode.Preinstalled } },
+    colocated,
+    controlPlanes: withRole("control-plane"),
+    balancers: machines.filter((machine) => runsBalancer({ colocated }, machine)),
+    members: etcdMachines({ machines, etcdEndpoints: options.etcdEndpoints }),
+  };
+}
+
+/** The files that the component `Host` sends. */
+function renderHostFiles({ role, address, secondAddress }: TargetMachine, layout: Layout): Files {
+  const { options, prepared, colocated, controlPlanes, members } = layout;
+  // A load balancer machine has no `Host`. It listens on all addresses, so a router may translate its address.
+  if (role === "load-balancer") return preflightFiles([], { ports: [`${apiPort}/tcp`] });
+  const addresses = [address, secondAddress];
+  if (role === "etcd")
+    return { ...hostFiles(etcdHostSettings(prepared.install)), ...preflightFiles(addresses, etcdRequirements) };
+  const requirements = nodeRequirements({
+    stackedEtcd: members[0]?.role === "control-plane",
+    colocated,
+    controlPlaneAddresses: controlPlanes.map((each) => each.address),
+    options,
+  })[role === "worker" ? "worker" : "controlPlane"];
+  const settings = nodeHostSettings(prepared);
+  return {
+    ...hostFiles(settings, { looksUp: settings.looksUp, addresses }),
+    ...preflightFiles(addresses, requirements),
+  };
+}
+
+/** The files that the component `LoadBalancer` sends, and its arguments in the file `balancer`. */
+function renderBalancerFiles(machine: TargetMachine, layout: Layout): Files {
+  const { options, prepared, colocated, controlPlanes, balancers, caCertificate = "" } = layout;
+  if (!balancers.includes(machine)) return {};
+  const { proxy, timeSync } = prepared.install;
+  const settings = { ...options.loadBalancer, colocated, proxy, timeSync };
+  const { kind = LoadBalancerKind.HaProxy, virtualAddress } = settings;
+  const peers = balancers.filter((other) => other !== machine).map(({ address }) => address);
+  return {
+    ...balancerFiles(settings, { backends: controlPlanes, caCertificate, router: { address: machine.address, peers } }),
+    ...scriptFiles(balancerScripts(settings)),
+    balancer: virtualAddress === undefined ? kind : `${kind} ${virtualAddress} ${settings.interface ?? ""}`,
+  };
+}
+
+/** The files that only check.sh reads. */
+function renderOwnFiles(machine: TargetMachine, { machines, members, options, prepared }: Layout): Files<"targets"> {
+  const { role } = machine;
+  return {
+    ...(members.includes(machine) && { "etcd-directory": options.etcd?.dataDir ?? defaultDataDir }),
+    ...(role === "etcd" && { "etcd-install-mode": etcdHostSettings(prepared.install).installMode }),
+    ...(role === "control-plane" && options.security?.kubeletServingCertificates !== false && { approver: "" }),
+    ...(role === "control-plane" &&
+      options.schedulable && { "kubelet-keys": Object.keys(options.kubelet ?? {}).join("\n") }),
+    targets: machines
+      .filter((other) => other !== machine)
+      .flatMap((other) => portsBetween(machine, other, members).map((port) => `${other.name} ${other.address} ${port}`))
+      .join("\n"),
   };
 }
 
@@ -90,17 +133,6 @@ export function prepareInput({
 function registryLines(images: string[], mirrors: Record<string, string> = {}): string {
   const hosts = new Set(images.map((image) => image.split("/")[0]));
   return [...hosts].map((host) => `${mirrors[host] ?? ""} https://${host}/v2/`.trim()).join("\n");
-}
-
-function balancerFiles(machine: TargetMachine, all: TargetMachine[], { loadBalancer = {} }: Target["options"]): Files {
-  const { kind = LoadBalancerKind.HaProxy, virtualAddress, virtualRouterId } = loadBalancer;
-  if (virtualAddress === undefined) return { balancer: kind };
-  const peers = all.filter((other) => other !== machine).map(({ address }) => address);
-  return {
-    balancer: `${kind} ${virtualAddress} ${loadBalancer.interface ?? ""}`,
-    "keepalived.conf": keepalivedConfig({ address: machine.address, peers, virtualAddress, virtualRouterId }),
-    ...scriptFiles(checkScripts(machine.role === "control-plane")),
-  };
 }
 
 /** The TCP ports of `to` that `from` must reach, as listed in docs/requirements.md. */

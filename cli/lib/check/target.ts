@@ -1,9 +1,9 @@
 import { clusterAddress } from "../../../components/machines/machine";
-import { staticMachines } from "../../../components/machines/static";
-import type { ListedMachine, Role } from "../../../components/remote/inventory";
+import { type ListedMachine, listWithRoles } from "../../../components/remote/inventory";
 import { routeOf } from "../../../components/remote/login";
 import { checkConfig } from "../../../stacks/program/config";
 import type { StaticConfig } from "../../../stacks/program/machine-providers/static/schema";
+import { convertStaticMachines } from "../../../stacks/program/machine-providers/static/source";
 import type { Config } from "../../../stacks/program/schema";
 import { secretTexts, withoutTexts } from "../../../stacks/program/secrets";
 import { createClient } from "../kubeconfig/client";
@@ -33,7 +33,7 @@ export async function targetOfStack(choice: ClusterChoice): Promise<Target> {
   const { source } = (placed.raw.machines ?? {}) as { source?: string };
   const state = await exportState(stack, "--show-secrets");
   if (source !== "static" && placed.unread.length === 0) return targetOfState(state, choice);
-  const caCertificate = caOf(clustersIn(JSON.parse(state))[0]?.kubeconfig);
+  const caCertificate = readCa(clustersIn(JSON.parse(state))[0]?.kubeconfig);
   try {
     return {
       ...targetOfConfig(checkConfig(placed.raw, [...unread, ...placed.unread], {}, placed.file)),
@@ -45,37 +45,18 @@ export async function targetOfStack(choice: ClusterChoice): Promise<Target> {
   }
 }
 
-function caOf(kubeconfig?: string): string | undefined {
+function readCa(kubeconfig?: string): string | undefined {
   return kubeconfig && createClient(kubeconfig).tls.ca?.toString();
 }
 
 /** Converts a validated configuration with static machines. */
 export function targetOfConfig(config: Config): Target {
-  const { ssh, controlPlanes, workerPools, loadBalancers, etcd } = config.machines as StaticConfig;
-  const key = { privateKey: config.sshPrivateKey, privateKeyPassphrase: config.sshPrivateKeyPassphrase };
-  const { sshProxyPrivateKey: privateKey, sshProxyPrivateKeyPassphrase: privateKeyPassphrase } = config;
-  const proxy = ssh.proxy && {
-    ...ssh.proxy,
-    ...(privateKey === undefined ? key : { privateKey, privateKeyPassphrase }),
-  };
-  // A configuration has only plain values, so the results contain no Outputs.
-  const withRole = (role: Role, list: StaticConfig["etcd"]): TargetMachine[] =>
-    staticMachines(list, { ...ssh, ...key, proxy }).map(
-      (each) =>
-        ({
-          name: each.name,
-          role,
-          secondAddress: each.secondAddress,
-          address: clusterAddress(each),
-          ssh: routeOf(each),
-        }) as TargetMachine,
-    );
-  const machines = [
-    ...withRole("control-plane", controlPlanes),
-    ...workerPools.flatMap((pool) => withRole("worker", pool.machines)),
-    ...withRole("load-balancer", loadBalancers),
-    ...withRole("etcd", etcd),
-  ];
+  const lists = convertStaticMachines(config.machines as StaticConfig, config, (key) => key);
+  // The configuration and the keys are plain values, so the machines contain no Outputs.
+  const machines = listWithRoles(lists).map(({ role, machine }) => {
+    const { name, secondAddress } = machine;
+    return { name, role, secondAddress, address: clusterAddress(machine), ssh: routeOf(machine) } as TargetMachine;
+  });
   return { machines, options: config.cluster, mask: (text) => text };
 }
 
@@ -94,5 +75,5 @@ export function targetOfState(text: string, { cluster }: ClusterChoice): Target 
     secrets.push(...secretTexts("cluster", { [key]: plain }, undefined));
     return plain;
   });
-  return { machines, options, caCertificate: caOf(kubeconfig), mask: (message) => withoutTexts(message, secrets) };
+  return { machines, options, caCertificate: readCa(kubeconfig), mask: (message) => withoutTexts(message, secrets) };
 }

@@ -171,17 +171,9 @@ function joinCredentials(
 
 /** Saves the list of machines in the Pulumi state, so that the `kubeadm-ha` CLI can read it. */
 function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, etcd?: EtcdOnMachines): void {
-  const { name, controlPlanes, workers, loadBalancers, etcdMachines } = cluster;
+  const { name, controlPlanes, workerPools, loadBalancers, etcdMachines } = cluster;
   const { kubernetesVersion, etcdEndpoints, kubeconfigEndpoint } = cluster.options;
-  const machines = {
-    "control-plane": controlPlanes,
-    worker: workers,
-    "load-balancer": loadBalancers,
-    etcd: etcdMachines,
-  };
-  const pools = Object.fromEntries(
-    cluster.workerPools.map((pool) => [pool.name, pool.machines.map(({ name }) => name)]),
-  );
+  const pools = Object.fromEntries(workerPools.map((pool) => [pool.name, pool.machines.map(({ name }) => name)]));
   const ca = cluster.etcdKeyIsLost ? undefined : etcd?.certificates.authority;
   const copyTo = cluster.options.backup?.copyTo;
   const etcdAuthority = ca && { certificate: ca.certPem, privateKey: ca.privateKeyPem };
@@ -196,7 +188,7 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, et
       etcdEndpoints,
       etcdAuthority,
       copyTo,
-      machines,
+      machines: { controlPlanes, workerPools, loadBalancers, etcdMachines },
       pools,
       ...modes,
     },

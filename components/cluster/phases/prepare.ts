@@ -23,8 +23,7 @@ export function prepareHosts(cluster: Cluster): Hosts {
   const { kubernetesVersion, imageRepository, endpointName, kubelet, patches } = cluster.options;
   const args = { kubernetesVersion, release, install, imageRepository, endpointName, kubelet, patches };
   const files = nodeSoftware(args, cluster.etcdTag);
-  const needs = nodeRequirements(cluster);
-  if (cluster.colocated) needs.controlPlane.vrrpAddresses = cluster.controlPlanes.map(clusterAddress);
+  const needs = nodeRequirements({ ...cluster, controlPlaneAddresses: cluster.controlPlanes.map(clusterAddress) });
   return {
     files,
     controlPlanes: prepareNodes(name, cluster.controlPlanes, files.controlPlane, args, opts, needs.controlPlane),

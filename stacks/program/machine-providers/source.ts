@@ -28,7 +28,7 @@ export interface MachineSource<Schema extends z.ZodType> {
 }
 
 /** The cluster arguments that list machines. */
-type Roles = Pick<KubeadmClusterArgs, "controlPlanes" | "loadBalancers" | "etcdMachines" | "workerPools">;
+export type Roles = Pick<KubeadmClusterArgs, "controlPlanes" | "loadBalancers" | "etcdMachines" | "workerPools">;
 
 /** The keys of the stack configuration, other than `machines`, that are needed to create or validate the machines. */
 export interface AroundMachines extends SshKeys {

@@ -51,21 +51,24 @@ export function keyProblems(keys: SshKeys): Problem[] {
   });
 }
 
-/** The bastion's key and passphrase as Pulumi secrets. Falls back to the machines' key. */
-export function proxyKey(keys: SshKeys): ReturnType<typeof machineKey> {
+/** Converts a key or a passphrase. The Pulumi program marks it as a secret, and the CLI needs the plain text. */
+export type WrapKey = (text: string) => pulumi.Input<string>;
+
+/** The bastion's key and passphrase. Falls back to the machines' key. */
+export function proxyKey(keys: SshKeys, wrap?: WrapKey): ReturnType<typeof machineKey> {
   const { sshProxyPrivateKey: sshPrivateKey, sshProxyPrivateKeyPassphrase: sshPrivateKeyPassphrase } = keys;
-  return machineKey(sshPrivateKey === undefined ? keys : { sshPrivateKey, sshPrivateKeyPassphrase });
+  return machineKey(sshPrivateKey === undefined ? keys : { sshPrivateKey, sshPrivateKeyPassphrase }, wrap);
 }
 
-/** The machines' key and passphrase as Pulumi secrets. Without a key, the components use the SSH agent. */
-export function machineKey({
-  sshPrivateKey,
-  sshPrivateKeyPassphrase: passphrase,
-}: SshKeys): Pick<SshArgs, "privateKey" | "privateKeyPassphrase"> {
+/** The machines' key and passphrase. Without a key, the components use the SSH agent. */
+export function machineKey(
+  { sshPrivateKey, sshPrivateKeyPassphrase: passphrase }: SshKeys,
+  wrap: WrapKey = pulumi.secret,
+): Pick<SshArgs, "privateKey" | "privateKeyPassphrase"> {
   if (sshPrivateKey === undefined) return {};
   return {
-    privateKey: pulumi.secret(sshPrivateKey),
-    ...(passphrase === undefined ? {} : { privateKeyPassphrase: pulumi.secret(passphrase) }),
+    privateKey: wrap(sshPrivateKey),
+    ...(passphrase === undefined ? {} : { privateKeyPassphrase: wrap(passphrase) }),
   };
 }
 

@@ -1,10 +1,10 @@
 import { staticMachines } from "../../../../components";
 import { fingerprint } from "../../../../components/util/fingerprint";
 import { plainHostKey } from "../../../../components/util/host-key";
-import { byRole, type MachineSource } from "../source";
-import { machineKey, proxyKey } from "../ssh";
+import { byRole, type MachineSource, type Roles } from "../source";
+import { machineKey, proxyKey, type SshKeys, type WrapKey } from "../ssh";
 import { staticChecks } from "./checks";
-import { staticSchema } from "./schema";
+import { type StaticConfig, staticSchema } from "./schema";
 
 /** Uses existing machines. */
 export const staticSource: MachineSource<typeof staticSchema> = {
@@ -18,8 +18,11 @@ export const staticSource: MachineSource<typeof staticSchema> = {
         fingerprint(plainHostKey(hostKey), instanceId),
       ]),
     ),
-  machines(_name, { ssh, ...machines }, keys) {
-    const login = { ...ssh, ...machineKey(keys), proxy: ssh.proxy && { ...ssh.proxy, ...proxyKey(keys) } };
-    return { ...byRole(machines, (list) => staticMachines(list, login)), defaults: {} };
-  },
+  machines: (_name, machines, keys) => ({ ...convertStaticMachines(machines, keys), defaults: {} }),
 };
+
+/** Returns the machines with their SSH logins, under the cluster's argument names. */
+export function convertStaticMachines({ ssh, ...machines }: StaticConfig, keys: SshKeys, wrap?: WrapKey): Roles {
+  const login = { ...ssh, ...machineKey(keys, wrap), proxy: ssh.proxy && { ...ssh.proxy, ...proxyKey(keys, wrap) } };
+  return byRole(machines, (list) => staticMachines(list, login));
+}

@@ -34,10 +34,8 @@ test("stores the machines and their logins as one secret output, with no inputs 
     kubernetesVersion: "1.36.3",
     kubeconfig: pulumi.secret("KUBECONFIG"),
     machines: {
-      "control-plane": [machine("cp-1", "192.0.2.11")],
-      worker: [],
-      "load-balancer": [machine("lb-1", "192.0.2.10")],
-      etcd: [],
+      controlPlanes: [machine("cp-1", "192.0.2.11")],
+      loadBalancers: [machine("lb-1", "192.0.2.10")],
     },
   });
   await pulumi.runtime.disconnect();

@@ -4,19 +4,25 @@
 
 import type * as pulumi from "@pulumi/pulumi";
 import { fingerprint } from "../util/fingerprint";
-import { memoize } from "../util/memoize";
 import { blankComments } from "./render";
 import { runOn, type Step } from "./run-on";
-import { type ShellSources, shellSources } from "./sources";
+import { shellSources } from "./sources";
 import type { ManagedMachine } from "./takeovers";
 
-const withoutComments = memoize((sources: ShellSources) =>
-  Object.values(sources).map((text) => blankComments(text).replaceAll(/\n+/g, "\n")),
-);
+/** Returns a script and its libraries, without comments and empty lines. */
+function readCode(script: string): string[] {
+  return Object.values(shellSources(script)).map((text) => blankComments(text).replaceAll(/\n+/g, "\n"));
+}
+
+/** Cached, because a stack installs the same few scripts on all of its machines. */
+const revisions = new Map<string, string>();
 
 /** Returns a trigger that changes with the code of the scripts or of their libraries, but not with a comment. */
 export function codeRevision(scripts: string[]): string {
-  return `code ${fingerprint(...scripts.flatMap((script) => withoutComments(shellSources(script))))}`;
+  const key = scripts.join(" ");
+  const revision = revisions.get(key) ?? `code ${fingerprint(...scripts.flatMap(readCode))}`;
+  revisions.set(key, revision);
+  return revision;
 }
 
 /** Returns the scripts as `untracked` input files, by file name. */

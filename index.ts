@@ -1,7 +1,7 @@
 import { checkedClusterName } from "./stacks/program/cluster-name";
 import { readConfig } from "./stacks/program/config";
 import { withDefaults } from "./stacks/program/defaults";
-import { sourceOf } from "./stacks/program/machine-providers";
+import { selectSource } from "./stacks/program/machine-providers";
 import { listMembers } from "./stacks/program/members";
 import { keepSecret, keepSecretInStack } from "./stacks/program/secret-propagation";
 import { StackCluster } from "./stacks/program/stack-cluster";
@@ -17,7 +17,7 @@ async function program(directory?: string): Promise<Record<string, unknown>> {
   const { name: _, ...options } = config.cluster;
   const kept = keepSecret(secrets);
   keepSecretInStack(secrets);
-  const { defaults, bastion, ...sourced } = sourceOf(machines).machines(name, machines, config);
+  const { defaults, bastion, ...sourced } = selectSource(machines).machines(name, machines, config);
   const args = { ...withDefaults(options, defaults), authorities, importedKeys, giveUp, ...sourced };
   const cluster = new StackCluster(name, args, config).outputs;
 

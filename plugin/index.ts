@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { main } from "@pulumi/pulumi/provider";
-import { isOneDeployment } from "../components/machines/names";
+import { declareSingleDeployment } from "../components/machines/names";
 import { filterProviderInputs } from "../components/util/sdk-internals";
 import { withoutNulls } from "./arguments";
 import { ComponentPackage } from "./package";
@@ -10,7 +10,7 @@ import { ComponentPackage } from "./package";
  * The entry point of the component package for programs in other languages. Pulumi starts a new process for each run,
  * either as `pulumi-resource-kubeadm-ha` or from this folder through PulumiPlugin.yaml.
  */
-isOneDeployment();
+declareSingleDeployment();
 filterProviderInputs(withoutNulls);
 void main(new ComponentPackage(readFileSync(join(__dirname, "schema.json"), "utf8")), process.argv.slice(2));
 

@@ -31,7 +31,7 @@ function firstProblem(text: string): string | undefined {
 /** Returns the objects of a manifest, with each list replaced by its items. Throws a `ManifestError`. */
 export function objectsIn(text: string): KubernetesObject[] {
   const lists = new Set<unknown>();
-  const objectsOf = (value: unknown, line: number, subject: string): KubernetesObject[] => {
+  const collectObjects = (value: unknown, line: number, subject: string): KubernetesObject[] => {
     const refuse = (cause: string): ManifestError => new ManifestError(line, `${subject} ${cause}`);
     if (!isTree(value)) throw refuse(`is not an object; ${expected}`);
     if (!("items" in value)) {
@@ -50,14 +50,14 @@ export function objectsIn(text: string): KubernetesObject[] {
     // The items of a typed list, such as a ConfigMapList, may omit their type.
     const type = { apiVersion, kind: kind.replace(/List$/, "") || undefined };
     return items.flatMap((item, i) =>
-      objectsOf(
+      collectObjects(
         isTree(item) && !item.kind && !item.apiVersion ? { ...item, ...type } : item,
         line,
         `item ${i + 1} of the list`,
       ),
     );
   };
-  return documentsIn(text).flatMap(({ value, line }) => objectsOf(value, line, "the document"));
+  return documentsIn(text).flatMap(({ value, line }) => collectObjects(value, line, "the document"));
 }
 
 function incomplete(object: KubernetesObject): string | undefined {

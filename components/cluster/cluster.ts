@@ -66,7 +66,7 @@ export function declarePhases(
 
   // Update the running nodes, and then remove the nodes that are no longer listed.
   const addons = applyNetworkAddons(cluster, { pki, joined }); // the rollout needs a pod network
-  const recovery = storeBackupKeys(cluster, { pki, etcd, controlPlane }); // backups need a new key before Secrets use it
+  const recovery = storeBackupKeys(cluster, { pki, etcd, controlPlane }); // before Secrets are encrypted with a new key
   const rollout = rollOutChanges(cluster, { etcd, controlPlane, joined, addons, recovery });
   const membership = reconcileMembership(cluster, { pki, controlPlane, joined, rollout });
 

@@ -7,7 +7,7 @@ import type { TlsVersion } from "../kubeadm/security-options";
 import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
 import type { MachineArgs } from "../machines/machine";
 import { listProblems, withPaths } from "../machines/machine-lists";
-import { addressesOf, derived, type NamedComponent, nameConflicts, namesOf, reserveNames } from "../machines/names";
+import { derived, listAddresses, listNames, type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
 import { deferredProblems, plainValues } from "../machines/plain-values";
 import { machineShapeProblems } from "../machines/schema";
 import { giveUpSchema } from "../membership/members";
@@ -113,9 +113,9 @@ export class ExternalEtcd extends pulumi.ComponentResource {
   constructor(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentResourceOptions) {
     const options = canonical(args);
     const title = `ExternalEtcd "${name}"`;
-    const problemsOf = (given: WithPlainOptions<ExternalEtcdArgs>) =>
+    const findProblems = (given: WithPlainOptions<ExternalEtcdArgs>) =>
       argumentProblems(given, () => named(name, given, opts));
-    refuseProblems(problemsOf(withoutDeferredOptions(options)), title);
+    refuseProblems(findProblems(withoutDeferredOptions(options)), title);
     reserveNames(named(name, options, opts));
     const { install = preinstalled, authority, generation = "1" } = options;
     const machines = withTakeovers(options.machines, noTakeovers);
@@ -130,7 +130,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     );
     const paths = { controlPlanes: "", etcd: "machines" };
     const wanted = { generation, controlPlanes: [], etcd: machines, giveUp: options.giveUp };
-    const validated = checkDeferredOptions(title, options, problemsOf);
+    const validated = checkDeferredOptions(title, options, findProblems);
     const protect = isProtected(title, options.protect, opts);
     const guard = new Guard(`${name}-etcd`, { ...wanted, title, paths, validated, protect }, this);
     const parent = pulumi.mergeOptions(childOptions(this, opts), { dependsOn: guard.passed });
@@ -182,7 +182,7 @@ const optionsSchema = clusterSchema
 
 function named(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
   const machines = withPaths(plainValues(args.machines), "machines");
-  const names = namesOf(machines);
+  const names = listNames(machines);
   return {
     word: "external etcd",
     name,
@@ -192,7 +192,7 @@ function named(name: string, args: ExternalEtcdArgs, opts?: pulumi.ComponentReso
       ...derived("Rollout", `${name}-rollout`, names),
       ...derived("EtcdCertificates", `${name}-etcd-pki`, names),
     ],
-    addresses: addressesOf(machines),
+    addresses: listAddresses(machines),
   };
 }
 

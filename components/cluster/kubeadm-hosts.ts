@@ -5,7 +5,7 @@ import { releaseOf } from "../kubeadm/versions/supported";
 import { type MachineWithPath, placeProblems, sshProblems } from "../machines/checks";
 import type { MachineArgs } from "../machines/machine";
 import { listProblems, withPaths } from "../machines/machine-lists";
-import { addressesOf, derived, type NamedComponent, nameConflicts, namesOf, reserveNames } from "../machines/names";
+import { derived, listAddresses, listNames, type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
 import { deferredProblems, type PlainValues, plainValues } from "../machines/plain-values";
 import { machineShapeProblems } from "../machines/schema";
 import { agentProblems } from "../remote/agent";
@@ -131,8 +131,8 @@ function hostsWithPaths({ controlPlanes = [], workers = [] }: PlainValues<Kubead
 
 function named(name: string, args: KubeadmHostsArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
   const machines = hostsWithPaths(plainValues(args));
-  const names = derived("Host", name, namesOf(machines));
-  return { word: "hosts", name, parent: opts?.parent, names, addresses: addressesOf(machines) };
+  const names = derived("Host", name, listNames(machines));
+  return { word: "hosts", name, parent: opts?.parent, names, addresses: listAddresses(machines) };
 }
 
 function argumentProblems(args: KubeadmHostsArgs, component: () => NamedComponent): Problem[] {

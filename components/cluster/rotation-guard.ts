@@ -68,7 +68,10 @@ export function recordRotation(
 
 function creationProblem(sets: string[]): string | undefined {
   if (sets.length === 1) return undefined;
-  return `${listText(sets)} needs a cluster that this stack has already updated; first run 'pulumi up' with [${sets[0]}]`;
+  return (
+    `${listText(sets)} needs a cluster that this stack has already updated; ` +
+    `first run 'pulumi up' with [${sets[0]}]`
+  );
 }
 
 function editProblem(
@@ -85,6 +88,8 @@ function editProblem(
       `keep kubernetesVersion ${version} until one key set remains on every machine`
     );
   if (etcdKeyIsLost && last.sets[1] === initialKeySet)
-    return `"${initialKeySet}" cannot sign again, because its etcd CA key is lost; continue with ${listText(last.sets)}`;
+    return (
+      `"${initialKeySet}" cannot sign again, because its etcd CA key is lost; ` + `continue with ${listText(last.sets)}`
+    );
   return orderProblem(last, isFinished, sets);
 }

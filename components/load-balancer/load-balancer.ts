@@ -116,7 +116,7 @@ export function createBalancers(
     virtualAddress === undefined
       ? undefined
       : new VirtualAddress(`${name}-virtual-address`, { address: virtualAddress, machines }, opts);
-  const settings = machines.length === 0 ? "" : changeToken("balancerSettings", name, settingsOf(args), opts);
+  const settings = machines.length === 0 ? "" : changeToken("balancerSettings", name, listTriggers(args), opts);
   const loadBalancers = machines.map((machine) => {
     const peers = machines.filter((other) => other !== machine);
     const balancer = { ...rest, virtualAddress, machine, peers, settings };
@@ -139,7 +139,7 @@ export function createColocatedBalancers(
 ): Balancers {
   const { machines, prepared } = args;
   const common = { ...args, controlPlanes: machines, colocated: true };
-  const settings = changeToken("balancerSettings", name, settingsOf(common), opts);
+  const settings = changeToken("balancerSettings", name, listTriggers(common), opts);
   const loadBalancers = machines.map((machine, i) => {
     const balancer = { ...common, machine, peers: machines.filter((other) => other !== machine), settings };
     return new LoadBalancer(`${name}-${machine.name}`, balancer, { ...opts, dependsOn: prepared[i] });
@@ -152,7 +152,7 @@ export function createColocatedBalancers(
  * update may have stopped the load balancer on a removed machine. If the user adds it back, it must be configured
  * again.
  */
-function settingsOf(args: LoadBalancersArgs): pulumi.Input<string>[] {
+function listTriggers(args: LoadBalancersArgs): pulumi.Input<string>[] {
   const { kind = LoadBalancerKind.HaProxy, virtualAddress = "", controlPlanes, machines } = args;
   const backends = clusterAddresses(controlPlanes).apply((list) => list.map(({ address }) => address).join(","));
   return [kind, virtualAddress, backends, ...machines.map(instanceOf)];

@@ -3,11 +3,11 @@ import { z } from "zod";
 import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
 import { listProblems, withPaths } from "../machines/machine-lists";
 import {
-  addressesOf,
   derived,
+  listAddresses,
+  listNames,
   type NamedComponent,
   nameConflicts,
-  namesOf,
   reserveNames,
   sharedAddress,
 } from "../machines/names";
@@ -114,7 +114,7 @@ const expectedCa = "the cluster CA certificate in PEM format (/etc/kubernetes/pk
 
 function named(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentResourceOptions): NamedComponent {
   const machines = withPaths(plainValues(args.machines), "machines");
-  const names = namesOf(machines);
+  const names = listNames(machines);
   return {
     word: "load balancers",
     name,
@@ -123,7 +123,7 @@ function named(name: string, args: LoadBalancersArgs, opts?: pulumi.ComponentRes
       ...derived("LoadBalancer", name, names),
       ...(args.virtualAddress === undefined ? [] : derived("VirtualAddress", `${name}-virtual-address`, names)),
     ],
-    addresses: [...addressesOf(machines), ...sharedAddress("virtualAddress", args.virtualAddress, machines)],
+    addresses: [...listAddresses(machines), ...sharedAddress("virtualAddress", args.virtualAddress, machines)],
   };
 }
 

@@ -65,7 +65,7 @@ export function sshProblems(machines: MachineWithPath[]): Problem[] {
 
 /** Validates the logins that have no private key. They share one SSH agent, so its problem is reported only once. */
 function agentLoginProblems(machines: MachineWithPath[]): Problem[] {
-  const logins = loginsOf(machines).filter(({ login }) => login !== undefined && !("privateKey" in login));
+  const logins = listLogins(machines).filter(({ login }) => login !== undefined && !("privateKey" in login));
   if (logins.length === 0) return [];
   const message = "is set, but privateKey is not; set privateKey, or remove the passphrase";
   return [
@@ -76,7 +76,7 @@ function agentLoginProblems(machines: MachineWithPath[]): Problem[] {
   ];
 }
 
-function loginsOf(machines: MachineWithPath[]): { path: string; login: MachineWithPath["ssh"] }[] {
+function listLogins(machines: MachineWithPath[]): { path: string; login: MachineWithPath["ssh"] }[] {
   return machines.flatMap(({ path, ssh }) => [
     { path: `${path}.ssh`, login: ssh },
     { path: `${path}.ssh.proxy`, login: ssh?.proxy },
@@ -90,7 +90,7 @@ const requiredFields = {
 /** Validates SSH settings. Machines often share a key, so each key is checked and reported only once. */
 function loginProblems(machines: MachineWithPath[]): Problem[] {
   const seen = new Set<string>();
-  return loginsOf(machines).flatMap(({ path, login }) => {
+  return listLogins(machines).flatMap(({ path, login }) => {
     if (login === undefined) return [];
     const fields = loginFieldProblems(login, `${path}.`);
     const { host } = login as { host?: string };

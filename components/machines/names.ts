@@ -18,7 +18,7 @@ export interface DerivedName extends GivenName {
   name: string;
 }
 
-export function namesOf(machines: Pick<MachineWithPath, "path" | "name">[]): GivenName[] {
+export function listNames(machines: Pick<MachineWithPath, "path" | "name">[]): GivenName[] {
   return machines.map(({ path, name }) => ({ path: `${path}.name`, given: name }));
 }
 
@@ -30,7 +30,7 @@ export function derived(kind: string, prefix: string, names: GivenName[], suffix
 /** A machine's address, if it is known, and its SSH settings. The bastion tells apart networks with equal addresses. */
 type SshAddress = Pick<MachineWithPath, "path" | "address" | "ssh">;
 
-export function addressesOf(machines: MachineWithPath[]): SshAddress[] {
+export function listAddresses(machines: MachineWithPath[]): SshAddress[] {
   return machines.map(({ path, address, ssh }) => ({ path: `${path}.address`, address, ssh }));
 }
 
@@ -60,7 +60,8 @@ export interface NamedComponent {
 
 /**
  * The registered components of each deployment, keyed by Pulumi's resource monitor. Automation API programs and tests
- * with mocks run several deployments in one process, but each deployment has its own monitor.
+ * with mocks run several deployments in one process, but each deployment has its own monitor. This cannot be an
+ * argument, because the user's program creates the components independently of each other.
  */
 const deployments = new WeakMap<object, Map<string, NamedComponent>>();
 
@@ -71,7 +72,7 @@ const deployments = new WeakMap<object, Map<string, NamedComponent>>();
 let singleDeployment: object | undefined;
 
 /** Declares that all components in this process belong to the same deployment. */
-export function isOneDeployment(): void {
+export function declareSingleDeployment(): void {
   singleDeployment = {};
 }
 

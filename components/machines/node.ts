@@ -26,6 +26,12 @@ export function nodeOf(machine: MachineArgs): { [Key in keyof Node]: pulumi.Inpu
  * Returns a machine without its labels, zone, region and provider ID. The kubelet uses these fields only when it first
  * registers its Node. Later changes are applied through the Kubernetes API, so they must not trigger a rolling update.
  */
-export function registered({ labels: _l, zone: _z, region: _r, providerId: _p, ...machine }: MachineArgs): MachineArgs {
+export function withoutRegistrationFields({
+  labels: _l,
+  zone: _z,
+  region: _r,
+  providerId: _p,
+  ...machine
+}: MachineArgs): MachineArgs {
   return machine;
 }

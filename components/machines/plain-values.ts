@@ -11,7 +11,10 @@ export type PlainValues<T> =
         ? { [K in keyof T]: PlainValues<T[K]> }
         : T;
 
-/** The values of Outputs that a caller has already awaited. */
+/**
+ * The values of Outputs that a caller has already awaited. Object identity is a safe key, because an Output never
+ * changes, and a copy of the arguments shares their Outputs.
+ */
 const awaited = new WeakMap<object, unknown>();
 
 /** Records the resolved value of an Output, so that validation can check it like a plain value. */

@@ -46,7 +46,7 @@ export interface NetworkArgs {
  * The namespaces whose pods on a node must be ready before the rollout updates the next node. Empty with `none`,
  * because the nodes may then stay NotReady.
  */
-export const namespacesOf: Record<Cni, string[]> = { flannel: ["kube-system", "kube-flannel"], none: [] };
+export const namespacesByCni: Record<Cni, string[]> = { flannel: ["kube-system", "kube-flannel"], none: [] };
 
 /**
  * The input files that apply.sh needs to find the flannel image in an offline bundle. The other software files are left

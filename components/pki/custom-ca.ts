@@ -48,7 +48,7 @@ function linkMessages(certificate: X509Certificate, position: number, now: Date)
   const parsed = new x509.X509Certificate(certificate.raw);
   const constraints = parsed.getExtension(x509.BasicConstraintsExtension);
   const usages = parsed.getExtension(x509.KeyUsagesExtension)?.usages;
-  const name = nameOf(certificate);
+  const name = formatSubject(certificate);
   const messages: string[] = [];
   if (!constraints?.ca) messages.push(`${name} is not a CA; expected: basicConstraints with CA:TRUE`);
   if (usages !== undefined && !(usages & x509.KeyUsageFlags.keyCertSign))
@@ -67,8 +67,8 @@ function issuerMessages(certificate: X509Certificate, next?: X509Certificate): s
   const issuer = next ?? certificate;
   if (certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey)) return [];
   return next
-    ? [`${nameOf(certificate)} was not issued by ${nameOf(next)}, the next certificate in the chain`]
-    : [`${nameOf(certificate)} ends the chain but is not a root CA; append its issuers, including the root CA`];
+    ? [`${formatSubject(certificate)} was not issued by ${formatSubject(next)}, the next certificate in the chain`]
+    : [`${formatSubject(certificate)} ends the chain but is not a root CA; append its issuers, including the root CA`];
 }
 
 /** Describes what is wrong with a private key, without quoting it. */
@@ -90,7 +90,7 @@ export function keyMessage(text: string, certificate?: X509Certificate): string 
   return certificate === undefined || certificate.checkPrivateKey(key) ? undefined : "does not match the certificate";
 }
 
-function nameOf(certificate: X509Certificate): string {
+function formatSubject(certificate: X509Certificate): string {
   return `"${certificate.subject.split("\n").reverse().join(", ")}"`;
 }
 

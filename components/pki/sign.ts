@@ -29,7 +29,7 @@ export async function signClient(
       ...validFromNow(issuer.notBefore, seconds * 1000),
       subject: [{ O: [subject.group] }, { CN: [subject.name] }],
       issuer: issuer.subjectName,
-      publicKey: await importKey("spki", pair.publicKey, algorithmOf(pair.publicKey), "verify"),
+      publicKey: await importKey("spki", pair.publicKey, selectAlgorithm(pair.publicKey), "verify"),
       signingKey,
       signingAlgorithm: algorithm,
       extensions: [
@@ -77,7 +77,7 @@ function validFromNow(earliest: Date, milliseconds: number): { serialNumber: str
 const createSigner = memoize(async ({ certificate, privateKey }: Identity) => {
   const { X509Certificate } = loadX509();
   const key = createPrivateKey(privateKey);
-  const algorithm = algorithmOf(key);
+  const algorithm = selectAlgorithm(key);
   return {
     issuer: new X509Certificate(certificate),
     signingKey: await importKey("pkcs8", key, algorithm, "sign"),
@@ -87,7 +87,7 @@ const createSigner = memoize(async ({ certificate, privateKey }: Identity) => {
 
 const curves: Record<string, string> = { prime256v1: "P-256", secp384r1: "P-384", secp521r1: "P-521" };
 
-function algorithmOf(key: KeyObject): { name: string; hash: string; namedCurve?: string } {
+function selectAlgorithm(key: KeyObject): { name: string; hash: string; namedCurve?: string } {
   if (key.asymmetricKeyType === "rsa") return { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256" };
   return { name: "ECDSA", hash: "SHA-256", namedCurve: curves[key.asymmetricKeyDetails?.namedCurve ?? ""] };
 }
@@ -95,7 +95,7 @@ function algorithmOf(key: KeyObject): { name: string; hash: string; namedCurve?:
 function importKey(
   format: "spki" | "pkcs8",
   key: KeyObject,
-  algorithm: ReturnType<typeof algorithmOf>,
+  algorithm: ReturnType<typeof selectAlgorithm>,
   usage: "sign" | "verify",
 ): Promise<CryptoKey> {
   const der =

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress } from "../machines/machine";
-import { loginOf } from "./login";
+import { resolveLogin } from "./login";
 import type { SshRoute } from "./ssh-files";
 import type { ManagedMachine } from "./takeovers";
 
@@ -86,7 +86,7 @@ export class Inventory extends pulumi.ComponentResource {
       name: machine.name,
       role,
       address: clusterAddress(machine),
-      ssh: loginOf(machine),
+      ssh: resolveLogin(machine),
       takeovers: machine.takeovers || undefined,
     }));
     this.registerOutputs({ cluster: pulumi.secret({ ...plain, machines: listed }) });

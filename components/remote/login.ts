@@ -5,11 +5,11 @@ import { sshPort } from "../util/ports";
 import type { SshLogin, SshRoute } from "./ssh-files";
 
 /** The SSH login of a machine and of its bastion, with defaults applied. */
-export const loginOf = memoize((machine: MachineArgs): pulumi.Output<SshRoute> => pulumi.output(routeOf(machine)));
+export const resolveLogin = memoize((machine: MachineArgs): pulumi.Output<SshRoute> => pulumi.output(routeOf(machine)));
 
 type Login = { [Key in keyof SshLogin]: pulumi.Input<Exclude<SshLogin[Key], undefined>> };
 
-/** Like `loginOf`, but plain values stay plain. */
+/** Like `resolveLogin`, but plain values stay plain. */
 export function routeOf({ address, ssh }: MachineArgs): { login: Login; proxy?: Login } {
   return { login: login(address, ssh), proxy: ssh.proxy && login(ssh.proxy.host, ssh.proxy) };
 }

@@ -29,7 +29,7 @@ const storedUrns = memoize(async (_engine: object): Promise<string[]> => {
   }
 });
 
-/** The Pulumi operations whose program checks the names itself. */
+/** The Pulumi operations whose program checks the names itself. That check covers all of its components. */
 const checkedByProgram = new WeakSet<object>();
 
 /** Declares that the program has checked its names, so that its components need not read the state. */

@@ -4,7 +4,7 @@ import { instanceOf, type MachineArgs } from "../machines/machine";
 import { knownValue, urnOf } from "../util/sdk-internals";
 import { listing, listingKeys, listWithoutCommand } from "./listed";
 import { localStep } from "./local-step";
-import { loginOf } from "./login";
+import { resolveLogin } from "./login";
 import { commandLine, renderStep } from "./render";
 import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
@@ -71,7 +71,7 @@ export class Removals {
   ): Removal {
     const { machine, deadline, insists = false } = args;
     const name = stepName(kind, component, machine.name);
-    const listed = listing(name, opts.parent, keysOf(kind, machine));
+    const listed = listing(name, opts.parent, hashMachine(kind, machine));
     const { command, files } = remoteStep(kind, args, args.input);
     const removal = this.storedCommand(kind, machine).then(async (stored) => {
       const resource = localStep(
@@ -108,7 +108,7 @@ export class Removals {
   withoutRemoval(kind: StepKind, machine: MachineArgs): void {
     const checked = this.storedCommand(kind, machine).then((stored) => {
       if (stored !== undefined) throw refusal(stored.name, machine.name);
-      return listWithoutCommand(keysOf(kind, machine));
+      return listWithoutCommand(hashMachine(kind, machine));
     });
     this.pending.push(checked);
   }
@@ -133,7 +133,7 @@ export class Removals {
  * Returns the hashes with which a delete command checks whether its machine is still in the Pulumi program. Do not
  * change the hashed text, because existing Pulumi states contain these hashes.
  */
-function keysOf(kind: StepKind, machine: MachineArgs): pulumi.Output<string>[] {
+function hashMachine(kind: StepKind, machine: MachineArgs): pulumi.Output<string>[] {
   return listingKeys(`${stepKinds[kind].id}.sh`, machine);
 }
 
@@ -149,7 +149,7 @@ function remoteStep(
     .output(machine.ssh.user ?? "root")
     .apply((user) => commandLine(user, deadline, [script, ...args.args], sourcesFingerprint(sources)));
   const files = pulumi
-    .all([loginOf(machine), instanceOf(machine), own])
+    .all([resolveLogin(machine), instanceOf(machine), own])
     .apply(([{ login, proxy }, instanceId, files]) => {
       const input = { ...files, "instance-id": `${instanceId}\n` };
       const { takeovers } = machine;

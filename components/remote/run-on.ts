@@ -67,7 +67,7 @@ export function runOn<Kind extends StepKind>(
   const command = new remote.Command(
     stepName(kind, component, args.machine.name),
     {
-      connection: connectionOf(args.machine),
+      connection: buildConnection(args.machine),
       create: typeof user === "string" ? line(user) : pulumi.output(user).apply(line),
       // Calling `secret` before `apply`, instead of after it, saves one Output per Command in a large stack.
       stdin: pulumi.secret([tracked, args.untracked, instanceId] as const).apply(([files, untracked, instanceId]) => {
@@ -121,7 +121,7 @@ export const onlyUsed: pulumi.ResourceTransformation = ({ props, opts }) => ({
 });
 
 /** Returns the SSH `connection` input for a machine. All Commands on that machine share it. */
-export const connectionOf = memoize((machine: MachineArgs) => {
+export const buildConnection = memoize((machine: MachineArgs) => {
   warnOfRsaHostKeys(machine);
   const { proxy, dialErrorLimit, ...login } = machine.ssh;
   return pulumi.secret({
@@ -153,7 +153,7 @@ export function withDependencies(
  * Normalizes an SSH private key. If the key is an Output, the result is cached for all machines that use the same key,
  * which keeps large stacks fast.
  */
-function plainKeyOf({ privateKey }: Pick<SshProxyArgs, "privateKey">): pulumi.Input<string> | undefined {
+function normalizeKey({ privateKey }: Pick<SshProxyArgs, "privateKey">): pulumi.Input<string> | undefined {
   // The provider then reads SSH_AUTH_SOCK itself. Setting `agentSocketPath` would store a temporary path in the state.
   if (privateKey === undefined) return undefined;
   return typeof privateKey === "string" ? plainSshKey(privateKey) : deferredPlainKey(privateKey);
@@ -162,7 +162,7 @@ function plainKeyOf({ privateKey }: Pick<SshProxyArgs, "privateKey">): pulumi.In
 const deferredPlainKey = memoize((key: Exclude<pulumi.Input<string>, string>) => pulumi.output(key).apply(plainSshKey));
 
 /** Fails if the host key resolves to an empty value, because the provider would then accept any host key. */
-function hostKeyOf(hostKey: pulumi.Input<string>): pulumi.Input<string> {
+function requireHostKey(hostKey: pulumi.Input<string>): pulumi.Input<string> {
   return typeof hostKey === "string" ? hostKey : deferredHostKey(hostKey);
 }
 
@@ -179,9 +179,9 @@ function toConnectionHop({ host, port, user, hostKey, ...key }: SshProxyArgs, di
     host,
     port: port ?? sshPort,
     user: user ?? "root",
-    privateKey: plainKeyOf(key),
+    privateKey: normalizeKey(key),
     privateKeyPassword: key.privateKeyPassphrase,
-    hostKey: hostKeyOf(hostKey),
+    hostKey: requireHostKey(hostKey),
     dialErrorLimit,
   };
 }

@@ -22,7 +22,7 @@ export function copyTree<T>(tree: T): T {
   return mapLeaves(tree, (leaf) => leaf) as T;
 }
 
-function leavesOf(tree: unknown): unknown[] {
+function listLeaves(tree: unknown): unknown[] {
   const leaves: unknown[] = [];
   mapLeaves(tree, (leaf) => leaves.push(leaf));
   return leaves;
@@ -45,7 +45,7 @@ export function leaveConfigSecretsToProgram(): void {
 function configSecrets(): Set<unknown> {
   if (programHidesConfig) return new Set();
   const secret = Object.entries(pulumi.runtime.allConfig()).filter(([key]) => isConfigSecret(key));
-  return new Set(secret.flatMap(([, text]) => [text, ...leavesOf(parsed(text))]));
+  return new Set(secret.flatMap(([, text]) => [text, ...listLeaves(parsed(text))]));
 }
 
 function parsed(text: string): unknown {
@@ -75,19 +75,19 @@ export function hideConfigSecrets<T>(options: T): T {
  * hashed with scrypt, so that the secret is hard to guess from the hash.
  */
 export function resolveOptions<T>(options: T): pulumi.Output<pulumi.Unwrap<T>> {
-  const registered = leavesOf(hideConfigSecrets(options))
+  const registered = listLeaves(hideConfigSecrets(options))
     .filter(isDeferred)
     .map(async (leaf) => {
       const output = pulumi.output(leaf);
       if (await pulumi.isSecret(output))
-        for (const text of leavesOf(await knownValue(output))) registerGuessableSecret(`${text}`);
+        for (const text of listLeaves(await knownValue(output))) registerGuessableSecret(`${text}`);
     });
   return pulumi.output(Promise.all(registered).then(() => options)) as pulumi.Output<pulumi.Unwrap<T>>;
 }
 
 /** Whether options contain an Output or a Promise. */
 export function hasDeferredValues(options: unknown): boolean {
-  return leavesOf(options).some(isDeferred);
+  return listLeaves(options).some(isDeferred);
 }
 
 /** Resolves options, and replaces each secret string with a placeholder. */

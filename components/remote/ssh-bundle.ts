@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { prefixPaths } from "../util/shell-words";
-import { loginOf } from "./login";
+import { resolveLogin } from "./login";
 import { commandLine, renderStep } from "./render";
 import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
@@ -34,7 +34,7 @@ export function sshBundle<Kinds extends Record<string, ScriptKind>>(
 ): pulumi.Output<Files> {
   const names = Object.keys(steps);
   const folders = machines.map((machine) =>
-    loginOf(machine).apply(({ login, proxy }): Files => {
+    resolveLogin(machine).apply(({ login, proxy }): Files => {
       const commands = names.map((name) => {
         const { kind, args, deadline } = steps[name];
         const { script } = stepKinds[kind];

@@ -9,7 +9,7 @@ import { userError } from "../util/errors";
 import { plainHostKey } from "../util/host-key";
 import { knownValue, storedOutputs } from "../util/sdk-internals";
 import { quote } from "../util/shell-words";
-import { connectionOf } from "./run-on";
+import { buildConnection } from "./run-on";
 
 const commandSchema = z.object({ delete: z.string(), stdin: z.string(), triggers: z.array(z.unknown()).optional() });
 
@@ -100,5 +100,5 @@ export function retiredStep(
   triggers?: string[],
 ): remote.Command {
   const ignoreChanges = triggers === undefined ? ["connection"] : ["connection", "triggers"];
-  return new remote.Command(name, { connection: connectionOf(machine), triggers }, { ...opts, ignoreChanges });
+  return new remote.Command(name, { connection: buildConnection(machine), triggers }, { ...opts, ignoreChanges });
 }

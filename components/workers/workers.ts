@@ -3,7 +3,7 @@ import type { ControlPlaneOptions } from "../kubeadm/options";
 import type { ResolvedPatch } from "../kubeadm/resolved-options";
 import { type WorkerOptions, workerConfiguration, workerKubeadm, workerPatches } from "../kubeadm/worker-configuration";
 import { instanceOf } from "../machines/machine";
-import { nodeOf, registered } from "../machines/node";
+import { nodeOf, withoutRegistrationFields } from "../machines/node";
 import type { WorkerPool } from "../machines/worker-pool";
 import { childOptions, runOn, withDependencies } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
@@ -90,7 +90,7 @@ export class Worker extends pulumi.ComponentResource {
         machine,
         args: [machine.name, args.namespaces.join(",")],
         input: pulumi
-          .all([this.files, nodeOf(machine), args.discovery, patchesOf(options)])
+          .all([this.files, nodeOf(machine), args.discovery, resolvePatches(options)])
           .apply(([files, node, discovery, patches]) => ({
             ...files,
             "join.yaml": workerConfiguration(
@@ -117,8 +117,8 @@ function workerFiles(
   { options, ...args }: WorkerSettings,
   machine: ManagedMachine,
 ): pulumi.Output<InputFiles<"updateWorker">> {
-  const later = [args.endpoint, args.caCertificate, args.software, patchesOf(options)] as const;
-  return pulumi.all([nodeOf(registered(machine)), ...later]).apply(
+  const later = [args.endpoint, args.caCertificate, args.software, resolvePatches(options)] as const;
+  return pulumi.all([nodeOf(withoutRegistrationFields(machine)), ...later]).apply(
     ([node, endpoint, caCertificate, software, patches]): InputFiles<"updateWorker"> => ({
       address: `${node.address}\n`,
       "kubeadm.yaml": workerKubeadm(node, endpoint, withPatches(options, patches)),
@@ -131,7 +131,7 @@ function workerFiles(
 
 /** The content of the input files that is the same for all workers. */
 export function sharedWorkerFiles({ options, ...args }: WorkerSettings): pulumi.Output<Files> {
-  return pulumi.all([args.endpoint, args.software, patchesOf(options), args.caCertificate]).apply(
+  return pulumi.all([args.endpoint, args.software, resolvePatches(options), args.caCertificate]).apply(
     ([endpoint, software, patches]): Files => ({
       "kubeadm.yaml": workerKubeadm(undefined, endpoint, withPatches(options, patches)),
       ...prefixPaths("patches", workerPatches({ patches })),
@@ -140,7 +140,7 @@ export function sharedWorkerFiles({ options, ...args }: WorkerSettings): pulumi.
   );
 }
 
-const patchesOf = memoize(({ patches }: ControlPlaneOptions) => resolveOptions(patches));
+const resolvePatches = memoize(({ patches }: ControlPlaneOptions) => resolveOptions(patches));
 
 /**
  * Returns `options` with the resolved patches. If there are no patches, returns `options` itself instead of a copy,

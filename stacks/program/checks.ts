@@ -6,7 +6,7 @@ import { notRecovered, type Problem } from "../../components/util/problems";
 import { pathText, type SchemaError } from "../../components/util/schema-errors";
 import { quote } from "../../components/util/shell-words";
 import { leavesOf, propertyPath } from "../../components/util/tree";
-import { sourceOf } from "./machine-providers";
+import { selectSource } from "./machine-providers";
 import { configPaths } from "./machine-providers/lists";
 import { byRole } from "./machine-providers/source";
 import type { Config } from "./schema";
@@ -22,7 +22,7 @@ export function environmentProblems(): SchemaError[] {
  */
 export function semanticProblems(config: Config, reported: string[] = []): Problem[] {
   const { machines, cluster, authorities, importedKeys } = config;
-  const source = sourceOf(machines);
+  const source = selectSource(machines);
   const controlPlaneEndpoint =
     cluster.controlPlaneEndpoint ?? (source.bringsEndpoint?.(machines) ? placeholderEndpoint : undefined);
   const placements = source.placements?.(machines) ?? {};

@@ -4,7 +4,7 @@ import type { ClusterRecord } from "../../components/cluster/guard";
 import { userError } from "../../components/util/errors";
 import { previousOutputs } from "../../components/util/sdk-internals";
 import { versionPattern } from "../../components/util/versions";
-import { sourceOf } from "./machine-providers";
+import { selectSource } from "./machine-providers";
 import type { Config } from "./schema";
 
 type Lists = Pick<Config, "machines" | "cluster">;
@@ -15,7 +15,7 @@ export function listMembers<Address>(
   controlPlanes: { name: string; address?: Address }[],
   etcd: { name: string; address?: Address }[],
 ) {
-  const kinds = sourceOf(machines).kinds?.(machines) ?? {};
+  const kinds = selectSource(machines).kinds?.(machines) ?? {};
   const members = (list: typeof etcd) => list.map(({ name, address }) => ({ name, address, kind: kinds[name] }));
   // Use the `generation` from the stack configuration, not the default for `machines.source`. That default changes only
   // when all machines are replaced, and the new machines then have the same names.
@@ -58,7 +58,7 @@ export async function readFormerRecord(
   // The stack outputs store `generation` and `kind` in a different format than the cluster component does. Compare them
   // with the configuration here, and pass on only whether they changed.
   if (members.generation !== (cluster.generation ?? "1")) return undefined;
-  const kinds = sourceOf(machines).kinds?.(machines) ?? {};
+  const kinds = selectSource(machines).kinds?.(machines) ?? {};
   const converted = (machines: z.infer<typeof list>) =>
     machines.map(({ name, address, kind = kinds[name] }) => ({
       name,

@@ -68,7 +68,7 @@ export function backupProblems(plan: { options: { backup?: PlainValues<BackupOpt
 function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): void {
   const { url, endpoint, hostKey, privateKey, caCertificate } = copyTo;
   if (url === undefined) return;
-  const kind = kindOf(url);
+  const kind = parseTargetKind(url);
   check(
     kind !== undefined,
     "url",
@@ -105,7 +105,7 @@ function copyProblems(copyTo: PlainValues<BackupCopyOptions>, check: Check): voi
   }
 }
 
-function kindOf(url: string): string | undefined {
+function parseTargetKind(url: string): string | undefined {
   try {
     return parseTarget(url).kind;
   } catch {

@@ -7,12 +7,12 @@ import { type Release, releaseOf } from "../../kubeadm/versions/supported";
 import { placeProblems, sshProblems } from "../../machines/checks";
 import type { MachineArgs } from "../../machines/machine";
 import { listProblems, machinesWithPaths, poolLists, withPaths } from "../../machines/machine-lists";
-import { addressesOf, nameConflicts, reserveNames, sharedAddress } from "../../machines/names";
+import { listAddresses, nameConflicts, reserveNames, sharedAddress } from "../../machines/names";
 import { deferredProblems, plainValues } from "../../machines/plain-values";
 import { machineShapeProblems } from "../../machines/schema";
 import type { WorkerPool } from "../../machines/worker-pool";
 import { giveUpSchema } from "../../membership/members";
-import { cniOf, namespacesOf } from "../../network/network";
+import { cniOf, namespacesByCni } from "../../network/network";
 import { customCasSchema, importedKeysSchema } from "../../pki/schema";
 import { agentProblems } from "../../remote/agent";
 import { type ManagedMachine, withTakeovers } from "../../remote/takeovers";
@@ -66,8 +66,8 @@ export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, Defaulted
 export function validateCluster(name: string, args: KubeadmClusterArgs, parent?: pulumi.Resource): ClusterSpec {
   const options = canonical(args);
   const title = `KubeadmCluster "${name}"`;
-  const problemsOf = (given: WithPlainOptions<KubeadmClusterArgs>) => clusterProblems(name, given, parent);
-  const problems = problemsOf(withoutDeferredOptions(options));
+  const findProblems = (given: WithPlainOptions<KubeadmClusterArgs>) => clusterProblems(name, given, parent);
+  const problems = findProblems(withoutDeferredOptions(options));
   const release =
     problems.length === 0 ? releaseOf(options.kubernetesVersion, options.allowUntestedKubernetesVersion) : undefined;
   if (release === undefined) throw userError(problemText(problems, title));
@@ -79,7 +79,7 @@ export function validateCluster(name: string, args: KubeadmClusterArgs, parent?:
   const cni = cniOf(options);
   const workers = workerPools.flatMap((pool) => pool.machines);
   return {
-    validated: checkDeferredOptions(title, options, problemsOf).then(() =>
+    validated: checkDeferredOptions(title, options, findProblems).then(() =>
       checkImportedKeys(title, options.importedKeys),
     ),
     ...{ name, options, controlPlanes, loadBalancers, etcdMachines, workerPools, workers, cni, release },
@@ -95,7 +95,7 @@ export function validateCluster(name: string, args: KubeadmClusterArgs, parent?:
       keySetNames(options.certificates)[0] === initialKeySet,
     colocated: isColocated({ loadBalancers, options }),
     podCidr: clusterRanges(options).podCidr,
-    namespaces: namespacesOf[cni],
+    namespaces: namespacesByCni[cni],
     encryptionKeys: encryptionKeys(options.security),
   };
 }
@@ -154,7 +154,7 @@ function clusterProblems(
     : withPaths(loadBalancers, "loadBalancers");
   const { virtualAddress } = options.loadBalancer ?? {};
   const shared = sharedAddress("loadBalancer.virtualAddress", virtualAddress, balancers);
-  const addresses = [...addressesOf(machines), ...shared];
+  const addresses = [...listAddresses(machines), ...shared];
   const cluster = { word: "cluster", name, parent, names, addresses };
   const found =
     shape.length > 0

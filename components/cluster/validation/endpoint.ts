@@ -95,7 +95,7 @@ function ownHostProblems(endpoint: string, plan: ClusterPlan, paths: Paths): Pro
     "be changed later)";
   if (!isReachable(host))
     return problem(`"${endpoint}" is not an address that other machines can connect to; ${expected}`);
-  const own = machineOf(host, plan, paths);
+  const own = findMachine(host, plan, paths);
   if (own !== undefined) return problem(`"${endpoint}" points to a single machine (${own.path}); ${expected}`);
   const inside = insideProblem(host, plan);
   if (inside !== undefined) return problem(`"${endpoint}" ${inside}; ${expected}`);
@@ -121,7 +121,7 @@ function insideProblem(host: string, { options }: ClusterPlan): string | undefin
 }
 
 /** Finds the machine that has `host` as its name, one of its addresses or one of its DNS names. */
-function machineOf(host: string, plan: ClusterPlan, paths: Paths) {
+function findMachine(host: string, plan: ClusterPlan, paths: Paths) {
   return machinesWithPaths(plan, paths.machines).find(
     ({ name, address, privateAddress, secondAddress, dnsNames = [] }) =>
       [name, address, privateAddress, secondAddress, ...dnsNames].some(
@@ -145,7 +145,7 @@ function endpointNameProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   if (!isReachable(name)) return problem("resolves to the loopback address on every machine; example: api.example.com");
   const inside = insideProblem(name, plan);
   if (inside !== undefined) return problem(`${inside}; example: api.example.com`);
-  const own = machineOf(name, { ...plan, loadBalancers: [] }, paths);
+  const own = findMachine(name, { ...plan, loadBalancers: [] }, paths);
   if (own !== undefined)
     return problem(`points to a single machine (${own.path}); expected: a name that resolves to the load balancers`);
   return [];

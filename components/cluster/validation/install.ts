@@ -8,7 +8,7 @@ import type { Paths } from "./plan";
 import { registryChecks } from "./registries";
 
 /** For each install mode, the `install` options that are valid only in that mode. */
-const keysOf: Record<InstallMode, (keyof InstallOptions)[]> = {
+const keysByMode: Record<InstallMode, (keyof InstallOptions)[]> = {
   bundle: ["source", "sha256"],
   packages: [
     "repository",
@@ -39,7 +39,7 @@ export function installProblems({ etcd, options: { install } }: InstallPlan, pat
   if (!install) return [];
   const { problems, check } = checks(`${paths.options}install.`);
   for (const mode of Object.values(InstallMode).filter((other) => other !== install.mode)) {
-    for (const key of keysOf[mode])
+    for (const key of keysByMode[mode])
       check(install[key] === undefined, key, `does not apply in mode ${install.mode}; remove it, or set mode: ${mode}`);
   }
   if (install.mode === InstallMode.Bundle) bundleChecks(install, check);

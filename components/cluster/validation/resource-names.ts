@@ -1,7 +1,7 @@
 import { CertificateMode } from "../../kubeadm/certificate-options";
 import { encryptionKeys, identity } from "../../kubeadm/security";
 import { type MachineLists, machinesWithPaths } from "../../machines/machine-lists";
-import { type DerivedName, derived, type GivenName, namesOf } from "../../machines/names";
+import { type DerivedName, derived, type GivenName, listNames } from "../../machines/names";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
@@ -13,7 +13,7 @@ import type { ClusterPlan, Paths } from "./plan";
 export function clusterNames(cluster: string, plan: ClusterPlan, paths: Paths): DerivedName[] {
   const { controlPlanes, loadBalancers, etcd, workerPools, options } = plan;
   const machines = (lists: Partial<MachineLists<{ name: string }>>) =>
-    namesOf(machinesWithPaths({ ...noMachines, ...lists }, paths.machines));
+    listNames(machinesWithPaths({ ...noMachines, ...lists }, paths.machines));
   const keys = encryptionKeys(options.security).map((given, i) => ({
     path: `${paths.options}security.encryption.keys[${i}]`,
     given,

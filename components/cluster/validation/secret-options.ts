@@ -45,13 +45,13 @@ function isPlainObject(value: unknown): value is Record<string, unknown> {
 export async function checkDeferredOptions<Args extends SecretOptions>(
   title: string,
   args: Args,
-  problemsOf: (args: WithPlainOptions<Args>) => Problem[],
+  findProblems: (args: WithPlainOptions<Args>) => Problem[],
 ): Promise<void> {
   const keys = [...parts, "patches" as const].filter((key) => hasDeferredValues(args[key]));
   if (keys.length === 0) return;
   const options = Object.fromEntries(keys.map((key) => [key, args[key]]));
   const resolved = await knownValue(pulumi.output(options));
-  const problemsWith = (values: unknown) => problemsOf(Object.assign(withoutDeferredOptions(args), values));
+  const problemsWith = (values: unknown) => findProblems(Object.assign(withoutDeferredOptions(args), values));
   const problems = resolved === undefined ? [] : problemsWith(resolved);
   if (problems.length === 0) return;
   const masked = problemsWith(await maskSecrets(options));

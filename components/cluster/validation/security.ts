@@ -9,7 +9,7 @@ import type { ClusterPlan, Paths } from "./plan";
  * Returns the `security` option that controls a kube-apiserver flag. If such a flag were also set in `extraArgs`, the
  * API server would fail to start or would not apply the option.
  */
-function ownerOf(flag: string, active: ReturnType<typeof activeFeatures>): string | undefined {
+function findOwningOption(flag: string, active: ReturnType<typeof activeFeatures>): string | undefined {
   const owners: Record<string, string | undefined> = {
     // The health checks need anonymous requests.
     "anonymous-auth": "anonymousPaths",
@@ -65,7 +65,7 @@ export function securityProblems({ options }: ClusterPlan, paths: Paths): Proble
     );
   });
   for (const flag of Object.keys(options.apiServer?.extraArgs ?? {})) {
-    const option = ownerOf(flag, active);
+    const option = findOwningOption(flag, active);
     check(option === undefined, `apiServer.extraArgs.${flag}`, `cannot be set here; use security.${option} instead`);
   }
   const set = options.kubelet ?? {};

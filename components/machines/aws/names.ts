@@ -1,5 +1,5 @@
 import { withPaths } from "../machine-lists";
-import { type DerivedName, derived, namesOf } from "../names";
+import { type DerivedName, derived, listNames } from "../names";
 import type { AwsMachinesArgs } from "./options";
 
 /** All machines, each with the name of its list and its path for validation messages. */
@@ -13,8 +13,8 @@ export function listedMachines({ controlPlanes, etcd = [], workers = [], loadBal
 export function machineNames(name: string, args: AwsMachinesArgs): DerivedName[] {
   const targets = args.networkLoadBalancer ? withPaths(args.controlPlanes, "controlPlanes") : [];
   return [
-    ...derived("AwsInstance", name, namesOf(listedMachines(args))),
-    ...derived("AwsBalancer", `${name}-api`, namesOf(targets)),
+    ...derived("AwsInstance", name, listNames(listedMachines(args))),
+    ...derived("AwsBalancer", `${name}-api`, listNames(targets)),
   ];
 }
 

@@ -57,7 +57,7 @@ export function flannelManifest(values: FlannelValues): string {
   const metadata = { name: "flannel", namespace, labels };
   const config = {
     "cni-conf.json": JSON.stringify(cniConfig),
-    "net-conf.json": JSON.stringify({ ...networksOf(values.podCidr), Backend: { Type: "vxlan" } }),
+    "net-conf.json": JSON.stringify({ ...renderNetworks(values.podCidr), Backend: { Type: "vxlan" } }),
   };
   const objects = [
     {
@@ -100,7 +100,7 @@ export function flannelManifest(values: FlannelValues): string {
 }
 
 /** The pod CIDRs in the format of flannel's net-conf.json. flannel enables IPv4 unless it is explicitly disabled. */
-function networksOf(podCidr: string): object {
+function renderNetworks(podCidr: string): object {
   const ranges = Object.fromEntries(parseRanges(podCidr).map(({ text, cidr }) => [rangeFamily(cidr), text]));
   const { IPv4, IPv6 } = ranges as Partial<Record<Family, string>>;
   return {

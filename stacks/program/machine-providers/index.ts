@@ -13,7 +13,7 @@ const [first, ...others] = Object.values(sources).map(({ schema }) => schema);
 export const machinesSchema = z.discriminatedUnion("source", [first, ...others]);
 
 /** The source that `machines.source` selects. */
-export function sourceOf<Machines extends { source: keyof typeof sources }>(
+export function selectSource<Machines extends { source: keyof typeof sources }>(
   machines: Machines,
 ): MachineSource<z.ZodType<Machines>> {
   return sources[machines.source] as unknown as MachineSource<z.ZodType<Machines>>;

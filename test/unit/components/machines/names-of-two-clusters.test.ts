@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { KubeadmCluster, type KubeadmClusterArgs } from "../../../../components";
 import { AwsMachines } from "../../../../components/machines/aws/aws";
-import { isOneDeployment } from "../../../../components/machines/names";
+import { declareSingleDeployment } from "../../../../components/machines/names";
 import { hostKey } from "../../../support/fixtures";
 import { refusal, urns } from "../../../support/pulumi/urns";
 
@@ -206,7 +206,7 @@ test("detects a shared machine in the plugin, where each cluster has its own res
   // The call below permanently changes a module-level variable. Reset the modules afterwards, because other test files
   // share them.
   onTestFinished(() => void vi.resetModules());
-  isOneDeployment();
+  declareSingleDeployment();
   await urns(() => new KubeadmCluster("prod", one));
   expect(await second()).toContain('is already used by controlPlanes[0].address of cluster "prod"');
 });

@@ -10,7 +10,8 @@ import { buildBundle } from "./build";
 import type { bundle } from "./command";
 import { type Contents, listContents } from "./contents";
 import { fullName } from "./images";
-import type { Requirements } from "./needs";
+import { listBalancerPackages } from "./packages";
+import type { Requirements } from "./requirements";
 
 type Flags = FlagValues<typeof bundle.flags>;
 
@@ -20,10 +21,10 @@ export async function runBundle(flags: Flags, [given]: string[]): Promise<number
   const arch = parseArchitecture(flags.arch);
   const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "kubeadm-ha/downloads");
   mkdirSync(cache, { recursive: true, mode: 0o700 });
-  const needs = await readRequirements(flags.stack, flags["kubernetes-version"], cache);
-  const version = needs.kubernetesVersion.replace(/^v/, "");
-  const standard = mirrored(listContents(version, arch, needs.imageRepository), flags.mirror);
-  const images = [...new Set([...standard.images, ...needs.images, ...(flags.image ?? [])].map(fullName))];
+  const requirements = await readRequirements(flags.stack, flags["kubernetes-version"], cache);
+  const version = requirements.kubernetesVersion.replace(/^v/, "");
+  const standard = mirrored(listContents(version, arch, requirements.imageRepository), flags.mirror);
+  const images = [...new Set([...standard.images, ...requirements.images, ...(flags.image ?? [])].map(fullName))];
   const contents = { ...standard, images };
   if (flags.list) {
     process.stdout.write(formatContents(contents));
@@ -34,7 +35,7 @@ export async function runBundle(flags: Flags, [given]: string[]): Promise<number
   await runTool("skopeo", ["--version"]);
   const sha256 = await buildBundle(contents, arch, directory, cache);
   say(`built the bundle for Kubernetes ${version} on ${arch}; the downloads are cached in ${cache}`);
-  process.stdout.write(instructions(directory, sha256, needs));
+  process.stdout.write(instructions(directory, sha256, requirements));
   return 0;
 }
 
@@ -51,11 +52,11 @@ async function readRequirements(
   cache: string,
 ): Promise<Requirements> {
   if (stack === undefined && version !== undefined)
-    return { kubernetesVersion: version, images: [], balancerPackages: ["haproxy", "socat", "keepalived"] };
+    return { kubernetesVersion: version, images: [], balancerPackages: listBalancerPackages(undefined, true) };
   // This module loads the Pulumi SDK, which is slow, and is not needed without a stack.
-  const { readStackRequirements } = await import("./needs.js");
-  const needs = await readStackRequirements(stack, cache);
-  return { ...needs, kubernetesVersion: version ?? needs.kubernetesVersion };
+  const { readStackRequirements } = await import("./requirements.js");
+  const requirements = await readStackRequirements(stack, cache);
+  return { ...requirements, kubernetesVersion: version ?? requirements.kubernetesVersion };
 }
 
 function mirrored(contents: Contents, mirror?: string): Contents {

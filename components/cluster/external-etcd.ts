@@ -18,7 +18,7 @@ import { agentProblems } from "../remote/agent";
 import { isProtected, lifecycleOptions } from "../remote/lifecycle";
 import { withRenameCheck } from "../remote/renames";
 import { childOptions } from "../remote/run-on";
-import { noTakeovers, withTakeovers } from "../remote/takeovers";
+import { anyTakeovers, withTakeovers } from "../remote/takeovers";
 import { Rollout } from "../rollout/rollout";
 import { refuseProblems } from "../util/errors";
 import type { Problem } from "../util/problems";
@@ -118,7 +118,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     refuseProblems(findProblems(withoutDeferredOptions(options)), title);
     reserveNames(named(name, options, opts));
     const { install = preinstalled, authority, generation = "1" } = options;
-    const machines = withTakeovers(options.machines, noTakeovers);
+    const machines = withTakeovers(options.machines, anyTakeovers);
     super(
       "kubeadm-ha:index:ExternalEtcd",
       name,

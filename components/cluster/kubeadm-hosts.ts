@@ -13,7 +13,7 @@ import { lifecycleOptions } from "../remote/lifecycle";
 import { childOptions } from "../remote/run-on";
 import { hideConfigSecrets } from "../remote/secrets";
 import type { InputFiles } from "../remote/step-kinds";
-import { noTakeovers, withTakeovers } from "../remote/takeovers";
+import { anyTakeovers, withTakeovers } from "../remote/takeovers";
 import { userError } from "../util/errors";
 import { type Problem, problemText } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
@@ -107,7 +107,7 @@ export class KubeadmHosts extends pulumi.ComponentResource {
     const prepare = (machines: MachineArgs[], files: pulumi.Input<InputFiles<"installNode">>) =>
       prepareNodes(
         name,
-        withTakeovers(machines, noTakeovers),
+        withTakeovers(machines, anyTakeovers),
         pulumi.output(files).apply(skipJoined),
         prepared,
         parent,

@@ -18,7 +18,7 @@ import { lifecycleOptions } from "../remote/lifecycle";
 import { StateRecord } from "../remote/record";
 import { childOptions } from "../remote/run-on";
 import { type Removal, Removals } from "../remote/run-on-delete";
-import { noTakeovers, withTakeovers } from "../remote/takeovers";
+import { anyTakeovers, withTakeovers } from "../remote/takeovers";
 import { noCertificate, readCertificates } from "../util/certificates";
 import { refuseProblems, userError } from "../util/errors";
 import { checks, type Problem } from "../util/problems";
@@ -66,7 +66,7 @@ export class LoadBalancers extends pulumi.ComponentResource {
     const removals = new Removals(record.previous);
     const { loadBalancers, leaves } = createBalancers(
       name,
-      { ...args, machines: withTakeovers(machines, noTakeovers), caCertificate, removals },
+      { ...args, machines: withTakeovers(machines, anyTakeovers), caCertificate, removals },
       childOptions(this, opts),
     );
     ownOpts.leaves.push(...leaves);

@@ -3,14 +3,17 @@ import type { MachineArgs } from "../machines/machine";
 
 /** A machine on which a component runs steps. */
 export interface ManagedMachine extends MachineArgs {
-  /** The `takeovers` of the machine's cluster. Every step sends this count to the machine. */
-  takeovers: number;
+  /** The `takeovers` of the machine's cluster, which every step sends to the machine. Undefined skips the check. */
+  takeovers: number | undefined;
 }
 
-/** The count of the components that `kubeadm-ha adopt` cannot take over: all except `KubeadmCluster`. */
-export const noTakeovers = 0;
+/**
+ * For the components other than `KubeadmCluster`. They have no count, and may share machines with a cluster that was
+ * taken over, so the machines must not refuse their steps.
+ */
+export const anyTakeovers = undefined;
 
 /** Copies the machines, because the originals belong to the user's program. */
-export function withTakeovers(machines: MachineArgs[], takeovers: number): ManagedMachine[] {
+export function withTakeovers(machines: MachineArgs[], takeovers: ManagedMachine["takeovers"]): ManagedMachine[] {
   return machines.map((machine) => ({ ...machine, takeovers }));
 }

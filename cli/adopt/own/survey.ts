@@ -72,7 +72,7 @@ export async function survey(contacts: Contact[], flags: LoginFlags): Promise<Su
       !mayBeForeign || all.some((each) => each.role === "etcd" && test(each))
         ? all
         : all.filter(({ role }) => role !== "etcd");
-    const routed = await withRoutes(withEtcdIf(listMachines(copy, cluster), isKnown), contacts, flags);
+    const routed = await connectToMachines(withEtcdIf(listMachines(copy, cluster), isKnown), contacts, flags);
     const all = await withEach(routed, (machine) => readMachine(machine, files));
     const machines = withEtcdIf(all, (each) => each.absent === undefined);
     refuseMachines(machines.flatMap(({ absent = "" }) => (isKeyError(absent) ? [absent] : [])));
@@ -84,7 +84,7 @@ export async function survey(contacts: Contact[], flags: LoginFlags): Promise<Su
 }
 
 /** A host key from the copy is trusted, because the copy was read over a verified connection. */
-async function withRoutes(
+async function connectToMachines(
   found: Listed[],
   [first, ...balancers]: Contact[],
   flags: LoginFlags,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { fullName } from "../../../../cli/bundle/images";
-import { imagesInManifest } from "../../../../cli/bundle/needs";
+import { imagesInManifest } from "../../../../cli/bundle/requirements";
 import { hook, yaml } from "../../../e2e/addons/manifests";
 
 const digest = `@sha256:${"a".repeat(64)}`;

@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { KubeadmCluster, type KubeadmClusterArgs, type MachineArgs, staticMachines } from "../../../../components";
+import {
+  KubeadmCluster,
+  type KubeadmClusterArgs,
+  KubeadmHosts,
+  type MachineArgs,
+  staticMachines,
+} from "../../../../components";
 import { validateCluster } from "../../../../components/cluster/validation/cluster-spec";
 import { runOn } from "../../../../components/remote/run-on";
 import { hostKey, sshKey } from "../../../support/fixtures";
@@ -41,4 +47,18 @@ test("the steps of every role have the count, and the program's own machines are
   const graph = await recordProgram(() => new KubeadmCluster("prod", args), { config: {} });
   expect(findCounts(graph)).toEqual(["3"]);
   expect(args).toEqual(createArgs());
+});
+
+test("a different component may share its machines with a cluster that was taken over", async () => {
+  const graph = await recordProgram(
+    () => {
+      const args = createArgs();
+      const { kubernetesVersion, controlPlanes } = args;
+      new KubeadmHosts("hosts", { kubernetesVersion, controlPlanes, install: { mode: "preinstalled" } });
+      new KubeadmCluster("prod", args);
+    },
+    { config: {} },
+  );
+  expect(findCounts(graph.filter(({ name }) => name.startsWith("hosts-")))).toEqual(["none"]);
+  expect(findCounts(graph.filter(({ name }) => name.startsWith("prod-")))).toEqual(["3"]);
 });

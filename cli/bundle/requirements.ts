@@ -10,6 +10,7 @@ import { isTree } from "../../components/util/yaml";
 import type { Config } from "../../stacks/program/schema";
 import { stackValues } from "../lib/stack/values";
 import { download } from "./download";
+import { listBalancerPackages } from "./packages";
 
 export interface Requirements {
   kubernetesVersion: string;
@@ -41,9 +42,8 @@ export async function readStackRequirements(stack: string | undefined, cache: st
   const images: string[] = [];
   for (const addon of addons) images.push(...(await listImages(addon, cache)));
   const hasMachines = isTree(machines) && Array.isArray(machines.loadBalancers) && machines.loadBalancers.length > 0;
-  const proxy = kind === "nginx" ? ["nginx", "libnginx-mod-stream"] : ["haproxy", "socat"];
-  const balancerPackages =
-    virtualAddress !== undefined ? [...new Set([...proxy, "socat", "keepalived"])] : hasMachines ? proxy : [];
+  const hasVirtualAddress = virtualAddress !== undefined;
+  const balancerPackages = hasVirtualAddress || hasMachines ? listBalancerPackages(kind, hasVirtualAddress) : [];
   return { kubernetesVersion, imageRepository, images, balancerPackages };
 }
 

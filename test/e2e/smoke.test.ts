@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { mountsOf } from "../support/cluster/container";
 import { Lab } from "../support/cluster/lab";
+import { root } from "../support/place";
 import { output, poll } from "../support/process";
 import { isDone } from "./cluster/again";
 import { savesEtcd } from "./cluster/backup";
@@ -33,6 +34,15 @@ describe("after creation", () => {
   test("the run verified the network on every node, and printed no warnings", () => {
     expect(created).toContain("pod traffic and cluster DNS work on 4 nodes");
     expect(created).not.toContain("warning: ");
+  });
+
+  test("on a terminal, plan runs the preview itself", async () => {
+    const options = { cwd: root, env: { ...process.env, STACK: lab.stack }, deadline: 120 };
+    const shown = await output(
+      ["script", "--quiet", "--return", "--command", "lab/kubeadm-ha plan", "/dev/null"],
+      options,
+    );
+    expect(shown).toContain("Nothing changes.");
   });
 
   test("the lab's gateway has a MAC address that does not disappear with a machine", async () => {

@@ -28,8 +28,8 @@ export const machineFlags = {
   ssh: {
     ...hosts,
     description:
-      "the 3, 5 or 7 control-plane nodes, separated by commas, each as [USER@]HOST[:PORT]. USER@ also applies to the hosts after it " +
-      "(default: User in ~/.ssh/config, or root). The user needs passwordless sudo",
+      "the 3, 5 or 7 control-plane nodes, separated by commas, each as [USER@]HOST[:PORT]. USER@ also applies to the " +
+      "hosts after it (default: User in ~/.ssh/config, or root). The user needs passwordless sudo",
   },
   "virtual-ip": { value: "ADDRESS", description: "an unused address in their subnet, which becomes the API endpoint" },
   workers: { ...hosts, description: "the worker nodes (default: none, so workloads run on the control-plane nodes)" },

@@ -42,8 +42,8 @@ export function serverRefusal(status: number, stdout: string, stderr: string): s
 
 /**
  * Extracts the reason for a failed connection from the stderr of ssh. This is the last line, unless a bastion host
- * reported an error earlier. `unreachable` in health/checks.ts chooses its advice from the returned text. A timeout through a
- * bastion host gets a different text, because the machine may never have accepted the connection.
+ * reported an error earlier. health/checks.ts chooses its advice from the returned text. A timeout through a bastion
+ * host gets a different text, because the machine may never have accepted the connection.
  */
 export function explainFailure(stderr: string, proxied: boolean): string {
   const [last = ""] = stderr.trim().split("\n").slice(-1);

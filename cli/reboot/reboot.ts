@@ -1,3 +1,4 @@
+import { joinNames } from "../../components/util/text";
 import type { FlagValues } from "../lib/command";
 import { printable, say } from "../lib/output";
 import { runOrThrow } from "../lib/ssh/run-step";
@@ -54,10 +55,6 @@ export async function rebootMachines(flags: Flags, names: string[]): Promise<num
   }
   process.stdout.write(`Rebooted ${joinNames(order.flat())}.\n`);
   return 0;
-}
-
-function joinNames(machines: { name: string }[]): string {
-  return machines.map(({ name }) => name).join(", ");
 }
 
 function parseCount(flag: string, value: string): number {

@@ -2,14 +2,13 @@
 
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { docs } from "../../components/util/manual";
+import { joinNames } from "../../components/util/text";
 import { say } from "../lib/output";
 import { pulumi } from "../lib/pulumi";
 import { requireEtcdMachines } from "../lib/roles";
 import { failures } from "../lib/ssh/run-step";
 import type { CommandResult } from "../lib/ssh/ssh";
 import { affectedMachines, tryWithComponents } from "./phases";
-
-export const joinNames = (machines: ListedMachine[]): string => machines.map(({ name }) => name).join(", ");
 
 /** Whether the answer of the phase "inspect" is from a machine that is unreachable, or is not part of the cluster. */
 const isGone = ({ status, stdout }: CommandResult): boolean => status === 255 || stdout.trim() === "absent";

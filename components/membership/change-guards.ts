@@ -2,6 +2,7 @@ import { plainHost, socketHost } from "../util/addresses";
 import { docs } from "../util/manual";
 import { hidden, type Problem } from "../util/problems";
 import { quorumOf } from "../util/quorum";
+import { joinNames } from "../util/text";
 import { versionStep } from "../util/versions";
 import type { Member, Members } from "./members";
 
@@ -182,7 +183,6 @@ function formatMember({ name, address }: Member): string {
 }
 
 const withoutAddress = (entry: string) => `${entry.split(" ")[0]} ${hidden}`;
-const joinNames = (members: readonly Member[]) => members.map(({ name }) => name).join(", ");
 const quoted = (text: string) => `"${text}"`;
 
 /** Without the CA key, a new etcd member would get no certificate, and its predecessor would already be removed. */

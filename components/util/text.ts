@@ -16,3 +16,8 @@ export function decoded(content: Buffer): string | undefined {
 export function unixLines(text: string): string {
   return text.replaceAll("\r\n", "\n");
 }
+
+/** Lists the names of machines or members for a message. */
+export function joinNames(items: readonly { name: string }[]): string {
+  return items.map(({ name }) => name).join(", ");
+}

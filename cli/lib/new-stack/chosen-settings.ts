@@ -1,4 +1,4 @@
-// Validates the flags of `kubeadm-ha init`, and reads the files that they name.
+// Validates the flags of the commands that create a stack, and reads the files that they name.
 
 import { clusterSchema } from "../../../components/cluster/validation/schema";
 import { isIp, plainHost } from "../../../components/util/addresses";
@@ -10,7 +10,6 @@ import type { Config } from "../../../stacks/program/schema";
 import { defaultVersion } from "../default-version";
 import type { MachineFlags } from "../login/flags";
 
-/** The flags of the commands that create a stack. */
 export interface Flags extends MachineFlags {
   stack: string;
   backup?: string;

@@ -60,9 +60,9 @@ setup_lock() {
   mkdir -p "$CACHE"
   exec 9>"$CACHE/setup.lock"
   if ! flock -n 9; then
-    say "another lab/setup is running; waiting up to 30 minutes for it to finish"
-    flock -w 1800 9 ||
-      die "the other lab/setup has not finished after 30 minutes; check $LOG and 'fuser $CACHE/setup.lock'"
+    say "another lab/setup is running; waiting up to an hour for it to finish"
+    flock -w 3600 9 ||
+      die "the other lab/setup has not finished after an hour; check $LOG and 'fuser $CACHE/setup.lock'"
   fi
 }
 

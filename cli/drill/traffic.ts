@@ -138,7 +138,7 @@ function isOpen(session?: ClientHttp2Session): boolean {
 
 function sendRequest({ headers }: Client, session: ClientHttp2Session, request: Request, limit: number): Promise<Json> {
   const { method = "GET", path, body } = request;
-  return new Promise((resolve, reject) => {
+  return new Promise<string>((resolve, reject) => {
     const stream = session.request({
       ...headers,
       ":method": method,
@@ -156,14 +156,21 @@ function sendRequest({ headers }: Client, session: ClientHttp2Session, request: 
       .on("data", (part) => {
         text += part;
       })
-      .once("end", () =>
-        status >= 200 && status < 300 ? resolve(JSON.parse(text)) : reject(new Error(`HTTP status ${status}`)),
-      )
+      .once("end", () => (status >= 200 && status < 300 ? resolve(text) : reject(new Error(`HTTP status ${status}`))))
       .once("error", reject)
       .once("close", () => {
         clearTimeout(timeout);
         reject(new Error("the connection was closed"));
       })
       .end(body && JSON.stringify(body));
-  });
+  }).then(parseBody);
+}
+
+/** A stream also ends without an error if its connection breaks after the response headers. */
+function parseBody(text: string): Json {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new Error("the response was incomplete");
+  }
 }

@@ -225,6 +225,23 @@ describe("traffic", () => {
     expect(requests.slice(-8).every(({ failure }) => failure === undefined)).toBe(true);
   });
 
+  test.each(["", '{"kind":'])("fails a request whose connection breaks after the response body %j", async (part) => {
+    const url = await api((name, stream) => {
+      if (name === "drill-3") {
+        stream.respond({ ":status": 201 });
+        stream.respond = () => {};
+        stream.end = () => stream;
+        // The answer to the ping shows that the client has received the start of the response.
+        stream.write(part, () => stream.session?.ping(() => stream.session?.destroy()));
+      }
+      return true;
+    });
+    const { requests, lost } = await during(url);
+    expect(lost).toEqual([]);
+    expect(requests.map(({ failure }) => failure)).toContain("the response was incomplete");
+    expect(requests.at(-1)?.failure).toBeUndefined();
+  });
+
   test("fails a request after 2 s without a response, and does not retry it", async () => {
     let attempts = 0;
     const url = await api((name, stream) => {

@@ -32,7 +32,8 @@ patient_curl() {
 }
 
 # Prints "unit NAME LOADED ACTIVE ENABLED OURS" for the services that a cluster machine may run, and for all kubeadm-ha*
-# units. OURS is "yes" if the unit has a kubeadm-ha drop-in, as the services of a load balancer do.
+# units. OURS is "yes" if the unit has a kubeadm-ha drop-in, as the services of a load balancer do. Also prints
+# "idle-timer NAME" for each timer that is active, but will never start its service again.
 collect_units() {
   local unit units=(containerd.service kubelet.service etcd.service haproxy.service nginx.service keepalived.service)
   for unit in /etc/systemd/system/kubeadm-ha*; do
@@ -44,6 +45,8 @@ collect_units() {
     function tell() {
       if (state ~ /^auto-restart/ && result == "success") active = "active"
       if (id != "") print "unit", id, load, active, enabled == "" ? "-" : enabled, ours
+      if (id ~ /\.timer$/ && active == "active" && (state == "elapsed" || load ~ /^(bad-setting|error)$/))
+        print "idle-timer", id
     }
     $1 == "" { tell(); id = ""; enabled = ""; ours = "no"; state = "" }
     $1 == "Id" { id = $2 }
@@ -55,17 +58,6 @@ collect_units() {
     $1 == "DropInPaths" && /kubeadm-ha/ { ours = "yes" }
     BEGIN { ours = "no" }
     END { tell() }'
-}
-
-# Prints "idle-timer NAME" for each timer of kubeadm-ha that is active, but will never start its service again.
-collect_timers() {
-  local unit state
-  for unit in /etc/systemd/system/kubeadm-ha*.timer; do
-    [ -f "$unit" ] || continue
-    state=$(in_time systemctl show --property=ActiveState,LoadState,SubState "${unit##*/}")
-    [[ $state != *ActiveState=active* || ! $state =~ SubState=elapsed|LoadState=(bad-setting|error) ]] ||
-      echo "idle-timer ${unit##*/}"
-  done
 }
 
 # Prints "image COMPONENT IMAGE" for each static pod manifest, "apiserver STATUS SECONDS" for the local /readyz request,
@@ -179,7 +171,7 @@ load shell/host/baseline shell/host/operation shell/host/duplicates shell/host/n
 main() {
   cat <(collect_host) <(collect_units) <(collect_api_server) <(collect_etcd) <(collect_certificates) \
     <(collect_loop kube-controller-manager 10257) <(collect_loop kube-scheduler 10259) <(collect_load_balancer) \
-    <(baseline_drift | sed 's/^/drift /') <(duplicates_describe | sed 's/^/duplicate /') <(collect_timers) \
+    <(baseline_drift | sed 's/^/drift /') <(duplicates_describe | sed 's/^/duplicate /') \
     <(baseline_revision) <(collect_virtual_address)
   echo end
 }

@@ -180,6 +180,6 @@ test.each([
   ["loaded", "elapsed", ["kubeadm-ha-backup.timer"]],
   ["bad-setting", "waiting", ["kubeadm-ha-backup.timer"]],
 ])("a timer that is %s and %s has no next run: %j", (load, state, idle) => {
-  const systemctl = `printf '%s\\n' LoadState=${load} ActiveState=active SubState=${state}`;
+  const systemctl = `printf '%s\\n' Id=kubeadm-ha-backup.timer LoadState=${load} ActiveState=active SubState=${state}`;
   expect(collect({ "/etc/systemd/system/kubeadm-ha-backup.timer": "" }, { systemctl }).idleTimers).toEqual(idle);
 });

@@ -56,3 +56,8 @@ async function run(program: string, args: string[], input: string): Promise<stri
   const message = `'pulumi ${args.join(" ")}' exited with status ${status}: ${stderr.replace(/^error: /, "")}`;
   throw new PulumiError(message, `${stdout}`);
 }
+
+/** Returns the arguments that select a stack. Without them, Pulumi uses the current stack. */
+export function stackFlag(stack?: string): string[] {
+  return stack === undefined ? [] : ["--stack", stack];
+}

@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from "node:util";
 import { say } from "../lib/output";
 import { type Preview, readErrors, readPreview } from "../lib/preview/preview";
-import { PulumiError, pulumi, updateProgram } from "../lib/pulumi";
+import { PulumiError, pulumi, stackFlag, updateProgram } from "../lib/pulumi";
 
 /** Runs `pulumi preview`. Throws with Pulumi's errors if the preview fails. */
 export async function runPreview(stack?: string): Promise<Preview> {
-  const args = ["preview", "--json", "--show-sames", ...(stack === undefined ? [] : ["--stack", stack])];
+  const args = ["preview", "--json", "--show-sames", ...stackFlag(stack)];
   say(`running 'pulumi ${args.join(" ")}'`);
   try {
     return readPreview(await pulumi(args, { program: updateProgram() }));

@@ -4,7 +4,7 @@ import type { ListedCluster, ListedMachine } from "../../components/remote/inven
 import { docs } from "../../components/util/manual";
 import { joinNames } from "../../components/util/text";
 import { say } from "../lib/output";
-import { pulumi } from "../lib/pulumi";
+import { pulumi, stackFlag } from "../lib/pulumi";
 import { requireEtcdMachines } from "../lib/roles";
 import { failures } from "../lib/ssh/run-step";
 import type { CommandResult } from "../lib/ssh/ssh";
@@ -50,7 +50,7 @@ const giveUpEntry = ({ name, ssh }: ListedMachine): string => `${name} ${ssh.log
 
 /** Reads the configuration instead of the state, because no update can succeed before the restore. */
 async function readGiveUp(stack?: string): Promise<string[]> {
-  const args = ["config", "get", "kubeadm-ha:giveUp", "--json", ...(stack === undefined ? [] : ["--stack", stack])];
+  const args = ["config", "get", "kubeadm-ha:giveUp", "--json", ...stackFlag(stack)];
   const text = await pulumi(args).catch((error: Error) => {
     if (!/configuration key .* not found/.test(error.message)) say(`note: cannot read giveUp: ${error.message}`);
     return "{}";

@@ -4,9 +4,9 @@ import type { ResourceKind } from "../../../components/remote/step-kinds";
 import { splitResources } from "../preview/parts";
 import { readState } from "../preview/state";
 import type { Step } from "../preview/step";
-import { parseUrn } from "../preview/urn";
+import { classOf, parseUrn } from "../preview/urn";
 import { runInTerminal } from "../process";
-import { pulumi, updateProgram } from "../pulumi";
+import { pulumi, stackFlag, updateProgram } from "../pulumi";
 import { requirePulumiVersion } from "../pulumi-version";
 import { type ClusterChoice, chooseCluster, exportState } from "../stack/stack";
 import { tasks } from "./tasks";
@@ -37,12 +37,14 @@ export async function readTaskSteps(names: string[], machines: string[], choice:
  */
 export async function rerun(steps: Step[], stack?: string): Promise<void> {
   await requirePulumiVersion();
-  const selected = stack === undefined ? [] : ["--stack", stack];
+  const selected = stackFlag(stack);
   const succeeds = (...args: string[]): boolean =>
     runInTerminal(updateProgram(), [...args, "--suppress-outputs", ...selected]);
   const isUnchanged = succeeds("preview", "--expect-no-changes");
   const urns = steps.map(({ urn }) => urn);
   await pulumi(["state", "taint", "--yes", ...selected, ...urns]);
+  const upload = steps.find(({ kind }) => kind === "uploadCertificates");
+  if (upload !== undefined) await reopenJoins(upload, stack);
   if (!isUnchanged)
     throw new Error(
       "the preview failed or shows other changes, so no machine was changed; the next 'pulumi up' applies those " +
@@ -50,4 +52,16 @@ export async function rerun(steps: Step[], stack?: string): Promise<void> {
     );
   if (!succeeds("up", "--yes", "--skip-preview"))
     throw new Error("the update failed; fix the error above, then run 'pulumi up' to resume it");
+}
+
+/**
+ * Deletes the record that all joins have finished (`UploadAttempt`). Otherwise, an update that resumes a failed rerun
+ * would use the rerun's join credentials even after they have expired.
+ */
+async function reopenJoins(upload: Step, stack?: string): Promise<void> {
+  const record = readState(await exportState(stack)).resources.find(
+    ({ urn, after }) =>
+      after?.parent === upload.after?.parent && classOf(urn) === "StateRecord" && urn.endsWith("-finished-record"),
+  );
+  if (record !== undefined) await pulumi(["state", "delete", "--yes", ...stackFlag(stack), record.urn]);
 }

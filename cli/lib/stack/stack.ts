@@ -2,7 +2,7 @@ import { agentFailure, agentFix } from "../../../components/machines/ssh-agent";
 import type { ListedCluster, ListedMachine } from "../../../components/remote/inventory";
 import { docs } from "../../../components/util/manual";
 import { parseUrn } from "../preview/urn";
-import { pulumi } from "../pulumi";
+import { pulumi, stackFlag } from "../pulumi";
 import { type ExportedResource, readRevisions } from "./applied";
 import type { Revision } from "./revision";
 import { type RotationReport, rotationReport } from "./rotation";
@@ -47,7 +47,7 @@ export function requireAgent(machines: ListedMachine[]): void {
 
 /** Exports the state of a stack as JSON. Secrets stay encrypted unless `flags` contains `--show-secrets`. */
 export function exportState(stack?: string, ...flags: string[]): Promise<string> {
-  return pulumi(["stack", "export", ...flags, ...(stack === undefined ? [] : ["--stack", stack])]);
+  return pulumi(["stack", "export", ...flags, ...stackFlag(stack)]);
 }
 
 /** The fields of an exported resource that this module reads. */

@@ -16,6 +16,7 @@ export class UploadAttempt {
 
   constructor(name: string, batch: pulumi.Output<string>, parent: pulumi.Resource) {
     const begun = new StateRecord(`${name}-begun`, z.string(), parent);
+    // `repair --rerun join` finds this record by its name, and deletes it.
     this.finished = new StateRecord(`${name}-finished`, z.string(), parent);
     begun.write(batch, []);
     this.trigger = batch.apply(async (now) => uploadTrigger(now, await begun.previous, await this.finished.previous));

@@ -34,6 +34,8 @@ export class YesMachines {
   ownerChecks = 0;
   /** The name of a script that fails. */
   failing?: string;
+  /** The standard output of scripts, by name. */
+  readonly outputs: Record<string, string> = {};
   /** Receives every script in `scripts`. If it throws an error, the script fails and prints the error's message. */
   onStep?: (step: ReceivedStep) => void;
   private readonly servers: Server[] = [];
@@ -88,6 +90,7 @@ export class YesMachines {
             channel.stderr.write(`error: ${(error as Error).message}\n`);
             status = 1;
           }
+          if (script in this.outputs) channel.write(this.outputs[script]);
           channel.exit(status);
           channel.end();
         });

@@ -17,7 +17,7 @@ export function unixLines(text: string): string {
   return text.replaceAll("\r\n", "\n");
 }
 
-/** Lists the names of machines or members for a message. */
+/** Lists the names of the items for a message. */
 export function joinNames(items: readonly { name: string }[]): string {
   return items.map(({ name }) => name).join(", ");
 }

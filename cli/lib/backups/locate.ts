@@ -1,7 +1,9 @@
 // Finds and downloads the backup that a command-line argument names.
+
 import { chmodSync, existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { ListedCluster } from "../../../components/remote/inventory";
+import { joinNames } from "../../../components/util/text";
 import { say, withProgress } from "../output";
 import { privateDirectory } from "../private-directory";
 import { requireEtcdMachines } from "../roles";
@@ -23,7 +25,7 @@ export async function backupsAt(place: string, cluster?: ListedCluster): Promise
   if (named.length > 0) return machineBackups(named);
   if (place !== "remote")
     throw new Error(
-      `${place} does not exist; expected: a file, a URL, a backup's name, latest, remote, or one of ${members.map(({ name }) => name).join(", ")}`,
+      `${place} does not exist; expected: a file, a URL, a backup's name, latest, remote, or one of ${joinNames(members)}`,
     );
   const { copyTo } = cluster;
   if (copyTo === undefined)

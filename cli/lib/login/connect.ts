@@ -2,6 +2,7 @@
 
 import { agentFix } from "../../../components/machines/ssh-agent";
 import type { SshLogin, SshRoute } from "../../../components/remote/ssh-files";
+import { joinNames } from "../../../components/util/text";
 import { loginProblem } from "../check/problems";
 import type { Destination } from "../ssh/config";
 import { isBastionError, isKeyError } from "../ssh/errors";
@@ -115,7 +116,7 @@ async function chooseKey(
   const lines = [
     "the SSH login failed; nothing was written:",
     ...fewest.map((error) => `- ${error}`),
-    `Tried ${usable.map(({ name }) => name).join(", ")}. If the machines need different keys, load all of them into an SSH agent.`,
+    `Tried ${joinNames(usable)}. If the machines need different keys, load all of them into an SSH agent.`,
     ...skipped.map((reason) => `Note: ${reason}`),
   ];
   throw new Error(lines.join("\n"));

@@ -2,6 +2,7 @@
 // any free CIDR. The steps of the stack cannot correct these fields, because they are immutable.
 
 import type { ListedMachine } from "../../../components/remote/inventory";
+import { joinNames } from "../../../components/util/text";
 import { factLines } from "../facts/collect";
 import { say } from "../output";
 import { failures, runOrThrow, runStep } from "../ssh/run-step";
@@ -29,7 +30,7 @@ export async function matchNodesToMachines(machines: ListedMachine[], node: List
   }));
   const corrected = correctedNodes(nodes, used);
   if (corrected.length > 0) {
-    say(`recreating Nodes with a wrong pod CIDR or provider ID: ${corrected.map(({ name }) => name).join(", ")}`);
+    say(`recreating Nodes with a wrong pod CIDR or provider ID: ${joinNames(corrected)}`);
     const patches = corrected.map((each) => `${each.name} ${renderPatch(each)}\n`).join("");
     await runOrThrow([node], { ...step, args: ["recreate"], input: () => ({ patches }) });
   }

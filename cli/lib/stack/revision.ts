@@ -1,4 +1,5 @@
 import { docs } from "../../../components/util/manual";
+import { joinNames } from "../../../components/util/text";
 import { factLines } from "../facts/collect";
 
 /** Identifies the settings and keys of a machine by their hashes. Never print the hashes: they cover passwords. */
@@ -35,7 +36,7 @@ export function describeOutdated(
     return [`the machine trusts different CAs than the stack last applied; ${cause}`, replace];
   const [has, wanted] = [found, expected].map(({ keys }) => keys.map((key) => key.fingerprint));
   if (differ(has, wanted)) {
-    const [names, wantedNames] = [found, expected].map(({ keys }) => `[${keys.map((key) => key.name).join(", ")}]`);
+    const [names, wantedNames] = [found, expected].map(({ keys }) => `[${joinNames(keys)}]`);
     const other = names === wantedNames ? "different keys with these names" : wantedNames;
     // A rollout can perform only one step of a key rotation.
     const canCatchUp = has[0] === wanted[0] || (has[0] === wanted[1] && has.every((key) => wanted.includes(key)));

@@ -1,6 +1,7 @@
 import { agentFailure, agentFix } from "../../../components/machines/ssh-agent";
 import type { ListedCluster, ListedMachine } from "../../../components/remote/inventory";
 import { docs } from "../../../components/util/manual";
+import { joinNames } from "../../../components/util/text";
 import { parseUrn } from "../preview/urn";
 import { pulumi, stackFlag } from "../pulumi";
 import { type ExportedResource, readRevisions } from "./applied";
@@ -110,7 +111,7 @@ export function clustersIn(state: State): StackCluster[] {
 
 /** Returns the cluster with the given name, or the only cluster if no name is given. `clusters` must not be empty. */
 export function chooseCluster<Cluster extends { name: string }>(clusters: Cluster[], name?: string): Cluster {
-  const names = clusters.map((cluster) => cluster.name).join(", ");
+  const names = joinNames(clusters);
   const found = clusters.filter((cluster) => name === undefined || cluster.name === name);
   if (found.length === 1) return found[0];
   throw new Error(

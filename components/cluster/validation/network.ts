@@ -2,6 +2,7 @@ import { clusterRanges, parseRanges } from "../../kubeadm/ranges";
 import { machinesWithPaths } from "../../machines/machine-lists";
 import { type Cidr, contains, isReachable, overlap, parseCidr, rangeFamily } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
+import { joinNames } from "../../util/text";
 import type { ClusterPlan, Paths } from "./plan";
 
 const example = "10.244.0.0/16 (all host bits must be zero)";
@@ -36,7 +37,7 @@ export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
         (address) => address !== undefined && contains(cidr, address),
       ),
     );
-    const listed = inside.map((machine) => machine.name).join(", ");
+    const listed = joinNames(inside);
     const message = `"${text}" contains the addresses of ${listed}; choose a CIDR that contains no machine's address`;
     check(inside.length === 0, name, message);
   }

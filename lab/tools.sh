@@ -6,12 +6,18 @@ PULUMI_ARCHIVE=$PULUMI_RELEASE/pulumi-v$PULUMI-linux-${ARCH/amd64/x64}.tar.gz
 
 # tools_are_there: succeeds if the Pulumi CLI and the command and tls plugins are in the cache and up to date.
 tools_are_there() {
-  [[ -e $CACHE/pulumi/$PULUMI ]] &&
-    plugin_is_current command "$PULUMI_COMMAND" && plugin_is_current tls "$PULUMI_TLS"
+  pulumi_is_current && plugin_is_current command "$PULUMI_COMMAND" && plugin_is_current tls "$PULUMI_TLS"
+}
+
+# pulumi_is_current: succeeds if Pulumi is installed. A language host from source must have the current lab/node-host.
+pulumi_is_current() {
+  local host=$CACHE/pulumi/$PULUMI/pulumi-language-nodejs
+  [[ -e ${host%/*} ]] && { [[ ! -e $host-built ]] || cmp -s "$LAB/node-host" "$host"; }
 }
 
 # tools_install: installs $CACHE/pulumi/$PULUMI/{pulumi,pulumi-language-nodejs}, and both plugins in $CACHE/pulumi-home.
 tools_install() {
+  pulumi_is_current || rm -rf "$CACHE/pulumi/$PULUMI"
   make_once "$CACHE/pulumi/$PULUMI" pulumi_get
   plugin_install command "$PULUMI_COMMAND"
   plugin_install tls "$PULUMI_TLS"
@@ -48,6 +54,9 @@ node_host_build() {
   source=$(go_source $sdk "v$PULUMI_NODEJS")
   sed -i 's#github.com/tweekmonster/luser#os/user#; s#sourcegraph.com/sourcegraph/appdash#github.com/pulumi/appdash#' \
     "$source"/go/common/{tools/paths,workspace/paths,util/cmdutil/trace}.go
+  # The host's proxy drops newer calls and fields, such as resource hooks, so the program connects to Pulumi directly.
+  sed -i 's#fmt.Sprintf("127.0.0.1:%d", handle.Port), pipes#req.GetMonitorAddress(), pipes#' \
+    "$source/nodejs/cmd/pulumi-language-nodejs/main.go"
   logged plain_go -C "$source" mod edit -droprequire=github.com/tweekmonster/luser \
     -droprequire=sourcegraph.com/sourcegraph/appdash -require=github.com/go-git/go-git/v5@v5.19.4 \
     -require=github.com/pulumi/appdash@v0.0.0-20231130102222-75f619a67231

@@ -1,6 +1,6 @@
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import type { ListedMachine } from "../../components/remote/inventory";
-import { searchPath } from "../../components/remote/render";
+import { searchPath } from "../../components/remote/launcher";
 import { dataDeadline } from "../../components/remote/step-kinds";
 import { backupsAt, download, findBackup, isUrl } from "../lib/backups/locate";
 import { type StoredBackup, timeOf } from "../lib/backups/stored";

@@ -12,7 +12,7 @@ import { securityFiles } from "../kubeadm/security";
 import { withoutPortCheck, withSharedPort } from "../kubeadm/shared-port";
 import { clusterAddress, instanceOf } from "../machines/machine";
 import { nodeOf } from "../machines/node";
-import { scriptFiles, serviceScripts, updateScripts } from "../remote/installed-scripts";
+import { serviceScripts, updateScripts } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";
 import type { BundledStep } from "../remote/ssh-bundle";
@@ -165,7 +165,7 @@ export class ControlPlane extends pulumi.ComponentResource {
             ...pkiFiles(pki),
             "join.yaml": joinConfiguration(node, args.sharesPort ? withoutPortCheck(options) : options),
           })),
-        untracked: scriptFiles(serviceScripts),
+        installs: serviceScripts,
         deadline: dataDeadline,
         // Only a different machine reruns the join. The `Rollout` component applies changes to a running node.
         replaceOn: [instanceOf(machine)],

@@ -1,5 +1,6 @@
 // The input files of load-balancer.sh. Both `pulumi up` and `kubeadm-ha check` send these files.
 
+import type { InstalledScript } from "../remote/archive";
 import type { InputFiles } from "../remote/step-kinds";
 import { type ProxyOptions, proxyFiles } from "../util/proxy";
 import type { Backend } from "./backend";
@@ -39,13 +40,13 @@ export function balancerFiles(settings: BalancerSettings, values: BalancerValues
 }
 
 /** The paths of the scripts that stay installed on the machine. */
-export function balancerScripts({ colocated, virtualAddress }: BalancerSettings): string[] {
+export function balancerScripts({ colocated, virtualAddress }: BalancerSettings): InstalledScript[] {
   return [
     // keepalived's health checks. The other scripts recognize a control-plane node by check-node.sh.
     "load-balancer/check.sh",
-    ...(colocated ? ["load-balancer/check-node.sh"] : []),
+    ...(colocated ? (["load-balancer/check-node.sh"] as const) : []),
     // The service that keeps a removed machine from holding the virtual IP.
-    ...(virtualAddress === undefined ? [] : ["load-balancer/members.sh", "shell/host/neighbour.sh"]),
+    ...(virtualAddress === undefined ? [] : (["load-balancer/members.sh", "shell/host/neighbour.sh"] as const)),
   ];
 }
 

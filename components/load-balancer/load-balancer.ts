@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machines/machine";
 import { changeToken } from "../remote/change-token";
-import { codeRevision, scriptFiles } from "../remote/installed-scripts";
+import { codeRevision } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import type { Removal, Removals } from "../remote/run-on-delete";
 import type { ManagedMachine } from "../remote/takeovers";
@@ -65,7 +65,7 @@ class LoadBalancer extends pulumi.ComponentResource {
         args: [kind, names.join(","), ...address, ...(virtualAddress && args.interface ? [args.interface] : [])],
         input: resolveValues(args, this.owner).apply((values) => balancerFiles(args, values)),
         deadline: 600,
-        untracked: scriptFiles(scripts),
+        installs: scripts,
         also: [args.settings, ...(virtualAddress === undefined ? [] : [codeRevision(scripts)])],
       },
       childOptions(this, opts),

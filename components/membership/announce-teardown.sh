@@ -12,13 +12,13 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load remote/listed remote/ssh
+load remote/archive remote/listed remote/ssh
 
 # tell NAME: runs mark-teardown.sh on the machine NAME.
 tell() {
   local status=0
   cd "$INPUT/$1"
-  ssh_step 60 "$INPUT/dissolve.step" "$(cat dissolve)" || status=$?
+  archive_step "$1" 60 "$INPUT/dissolve.step" "$(cat dissolve)" || status=$?
   [ "$status" != 0 ] || return 0
   ssh_is_unreachable "$status" || exit "$status"
   say "note: $1 is unreachable and was not marked for teardown"

@@ -4,6 +4,7 @@ import { nodeOf } from "../machines/node";
 import type { WorkerPool } from "../machines/worker-pool";
 import { changeToken } from "../remote/change-token";
 import { localStep } from "../remote/local-step";
+import { renderDeleteStep } from "../remote/render";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { type BundledStep, sshBundle } from "../remote/ssh-bundle";
@@ -91,15 +92,14 @@ function removeControlPlanes(
   opts: pulumi.CustomResourceOptions,
 ) {
   const names = controlPlanes.map((machine) => machine.name).join(",");
+  const admitted = { kind: "readAllowlist", args: (): string[] => [], input: leave.input, deadline: 45 } as const;
   return localStep(
     stepName("removeUnlisted", name),
     {
       script: "membership/remove-control-planes.sh",
       delete: [names],
-      input: sshBundle(controlPlanes, {
-        admitted: { kind: "readAllowlist", args: () => [], input: leave.input, deadline: 45 },
-        leave,
-      }),
+      input: sshBundle(controlPlanes, { admitted, leave }, renderDeleteStep),
+      machines: controlPlanes,
       deadline,
       replaceOn: [names],
     },

@@ -15,21 +15,25 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load remote/ssh
+load remote/archive remote/ssh
 
 # on_machine NAME SCRIPT SECONDS: runs SCRIPT over SSH on the machine NAME, and stops it after SECONDS.
 on_machine() {
   cd "$INPUT/$1"
-  ssh_step "$3" "$INPUT/$2.step" "$(cat "$2")"
+  archive_step "$1" "$3" "$INPUT/$2.step" "$(cat "$2")"
 }
 
 # Reads the node allowlist (the names of all configured nodes) from the first machine that returns it. An empty
 # allowlist is treated as missing, because it would cause every node to be removed.
 read_allowlist() {
-  local name
+  local name status lacking=""
   while read -r name; do
-    ! (on_machine "$name" admitted 60 >"$INPUT/admitted" 2>/dev/null) || [ ! -s "$INPUT/admitted" ] || return 0
+    status=0
+    (on_machine "$name" admitted 60 >"$INPUT/admitted" 2>/dev/null) || status=$?
+    [ "$status" != 0 ] || [ ! -s "$INPUT/admitted" ] || return 0
+    [ "$status" != "$ARCHIVE_MISSING" ] || lacking=$name
   done <"$INPUT/machines"
+  [ -z "$lacking" ] || archive_refuse "$lacking"
   return 1
 }
 

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { listing, listingKeys } from "../remote/listed";
 import { localStep } from "../remote/local-step";
+import { renderDeleteStep } from "../remote/render";
 import { sshBundle } from "../remote/ssh-bundle";
 import { stepName } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
@@ -37,13 +38,15 @@ export function teardown(
   const input: Record<string, pulumi.Input<string>> = caCertificate === undefined
     ? {}
     : { "pki/ca.crt": caCertificate };
-  const files = sshBundle(machines, { dissolve: { kind: "markTeardown", args: () => [], input, deadline: 30 } });
+  const dissolve = { kind: "markTeardown", args: (): string[] => [], input, deadline: 30 } as const;
+  const files = sshBundle(machines, { dissolve }, renderDeleteStep);
   const resource = localStep(
     name,
     {
       script: "membership/announce-teardown.sh",
       delete: [machines.map((machine) => machine.name).join(",")],
       input: pulumi.all([files, listed.input]).apply(([files, listed]) => ({ ...files, ...listed })),
+      machines,
       deadline: 120,
     },
     {

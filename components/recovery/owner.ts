@@ -1,7 +1,8 @@
 import { execFile } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, type MachineArgs } from "../machines/machine";
-import { renderStep, takenOverError } from "../remote/render";
+import { takenOverError } from "../remote/launcher";
+import { type RemoteStepText, renderStep } from "../remote/render";
 import { shellSources } from "../remote/sources";
 import { sshBundle } from "../remote/ssh-bundle";
 import type { ManagedMachine } from "../remote/takeovers";
@@ -18,7 +19,8 @@ import { enginePort, knownValue } from "../util/sdk-internals";
 export async function refuseTakenOver(machines: ManagedMachine[]): Promise<void> {
   if (pulumi.runtime.isDryRun() || enginePort() === undefined) return;
   const command = { kind: "checkOwner", args: (): string[] => [], input: {}, deadline: 10 } as const;
-  const files = await knownValue(sshBundle(machines, { command }));
+  const render = (step: RemoteStepText): string => renderStep({ ...step, sources: shellSources(step.script) });
+  const files = await knownValue(sshBundle(machines, { command }, render));
   if (files === undefined) return;
   const script = "remote/run-on-each.sh";
   const input = { ...files, limit: "10", skipped: "" };

@@ -4,9 +4,10 @@
 
 import type * as pulumi from "@pulumi/pulumi";
 import { fingerprint } from "../util/fingerprint";
-import { blankComments } from "./render";
+import type { InstalledScript } from "./archive";
 import { runOn, type Step } from "./run-on";
 import { shellSources } from "./sources";
+import { blankComments } from "./strip";
 import type { ManagedMachine } from "./takeovers";
 
 /** Returns a script and its libraries, without comments and empty lines. */
@@ -25,13 +26,13 @@ export function codeRevision(scripts: string[]): string {
   return revision;
 }
 
-/** Returns the scripts as `untracked` input files, by file name. */
+/** Returns the scripts as input files, as a step with `installs` receives them. */
 export function scriptFiles(scripts: string[]): Record<string, string> {
   return Object.fromEntries(scripts.map((script) => [script.replace(/.*\//, ""), shellSources(script)[script]]));
 }
 
 /** The scripts of the services that a join or a rollout sets up on control-plane nodes and etcd members. */
-export const serviceScripts = ["control-plane/approver/approve.sh", "backup/backup.sh"];
+export const serviceScripts: InstalledScript[] = ["control-plane/approver/approve.sh", "backup/backup.sh"];
 
 /**
  * Updates those `serviceScripts` that a machine has. It must not wait for other machines, because their joins may need
@@ -43,6 +44,6 @@ export function updateScripts(
   machine: ManagedMachine,
   opts: pulumi.CustomResourceOptions,
 ): Step {
-  const code = { untracked: scriptFiles(serviceScripts), also: [codeRevision(serviceScripts)] };
+  const code = { installs: serviceScripts, also: [codeRevision(serviceScripts)] };
   return runOn(kind, component, { machine, args: [], input: {}, deadline: 120, ...code }, opts);
 }

@@ -1,10 +1,13 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import type { MachineArgs } from "../machines/machine";
 import { userError } from "../util/errors";
 import { quote } from "../util/shell-words";
+import { withArchive } from "./archive-hook";
 import { renderStep } from "./render";
 import { onlyUsed } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
+import { stripUnusedHelpers } from "./strip";
 
 /** The settings of a script that runs on the computer that runs Pulumi. */
 export interface LocalStepArgs {
@@ -22,6 +25,8 @@ export interface LocalStepArgs {
   delete?: pulumi.Input<string[]>;
   /** The script's input files, by name. This is the only place for secrets. */
   input: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /** The machines on which the script runs steps. They receive the script archive. */
+  machines?: MachineArgs[];
   /** The time limit for the script, in seconds. */
   deadline: number;
   /**
@@ -39,25 +44,23 @@ export interface LocalStepArgs {
 export function localStep(name: string, args: LocalStepArgs, opts: pulumi.CustomResourceOptions): local.Command {
   if (process.platform === "win32")
     throw userError(`"${name}" needs bash and ssh on this computer; on Windows, run Pulumi in WSL`);
-  const { script, deadline } = args;
-  const sources = shellSources(script);
+  const { script, deadline, machines } = args;
+  const sources = stripUnusedHelpers(shellSources(script));
   const label = `# ${script} ${sourcesFingerprint(sources)}`;
   const command = (words: string[]) => ["bash -s --", ...words.map(quote), label].join(" ");
   const transformations = [...(opts.transformations ?? []), onlyUsed];
-  return new local.Command(
-    name,
-    {
-      create: args.args ? command(args.args) : "true # until it is deleted",
-      delete: args.delete && pulumi.output(args.delete).apply(command),
-      stdin: pulumi.secret(
-        pulumi.output(args.input).apply((input) => renderStep({ script, sources, input, deadline })),
-      ),
-      triggers: args.replaceOn,
-      logging: args.reads ? local.Logging.Stderr : undefined,
-      addPreviousOutputInEnv: false,
-    },
-    // Use deleteBeforeReplace only if there is a delete command. The option also deletes everything that depends on
-    // this Command's output, such as a Kubernetes provider that uses a kubeconfig, and all resources of that provider.
-    { deleteBeforeReplace: args.delete !== undefined, ...opts, hideDiffs: ["stdin"], transformations },
-  );
+  const inputs: local.CommandArgs = {
+    create: args.args ? command(args.args) : "true # until it is deleted",
+    delete: args.delete && pulumi.output(args.delete).apply(command),
+    stdin: pulumi.secret(pulumi.output(args.input).apply((input) => renderStep({ script, sources, input, deadline }))),
+    triggers: args.replaceOn,
+    logging: args.reads ? local.Logging.Stderr : undefined,
+    addPreviousOutputInEnv: false,
+  };
+  const deletes = args.delete !== undefined;
+  // Use deleteBeforeReplace only if there is a delete command. The option also deletes everything that depends on
+  // this Command's output, such as a Kubernetes provider that uses a kubeconfig, and all resources of that provider.
+  const options = { deleteBeforeReplace: deletes, ...opts, hideDiffs: ["stdin"], transformations };
+  const create = (all: pulumi.CustomResourceOptions): local.Command => new local.Command(name, inputs, all);
+  return machines ? withArchive({ name, machines, deletes }, options, create) : create(options);
 }

@@ -1,6 +1,7 @@
 import type { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { localStep } from "./local-step";
+import { renderStoredStep } from "./render";
 import { forwardWarnings } from "./reports";
 import type { StepInput } from "./run-on";
 import { sshBundle } from "./ssh-bundle";
@@ -59,7 +60,7 @@ function runWith<Kind extends StepKind>(
   const { deadline, machines, replaceOn, reads } = args;
   const { script } = stepKinds[kind];
   const step = { kind, args: () => args.args, input: args.input, deadline };
-  const input = sshBundle(machines, { command: step }).apply((files) => ({
+  const input = sshBundle(machines, { command: step }, renderStoredStep).apply((files) => ({
     ...files,
     ...runnerInput,
     // The script's deadline, plus time to connect.
@@ -67,7 +68,7 @@ function runWith<Kind extends StepKind>(
   }));
   const command = localStep(
     stepName(kind, component, args.subject),
-    { script: runner, args: [script, ...args.args], input, deadline: deadline + 180, replaceOn, reads },
+    { script: runner, args: [script, ...args.args], input, machines, deadline: deadline + 180, replaceOn, reads },
     { ...opts, additionalSecretOutputs: ["stdout", "stderr"], ignoreChanges: ["create", "stdin"] },
   );
   return forwardWarnings(command);

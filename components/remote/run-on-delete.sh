@@ -14,7 +14,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load remote/listed remote/ssh
+load remote/archive remote/listed remote/ssh
 
 main() {
   local name=$1 fix=$2 command=$3 status=0
@@ -25,7 +25,7 @@ main() {
   ssh_require
   cd "$INPUT"
   begin "removing $name"
-  ssh_step "$DEADLINE" step "$command" || status=$?
+  archive_step "$name" "$DEADLINE" step "$command" || status=$?
   if [ "${4:-}" = insist ] && ! ssh_is_unreachable "$status"; then exit "$status"; fi
   [ "$status" = 0 ] ||
     say "note: could not clean up $name (exit status $status); if the machine still exists, do this manually: $fix"

@@ -5,7 +5,7 @@ import { knownValue, urnOf } from "../util/sdk-internals";
 import { listing, listingKeys, listWithoutCommand } from "./listed";
 import { localStep } from "./local-step";
 import { resolveLogin } from "./login";
-import { commandLine, renderStep } from "./render";
+import { commandLine, renderDeleteStep } from "./render";
 import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
@@ -80,6 +80,7 @@ export class Removals {
           script: "remote/run-on-delete.sh",
           delete: command.apply((line) => [machine.name, args.fix, line, ...(insists ? ["insist"] : [])]),
           input: pulumi.all([files, listed.input]).apply(([files, listed]) => ({ ...files, ...listed })),
+          machines: [machine],
           deadline: deadline + 30,
           replaceOn: [instanceOf(machine)],
         },
@@ -153,7 +154,7 @@ function remoteStep(
     .apply(([{ login, proxy }, instanceId, files]) => {
       const input = { ...files, "instance-id": `${instanceId}\n` };
       const { takeovers } = machine;
-      const step = renderStep({ script, sources, input, deadline, remote: { id, instanceId }, takeovers });
+      const step = renderDeleteStep({ script, input, deadline, remote: { id, instanceId }, takeovers });
       return { ...sshFiles(login, proxy), step };
     });
   return { command, files };

@@ -6,7 +6,9 @@ import { secretFingerprint } from "../util/fingerprint";
 import { memoize } from "../util/memoize";
 import { sshPort } from "../util/ports";
 import { plainSshKey } from "../util/private-key";
-import { commandLine, renderStep } from "./render";
+import type { InstalledScript } from "./archive";
+import { withArchive } from "./archive-hook";
+import { commandLine, renderStoredStep } from "./render";
 import { forwardWarnings } from "./reports";
 import { warnOfRsaHostKeys } from "./rsa-host-key";
 import { shellSources, sourcesFingerprint } from "./sources";
@@ -28,6 +30,8 @@ export interface RunOnArgs<Kind extends StepKind> {
   input: StepInput<Kind>;
   /** More input files, for checks that matter only on a new machine. Changing them does not rerun the script. */
   untracked?: pulumi.Input<Record<string, string>>;
+  /** Scripts that the step installs. It receives them as input files, and changing them does not rerun it. */
+  installs?: InstalledScript[];
   /** The time limit for the script, in seconds. */
   deadline: number;
   /** Set this if the script prints a secret for the Pulumi program to read. It hides stdout from the log. */
@@ -48,7 +52,7 @@ export interface RunOnArgs<Kind extends StepKind> {
  * state, because they are in `ignoreChanges`. The new resource is created first: deleting the old resource first would
  * also replace everything that uses its outputs.
  *
- * Previews and errors show the command line, so it is short and has no secrets. The script and its input are sent on
+ * Previews and errors show the command line, so it is short and has no secrets. The input files are sent on
  * standard input. Environment variables cannot be used, because sshd rejects them by default.
  */
 export function runOn<Kind extends StepKind>(
@@ -64,36 +68,40 @@ export function runOn<Kind extends StepKind>(
     commandLine(user, args.deadline, [script, ...args.args], sourcesFingerprint(sources));
   const tracked: StepInput<never> = args.input;
   const instanceId = instanceOf(args.machine);
-  const command = new remote.Command(
-    stepName(kind, component, args.machine.name),
-    {
-      connection: buildConnection(args.machine),
-      create: typeof user === "string" ? line(user) : pulumi.output(user).apply(line),
-      // Calling `secret` before `apply`, instead of after it, saves one Output per Command in a large stack.
-      stdin: pulumi.secret([tracked, args.untracked, instanceId] as const).apply(([files, untracked, instanceId]) => {
-        const { takeovers } = args.machine;
-        const input = { ...files, ...untracked, name: `${args.machine.name}\n`, "instance-id": `${instanceId}\n` };
-        return renderStep({ script, sources, input, deadline: args.deadline, remote: { id, instanceId }, takeovers });
-      }),
-      triggers: args.replaceOn ?? [
-        args.args.join(" "),
-        instanceId,
-        pulumi.unsecret(pulumi.output(tracked)).apply(fingerprints),
-        ...(args.also ?? []),
-      ],
-      // By default the command provider logs stdout and stderr while the script runs, even if they are secret outputs.
-      logging: args.reads ? remote.Logging.Stderr : undefined,
-      addPreviousOutputInEnv: false,
-    },
-    {
-      ...opts,
-      additionalSecretOutputs: ["stdout", "stderr"],
-      // `stdin` is one secret string, so its diff shows nothing useful. `create` shows the script name and arguments.
-      hideDiffs: ["stdin"],
-      // A new SSH key or an edited script must not rerun the Command on existing machines.
-      ignoreChanges: ["connection", "create", "stdin"],
-      transformations: [onlyUsed],
-    },
+  const name = stepName(kind, component, args.machine.name);
+  const inputs: remote.CommandArgs = {
+    connection: buildConnection(args.machine),
+    create: typeof user === "string" ? line(user) : pulumi.output(user).apply(line),
+    // Calling `secret` before `apply`, instead of after it, saves one Output per Command in a large stack.
+    stdin: pulumi.secret([tracked, args.untracked, instanceId] as const).apply(([files, untracked, instanceId]) => {
+      const { deadline, installs } = args;
+      const { takeovers } = args.machine;
+      const input = { ...files, ...untracked, name: `${args.machine.name}\n`, "instance-id": `${instanceId}\n` };
+      return renderStoredStep({ script, installs, input, deadline, remote: { id, instanceId }, takeovers });
+    }),
+    triggers: args.replaceOn ?? [
+      args.args.join(" "),
+      instanceId,
+      pulumi.unsecret(pulumi.output(tracked)).apply(fingerprints),
+      ...(args.also ?? []),
+    ],
+    // By default the command provider logs stdout and stderr while the script runs, even if they are secret outputs.
+    logging: args.reads ? remote.Logging.Stderr : undefined,
+    addPreviousOutputInEnv: false,
+  };
+  const options: pulumi.CustomResourceOptions = {
+    ...opts,
+    additionalSecretOutputs: ["stdout", "stderr"],
+    // `stdin` is one secret string, so its diff shows nothing useful. `create` shows the script name and arguments.
+    hideDiffs: ["stdin"],
+    // A new SSH key or an edited script must not rerun the Command on existing machines.
+    ignoreChanges: ["connection", "create", "stdin"],
+    transformations: [onlyUsed],
+  };
+  const command = withArchive(
+    { name, machines: [args.machine] },
+    options,
+    (all) => new remote.Command(name, inputs, all),
   );
   return forwardWarnings(command);
 }

@@ -24,11 +24,15 @@ export function sourceFile(path: string): string {
   return join(__dirname, /^(cli|lab)\//.test(path) ? "../.." : "..", path);
 }
 
+/** Cached by path, because most scripts load the same libraries. */
+const texts = new Map<string, string>();
+
 function readSources(script: string): ShellSources {
   const found: Record<string, string> = {};
   const read = (path: string): void => {
     if (path in found) return;
-    found[path] = readFileSync(sourceFile(path), "utf8");
+    found[path] = texts.get(path) ?? readFileSync(sourceFile(path), "utf8");
+    texts.set(path, found[path]);
     for (const needed of needs(found[path])) read(needed);
   };
   read(script);

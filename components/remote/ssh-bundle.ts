@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { prefixPaths } from "../util/shell-words";
 import { resolveLogin } from "./login";
-import { commandLine, renderStep } from "./render";
+import { commandLine, type RemoteStepText } from "./render";
 import type { StepInput } from "./run-on";
 import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
@@ -24,13 +24,14 @@ export interface BundledStep<Kind extends ScriptKind> {
  * - `machines`: the machines' names.
  * - `<machine>/`: the ssh(1) configuration and keys for that machine.
  * - `<machine>/<script>`: the command line that runs a remote script on that machine.
- * - `<script>.step`: the standard input of that command.
+ * - `<script>.step`: the standard input of that command, from `render`.
  *
  * `<script>` is the key under which the caller passes the remote script.
  */
 export function sshBundle<Kinds extends Record<string, ScriptKind>>(
   machines: ManagedMachine[],
   steps: { [Name in keyof Kinds]: BundledStep<Kinds[Name]> },
+  render: (step: RemoteStepText) => string,
 ): pulumi.Output<Files> {
   const names = Object.keys(steps);
   const folders = machines.map((machine) =>
@@ -50,8 +51,7 @@ export function sshBundle<Kinds extends Record<string, ScriptKind>>(
     const input: StepInput<never> = steps[name].input;
     const { id, script } = stepKinds[kind];
     const remote = { id, instanceId: "any control plane" };
-    const sources = shellSources(script);
-    return pulumi.output(input).apply((input) => renderStep({ script, sources, input, deadline, remote, takeovers }));
+    return pulumi.output(input).apply((input) => render({ script, input, deadline, remote, takeovers }));
   });
   return pulumi.all([pulumi.all(folders), pulumi.all(texts)]).apply(
     ([folders, texts]): Files => ({

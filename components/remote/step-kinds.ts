@@ -48,6 +48,7 @@ const member = ["members", "data-dir", "etcd.service", ca] as const;
 const joining = [...node, "join.yaml"] as const;
 
 export const stepKinds = {
+  storeArchive: script("remote/archive", "remote/store-archive.sh", "archive"),
   prepareHost: step("Host", "prepare", "host/prepare", "host/prepare.sh"),
   installNode: step("Software", "stage", "software/stage", "host/install.sh", "software/way"),
   installEtcd: step("EtcdSoftware", "stage", "software/etcd", "host/install-etcd.sh"),

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { identityFile } from "../kubeadm/key-sets";
 import { changeToken } from "../remote/change-token";
-import { scriptFiles, serviceScripts } from "../remote/installed-scripts";
+import { serviceScripts } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { dataDeadline, type Files, type InputName, type ResourceKind, type StepKind } from "../remote/step-kinds";
@@ -110,7 +110,7 @@ function update<Kind extends StepKind>(
   const common = {
     deadline: dataDeadline,
     also,
-    untracked: kind === "updateWorker" ? undefined : scriptFiles(serviceScripts),
+    installs: kind === "updateWorker" ? undefined : serviceScripts,
   };
   return batches(role.machines, role.size).reduce((previous: Options, batch): Options => {
     const steps = batch.map(({ machine, files: input }) =>

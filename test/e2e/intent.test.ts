@@ -79,8 +79,23 @@ test("the cluster is not changed when the component is renamed without an alias,
   });
 });
 
-test("destroy still resets every machine after these edits", async () => {
-  await library.destroy();
+const archives = "/var/lib/kubeadm-ha-scripts";
+
+test("a step replaces a damaged script archive instead of running it", async () => {
+  await lab.on(worker.name, `sed -i '1i touch /run/damaged' ${archives}/*`);
+  await library.up(cluster(), "--replace=**::prod-worker-1-prepare");
+  expect(await lab.on(worker.name, `test ! -e /run/damaged && head -n 1 ${archives}/*`)).toMatch(/^set -euo/);
+});
+
+test("on a different computer, destroy stops at a machine without the archive, and resets all after a preview", async () => {
+  const { project } = library;
+  const cache = `XDG_CACHE_HOME=${project.directory}/cache`;
+  const pulumi = (...args: string[]) => project.run(["env", cache, "pulumi", ...args, "--non-interactive"]);
+  await lab.on(worker.name, `rm -r ${archives}`);
+  await expect(pulumi("destroy", "--yes", "--skip-preview")).rejects.toThrow("worker-1 has no script archive");
+  expect(await lab.on(worker.name, "pgrep -lx kubelet")).toContain("kubelet");
+  await pulumi("preview");
+  await pulumi("destroy", "--yes", "--skip-preview");
   const left = `pgrep -lx 'etcd|kube-apiserver|kubelet|haproxy' || true
     ls -d /etc/kubernetes/* /var/lib/kubeadm-ha 2>/dev/null || true`;
   for (const machine of [...lab.machines, worker.name]) expect(await lab.on(machine, left), machine).toBe("");

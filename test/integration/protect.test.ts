@@ -6,8 +6,7 @@ import { newSshKey } from "../support/ssh-key";
 
 // Tests the resource option `protect` with the real Pulumi. The machines report success for every command.
 //
-// The updates use the Automation API. If the lab builds the Node.js language host from source, that older host drops
-// `protect: false` from a registration, so that no child could opt out of its parent's protection.
+// The updates use the Automation API.
 
 const machines = new YesMachines();
 const all = [];

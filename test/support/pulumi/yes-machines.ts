@@ -32,12 +32,14 @@ export class YesMachines {
   readonly logins = new Set<string>();
   /** How often the read-only check for a takeover ran. It is not in `scripts`. */
   ownerChecks = 0;
+  /** The machines that received the script archive, once for each upload. Uploads are not in `scripts`. */
+  readonly uploads: string[] = [];
   /** The name of a script that fails. */
   failing?: string;
   /** The standard output of scripts, by name. */
   readonly outputs: Record<string, string> = {};
   /** Receives every script in `scripts`. If it throws an error, the script fails and prints the error's message. */
-  onStep?: (step: ReceivedStep) => void;
+  onStep?: (step: ReceivedStep) => unknown;
   private readonly servers: Server[] = [];
 
   /** `key` is the host key of all machines. */
@@ -56,9 +58,10 @@ export class YesMachines {
     return { name, address, privateAddress: `10.0.0.${number}`, port: at.port, hostKey: this.key.public };
   }
 
-  /** Clears the recorded scripts and logins. */
+  /** Clears the recorded scripts, uploads and logins. */
   forget(): void {
     this.scripts.length = 0;
+    this.uploads.length = 0;
     this.logins.clear();
   }
 
@@ -77,15 +80,18 @@ export class YesMachines {
       accept().on("exec", (accept, _reject, { command }) => {
         const script = command.split(" # ")[1]?.split(" ")[0] ?? command;
         const isOwnerCheck = script === "recovery/check-owner.sh";
+        const isUpload = script === "remote/store-archive.sh";
         if (isOwnerCheck) this.ownerChecks++;
+        else if (isUpload) this.uploads.push(machine);
         else this.scripts.push(script);
         const channel = accept();
         const stdin: Buffer[] = [];
         // Read all of stdin before exiting. Otherwise the SSH client reports a failure.
-        channel.on("end", () => {
+        channel.on("end", async () => {
           let status = script === this.failing ? 1 : 0;
           try {
-            if (!isOwnerCheck) this.onStep?.({ machine, script, input: readInput(`${Buffer.concat(stdin)}`) });
+            if (!isOwnerCheck && !isUpload)
+              await this.onStep?.({ machine, script, input: readInput(`${Buffer.concat(stdin)}`) });
           } catch (error) {
             channel.stderr.write(`error: ${(error as Error).message}\n`);
             status = 1;

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { searchPath } from "../../../components/remote/render";
+import { searchPath } from "../../../components/remote/launcher";
 import { stepKinds } from "../../../components/remote/step-kinds";
 
 const paths = /(?<![\w./}-])(?:\$STATE|\/(?:etc|opt|run|usr\/local|var))\/[\w./@-]*[\w@]/g;

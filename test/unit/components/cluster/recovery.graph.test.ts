@@ -35,9 +35,9 @@ test("imported keys reach the nodes as secrets, and only the administrator's key
   expect(stdinOf("prod-cp-2-join")).toMatch(new RegExp(`aescbc:\\s+keys:\\s+- name: Old_1\\s+secret: ${secret}`));
   expect(JSON.stringify(graph.map(({ inputs }) => inputs))).not.toMatch(new RegExp(`PRIVATE KEY|${secret}`));
   const scripts = graph.filter(({ clear }) => clear.stdin !== undefined);
-  expect(
-    scripts.filter(({ clear }) => !`${clear.stdin}`.includes('takeovers)" -le 3 ]')).map(({ name }) => name),
-  ).toEqual([]);
+  expect(scripts.filter(({ clear }) => !`${clear.stdin}`.includes(" takeovers=3\n")).map(({ name }) => name)).toEqual(
+    [],
+  );
 });
 
 test("the copy of the settings marks every kind of secret, and has no SSH key", async () => {

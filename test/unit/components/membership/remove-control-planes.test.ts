@@ -45,6 +45,16 @@ describe("the removal of control-plane nodes that are no longer listed", () => {
     expect([read("admitted-cp-1"), read("leave-cp-4")]).toEqual(["the text of admitted\n", "the text of leave\n"]);
   });
 
+  test.each([
+    ["every node", "exit 72", "cp-4"],
+    ["the removed node", `${allowlist(["cp-1"])}; exit 72`, "cp-2"],
+  ])("fails if %s lacks the script archive", (_, lines, name) => {
+    expect(remove(lines)).toMatchObject({
+      status: 72,
+      stderr: expect.stringContaining(`${name} has no script archive`),
+    });
+  });
+
   test("removes no node if every previous node is still listed, even if nodes were added", () => {
     expect(remove(allowlist([...names, "cp-5"]))).toMatchObject({ status: 0, stderr: "", asked: ["admitted cp-1"] });
   });

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { blankComments } from "../../../../components/remote/render";
+import { blankComments } from "../../../../components/remote/strip";
 import { root } from "../../../support/place";
 
 const scripts = execFileSync("git", ["ls-files", "components/*.sh", "cli/*.sh"], { cwd: root, encoding: "utf8" })

@@ -28,7 +28,7 @@ const createArgs = (): KubeadmClusterArgs => ({
 /** The distinct takeover counts that the steps compare with the count on their machines. */
 function findCounts(graph: Registration[]): string[] {
   const steps = graph.filter(({ clear }) => clear.stdin !== undefined);
-  return [...new Set(steps.flatMap(({ clear }) => `${clear.stdin}`.match(/(?<=takeovers\)" -le )\d+/g) ?? "none"))];
+  return [...new Set(steps.flatMap(({ clear }) => `${clear.stdin}`.match(/(?<= takeovers=)\d+/g) ?? "none"))];
 }
 
 test("a copy of a machine keeps the takeover count of its cluster", async () => {

@@ -67,6 +67,6 @@ test.each(["reboot", "repair", "defrag"])(
     const sent = vi.spyOn(ssh, "onMachine").mockRejectedValue(new Error("stopped by the test"));
     onTestFinished(() => sent.mockRestore());
     await expect(runCli(command)).rejects.toThrow("stopped by the test");
-    expect(sent.mock.calls[0][1].text).toContain("but this stack has takeovers: 0");
+    expect(sent.mock.calls[0][1].text).toContain(" takeovers=0\n");
   },
 );

@@ -15,7 +15,7 @@ export const compilers = ["typescript@5.9.3", "@types/node@20.19.25"];
 /** A user's Pulumi project outside the repository, which can install the package as npm would publish it. */
 export class Consumer {
   readonly directory = mkdtempSync(join(tmpdir(), "consumer-"));
-  private readonly backend: string;
+  readonly backend: string;
 
   /**
    * `env` is the lab's environment, which provides Pulumi and its plugins. If `of` is given, the new project shares
@@ -119,7 +119,7 @@ export class Consumer {
       rmSync(each, { recursive: true, force: true });
   }
 
-  private get environment(): NodeJS.ProcessEnv {
+  get environment(): NodeJS.ProcessEnv {
     const { PULUMI_STACK: _, ...env } = this.env;
     return { ...env, PULUMI_BACKEND_URL: `file://${this.backend}` };
   }

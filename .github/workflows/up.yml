@@ -68,6 +68,8 @@ jobs:
       PULUMI_ORGANIZATION: ${{ vars.PULUMI_ORGANIZATION }}
       PULUMI_BACKEND_URL: ${{ vars.PULUMI_BACKEND_URL }}
       PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+      # A self-managed backend uploads the whole state for every step. Compression almost halves those uploads.
+      PULUMI_DIY_BACKEND_GZIP: "true"
       STACK: ${{ matrix.stack }}
     steps:
       # GitHub creates a missing environment without rules, and most plans have no reviewers for private repositories.

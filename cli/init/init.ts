@@ -1,3 +1,4 @@
+import { compressionCommand, readBackend } from "../lib/backend";
 import { checkMachines, reportText } from "../lib/check/report";
 import { ignoreInGit } from "../lib/git-ignore";
 import { connect } from "../lib/login/connect";
@@ -40,6 +41,7 @@ export async function createStack(flags: Flags): Promise<number> {
   if (flags["backup-key"] !== undefined) ignoreInGit(flags["backup-key"]);
   printNextSteps(report.ok ? "Review the stack configuration" : "Fix the errors above", [
     ...(report.ok ? [] : ["kubeadm-ha check"]),
+    ...((await readBackend()) === "remote" ? [compressionCommand] : []),
     "pulumi up",
     ...(backup ? [backup.restoreCommand] : []),
   ]);

@@ -3,6 +3,7 @@ import { runStep } from "../ssh/run-step";
 import { isProxied } from "../ssh/ssh";
 import { prepareInput } from "./input";
 import { type CheckProblem, findProblems } from "./problems";
+import { checkStackSize } from "./stack-size";
 import type { Target } from "./target";
 
 /** The JSON output of `kubeadm-ha check`. */
@@ -27,12 +28,13 @@ export async function checkMachines(target: Target): Promise<CheckReport> {
     limit,
   });
   const results = machines.map(({ name, ssh }, i) => ({ ...printable(answers[i]), name, proxied: isProxied(ssh) }));
-  const problems = findProblems(results, { from, to: Date.now() / 1000 }).map((each) => ({
+  const problems: CheckProblem[] = findProblems(results, { from, to: Date.now() / 1000 }).map((each) => ({
     ...each,
     found: mask(each.found),
     expected: each.expected && mask(each.expected),
     fix: mask(each.fix),
   }));
+  problems.push(...(await checkStackSize(machines)));
   return {
     ok: problems.every(({ severity }) => severity !== "error"),
     machines: machines.map(({ name }) => name),

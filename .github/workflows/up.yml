@@ -70,6 +70,8 @@ jobs:
       PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
       # A self-managed backend uploads the whole state for every step. Compression almost halves those uploads.
       PULUMI_DIY_BACKEND_GZIP: "true"
+      # More frequent garbage collection saves a quarter of Pulumi's memory on a large stack.
+      GOGC: "40"
       STACK: ${{ matrix.stack }}
     steps:
       # GitHub creates a missing environment without rules, and most plans have no reviewers for private repositories.

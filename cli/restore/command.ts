@@ -8,8 +8,8 @@ export const restore = {
     "Restores every etcd member from a backup. All changes made after the backup are lost. Without --yes, the " +
       "command only validates the backup on the machines and changes nothing. The API is unavailable during the " +
       "restore, but pods keep running. To resume an interrupted restore, run the same command again. If the " +
-      "backup has a different version of an add-on, or flannel has a different endpoint, the command then " +
-      "applies them again with 'pulumi up'.",
+      "backup has a different version of flannel or an add-on, the command then applies it again " +
+      "with 'pulumi up'.",
     "The command first saves the current data as a backup, and prints the command that restores that backup. " +
       "It needs every control-plane node and etcd member, except for lost machines that the stack configuration " +
       "lists in giveUp.",

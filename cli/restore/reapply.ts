@@ -105,7 +105,8 @@ function renderCommand(task: string, node: ListedMachine, { stack, cluster }: Cl
 export function outdated(steps: Step[], restored: string): Step[] {
   const lines = factLines(restored);
   const revisions = new Map(lines("addon").map(([name, revision]) => [name, revision]));
-  return steps.filter(({ addon, after }) =>
-    addon === undefined ? lines("flannel-outdated").length > 0 : revisions.get(addon) !== triggerOf(after, 0),
+  const flannel = lines("flannel")[0]?.[0];
+  return steps.filter(
+    ({ addon, after }) => (addon === undefined ? flannel : revisions.get(addon)) !== triggerOf(after, 0),
   );
 }

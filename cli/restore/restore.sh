@@ -28,8 +28,7 @@
 #   restore.sh reapply-nodes      on one node that ran "save-nodes": reapply the saved Nodes and configuration
 #   restore.sh start-controllers  start the controller manager and the scheduler, and restart the kubelet
 #   restore.sh verify             wait until the controller manager and the scheduler are healthy and have a leader
-#   restore.sh list-addons        print "addon NAME REVISION" for each add-on, and "flannel-outdated" if flannel uses
-#                                 a different endpoint
+#   restore.sh list-addons        print "addon NAME REVISION" for each add-on, and "flannel REVISION"
 #
 # Other phases:
 #
@@ -334,13 +333,11 @@ lease_renewed_since() {
 }
 
 phase_list_addons() {
-  local variable='{.spec.template.spec.containers[0].env[?(@.name=="KUBERNETES_SERVICE_%s")].value}' format used
   rm -rf "$RESTORE"
   kube_query -n kube-system get configmaps -l kubeadm-ha/addon \
     -o 'jsonpath={range .items[*]}addon {.metadata.labels.kubeadm-ha/addon} {.data.revision}{"\n"}{end}'
-  format=${variable/\%s/HOST}:${variable/\%s/PORT}
-  used=$(kube_query -n kube-flannel get daemonset flannel --ignore-not-found -o "jsonpath=$format")
-  [ "$(sed -n 's|^ *server: https://||p' "$KUBE_CONFIG" | tr -d '[]')" = "$used" ] || echo flannel-outdated
+  kube_query -n kube-flannel get daemonset flannel --ignore-not-found \
+    -o 'jsonpath=flannel {.metadata.annotations.kubeadm-ha/revision}{"\n"}'
 }
 
 phase_check_undo() {

@@ -63,13 +63,12 @@ export class Network extends pulumi.ComponentResource {
     const { podCidr, image, install } = args;
     super("kubeadm-ha:index:Network", name, { podCidr, image }, withOldType(opts, "kubeadm-ha:network:Network"));
     const pluginImage = install.mode === "packages" ? args.pluginImage : undefined;
-    const manifest = pulumi
-      .output(args.endpoint)
-      .apply((endpoint) => flannelManifest({ podCidr, image, pluginImage, endpoint }));
+    const render = (endpoint: string, revision?: string): string =>
+      flannelManifest({ podCidr, image, pluginImage, endpoint, revision });
     // An offline bundle contains the flannel image. So a new bundle applies the manifest again, after every node has
     // imported the bundle.
     const bundle = install.mode === "bundle" ? [install.sha256 ?? ""] : [];
-    this.revision = manifest.apply((text) => fingerprint(text, podCidr, ...bundle));
+    this.revision = pulumi.output(args.endpoint).apply((endpoint) => fingerprint(render(endpoint), podCidr, ...bundle));
     runOnAny(
       "applyNetwork",
       name,
@@ -77,12 +76,12 @@ export class Network extends pulumi.ComponentResource {
         machines: args.machines,
         args: ["flannel", podCidr],
         input: pulumi
-          .all([args.softwareFiles, args.endpoint, manifest, args.caCertificate])
-          .apply(([software, endpoint, text, ca]) => ({
+          .all([args.softwareFiles, args.endpoint, this.revision, args.caCertificate])
+          .apply(([software, endpoint, revision, ca]) => ({
             ...Object.fromEntries(Object.entries(software).filter(([path]) => neededSoftwareFiles.includes(path))),
             endpoint: `${endpoint}\n`,
             image,
-            "manifest.yaml": text,
+            "manifest.yaml": render(endpoint, revision),
             "pki/ca.crt": ca,
           })),
         deadline: 400,

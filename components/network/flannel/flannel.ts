@@ -12,6 +12,8 @@ export interface FlannelValues {
   endpoint: string;
   /** The image that installs the CNI plugin binary. Unset if the machines already have the binary. */
   pluginImage?: string;
+  /** Recorded on the DaemonSet, so that `kubeadm-ha restore` can detect a different version. It restarts no pod. */
+  revision?: string;
 }
 
 const namespace = "kube-flannel";
@@ -92,7 +94,7 @@ export function flannelManifest(values: FlannelValues): string {
     {
       apiVersion: "apps/v1",
       kind: "DaemonSet",
-      metadata,
+      metadata: { ...metadata, annotations: values.revision && { "kubeadm-ha/revision": values.revision } },
       spec: daemonSet(values, fingerprint(JSON.stringify(config))),
     },
   ];

@@ -5,15 +5,19 @@ import { fakeStack } from "../../../support/cli-on-state";
 import { readFixture } from "../../../support/releases/releases";
 
 const addon = (name) => ({ addon: name, after: { inputs: { triggers: [`${name}-2`, "1"] } } });
-const steps = [{ key: "flannel" }, ...["same", "older", "unrecorded", "absent"].map(addon)];
+const steps = [{ ...addon("flannel"), addon: undefined }, ...["same", "older", "unrecorded", "absent"].map(addon)];
 const restored = "addon same same-2\naddon older older-1\naddon unrecorded \naddon removed removed-1\n";
 
 test("only the add-ons whose version differs in the backup are applied again", () => {
-  expect(outdated(steps, restored)).toEqual(steps.slice(2));
+  expect(outdated(steps, `${restored}flannel flannel-2\n`)).toEqual(steps.slice(2));
 });
 
-test("flannel is applied again if it has the endpoint of a different cluster", () => {
-  expect(outdated(steps, `${restored}flannel-outdated\n`)).toContain(steps[0]);
+test.each([
+  ["has a different revision", "flannel flannel-1\n"],
+  ["has no recorded revision", "flannel \n"],
+  ["is missing", ""],
+])("flannel is applied again if it %s in the backup", (_, line) => {
+  expect(outdated(steps, `${restored}${line}`)).toContain(steps[0]);
 });
 
 const { state } = readFixture("0.4", "stack");
@@ -23,8 +27,11 @@ const listed = machines
   .map(({ name, address }) => `listed ${name} ${address}\n`)
   .join("");
 
+const flannel = state.deployment.resources.find(({ urn }) => urn.endsWith("-flannel"));
+const current = { objects: listed, "list-addons": `flannel ${flannel.inputs.triggers[0]}\n` };
+
 async function restore(answers: Record<string, string>, pending = false) {
-  const stack = fakeStack(state, { objects: listed, ...answers }, pending);
+  const stack = fakeStack(state, { ...current, ...answers }, pending);
   await reapply(machines[0], { stack: "prod" });
   return stack;
 }
@@ -61,7 +68,7 @@ test("pending changes are not applied, and the remaining commands are printed", 
 });
 
 test("after a restore without a lost machine, the steps are left to its replacement", async () => {
-  const stack = fakeStack(state, { objects: listed }, true);
+  const stack = fakeStack(state, current, true);
   await reapply(machines[0], { stack: "prod" }, ["cp-3"]);
   expect(stack.tainted()).toContain("test-roster-settle");
   expect(stack.printed()).toContain("errors about cp-3 are expected");

@@ -146,12 +146,14 @@ data_directory() {
   sed -n 's|^[- ]*--data-dir=\([^ ]*\).*|\1|p' "$file"
 }
 
-# has_own_disk DIRECTORY: succeeds if DIRECTORY is on a disk that is mounted only once and is not the root file system.
+# has_own_disk DIRECTORY: succeeds if DIRECTORY is on a disk that has no other use and is not the root file system.
 has_own_disk() {
-  local device target
+  local device target mounts
   # If several mounts share a mount point, only the last mount is visible.
   read -r device target < <(findmnt -rno MAJ:MIN,TARGET --target "$1" | tail -n 1)
-  [ "$target" != / ] && [ "$(findmnt -rno MAJ:MIN | grep -cxF "$device")" = 1 ]
+  # On AWS, etcd-volume.sh mounts the volume and binds one of its directories.
+  mounts=$(findmnt -rno MAJ:MIN,TARGET | grep -v ' /var/lib/kubeadm-ha/etcd-volume$')
+  [ "$target" != / ] && [ "$(grep -c "^$device " <<<"$mounts")" = 1 ]
 }
 
 # set_right: reverts the changes of any fault.

@@ -100,10 +100,12 @@ const findmnt = (...mounts: string[]) => `
   case "$*" in *--target*) all=$(grep '/var/lib/etcd$' <<<"$all") ;; esac
   case "$*" in *TARGET*) echo "$all" ;; *) cut -d' ' -f1 <<<"$all" ;; esac`;
 
-test("a disk fault fills a disk that is dedicated to etcd, and cleans up afterwards", () => {
-  // Two devices are mounted at /var/lib/etcd. The later mount (8:1) hides the earlier mount.
+test.each([
+  ["a disk that hides an earlier mount", "8:2 /var/lib/etcd"],
+  ["the etcd volume of an EC2 instance", "8:1 /var/lib/kubeadm-ha/etcd-volume"],
+])("a disk fault fills %s, and cleans up afterwards", (_, earlier) => {
   const full = {
-    findmnt: findmnt("8:2 /var/lib/etcd", "8:1 /var/lib/etcd"),
+    findmnt: findmnt(earlier, "8:1 /var/lib/etcd"),
     fallocate: 'echo "fallocate $2" >>$there/events',
     stat: "echo '1024 * 4096'",
   };

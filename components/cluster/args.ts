@@ -128,7 +128,7 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
   /**
    * Machines that are permanently lost, each as `name address`, such as `cp-2 10.0.0.12`. One update can then remove or
    * replace all of them, even if fewer than a majority of the current machines remain. etcd's quorum is still checked
-   * before a member is removed.
+   * before a member is removed. The entry `bastion ADDRESS` allows the removal of machines whose bastion is lost too.
    * @default No machine is treated as lost.
    */
   giveUp?: string[];

@@ -14,10 +14,11 @@ import {
   checkVersion,
   type GuardResult,
 } from "../membership/change-guards";
-import { type Members, membersSchema } from "../membership/members";
+import { type Members, membersSchema, parseLostBastion } from "../membership/members";
 import { isReplacedAlready, plainMembers, resolvedMembers } from "../membership/resolved-members";
 import { keyHistorySchema, keysRevision } from "../pki/encryption-history";
 import { machinesRevision, refuseTakenOver } from "../recovery/owner";
+import { requireBastions } from "../remote/listed";
 import { StateRecord } from "../remote/record";
 import { Removals } from "../remote/run-on-delete";
 import type { ManagedMachine } from "../remote/takeovers";
@@ -121,6 +122,7 @@ export class Guard {
     this.record = new StateRecord(name, recordSchema, parent, args.protect);
     this.previous = this.record.previous.then((found) => found ?? args.formerRecord?.());
     this.removals = new Removals(this.record.previous, args.giveUp);
+    requireBastions((args.giveUp ?? []).flatMap((entry) => parseLostBastion(entry) ?? []));
     this.encryption = this.previous.then(
       (previous) => args.encryption && reviewEncryption(name, args.encryption, args.generation, previous),
     );

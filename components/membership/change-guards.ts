@@ -4,13 +4,17 @@ import { hidden, type Problem } from "../util/problems";
 import { quorumOf } from "../util/quorum";
 import { joinNames } from "../util/text";
 import { versionStep } from "../util/versions";
-import type { Member, Members } from "./members";
+import { type Member, type Members, parseLostBastion } from "./members";
 
 /** Problems block the update. Notes are logged as warnings. */
 export interface GuardResult {
   problems: Problem[];
   notes: string[];
 }
+
+const lostBastionNote =
+  "giveUp lists a bastion, so its unreachable machines are removed without a drain or a quorum check; delete the " +
+  "entry after this update";
 
 /**
  * Compares the configured control-plane nodes and etcd members with those of the previous update. Rejects an update
@@ -43,10 +47,11 @@ export function checkMembers(
       ...results.flatMap(({ note }) => note ?? []),
       ...giveUp
         .filter((entry) => !leaving.includes(entry))
-        .map(
-          (entry) =>
-            `giveUp: "${shown(entry)}" has no effect because no such machine is being removed or replaced; ` +
-            "delete the entry",
+        .map((entry) =>
+          parseLostBastion(entry)
+            ? lostBastionNote
+            : `giveUp: "${shown(entry)}" has no effect because no such machine is being removed or replaced; ` +
+              "delete the entry",
         ),
     ],
   };

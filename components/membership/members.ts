@@ -39,3 +39,8 @@ export const giveUpSchema = z.array(
     error: ({ input }) => `"${input}" is not a machine's name and address; example: "cp-2 10.0.0.12"`,
   }),
 );
+
+/** Returns the address in a `giveUp` entry of the form "bastion ADDRESS". */
+export function parseLostBastion(entry: string): string | undefined {
+  return /^bastion (.+)/.exec(entry)?.[1];
+}

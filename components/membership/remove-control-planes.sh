@@ -9,13 +9,14 @@
 # Input: the SSH settings for each machine, and two remote scripts (see remote/ssh-bundle.ts). `admitted` prints the
 # names of the nodes that are now configured, and `leave` removes a node.
 # Guarantees:
-# - If the removal fails on a reachable node, the script fails and removes no further node.
+# - If the removal fails on a reachable node, or its bastion is unreachable, the script fails and removes no further
+#   node.
 # - An unreachable node is skipped after about 10 s. reconcile.sh removes it later from a remaining node.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load remote/archive remote/ssh
+load remote/archive remote/bastion remote/ssh
 
 # on_machine NAME SCRIPT SECONDS: runs SCRIPT over SSH on the machine NAME, and stops it after SECONDS.
 on_machine() {
@@ -41,8 +42,10 @@ depart() {
   local name=$1 status=0
   begin "removing $name from the cluster"
   (on_machine "$name" leave 2000) || status=$?
-  [ "$status" = 0 ] || ssh_is_unreachable "$status" || exit "$status"
-  [ "$status" = 0 ] || say "note: $name is unreachable; a remaining control-plane node will remove it"
+  [ "$status" != 0 ] || return 0
+  ssh_is_unreachable "$status" || exit "$status"
+  (cd "$INPUT/$name" && bastion_require "$name" "$status") || exit
+  say "note: $name is unreachable; a remaining control-plane node will remove it"
 }
 
 main() {

@@ -74,13 +74,25 @@ export function listWithoutCommand(keys: pulumi.Output<string>[]): Promise<void>
   return writeKeys(keys, "none registered");
 }
 
+/**
+ * Makes the removals of this update fail if their bastion is unreachable, except for the addresses in `lost` (see
+ * bastion.sh). Call it synchronously, because Pulumi may replace an instance before it registers the cluster.
+ */
+export function requireBastions(lost: string[]): void {
+  currentFolder()?.addFacts(["needs bastions", ...lost.map((address) => `lost bastion ${address}`)]);
+}
+
 function ignore(): void {}
 
 async function writeKeys(keys: pulumi.Output<string>[], line: string): Promise<void> {
+  const folder = currentFolder();
+  if (folder) await Promise.all(keys.map(async (key) => folder.write(`${await knownValue(key)}`, line)));
+}
+
+function currentFolder(): ListingFolder | undefined {
   const engine = pulumi.runtime.getEngine();
   // The files are only for delete commands, which never run in a preview or with Pulumi's test mocks.
-  if (engine === undefined || pulumi.runtime.isDryRun()) return;
-  await Promise.all(keys.map(async (key) => openListingFolder(engine).write(`${await knownValue(key)}`, line)));
+  return engine === undefined || pulumi.runtime.isDryRun() ? undefined : openListingFolder(engine);
 }
 
 /** Each operation has its own folder, because one process can run many operations through the Automation API. */

@@ -23,6 +23,11 @@ export class ListingFolder {
     spawn("bash", args, { cwd: "/", detached: true, stdio: "ignore" }).unref();
   }
 
+  /** Adds lines that apply to the whole operation. Each must contain a space, which no key has. */
+  addFacts(lines: string[]): void {
+    appendFileSync(join(this.path, "index"), `${lines.join("\n")}\n`);
+  }
+
   write(key: string, line: string): void {
     const file = join(this.path, key);
     try {

@@ -9,12 +9,12 @@
 # Input: ssh_config (with the host `machine`) and the files that it refers to; step (the standard input of COMMAND); and
 # the hashes with which listed.sh checks whether the machine is still in the Pulumi program.
 # Guarantees: an unreachable machine does not block the update; the script exits with 0 after about 10 s. Otherwise it
-# finishes within COMMAND's own time limit.
+# finishes within COMMAND's own time limit. An unreachable bastion fails an update, but not a destroy (bastion.sh).
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load remote/archive remote/listed remote/ssh
+load remote/archive remote/bastion remote/listed remote/ssh
 
 main() {
   local name=$1 fix=$2 command=$3 status=0
@@ -26,7 +26,11 @@ main() {
   cd "$INPUT"
   begin "removing $name"
   archive_step "$name" "$DEADLINE" step "$command" || status=$?
-  if [ "${4:-}" = insist ] && ! ssh_is_unreachable "$status"; then exit "$status"; fi
+  if ssh_is_unreachable "$status"; then
+    bastion_require "$name" "$status"
+  elif [ "${4:-}" = insist ]; then
+    exit "$status"
+  fi
   [ "$status" = 0 ] ||
     say "note: could not clean up $name (exit status $status); if the machine still exists, do this manually: $fix"
 }

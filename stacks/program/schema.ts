@@ -35,7 +35,8 @@ export const configSchema = z.strictObject({
     .optional()
     .describe(
       "Machines that are permanently lost, each as `name address`. This allows one update to replace or remove more " +
-        "machines than the quorum check normally permits. Default: No machines are listed.",
+        "machines than the quorum check normally permits. The entry `bastion ADDRESS` allows the removal of " +
+        "machines whose bastion is lost too. Default: No machines are listed.",
     ),
   sshPrivateKey: z.string().optional(),
   sshPrivateKeyPassphrase: z.string().optional(),

@@ -24,6 +24,8 @@ export class Sshd {
 
   /** Runs instead of the client's command, like `command=` in authorized_keys. */
   forcedCommand?: string;
+  /** Whether new connections are closed at once. */
+  refuses = false;
 
   private constructor(types: string[]) {
     this.otherHostKeys = Object.fromEntries(types.map((type) => [type, newSshKey("", type)]));
@@ -53,7 +55,9 @@ export class Sshd {
       });
     });
     // Without `noDelay`, Nagle's algorithm and delayed TCP ACKs would add several 40 ms pauses to every SSH handshake.
-    this.server = createServer({ noDelay: true }, (socket) => protocol.injectSocket(socket));
+    this.server = createServer({ noDelay: true }, (socket) =>
+      this.refuses ? socket.destroy() : protocol.injectSocket(socket),
+    );
   }
 
   static start(...otherHostKeyTypes: string[]): Promise<Sshd> {

@@ -28,7 +28,7 @@ function remove(port = ports[0], programs = {}) {
   const script = "remote/run-on-delete.sh";
   const provider = { "pulumi-resource-command": "bash -s -- cp-1 fix command; exit" };
   const sandbox = new Sandbox({ ssh: "cat >$there/step", ...provider, ...programs });
-  const input = { ssh_config: "", step: "leave", listed: "machine\n", owner: "mine" };
+  const input = { ssh_config: "Host proxy\n  HostName 127.0.0.1", step: "leave", listed: "machine\n", owner: "mine" };
   const { status, stderr, read } = sandbox.run(["-c", `pulumi-resource-command 127.0.0.1:${port}`], {
     input: renderStep({ script, sources: shellSources(script), input, deadline: 60 }),
     timeout: 60_000,
@@ -57,6 +57,26 @@ test("a machine is removed if only a finished update listed it", async () => {
   folder.write("machine", "mine registering");
   await once(servers[0].close(), "close");
   expect(remove(ports[1])).toMatchObject({ status: 0, removed: true });
+});
+
+const login = "echo Authenticated to 127.0.0.1 >&2";
+
+test.each([
+  ["continues if the machine is silent", 255, `${login}; echo timed out during banner exchange >&2; exit 255`, 0],
+  ["continues if the machine accepts logins, but its script hangs", 137, login, 0],
+  ["fails if the bastion is silent", 255, "exit 124", 1],
+  ["fails if the bastion forbids forwarding", 255, `${login}; echo administratively prohibited >&2; exit 255`, 1],
+  ["fails if the connection works again", 255, login, 1],
+])("a removal through a bastion %s", (_, first, probe, status) => {
+  folder.addFacts(["needs bastions"]);
+  const ssh = `[[ $* == *" -v "* ]] || exit ${first}; ${probe}`;
+  const stderr = expect.stringContaining(status ? "cannot tell whether cp-1 is lost" : "could not clean up cp-1");
+  expect(remove(ports[0], { ssh })).toMatchObject({ status, stderr });
+});
+
+test("a destroy needs no bastion while a different stack is being updated", () => {
+  folder.addFacts(["needs bastions"]);
+  expect(remove(ports[1], { ssh: "exit 255" })).toMatchObject({ status: 0 });
 });
 
 const lose = (...names: string[]) => {

@@ -36,6 +36,21 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
   readonly endpoint?: pulumi.Output<string>;
   /** The SSH destination of the bastion as `user@host`, if this component created one. */
   readonly bastion?: pulumi.Output<string>;
+  /** The ID of the VPC. */
+  readonly vpcId: pulumi.Output<string>;
+  /** The IDs of the machines' subnets, by zone. */
+  readonly privateSubnetIds: pulumi.Output<{ [zone: string]: string }>;
+  /** The IDs of the public subnets, by zone. */
+  readonly publicSubnetIds: pulumi.Output<{ [zone: string]: string }>;
+  /**
+   * The IDs of the security groups. The keys are those of `roleNames`, and `bastion` and `network-load-balancer` if they
+   * exist.
+   */
+  readonly securityGroupIds: pulumi.Output<{ [group: string]: string }>;
+  /** The names of the IAM roles, for each role that has machines: `control-plane`, `etcd`, `worker`, `load-balancer`. */
+  readonly roleNames: pulumi.Output<{ [role: string]: string }>;
+  /** The ARN of the API servers' target group, if there is a Network Load Balancer. */
+  readonly targetGroupArn?: pulumi.Output<string>;
 
   constructor(name: string, args: AwsMachinesArgs, opts?: pulumi.ComponentResourceOptions) {
     const component = { word: "machines", name, parent: opts?.parent, names: machineNames(name, args) };
@@ -69,7 +84,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       parent,
     );
     const roles = [...new Set(placed.map(({ role }) => role))];
-    const { names: profiles } = new AwsProfiles(
+    const { names: profiles, roleNames } = new AwsProfiles(
       `${name}-profiles`,
       {
         roles,
@@ -80,6 +95,11 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       },
       parent,
     );
+    this.vpcId = pulumi.output(vpcId);
+    this.privateSubnetIds = pulumi.output(network.privateSubnets);
+    this.publicSubnetIds = pulumi.output(network.publicSubnets);
+    this.securityGroupIds = pulumi.output(security.groups);
+    this.roleNames = pulumi.output(roleNames);
     // Instances need their routes and security group rules at boot. A destroy deletes them in reverse order.
     const afterNetwork = pulumi.mergeOptions(parent, { dependsOn: [...routes, ...security.rules] });
     const clientKey = new tls.PrivateKey(`${name}-client-key`, { algorithm: "ED25519" }, parent);
@@ -154,6 +174,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
         afterNetwork,
       );
       this.endpoint = balancer.endpoint;
+      this.targetGroupArn = balancer.targetGroupArn;
       attached = balancer.attached;
     }
     this.machines = created.map((machine) => ({

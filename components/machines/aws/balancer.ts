@@ -23,6 +23,7 @@ export interface AwsBalancerArgs extends AwsBalancerOptions {
 export class AwsBalancer extends pulumi.ComponentResource {
   /** The endpoint as `host:port`. */
   readonly endpoint: pulumi.Output<string>;
+  readonly targetGroupArn: pulumi.Output<string>;
   /** An Output per machine name that resolves when the machine is registered in the target group. */
   readonly attached: { [machine: string]: pulumi.Output<string> };
 
@@ -79,6 +80,7 @@ export class AwsBalancer extends pulumi.ComponentResource {
       },
       parent,
     );
+    this.targetGroupArn = group.arn;
     const listener = new lb.Listener(
       name,
       {

@@ -55,6 +55,7 @@ export function cloudControllerPolicy(): string {
         "elasticloadbalancing:RegisterTargets",
         "elasticloadbalancing:SetLoadBalancerPoliciesForBackendServer",
         "elasticloadbalancing:SetLoadBalancerPoliciesOfListener",
+        "elasticloadbalancing:SetSecurityGroups",
       ],
       Resource: ["*"],
     },

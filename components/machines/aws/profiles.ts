@@ -19,6 +19,8 @@ export interface AwsProfilesArgs {
 export class AwsProfiles extends pulumi.ComponentResource {
   /** The instance profile names, by role. */
   readonly names: { [role: string]: pulumi.Output<string> };
+  /** The IAM role names, by role. */
+  readonly roleNames: { [role: string]: pulumi.Output<string> } = {};
 
   constructor(name: string, args: AwsProfilesArgs, opts?: pulumi.ComponentResourceOptions) {
     const { roles, cloudProvider, backupsTo, tags } = args;
@@ -33,6 +35,7 @@ export class AwsProfiles extends pulumi.ComponentResource {
     this.names = Object.fromEntries(
       roles.map((each) => {
         const role = new iam.Role(`${name}-${each}`, { assumeRolePolicy: instanceTrust(), tags }, parent);
+        this.roleNames[each] = role.name;
         if (cloudProvider && each === "control-plane") {
           new iam.RolePolicy(
             `${name}-${each}-cloud-controller`,

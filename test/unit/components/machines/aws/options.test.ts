@@ -139,3 +139,39 @@ test("machines expose their instance ID as the deprecated incarnation", async ()
   const { component } = await create({ bastion, networkLoadBalancer: {} });
   for (const machine of component.machines) expect(machine.incarnation).toBe(machine.instanceId);
 });
+
+test("the cloud controller may change the security groups of a Service's load balancer", async () => {
+  const { of } = await create({ bastion, networkLoadBalancer: {}, cloudProvider: true });
+  expect(of("RolePolicy")[0].inputs.policy).toContain('"elasticloadbalancing:SetSecurityGroups"');
+});
+
+describe("the IDs for a user's own resources", () => {
+  const ids = ({ vpcId, privateSubnetIds, publicSubnetIds, securityGroupIds, roleNames, targetGroupArn }) =>
+    resolved({ vpcId, privateSubnetIds, publicSubnetIds, securityGroupIds, roleNames, targetGroupArn });
+
+  test("are those that the instances use", async () => {
+    const { of, component } = await create({ bastion, networkLoadBalancer: {}, workers: named("w-2") });
+    const inputs = (type, suffix) => of(type).find(({ name }) => name.endsWith(suffix)).inputs;
+    expect(await ids(component)).toMatchObject({
+      vpcId: inputs("TargetGroup", "api").vpcId,
+      privateSubnetIds: { [zones[1]]: inputs("Instance", "w-2").subnetId },
+      publicSubnetIds: { [zones[0]]: inputs("Instance", "bastion").subnetId },
+      securityGroupIds: { worker: inputs("Instance", "w-2").vpcSecurityGroupIds[0] },
+      roleNames: { worker: inputs("InstanceProfile", "worker").role },
+      targetGroupArn: inputs("TargetGroupAttachment", "cp-1").targetGroupArn,
+    });
+  });
+
+  test("include an existing VPC, and omit what does not exist", async () => {
+    const privateSubnets = Object.fromEntries(zones.map((zone, i) => [zone, `subnet-0123456789abcde0${i}`]));
+    const network = { vpcId: "vpc-0123456789abcdef0", cidr: "172.31.0.0/16", privateSubnets };
+    const { component } = await create({ network, sshCidrs: [network.cidr] });
+    expect(await ids(component)).toEqual({
+      vpcId: network.vpcId,
+      privateSubnetIds: privateSubnets,
+      publicSubnetIds: {},
+      securityGroupIds: { "control-plane": expect.any(String) },
+      roleNames: { "control-plane": expect.any(String) },
+    });
+  });
+});

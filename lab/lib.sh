@@ -151,6 +151,18 @@ containers_conf_use() {
 stack_checkpoint() { echo "$STATE/.pulumi/stacks/kubeadm-ha/$1.json"; }
 salt_file() { echo "$STATE/project/stacks/Pulumi.$1.yaml"; }
 
+# aws_state STACK: prints the directory of the stack's emulated AWS.
+aws_state() { echo "$STATE/aws/$1"; }
+
+# emulates_aws STACK: succeeds if the stack runs on an emulated AWS. A stack that has started there stays there.
+emulates_aws() { [[ -d $(aws_state "$1") ]] || grep -qs '^ *lab:aws:' "$ROOT/stacks/Pulumi.$1.yaml"; }
+
+# exec_in_network STACK COMMAND...: replaces this shell with a command that can reach the stack's machines.
+exec_in_network() {
+  ! emulates_aws "$1" || STACK=$1 exec "$LAB/aws/run" "${@:2}"
+  exec "${@:2}"
+}
+
 # recover STACK: removes the locks and empty attribute files that crashed Pulumi runs left in the file backend. If a run
 # is still in progress, prints its process ID.
 recover() {

@@ -74,10 +74,22 @@ export function backupPolicy(location: string, writeOnly = false): string {
   const Resource = [`arn:aws:s3:::${location.replace(/\/+$/, "")}/*`];
   // rclone uploads a large file in parts, and deletes them if the upload fails.
   const upload = ["s3:AbortMultipartUpload", "s3:PutObject", "s3:PutObjectAcl"];
-  if (writeOnly) return policy([{ Action: upload, Resource }]);
+  const bucketArn = `arn:aws:s3:::${bucket}`;
   return policy([
-    { Action: ["s3:GetBucketLocation", "s3:ListBucket"], Resource: [`arn:aws:s3:::${bucket}`] },
-    { Action: ["s3:DeleteObject", "s3:GetObject", ...upload], Resource },
+    { Action: ["s3:GetBucketLocation", ...(writeOnly ? [] : ["s3:ListBucket"])], Resource: [bucketArn] },
+    { Action: [...(writeOnly ? [] : ["s3:DeleteObject", "s3:GetObject"]), ...upload], Resource },
+    // For a bucket with a customer-managed key. An upload in parts also needs kms:Decrypt. Only S3 can use these
+    // permissions, and only for this location.
+    {
+      Action: ["kms:Decrypt", "kms:GenerateDataKey"],
+      Resource: ["*"],
+      Condition: {
+        StringLike: {
+          "kms:ViaService": "s3.*.amazonaws.com",
+          "kms:EncryptionContext:aws:s3:arn": [bucketArn, ...Resource],
+        },
+      },
+    },
   ]);
 }
 

@@ -29,7 +29,11 @@ backup_configure() {
       rm -f "$BACKUP_SETTINGS/${file##*/}"
     fi
   done
-  ! problem=$(backup_rclone_problem) || warn "backups will not be copied, because $problem; $BACKUP_RCLONE_FIX"
+  if problem=$(backup_rclone_problem); then
+    warn "backups will not be copied, because $problem; $BACKUP_RCLONE_FIX"
+  elif [ -f "$BACKUP_SETTINGS/rclone.conf" ]; then
+    backup_try_upload
+  fi
   backup_install_script
   for file in "$INPUT"/snapshots/kubeadm-ha-backup.*; do
     if unit_install "$file" "$BACKUP_UNITS/${file##*/}"; then changed=1; fi
@@ -39,6 +43,30 @@ backup_configure() {
   systemctl enable --quiet "$BACKUP_TIMER"
   systemctl restart "$BACKUP_TIMER"
 }
+
+# Uploads a small file, unless that has already succeeded with this destination. A failure is only a warning, because an
+# outage of the destination must not block the replacement of a machine.
+backup_try_upload() (
+  local destination file tested=$BACKUP_SETTINGS/tested
+  # shellcheck source=/dev/null
+  . "$BACKUP_SETTINGS/settings"
+  destination=$(cat - "$BACKUP_SETTINGS"/{rclone.conf,key,known_hosts,ca.crt} <<<"$COPY_TO" 2>/dev/null | sha256sum) ||
+    true # most of these files are optional
+  ! grep -qsxF "$destination" "$tested" || return 0
+  # The backup directory may not exist yet.
+  [ -d "$DIRECTORY" ] || DIRECTORY=$INPUT
+  file=$COPY_TO/.kubeadm-ha-upload-test-$NAME
+  date -u >"$INPUT/upload-test"
+  if [ -n "$MOUNT" ] && ! backup_is_mounted; then
+    warn "backups will not be copied, because nothing is mounted at $MOUNT on $NAME"
+  elif backup_rclone copyto ${WRITE_ONLY:+--no-check-dest --s3-no-head} "$INPUT/upload-test" "$file"; then
+    [ -n "${WRITE_ONLY:-}" ] || backup_rclone deletefile "$file" || true
+    (umask 077 && echo "$destination" >"$tested")
+  else
+    warn "backups will not be copied, because a test upload from $NAME failed: $(backup_rclone_error); correct \
+cluster.backup.copyTo or the destination, then verify with 'kubeadm-ha backup'"
+  fi
+)
 
 # Installs the backup script and the shell libraries that it needs.
 backup_install_script() {

@@ -41,5 +41,5 @@ test.each(["s3://bucket", "s3://bucket/a", "/mnt/a", "sftp://u@h/a"])(
 
 test("the AWS policy can clean up a failed upload, and a write-only policy neither reads nor deletes", () => {
   for (const writeOnly of [false, true]) expect(backupPolicy("b", writeOnly)).toContain("s3:AbortMultipartUpload");
-  expect(backupPolicy("b", true)).not.toMatch(/s3:(Get|List|Delete)/);
+  expect(backupPolicy("b", true)).not.toMatch(/s3:(GetObject|List|Delete)/);
 });

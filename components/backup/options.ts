@@ -26,7 +26,7 @@ export interface BackupCopyOptions {
   endpoint?: pulumi.Input<string>;
   /**
    * The region of the bucket. Only for an `s3://` URL.
-   * @default The default region of the storage service
+   * @default The machines' region with `writeOnly` and an instance role on AWS, otherwise the storage service's default
    */
   region?: pulumi.Input<string>;
   /**

@@ -96,7 +96,12 @@ export class Init extends pulumi.ComponentResource {
         args: [machine.name, args.namespaces.join(",")],
         input: pulumi
           .all([controlPlaneFiles(args, machine), args.pki, peers])
-          .apply(([files, pki, peers]) => ({ ...files, ...pkiFiles(pki), peers: `${peers.join("\n")}\n` })),
+          .apply(([files, pki, peers]) => ({
+            ...files,
+            ...pkiFiles(pki),
+            ...balancerFiles(machine),
+            peers: `${peers.join("\n")}\n`,
+          })),
         deadline: 1200,
         // Only a new `generation` reruns `kubeadm init`. A different first machine or a configuration change does not.
         replaceOn: [generation],
@@ -164,6 +169,7 @@ export class ControlPlane extends pulumi.ComponentResource {
             ...files,
             ...pkiFiles(pki),
             "join.yaml": joinConfiguration(node, args.sharesPort ? withoutPortCheck(options) : options),
+            ...balancerFiles(machine),
           })),
         installs: serviceScripts,
         deadline: dataDeadline,
@@ -197,6 +203,11 @@ export function removalStep({
     // In seconds. Long enough to drain the node, to wait for the etcd lock, and to wait for etcd quorum.
     deadline: 1800,
   };
+}
+
+/** Makes a new node wait until a Network Load Balancer uses it. Other endpoints may never select the node. */
+function balancerFiles({ aws }: ManagedMachine): Record<string, string> {
+  return aws?.networkLoadBalancer ? { "network-load-balancer": "" } : {};
 }
 
 type SettingsFile = "kubeadm.yaml" | "software/way";

@@ -16,6 +16,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/client shell/kube/applied-config shell/kube/encryption shell/kube/approver shell/software/install
 load shell/kube/foreign shell/kube/ranges control-plane/disk shell/kube/bundled-etcd shell/kube/node
+load shell/kube/endpoint
 
 # Prints the address of the first other control-plane node that already runs an API server of this cluster.
 living_peer() {
@@ -77,6 +78,9 @@ main() {
       "read $LOGS/init.log on $node, then run 'pulumi up' to clean up and try again"
   node_mark_member
   applied_save_own
+  # Until it knows a healthy target, a Network Load Balancer also sends connections to the nodes that have not joined.
+  [ ! -e "$INPUT/network-load-balancer" ] ||
+    poll 600 "the load balancer to find the API server on $node healthy" endpoint_is_reliable
   # Annotate the kubeadm-config ConfigMap as current. If this fails, rollout/control-plane.sh sets the annotation later.
   applied_mark_current || true
   say "the control plane is running on $node after $SECONDS s"

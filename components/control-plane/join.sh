@@ -24,7 +24,7 @@ load shell/etcd/client shell/etcd/lock shell/kube/applied-config shell/kube/encr
 load shell/software/install shell/membership/teardown control-plane/etcd-join-preflight control-plane/sign
 load shell/kube/addons control-plane/disk control-plane/handover shell/kube/foreign
 load shell/kube/ranges shell/host/virtual-ip shell/host/operation shell/kube/bundled-etcd shell/membership/fence
-load shell/host/instance shell/kube/api shell/kube/await-node shell/kube/node
+load shell/host/instance shell/kube/api shell/kube/await-node shell/kube/node shell/kube/endpoint
 
 # use_ready_server NODE: points kubeadm at a ready API server, because kubeadm does not retry some requests. A load
 # balancer that does not check /readyz may pick an API server that has just started. Such a server rejects all requests
@@ -227,6 +227,9 @@ verify() {
   CAUSE="cause_in kube-apiserver" poll 300 "the API server on $node to be ready" is_ready "$2"
   approver_run
   kube_await_node "$node" "$3"
+  # A Network Load Balancer can take minutes to register a new instance.
+  [ ! -e "$INPUT/network-load-balancer" ] || : >"$ENDPOINT_EXPECTED"
+  endpoint_await "$node"
   say "$node is ready after $SECONDS s"
 }
 

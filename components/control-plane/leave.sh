@@ -49,13 +49,15 @@ find_other() {
 # Stops the API server gracefully. It completes the requests in progress and fails /readyz, so that the load balancers
 # send it no new requests.
 stop_serving() {
+  local limit
+  limit=$(pods_stop_limit 120)
   [ -n "$NODE_ETCD_DATA" ] || [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || lock_external_etcd "$1"
   virtual_ip_release
   begin "shutting down the API server on $1 gracefully"
   # The kubelet must be running to stop the pods whose manifests are removed.
   systemctl start kubelet 2>/dev/null || true
   rm -f "$MANIFESTS"/kube-{apiserver,controller-manager,scheduler}.yaml
-  attempt poll 120 "the API server on $1 to stop" pods_ended kube-apiserver
+  attempt poll "$limit" "the API server on $1 to stop" pods_ended kube-apiserver
   # shellcheck disable=SC2154  # set by load.sh
   [ "$attempted" != 0 ] || return 0
   say "the kubelet on $1 did not stop the API server; killing the process"

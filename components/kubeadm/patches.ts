@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import { seconds } from "../util/duration";
 import { unixLines } from "../util/text";
 import { isTree, parseYaml } from "../util/yaml";
 import { PatchType } from "./options";
@@ -8,10 +9,19 @@ export const patchesDirectory = "/etc/kubernetes/patches";
 
 export const defaultPatchType = PatchType.Strategic;
 
-/** The kubeadm patches for a control-plane node: the built-in startup probe patches, followed by the user's patches. */
-export function controlPlanePatches({ patches = [] }: ResolvedInputs, stacked: boolean): ResolvedPatch[] {
+/** The kubeadm patches for a control-plane node: the built-in patches, followed by the user's patches. */
+export function controlPlanePatches({ patches = [], apiServer }: ResolvedInputs, stacked: boolean): ResolvedPatch[] {
   const pods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", ...(stacked ? ["etcd"] : [])];
-  return [...pods.map(fastStartupProbe), ...patches];
+  return [...pods.map(fastStartupProbe), ...longerGracePeriod(apiServer?.extraArgs?.[shutdownDelayFlag]), ...patches];
+}
+
+export const shutdownDelayFlag = "shutdown-delay-duration";
+
+/** By default, the kubelet kills a pod after 30 s. An API server needs its delay, and then time for its requests. */
+function longerGracePeriod(flag?: string): ResolvedPatch[] {
+  const delay = Math.ceil(seconds(flag));
+  const patch = stringify({ spec: { terminationGracePeriodSeconds: delay + 20 } });
+  return delay > 25 ? [{ target: "kube-apiserver", patch }] : [];
 }
 
 /**

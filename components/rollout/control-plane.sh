@@ -24,7 +24,7 @@ load rollout/runtime rollout/certificates rollout/static-pods rollout/kubelet ro
 load rollout/upgrade-checks shell/kube/addons rollout/adopted shell/backup/schedule shell/etcd/quota
 load shell/membership/teardown shell/kube/expiry shell/host/duplicates rollout/keys shell/kube/bundled-etcd
 load rollout/broken-pods rollout/space rollout/upgrade-etcd shell/host/operation shell/host/rollback
-load shell/kube/await-node shell/membership/allowlist shell/software/images shell/software/install
+load shell/kube/await-node shell/membership/allowlist shell/software/images shell/software/install shell/kube/endpoint
 
 # repair_etcd_servers ADDRESS: updates --etcd-servers if it contains no current member of the external etcd. Such an API
 # server cannot serve requests, and the rest of the rollout needs a working API.
@@ -167,6 +167,7 @@ reconcile() {
   software_forget_kubeadm
   node_tidy_security
   keys_tidy
+  endpoint_await "$node"
   applied_save_own
   say "$node is up to date; restarted pods: ${pods:-none}"
 }

@@ -2,7 +2,7 @@
 # Updates the static pods of a control-plane node, with the functions that rollout.sh calls. The pods are replaced one
 # at a time, except in a rotation. The etcd pod is restarted only if etcd keeps quorum without it. Sourced, never run.
 load shell/kube/node shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/host/rollback
-load rollout/manifests rollout/upgrade-etcd shell/progress rollout/rollout
+load rollout/manifests rollout/upgrade-etcd shell/progress rollout/rollout shell/kube/endpoint shell/kube/pods
 
 # A directory with progress files: `changed` lists the static pods to update, `last` names the most recently updated
 # pod, and `POD.before` holds the path of the pod's log directory from before the update.
@@ -146,10 +146,12 @@ static_pods_end() {
   local pod uid end
   static_pods_await_first_sync
   for pod; do
-    uid=$(static_pods_logs "$pod") uid=${uid%/*} end=$((SECONDS + 60))
+    [ "$pod" != kube-apiserver ] || endpoint_record
+    uid=$(static_pods_logs "$pod") uid=${uid%/*} end=$((SECONDS + $(pods_stop_limit 60)))
     rollback_keep "$MANIFESTS/$pod.yaml"
     rm -f "$MANIFESTS/$pod.yaml"
     until static_pods_has_ended "${uid##*_}" || [ "$SECONDS" -ge "$end" ]; do sleep 0.2; done
+    [ "$pod" != kube-apiserver ] || endpoint_check_stopped
   done
   # The kubelet needs another 0.1 to 0.4 s to clean up the pod. There is no way to check for that, so wait.
   sleep 1

@@ -20,6 +20,7 @@ import { userError } from "../../util/errors";
 import { type Problem, problemText } from "../../util/problems";
 import { shapeProblems } from "../../util/schema-errors";
 import type { KubeadmClusterArgs } from "../args";
+import { withAwsDefaults } from "../aws-defaults";
 import { canonical } from "./canonical";
 import { validate } from "./checks";
 import { checkImportedKeys } from "./imported-keys";
@@ -64,13 +65,14 @@ export interface ClusterSpec extends Required<Pick<KubeadmClusterArgs, Defaulted
 
 /** Validates the arguments before any resource is registered. Throws one error that lists every problem. */
 export function validateCluster(name: string, args: KubeadmClusterArgs, parent?: pulumi.Resource): ClusterSpec {
-  const options = canonical(args);
+  const given = canonical(args);
   const title = `KubeadmCluster "${name}"`;
-  const findProblems = (given: WithPlainOptions<KubeadmClusterArgs>) => clusterProblems(name, given, parent);
-  const problems = findProblems(withoutDeferredOptions(options));
+  const findProblems = (plain: WithPlainOptions<KubeadmClusterArgs>) => clusterProblems(name, plain, parent);
+  const problems = findProblems(withoutDeferredOptions(given));
   const release =
-    problems.length === 0 ? releaseOf(options.kubernetesVersion, options.allowUntestedKubernetesVersion) : undefined;
+    problems.length === 0 ? releaseOf(given.kubernetesVersion, given.allowUntestedKubernetesVersion) : undefined;
   if (release === undefined) throw userError(problemText(problems, title));
+  const options = withAwsDefaults(given);
   const manage = (machines: MachineArgs[] = []): ManagedMachine[] => withTakeovers(machines, options.takeovers ?? 0);
   const controlPlanes = manage(options.controlPlanes);
   const loadBalancers = manage(options.loadBalancers);
@@ -79,7 +81,7 @@ export function validateCluster(name: string, args: KubeadmClusterArgs, parent?:
   const cni = cniOf(options);
   const workers = workerPools.flatMap((pool) => pool.machines);
   return {
-    validated: checkDeferredOptions(title, options, findProblems).then(() =>
+    validated: checkDeferredOptions(title, given, findProblems).then(() =>
       checkImportedKeys(title, options.importedKeys),
     ),
     ...{ name, options, controlPlanes, loadBalancers, etcdMachines, workerPools, workers, cni, release },

@@ -42,6 +42,13 @@ pods_is_healthy() {
   curl -q -fsSk -o /dev/null --max-time 5 "https://127.0.0.1:$(pods_port "$1")/healthz"
 }
 
+# pods_stop_limit SECONDS: prints SECONDS, plus the API server's grace period if it has a longer shutdown delay.
+pods_stop_limit() {
+  local grace
+  grace=$(sed -n 's/^  terminationGracePeriodSeconds: //p' "$(pods_manifest kube-apiserver)" 2>/dev/null) || true
+  echo $(($1 + ${grace:-0}))
+}
+
 # pods_signal SIGNAL POD…: sends a signal to the main process of each pod, and waits until the processes have exited.
 # They are found by their ports, because a workload may run a process with the same name.
 pods_signal() {
@@ -52,7 +59,7 @@ pods_signal() {
   done
   for pid in "${pids[@]}"; do
     CAUSE="grep -E ^(Name|State): /proc/$pid/status" \
-      poll 90 "process $pid on $(hostname) to exit" test ! -e "/proc/$pid"
+      poll "$(pods_stop_limit 90)" "process $pid on $(hostname) to exit" test ! -e "/proc/$pid"
   done
 }
 
@@ -82,7 +89,7 @@ pods_stop() {
     [ ! -f "$MANIFESTS/$pod.yaml" ] || mv "$MANIFESTS/$pod.yaml" "$PODS_STOPPED/$pod.yaml"
   done
   for pod; do
-    CAUSE="cause_in kubelet" poll 120 "$pod on $(hostname) to stop" pods_ended "$pod"
+    CAUSE="cause_in kubelet" poll "$(pods_stop_limit 120)" "$pod on $(hostname) to stop" pods_ended "$pod"
   done
 }
 

@@ -93,6 +93,12 @@ export function chosen(only?: string): Fault[] {
   return faults.filter(({ name }) => only === undefined || names.includes(name));
 }
 
+/** Unlike HAProxy, a Network Load Balancer tries no second server, and needs 10 s for its two health checks. */
+export function adjustLimits(fault: Fault, cluster: Pick<ListedCluster, "networkLoadBalancer">): Fault {
+  const { read, write } = fault.promise ?? guarantees;
+  return cluster.networkLoadBalancer ? { ...fault, promise: { read: read + 10, write: write + 10 } } : fault;
+}
+
 /** The state of a healthy cluster just before a fault. */
 export interface Target {
   report: Pick<Report, "etcd" | "virtualAddress">;

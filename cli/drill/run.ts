@@ -1,13 +1,16 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { withServer } from "../../components/kubeadm/kubeconfig";
 import type { ListedCluster } from "../../components/remote/inventory";
+import { normalizeEndpoint } from "../../components/util/addresses";
 import { quote } from "../../components/util/shell-words";
+import { queryApi } from "../lib/health/api";
 import { collectClusterFacts } from "../lib/health/cluster";
 import { type Report, report } from "../lib/health/report";
 import { createClient } from "../lib/kubeconfig/client";
 import { runsBalancer } from "../lib/roles";
 import { failures, runStep } from "../lib/ssh/run-step";
 import { onMachine, withEach } from "../lib/ssh/ssh";
-import { type Aim, aim, type Fault } from "./faults";
+import { type Aim, adjustLimits, aim, type Fault } from "./faults";
 import { observe, type PodView } from "./observe";
 import { type Traffic, trafficDuring } from "./traffic";
 
@@ -50,14 +53,18 @@ export interface Plan {
  * Injects the faults one at a time. If the cluster does not recover from a fault, the remaining faults are skipped.
  * Throws if the cluster is not healthy at the start.
  */
-export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promise<Run[]> {
+export async function runDrill({ faults, seconds, tell, ...plan }: Plan): Promise<Run[]> {
+  const cluster = await selectEndpoint(plan.cluster);
   let now = await waitUntilHealthy(cluster, 60);
   if (now.endpoint.by !== undefined)
-    throw new Error(`a drill needs direct access to the API, but ${now.endpoint.url} is unreachable from this machine`);
+    throw new Error(
+      `a drill needs direct access to the API, but ${now.endpoint.url} is unreachable from this machine; ` +
+        "open a tunnel to the endpoint, and set cluster.kubeconfigEndpoint to its local address",
+    );
   if (now.state !== "whole")
     throw new Error(`a drill needs a healthy cluster, but 'kubeadm-ha status' reports: ${formatFindings(now)}`);
   const runs: Run[] = [];
-  for (const fault of faults) {
+  for (const fault of faults.map((each) => adjustLimits(each, cluster))) {
     // A partition must last long enough for the old holder to release the virtual IP.
     const duration = fault.partition ? Math.max(seconds, 15) : seconds;
     const target = aim(fault, { report: now, cluster }, duration);
@@ -72,6 +79,13 @@ export async function runDrill({ cluster, faults, seconds, tell }: Plan): Promis
     tell(run);
   }
   return runs;
+}
+
+/** Falls back to the address in exported kubeconfigs, such as a tunnel to an internal load balancer. */
+async function selectEndpoint(cluster: ListedCluster): Promise<ListedCluster> {
+  const { kubeconfig, kubeconfigEndpoint } = cluster;
+  if (!kubeconfigEndpoint || (await queryApi(createClient(kubeconfig), [])).failure === undefined) return cluster;
+  return { ...cluster, kubeconfig: withServer(kubeconfig, normalizeEndpoint(kubeconfigEndpoint)) };
 }
 
 type Outcome = Pick<Tried, "begun" | "over" | "holders"> | Pick<LeftOut, "leftOut">;

@@ -30,6 +30,8 @@ export interface ListedCluster {
   etcdEndpoints?: string[];
   /** Set if the load balancers run on the control-plane nodes. */
   colocated?: boolean;
+  /** Set if the endpoint is an AWS Network Load Balancer. */
+  networkLoadBalancer?: boolean;
   /** Set if workers that are not in `machines` may join the cluster. */
   tokenJoin?: boolean;
   /** The CA of a managed external etcd. No machine has its key. */
@@ -42,7 +44,10 @@ export interface ListedCluster {
 }
 
 export interface InventoryArgs
-  extends Pick<ListedCluster, "name" | "kubernetesVersion" | "colocated" | "tokenJoin" | "pools"> {
+  extends Pick<
+    ListedCluster,
+    "name" | "kubernetesVersion" | "colocated" | "networkLoadBalancer" | "tokenJoin" | "pools"
+  > {
   /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: pulumi.Input<string>;
   kubeconfigEndpoint?: pulumi.Input<string>;

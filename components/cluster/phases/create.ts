@@ -190,6 +190,7 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, et
       copyTo,
       machines: { controlPlanes, workerPools, loadBalancers, etcdMachines },
       pools,
+      networkLoadBalancer: controlPlanes[0].aws?.networkLoadBalancer || undefined,
       ...modes,
     },
     { ...cluster.opts, protect: cluster.protect },

@@ -25,7 +25,7 @@ export const init = {
       description:
         "take the keys and the settings from the encrypted backup of a lost cluster: a file, or the s3:// or " +
         `sftp:// URL of a backup or its folder (see ${docs}/recovery.md). In the certificate mode kubeadm, this ` +
-        "copies the CA keys to the control-plane nodes",
+        "copies the CA keys to the control-plane nodes. Without --ssh, the backup of an AWS stack gives a new AWS stack",
     },
     stack: { ...clusterFlags.stack, description: "the name of the new stack", default: "prod" },
   },

@@ -46,6 +46,16 @@ export async function openBackup(source: string, flags: Flags): Promise<OpenedBa
   if (aboutValue(files, "leader") === "no")
     say(`warning: ${name} was taken without an etcd leader, so it may lack recent writes`);
   const settings = parseSettings(files["settings.json"], name);
+  if (flags.ssh !== undefined) requireSameRoles(settings, flags);
+  const exact = isUrl(source) && basename(source) !== name ? `${withoutTrailingSlash(source)}/${name}` : source;
+  return {
+    files,
+    settings,
+    restoreCommand: `kubeadm-ha restore ${quote(exact)} --backup-key ${quote(identity)} --yes`,
+  };
+}
+
+function requireSameRoles(settings: SavedSettings, flags: Flags): void {
   const { etcd = [], loadBalancers = [] } = settings.config.machines;
   if (etcd.length > 0 !== (flags.etcd !== undefined))
     throw new Error(
@@ -58,24 +68,19 @@ export async function openBackup(source: string, flags: Flags): Promise<OpenedBa
       "the cluster had load balancer machines; list their replacements with --load-balancers, or pass --virtual-ip " +
         "to run the load balancers on the control-plane nodes",
     );
-  const exact = isUrl(source) && basename(source) !== name ? `${withoutTrailingSlash(source)}/${name}` : source;
-  return {
-    files,
-    settings,
-    restoreCommand: `kubeadm-ha restore ${quote(exact)} --backup-key ${quote(identity)} --yes`,
-  };
 }
 
-/** `given` has the settings of the backup, with the user's changes. */
-export function recoveredConfig(
-  { files, settings: { config: old } }: OpenedBackup,
-  found: Machines,
-  given: Settings,
-): StackConfig {
-  refuseUnrestorable(
-    { ...old.cluster, kubernetesVersion: aboutValue(files, "kubernetes") || old.cluster.kubernetesVersion },
-    given,
-  );
+/** Returns the `cluster` key of the new stack. `given` has the settings of the backup, with the user's changes. */
+export function recoverClusterSettings({ files, settings }: OpenedBackup, given: Settings): Settings {
+  const old = settings.config.cluster;
+  refuseUnrestorable({ ...old, kubernetesVersion: aboutValue(files, "kubernetes") || old.kubernetesVersion }, given);
+  return { ...withOwnCopies(given, old), takeovers: (given.takeovers ?? 0) + 1 };
+}
+
+/** Returns the configuration for existing machines. */
+export function recoveredConfig(backup: OpenedBackup, found: Machines, given: Settings): StackConfig {
+  const { aws, ...old } = backup.settings.config;
+  const cluster = recoverClusterSettings(backup, given);
   const listed: Json = machinesConfig(found, given);
   const machines = {
     ...listed,
@@ -84,13 +89,12 @@ export function recoveredConfig(
   };
   if (listed.workerPools === undefined && !given.schedulable)
     say("warning: no node will run workloads; add workers, or set cluster.schedulable");
-  const cluster = { ...withOwnCopies(given, old.cluster), takeovers: (given.takeovers ?? 0) + 1 };
   const config = { ...old, machines, cluster };
   if (endpointOf(config) !== endpointOf(old))
     say(
       `warning: the API endpoint changes to ${endpointOf(config)}, so existing kubeconfigs need a new server address`,
     );
-  return withKeys(config, files);
+  return withKeys(config, backup.files);
 }
 
 /** The backups of a rehearsal, or of a failed attempt, must not become the newest backups of the original cluster. */

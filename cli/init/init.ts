@@ -4,15 +4,18 @@ import { ignoreInGit } from "../lib/git-ignore";
 import { connect } from "../lib/login/connect";
 import { byRole, resolveDestinations } from "../lib/login/destinations";
 import { type Flags, readChosenSettings } from "../lib/new-stack/chosen-settings";
+import { exists } from "../lib/new-stack/config";
 import { type NewStack, printNextSteps, requireNewStack, saveStack, sshKeysOf } from "../lib/new-stack/new-stack";
 import { chooseConfig } from "../lib/new-stack/settings";
 import { targetOfNewStack } from "../lib/new-stack/target";
 import { columns } from "../lib/output";
+import { recoverAwsStack } from "./aws-backup";
 import { withEncryptedBackups } from "./backup-key";
 import { openBackup, placeKeys, recoveredConfig } from "./from-backup";
 
 /** Runs `kubeadm-ha init`, and returns its exit status. */
 export async function createStack(flags: Flags): Promise<number> {
+  if (flags.backup !== undefined && flags.ssh === undefined) return createAwsStack(flags.backup, flags);
   const destinations = resolveDestinations(flags);
   const backup = flags.backup === undefined ? undefined : await openBackup(flags.backup, flags);
   const settings = readChosenSettings(flags, backup?.settings.config.cluster);
@@ -46,4 +49,19 @@ export async function createStack(flags: Flags): Promise<number> {
     ...(backup ? [backup.restoreCommand] : []),
   ]);
   return report.ok ? 0 : 1;
+}
+
+async function createAwsStack(source: string, flags: Flags): Promise<number> {
+  const backup = await openBackup(source, flags);
+  const stack = recoverAwsStack(backup, flags);
+  await requireNewStack(flags.stack);
+  await saveStack(stack);
+  ignoreInGit(`${flags["backup-key"]}`);
+  printNextSteps("Review the stack configuration", [
+    ...(exists("node_modules/@pulumi/aws") ? [] : ["npm install @pulumi/aws@7"]),
+    ...((await readBackend()) === "remote" ? [compressionCommand] : []),
+    "pulumi up",
+    backup.restoreCommand,
+  ]);
+  return 0;
 }

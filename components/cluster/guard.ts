@@ -61,6 +61,8 @@ export interface StackContext {
   paths: Paths;
   /** Whether a string contains a secret of the stack configuration. */
   isSecret(text: string): boolean;
+  /** The `machines` key of an AWS stack, from which a recovery creates the machines again. */
+  aws?: object;
   /** Reads the data about the previous update from the stack outputs, where kubeadm-ha 0.2 saved it. */
   formerRecord(): Promise<ClusterRecord | undefined>;
 }

@@ -18,8 +18,9 @@ import type { KubeadmClusterArgs } from "./args";
 export function savedSettings(
   args: KubeadmClusterArgs,
   isSecretText?: (text: string) => boolean,
+  aws?: object,
 ): pulumi.Output<SavedSettings> {
-  const given = toStackConfig(args);
+  const given = { ...toStackConfig(args), ...(aws && { aws: copyTree(aws) }) };
   const deferred = leavesOf(given).filter(({ value }) => isDeferred(value));
   const outputs = deferred.map(({ value }) => pulumi.output(value));
   // `pulumi.output(given)` would be slow for hundreds of machines, and would not show which values are secret.

@@ -9,8 +9,11 @@ const cluster = tree.refine(({ addons = [] }) => addons.every((addon: object) =>
 
 export const savedSettingsSchema = z.object({
   format: z.literal(1),
-  /** The keys of a stack configuration with static machines. `authorities` has only certificates. */
-  config: z.object({ machines: tree, cluster, authorities: tree.optional() }),
+  /**
+   * The keys of a stack configuration with static machines. `authorities` has only certificates. `aws` is the original
+   * `machines` key of an AWS stack.
+   */
+  config: z.object({ machines: tree, cluster, authorities: tree.optional(), aws: tree.optional() }),
   /** The paths of the secrets in `config`. */
   secrets: z.array(z.array(z.union([z.string(), z.int()]))),
 });

@@ -23,6 +23,7 @@ export class StackCluster extends pulumi.ComponentResource {
     const stack = {
       paths: configPaths,
       isSecret: hasSecret(config.secrets),
+      aws: config.machines.source === "aws" ? config.machines : undefined,
       formerRecord: () => readFormerRecord(config, spec.generation),
     };
     this.outputs = declarePhases(this, spec, undefined, stack);

@@ -16,24 +16,17 @@ export interface Flags extends MachineFlags {
   "backup-key"?: string;
 }
 
+type SettingFlags = Pick<Flags, "settings" | "virtual-ip" | "kubernetes-version" | "load-balancers">;
+
 export type Settings = Partial<Config["cluster"]>;
 
 /**
  * Returns the cluster settings that the user chose, with flags or in the `--settings` file. Flags win, and both
  * override the top-level keys of `recovered`.
  */
-export function readChosenSettings(
-  flags: Pick<Flags, "settings" | "virtual-ip" | "kubernetes-version" | "load-balancers">,
-  recovered: Settings = {},
-): Settings {
-  const { "virtual-ip": address, "kubernetes-version": version } = flags;
-  const settings: Settings = {
-    kubernetesVersion: defaultVersion,
-    ...recovered,
-    ...(recovered.controlPlaneEndpoint && (address ?? flags["load-balancers"]) && { controlPlaneEndpoint: undefined }),
-    ...(flags.settings === undefined ? {} : readSettings(flags.settings)),
-    ...(version !== undefined && { kubernetesVersion: version.replace(/^v/, "") }),
-  };
+export function readChosenSettings(flags: SettingFlags, recovered: Settings = {}): Settings {
+  const { "virtual-ip": address } = flags;
+  const settings = mergeSettings(flags, recovered);
   if (
     address === undefined &&
     (settings.controlPlaneEndpoint ?? settings.loadBalancer?.virtualAddress ?? flags["load-balancers"]) !== undefined
@@ -45,6 +38,18 @@ export function readChosenSettings(
         "unused address in the subnet of the control-plane nodes, such as 192.0.2.10",
     );
   return { ...settings, loadBalancer: { ...settings.loadBalancer, virtualAddress: plainHost(address) } };
+}
+
+/** Like `readChosenSettings`, for machines that provide the endpoint themselves. */
+export function mergeSettings(flags: SettingFlags, recovered: Settings): Settings {
+  const { "virtual-ip": address, "kubernetes-version": version } = flags;
+  return {
+    kubernetesVersion: defaultVersion,
+    ...recovered,
+    ...(recovered.controlPlaneEndpoint && (address ?? flags["load-balancers"]) && { controlPlaneEndpoint: undefined }),
+    ...(flags.settings === undefined ? {} : readSettings(flags.settings)),
+    ...(version !== undefined && { kubernetesVersion: version.replace(/^v/, "") }),
+  };
 }
 
 function readSettings(file: string): Settings {

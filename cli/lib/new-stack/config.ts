@@ -1,4 +1,4 @@
-// Writes the configuration of a new stack with static machines, for `init` and `adopt`.
+// Writes the configuration of a new stack, for `init` and `adopt`.
 
 import { lstatSync } from "node:fs";
 import { join } from "node:path";
@@ -29,6 +29,7 @@ export function staticMachinesConfig(ssh: object, controlPlanes: object[], worke
 }
 
 export interface StackConfig {
+  "aws:region"?: string;
   machines: object;
   cluster: object;
   authorities?: object;
@@ -42,7 +43,7 @@ export function renderStackConfig(
   schema = "schema.json",
   warnings: string[] = [],
 ): string {
-  const entries = Object.entries(config).map(([key, value]) => [`kubeadm-ha:${key}`, value]);
+  const entries = Object.entries(config).map(([key, value]) => [key.includes(":") ? key : `kubeadm-ha:${key}`, value]);
   // Pulumi reads an unquoted date, such as the name of a key, as a YAML 1.1 timestamp.
   const options = { aliasDuplicateObjects: false, compat: "yaml-1.1" };
   const document = new Document({ config: Object.fromEntries(entries) }, options);

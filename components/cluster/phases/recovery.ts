@@ -33,7 +33,7 @@ export function storeSettings(
   { options, stack }: Cluster,
   { recovery, changes }: Earlier<"recovery" | "changes">,
 ): void {
-  recovery.component.storeSettings(savedSettings(options, stack?.isSecret), listSteps(changes));
+  recovery.component.storeSettings(savedSettings(options, stack?.isSecret, stack?.aws), listSteps(changes));
 }
 
 /** With stacked etcd, a backup reads the keys from its own node instead. */

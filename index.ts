@@ -17,7 +17,7 @@ async function program(directory?: string): Promise<Record<string, unknown>> {
   const { name: _, ...options } = config.cluster;
   const kept = keepSecret(secrets);
   keepSecretInStack(secrets);
-  const { defaults, bastion, ...sourced } = selectSource(machines).machines(name, machines, config);
+  const { defaults, outputs = {}, ...sourced } = selectSource(machines).machines(name, machines, config);
   const args = { ...withDefaults(options, defaults), authorities, importedKeys, giveUp, ...sourced };
   const cluster = new StackCluster(name, args, config).outputs;
 
@@ -32,8 +32,8 @@ async function program(directory?: string): Promise<Record<string, unknown>> {
     ]),
     members: kept(listMembers(config, controlPlanes, etcdMachines)),
     version: kept(options.kubernetesVersion),
-    // Omit the key if there is no bastion, because Pulumi warns about an undefined output.
-    ...(bastion ? { bastion: kept(bastion) } : {}),
+    // Pulumi warns about an undefined output.
+    ...Object.fromEntries(Object.entries(outputs).flatMap(([key, value]) => (value ? [[key, kept(value)]] : []))),
   };
 }
 

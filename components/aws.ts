@@ -17,7 +17,9 @@ export {
   type AwsInstanceTypes,
   type AwsMachine,
   type AwsMachinesArgs,
+  type AwsPolicyArns,
   type AwsRole,
+  type AwsSecurityGroupIds,
   awsDefaults,
   type MadeMachines,
 } from "./machines/aws/options";

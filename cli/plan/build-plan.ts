@@ -94,7 +94,7 @@ function clusterPlan(owner: string, steps: Step[], components: Component[], prev
     lost: steps.flatMap((step) => findLosses(step, name)),
     refused: refusals(events, etcd, version),
     ...(kind === "KubeadmCluster" && { api: predictApi({ steps, events, slots, etcd, understood, complete }) }),
-    drained: events.filter(({ action }) => actions[action].drains).flatMap(({ machines }) => machines),
+    drained: listDrained(events, slots),
     ...(version && { version }),
     configured: changedSettings(component, components).filter((path) => !version || path !== versionKey),
     events: events.map((event, i) => ({ ...event, etcd: etcd[i] })),
@@ -198,4 +198,13 @@ function refusals(events: Event[], etcd: Voters[], version: ClusterPlan["version
 function titleOf(urn: string): string {
   const { type, name } = parseUrn(urn);
   return `${type} ${name}`;
+}
+
+/** A new instance type also stops machines that are not nodes, such as the bastion. */
+function listDrained(events: Event[], slots: Slot[]): string[] {
+  const nodes = slots.filter(({ role }) => role === "ControlPlane" || role === "Worker").map(({ machine }) => machine);
+  const drained = events
+    .filter(({ action }) => actions[action].drains)
+    .flatMap(({ action, machines }) => machines.filter((each) => action !== "machine-stops" || nodes.includes(each)));
+  return [...new Set(drained)];
 }

@@ -27,9 +27,7 @@ export function selectEtcdSlots(slots: Slot[]): Slot[] {
 /** Returns how many etcd members a planned action stops at the same time. */
 export function stoppedBy({ action, machines }: Event, members: Slot[]): number {
   if (actions[action].member !== "restarts") return 0;
-  const count = members.filter(({ machine }) => machines.includes(machine)).length;
-  // Pulumi changes instance types in parallel, so EC2 may stop all affected instances at once.
-  return action === "machine-stops" ? count : Math.min(1, count);
+  return Number(members.some(({ machine }) => machines.includes(machine)));
 }
 
 /** Predicts the number of etcd members, the quorum and the tolerated failures during each planned action. */

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { architectureOf } from "./architecture";
 
 /** An SSH bastion (jump host) in front of the machines. It only forwards connections; no commands run on it. */
 export interface SshProxyArgs {
@@ -206,6 +207,12 @@ export function addressLines(machines: MachineArgs[]): pulumi.Output<string> {
 /** Returns a string that changes when EC2 must stop or replace the instance. It is empty for a machine outside AWS. */
 export function kindOf({ aws }: Pick<MachineArgs, "aws">): string {
   return aws === undefined ? "" : `${aws.instanceType} in ${aws.zone}, ${aws.subnet}`;
+}
+
+/** Whether two results of {@link kindOf} differ only in a way that keeps the instance. */
+export function isSameKind(before = "", after = ""): boolean {
+  const [a, b] = [before, after].map((kind) => kind.replace(/^\S+(?= in )/, architectureOf));
+  return a === b;
 }
 
 /** The ID that distinguishes this machine from an earlier machine with the same name. */

@@ -1,3 +1,4 @@
+import { isSameKind } from "../machines/machine";
 import { plainHost, socketHost } from "../util/addresses";
 import { docs } from "../util/manual";
 import { hidden, type Problem } from "../util/problems";
@@ -138,7 +139,10 @@ function differs(before: Member, after: Member): boolean {
   const changed = (field: "instance" | "address" | "kind") =>
     before[field] !== undefined && after[field] !== undefined && before[field] !== after[field];
   // A machine keeps its instance ID when only its public address changes.
-  return changed("kind") || changed(before.instance === undefined ? "address" : "instance");
+  return (
+    (changed("kind") && !isSameKind(before.kind, after.kind)) ||
+    changed(before.instance === undefined ? "address" : "instance")
+  );
 }
 
 function checkList({ path, what, before, after, giveUp, shown }: List) {

@@ -16,5 +16,15 @@ export function changeToken(
   values: pulumi.Input<string>[],
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Output<string> {
-  return new local.Command(stepName(kind, component), { triggers: values }, opts).id.apply((id) => fingerprint(id));
+  return storeTriggers(kind, component, values, opts).id.apply((id) => fingerprint(id));
+}
+
+/** Creates a Command that runs nothing. Pulumi stores it before it starts any resource that depends on it. */
+export function storeTriggers(
+  kind: ResourceKind,
+  component: string,
+  triggers: pulumi.Input<string>[],
+  opts: pulumi.CustomResourceOptions,
+): local.Command {
+  return new local.Command(stepName(kind, component), { triggers }, opts);
 }

@@ -49,6 +49,9 @@ const joining = [...node, "join.yaml"] as const;
 
 export const stepKinds = {
   storeArchive: script("remote/archive", "remote/store-archive.sh", "archive"),
+  beginResize: resource("resize", "AwsInstance"),
+  drainInstance: step("AwsInstance", "drain", "reboot/reboot", "rollout/reboot/reboot.sh", "timeout"),
+  awaitInstance: step("AwsInstance", "ready", "reboot/reboot", "rollout/reboot/reboot.sh", "timeout"),
   prepareHost: step("Host", "prepare", "host/prepare", "host/prepare.sh"),
   installNode: step("Software", "stage", "software/stage", "host/install.sh", "software/way"),
   installEtcd: step("EtcdSoftware", "stage", "software/etcd", "host/install-etcd.sh"),
@@ -176,7 +179,7 @@ export const stepKinds = {
   repair: script("repair/repair", "cli/repair/repair.sh", "role", "address"),
   repairNodes: script("repair/nodes", "cli/lib/rerun/nodes.sh"),
   compareRestored: script("snapshots/compare", "cli/restore/compare.sh"),
-  reboot: script("reboot/reboot", "cli/reboot/reboot.sh", "name", "timeout"),
+  reboot: script("reboot/reboot", "rollout/reboot/reboot.sh", "name", "timeout"),
   restore: script("snapshots/restore", "cli/restore/restore.sh"),
   survive: script("snapshots/survive", "cli/restore/survive.sh"),
 };

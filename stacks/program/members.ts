@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import type { ClusterRecord } from "../../components/cluster/guard";
+import { isSameKind } from "../../components/machines/machine";
 import { userError } from "../../components/util/errors";
 import { previousOutputs } from "../../components/util/sdk-internals";
 import { versionPattern } from "../../components/util/versions";
@@ -63,7 +64,7 @@ export async function readFormerRecord(
     machines.map(({ name, address, kind = kinds[name] }) => ({
       name,
       address,
-      kind: kind === kinds[name] ? undefined : "changed",
+      kind: isSameKind(kind, kinds[name]) ? undefined : "changed",
     }));
   return {
     generation,

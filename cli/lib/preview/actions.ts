@@ -82,9 +82,10 @@ const all = {
   machine: { says: "Create the machine" },
   "machine-anew": { says: "Destroy the machine and create its replacement" },
   "machine-stops": {
-    says: "Stop the machine without draining it, and start it with the new instance type",
+    says: "Change the instance type of machines one at a time, and of workers in batches: drain, stop and start",
     member: "restarts",
-    clients: "Requests in progress on an API server fail when its machine stops.",
+    drains: true,
+    clients: apiServerStops,
   },
   prepare: { says: "Prepare the operating system and install software" },
   "start-etcd": { says: "Start the first member of a new etcd cluster", begins: "EtcdCluster" },

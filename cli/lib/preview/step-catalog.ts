@@ -76,6 +76,10 @@ const init = (done: ActionName): CatalogEntry => ({ subject: "generation", done,
 
 /** The actions to report for each kind of Command resource that kubeadm-ha creates. */
 const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
+  // The update of the instance is reported instead.
+  beginResize: nothing,
+  drainInstance: nothing,
+  awaitInstance: nothing,
   prepareHost: { done: "prepare" },
   installNode: { done: "prepare" },
   installEtcd: { done: "prepare" },

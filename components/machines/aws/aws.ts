@@ -6,7 +6,7 @@ import { withRenameCheck } from "../../remote/renames";
 import { withOldType } from "../../util/aliases";
 import { refuseProblems } from "../../util/errors";
 import type { Problem } from "../../util/problems";
-import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../machine";
+import { aliasIncarnation, type MachineArgs, type SshArgs } from "../machine";
 import { nameConflicts, reserveNames } from "../names";
 import { AwsBalancer } from "./balancer";
 import { AwsBastion } from "./bastion";
@@ -17,8 +17,9 @@ import { machineNames } from "./names";
 import { AwsNetwork } from "./network";
 import { AwsScheme } from "./network-options";
 import { type AwsMachinesArgs, awsDefaults, type MadeMachines } from "./options";
-import { type Placed, place, placementOf } from "./placement";
+import { type Placed, place, placementOf, roleKeys } from "./placement";
 import { AwsProfiles } from "./profiles";
+import { InstanceRollout } from "./rollout";
 import { bastionAddress, rulePlan } from "./rules";
 import { AwsSecurity } from "./security";
 
@@ -67,7 +68,8 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
     );
     const protect = isProtected(`AwsMachines "${name}"`, args.protect, opts);
     const guard = new AwsGuard(name, args, this);
-    const parent = { parent: this, dependsOn: guard.passed };
+    const rollout = new InstanceRollout(name, args, this, guard.passed);
+    const parent = { parent: this, dependsOn: rollout.passed };
 
     const network = new AwsNetwork(`${name}-network`, { ...args.network, zones, cluster, tags }, parent);
     const { vpcId, natAddresses, routes } = network;
@@ -91,6 +93,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
         cloudProvider: args.cloudProvider ?? false,
         backupsTo: args.backupsTo,
         backupsWriteOnly: args.backupsWriteOnly,
+        managedPolicyArns: args.managedPolicyArns,
         tags,
       },
       parent,
@@ -103,7 +106,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
     // Instances need their routes and security group rules at boot. A destroy deletes them in reverse order.
     const afterNetwork = pulumi.mergeOptions(parent, { dependsOn: [...routes, ...security.rules] });
     const clientKey = new tls.PrivateKey(`${name}-client-key`, { algorithm: "ED25519" }, parent);
-    const rootVolumeSize = args.rootVolumeSize ?? awsDefaults.rootVolumeSize;
+    const authorizedKeys = [clientKey.publicKeyOpenssh, ...(args.authorizedKeys ?? [])];
     const tagsFor = (machine: string) => ({
       ...tags,
       Name: `${cluster}-${machine}`,
@@ -120,7 +123,8 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
           image,
           rootVolumeSize: 8,
           subnetId: network.publicSubnets[bastionZone],
-          securityGroupId: security.groups.bastion,
+          securityGroupIds: [security.groups.bastion],
+          authorizedKeys,
           clientKey,
           address: bastionEip,
           tags: bastionTags,
@@ -128,7 +132,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
         afterNetwork,
       );
     this.bastion = bastion && pulumi.interpolate`${bastion.proxy.user}@${bastion.proxy.host}`;
-    const proxy = bastion?.proxy ?? args.proxy;
+    const ssh = { privateKey: clientKey.privateKeyOpenssh, proxy: bastion?.proxy ?? args.proxy, dialErrorLimit };
     const created = placed.map((machine) => {
       const instance = new AwsInstance(
         `${name}-${machine.name}`,
@@ -137,12 +141,19 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
           zone: machine.zone,
           instanceType: machine.instanceType,
           image,
-          rootVolumeSize,
+          amiId: machine.amiId ?? args.amiId,
+          cloudInit: args.cloudInit,
+          rootVolumeSize: machine.rootVolumeSize ?? args.rootVolumeSize ?? awsDefaults.rootVolumeSize,
           subnetId: network.privateSubnets[machine.zone],
-          securityGroupId: security.groups[machine.role],
+          securityGroupIds: [
+            security.groups[machine.role],
+            ...(args.extraSecurityGroupIds?.[roleKeys[machine.role]] ?? []),
+          ],
           profile: profiles[machine.role],
           refusesPublicAddress: args.network?.vpcId !== undefined,
-          authorizedKeys: [clientKey.publicKeyOpenssh],
+          authorizedKeys,
+          rollout,
+          ssh,
           // The address of the HAProxy machine is the cluster's endpoint, so it must survive a replacement.
           lastingAddress: machine.role === "load-balancer" ? { protect } : undefined,
           etcdVolume: machine.etcd ? (args.etcdVolume ?? {}) : undefined,
@@ -178,7 +189,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       attached = balancer.attached;
     }
     this.machines = created.map((machine) => ({
-      ...machineArgs(machine, clientKey, proxy),
+      ...machineArgs(machine, ssh),
       // The address of a control-plane node resolves only after the node is registered with the load balancer.
       address: pulumi.all([machine.instance.privateIp, attached[machine.name]]).apply(([address]) => address),
       dnsNames: args.cloudProvider ? [machine.instance.privateDns] : undefined,
@@ -192,8 +203,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
 
 function machineArgs(
   { name, zone, labels, instance }: Placed & { instance: AwsInstance },
-  clientKey: tls.PrivateKey,
-  proxy?: SshProxyArgs,
+  ssh: Omit<SshArgs, "hostKey">,
 ): Omit<MachineArgs, "address"> {
   return {
     name,
@@ -203,13 +213,7 @@ function machineArgs(
     zone,
     region: zone.slice(0, -1),
     providerId: pulumi.interpolate`aws:///${zone}/${instance.instanceId}`,
-    ssh: {
-      user: instance.user,
-      privateKey: clientKey.privateKeyOpenssh,
-      hostKey: instance.hostKey,
-      proxy,
-      dialErrorLimit,
-    },
+    ssh: { ...ssh, user: instance.user, hostKey: instance.hostKey },
   };
 }
 

@@ -6,14 +6,14 @@ import type { SshProxyArgs } from "../machine";
 import { AwsInstance, type AwsInstanceArgs } from "./instance";
 import { forwardingOnly } from "./user-data";
 
-export interface AwsBastionArgs extends Omit<AwsInstanceArgs, "machine" | "authorizedKeys"> {
-  /** The SSH key that the bastion accepts. */
+export interface AwsBastionArgs extends Omit<AwsInstanceArgs, "machine"> {
+  /** The SSH key with which Pulumi connects. */
   clientKey: tls.PrivateKey;
   /** The bastion's Elastic IP. The caller creates it first, because security group rules refer to it. */
   address: ec2.Eip;
 }
 
-/** An SSH bastion with a fixed public address. The client key can forward connections but cannot run commands. */
+/** An SSH bastion with a fixed public address. The authorized keys can forward connections but cannot run commands. */
 export class AwsBastion extends pulumi.ComponentResource {
   readonly proxy: SshProxyArgs;
 
@@ -30,7 +30,7 @@ export class AwsBastion extends pulumi.ComponentResource {
       {
         ...instanceArgs,
         machine: "bastion",
-        authorizedKeys: [clientKey.publicKeyOpenssh.apply(forwardingOnly)],
+        authorizedKeys: args.authorizedKeys.map((key) => pulumi.output(key).apply(forwardingOnly)),
       },
       { parent: this, dependsOn: opts?.dependsOn },
     );

@@ -1,6 +1,8 @@
 import { isDnsName } from "../../util/addresses";
 import { type Check, checks, type Problem } from "../../util/problems";
-import { architectureOf, imageSize, isInstanceType, isLargeEnough, isNitro } from "./images";
+import { architectureOf } from "../architecture";
+import { additionProblems } from "./addition-checks";
+import { imageSize, isInstanceType, isLargeEnough, isNitro } from "./images";
 import { listedMachines } from "./names";
 import { networkProblems } from "./network-checks";
 import { type AwsMachinesArgs, awsDefaults } from "./options";
@@ -15,6 +17,9 @@ export function awsProblems(args: AwsMachinesArgs, prefix: string): Problem[] {
   networkProblems(args, expect);
   balancerProblems(args, expect);
   tagProblems(args, expect);
+  additionProblems(args, expect);
+  const { maxUnavailable: batch = 1 } = args;
+  expect(Number.isInteger(batch) && batch >= 1, "maxUnavailable", `${batch} is not a batch size; allowed: 1 or more`);
   return problems;
 }
 
@@ -128,12 +133,19 @@ function checkType(path: string, type: string, role: string, expect: Check): voi
 
 /** https://docs.aws.amazon.com/ebs/latest/userguide/general-purpose.html#gp3-ebs-volume-type */
 function volumeProblems(args: AwsMachinesArgs, expect: Check): void {
-  const root = args.rootVolumeSize ?? awsDefaults.rootVolumeSize;
-  expect(
-    Number.isInteger(root) && root >= 20 && root <= 16384,
-    "rootVolumeSize",
-    `${root} GiB is not a valid size; allowed: 20 to 16384 (the image alone takes ${imageSize} GiB)`,
-  );
+  const roots = listedMachines(args).map((each) => ({
+    path: `${each.path}.rootVolumeSize`,
+    root: each.rootVolumeSize,
+  }));
+  for (const { path, root = awsDefaults.rootVolumeSize } of [
+    { path: "rootVolumeSize", root: args.rootVolumeSize },
+    ...roots,
+  ])
+    expect(
+      Number.isInteger(root) && root >= 20 && root <= 16384,
+      path,
+      `${root} GiB is not a valid size; allowed: 20 to 16384 (the image alone takes ${imageSize} GiB)`,
+    );
   const { size, iops, throughput } = { ...awsDefaults.etcdVolume, ...args.etcdVolume };
   expect(
     Number.isInteger(size) && size >= 8 && size <= 16384,

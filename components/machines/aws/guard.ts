@@ -1,5 +1,4 @@
-// Rejects changes that would stop or replace too many instances at once. EC2 does not check etcd's quorum before it
-// stops or replaces an instance.
+// Rejects changes that would replace too many instances at once. EC2 does not check etcd's quorum.
 
 import * as pulumi from "@pulumi/pulumi";
 import { checkMembers } from "../../membership/change-guards";

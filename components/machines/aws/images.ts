@@ -1,7 +1,5 @@
+import type { Architecture } from "../architecture";
 import type { AwsImage } from "./options";
-
-/** CPU architectures, as EC2 names them. */
-export type Architecture = "x86_64" | "arm64";
 
 /** How to find an AMI and log in to its instances. */
 export interface ImageSource {
@@ -35,11 +33,6 @@ export function imageSource(image: AwsImage, architecture: Architecture): ImageS
 
 /** The size of the images' root volumes in GiB. EC2 rejects a smaller root volume. */
 export const imageSize = 8;
-
-/** Graviton (arm64) types have a `g` directly after the generation number, as in `m7g`. The exception is `a1`. */
-export function architectureOf(instanceType: string): Architecture {
-  return /^(a1\.|[a-z]+\d+g)/.test(instanceType) ? "arm64" : "x86_64";
-}
 
 /** Whether a string has the format of an EC2 instance type. This does not check that the type exists. */
 export function isInstanceType(text: string): boolean {

@@ -4,10 +4,15 @@ import * as ebs from "@pulumi/aws/ebs";
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+import { childOptions } from "../../remote/run-on";
 import { withOldType } from "../../util/aliases";
 import { urnOf } from "../../util/sdk-internals";
-import { architectureOf, imageSource } from "./images";
+import { architectureOf } from "../architecture";
+import type { MachineArgs, SshArgs } from "../machine";
+import { findAmi } from "./ami";
+import { imageSource } from "./images";
 import { type AwsEtcdVolumeOptions, type AwsImage, awsDefaults } from "./options";
+import type { InstanceRollout, Turn } from "./rollout";
 import { userData } from "./user-data";
 
 export interface AwsInstanceArgs {
@@ -16,11 +21,13 @@ export interface AwsInstanceArgs {
   zone: string;
   instanceType: string;
   image: AwsImage;
+  amiId?: string;
+  cloudInit?: string;
   /** In GiB. */
   rootVolumeSize: number;
   /** Must be in `zone`. */
   subnetId: pulumi.Input<string>;
-  securityGroupId: pulumi.Input<string>;
+  securityGroupIds: pulumi.Input<string>[];
   /** The name of the IAM instance profile. */
   profile?: pulumi.Input<string>;
   /** Lines of authorized_keys. */
@@ -42,6 +49,10 @@ export interface AwsInstanceArgs {
    * with `hostNetwork` can always reach it.
    */
   metadataForPods?: boolean;
+  /** Not set for the bastion, which needs no drain. */
+  rollout?: InstanceRollout;
+  /** The login for the steps of `rollout`. */
+  ssh?: Omit<SshArgs, "user" | "hostKey">;
   /** Must include `Name`. */
   tags: { [key: string]: string };
 }
@@ -49,7 +60,7 @@ export interface AwsInstanceArgs {
 /** An EC2 instance with a pre-generated SSH host key and, if it runs etcd, a dedicated EBS volume. */
 export class AwsInstance extends pulumi.ComponentResource {
   readonly instanceId: pulumi.Output<string>;
-  /** The address in the VPC. It resolves only after the instance exists and its etcd volume is attached. */
+  /** The address in the VPC. It resolves only after the etcd volume is attached, and after a resize has finished. */
   readonly privateIp: pulumi.Output<string>;
   /**
    * The private DNS name, which the AWS cloud controller manager adds to the Node's addresses. It is empty if the VPC
@@ -72,19 +83,7 @@ export class AwsInstance extends pulumi.ComponentResource {
     const parent = { parent: this };
     const source = imageSource(image, architectureOf(instanceType));
     // Wait for the parent, so that a failed lookup cannot hide the reason why the parent was refused.
-    const owner = urnOf(opts?.parent ?? this).then(() => source.owner);
-    const ami = ec2.getAmiOutput(
-      {
-        mostRecent: true,
-        owners: [owner],
-        filters: [
-          { name: "name", values: [source.name] },
-          { name: "architecture", values: [architectureOf(instanceType)] },
-          { name: "virtualization-type", values: ["hvm"] },
-        ],
-      },
-      parent,
-    );
+    const ami = findAmi(args, urnOf(opts?.parent ?? this), parent);
     const key = new tls.PrivateKey(`${name}-host-key`, { algorithm: "ECDSA", ecdsaCurve: "P256" }, parent);
     const volume = etcdVolume && this.volume(name, etcdVolume, args);
     const network = this.network(name, args, opts);
@@ -94,17 +93,27 @@ export class AwsInstance extends pulumi.ComponentResource {
       pulumi.all(args.authorizedKeys),
       volume?.id ?? "",
     ]);
+    this.hostKey = key.publicKeyOpenssh.apply((line) => line.trim());
+    const reach = (address: pulumi.Input<string>, user: pulumi.Input<string> = source.user): MachineArgs => ({
+      name: machine,
+      address,
+      ssh: { ...args.ssh, user, hostKey: this.hostKey },
+    });
+    const child = childOptions(this, opts);
+    const turn: Promise<Turn> =
+      args.rollout?.begin(machine, (stored) => reach(stored.privateIp, stored.tags?.[loginTag]), child) ??
+      Promise.resolve({ dependsOn: [] });
     const instance = new ec2.Instance(
       name,
       {
-        ami: ami.id,
-        instanceType,
+        ami: ami.apply(async (id) => (await turn).keep?.ami ?? id),
+        instanceType: turn.then(({ keep }) => keep?.instanceType ?? instanceType),
         iamInstanceProfile: args.profile,
         ...(network
           ? { primaryNetworkInterface: { networkInterfaceId: network.id } }
           : {
               subnetId: args.subnetId,
-              vpcSecurityGroupIds: [args.securityGroupId],
+              vpcSecurityGroupIds: args.securityGroupIds,
               associatePublicIpAddress: args.refusesPublicAddress ? false : undefined,
             }),
         // Allow only IMDSv2. With a hop limit of 1, responses do not reach pods on the pod network.
@@ -126,6 +135,7 @@ export class AwsInstance extends pulumi.ComponentResource {
               hostname: machine,
               hostKey: { private: privateKey, public: publicKey },
               authorizedKeys,
+              cloudInit: args.cloudInit,
               etcdVolume: volumeId === "" ? undefined : { id: volumeId, ...volumeFiles },
             }),
           ),
@@ -134,8 +144,7 @@ export class AwsInstance extends pulumi.ComponentResource {
         tags: { ...tags, [loginTag]: source.user },
       },
       {
-        parent: this,
-        dependsOn: opts?.dependsOn,
+        ...pulumi.mergeOptions(child, { dependsOn: turn.then<pulumi.Resource[]>(({ dependsOn }) => dependsOn) }),
         // A new image or new user data must not replace an existing instance.
         ignoreChanges: ["ami", "userData", `tags["${loginTag}"]`],
         // Delete the old instance first, because the new instance reuses its etcd volume or network interface.
@@ -153,23 +162,24 @@ export class AwsInstance extends pulumi.ComponentResource {
         { ...parent, deletedWith: instance, deleteBeforeReplace: true },
       );
     this.instanceId = instance.id;
-    this.privateIp = pulumi
+    const address = pulumi
       .all([network?.privateIp ?? instance.privateIp, instance.id, attached?.id])
       .apply(([address]) => address);
     this.privateDns = instance.privateDns;
-    this.hostKey = key.publicKeyOpenssh.apply((line) => line.trim());
     // Instances created by kubeadm-ha 0.1 have no tag with the SSH user, so use the image's default user.
     this.user = instance.tags.apply((recorded) => recorded?.[loginTag] ?? source.user);
+    const resized = args.rollout?.finish(turn, reach(address, this.user), this);
+    this.privateIp = pulumi.all([address, resized?.then(([step]) => step?.urn)]).apply(([address]) => address);
     this.registerOutputs();
   }
 
   /** Creates a separate network interface if the private IP must outlive the instance. */
   private network(name: string, args: AwsInstanceArgs, opts?: pulumi.ComponentResourceOptions) {
     if (!args.lastingAddress) return undefined;
-    const { subnetId, securityGroupId, tags } = args;
+    const { subnetId, securityGroupIds, tags } = args;
     return new ec2.NetworkInterface(
       name,
-      { subnetId, securityGroups: [securityGroupId], tags },
+      { subnetId, securityGroups: securityGroupIds, tags },
       { parent: this, dependsOn: opts?.dependsOn, protect: args.lastingAddress.protect },
     );
   }

@@ -28,10 +28,20 @@ export interface AwsMachine {
    */
   zone?: string;
   /**
-   * The EC2 instance type. Changing it stops the instance, or replaces it if the CPU architecture changes.
+   * The EC2 instance type. Changing it drains and restarts the machine, or replaces it if the CPU architecture changes.
    * @default The type for the machine's role in `instanceTypes`
    */
   instanceType?: string;
+  /**
+   * The size of the root volume in GiB.
+   * @default The `rootVolumeSize` of all machines
+   */
+  rootVolumeSize?: number;
+  /**
+   * The AMI of a new instance.
+   * @default The `amiId` of all machines
+   */
+  amiId?: string;
   /**
    * Labels for the machine's Node.
    * @default No additional labels
@@ -75,6 +85,54 @@ export interface AwsEtcdVolumeOptions {
   throughput?: number;
 }
 
+/** The IDs of security groups, by role. */
+export interface AwsSecurityGroupIds {
+  /**
+   * For the control-plane nodes.
+   * @default No additional groups
+   */
+  controlPlane?: pulumi.Input<string>[];
+  /**
+   * For the machines of an external etcd.
+   * @default No additional groups
+   */
+  etcd?: pulumi.Input<string>[];
+  /**
+   * For the workers.
+   * @default No additional groups
+   */
+  worker?: pulumi.Input<string>[];
+  /**
+   * For the HAProxy machine.
+   * @default No additional groups
+   */
+  loadBalancer?: pulumi.Input<string>[];
+}
+
+/** The ARNs of managed IAM policies, by role. */
+export interface AwsPolicyArns {
+  /**
+   * For the control-plane nodes.
+   * @default No additional policies
+   */
+  controlPlane?: string[];
+  /**
+   * For the machines of an external etcd.
+   * @default No additional policies
+   */
+  etcd?: string[];
+  /**
+   * For the workers.
+   * @default No additional policies
+   */
+  worker?: string[];
+  /**
+   * For the HAProxy machine.
+   * @default No additional policies
+   */
+  loadBalancer?: string[];
+}
+
 /** The arguments of AwsMachines. */
 export interface AwsMachinesArgs {
   /**
@@ -98,6 +156,39 @@ export interface AwsMachinesArgs {
    * @default AwsImage.Ubuntu2404
    */
   image?: AwsImage;
+  /**
+   * A pinned or custom AMI for new machines, other than the bastion. It needs cloud-init, and the default user of
+   * `image`. Existing machines keep their image.
+   * @default The newest official AMI of `image`
+   */
+  amiId?: string;
+  /**
+   * Additional cloud-config for new machines, other than the bastion, as YAML. Its lists, such as `runcmd`, are merged
+   * with those of kubeadm-ha. Existing machines are not changed.
+   * @default No additional configuration
+   */
+  cloudInit?: string;
+  /**
+   * Additional public SSH keys for new machines. On the bastion, they can only forward connections. Existing machines
+   * are not changed.
+   * @default Only the generated key is authorized
+   */
+  authorizedKeys?: string[];
+  /**
+   * Additional security groups for the machines of each role.
+   * @default No additional groups
+   */
+  extraSecurityGroupIds?: AwsSecurityGroupIds;
+  /**
+   * Managed IAM policies for the machines of each role.
+   * @default No additional policies
+   */
+  managedPolicyArns?: AwsPolicyArns;
+  /**
+   * The maximum number of workers that are resized or replaced at the same time.
+   * @default 10% of the workers, rounded down, and at least 1
+   */
+  maxUnavailable?: number;
   /**
    * The EC2 instance type for each role.
    * @default Each role uses its default type

@@ -1,6 +1,6 @@
 import ipaddr from "ipaddr.js";
+import { architectureOf } from "../architecture";
 import type { AwsPlacement } from "../machine";
-import { architectureOf } from "./images";
 import { type AwsMachine, type AwsMachinesArgs, type AwsRole, awsDefaults } from "./options";
 
 /** A machine with its role, zone and instance type resolved. */
@@ -11,6 +11,14 @@ export interface Placed extends AwsMachine {
   /** Whether the machine runs an etcd member. */
   etcd: boolean;
 }
+
+/** The key of each role in the options that are given by role. */
+export const roleKeys = {
+  "control-plane": "controlPlane",
+  etcd: "etcd",
+  worker: "worker",
+  "load-balancer": "loadBalancer",
+} as const;
 
 /** Machines without a `zone` are spread over three zones, the minimum that keeps quorum if one zone fails. */
 const spread = 3;

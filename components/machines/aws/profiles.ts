@@ -1,7 +1,9 @@
 import * as iam from "@pulumi/aws/iam";
 import * as pulumi from "@pulumi/pulumi";
 import { withOldType } from "../../util/aliases";
-import type { AwsRole } from "./options";
+import { fingerprint } from "../../util/fingerprint";
+import type { AwsPolicyArns, AwsRole } from "./options";
+import { roleKeys } from "./placement";
 import { backupPolicy, cloudControllerPolicy, ebsCsiPolicyArn, instanceTrust } from "./policies";
 
 export interface AwsProfilesArgs {
@@ -12,10 +14,11 @@ export interface AwsProfilesArgs {
   /** The S3 location, `bucket` or `bucket/path`, in which machines that run etcd may store backups. */
   backupsTo?: string;
   backupsWriteOnly?: boolean;
+  managedPolicyArns?: AwsPolicyArns;
   tags: { [key: string]: string };
 }
 
-/** An instance profile for each machine role. It has no permissions unless `cloudProvider` or `backupsTo` is set. */
+/** An instance profile for each machine role. By default, it has no permissions. */
 export class AwsProfiles extends pulumi.ComponentResource {
   /** The instance profile names, by role. */
   readonly names: { [role: string]: pulumi.Output<string> };
@@ -52,6 +55,12 @@ export class AwsProfiles extends pulumi.ComponentResource {
           new iam.RolePolicy(
             `${name}-${each}-backups`,
             { role: role.name, policy: backupPolicy(backupsTo, args.backupsWriteOnly) },
+            parent,
+          );
+        for (const policyArn of new Set(args.managedPolicyArns?.[roleKeys[each]]))
+          new iam.RolePolicyAttachment(
+            `${name}-${each}-${fingerprint(policyArn)}`,
+            { role: role.name, policyArn },
             parent,
           );
         const profile = new iam.InstanceProfile(`${name}-${each}`, { role: role.name, tags }, parent);

@@ -40,7 +40,11 @@ operation_advice() {
     rollout) echo "run 'pulumi up' to resume it" ;;
     renewal) echo "run 'kubeadm-ha certs renew' to resume it" ;;
     repair) echo "run 'kubeadm-ha repair --yes' to resume it" ;;
-    reboot) echo "run the same 'kubeadm-ha reboot' command to resume it, or 'kubeadm-ha reboot MACHINE --cancel'" ;;
+    reboot)
+      local command="the same 'kubeadm-ha reboot' command"
+      [ ! -e "$STATE/reboot/resize" ] || command="'pulumi up'"
+      echo "run $command to resume it, or 'kubeadm-ha reboot MACHINE --cancel'"
+      ;;
     restore) echo "run the same 'kubeadm-ha restore' command to resume it, or 'kubeadm-ha restore --undo'" ;;
     *) echo "resume it with the version of kubeadm-ha that started it" ;;
   esac

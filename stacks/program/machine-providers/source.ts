@@ -42,8 +42,8 @@ export interface AroundMachines extends SshKeys {
 export type SourcedMachines = Roles & {
   /** Cluster options that apply unless the stack configuration overrides them. */
   defaults: Partial<KubeadmClusterArgs>;
-  /** The SSH destination of the bastion as `user@host`, if the source created one. */
-  bastion?: pulumi.Output<string>;
+  /** Additional stack outputs. */
+  outputs?: Record<string, pulumi.Output<unknown> | undefined>;
 };
 
 /** Converts each machine list of the configuration, and returns the lists under the cluster's argument names. */
@@ -52,7 +52,12 @@ export function byRole<Machine, Result>(lists: MachineLists<Machine>, convert: (
     controlPlanes: convert(lists.controlPlanes),
     loadBalancers: convert(lists.loadBalancers),
     etcdMachines: convert(lists.etcd),
-    workerPools: lists.workerPools.map((pool) => ({ ...pool, machines: convert(pool.machines) })),
+    workerPools: lists.workerPools.map(({ name, labels, taints, machines }) => ({
+      name,
+      ...(labels && { labels }),
+      ...(taints && { taints }),
+      machines: convert(machines),
+    })),
   };
 }
 

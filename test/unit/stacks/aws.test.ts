@@ -164,3 +164,27 @@ describe("settings that do not work on EC2 or do not tolerate a zone failure", (
     expect(only({ ...raw, sshPrivateKey: "KEY" })).toEqual(problemAt("sshPrivateKey", "not used", "generated"));
   });
 });
+
+test("a pool with a count has numbered machines", () => {
+  const { machines } = checkConfig(withMachines({ workerPools: [{ name: "big", count: 2 }] }));
+  expect(machines.workerPools[0].machines).toEqual(list("big-1", "big-2"));
+});
+
+test.each([
+  [{ workerPools: [{ name: "big" }] }, "workerPools[0]", "either count or machines"],
+  [{ workerPools: [{ name: "big", count: 1, machines: [] }] }, "workerPools[0]", "either count or machines"],
+  [{ workerPools: [{ name: "big", count: 9, instanceType: "huge" }] }, "workerPools[0].instanceType", '"huge"'],
+  [{ workerPools: [{ name: "big", count: 9, rootVolumeSize: 5 }] }, "workerPools[0].rootVolumeSize", "5 GiB"],
+  [{ amiId: "ubuntu" }, "amiId", '"ubuntu"'],
+  [{ extraSecurityGroupIds: { worker: ["web"] } }, "extraSecurityGroupIds.worker[0]", '"web"'],
+  [{ managedPolicyArns: { etcd: ["ReadOnly"] } }, "managedPolicyArns.etcd[0]", '"ReadOnly"'],
+  [{ authorizedKeys: [`${hostKey}\n${hostKey}`] }, "authorizedKeys[0]", "not a public SSH key"],
+  [{ cloudInit: "#!/bin/sh\necho hello" }, "cloudInit", "not a cloud-config map"],
+  [{ cloudInit: "a: [" }, "cloudInit", "YAML"],
+  [{ cloudInit: "ssh_keys: {}" }, "cloudInit", "ssh_keys"],
+  [{ cloudInit: "runcmd: reboot" }, "cloudInit", "not a list"],
+  [{ cloudInit: "users: [alice]" }, "cloudInit", '"default"'],
+  [{ cloudInit: `runcmd: [${"x".repeat(9000)}]` }, "cloudInit", "at most 8192"],
+])("rejects an invalid addition (%#)", (machines, path, text) => {
+  expect(problems(withMachines(machines)).slice(1)).toEqual([problemAt(`machines.${path}`, text)]);
+});

@@ -24,7 +24,9 @@ test("the lab and static stack configurations in stacks/ are valid", () => {
   for (const file of stacks) {
     const { config } = parse(readFileSync(join(root, "stacks", file), "utf8"));
     const raw = Object.fromEntries(
-      Object.entries(config).map(([key, value]) => [key.replace("kubeadm-ha:", ""), value]),
+      Object.entries(config)
+        .filter(([key]) => !/^(aws|lab):/.test(key))
+        .map(([key, value]) => [key.replace("kubeadm-ha:", ""), value]),
     );
     const secret = file.includes("static") ? { sshPrivateKey: sshKey } : {};
     expect(problems({ ...raw, ...secret }), file).toEqual([]);

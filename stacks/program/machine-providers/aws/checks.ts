@@ -9,20 +9,32 @@ import type { AwsConfig } from "./schema";
 /** Converts the `machines` configuration into arguments of AwsMachines. The caller adds arguments from other keys. */
 export function awsArgs(cluster: string, aws: AwsConfig): AwsMachinesArgs {
   const { source, ssh, workerPools, ...args } = aws;
-  return { ...args, cluster, workers: workerPools.flatMap((pool) => pool.machines) };
+  const workers = workerPools.flatMap(({ name, labels, taints, machines, ...shared }) =>
+    machines.map((machine) => ({ ...shared, ...machine })),
+  );
+  return { ...args, cluster, workers };
 }
 
 /** Validates an AWS configuration. Problems name the stack configuration's keys, not the arguments of AwsMachines. */
 export function awsChecks(aws: AwsConfig, given: AroundMachines): Problem[] {
   const args = { ...awsArgs("cluster", aws), proxy: aws.ssh && { ...aws.ssh.proxy, privateKey: "" } };
-  const pools = aws.workerPools.flatMap((pool, i) => pool.machines.map((_, j) => `workerPools[${i}].machines[${j}]`));
-  const configured = (path: string) =>
-    path.replace(/workers\[(\d+)\]/, (_, i) => pools[Number(i)]).replace(/^machines\.proxy/, "machines.ssh.proxy");
+  const problems = awsProblems(args, "machines.").map((problem) => ({ ...problem, path: findKey(aws, problem.path) }));
   return [
-    ...awsProblems(args, "machines.").map((problem) => ({ ...problem, path: configured(problem.path) })),
+    // Every machine of a pool repeats the problems of the pool's settings.
+    ...new Map(problems.map((problem) => [`${problem.path} ${problem.message}`, problem])).values(),
     ...(aws.ssh ? [...proxyProblems(aws.ssh.proxy), ...keyProblems(given)] : []),
     ...consistencyProblems(aws, given),
   ];
+}
+
+/** Converts the path of an argument of AwsMachines into the key that has its value. */
+function findKey({ workerPools }: AwsConfig, path: string): string {
+  const [, index, field] = /^machines\.workers\[(\d+)\]\.(.*)/.exec(path) ?? [];
+  if (index === undefined) return path.replace(/^machines\.proxy/, "machines.ssh.proxy");
+  const places = workerPools.flatMap((pool, i) =>
+    pool.machines.map((machine, j) => (field in pool && !(field in machine) ? `[${i}]` : `[${i}].machines[${j}]`)),
+  );
+  return `machines.workerPools${places[Number(index)]}.${field}`;
 }
 
 /** Checks that the AWS settings are consistent with the rest of the stack configuration. */

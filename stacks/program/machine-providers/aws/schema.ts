@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { AwsNat, AwsProtocol, AwsScheme } from "../../../../components/machines/aws/network-options";
-import { AwsImage } from "../../../../components/machines/aws/options";
+import { AwsImage, type AwsMachine } from "../../../../components/machines/aws/options";
+import { poolSchema } from "../../../../components/machines/schema";
 import { lists } from "../lists";
 import { proxySchema } from "../ssh";
 
@@ -12,8 +13,40 @@ const awsMachine = z.strictObject({
   name: text,
   zone: text.optional(),
   instanceType: text.optional(),
+  rootVolumeSize: integer.optional(),
+  amiId: text.optional(),
   labels: z.record(text, text).optional(),
 });
+
+const texts = z.array(text).optional();
+const textsByRole = z.strictObject({ controlPlane: texts, etcd: texts, worker: texts, loadBalancer: texts }).optional();
+
+const awsPool = poolSchema(awsMachine)
+  .extend({
+    machines: z.array(awsMachine).optional().describe("The machines in the pool. Default: Set `count` instead."),
+    count: integer
+      .min(0)
+      .max(5000)
+      .optional()
+      .describe(
+        "The number of machines, which are named `POOL-1`, `POOL-2` and so on. Default: List `machines` instead.",
+      ),
+    instanceType: text
+      .optional()
+      .describe("The instance type of the pool's machines. Default: `instanceTypes.worker`."),
+    rootVolumeSize: integer
+      .optional()
+      .describe("The size of their root volumes in GiB. Default: The size for all machines."),
+    amiId: text.optional().describe("The AMI of the pool's new machines. Default: The AMI for all machines."),
+  })
+  .refine(
+    ({ count, machines }) => (count === undefined) !== (machines === undefined),
+    "must have either count or machines",
+  )
+  .transform(({ count: length = 0, ...pool }) => ({
+    ...pool,
+    machines: pool.machines ?? Array.from({ length }, (_, i): AwsMachine => ({ name: `${pool.name}-${i + 1}` })),
+  }));
 
 /** The schema of the `machines` key for `source: aws`. It mirrors the arguments of AwsMachines. */
 export const awsSchema = z.strictObject({
@@ -29,6 +62,11 @@ export const awsSchema = z.strictObject({
     })
     .optional(),
   image: z.enum(AwsImage).optional(),
+  amiId: text.optional(),
+  cloudInit: text.optional(),
+  authorizedKeys: texts,
+  extraSecurityGroupIds: textsByRole,
+  managedPolicyArns: textsByRole,
   instanceTypes: z
     .strictObject({
       controlPlane: text.optional(),
@@ -55,6 +93,7 @@ export const awsSchema = z.strictObject({
   podNetwork: z.array(z.strictObject({ protocol: z.enum(AwsProtocol), port: integer })).optional(),
   tags: z.record(text, text).optional(),
   ...lists(awsMachine),
+  workerPools: z.array(awsPool).default([]),
 });
 
 export type AwsConfig = z.infer<typeof awsSchema>;

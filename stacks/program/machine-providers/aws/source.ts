@@ -1,4 +1,5 @@
 import { createRequire } from "node:module";
+import type { Output } from "@pulumi/pulumi";
 import { type AwsPlacement, type BackupCopyOptions, CloudProvider } from "../../../../components";
 import type { AwsMachinesArgs, MadeMachines } from "../../../../components/machines/aws/options";
 import { place, placementOf } from "../../../../components/machines/aws/placement";
@@ -10,6 +11,18 @@ import { proxyKey } from "../ssh";
 import { awsArgs, awsChecks } from "./checks";
 import { type AwsConfig, awsSchema } from "./schema";
 
+const outputNames = [
+  "bastion",
+  "vpcId",
+  "privateSubnetIds",
+  "publicSubnetIds",
+  "securityGroupIds",
+  "roleNames",
+  "targetGroupArn",
+] as const;
+
+type Created = MadeMachines & Partial<Record<(typeof outputNames)[number], Output<unknown>>>;
+
 /** Creates the machines on EC2. */
 export const awsSource: MachineSource<typeof awsSchema> = {
   schema: awsSchema,
@@ -20,7 +33,7 @@ export const awsSource: MachineSource<typeof awsSchema> = {
     Object.fromEntries(Object.entries(placements(config)).map(([name, aws]) => [name, kindOf({ aws })])),
   placements,
   machines(name, aws, { cluster, giveUp, ...keys }) {
-    const { machines, endpoint, bastion } = createMachines(`${name}-aws`, {
+    const created = createMachines(`${name}-aws`, {
       ...awsArgs(name, aws),
       proxy: aws.ssh && { ...aws.ssh.proxy, ...proxyKey(keys) },
       // Compare with `external`, because `none` is also a valid value and must not grant IAM permissions.
@@ -28,10 +41,12 @@ export const awsSource: MachineSource<typeof awsSchema> = {
       protect: cluster.protect,
       generation: cluster.generation,
       giveUp,
+      maxUnavailable: cluster.upgrade?.maxUnavailable,
       backupsTo: backupsTo(plainValues(cluster.backup?.copyTo)),
       backupsWriteOnly: cluster.backup?.copyTo?.writeOnly,
     });
-    return { ...byRole(aws, named(machines)), defaults: { controlPlaneEndpoint: endpoint }, bastion };
+    const outputs = Object.fromEntries(outputNames.map((output) => [output, created[output]]));
+    return { ...byRole(aws, named(created.machines)), defaults: { controlPlaneEndpoint: created.endpoint }, outputs };
   },
 };
 
@@ -49,13 +64,13 @@ function backupsTo({
   return url.startsWith("s3://") && !endpoint && !accessKeyId ? url.slice("s3://".length) : undefined;
 }
 
-type AwsModule = { AwsMachines: new (name: string, args: AwsMachinesArgs) => MadeMachines };
+type AwsModule = { AwsMachines: new (name: string, args: AwsMachinesArgs) => Created };
 
 /**
  * Loads AwsMachines on demand, because \@pulumi/aws is large, slow to load and not always installed. Do not import
  * AwsMachines elsewhere in the stack program, not even as a type, because ts-node would then load \@pulumi/aws.
  */
-function createMachines(name: string, args: AwsMachinesArgs): MadeMachines {
+function createMachines(name: string, args: AwsMachinesArgs): Created {
   let module: AwsModule;
   try {
     module = createRequire(__filename)("../../../../components/machines/aws/aws");

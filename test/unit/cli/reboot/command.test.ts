@@ -9,7 +9,7 @@ const locked = "{ echo 'E: Could not get lock /var/lib/apt/lists/lock' >&2; exit
 
 function run(command: string, apt: string) {
   const { status, read } = shell("PACKAGES_PATIENCE=10; command_run", {
-    libraries: ["../cli/reboot/command"],
+    libraries: ["rollout/reboot/command"],
     input: rebootStep("reboot", { timeout: 1, command, proxy }).input?.({ name: "cp-1" } as ListedMachine),
     programs: { "apt-get": `echo $1 >>$there/calls; ${apt}`, sleep: "touch $there/waited" },
     env: { http_proxy: "" },

@@ -17,7 +17,7 @@ test.each([
      network_record w-1
      touch -d 2026-01-02 $MARKS/stopped
      network_await w-1 0`,
-    { libraries: ["../cli/reboot/network"], programs: { kubectl } },
+    { libraries: ["rollout/reboot/network"], programs: { kubectl } },
   );
   expect(result.status, result.stderr).toBe(status);
   expect(result.stderr.includes("not ready since the boot: kube-system/cilium")).toBe(status === 1);

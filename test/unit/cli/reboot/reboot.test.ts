@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { runningMachine, runOn, unfinished } from "../../../support/shell/running-node";
 
 const reboot = (machine, ...actions) =>
-  actions.map((action) => runOn(machine, `cli/reboot/reboot.sh ${action}`)).at(-1);
+  actions.map((action) => runOn(machine, `rollout/reboot/reboot.sh ${action}`)).at(-1);
 
 test("an etcd member stops under the lock, and its reboot is unfinished until it is healthy", () => {
   const machine = runningMachine("etcd");
@@ -66,4 +66,29 @@ test("a preview that cannot list the pods does not look like a harmless drain", 
   expect(reboot(runningMachine("worker", { kubectl: "echo refused >&2; exit 1" }), "preview").stdout).toMatch(
     /cannot list.*refused/,
   );
+});
+
+test.each([true, false])("a resize stops a member without a reboot, and resumes with restarted=%s", (restarted) => {
+  const machine = runningMachine("etcd");
+  machine.input("attempt", "1");
+  expect([reboot(machine, "stop").status, unfinished(machine)]).toEqual([0, "reboot"]);
+  if (restarted) machine.remove("/run/kubeadm-ha-reboot");
+  expect([reboot(machine, "resume").status, unfinished(machine)]).toEqual([0, ""]);
+  // Pulumi may rerun the step without a resize.
+  for (const attempt of ["1", ""]) {
+    machine.input("attempt", attempt);
+    expect([reboot(machine, "stop").status, unfinished(machine)]).toEqual([0, ""]);
+  }
+  expect(machine.read("calls")).toMatch(/ lock .*systemctl stop etcd.*systemctl start --no-block etcd/s);
+  expect(machine.read("calls")).not.toContain("systemctl reboot");
+});
+
+test("every attempt of a resize checks the quorum, even if the machine has restarted since the last attempt", () => {
+  const machine = runningMachine("etcd");
+  machine.input("attempt", "1");
+  reboot(machine, "stop");
+  machine.input("attempt", "2");
+  machine.remove("/run/kubeadm-ha-reboot");
+  machine.note("down", "3");
+  expect(reboot(machine, "stop").stderr).toMatch(/error: .*cp-3 does not respond/);
 });

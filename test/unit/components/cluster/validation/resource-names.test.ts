@@ -58,7 +58,7 @@ function collidingName({ before, after }: Part, name: string): string | undefine
 
 const expectedOf = (stack: string) => [
   "KubeadmCluster$Rollout$Command: <cp>-key",
-  ...(stack.startsWith("lab") ? ["LabMachines$Command: network"] : []),
+  ...(stack.startsWith("lab") && stack !== "lab-aws" ? ["LabMachines$Command: network"] : []),
 ];
 
 const stacks = readdirSync(join(__dirname, "../../../../../stacks")).filter((file) => file.endsWith(".yaml"));

@@ -35,25 +35,26 @@ describe("the guard of AwsMachines", () => {
     await record(program, { config }, { resource, call: () => ({}) });
     return message;
   }
-  const larger = { instanceTypes: { controlPlane: "m6i.xlarge" } };
+  const graviton = { instanceTypes: { controlPlane: "m7g.large" } };
 
-  test("rejects a new instance type for all control-plane nodes at once", async () => {
-    expect(await refusal(larger)).toMatch(
+  test("rejects a new CPU architecture for all control-plane nodes at once", async () => {
+    expect(await refusal(graviton)).toMatch(
       /controlPlanes: .*keeps 0 of the 3 .* giveUp: "cp-1 10.0.0.0", "cp-2 10.0.0.1"/,
     );
   });
 
   test.each([
     ["no change", {}],
+    ["a new instance type for all nodes", { instanceTypes: { controlPlane: "m6i.xlarge" } }],
     [
-      "a new instance type for one node",
-      { controlPlanes: [{ name: "cp-1", instanceType: "m6i.xlarge" }, ...controlPlanes.slice(1)] },
+      "a new CPU architecture for one node",
+      { controlPlanes: [{ name: "cp-1", instanceType: "m7g.large" }, ...controlPlanes.slice(1)] },
     ],
     [
       "a change to machines that are listed in giveUp",
-      { ...larger, giveUp: stored.controlPlanes.map((m) => `${m.name} ${m.address}`) },
+      { ...graviton, giveUp: stored.controlPlanes.map((m) => `${m.name} ${m.address}`) },
     ],
-    ["a new generation", { ...larger, generation: "2" }],
+    ["a new generation", { ...graviton, generation: "2" }],
   ])("accepts %s", async (_, changes) => {
     expect(await refusal(changes)).toBe("");
   });

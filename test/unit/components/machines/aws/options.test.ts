@@ -175,3 +175,21 @@ describe("the IDs for a user's own resources", () => {
     });
   });
 });
+
+test("adds security groups and policies only to their role, and restricts added keys on the bastion", async () => {
+  const policyArn = "arn:aws:iam::aws:policy/AmazonEC2ContainerRegistryReadOnly";
+  const { of } = await create({
+    bastion,
+    workers: named("w-1"),
+    extraSecurityGroupIds: { worker: ["sg-0a"] },
+    managedPolicyArns: { worker: [policyArn] },
+    authorizedKeys: [hostKey],
+  });
+  expect(names(of("Instance").filter(({ inputs }) => inputs.vpcSecurityGroupIds.includes("sg-0a")))).toEqual(["w-1"]);
+  expect(of("RolePolicyAttachment")).toMatchObject([
+    { inputs: { policyArn, role: expect.stringContaining("worker") } },
+  ]);
+  const [onBastion, onNode] = of("Instance").map(({ inputs }) => inputs.userData.value);
+  expect(onBastion).toContain(`nologin" ${hostKey}`);
+  expect(onNode).toContain(`- ${hostKey}`);
+});

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { architectureOf, isLargeEnough, isNitro } from "../../../../../components/machines/aws/images";
+import { architectureOf } from "../../../../../components/machines/architecture";
+import { isLargeEnough, isNitro } from "../../../../../components/machines/aws/images";
 import { balancerName, securityGroupName } from "../../../../../components/machines/aws/names";
 import { place, subnetCidrs, zoneOf } from "../../../../../components/machines/aws/placement";
 import { forwardingOnly, userData } from "../../../../../components/machines/aws/user-data";

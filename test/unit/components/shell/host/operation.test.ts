@@ -16,7 +16,7 @@ const scripts = {
   ),
   renewal: ["cli/certs/renew.sh node", "rollout/renewal/timer.sh"],
   repair: ["cli/repair/repair.sh services cp-1", "cli/repair/repair.sh accept cp-1"],
-  reboot: ["cli/reboot/reboot.sh reboot", "cli/reboot/reboot.sh allowed"],
+  reboot: ["rollout/reboot/reboot.sh reboot", "rollout/reboot/reboot.sh allowed"],
   restore: [],
   backup: ["backup/backup.sh"],
   defrag: ["cli/defrag/defrag.sh"],

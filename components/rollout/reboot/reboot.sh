@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs one action of `kubeadm-ha reboot` on this machine.
+# Runs one action of `kubeadm-ha reboot`, or of the resize of an instance, on this machine.
 #
-#   reboot.sh state|allowed|preview|enqueue|reboot|finish|cancel
+#   reboot.sh state|allowed|preview|enqueue|reboot|finish|cancel|stop|resume
 #
 #   state     prints those of the following words that apply. pending: the machine is part of an unfinished reboot.
 #             started: it may be drained. rebooted: it has booted since. needed: an update needs a reboot. holder: it
@@ -12,6 +12,8 @@
 #   reboot    drains the machine, runs the command, stops its components gracefully, and starts the reboot
 #   finish    waits until the machine and its pod network are healthy, uncordons it, and removes the marks
 #   cancel    like finish, but does not wait
+#   stop      like reboot, but leaves the restart to the cloud provider. It acts once for each input `attempt`.
+#   resume    like finish, whether or not the machine has restarted since `stop`
 #
 # Input: name, timeout (in seconds), and optionally the input of command.sh.
 # Guarantees: an etcd member or API server is stopped only under the etcd lock, and only if etcd keeps quorum and all
@@ -21,8 +23,9 @@ set -euo pipefail
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/health shell/kube/pods shell/kube/drain shell/kube/evict shell/etcd/lock shell/membership/allowlist
-load shell/host/virtual-ip shell/host/operation shell/host/boot cli/reboot/command cli/reboot/network shell/etcd/client
+load shell/host/virtual-ip shell/host/operation shell/host/boot rollout/reboot/command rollout/reboot/network
 load shell/etcd/quorum shell/kube/api shell/kube/disruption shell/kube/expiry shell/kube/node
+load shell/etcd/client shell/kube/endpoint
 
 NAME=$(cat "$INPUT/name") TIMEOUT=$(cat "$INPUT/timeout")
 MARKS=$STATE/reboot
@@ -113,15 +116,17 @@ release_virtual_ip() {
 # The shutdown would do the same, but without the etcd lock.
 stop_components() {
   [ ! -f "$NODE_MARKER" ] || systemctl stop kubelet
-  ! health_is_control_plane || pods_terminate
+  if health_is_control_plane; then
+    endpoint_record
+    pods_terminate
+    endpoint_check_stopped
+  fi
   [ ! -f "$STATE/etcd" ] || systemctl stop etcd
 }
 
-action_reboot() {
+# stop_gracefully rebooting|stopping
+stop_gracefully() {
   local MEMBER=""
-  # This run may have waited for an earlier run, which continued after it had lost its SSH connection.
-  if has_rebooted || is_about_to_reboot; then return; fi
-  operation_claim reboot
   expiry_refuse
   start_services
   if [ -n "$(pods_data)" ]; then
@@ -129,6 +134,8 @@ action_reboot() {
     [ -n "$MEMBER" ] || fail "etcd has no member named $NAME, so quorum cannot be checked" "" "run 'kubeadm-ha status'"
   fi
   await_others
+  action_enqueue
+  [ "$1" != stopping ] || : >"$MARKS/resize"
   : >"$MARKS/started"
   operation_record
   [ ! -f "$NODE_MARKER" ] || drain
@@ -143,13 +150,40 @@ action_reboot() {
   run_command
   await_others
   etcd_refuse_lost_lock
-  begin "rebooting $NAME"
+  begin "$1 $NAME"
   # The command may have started keepalived again.
   release_virtual_ip
   stop_components
   etcd_release
   touch "$SAME_BOOT" "$MARKS/stopped"
   sync -f "$MARKS"
+}
+
+action_stop() {
+  [ -s "$INPUT/attempt" ] && ! cmp -s "$INPUT/attempt" "$STATE/last-resize" || return 0
+  operation_claim reboot
+  if [ -e "$MARKS/stopped" ]; then
+    start_services
+    health_await "$NAME" "$TIMEOUT"
+  fi
+  stop_gracefully stopping
+  cp "$INPUT/attempt" "$STATE/last-resize"
+}
+
+action_resume() {
+  [ -e "$MARKS/resize" ] || { health_await "$NAME" "$TIMEOUT" && return; }
+  operation_claim reboot
+  start_services
+  # The pod network restarts only with the machine.
+  has_rebooted || rm -f "$MARKS/stopped"
+  action_finish
+}
+
+action_reboot() {
+  # This run may have waited for an earlier run, which continued after it had lost its SSH connection.
+  if has_rebooted || is_about_to_reboot; then return; fi
+  operation_claim reboot
+  stop_gracefully rebooting
   # The delay lets this SSH command exit first.
   systemd-run --quiet --on-active=2 --timer-property=AccuracySec=100ms systemctl reboot
   echo scheduled >"$SAME_BOOT"
@@ -159,6 +193,7 @@ action_finish() {
   operation_require reboot
   health_await "$NAME" "$TIMEOUT"
   network_await "$NAME" "$TIMEOUT"
+  endpoint_await "$NAME"
   action_cancel
   say "$NAME is healthy"
 }

@@ -1,0 +1,79 @@
+import { expect, test } from "vitest";
+import { place } from "../../../../../components/machines/aws/placement";
+import { findChanges, planRollout } from "../../../../../components/machines/aws/rollout-plan";
+import { findInstances } from "../../../../../components/machines/aws/stored";
+
+const named = (prefix, length) => Array.from({ length }, (_, i) => ({ name: `${prefix}-${i + 1}` }));
+const zones = ["eu-central-1a", "eu-central-1b", "eu-central-1c"];
+const before = { cluster: "prod", zones, controlPlanes: named("cp", 3), workers: named("w", 3) };
+const urn = (types, name) => `urn:pulumi:prod::project::${types}::${name}`;
+const component = "kubeadm-ha:index:AwsMachines";
+const child = (type, name) => urn(`${component}$kubeadm-ha:index:AwsInstance$${type}`, `aws-${name}`);
+const worker = "kubeadm-ha:index:KubeadmCluster$kubeadm-ha:index:Worker";
+
+function plan(edit, { stopped = [], unfinished = [], joining = [] } = {}) {
+  const state = [
+    ...place(before).map(({ name, zone, instanceType }) => [
+      child("aws:ec2/instance:Instance", name),
+      {
+        id: `i-${name}`,
+        ami: "ami-1",
+        instanceType,
+        availabilityZone: zone,
+        subnetId: "subnet-1",
+        privateIp: `ip-${name}`,
+      },
+    ]),
+    ...unfinished.map((name) => [child("command:local:Command", `${name}-resize`), { triggers: ["1"] }]),
+    ...before.workers.flatMap(({ name }) => [
+      [urn(worker, `prod-${name}`), {}],
+      [
+        urn(`${worker}$command:remote:Command`, `prod-${name}-join`),
+        { triggers: [joining.includes(name) ? "i-old" : `i-${name}`] },
+      ],
+    ]),
+  ];
+  const args = { ...before, ...edit };
+  const running = place(before).flatMap(({ name }) => (stopped.includes(name) ? [] : `i-${name}`));
+  const result = planRollout(args, findChanges(args, findInstances("aws", urn(component, "aws"), state)), running);
+  const names = (list) => list.map(({ name }) => name).join("+");
+  return { order: result.order.map(names).join(" "), postponed: names(result.postponed), problems: result.problems };
+}
+
+const larger = { instanceTypes: { controlPlane: "m6i.xlarge", worker: "m6i.xlarge" } };
+const graviton = { instanceTypes: { worker: "m7g.large" } };
+
+test.each([
+  ["no edit", {}, {}, ""],
+  ["new workers", { workers: named("w", 9) }, {}, ""],
+  ["new types", larger, {}, "cp-1 cp-2 cp-3 w-1 w-2 w-3"],
+  ["larger batches", { ...larger, maxUnavailable: 2 }, {}, "cp-1 cp-2 cp-3 w-1+w-2 w-3"],
+  ["an interrupted resize", larger, { unfinished: ["cp-3"] }, "cp-3 cp-1 cp-2 w-1 w-2 w-3"],
+  ["a reverted resize", {}, { unfinished: ["cp-2"] }, "cp-2"],
+  ["stopped instances", larger, { stopped: ["cp-2", "cp-3"] }, "cp-2+cp-3 cp-1 w-1 w-2 w-3"],
+])("the order of resizes with %s", (_, edit, state, order) => {
+  expect(plan(edit, state)).toEqual({ order, postponed: "", problems: [] });
+});
+
+test.each([
+  ["by default", graviton, {}, "w-2+w-3"],
+  ["with larger batches", { ...graviton, maxUnavailable: 2 }, {}, "w-3"],
+  ["with a stopped worker", graviton, { stopped: ["w-3"] }, "w-1+w-2"],
+  [
+    "until the last replacement has joined",
+    { ...graviton, workers: [{ name: "w-1", instanceType: "m6i.large" }, { name: "w-2" }] },
+    { joining: ["w-1"] },
+    "w-2",
+  ],
+])("a new architecture postpones the other workers %s", (_, edit, state, postponed) => {
+  expect(plan(edit, state)).toEqual({ order: "", postponed, problems: [] });
+});
+
+test("several workers move to a different zone only if they are lost", () => {
+  const workers = before.workers.map((each) => ({ ...each, zone: zones[2] }));
+  expect(plan({ workers }).problems).toEqual([
+    { path: "workers", message: expect.stringContaining('giveUp: "w-1 ip-w-1", "w-2 ip-w-2"') },
+  ]);
+  expect(plan({ workers, giveUp: ["w-1 ip-w-1", "w-2 ip-w-2"] }).problems).toEqual([]);
+  expect(plan({ workers }, { stopped: ["w-1", "w-2"] }).problems).toEqual([]);
+});

@@ -27,5 +27,10 @@ export function configOf(stack: string, network: string): StackConfig {
       .replaceAll(/\b10\.89\.\d+(?=\.\d+)/g, network)
       .replaceAll(/\bfd00:10:89:\d+(?=::)/g, `fd00:${network.replaceAll(".", ":")}`),
   );
-  return { machines: config["kubeadm-ha:machines"], cluster: config["kubeadm-ha:cluster"] };
+  const others = Object.entries(config).filter(([key]) => !key.startsWith("kubeadm-ha:"));
+  return {
+    ...Object.fromEntries(others),
+    machines: config["kubeadm-ha:machines"],
+    cluster: config["kubeadm-ha:cluster"],
+  };
 }

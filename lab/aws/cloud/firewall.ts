@@ -19,7 +19,9 @@ export function renderFirewall(cloud: Cloud): string {
       const [here, there] = egress ? ["saddr", "daddr"] : ["daddr", "saddr"];
       const allowed = cloud.rules
         .filter((rule) => rule.egress === egress && own.groups.includes(rule.group))
-        .flatMap((rule) => findPeers(rule, own, cloud).map((peer) => `ip ${there} ${peer} ${renderPorts(rule)} return`));
+        .flatMap((rule) =>
+          findPeers(rule, own, cloud).map((peer) => `ip ${there} ${peer} ${renderPorts(rule)} return`),
+        );
       return [...allowed, "drop"].map((action) => `ip ${here} ${own.address} ${action}`);
     });
   const elastic = cloud.instances.flatMap(({ elasticAddress, address }) =>

@@ -80,7 +80,11 @@ export class TargetGroup {
     while (target.registered) {
       const { check } = this.listener;
       const interval = pause(check.interval * 1000);
-      const passed = await checkHealth(check, { host: target.host, port: target.port, localAddress: this.localAddress });
+      const passed = await checkHealth(check, {
+        host: target.host,
+        port: target.port,
+        localAddress: this.localAddress,
+      });
       contrary = passed === healthy ? 0 : contrary + 1;
       if (healthy === undefined || contrary >= (passed ? check.healthy : check.unhealthy)) {
         [healthy, contrary] = [passed, 0];
@@ -95,7 +99,8 @@ export class TargetGroup {
     console.log(new Date().toISOString(), `${target.host} is ${target.state} for ${this.localAddress}`);
     clearTimeout(target.draining);
     if (healthy) return;
-    const read = (name: string): string | undefined => this.listener.attributes[`target_health_state.unhealthy.${name}`];
+    const read = (name: string): string | undefined =>
+      this.listener.attributes[`target_health_state.unhealthy.${name}`];
     const seconds = read("connection_termination.enabled") === "false" ? read("draining_interval_seconds") : 0;
     target.draining = runAfter(Number(seconds ?? 0), () => target.clients.forEach(reset));
   }

@@ -1,12 +1,12 @@
 // A Pulumi provider that forwards each call to terraform-provider-aws, from which Pulumi's own AWS provider is built.
 
 import * as grpc from "@grpc/grpc-js";
-import { version } from "@pulumi/aws/package.json";
 import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as pb from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/struct_pb";
+import { devDependencies } from "../../../package.json";
 import { Resource } from "./resource";
 import { decode, type Encoded, encode, findType, readSchema, toPulumi, toTerraform, type Values } from "./schema";
 import { type Call, startTerraformProvider } from "./terraform";
@@ -19,7 +19,7 @@ const open = (request: { getType(): string }, outputs?: Struct): Resource =>
   new Resource(call, request.getType(), fromStruct(outputs));
 
 const methods = {
-  getPluginInfo: async (): Promise<PluginInfo> => new PluginInfo().setVersion(version),
+  getPluginInfo: async (): Promise<PluginInfo> => new PluginInfo().setVersion(devDependencies["@pulumi/aws"]),
   cancel: async (): Promise<Empty> => new Empty(),
 
   async configure(request: pb.ConfigureRequest): Promise<pb.ConfigureResponse> {

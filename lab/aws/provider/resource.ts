@@ -78,7 +78,12 @@ export class Resource {
   private plan(config: Values): Promise<Plan> {
     const { state, data: priorPrivate, identity: priorIdentity } = this.stored;
     const proposedNewState = schema.encode(schema.proposeState(this.block, config, state));
-    return this.call("PlanResourceChange", { config: schema.encode(config), proposedNewState, priorPrivate, priorIdentity });
+    return this.call("PlanResourceChange", {
+      config: schema.encode(config),
+      proposedNewState,
+      priorPrivate,
+      priorIdentity,
+    });
   }
 
   private call<Response>(method: string, request: object): Promise<Response> {

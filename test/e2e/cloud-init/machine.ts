@@ -27,8 +27,13 @@ export class CloudMachine {
 
   /** Builds the image, or reuses the cached build. */
   async begin(): Promise<void> {
-    const recipe = ["--build-arg", `BASE=${this.facts.image}`, "-f", join(__dirname, "Containerfile"), __dirname];
-    await this.engine(["build", "--network", "host", "-t", this.image, ...recipe], { deadline: 600 });
+    await this.build(this.facts.image, join(__dirname, "../../../lab/aws/instance"), `${this.image}-base`);
+    await this.build(`${this.image}-base`, __dirname, this.image);
+  }
+
+  private async build(base: string, folder: string, image: string): Promise<void> {
+    const recipe = ["--build-arg", `BASE=${base}`, "-f", join(folder, "Containerfile"), folder];
+    await this.engine(["build", "--network", "host", "-t", image, ...recipe], { deadline: 600 });
   }
 
   async end(): Promise<void> {

@@ -134,12 +134,17 @@ const pulumiCommand: Release = async (build) => {
  * https://github.com/pulumi/pulumi-tls/blob/v5.5.1/scripts/crossbuild.mk
  * https://github.com/pulumi/pulumi-tls/blob/v5.5.1/.github/workflows/publish.yml
  */
-const pulumiTls: Release = async (build) => {
-  const name = `pulumi-resource-tls-v5.6.1-linux-${build.arch}.tar.gz`;
-  const content = await archive(build, "./", "bin", "pulumi-resource-tls");
-  const files = { [name]: content, "pulumi-tls_5.6.1_checksums.txt": sumList(`./${name}`, content, "sha1") };
-  return onGitHub("pulumi/pulumi-tls", "5.6.1", files);
-};
+const bridgedProvider =
+  (provider: string, version: string): Release =>
+  async (build) => {
+    const name = `pulumi-resource-${provider}-v${version}-linux-${build.arch}.tar.gz`;
+    const content = await archive(build, "./", "bin", `pulumi-resource-${provider}`);
+    const files = {
+      [name]: content,
+      [`pulumi-${provider}_${version}_checksums.txt`]: sumList(`./${name}`, content, "sha1"),
+    };
+    return onGitHub(`pulumi/pulumi-${provider}`, version, files);
+  };
 
 /**
  * The checksum file is named after the project, and the archive after the binary.
@@ -167,7 +172,7 @@ export function bundleReleases(build: Build): Promise<Files> {
 
 /** The files that the lab and the test support scripts download. */
 export function labReleases(build: Build): Promise<Files> {
-  const tools = [pulumi, pulumiCommand, pulumiTls, pulumiYaml];
+  const tools = [pulumi, pulumiCommand, bridgedProvider("tls", "5.6.1"), bridgedProvider("aws", "7.48.0"), pulumiYaml];
   return filesOf([kubernetesRelease, etcd, containerd, cni, ...tools, registries], build);
 }
 

@@ -118,7 +118,10 @@ export class Lab {
 
   private write(config: StackConfig): void {
     this.config = config;
-    const entries = Object.entries(config).map(([key, value]) => [`kubeadm-ha:${key}`, value]);
+    const entries = Object.entries(config).map(([key, value]) => [
+      key.includes(":") ? key : `kubeadm-ha:${key}`,
+      value,
+    ]);
     writeFileSync(this.file, stringify({ config: Object.fromEntries(entries) }));
   }
 
@@ -149,8 +152,8 @@ export class Lab {
   }
 
   /** Uses this kubeconfig for all later API requests. */
-  trust(kubeconfig: string): void {
-    const { file, client } = administrator(kubeconfig, () => this.configured.loadBalancers[0].address);
+  trust(kubeconfig: string, loadBalancer = () => this.configured.loadBalancers[0].address): void {
+    const { file, client } = administrator(kubeconfig, loadBalancer);
     writeFileSync(this.kubeconfig, file, { mode: 0o600 });
     this.client = client;
   }

@@ -11,7 +11,7 @@ import { run } from "../../support/process";
 
 // The lab's scripts as they run with internet access: from an empty cache, with the real curl and tar.
 
-const scripts = ["lab/setup", "lab/yaml-host", "test/support/pulumi/python-host.sh"];
+const scripts = ["lab/setup", "lab/yaml-host", "lab/aws/install-provider", "test/support/pulumi/python-host.sh"];
 let home: LabHome;
 let server: FileServer;
 
@@ -65,7 +65,14 @@ test.each([
   expect(new Set(server.requests)).toEqual(new Set([...server.files.keys()].map((path) => `${path} 0`)));
 
   const files = cached();
-  const tools = ["language-nodejs", "language-yaml", "language-python", "resource-command", "resource-tls"];
+  const tools = [
+    "language-nodejs",
+    "language-yaml",
+    "language-python",
+    "resource-command",
+    "resource-tls",
+    "resource-aws",
+  ];
   const binaries = ["pulumi", ...tools.map((name) => `pulumi-${name}`), "kubelet", "etcdutl", "containerd", "bridge"];
   for (const name of binaries) {
     expect(readFileSync(files.get(name), "utf8")).toMatch(new RegExp(`^the binary \\w+/${name}$`));

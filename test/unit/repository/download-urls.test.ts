@@ -18,6 +18,7 @@ const notServed = [
 ];
 
 const notDownloads = [
+  /^checkip\.amazonaws\.com/,
   /\/docs\//,
   /^([^/]*\.)?(example(\.com)?|test|svc)\b/,
   /^(www\.w3\.org|json-schema\.org)\//,

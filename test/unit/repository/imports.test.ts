@@ -51,7 +51,7 @@ const layers = [
   ["cli/lib/new-stack/"],
   commandFolders,
   ["cli/"],
-  ["index.ts", "tools/"],
+  ["index.ts", "lab/aws/", "tools/"],
 ];
 
 function folderOf(file: string): { folder: string; layer: number } {

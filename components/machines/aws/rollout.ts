@@ -24,6 +24,8 @@ export interface Turn {
   keep?: StoredInstance;
   /** The number of the machine's current or last resize. */
   resize?: number;
+  /** A unique ID, if this update resizes the instance. */
+  attempt?: pulumi.Input<string>;
 }
 
 type Plan = RolloutPlan & { instances: Map<string, StoredInstance>; running: string[] };
@@ -70,13 +72,13 @@ export class InstanceRollout {
     const last = drain.resize === 0 ? started : this.run("drainInstance", reach(stored), drain, step);
     // With --target, Pulumi skips the steps that are not targeted, and returns their old outputs.
     const isSkipped = stops && !pulumi.runtime.isDryRun() && `${await knownValue(started.triggers)}` !== `${resize}`;
-    return { dependsOn: [last], keep: isSkipped ? stored : keep, resize };
+    return { dependsOn: [last], keep: isSkipped ? stored : keep, resize, attempt: stops ? started.id : "" };
   }
 
   /** Waits until a resized machine is healthy, and uncordons it. Returns that step, if the machine has it. */
   finish(turn: Promise<Turn>, machine: MachineArgs, parent: pulumi.Resource): Promise<pulumi.Resource[]> {
-    const steps = turn.then(({ resize }) =>
-      resize ? [this.run("awaitInstance", machine, { resize }, { parent })] : [],
+    const steps = turn.then(({ resize, attempt }) =>
+      resize ? [this.run("awaitInstance", machine, { resize, attempt }, { parent })] : [],
     );
     this.lastSteps.set(machine.name, steps);
     return steps;

@@ -45,7 +45,7 @@ export function findInstances(name: string, urn: string, state: [string, unknown
   const workers = all.filter(({ types }) => /kubeadm-ha:\w+:Worker$/.test(types));
   const instances = own.filter((each) => each.types.endsWith(":Instance") && each.name.startsWith(`${name}-`));
   return new Map(
-    instances.map((each) => {
+    instances.filter(hasAddress).map((each) => {
       const [machine, instance] = [each.name.slice(name.length + 1), instanceSchema.parse(each.outputs)];
       const count = (kind: ResourceKind): number => Number(triggers.get(stepName(kind, each.name)) ?? 0);
       const resizes = {
@@ -57,4 +57,9 @@ export function findInstances(name: string, urn: string, state: [string, unknown
       return [machine, { ...instance, resizes, isJoining }];
     }),
   );
+}
+
+/** A creation that failed halfway leaves an instance without an address. It has never been part of a cluster. */
+function hasAddress({ outputs }: { outputs: unknown }): boolean {
+  return z.object({ privateIp: z.string().min(1) }).safeParse(outputs).success;
 }

@@ -171,7 +171,11 @@ action_stop() {
 }
 
 action_resume() {
-  [ -e "$MARKS/resize" ] || { health_await "$NAME" "$TIMEOUT" && return; }
+  if [ ! -e "$MARKS/resize" ]; then
+    # A resize that was refused and reverted must not block the update that repairs the machine.
+    [ ! -s "$INPUT/attempt" ] || health_await "$NAME" "$TIMEOUT"
+    return
+  fi
   operation_claim reboot
   start_services
   # The pod network restarts only with the machine.

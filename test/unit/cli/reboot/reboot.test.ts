@@ -92,3 +92,13 @@ test("every attempt of a resize checks the quorum, even if the machine has resta
   machine.note("down", "3");
   expect(reboot(machine, "stop").stderr).toMatch(/error: .*cp-3 does not respond/);
 });
+
+test.each([
+  ["", 0],
+  ["1", 1],
+])("without a drain, only a resized machine must become healthy (attempt '%s')", (attempt, status) => {
+  const machine = runningMachine("etcd");
+  machine.input("attempt", attempt);
+  machine.note("down", "1");
+  expect(reboot(machine, "resume").status).toBe(status);
+});

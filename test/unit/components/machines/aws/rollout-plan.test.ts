@@ -77,3 +77,8 @@ test("several workers move to a different zone only if they are lost", () => {
   expect(plan({ workers, giveUp: ["w-1 ip-w-1", "w-2 ip-w-2"] }).problems).toEqual([]);
   expect(plan({ workers }, { stopped: ["w-1", "w-2"] }).problems).toEqual([]);
 });
+
+test("an instance whose creation failed counts as new", () => {
+  const state = [[child("aws:ec2/instance:Instance", "cp-1"), { id: "i-1" }]];
+  expect(findInstances("aws", urn(component, "aws"), state).size).toBe(0);
+});

@@ -94,14 +94,12 @@ export class Init extends pulumi.ComponentResource {
       {
         machine,
         args: [machine.name, args.namespaces.join(",")],
-        input: pulumi
-          .all([controlPlaneFiles(args, machine), args.pki, peers])
-          .apply(([files, pki, peers]) => ({
-            ...files,
-            ...pkiFiles(pki),
-            ...balancerFiles(machine),
-            peers: `${peers.join("\n")}\n`,
-          })),
+        input: pulumi.all([controlPlaneFiles(args, machine), args.pki, peers]).apply(([files, pki, peers]) => ({
+          ...files,
+          ...pkiFiles(pki),
+          ...balancerFiles(machine),
+          peers: `${peers.join("\n")}\n`,
+        })),
         deadline: 1200,
         // Only a new `generation` reruns `kubeadm init`. A different first machine or a configuration change does not.
         replaceOn: [generation],

@@ -32,6 +32,8 @@ def find_nat_address(ec2: Any, subnet: str) -> str | None:
 
 def describe_instance(ec2: Any, instance: Any) -> Json:
     interface = instance.nics[0]
+    # On AWS, an instance has the groups of its interface. moto keeps those from its launch.
+    instance.security_groups = list(dict.fromkeys(interface._group_set))
     attached = [each for each in ec2.volumes.values() if each.attachment and each.attachment.instance is instance]
     return {
         "id": instance.id,
@@ -42,7 +44,7 @@ def describe_instance(ec2: Any, instance: Any) -> Json:
         "address": interface.private_ip_address,
         "elasticAddress": next((each.public_ip for each in ec2.addresses if each.eni is interface), None),
         "natAddress": find_nat_address(ec2, interface.subnet.id),
-        "groups": sorted(group.id for group in instance.security_groups or interface.group_set),
+        "groups": sorted(group.id for group in interface.group_set),
         "volumes": {each.id: each.size for each in attached if each.attachment.device != "/dev/sda1"},
     }
 

@@ -45,11 +45,18 @@ refuse_grown_etcd() {
       "to keep this cluster, import its Pulumi state; otherwise run 'kubeadm reset --force' on each of its machines"
 }
 
+# Until it knows a healthy target, a Network Load Balancer also sends connections to the nodes that have not joined.
+await_load_balancer() {
+  [ ! -e "$INPUT/network-load-balancer" ] ||
+    poll 600 "the load balancer to find the API server on $1 healthy" endpoint_is_reliable
+}
+
 main() {
   local node=$1 namespaces=$2 peer
   foreign_refuse_cluster
   if node_is_member; then
     say "the cluster already exists on $node"
+    await_load_balancer "$node"
     return
   fi
   foreign_refuse_control_plane
@@ -78,9 +85,7 @@ main() {
       "read $LOGS/init.log on $node, then run 'pulumi up' to clean up and try again"
   node_mark_member
   applied_save_own
-  # Until it knows a healthy target, a Network Load Balancer also sends connections to the nodes that have not joined.
-  [ ! -e "$INPUT/network-load-balancer" ] ||
-    poll 600 "the load balancer to find the API server on $node healthy" endpoint_is_reliable
+  await_load_balancer "$node"
   # Annotate the kubeadm-config ConfigMap as current. If this fails, rollout/control-plane.sh sets the annotation later.
   applied_mark_current || true
   say "the control plane is running on $node after $SECONDS s"

@@ -3,6 +3,7 @@ import { defaultDataDir, tuningFlags } from "./etcd-flags";
 import { omitsEvictionDefaults, withApiServerDefaults, withControllerDefaults } from "./kept-defaults";
 import { type KeyRevisions, signerFile } from "./key-sets";
 import type { ControlPlaneOptions, ExtraVolume } from "./options";
+import { shutdownDelayFlag } from "./patches";
 import { clusterRanges } from "./ranges";
 import type { ResolvedComponent, ResolvedOptions } from "./resolved-options";
 import { apiServerFlags, apiServerVolumes, componentFlags, etcdFlags, kubeletFields } from "./security";
@@ -20,7 +21,7 @@ const etcdClient = { certFile: `${pki}/apiserver-etcd-client.crt`, keyFile: `${p
  * after 30 s. https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/
  */
 const gracefulShutdown = {
-  "shutdown-delay-duration": "10s",
+  [shutdownDelayFlag]: "10s",
   "shutdown-watch-termination-grace-period": "5s",
 };
 

@@ -62,7 +62,7 @@ backup_copy() {
   # until the new copy exists.
   KEEP_DAYS=36500 backup_keep_there
   PROGRESS=progress_elapsed progress_run "the copy of $(progress_written "$1") from $NAME" /dev/null \
-    backup_rclone copyto ${WRITE_ONLY:+--no-check-dest --s3-no-head} "$1" "$COPY_TO/${1##*/}" ||
+    backup_upload "$1" "$COPY_TO/${1##*/}" ||
     fail "the backup exists only on $NAME, because the copy to $COPY_TO failed: $(backup_rclone_error)" "" \
       "correct cluster.backup.copyTo, then run 'pulumi up'"
   [ -n "${WRITE_ONLY:-}" ] || echo "${1##*/}" >>"$BACKUP_COPIED"
@@ -109,6 +109,11 @@ backup_rclone() {
   [ ! -f "$BACKUP_SETTINGS/ca.crt" ] || ca=(--ca-cert "$BACKUP_SETTINGS/ca.crt")
   proxied rclone --config "$BACKUP_SETTINGS/rclone.conf" --contimeout 20s --timeout 2m --retries 2 \
     --low-level-retries 2 "${ca[@]}" "$@" 2>"$DIRECTORY/.rclone.log"
+}
+
+# backup_upload FILE DESTINATION
+backup_upload() {
+  backup_rclone copyto ${WRITE_ONLY:+--no-check-dest --s3-no-head} "$1" "$2"
 }
 
 # Prints rclone's last log message. A message starts with a timestamp and may span several lines.

@@ -59,7 +59,7 @@ backup_try_upload() (
   date -u >"$INPUT/upload-test"
   if [ -n "$MOUNT" ] && ! backup_is_mounted; then
     warn "backups will not be copied, because nothing is mounted at $MOUNT on $NAME"
-  elif backup_rclone copyto ${WRITE_ONLY:+--no-check-dest --s3-no-head} "$INPUT/upload-test" "$file"; then
+  elif backup_upload "$INPUT/upload-test" "$file"; then
     [ -n "${WRITE_ONLY:-}" ] || backup_rclone deletefile "$file" || true
     (umask 077 && echo "$destination" >"$tested")
   else

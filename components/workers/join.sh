@@ -4,7 +4,7 @@
 #   join.sh NODE NAMESPACES
 #
 # NAMESPACES: the namespaces whose pods on this node must be ready, comma-separated. Empty without a CNI.
-# Input: join.yaml, discovery.conf (a kubeconfig, valid for a few hours, with which the kubelet requests its
+# Input: address, join.yaml, discovery.conf (a kubeconfig, valid for a few hours, with which the kubelet requests its
 # certificate), pki/ca.crt, software/. Optional: patches/.
 #
 # The machine gets the Kubernetes version that the cluster runs. It never receives a CA key or an administrator's
@@ -20,10 +20,13 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/applied-config shell/software/install shell/kube/drain shell/kube/foreign shell/kube/ranges
 load shell/membership/fence shell/host/ca shell/host/instance shell/kube/api shell/kube/await-node shell/kube/node
+load shell/kube/expiry shell/kube/explain
 
 DISCOVERY=/etc/kubernetes/discovery.conf
 # The kubelet's credentials can read its Node and the pods on it, which is all that this script needs after the join.
 KUBELET=/etc/kubernetes/kubelet.conf
+# Exists while the kubelet may wait for a certificate with the address of the machine that it replaces.
+INHERITED=/run/kubeadm-ha-inherited-node
 
 # Succeeds if this machine has already completed a join to this cluster.
 is_worker() {
@@ -49,6 +52,24 @@ stale_node_down() {
   [ "${found%% *}" != True ]
 }
 
+# note_inherited_node NODE: records that the kubelet will take over a Node that has a different address.
+note_inherited_node() {
+  local addresses
+  addresses=$(kube_query get node "$1" --ignore-not-found -o 'jsonpath={.status.addresses[*].address}')
+  [[ -z $addresses || " $addresses " == *" $(cat "$INPUT/address") "* ]] || : >"$INHERITED"
+}
+
+# renew_request NODE NAMESPACES: the kubelet requests its serving certificate for the addresses in its Node, even before
+# it has corrected them. That request is refused. A restart makes it send a new request.
+renew_request() {
+  [ -e "$INHERITED" ] || return 0
+  if [ -n "$2" ] && expiry_kubelet_serves; then
+    CAUSE="explain_node $1" poll 300 "node $1 to be Ready" kube_node_ready "$1"
+    [ -s /var/lib/kubelet/pki/kubelet-server-current.pem ] || systemctl restart kubelet
+  fi
+  rm "$INHERITED"
+}
+
 join_cluster() {
   local node=$1 namespaces=$2
   if node_has_traces; then
@@ -72,6 +93,7 @@ join_cluster() {
   fi
   software_match_cluster "$(applied_version)"
   poll 120 "the API server to accept this machine and to report no Ready Node named $node" stale_node_down "$node"
+  note_inherited_node "$node"
   begin "running kubeadm join on $node"
   logged join kubeadm join --config "$INPUT/join.yaml" ||
     fail "kubeadm join failed on $node" "" \
@@ -89,6 +111,8 @@ main() {
   if is_worker; then
     instance_refuse_other_name "$(node_own_name)" "$node" "in the cluster"
     say "$node has already joined as a worker"
+    # A replacement that was abandoned after the removal has stopped the kubelet.
+    systemctl start kubelet
     kube_use "$KUBELET"
     kube_register "$node"
   else
@@ -100,6 +124,7 @@ main() {
   fence_install
   kube_use "$KUBELET"
   begin "waiting for $node to be ready"
+  renew_request "$node" "$namespaces"
   kube_await_node "$node" "$namespaces"
   # Uncordon the Node. It may be the Node of a replaced machine with the same name, which was cordoned for its removal.
   [ "$joined" = 0 ] || drain_revert "$node"

@@ -3,7 +3,7 @@
 #
 #   leave.sh NODE keep|reset
 #
-# NODE: the node's name. keep: skip the reset, because Pulumi deletes the machine itself.
+# NODE: the node's name. keep: only stop the kubelet, because Pulumi deletes the machine itself.
 # Input: pki/ca.crt (the cluster's CA).
 #
 # If the worker was removed from its pool, reconcile.sh has already drained and deleted the Node. This script needs only
@@ -71,7 +71,8 @@ main() {
     return
   fi
   if [ -f "$KUBELET" ]; then move_pods "$1"; else say "$(hostname) is no longer a worker"; fi
-  [ "$2" = keep ] || reset_node
+  # Pulumi may delete this machine only after its successor has taken over the Node.
+  if [ "$2" = keep ]; then systemctl stop kubelet || true; else reset_node; fi
 }
 
 main "$@" </dev/null

@@ -174,6 +174,28 @@ describe("a worker join", () => {
     expect(result.stderr).toContain("  | error execution phase preflight\nerror: ");
   });
 
+  test.each([
+    ["10.0.0.2 node-1", true],
+    ["10.0.0.21 node-1", false],
+    ["", false],
+  ])("repeats the certificate request if the old Node has the addresses '%s': %s", (addresses, repeats) => {
+    const machine = preparedMachine({
+      kubeadm: "[ $1 != version ] || echo v1.36.3",
+      kubectl: `case $* in
+        *kubeadm-config*) printf '\\nkubernetesVersion: v1.36.3\\n' ;;
+        *status.addresses*) echo "${addresses}" ;;
+        *.reason*) echo True ;;
+        *"get csr"*) echo csr-1 refused ;;
+      esac`,
+      systemctl: '[ "$*" != "restart kubelet" ] || echo x >$there/root/var/lib/kubelet/pki/kubelet-server-current.pem',
+    });
+    for (const folder of ["/run", "/var/lib/kubelet/pki"]) machine.mkdir(folder);
+    machine.write("/var/lib/kubelet/config.yaml", "serverTLSBootstrap: true\n");
+    machine.input("address", "10.0.0.21\n");
+    const { stderr } = machine.step("workers/join.sh", ["node-1", "NodeOnly"]);
+    expect(stderr).toContain(repeats ? "node-1 is ready" : "csr-1 was refused");
+  });
+
   test("rejects a machine that is a control-plane node", () => {
     const machine = preparedMachine();
     machine.write("/etc/kubernetes/manifests/kube-apiserver.yaml", "");

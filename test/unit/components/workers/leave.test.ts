@@ -50,6 +50,12 @@ describe("the removal of a worker", () => {
     expect(asked.filter((line) => /^kubectl(?!.*\/etc\/kubernetes\/kubelet\.conf )/.test(line))).toEqual([]);
   });
 
+  test("stops the kubelet of a machine that Pulumi deletes later", () => {
+    const leaver = worker();
+    expect(leave(leaver)).toMatchObject({ status: 0 });
+    expect(leaver.machine.read("calls")).toContain("systemctl stop kubelet");
+  });
+
   test("does not wait for a pod that is recreated on the node despite the cordon", () => {
     const again = kubectl.replace("; cat >>$there/evictions", "; echo ' 5 default bare' >>$there/pods$&");
     const leaver = worker({ programs: { kubectl: again } });

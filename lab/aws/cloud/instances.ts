@@ -8,11 +8,10 @@ import type { Cloud, Instance } from "./model";
 export async function updateInstances(before: Cloud, after: Cloud): Promise<void> {
   for (const old of before.instances)
     if (!after.instances.some(({ id }) => id === old.id)) await runEc2(["terminate", nameContainer(old)]);
+  await assignNames(before, after);
   for (const instance of after.instances) {
     const { id, address, image, running, userData, volumes } = instance;
     const old = before.instances.find((each) => each.id === id);
-    // The Name tag may change, but the container keeps its name.
-    instance.name = old?.name ?? instance.name;
     const container = nameContainer(instance);
     if (old === undefined) await runEc2(["create", container, id, address, findDefaultUser(image)], userData);
     if (running !== (old?.running ?? false)) await runEc2([running ? "start" : "stop", container]);
@@ -20,6 +19,19 @@ export async function updateInstances(before: Cloud, after: Cloud): Promise<void
       if (!old?.volumes[volume]) await runEc2(["attach", container, volume, `${size}`]);
   }
   for (const volume of before.volumes) if (!after.volumes.includes(volume)) await runEc2(["delete-volume", volume]);
+}
+
+/** A container keeps its name if the Name tag changes, until a new instance needs that name. */
+async function assignNames(before: Cloud, after: Cloud): Promise<void> {
+  const names = new Map(before.instances.map(({ id, name }) => [id, name]));
+  const needed = after.instances.filter(({ id }) => !names.has(id)).map(nameContainer);
+  for (const instance of after.instances.filter(({ id }) => names.has(id))) {
+    instance.name = `${names.get(instance.id)}`;
+    const container = nameContainer(instance);
+    if (!needed.includes(container)) continue;
+    instance.name = "";
+    await runEc2(["rename", container, nameContainer(instance)]);
+  }
 }
 
 function nameContainer({ id, name }: Instance): string {

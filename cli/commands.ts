@@ -18,6 +18,7 @@ import { picture } from "./picture/command";
 import { plan } from "./plan/command";
 import { reboot } from "./reboot/command";
 import { repair } from "./repair/command";
+import { replace } from "./replace/command";
 import { restore } from "./restore/command";
 import { status } from "./status/command";
 import { version } from "./version/command";
@@ -40,6 +41,7 @@ const commands: Command[] = [
     bind(certsRenew, async () => (await import("./certs/certs.js")).renewCertificates),
   ]),
   bind(reboot, async () => (await import("./reboot/reboot.js")).rebootMachines),
+  bind(replace, async () => (await import("./replace/replace.js")).replaceMachines),
   bind(backup, async () => (await import("./backup/backup.js")).runBackup),
   bind(restore, async () => (await import("./restore/restore.js")).runRestore),
   bind(defrag, async () => (await import("./defrag/defrag.js")).defragment),

@@ -45,7 +45,8 @@ type Properties = { [name: string]: Inferred };
 export function packageSchema(root: string, manifest: Manifest, exported: object): object {
   const folder = join(root, "plugin");
   const main = join(folder, "../components/index.ts");
-  const names = getPulumiComponents(exported).map((component) => component.name);
+  // VirtualMachines takes a function, which a program in a different language cannot pass.
+  const names = getPulumiComponents(exported).flatMap(({ name }) => (name === "VirtualMachines" ? [] : name));
   const analyzer = new Analyzer(folder, manifest.name, { ...manifest, main }, new Set(names));
   const { components, typeDefinitions, dependencies } = analyzer.analyze();
   const { name, version, description, license } = manifest;

@@ -1,4 +1,4 @@
-import { runTool } from "./process";
+import { runInTerminal, runTool } from "./process";
 import { askSecret, isTerminal } from "./prompt";
 import { requirePulumiVersion } from "./pulumi-version";
 
@@ -60,4 +60,9 @@ async function run(program: string, args: string[], input: string): Promise<stri
 /** Returns the arguments that select a stack. Without them, Pulumi uses the current stack. */
 export function stackFlag(stack?: string): string[] {
   return stack === undefined ? [] : ["--stack", stack];
+}
+
+/** Runs a preview or an update with its output on the terminal. Returns whether it has succeeded. */
+export function runUpdate(stack: string | undefined, ...args: string[]): boolean {
+  return runInTerminal(updateProgram(), [...args, "--suppress-outputs", ...stackFlag(stack)]);
 }

@@ -2,14 +2,15 @@ import { type VersionStep, versionPattern, versionStep } from "../../components/
 import { type ActionName, actions } from "../lib/preview/actions";
 import { findLosses, type Loss } from "../lib/preview/effects";
 import { type Event, orderEvents } from "../lib/preview/events";
-import { type Component, inputsOf, splitResources } from "../lib/preview/parts";
+import { type Component, inputsOf, type Parts, splitResources } from "../lib/preview/parts";
 import type { Preview } from "../lib/preview/preview";
 import { findSlots, type Slot } from "../lib/preview/slots";
 import type { Step } from "../lib/preview/step";
 import { versionOf } from "../lib/preview/triggers";
-import { classOf, parseUrn } from "../lib/preview/urn";
+import { classOf, parseUrn, titleOf } from "../lib/preview/urn";
 import { differing } from "../lib/preview/values";
 import { type Api, predictApi } from "./api";
+import { findReplacedDependencies, planReplacements, type ReplacedDependency, type Replacement } from "./replacements";
 import { selectEtcdSlots, type Voters, votersAt } from "./voters";
 
 /** The planned changes to a cluster, or to a standalone component such as an external etcd. */
@@ -33,6 +34,10 @@ export interface ClusterPlan {
   events: (Event & { etcd?: Voters })[];
   /** Changed resources whose effect this version of kubeadm-ha cannot determine. */
   unknown: string[];
+  /** The updates that `kubeadm-ha replace` runs afterwards, in order. Only set if a machine is outdated. */
+  replacements?: Replacement[];
+  /** The replaced resources of your program that the machines depend on. Only set if there are any. */
+  replacedDependencies?: ReplacedDependency[];
 }
 
 /** The planned changes of a whole preview. `kubeadm-ha plan --output json` prints this object. */
@@ -52,21 +57,20 @@ export interface Plan {
 }
 
 export function buildPlan(preview: Preview): Plan {
-  const { steps, components, others } = splitResources(preview);
-  const changed = [...components, ...steps].filter(({ op }) => op !== "same");
+  const parts = splitResources(preview);
+  const { steps, components, others } = parts;
+  const changed = [...components, ...steps].filter(
+    ({ op, urn, owner }) =>
+      op !== "same" ||
+      classOf(urn) === "PendingReplacement" ||
+      (urn === owner && findReplacedDependencies(parts, owner).length > 0),
+  );
   const owners = [...new Set(changed.map(({ owner }) => owner))].sort();
   const byOp: Record<string, string[]> = {};
   for (const { op, urn } of others)
     if (op !== "same" && !parseUrn(urn).type.startsWith("pulumi:")) byOp[op] = [...(byOp[op] ?? []), titleOf(urn)];
   return {
-    clusters: owners.map((owner) =>
-      clusterPlan(
-        owner,
-        steps.filter((each) => each.owner === owner),
-        components.filter((each) => each.owner === owner),
-        preview,
-      ),
-    ),
+    clusters: owners.map((owner) => clusterPlan(owner, parts, preview)),
     others: byOp,
     leftOut: preview.leftOut,
     failed: preview.errors > 0,
@@ -74,7 +78,9 @@ export function buildPlan(preview: Preview): Plan {
   };
 }
 
-function clusterPlan(owner: string, steps: Step[], components: Component[], preview: Preview): ClusterPlan {
+function clusterPlan(owner: string, parts: Parts, preview: Preview): ClusterPlan {
+  const steps = parts.steps.filter((each) => each.owner === owner);
+  const components = parts.components.filter((each) => each.owner === owner);
   const complete = preview.leftOut === 0;
   const component = components.find(({ urn }) => urn === owner);
   const { name } = parseUrn(owner);
@@ -87,7 +93,9 @@ function clusterPlan(owner: string, steps: Step[], components: Component[], prev
   const hasEtcd = etcdEndpoints === undefined && selectEtcdSlots(slots).length > 0;
   const counted = complete && hasEtcd && !hidesVoters(events, slots);
   const etcd = counted ? votersAt(events, slots) : [];
-  const understood = unknown.length === 0 && preview.errors === 0;
+  const replacements = planReplacements(parts, owner, counted ? selectEtcdSlots(slots) : []);
+  const replacedDependencies = findReplacedDependencies(parts, owner);
+  const understood = unknown.length === 0 && replacedDependencies.length === 0 && preview.errors === 0;
   return {
     name,
     kind,
@@ -99,6 +107,8 @@ function clusterPlan(owner: string, steps: Step[], components: Component[], prev
     configured: changedSettings(component, components).filter((path) => !version || path !== versionKey),
     events: events.map((event, i) => ({ ...event, etcd: etcd[i] })),
     unknown: unknown.map(({ urn }) => titleOf(urn)),
+    ...(replacements.length > 0 && { replacements }),
+    ...(replacedDependencies.length > 0 && { replacedDependencies }),
   };
 }
 
@@ -192,12 +202,6 @@ function refusals(events: Event[], etcd: Voters[], version: ClusterPlan["version
       : []),
     ...[version && refusedSteps[versionStep(version.before, version.after)]].flatMap((each) => each ?? []),
   ];
-}
-
-/** The type and name of a resource, such as `aws:s3/bucket:Bucket logs`. */
-function titleOf(urn: string): string {
-  const { type, name } = parseUrn(urn);
-  return `${type} ${name}`;
 }
 
 /** A new instance type also stops machines that are not nodes, such as the bastion. */

@@ -18,7 +18,7 @@ export function buildPage({ clusters, others, leftOut, failed, ordered }: Plan):
   const changes = clusters.length > 0 || Object.keys(others).length > 0;
   return [
     ...(failed ? [{ bold: "The preview failed, so this plan is incomplete. `pulumi preview` shows why." }] : []),
-    ...(lost.length > 0 ? [{ bold: `Permanently destroyed: ${lost.sort().join(", ")}.` }] : []),
+    ...(lost.length > 0 ? [{ bold: `Permanently destroyed: ${[...new Set(lost)].sort().join(", ")}.` }] : []),
     ...(changes || failed ? [] : [{ text: "Nothing changes." }]),
     ...clusters.flatMap((cluster) => clusterBlocks(cluster, failed)),
     ...otherBlocks(others),
@@ -44,11 +44,12 @@ const kinds: Record<string, string> = {
   ExternalEtcd: "etcd",
   LoadBalancers: "Load balancers",
   KubeadmHosts: "Machines",
+  VirtualMachines: "VMs",
   Pki: "Certificates",
 };
 
 function clusterBlocks(cluster: ClusterPlan, failed: boolean): Block[] {
-  const { name, kind, refused, version, configured, drained, events, unknown } = cluster;
+  const { name, kind, refused, version, configured, drained, events, unknown, replacedDependencies = [] } = cluster;
   const lines = [
     ...(version ? [`Kubernetes: ${version.before} → ${version.after}.`] : []),
     ...(version && isNextMinor(version.after)
@@ -65,13 +66,32 @@ function clusterBlocks(cluster: ClusterPlan, failed: boolean): Block[] {
       ? [{ bold: `This kubeadm-ha version cannot predict the effect of changing ${unknown.map(code).join(", ")}.` }]
       : []),
     ...events.flatMap(uncertainty),
+    ...replacedDependencies.map(({ resource, machines }) => ({
+      bold: `${code(resource)} is replaced, and is a dependency of ${machinesText(machines) || "all machines"}. If it is a VM, its data is lost.`,
+    })),
     ...(lines.length > 0 ? [{ text: lines.join("\n") }] : []),
     ...(events.length > 0 ? [{ rows: buildRows(events) }] : []),
-    ...(events.length === 0 && unknown.length === 0 && !failed
+    ...(events.length === 0 && unknown.length === 0 && replacedDependencies.length === 0 && !failed
       ? [{ text: "Nothing runs on any machine. Only the Pulumi state is updated." }]
       : []),
+    ...replacementBlocks(cluster),
   ];
 }
+
+function replacementBlocks({ replacements = [] }: ClusterPlan): Block[] {
+  if (replacements.length === 0) return [];
+  const rows = replacements.map(({ machines, interruptsApi, etcd }, i) => [
+    `${i + 1}`,
+    `${machinesText(machines)}${interruptsApi ? ", only if you name it, because it interrupts the API" : ""}`,
+    ...(etcd ? formatVoters(etcd) : []),
+  ]);
+  return [
+    { bold: "Afterwards, `kubeadm-ha replace --yes` replaces these machines and their disks, in this order:" },
+    { rows: [["", "machines", ...(replacements[0].etcd ? voterColumns : [])], ...rows] },
+  ];
+}
+
+const voterColumns = ["etcd voters", "quorum", "failures tolerated"];
 
 function uncertainty({ action, machines }: ClusterPlan["events"][number]): Block[] {
   const reason = "is secret or is only known during the run";
@@ -103,7 +123,7 @@ function apiLine({ api }: ClusterPlan): string[] {
 function buildRows(events: ClusterPlan["events"]): string[][] {
   const counted = events.some(({ etcd }) => etcd !== undefined);
   return [
-    ["", "action", "machines", ...(counted ? ["etcd voters", "quorum", "failures tolerated"] : [])],
+    ["", "action", "machines", ...(counted ? voterColumns : [])],
     ...events.map(({ action, machines, files, addons, etcd }, i) => [
       `${i + 1}`,
       `${actions[action].says}${namesText(": ", addons)}${namesText(". Changed files: ", files)}`,

@@ -2,11 +2,11 @@ import type { FlagValues } from "../lib/command";
 import { outputFormat } from "../lib/flags";
 import { printJson } from "../lib/output";
 import { type Preview, previewIn } from "../lib/preview/preview";
+import { runPreview } from "../lib/preview/run-preview";
 import { buildPlan } from "./build-plan";
 import type { plan } from "./command";
 import { buildPage } from "./page";
 import { markdown, table } from "./render";
-import { runPreview } from "./run-preview";
 
 export async function showPlan(flags: FlagValues<typeof plan.flags>, [file]: string[]): Promise<number> {
   const format = outputFormat(flags) ?? (process.stdout.isTTY ? "table" : "markdown");

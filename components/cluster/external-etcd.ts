@@ -5,6 +5,7 @@ import type { CustomCa, SigningOptions } from "../kubeadm/certificate-options";
 import type { EtcdOptions } from "../kubeadm/etcd-options";
 import type { TlsVersion } from "../kubeadm/security-options";
 import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
+import { warnOfMissingIds } from "../machines/identity-warning";
 import type { MachineArgs } from "../machines/machine";
 import { listProblems, withPaths } from "../machines/machine-lists";
 import { derived, listAddresses, listNames, type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
@@ -128,6 +129,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
       },
       withRenameCheck(lifecycleOptions(opts), "ExternalEtcd", named(name, options, opts)),
     );
+    void warnOfMissingIds(machines, opts);
     const paths = { controlPlanes: "", etcd: "machines" };
     const wanted = { generation, controlPlanes: [], etcd: machines, giveUp: options.giveUp };
     const validated = checkDeferredOptions(title, options, findProblems);

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
+import { warnOfMissingIds } from "../machines/identity-warning";
 import { listProblems, withPaths } from "../machines/machine-lists";
 import {
   derived,
@@ -60,6 +61,7 @@ export class LoadBalancers extends pulumi.ComponentResource {
       { machines: names(machines), controlPlanes: names(controlPlanes), kind, virtualAddress },
       ownOpts,
     );
+    void warnOfMissingIds(machines, opts);
     // The presence of this record in the Pulumi state also shows that the state has no delete commands from an earlier
     // version of kubeadm-ha.
     const record = new StateRecord(`${name}-balancers`, z.object({ hasProtection: z.boolean().optional() }), this);

@@ -89,7 +89,7 @@ export interface AwsPlacement {
 
 /**
  * A machine that is reachable over SSH. This is plain data and creates no resources. Write it yourself, or get it from
- * `staticMachines` or `AwsMachines`.
+ * `staticMachines`, `VirtualMachines` or `AwsMachines`.
  */
 export interface MachineArgs {
   /**

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { refuseProblems } from "../util/errors";
 import { plainHostKey } from "../util/host-key";
+import { docs } from "../util/manual";
 import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "./machine";
 import { listProblems } from "./machine-lists";
 import { deferredProblems } from "./plain-values";
@@ -103,7 +104,11 @@ export interface StaticSsh {
 
 /** Converts existing machines into {@link MachineArgs}. It creates no resources and connects to no machine. */
 export function staticMachines(machines: StaticMachine[], ssh: StaticSsh): MachineArgs[] {
-  const problems = [...listProblems({ machines }), ...deferredProblems({ machines, ssh }, [/^ssh\../])];
+  const deferred = deferredProblems({ machines, ssh }, [/^ssh\../]).map(({ path, message }) => ({
+    path,
+    message: `${message}. For VMs that Pulumi creates, use VirtualMachines: ${docs}/vms.md`,
+  }));
+  const problems = [...listProblems({ machines }), ...deferred];
   refuseProblems(problems, "staticMachines");
   const { privateKey, privateKeyPassphrase, proxy } = ssh;
   return machines.map((given) => {

@@ -187,7 +187,7 @@ function violatedRule({ stay, replaced, needed, what, of }: ListChange): string 
 }
 
 /** Returns "NAME ADDRESS", the text that users add to the `giveUp` option to declare a machine permanently lost. */
-function formatMember({ name, address }: Member): string {
+export function formatMember({ name, address }: Member): string {
   return address === undefined ? name : `${name} ${address}`;
 }
 

@@ -44,12 +44,16 @@ function listAncestors(resource?: pulumi.Resource): pulumi.Resource[] {
 type Registered = ArchiveUser & { command: pulumi.Resource };
 
 /**
- * One hook serves all Commands of a component. Its name is as unique as the component's URN. The name must be stable,
- * because Pulumi rewrites the state for every resource whose hooks change.
+ * Returns a name for a component's hook that is as unique as the component's URN. The name must be stable, because
+ * Pulumi rewrites the state for every resource whose hooks change.
  */
+export function hookName(component: pulumi.Resource): string {
+  return `kubeadm-ha-${fingerprint(...listAncestors(component).map(pulumi.resourceType), pulumi.resourceName(component))}`;
+}
+
+/** One hook serves all Commands of a component. */
 const registerHook = memoize((component: pulumi.Resource) => {
   cacheArchive();
-  const id = fingerprint(...listAncestors(component).map(pulumi.resourceType), pulumi.resourceName(component));
   const commands: Registered[] = [];
   const getUpload = memoize((machine: MachineArgs) => new Upload(machine));
   const provide = async ({ name }: pulumi.ResourceHookArgs): Promise<void> => {
@@ -62,7 +66,7 @@ const registerHook = memoize((component: pulumi.Resource) => {
     }
   };
   // The Automation API runs several operations in one process, and tells them apart by the asynchronous context.
-  return { hook: new pulumi.ResourceHook(`kubeadm-ha-${id}`, AsyncResource.bind(provide)), commands };
+  return { hook: new pulumi.ResourceHook(hookName(component), AsyncResource.bind(provide)), commands };
 });
 
 /**

@@ -16,7 +16,7 @@ export async function storedNames(className: string): Promise<string[]> {
   return urns.flatMap((urn) => pattern.exec(urn)?.[1] ?? []);
 }
 
-/** Reads the state once for each Pulumi operation. */
+/** Warns at most once for each Pulumi operation. */
 const storedUrns = memoize(async (_engine: object): Promise<string[]> => {
   try {
     return (await storedOutputs()).map(([urn]) => urn);

@@ -42,6 +42,12 @@ const shared = "control-plane/kubeadm-certificates";
 const sharing: typeof step = (component, name, id, file, ...input) =>
   step(component, name, `${shared}/${id}`, `${shared}/${file}`, ...input);
 
+/** The components that stand for one VM. */
+export const vmComponents = ["AwsInstance", "VirtualMachine"];
+const restart = script("reboot/reboot", "rollout/reboot/reboot.sh", "timeout");
+const hostKey = <Input extends string = never>(...input: Input[]): Script<Input> =>
+  script("vm/host-key", "machines/vm/host-key.sh", ...input);
+
 const ca = "pki/ca.crt";
 const node = ["address", "kubeadm.yaml", "software/way", ca] as const;
 const member = ["members", "data-dir", "etcd.service", ca] as const;
@@ -49,9 +55,11 @@ const joining = [...node, "join.yaml"] as const;
 
 export const stepKinds = {
   storeArchive: script("remote/archive", "remote/store-archive.sh", "archive"),
-  beginResize: resource("resize", "AwsInstance"),
-  drainInstance: step("AwsInstance", "drain", "reboot/reboot", "rollout/reboot/reboot.sh", "timeout"),
-  awaitInstance: step("AwsInstance", "ready", "reboot/reboot", "rollout/reboot/reboot.sh", "timeout"),
+  beginResize: resource("resize", ...vmComponents),
+  drainInstance: { ...resource("drain", ...vmComponents), ...restart },
+  awaitInstance: { ...resource("ready", ...vmComponents), ...restart },
+  installHostKey: { ...resource("install-key", ...vmComponents), ...hostKey("key", "key.pub") },
+  retireHostKey: { ...resource("retire-key", ...vmComponents), ...hostKey() },
   prepareHost: step("Host", "prepare", "host/prepare", "host/prepare.sh"),
   installNode: step("Software", "stage", "software/stage", "host/install.sh", "software/way"),
   installEtcd: step("EtcdSoftware", "stage", "software/etcd", "host/install-etcd.sh"),

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as rpc from "@pulumi/pulumi/runtime/rpc";
 import { z } from "zod";
 import { userError } from "./errors";
+import { memoize } from "./memoize";
 
 interface OutputInternals<T> {
   isKnown: Promise<boolean>;
@@ -115,12 +116,16 @@ export async function previousOutputs(component: pulumi.Resource): Promise<Recor
 
 const storedSchema = z.object({ outputs: z.record(z.string(), z.object({ outputs: z.unknown() })) });
 
-/** The outputs of every resource in the stack's state, by URN. This reads the whole state from the backend. */
+/** The outputs of every resource in the stack's state, by URN. The first call of an operation reads the whole state. */
 export async function storedOutputs(): Promise<[urn: string, outputs: unknown][]> {
-  if (enginePort() === undefined) return [];
+  const engine = pulumi.runtime.getEngine();
+  return engine === undefined ? [] : readState(engine);
+}
+
+const readState = memoize(async (_engine: object): Promise<[string, unknown][]> => {
   const read = (stackName: string) => pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
   const stack = pulumi.getStack();
   // A self-managed backend with the older layout accepts only the short name.
   const found = await read(`${pulumi.getOrganization()}/${pulumi.getProject()}/${stack}`).catch(() => read(stack));
   return Object.entries(storedSchema.parse(found).outputs).map(([urn, { outputs }]) => [urn, outputs]);
-}
+});

@@ -8,6 +8,7 @@
 # contains the offline installation bundles.
 # Input of 'machine up': host_key (a private key in OpenSSH format) and authorized_keys. It prints the container's ID on
 # standard output. That ID is the machine's instance ID, so a new ID means a new machine.
+# An image with cloud-init takes seed/user-data and seed/meta-data instead of the keys.
 # Guarantees: a container that matches the arguments is kept, and started if it is stopped. Any other container with
 # that name, such as a leftover of an interrupted run, is recreated. 'down' removes the container and its volumes, or
 # the network, and succeeds if they do not exist. Every object has the labels kubeadm-ha.stack=LAB and kubeadm-ha.owner,
@@ -155,6 +156,10 @@ create_machine() {
   ask create --name "$container" --hostname "$name" --network "$lab" --privileged "${flags[@]}" \
     "${labels[@]}" --label "kubeadm-ha.spec=$spec" \
     --volume "$bundles:/opt/kubeadm-ha/bundles:ro" "$image" sh -c "$init" >/dev/null
+  if [ -f "$INPUT/seed/user-data" ]; then
+    ask cp "$INPUT/seed/." "$container:/var/lib/cloud/seed/nocloud"
+    return
+  fi
   # Copy the SSH keys before the container starts, so that sshd uses the expected host key from the first connection.
   ask cp "$INPUT/host_key" "$container:/etc/ssh/ssh_host_ed25519_key"
   ask cp "$INPUT/authorized_keys" "$container:/root/.ssh/authorized_keys"
@@ -170,7 +175,9 @@ ssh_banner() {
 machine_up() {
   local container=$lab-$name spec
   refuse_others container "$container"
-  spec=$(cat "$INPUT/host_key" "$INPUT/authorized_keys" - <<<"$address $image $bundles" | sha256sum | cut -d' ' -f1)
+  local keys=("$INPUT/host_key" "$INPUT/authorized_keys")
+  [ ! -f "$INPUT/seed/user-data" ] || keys=("$INPUT/seed/user-data")
+  spec=$(cat "${keys[@]}" - <<<"$address $image $bundles" | sha256sum | cut -d' ' -f1)
   case $(inspect "$container" '{{index .Config.Labels "kubeadm-ha.spec"}} {{.State.Status}}') in
     "$spec running") ;;
     "$spec exited") ask start "$container" >/dev/null ;;

@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { isHealthy } from "../support/cluster/command";
 import { trafficDuring } from "../support/cluster/traffic";
 import { pause, run } from "../support/process";
-import { deployment, yaml } from "./addons/manifests";
 import { AwsLab, quickShutdown } from "./aws/aws-lab";
 import { hasVoters } from "./cluster/members";
+import { deployWorkload } from "./new-image/workload";
 
 // The stacked AWS example on the emulated AWS, from creation to destroy.
 
@@ -28,10 +28,7 @@ describe("after creation", () => {
   });
 
   test("a pod runs, and the API server reaches its kubelet", async () => {
-    await lab.kubectl(["apply", "-f", "-"], { input: yaml(deployment()) });
-    await lab.kubectl(["scale", "deployment/web", "--replicas=2"]);
-    await lab.kubectl(["create", "poddisruptionbudget", "web", "--selector=app=web", "--min-available=1"]);
-    await lab.kubectl(["rollout", "status", "deployment/web"], { deadline: 120 });
+    await deployWorkload(lab);
     expect(await lab.kubectl(["exec", "deployment/web", "--", "sh", "-c", "echo works"])).toBe("works\n");
   });
 

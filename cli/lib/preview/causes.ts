@@ -60,8 +60,9 @@ function identityPosition({ kind }: Step): number | undefined {
   return (kind !== undefined && kind in joinRoles) || hooks.includes(kind) ? 0 : undefined;
 }
 
-/** Whether the resource is a machine itself (an EC2 instance or a lab container), not a Command that runs on it. */
-function isMachine({ component, type }: Step): boolean {
+/** Whether the resource is a machine itself (a VM or a lab container), not a Command that runs on it. */
+function isMachine({ component, type, kind }: Step): boolean {
+  if (component.name === "VirtualMachine") return kind === undefined && type !== "PrivateKey";
   return component.name === "LabMachines" || (component.name === "AwsInstance" && type === "Instance");
 }
 

@@ -1,4 +1,4 @@
-import { identifyStep } from "../../../components/remote/step-kinds";
+import { identifyStep, vmComponents } from "../../../components/remote/step-kinds";
 import { withCauses } from "./causes";
 import type { Preview, Resource } from "./preview";
 import type { Step } from "./step";
@@ -15,16 +15,16 @@ const perMachineComponents = [
   "ControlPlane",
   "Worker",
   "LoadBalancer",
-  "AwsInstance",
+  ...vmComponents,
 ];
 
 /** Components that create the machines of a cluster. */
-const machineProviders = ["AwsMachines", "LabMachines"];
+const machineProviders = ["AwsMachines", "LabMachines", "VirtualMachines"];
 
 /** A kubeadm-ha component resource. `owner` is the URN of the top-level kubeadm-ha component, usually the cluster. */
 export type Component = Resource & Pick<Step, "owner">;
 
-interface Parts {
+export interface Parts {
   steps: Step[];
   components: Component[];
   /** Resources that do not belong to our components. */
@@ -41,8 +41,9 @@ export function splitResources(read: Preview): Parts {
     // Skip this resource type, because it only stores data in the Pulumi state and changes nothing on a machine.
     if (classOf(resource.urn) === "StateRecord") continue;
     const owner = ownerOf(resource.urn, parentOf);
+    const isUsersVm = classOf(parentOf(resource.urn)) === "VirtualMachine";
     if (owner !== undefined && classOf(resource.urn) !== undefined) parts.components.push({ ...resource, owner });
-    else if (owner !== undefined && stepProviders.test(parseUrn(resource.urn).type))
+    else if (owner !== undefined && (stepProviders.test(parseUrn(resource.urn).type) || isUsersVm))
       parts.steps.push(describeStep(resource, owner, parentOf(resource.urn), resources));
     else parts.others.push(resource);
   }
@@ -75,13 +76,13 @@ function describeStep(resource: Resource, owner: string, parent: string, resourc
 }
 
 /**
- * Assigns the resources that create machines (EC2 instances or lab containers) to the cluster that uses the machines.
+ * Assigns the resources that create machines (VMs or lab containers) to the cluster that uses the machines.
  * They are not children of the cluster component, so the cluster is found through resource dependencies.
  */
 function withMachines({ steps, components, others }: Parts): Parts {
   const owners = new Map(steps.map(({ urn, owner }) => [urn, owner]));
   const clusters = new Map<string, string>();
-  for (const { owner, before, after } of steps)
+  for (const { owner, before, after } of steps.filter((step) => !machineProviders.includes(classOf(step.owner) ?? "")))
     for (const urn of [before, after].flatMap((state) => state?.dependencies ?? [])) {
       const other = owners.get(urn);
       if (other !== undefined && other !== owner && machineProviders.includes(classOf(other) ?? ""))

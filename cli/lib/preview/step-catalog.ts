@@ -76,9 +76,11 @@ const init = (done: ActionName): CatalogEntry => ({ subject: "generation", done,
 
 /** The actions to report for each kind of Command resource that kubeadm-ha creates. */
 const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
-  // The update of the instance is reported instead.
-  beginResize: nothing,
+  // For an EC2 instance, its own update is reported instead.
+  beginResize: { done: ({ component }) => (component.name === "VirtualMachine" ? "machine-stops" : undefined) },
   drainInstance: nothing,
+  installHostKey: nothing,
+  retireHostKey: nothing,
   awaitInstance: nothing,
   prepareHost: { done: "prepare" },
   installNode: { done: "prepare" },
@@ -172,6 +174,8 @@ const resources: Partial<Record<string, Partial<Record<string, CatalogEntry>>>> 
     NetworkInterface: { ...resource, lost: "the IP address of" },
     "*": nothing,
   },
+  VirtualMachines: { "*": nothing },
+  VirtualMachine: { PrivateKey: nothing, "*": machine },
   LabMachines: { "Command network": infrastructure, Command: machine, "*": nothing },
   Pki: {
     SelfSignedCert: authority,

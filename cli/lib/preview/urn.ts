@@ -73,3 +73,9 @@ export function ownerOf(urn: string, parentOf: (urn: string) => string): string 
   for (let at = urn; at !== ""; at = parentOf(at)) if (classOf(at) !== undefined) owner = at;
   return owner;
 }
+
+/** The type and name of a resource, such as `aws:s3/bucket:Bucket logs`. */
+export function titleOf(urn: string): string {
+  const { type, name } = parseUrn(urn);
+  return `${type} ${name}`;
+}

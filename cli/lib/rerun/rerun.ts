@@ -5,8 +5,7 @@ import { splitResources } from "../preview/parts";
 import { readState } from "../preview/state";
 import type { Step } from "../preview/step";
 import { classOf, parseUrn } from "../preview/urn";
-import { runInTerminal } from "../process";
-import { pulumi, stackFlag, updateProgram } from "../pulumi";
+import { pulumi, runUpdate, stackFlag } from "../pulumi";
 import { requirePulumiVersion } from "../pulumi-version";
 import { type ClusterChoice, chooseCluster, exportState } from "../stack/stack";
 import { tasks } from "./tasks";
@@ -37,12 +36,9 @@ export async function readTaskSteps(names: string[], machines: string[], choice:
  */
 export async function rerun(steps: Step[], stack?: string): Promise<void> {
   await requirePulumiVersion();
-  const selected = stackFlag(stack);
-  const succeeds = (...args: string[]): boolean =>
-    runInTerminal(updateProgram(), [...args, "--suppress-outputs", ...selected]);
-  const isUnchanged = succeeds("preview", "--expect-no-changes");
+  const isUnchanged = runUpdate(stack, "preview", "--expect-no-changes");
   const urns = steps.map(({ urn }) => urn);
-  await pulumi(["state", "taint", "--yes", ...selected, ...urns]);
+  await pulumi(["state", "taint", "--yes", ...stackFlag(stack), ...urns]);
   const upload = steps.find(({ kind }) => kind === "uploadCertificates");
   if (upload !== undefined) await reopenJoins(upload, stack);
   if (!isUnchanged)
@@ -50,7 +46,7 @@ export async function rerun(steps: Step[], stack?: string): Promise<void> {
       "the preview failed or shows other changes, so no machine was changed; the next 'pulumi up' applies those " +
         "changes and repeats the steps",
     );
-  if (!succeeds("up", "--yes", "--skip-preview"))
+  if (!runUpdate(stack, "up", "--yes", "--skip-preview"))
     throw new Error("the update failed; fix the error above, then run 'pulumi up' to resume it");
 }
 

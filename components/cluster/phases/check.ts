@@ -1,6 +1,7 @@
 // The first phase. It compares the arguments with the last update, and modifies no machine.
 
 import type * as pulumi from "@pulumi/pulumi";
+import { warnOfMissingIds } from "../../machines/identity-warning";
 import { isProtected } from "../../remote/lifecycle";
 import type { Removals } from "../../remote/run-on-delete";
 import { type Endpoint, resolveEndpoint } from "../endpoint";
@@ -29,6 +30,7 @@ export function checkChanges(
   stack?: StackContext,
 ): Cluster {
   const protect = isProtected(`KubeadmCluster "${spec.name}"`, spec.options.protect, opts);
+  void warnOfMissingIds([...spec.nodes, ...spec.loadBalancers, ...spec.etcdMachines], opts);
   const guarded = { ...spec, ...resolveEndpoint(spec.options), protect, stack };
   const guard = createClusterGuard(guarded, component);
   const rotation = checkRotation(guarded, guard, component);

@@ -1,10 +1,10 @@
 // Checks what users add to the instances: security groups, IAM policies, AMIs, SSH keys and cloud-init settings.
 
 import type { Check } from "../../util/problems";
-import { isTree, parseYaml } from "../../util/yaml";
+import { findCloudInitProblem } from "../vm/user-data";
 import { listedMachines } from "./names";
 import type { AwsMachinesArgs } from "./options";
-import { extendedKeys, reservedKeys, userData } from "./user-data";
+import { userData } from "./user-data";
 
 export function additionProblems(args: AwsMachinesArgs, expect: Check): void {
   const expectEach = (path: string, values: unknown[] | undefined, pattern: RegExp, what: string): void => {
@@ -53,18 +53,4 @@ function userDataProblems({ cloudInit, authorizedKeys = [] }: AwsMachinesArgs, e
     cloudInit === undefined ? "authorizedKeys" : "cloudInit",
     `needs ${size} bytes of user data; allowed: at most ${maxAdded} for cloudInit and authorizedKeys together`,
   );
-}
-
-function findCloudInitProblem(text: string): string | undefined {
-  const parsed = parseYaml(text, { single: true });
-  if ("problems" in parsed) return `is not valid YAML${parsed.problems[0]}`;
-  const [config] = parsed.documents;
-  if (!isTree(config)) return "is not a cloud-config map; to run commands, list them in its key runcmd";
-  const reserved = reservedKeys.filter((key) => key in config);
-  if (reserved.length > 0) return `sets ${reserved.join(", ")}, which kubeadm-ha manages; remove these keys`;
-  const notList = extendedKeys.find((key) => key in config && !Array.isArray(config[key]));
-  if (notList !== undefined) return `${notList} is not a list; start each entry with a hyphen`;
-  if ("users" in config && ![config.users].flat().includes("default"))
-    return 'users omits the user that Pulumi logs in as; add the entry "default"';
-  return undefined;
 }

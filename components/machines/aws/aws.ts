@@ -8,6 +8,7 @@ import { refuseProblems } from "../../util/errors";
 import type { Problem } from "../../util/problems";
 import { aliasIncarnation, type MachineArgs, type SshArgs } from "../machine";
 import { nameConflicts, reserveNames } from "../names";
+import { dialErrorLimit, warnOfOutdated } from "../vm/identity";
 import { AwsBalancer } from "./balancer";
 import { AwsBastion } from "./bastion";
 import { awsProblems } from "./checks";
@@ -22,9 +23,6 @@ import { AwsProfiles } from "./profiles";
 import { InstanceRollout } from "./rollout";
 import { bastionAddress, rulePlan } from "./rules";
 import { AwsSecurity } from "./security";
-
-/** An instance takes a minute or two to boot. 60 attempts, 5 seconds apart, allow about five minutes. */
-const dialErrorLimit = 60;
 
 /**
  * Creates EC2 instances for a cluster, in private subnets across several availability zones. It also creates their
@@ -142,6 +140,9 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
           instanceType: machine.instanceType,
           image,
           amiId: machine.amiId ?? args.amiId,
+          revision: machine.revision ?? args.revision,
+          // The other roles pass a volume, an address or a load balancer target on to their successor.
+          createBeforeDelete: machine.role === "worker",
           cloudInit: args.cloudInit,
           rootVolumeSize: machine.rootVolumeSize ?? args.rootVolumeSize ?? awsDefaults.rootVolumeSize,
           subnetId: network.privateSubnets[machine.zone],
@@ -165,6 +166,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       );
       return { ...machine, instance };
     });
+    void warnOfOutdated(created.map(({ name, instance }) => ({ name, isOutdated: instance.isOutdated })));
     let attached: AwsBalancer["attached"] = {};
     if (networkLoadBalancer) {
       const subnets =

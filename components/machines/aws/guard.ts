@@ -14,7 +14,7 @@ import { place, placementOf } from "./placement";
 /** Checks the arguments of AwsMachines against the machines of the previous update and the AWS provider's region. */
 export class AwsGuard {
   /** Resolves if the change is accepted. Every instance depends on it. */
-  readonly passed: Promise<pulumi.Resource[]>;
+  readonly passed: Promise<void>;
   private readonly record: StateRecord<Members>;
 
   constructor(
@@ -27,7 +27,6 @@ export class AwsGuard {
       const paths = { controlPlanes: "controlPlanes", etcd: "etcd" };
       const { problems } = checkMembers(previous, this.members(), args.giveUp, paths);
       refuseProblems([...regionProblems(args.zones, region, ""), ...problems], `AwsMachines "${name}"`);
-      return [];
     });
   }
 

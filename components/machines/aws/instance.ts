@@ -3,17 +3,20 @@ import { join } from "node:path";
 import * as ebs from "@pulumi/aws/ebs";
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
-import * as tls from "@pulumi/tls";
 import { childOptions } from "../../remote/run-on";
 import { withOldType } from "../../util/aliases";
 import { urnOf } from "../../util/sdk-internals";
 import { architectureOf } from "../architecture";
 import type { MachineArgs, SshArgs } from "../machine";
+import { createFirstKey, VmIdentity } from "../vm/identity";
 import { findAmi } from "./ami";
 import { imageSource } from "./images";
 import { type AwsEtcdVolumeOptions, type AwsImage, awsDefaults } from "./options";
-import type { InstanceRollout, Turn } from "./rollout";
+import type { InstanceRollout, InstanceTurn } from "./rollout";
+import type { StoredInstance } from "./stored";
 import { userData } from "./user-data";
+
+type Text = pulumi.Input<string>;
 
 export interface AwsInstanceArgs {
   /** The machine's name in the cluster, which becomes its hostname. */
@@ -22,6 +25,7 @@ export interface AwsInstanceArgs {
   instanceType: string;
   image: AwsImage;
   amiId?: string;
+  revision?: string;
   cloudInit?: string;
   /** In GiB. */
   rootVolumeSize: number;
@@ -49,9 +53,11 @@ export interface AwsInstanceArgs {
    * with `hostNetwork` can always reach it.
    */
   metadataForPods?: boolean;
-  /** Not set for the bastion, which needs no drain. */
+  /** Not set for the bastion, which needs no drain, and has no pods that could read its user data. */
   rollout?: InstanceRollout;
-  /** The login for the steps of `rollout`. */
+  /** Boots a replacement before the old instance leaves the cluster. */
+  createBeforeDelete?: boolean;
+  /** The login for the steps on the instance. */
   ssh?: Omit<SshArgs, "user" | "hostKey">;
   /** Must include `Name`. */
   tags: { [key: string]: string };
@@ -71,6 +77,7 @@ export class AwsInstance extends pulumi.ComponentResource {
   readonly hostKey: pulumi.Output<string>;
   /** The SSH user. */
   readonly user: pulumi.Output<string>;
+  readonly isOutdated: Promise<boolean>;
 
   constructor(name: string, args: AwsInstanceArgs, opts?: pulumi.ComponentResourceOptions) {
     const { machine, zone, instanceType, image, etcdVolume, tags } = args;
@@ -84,7 +91,8 @@ export class AwsInstance extends pulumi.ComponentResource {
     const source = imageSource(image, architectureOf(instanceType));
     // Wait for the parent, so that a failed lookup cannot hide the reason why the parent was refused.
     const ami = findAmi(args, urnOf(opts?.parent ?? this), parent);
-    const key = new tls.PrivateKey(`${name}-host-key`, { algorithm: "ECDSA", ecdsaCurve: "P256" }, parent);
+    const key = createFirstKey(name, this);
+    const identity = args.rollout && new VmIdentity(name, key, this);
     const volume = etcdVolume && this.volume(name, etcdVolume, args);
     const network = this.network(name, args, opts);
     const boot = pulumi.all([
@@ -93,16 +101,17 @@ export class AwsInstance extends pulumi.ComponentResource {
       pulumi.all(args.authorizedKeys),
       volume?.id ?? "",
     ]);
-    this.hostKey = key.publicKeyOpenssh.apply((line) => line.trim());
-    const reach = (address: pulumi.Input<string>, user: pulumi.Input<string> = source.user): MachineArgs => ({
+    const firstKey = key.publicKeyOpenssh.apply((line) => line.trim());
+    const reach = (address: Text, hostKey: Text, user: Text = source.user): MachineArgs => ({
       name: machine,
       address,
-      ssh: { ...args.ssh, user, hostKey: this.hostKey },
+      ssh: { ...args.ssh, user, hostKey },
     });
+    const reachStored = ({ privateIp, tags }: StoredInstance): MachineArgs =>
+      reach(privateIp, identity?.readPreviousKey() ?? firstKey, tags?.[loginTag]);
     const child = childOptions(this, opts);
-    const turn: Promise<Turn> =
-      args.rollout?.begin(machine, (stored) => reach(stored.privateIp, stored.tags?.[loginTag]), child) ??
-      Promise.resolve({ dependsOn: [] });
+    const turn: Promise<InstanceTurn> =
+      args.rollout?.begin(machine, reachStored, child) ?? Promise.resolve({ dependsOn: [] });
     const instance = new ec2.Instance(
       name,
       {
@@ -147,8 +156,7 @@ export class AwsInstance extends pulumi.ComponentResource {
         ...pulumi.mergeOptions(child, { dependsOn: turn.then<pulumi.Resource[]>(({ dependsOn }) => dependsOn) }),
         // A new image or new user data must not replace an existing instance.
         ignoreChanges: ["ami", "userData", `tags["${loginTag}"]`],
-        // Delete the old instance first, because the new instance reuses its etcd volume or network interface.
-        deleteBeforeReplace: true,
+        deleteBeforeReplace: !args.createBeforeDelete,
         additionalSecretOutputs: ["userData"],
       },
     );
@@ -168,8 +176,17 @@ export class AwsInstance extends pulumi.ComponentResource {
     this.privateDns = instance.privateDns;
     // Instances created by kubeadm-ha 0.1 have no tag with the SSH user, so use the image's default user.
     this.user = instance.tags.apply((recorded) => recorded?.[loginTag] ?? source.user);
-    const resized = args.rollout?.finish(turn, reach(address, this.user), this);
-    this.privateIp = pulumi.all([address, resized?.then(([step]) => step?.urn)]).apply(([address]) => address);
+    const tracked = identity?.track({
+      id: instance.id,
+      resources: [instance],
+      revision: args.revision ?? "",
+      image,
+      isOutdated: instance.ami.apply((id) => (args.amiId ?? id) !== id),
+      reach: (hostKey) => reach(address, hostKey, this.user),
+    });
+    this.hostKey = tracked?.hostKey ?? firstKey;
+    this.isOutdated = tracked?.isOutdated ?? Promise.resolve(false);
+    this.privateIp = args.rollout?.restarts.finish(turn, reach(address, this.hostKey, this.user), this) ?? address;
     this.registerOutputs();
   }
 

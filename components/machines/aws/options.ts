@@ -38,10 +38,15 @@ export interface AwsMachine {
    */
   rootVolumeSize?: number;
   /**
-   * The AMI of a new instance.
+   * The pinned AMI.
    * @default The `amiId` of all machines
    */
   amiId?: string;
+  /**
+   * Change this string to let `kubeadm-ha replace` replace the instance.
+   * @default The `revision` of all machines
+   */
+  revision?: string;
   /**
    * Labels for the machine's Node.
    * @default No additional labels
@@ -152,16 +157,23 @@ export interface AwsMachinesArgs {
    */
   network?: AwsNetworkOptions;
   /**
-   * The operating system. A new machine gets the newest official AMI. Existing machines keep their image.
+   * The operating system. A new machine gets the newest official AMI. After a change, `kubeadm-ha replace` replaces
+   * the existing machines, other than the bastion.
    * @default AwsImage.Ubuntu2404
    */
   image?: AwsImage;
   /**
    * A pinned or custom AMI for new machines, other than the bastion. It needs cloud-init, and the default user of
-   * `image`. Existing machines keep their image.
+   * `image`. `kubeadm-ha replace` replaces the machines that have a different AMI.
    * @default The newest official AMI of `image`
    */
   amiId?: string;
+  /**
+   * Any string. `kubeadm-ha replace` replaces the machines that were created with a different revision, for example to
+   * apply the newest AMI or a changed `cloudInit`.
+   * @default ""
+   */
+  revision?: string;
   /**
    * Additional cloud-config for new machines, other than the bastion, as YAML. Its lists, such as `runcmd`, are merged
    * with those of kubeadm-ha. Existing machines are not changed.

@@ -1,5 +1,6 @@
 // Decides in which order an update stops instances, and which replacements must wait for a later update.
 
+import { formatMember } from "../../membership/change-guards";
 import { batches, batchSize } from "../../util/batches";
 import type { Problem } from "../../util/problems";
 import { joinNames } from "../../util/text";
@@ -68,7 +69,7 @@ export function planRollout(args: AwsMachinesArgs, changes: Change[], running: s
   ].filter((batch) => batch.length > 0);
 
   const workers = changes.filter(({ role }) => role === "worker");
-  const entry = ({ name, stored }: Change): string => `${name} ${stored.privateIp}`;
+  const entry = ({ name, stored }: Change): string => formatMember({ name, address: stored.privateIp });
   const serving = workers.filter(
     (each) => isRunning(each) && !each.stored.isJoining && !args.giveUp?.includes(entry(each)),
   );
@@ -77,7 +78,8 @@ export function planRollout(args: AwsMachinesArgs, changes: Change[], running: s
   const free = resizes ? 0 : size - moved.length - (workers.length - serving.length);
   const message =
     `this update moves ${joinNames(moved)} to a different zone or subnet, which replaces them at the same time; ` +
-    `allowed: ${size} per update (maxUnavailable); if the machines are permanently lost, add to giveUp: ` +
+    `allowed: ${size} per update (maxUnavailable, or cluster.upgrade.maxUnavailable in a stack configuration); ` +
+    "if the machines are permanently lost, add to giveUp: " +
     moved.map((each) => `"${entry(each)}"`).join(", ");
   return {
     order,

@@ -2,8 +2,9 @@
 
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { type ResourceKind, stepName } from "../../remote/step-kinds";
+import { stepName } from "../../remote/step-kinds";
 import { storedOutputs, urnOf } from "../../util/sdk-internals";
+import { countRestarts, type RestartCounts } from "../vm/restarts";
 
 const instanceSchema = z.object({
   id: z.string(),
@@ -17,8 +18,7 @@ const instanceSchema = z.object({
 
 /** An instance as the last update left it. */
 export interface StoredInstance extends z.infer<typeof instanceSchema> {
-  /** The number of the last resize that has reached each stage. 0 if there was none. */
-  resizes: { started: number; drained: number; finished: number };
+  resizes: RestartCounts;
   /** Whether the instance is a worker of a cluster in this stack, and has not joined yet. */
   isJoining: boolean;
 }
@@ -47,12 +47,7 @@ export function findInstances(name: string, urn: string, state: [string, unknown
   return new Map(
     instances.filter(hasAddress).map((each) => {
       const [machine, instance] = [each.name.slice(name.length + 1), instanceSchema.parse(each.outputs)];
-      const count = (kind: ResourceKind): number => Number(triggers.get(stepName(kind, each.name)) ?? 0);
-      const resizes = {
-        started: count("beginResize"),
-        drained: count("drainInstance"),
-        finished: count("awaitInstance"),
-      };
+      const resizes = countRestarts((kind) => triggers.get(stepName(kind, each.name)));
       const isJoining = !joined.has(instance.id) && workers.some((worker) => worker.name.endsWith(`-${machine}`));
       return [machine, { ...instance, resizes, isJoining }];
     }),

@@ -7,7 +7,7 @@ import type { Lab } from "./lab";
 export function startCommand(lab: Lab, ...args: string[]): Running {
   return new Running([join(root, "lab/kubeadm-ha"), ...args], {
     env: { ...process.env, STACK: lab.stack },
-    deadline: 900,
+    deadline: args[0] === "replace" ? 2100 : 900,
   });
 }
 

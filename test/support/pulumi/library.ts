@@ -44,9 +44,11 @@ export function withSecrets(machine) {
 export class Library {
   private constructor(readonly project: Consumer) {}
 
-  static async begin(): Promise<Library> {
+  /** `program` is a different program in test/fixtures, which reads its own kind of edit.json. */
+  static async begin(program?: string): Promise<Library> {
     const project = new Consumer("library", { ...(await labEnvironment("library")), ...quick });
     project.copy(join(root, "test/fixtures/library"), ".");
+    if (program) project.copy(join(root, "test/fixtures", program), "program.js");
     project.copy(join(root, "dist"), "dist");
     symlinkSync(join(root, "node_modules"), join(project.directory, "node_modules"));
     const runtime = { name: "nodejs", options: { typescript: false } };

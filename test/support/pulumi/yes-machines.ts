@@ -40,6 +40,8 @@ export class YesMachines {
   readonly outputs: Record<string, string> = {};
   /** Receives every script in `scripts`. If it throws an error, the script fails and prints the error's message. */
   onStep?: (step: ReceivedStep) => unknown;
+  /** Returns the private host keys of a machine whose keys the Pulumi program creates. */
+  readHostKeys?: (machine: string) => string[];
   private readonly servers: Server[] = [];
 
   /** `key` is the host key of all machines. */
@@ -48,9 +50,12 @@ export class YesMachines {
   /** Starts the SSH server of one fake machine. Nothing listens on the machine's private address. */
   async start(name: string, number: number, port = 0): Promise<YesMachine> {
     const address = `127.0.1.${number}`;
-    const protocol = new ssh2.Server({ hostKeys: [this.key.private] }, (client) => this.serve(name, client));
+    const protocol = () =>
+      new ssh2.Server({ hostKeys: this.readHostKeys?.(name) ?? [this.key.private] }, (client) =>
+        this.serve(name, client),
+      );
     // Nagle's algorithm and delayed acknowledgements would hold up every handshake several times for 40 ms.
-    const server = createServer({ noDelay: true }, (socket) => protocol.injectSocket(socket));
+    const server = createServer({ noDelay: true }, (socket) => protocol().injectSocket(socket));
     this.servers.push(server);
     await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, address, resolve));
     const at = server.address();

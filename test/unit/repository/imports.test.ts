@@ -37,7 +37,7 @@ const layers = [
   ["components/util/"],
   ["components/machines/"],
   ["components/kubeadm/", "components/remote/"],
-  subjects.map((folder) => `components/${folder}/`),
+  [...subjects, "machines/vm"].map((folder) => `components/${folder}/`),
   ["components/cluster/", "components/machines/aws/"],
   ["components/"],
   ["lab/", "plugin/", "policies/"],

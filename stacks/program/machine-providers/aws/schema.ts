@@ -15,6 +15,7 @@ const awsMachine = z.strictObject({
   instanceType: text.optional(),
   rootVolumeSize: integer.optional(),
   amiId: text.optional(),
+  revision: text.optional(),
   labels: z.record(text, text).optional(),
 });
 
@@ -37,7 +38,8 @@ const awsPool = poolSchema(awsMachine)
     rootVolumeSize: integer
       .optional()
       .describe("The size of their root volumes in GiB. Default: The size for all machines."),
-    amiId: text.optional().describe("The AMI of the pool's new machines. Default: The AMI for all machines."),
+    amiId: text.optional().describe("The AMI of the pool's machines. Default: The AMI for all machines."),
+    revision: text.optional().describe("The revision of the pool's machines. Default: The revision of all machines."),
   })
   .refine(
     ({ count, machines }) => (count === undefined) !== (machines === undefined),
@@ -63,6 +65,7 @@ export const awsSchema = z.strictObject({
     .optional(),
   image: z.enum(AwsImage).optional(),
   amiId: text.optional(),
+  revision: text.optional(),
   cloudInit: text.optional(),
   authorizedKeys: texts,
   extraSecurityGroupIds: textsByRole,

@@ -194,3 +194,16 @@ test("an operation that the plan does not know makes the state of the API unknow
   expect(text).toContain("does not show whether the API stays up");
   expect(text).not.toContain("Nothing runs");
 });
+
+test.each([
+  [/-cp-1-leave$/, "`cp-1`"],
+  [/KubeadmCluster::/, "all machines"],
+])("the plan names a replaced resource that %s depends on", (dependent, machines) => {
+  const urn = "urn:pulumi:test::kubeadm-ha::libvirt:index:Domain::vm";
+  const steps = edited({}).map((step) =>
+    dependent.test(step.urn) ? { ...step, newState: { ...step.newState, dependencies: [urn] } } : step,
+  );
+  const text = page(digestOf([{ op: "replace", urn, oldState: {}, newState: {} }, ...steps]));
+  expect(text).toContain(`\`libvirt:index:Domain vm\` is replaced, and is a dependency of ${machines}.`);
+  expect(text).not.toMatch(/The API stays up|Nothing runs/);
+});

@@ -1,14 +1,14 @@
 import { stripVTControlCharacters } from "node:util";
-import { say } from "../lib/output";
-import { type Preview, readErrors, readPreview } from "../lib/preview/preview";
-import { PulumiError, pulumi, stackFlag, updateProgram } from "../lib/pulumi";
+import { say } from "../output";
+import { PulumiError, pulumi, stackFlag, updateProgram } from "../pulumi";
+import { type Preview, readErrors, readPreview } from "./preview";
 
 /** Runs `pulumi preview`. Throws with Pulumi's errors if the preview fails. */
-export async function runPreview(stack?: string): Promise<Preview> {
+export async function runPreview(stack?: string, flags: string[] = []): Promise<Preview> {
   const args = ["preview", "--json", "--show-sames", ...stackFlag(stack)];
   say(`running 'pulumi ${args.join(" ")}'`);
   try {
-    return readPreview(await pulumi(args, { program: updateProgram() }));
+    return readPreview(await pulumi([...args, ...flags], { program: updateProgram() }));
   } catch (error) {
     // With --json, the errors of the program are part of the output.
     const errors = error instanceof PulumiError ? readErrors(error.readOutput()) : [];

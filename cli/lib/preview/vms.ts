@@ -1,0 +1,79 @@
+// Finds the VMs of a cluster in a preview, and the order in which `kubeadm-ha replace` replaces them.
+
+import { vmComponents } from "../../../components/remote/step-kinds";
+import { batches, batchSize } from "../../../components/util/batches";
+import { inputsOf, type Parts } from "./parts";
+import { findSlots, type Slot } from "./slots";
+import { classOf } from "./urn";
+
+/** A machine that AwsMachines or VirtualMachines has created. */
+export interface Vm {
+  name: string;
+  /** A control-plane node that also runs a load balancer has the role `ControlPlane`. */
+  role: Slot["role"];
+  /** The URN of the component that stands for the VM. */
+  urn: string;
+  isOutdated: boolean;
+  /** Whether the VM has yet to join, for example because its image does not work. */
+  joins: boolean;
+  /** Whether a plain update would join the same VM again, as after an interrupted replacement. */
+  rejoins: boolean;
+}
+
+export interface ClusterVms {
+  vms: Vm[];
+  /** The cluster's only load balancer. Its replacement interrupts the API. */
+  soleBalancer?: string;
+  /** Splits VMs into the batches of consecutive updates. */
+  order(vms: Vm[]): Vm[][];
+}
+
+const roles: Slot["role"][] = ["EtcdCluster", "ControlPlane", "LoadBalancer", "Worker"];
+
+/** `owner` is the URN of the cluster. */
+export function findVms({ steps, components }: Parts, owner: string): ClusterVms {
+  const own = steps.filter((step) => step.owner === owner);
+  const slots = findSlots(own).filter(({ after }) => after);
+  const byRole = roles.flatMap((role) => slots.filter((slot) => slot.role === role));
+  const mainSlots = new Map(byRole.reverse().map((slot) => [slot.machine, slot]));
+  const markers = components.filter(({ urn }) => classOf(urn) === "PendingReplacement");
+  const outdated = new Set(markers.map(({ after }) => after?.parent));
+  const joins = own.filter(({ kind }) => kind === "joinControlPlane" || kind === "joinWorker");
+  const rejoining = new Set(joins.filter(({ cause }) => cause === "same").map(({ machine }) => machine));
+  const vms = components.flatMap((component): Vm[] => {
+    const { urn, after } = component;
+    const slot = mainSlots.get(`${after?.inputs.machine}`);
+    if (component.owner !== owner || !vmComponents.includes(`${classOf(urn)}`) || slot === undefined) return [];
+    return [
+      {
+        name: slot.machine,
+        role: slot.role,
+        urn,
+        isOutdated: outdated.has(urn),
+        joins: slot.joins,
+        rejoins: rejoining.has(slot.machine),
+      },
+    ];
+  });
+  const { upgrade } = inputsOf(components.find(({ urn }) => urn === owner)) as {
+    upgrade?: { maxUnavailable?: number };
+  };
+  const size = Number(upgrade?.maxUnavailable) || batchSize(slots.filter(({ role }) => role === "Worker").length);
+  const balancers = slots.filter(({ role }) => role === "LoadBalancer");
+  return {
+    vms: vms.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
+    soleBalancer: balancers.length === 1 ? balancers[0].machine : undefined,
+    order: (due) => orderVms(due, size),
+  };
+}
+
+/** VMs that have not joined are replaced first and together, because each of them could fail any other update. */
+export function orderVms(vms: Vm[], workersAtOnce: number): Vm[][] {
+  const members = roles.flatMap((role) =>
+    batches(
+      vms.filter((vm) => vm.role === role && !vm.joins),
+      role === "Worker" ? workersAtOnce : 1,
+    ),
+  );
+  return [vms.filter(({ joins }) => joins), ...members].filter((batch) => batch.length > 0);
+}

@@ -1,0 +1,78 @@
+import { docs } from "../../components/util/manual";
+import { joinNames } from "../../components/util/text";
+import type { FlagValues } from "../lib/command";
+import { say } from "../lib/output";
+import type { Vm } from "../lib/preview/vms";
+import { requireNames } from "../lib/stack/stack";
+import type { replace } from "./command";
+import { awaitHealthy, inspectMachines, isDown } from "./health";
+import { applyPendingChanges, previewReplacement, type Survey, surveyVms, update } from "./updates";
+
+type Flags = FlagValues<typeof replace.flags>;
+
+export async function replaceMachines(flags: Flags, names: string[]): Promise<number> {
+  const survey = await surveyVms(flags);
+  if (survey.vms.length === 0)
+    throw new Error(`no machine comes from AwsMachines or VirtualMachines; see ${docs}/nodes.md#replace-a-node`);
+  const due = await markDown(select(survey, names), names, flags);
+  if (!flags.yes) return printOrder(survey, due);
+  // A plain update would fail on a VM that is down or cannot join.
+  if (survey.hasChanges && !due.some(({ joins }) => joins)) {
+    say("Applying the stack's pending changes.");
+    await applyPendingChanges(survey, flags);
+  }
+  const order = survey.order(due);
+  for (const [i, batch] of order.entries()) {
+    say(`[${i + 1}/${order.length}] ${joinNames(batch)}`);
+    try {
+      await replaceBatch(batch, names, flags);
+      if (i === order.length - 1) await awaitHealthy(flags);
+    } catch (error) {
+      say(`error: ${(error as Error).message}\nNot started: ${joinNames(order.slice(i + 1).flat()) || "none"}.`);
+      say(`Fix the problem, and run the command again${names.length > 0 ? " with the remaining machines" : ""}.`);
+      return 1;
+    }
+  }
+  process.stdout.write(due.length === 0 ? "No machine to replace.\n" : `Replaced ${joinNames(order.flat())}.\n`);
+  return 0;
+}
+
+function select({ vms, soleBalancer }: Survey, names: string[]): Vm[] {
+  if (names.length === 0) {
+    const outdated = vms.filter(({ isOutdated }) => isOutdated);
+    const skipped = outdated.find(({ name, joins }) => name === soleBalancer && !joins);
+    if (skipped)
+      say(`note: skipping ${skipped.name}, the only load balancer; name it to replace it with an API outage`);
+    return outdated.filter((vm) => vm !== skipped);
+  }
+  requireNames(
+    names,
+    vms.map(({ name }) => name),
+  );
+  return vms.filter(({ name }) => names.includes(name));
+}
+
+/** A machine that is down counts as not joined, if it was named or if its replacement was interrupted. */
+async function markDown(vms: Vm[], names: string[], flags: Flags): Promise<Vm[]> {
+  const suspects = vms.filter(({ rejoins }) => rejoins || names.length > 0);
+  if (suspects.length === 0) return vms;
+  const down = (await inspectMachines(flags)).filter(isDown).map(({ name }) => name);
+  return vms.map((vm) => (suspects.includes(vm) && down.includes(vm.name) ? { ...vm, joins: true } : vm));
+}
+
+async function replaceBatch(batch: Vm[], names: string[], flags: Flags): Promise<void> {
+  const replacements = await previewReplacement(batch, flags.stack);
+  const named = batch.map(({ name }) => name).filter((name) => names.includes(name));
+  if (!batch.every(({ joins }) => joins)) await awaitHealthy(flags, named);
+  update(flags.stack, replacements);
+}
+
+function printOrder({ order, hasChanges }: Survey, due: Vm[]): number {
+  const lines = [
+    ...order(due).map((batch, i) => `${i + 1}. ${joinNames(batch)}`),
+    ...(hasChanges ? ["--yes also applies the stack's pending changes, which 'kubeadm-ha plan' shows."] : []),
+    due.length === 0 ? "No machine to replace." : "Add --yes to replace the machines in this order.",
+  ];
+  process.stdout.write(`${lines.join("\n")}\n`);
+  return 0;
+}

@@ -1,0 +1,71 @@
+// The Pulumi previews and updates of `kubeadm-ha replace`.
+
+import { vmRecordSchema } from "../../components/machines/vm/record";
+import { splitResources } from "../lib/preview/parts";
+import { runPreview } from "../lib/preview/run-preview";
+import { findSlots } from "../lib/preview/slots";
+import { classOf, parseUrn, titleOf } from "../lib/preview/urn";
+import { type ClusterVms, findVms, type Vm } from "../lib/preview/vms";
+import { runUpdate } from "../lib/pulumi";
+import { type ClusterChoice, chooseCluster, exportState } from "../lib/stack/stack";
+
+export interface Survey extends ClusterVms {
+  /** Whether a plain update would change anything other than the state. */
+  hasChanges: boolean;
+  /** The names of the machines that a plain update would join. */
+  joining: string;
+}
+
+export async function surveyVms({ stack, cluster }: ClusterChoice): Promise<Survey> {
+  const parts = splitResources(await runPreview(stack));
+  const clusters = parts.components
+    .filter(({ urn, before, after }) => classOf(urn) === "KubeadmCluster" && before && after)
+    .map(({ urn }) => ({ urn, name: parseUrn(urn).name }));
+  if (clusters.length === 0) throw new Error("the stack has no KubeadmCluster yet; 'pulumi up' creates it");
+  const joining = findSlots(parts.steps).flatMap(({ joins, machine }) => (joins ? machine : []));
+  return {
+    ...findVms(parts, chooseCluster(clusters, cluster).urn),
+    hasChanges: [...parts.steps, ...parts.others].some(({ op }) => op !== "same" && op !== "read"),
+    joining: joining.sort().join(),
+  };
+}
+
+/** Finishes an interrupted update. A new CPU architecture on AWS needs one update for each batch of workers. */
+export async function applyPendingChanges(before: Survey, choice: ClusterChoice): Promise<void> {
+  update(choice.stack);
+  if (before.joining === "") return;
+  const after = await surveyVms(choice);
+  if (after.joining !== "" && after.joining !== before.joining) await applyPendingChanges(after, choice);
+}
+
+/** Previews the replacement of VMs, which runs the membership checks. Returns the flags for the update. */
+export async function previewReplacement(vms: Vm[], stack?: string): Promise<string[]> {
+  const { resources } = JSON.parse(await exportState(stack, "--show-secrets")).deployment;
+  const flags = vms.flatMap((vm) => listResources(vm, resources)).flatMap((urn) => ["--replace", urn]);
+  const provider = (await runPreview(stack, flags)).resources.find(
+    ({ urn, op }) => op === "replace" && parseUrn(urn).type.startsWith("pulumi:providers:"),
+  );
+  if (provider !== undefined)
+    throw new Error(
+      `the update would also replace ${titleOf(provider.urn)} and all of its resources; set clusterIdentifier on a ` +
+        "Kubernetes provider, or move the provider to a different stack",
+    );
+  return flags;
+}
+
+export function update(stack?: string, flags: string[] = []): void {
+  if (!runUpdate(stack, "up", "--yes", "--skip-preview", ...flags)) throw new Error("the update failed");
+}
+
+interface StoredResource {
+  urn: string;
+  parent?: string;
+  outputs?: { record?: { plaintext?: string } };
+}
+
+function listResources(vm: Vm, state: StoredResource[]): string[] {
+  const text = state.find(({ urn, parent }) => parent === vm.urn && urn.endsWith("-vm-record"))?.outputs?.record
+    ?.plaintext;
+  if (text === undefined) throw new Error(`the state has no record of the VM ${vm.name}; first run 'pulumi up'`);
+  return vmRecordSchema.parse(JSON.parse(text)).resources.map((each) => `${parseUrn(vm.urn).stack}::${each}`);
+}

@@ -1,0 +1,33 @@
+// Creates three control-plane nodes with a virtual IP, and two workers, on Proxmox VE. See docs/vms.md.
+import { FileLegacy, VmLegacy } from "@muhlba91/pulumi-proxmoxve";
+import * as pulumi from "@pulumi/pulumi";
+import { type CreatedVm, KubeadmCluster, type MachineArgs, type NewVm, VirtualMachines } from "kubeadm-ha";
+
+const config = new pulumi.Config();
+const [hosts, image] = [config.requireObject<string[]>("hosts"), config.require("image")];
+const disks = [{ interface: "scsi0", datastoreId: "local-lvm", importFrom: image, size: 40 }];
+const devices = { disks, networkDevices: [{ bridge: "vmbr0" }], serialDevices: [{}] };
+const hardware = { ...devices, cpu: { cores: 2, type: "x86-64-v2-AES" }, memory: { dedicated: 4096 } };
+
+function createVms(group: string, firstAddress: number, names: string[]): MachineArgs[] {
+  const create = ({ name, index, userData, opts }: NewVm): CreatedVm => {
+    const [nodeName, address] = [hosts[index % hosts.length], `192.0.2.${firstAddress + index}`];
+    const sourceRaw = { fileName: `${group}-${name}.yaml`, data: userData };
+    const snippet = new FileLegacy(name, { nodeName, datastoreId: "local", contentType: "snippets", sourceRaw }, opts);
+    const ipConfigs = [{ ipv4: { address: `${address}/24`, gateway: "192.0.2.1" } }];
+    const initialization = { userDataFileId: snippet.id, ipConfigs };
+    return {
+      vm: new VmLegacy(name, { ...hardware, name, nodeName, initialization, stopOnDestroy: true }, opts),
+      address,
+    };
+  };
+  return new VirtualMachines(group, { names, create, revision: image, restartOn: ["cpu", "memory"] }).machines;
+}
+
+export const { kubeconfig } = new KubeadmCluster("prod", {
+  kubernetesVersion: "1.37.2",
+  controlPlanes: createVms("prod-control", 11, ["cp-1", "cp-2", "cp-3"]),
+  workerPools: [{ name: "general", machines: createVms("prod-general", 21, ["general-1", "general-2"]) }],
+  loadBalancer: { virtualAddress: "192.0.2.10" },
+  install: { mode: "packages", containerd: "docker" },
+});

@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { Lab } from "../../support/cluster/lab";
+import { labEnvironment, root } from "../../support/place";
+import { output, Running } from "../../support/process";
+import { Library } from "../../support/pulumi/library";
+
+/** A lab cluster in a user's own project, which creates its machines with VirtualMachines. */
+export class VmLab extends Lab {
+  private library?: Library;
+  private settings = { system: "debian-12", revision: 0, size: 1, cloudInit: undefined };
+
+  override async begin() {
+    await super.begin();
+    this.library = await Library.begin("vms/containers.js");
+    const env = await labEnvironment(this.stack);
+    for (const system of ["debian-12", "debian-13"]) {
+      const flags = ["--network=host", `--build-arg=BASE=${this.facts.images[system]}`, `--tag=${this.image(system)}`];
+      const files = [`--file=${join(__dirname, "Containerfile")}`, join(root, "lab/aws/instance")];
+      await output([this.facts.engine, "build", ...flags, ...files], { env, deadline: 600 });
+    }
+  }
+
+  private image(system: string) {
+    return `localhost/kubeadm-ha-cloud-image:${system}`;
+  }
+
+  override down() {
+    this.library?.end();
+    return output([join(root, "lab/down"), "--lost"], { deadline: 300, env: { ...process.env, STACK: this.stack } });
+  }
+
+  addWorkers() {
+    this.workers.push("general-1", "general-2");
+    const machines = this.workers.map((name, i) => this.another(name, 21 + i));
+    this.configure({ machines: { workerPools: [{ name: "general", machines }] } });
+  }
+
+  edit(change = {}) {
+    Object.assign(this.settings, change);
+    this.library.write({ ...this.config, ...this.settings, lab: this.stack, image: this.image(this.settings.system) });
+  }
+
+  override container(machine: string) {
+    return super.container(this.workers.includes(machine) ? `${machine}-r${this.settings.revision}` : machine);
+  }
+
+  override start(...args: string[]) {
+    return this.startInProject(["pulumi", ...args]);
+  }
+
+  startCli(...args: string[]) {
+    return this.startInProject([process.execPath, "dist/cli/main.js", ...args]);
+  }
+
+  /** Runs `kubeadm-ha`, which must succeed, and returns its standard output. */
+  async cli(...args: string[]) {
+    const { status, stdout, output } = await this.startCli(...args).ended;
+    assert.equal(status, 0, output);
+    return stdout;
+  }
+
+  /** The major version of Debian on each machine. */
+  readSystems() {
+    return Promise.all(
+      this.machines.map(async (name) => Number.parseInt(await this.on(name, "cat /etc/debian_version"), 10)),
+    );
+  }
+
+  private startInProject(command: string[]) {
+    const { directory, environment } = this.library.project;
+    // An interrupted update needs its checkpoints.
+    const { PULUMI_SKIP_CHECKPOINTS, PULUMI_EXPERIMENTAL, ...env } = environment;
+    return new Running(command, { cwd: directory, env, deadline: 1500 }).lowerPriority();
+  }
+}

@@ -1,0 +1,58 @@
+import { afterEach, describe, expect, test, vi } from "vitest";
+import * as previews from "../../../../cli/lib/preview/run-preview";
+import { orderVms } from "../../../../cli/lib/preview/vms";
+import * as stacks from "../../../../cli/lib/stack/stack";
+import { findFault, isDown } from "../../../../cli/replace/health";
+import { previewReplacement } from "../../../../cli/replace/updates";
+
+test("VMs that have not joined come first, and only workers share a later update", () => {
+  const roles = { w: "Worker", l: "LoadBalancer", c: "ControlPlane", e: "EtcdCluster" };
+  const vms = "w1 w2 w3 w4 l1 l2 c1 c2 c3 e1 e2"
+    .split(" ")
+    .map((name) => ({ name, role: roles[name[0]], joins: ["w4", "c3"].includes(name) }));
+  expect(
+    orderVms(vms, 2)
+      .map((batch) => batch.map(({ name }) => name))
+      .join(" "),
+  ).toBe("w4,c3 e1 e2 c1 c2 l1 l2 w1,w2 w3");
+});
+
+test.each([
+  [{}, undefined, false],
+  [{ node: "cordoned" }, undefined, false],
+  [{ reachable: false }, "SSH fails", false],
+  [{ reachable: false, node: undefined }, "SSH fails", false],
+  [{ reachable: false, node: "not ready" }, "SSH fails", true],
+  [{ node: undefined }, "Node: unknown", false],
+  [{ etcd: "learner" }, "etcd: learner", false],
+  [{ apiServer: "not ready" }, "API server: not ready", false],
+  [{ finding: "keepalived is stopped" }, "keepalived is stopped", false],
+])("a control-plane node with %j has the fault %s, and counts as down: %s", (change, fault, down) => {
+  const machine = { name: "cp-1", role: "control-plane", reachable: true, node: "ready", etcd: "leader", ...change };
+  expect([findFault(machine), isDown(machine)]).toEqual([fault, down]);
+});
+
+describe("the preview of a replacement", () => {
+  afterEach(() => vi.restoreAllMocks());
+  const stack = "urn:pulumi:renamed::site";
+  const vm = { name: "cp-1", urn: `${stack}::kubeadm-ha:index:VirtualMachine::vms-cp-1` };
+  const record = { id: "1", number: 1, revision: "", firstKey: "", keepsFirstKey: false, resources: ["a:b:Vm::cp-1"] };
+  const stored = {
+    urn: "vms-cp-1-vm-record",
+    parent: vm.urn,
+    outputs: { record: { plaintext: JSON.stringify(record) } },
+  };
+  const run = (op, resources = [stored]) => {
+    vi.spyOn(stacks, "exportState").mockResolvedValue(JSON.stringify({ deployment: { resources } }));
+    vi.spyOn(previews, "runPreview").mockResolvedValue({
+      resources: [{ op, urn: `${stack}::pulumi:providers:kubernetes::k8s` }],
+    });
+    return previewReplacement([vm]);
+  };
+
+  test("uses the stack's current name", () =>
+    expect(run("update")).resolves.toEqual(["--replace", `${stack}::a:b:Vm::cp-1`]));
+  test("refuses to replace a provider", () =>
+    expect(run("replace")).rejects.toThrow(/kubernetes k8s .* clusterIdentifier/));
+  test("needs the record of the VM", () => expect(run("same", [])).rejects.toThrow("first run 'pulumi up'"));
+});

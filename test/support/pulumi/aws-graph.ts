@@ -99,7 +99,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
       expect(String(inputs.subnetId), name).toContain(name.endsWith("bastion") ? "-public-" : "-private-");
       expect(options, name).toMatchObject({
         ignoreChanges: ["ami", "userData", 'tags["kubeadm-ha/login"]'],
-        deleteBeforeReplace: true,
+        deleteBeforeReplace: !name.includes("-general-"),
       });
     }
     for (const { name, inputs } of of("Subnet")) expect(inputs, name).toMatchObject({ mapPublicIpOnLaunch: false });
@@ -153,7 +153,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
         /-(cp-\d|etcd-\d|general-\d)-/.exec(`${name}-`)?.[1] ?? (name === `${stack}-etcd-init` ? "etcd-1" : "cp-1");
       expect(value, name).toMatchObject({
         host: `{{ref:aws:ec2/instance:Instance|${stack}-aws-${machine}|privateIp}}`,
-        hostKey: `ssh-ed25519 ${stack}-aws-${machine}-host-key`,
+        hostKey: `ssh-ed25519 ${stack}-aws-${machine}-${name.endsWith("-install-key") ? "host" : "final"}-key`,
         dialErrorLimit: 60,
         proxy: {
           host: `{{ref:aws:ec2/eip:Eip|${stack}-aws-bastion-address|publicIp}}`,

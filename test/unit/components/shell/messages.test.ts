@@ -180,7 +180,7 @@ describe("a worker join", () => {
     ["", false],
   ])("repeats the certificate request if the old Node has the addresses '%s': %s", (addresses, repeats) => {
     const machine = preparedMachine({
-      kubeadm: "[ $1 != version ] || echo v1.36.3",
+      kubeadm: "[ $1 != version ] || exec echo v1.36.3; install -D /dev/null $there/root/etc/kubernetes/pki/ca.crt",
       kubectl: `case $* in
         *kubeadm-config*) printf '\\nkubernetesVersion: v1.36.3\\n' ;;
         *status.addresses*) echo "${addresses}" ;;

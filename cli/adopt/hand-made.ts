@@ -20,7 +20,7 @@ export async function adoptHandMade(
   login: OwnLogin,
   connect: () => Promise<Connected<unknown>>,
 ): Promise<number> {
-  const first = await collect(login, "node", "cluster");
+  const first = await collect(login, "node", { args: ["cluster"] });
   const cluster = clusterFacts(first.stdout);
   if (cluster === undefined)
     throw new Error(

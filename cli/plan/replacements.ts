@@ -1,11 +1,10 @@
 // The replacements in a plan that are not steps of the cluster itself.
 
-import { quorumOf } from "../../components/util/quorum";
 import type { Parts } from "../lib/preview/parts";
 import type { Slot } from "../lib/preview/slots";
 import { titleOf } from "../lib/preview/urn";
 import { findVms } from "../lib/preview/vms";
-import type { Voters } from "./voters";
+import { describeVoters, type Voters } from "./voters";
 
 /** One update of `kubeadm-ha replace`. */
 export interface Replacement {
@@ -22,12 +21,10 @@ export function planReplacements(parts: Parts, owner: string, members: Slot[]): 
   const all = names.length;
   return order(vms.filter(({ isOutdated }) => isOutdated)).map((batch) => {
     const leaving = batch.filter(({ name }) => names.includes(name)).length;
-    const voters = leaving > 0 ? [all, all - leaving, all] : [all];
-    const etcd = { voters, quorum: voters.map(quorumOf), mayFail: voters.map((n) => Math.max(0, n - quorumOf(n))) };
     return {
       machines: batch.map(({ name }) => name),
       ...(batch.some(({ name }) => name === soleBalancer) && { interruptsApi: true }),
-      ...(all > 0 && { etcd }),
+      ...(all > 0 && { etcd: describeVoters([all, all - leaving, all]) }),
     };
   });
 }

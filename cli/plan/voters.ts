@@ -62,9 +62,7 @@ export function votersAt(events: Event[], slots: Slot[]): Voters[] {
       else current.delete(machine);
       counts.push(current.size);
     }
-    const voters = counts.filter((count, i) => count !== counts[i - 1]);
-    const quorum = voters.map(quorumOf);
-    const mayFail = voters.map((count, i) => Math.max(0, count - quorum[i]));
+    const { voters, quorum, mayFail } = describeVoters(counts);
     const stopped = stoppedBy(event, members);
     if (stopped > 0) mayFail.push(Math.max(0, mayFail[0] - stopped), mayFail[0]);
     return { voters, quorum, mayFail };
@@ -72,3 +70,9 @@ export function votersAt(events: Event[], slots: Slot[]): Voters[] {
 }
 
 const firstMember = "the first";
+
+/** `counts` are the numbers of voters, in order. Repetitions are dropped. */
+export function describeVoters(counts: number[]): Voters {
+  const voters = counts.filter((count, i) => count !== counts[i - 1]);
+  return { voters, quorum: voters.map(quorumOf), mayFail: voters.map((count) => Math.max(0, count - quorumOf(count))) };
+}

@@ -3,9 +3,9 @@ import { joinNames } from "../../components/util/text";
 import type { FlagValues } from "../lib/command";
 import { say } from "../lib/output";
 import type { Vm } from "../lib/preview/vms";
-import { requireNames } from "../lib/stack/stack";
+import { readCluster, requireNames } from "../lib/stack/stack";
 import type { replace } from "./command";
-import { awaitHealthy, inspectMachines, isDown } from "./health";
+import { awaitHealthy, inspectMachines } from "./health";
 import { applyPendingChanges, previewReplacement, type Survey, surveyVms, update } from "./updates";
 
 type Flags = FlagValues<typeof replace.flags>;
@@ -17,7 +17,7 @@ export async function replaceMachines(flags: Flags, names: string[]): Promise<nu
   const due = await markDown(select(survey, names), names, flags);
   if (!flags.yes) return printOrder(survey, due);
   // A plain update would fail on a VM that is down or cannot join.
-  if (survey.hasChanges && !due.some(({ joins }) => joins)) {
+  if (survey.hasChanges && !due.some(({ isAbsent }) => isAbsent)) {
     say("Applying the stack's pending changes.");
     await applyPendingChanges(survey, flags);
   }
@@ -40,7 +40,7 @@ export async function replaceMachines(flags: Flags, names: string[]): Promise<nu
 function select({ vms, soleBalancer }: Survey, names: string[]): Vm[] {
   if (names.length === 0) {
     const outdated = vms.filter(({ isOutdated }) => isOutdated);
-    const skipped = outdated.find(({ name, joins }) => name === soleBalancer && !joins);
+    const skipped = outdated.find(({ name, isAbsent }) => name === soleBalancer && !isAbsent);
     if (skipped)
       say(`note: skipping ${skipped.name}, the only load balancer; name it to replace it with an API outage`);
     return outdated.filter((vm) => vm !== skipped);
@@ -52,18 +52,19 @@ function select({ vms, soleBalancer }: Survey, names: string[]): Vm[] {
   return vms.filter(({ name }) => names.includes(name));
 }
 
-/** A machine that is down counts as not joined, if it was named or if its replacement was interrupted. */
+/** A machine that is down counts as absent, if it was named or if its replacement was interrupted. */
 async function markDown(vms: Vm[], names: string[], flags: Flags): Promise<Vm[]> {
   const suspects = vms.filter(({ rejoins }) => rejoins || names.length > 0);
   if (suspects.length === 0) return vms;
-  const down = (await inspectMachines(flags)).filter(isDown).map(({ name }) => name);
-  return vms.map((vm) => (suspects.includes(vm) && down.includes(vm.name) ? { ...vm, joins: true } : vm));
+  const machines = await inspectMachines(await readCluster(flags));
+  const down = machines.filter(({ isDown }) => isDown).map(({ name }) => name);
+  return vms.map((vm) => (suspects.includes(vm) && down.includes(vm.name) ? { ...vm, isAbsent: true } : vm));
 }
 
 async function replaceBatch(batch: Vm[], names: string[], flags: Flags): Promise<void> {
   const replacements = await previewReplacement(batch, flags.stack);
   const named = batch.map(({ name }) => name).filter((name) => names.includes(name));
-  if (!batch.every(({ joins }) => joins)) await awaitHealthy(flags, named);
+  if (!batch.every(({ isAbsent }) => isAbsent)) await awaitHealthy(flags, named);
   update(flags.stack, replacements);
 }
 

@@ -52,7 +52,7 @@ export function newestFirst(all: Texts[]): Texts[] {
 /** `contacts` has a control-plane node, followed by the machines of --load-balancers. */
 export async function survey(contacts: Contact[], flags: LoginFlags): Promise<Survey> {
   const [{ ssh }] = contacts;
-  const [{ files, absent }, answer] = await Promise.all([readFiles(ssh), collect(ssh, "node", "cluster")]);
+  const [{ files, absent }, answer] = await Promise.all([readFiles(ssh), collect(ssh, "node", { args: ["cluster"] })]);
   if (absent !== undefined) throw new Error(absent);
   if (files["pki/apiserver.crt"] === undefined)
     throw new Error(`${ssh.login.host} is a worker; expected: the address of a control-plane node`);

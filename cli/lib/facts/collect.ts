@@ -12,9 +12,9 @@ const limits = { files: 120, health: 10, node: 60, settings: 60 };
 export function collect(
   login: SshRoute | OwnLogin,
   topic: keyof typeof limits,
-  ...args: string[]
+  { args, limit = limits[topic] }: { args?: string[]; limit?: number } = {},
 ): Promise<CommandResult> {
-  return onMachine(login, { text: standalone(`cli/lib/facts/${topic}.sh`), args, limit: limits[topic] });
+  return onMachine(login, { text: standalone(`cli/lib/facts/${topic}.sh`), args, limit });
 }
 
 /** Returns a script in which each `load` line is replaced by the text of its libraries, which must load no others. */

@@ -5,12 +5,15 @@ import { queryApiOverSsh } from "./api-over-ssh";
 import type { Facts } from "./facts";
 import { collectFacts } from "./machines";
 
-/** Collects the facts about a stack's cluster from its API and its machines. */
-export async function collectClusterFacts(cluster: StackCluster): Promise<Facts> {
+/** Collects the facts about a stack's cluster from its API and its machines, which get `limit` seconds each. */
+export async function collectClusterFacts(cluster: StackCluster, limit?: number): Promise<Facts> {
   const { name, kubernetesVersion, kubeconfig, machines, etcdEndpoints, colocated, tokenJoin } = cluster;
   const controlPlanes = machines.filter(({ role }) => role === "control-plane");
   const addresses = controlPlanes.map(({ address }) => address);
-  const [direct, found] = await Promise.all([queryApi(createClient(kubeconfig), addresses), collectFacts(machines)]);
+  const [direct, found] = await Promise.all([
+    queryApi(createClient(kubeconfig), addresses),
+    collectFacts(machines, limit),
+  ]);
   const { endpoint, begins, expires, failure, refused } = direct;
   const expired = expires !== undefined && expires < Date.now();
   const overSsh = (failure === undefined || refused) && !expired ? undefined : await queryApiOverSsh(controlPlanes);

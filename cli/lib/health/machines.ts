@@ -8,12 +8,13 @@ import { parseRevision } from "../stack/revision";
 import { driftIn } from "./drift";
 import type { BackupFacts, EtcdFacts, MachineFacts, Unreachable } from "./facts";
 
-/** Inspects the machines in parallel, so that a slow machine does not delay the others. */
+/** Inspects the machines in parallel, so that a slow machine does not delay the others. `limit` is in seconds. */
 export async function collectFacts(
   machines: { name: string; ssh: SshRoute | OwnLogin }[],
+  limit?: number,
 ): Promise<Record<string, MachineFacts | Unreachable>> {
   const found = await withEach(machines, async ({ name, ssh }): Promise<[string, MachineFacts | Unreachable]> => {
-    const { stdout, stderr } = await collect(ssh, "health");
+    const { stdout, stderr } = await collect(ssh, "health", { limit });
     // Accept partial output, even if the script failed. Search for lines that health.sh prints, because a login
     // shell may also print text.
     const hasFacts = /^(disk|unit|end)\b/m.test(stdout);

@@ -32,7 +32,7 @@ export function inspect(routes: SshRoute[]): Promise<(Inspected | string)[]> {
 }
 
 async function inspectOne(route: SshRoute): Promise<Inspected | string> {
-  const { stdout, stderr } = printable(await collect(route, "node", "host"));
+  const { stdout, stderr } = printable(await collect(route, "node", { args: ["host"] }));
   const facts = nodeFacts(stdout);
   if (facts === undefined) return loginError(route, stderr);
   if (facts.node !== "" || facts.ours)

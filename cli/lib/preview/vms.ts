@@ -14,8 +14,8 @@ export interface Vm {
   /** The URN of the component that stands for the VM. */
   urn: string;
   isOutdated: boolean;
-  /** Whether the VM has yet to join, for example because its image does not work. */
-  joins: boolean;
+  /** Whether the VM is down or has yet to join, for example because its image does not work. */
+  isAbsent: boolean;
   /** Whether a plain update would join the same VM again, as after an interrupted replacement. */
   rejoins: boolean;
 }
@@ -50,7 +50,7 @@ export function findVms({ steps, components }: Parts, owner: string): ClusterVms
         role: slot.role,
         urn,
         isOutdated: outdated.has(urn),
-        joins: slot.joins,
+        isAbsent: slot.joins,
         rejoins: rejoining.has(slot.machine),
       },
     ];
@@ -67,13 +67,13 @@ export function findVms({ steps, components }: Parts, owner: string): ClusterVms
   };
 }
 
-/** VMs that have not joined are replaced first and together, because each of them could fail any other update. */
+/** Absent VMs are replaced first and together, because each of them could fail any other update. */
 export function orderVms(vms: Vm[], workersAtOnce: number): Vm[][] {
   const members = roles.flatMap((role) =>
     batches(
-      vms.filter((vm) => vm.role === role && !vm.joins),
+      vms.filter((vm) => vm.role === role && !vm.isAbsent),
       role === "Worker" ? workersAtOnce : 1,
     ),
   );
-  return [vms.filter(({ joins }) => joins), ...members].filter((batch) => batch.length > 0);
+  return [vms.filter(({ isAbsent }) => isAbsent), ...members].filter((batch) => batch.length > 0);
 }

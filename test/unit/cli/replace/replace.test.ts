@@ -2,14 +2,14 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import * as previews from "../../../../cli/lib/preview/run-preview";
 import { orderVms } from "../../../../cli/lib/preview/vms";
 import * as stacks from "../../../../cli/lib/stack/stack";
-import { findFault, isDown } from "../../../../cli/replace/health";
+import { findFault, judgeMachines, listFaults } from "../../../../cli/replace/health";
 import { previewReplacement } from "../../../../cli/replace/updates";
 
 test("VMs that have not joined come first, and only workers share a later update", () => {
   const roles = { w: "Worker", l: "LoadBalancer", c: "ControlPlane", e: "EtcdCluster" };
   const vms = "w1 w2 w3 w4 l1 l2 c1 c2 c3 e1 e2"
     .split(" ")
-    .map((name) => ({ name, role: roles[name[0]], joins: ["w4", "c3"].includes(name) }));
+    .map((name) => ({ name, role: roles[name[0]], isAbsent: ["w4", "c3"].includes(name) }));
   expect(
     orderVms(vms, 2)
       .map((batch) => batch.map(({ name }) => name))
@@ -29,7 +29,29 @@ test.each([
   [{ finding: "keepalived is stopped" }, "keepalived is stopped", false],
 ])("a control-plane node with %j has the fault %s, and counts as down: %s", (change, fault, down) => {
   const machine = { name: "cp-1", role: "control-plane", reachable: true, node: "ready", etcd: "leader", ...change };
-  expect([findFault(machine), isDown(machine)]).toEqual([fault, down]);
+  expect([findFault(machine), judge([machine])[0].isDown]).toEqual([fault, down]);
+});
+
+const judge = (machines, more = {}) => judgeMachines({ machines, findings: [], endpoint: { ready: true }, ...more });
+
+test.each([
+  ["load-balancer", [false, false], {}, []],
+  ["load-balancer", [false, true], {}, ["0"]],
+  ["load-balancer", [false, false], { endpoint: { ready: false } }, ["0", "1"]],
+  ["etcd", [false, true, true], { etcd: { healthy: 2, quorum: 2 } }, ["0"]],
+  ["etcd", [false, true, true], { etcd: { healthy: 1, quorum: 2 } }, []],
+  ["etcd", [false, false, false], {}, []],
+])("%s machines with the logins %j count as down only if they are not needed: %j", (role, logins, more, down) => {
+  const machines = judge(
+    logins.map((reachable, i) => ({ name: `${i}`, role, reachable })),
+    more,
+  );
+  expect(machines.filter(({ isDown }) => isDown).map(({ name }) => name)).toEqual(down);
+});
+
+test("a named node that is Ready, but cannot be drained over SSH, delays its own replacement", () => {
+  const faultsOf = (node) => listFaults(judge([{ name: "w", role: "worker", reachable: false, node }]), ["w"]);
+  expect([faultsOf("ready"), faultsOf("not ready")]).toEqual([["w (SSH fails)"], []]);
 });
 
 describe("the preview of a replacement", () => {

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { docs } from "../../components/util/manual";
+import { explainAgeError, isRecipient, prepareKeyFile } from "../lib/backups/key-file";
 import { ignoreInGit } from "../lib/git-ignore";
 import type { Flags, Settings } from "../lib/new-stack/chosen-settings";
 import { exists } from "../lib/new-stack/config";
@@ -14,18 +15,24 @@ export async function withEncryptedBackups(
   flags: Pick<Flags, "backup-key" | "stack">,
 ): Promise<Settings> {
   const isDecided = settings.backup?.recipients !== undefined || settings.etcdEndpoints !== undefined;
-  const file = flags["backup-key"] ?? (isDecided ? undefined : await offer(flags.stack));
-  if (file === undefined) return settings;
+  const key = flags["backup-key"] ?? (isDecided ? undefined : await offer(flags.stack));
+  if (key === undefined) return settings;
+  const own = isRecipient(key) ? [key.trim()] : await readRecipients(key);
+  if (settings.backup?.copyTo === undefined)
+    say(`To copy the backups off the nodes, set cluster.backup.copyTo (${docs}/backup.md).`);
+  const recipients = [...new Set([...(settings.backup?.recipients ?? []), ...own])];
+  return { ...settings, backup: { ...settings.backup, recipients } };
+}
+
+/** Creates the key file if it does not exist. */
+async function readRecipients(file: string): Promise<string[]> {
+  const readable = prepareKeyFile(file);
   if (!exists(file)) {
-    await ageKeygen("-o", file);
+    await ageKeygen(file, "-o", file);
     say(`Wrote the backup key to ${file}. Keep a copy elsewhere: with a backup, it gives full access to the cluster.`);
     ignoreInGit(file);
   }
-  if (settings.backup?.copyTo === undefined)
-    say(`To copy the backups off the nodes, set cluster.backup.copyTo (${docs}/backup.md).`);
-  const own = (await ageKeygen("-y", file)).split("\n");
-  const recipients = [...new Set([...(settings.backup?.recipients ?? []), ...own])];
-  return { ...settings, backup: { ...settings.backup, recipients } };
+  return (await ageKeygen(file, "-y", readable)).split("\n");
 }
 
 async function offer(stack: string): Promise<string | undefined> {
@@ -37,11 +44,11 @@ async function offer(stack: string): Promise<string | undefined> {
   return undefined;
 }
 
-async function ageKeygen(flag: string, file: string): Promise<string> {
-  const { status, stdout } = await runTool("age-keygen", [flag, file]);
+async function ageKeygen(file: string, ...args: string[]): Promise<string> {
+  const { status, stdout, stderr } = await runTool("age-keygen", args);
   if (status !== 0)
     throw new Error(
-      `--backup-key ${file} cannot be used; expected: a key from age-keygen, or a new file in an existing folder`,
+      `--backup-key ${file} cannot be used: ${explainAgeError(stderr)}; expected: a key from age-keygen, or a new file in an existing folder`,
     );
   return `${stdout}`.trim();
 }

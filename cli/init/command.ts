@@ -18,7 +18,8 @@ export const init = {
     ...machineFlags,
     "backup-key": {
       value: "FILE",
-      description: "the age private key of the backups. Without --backup, it is created if it does not exist",
+      description:
+        "the age private key of the backups. Without --backup, it is created if it does not exist, or can be a public key (age1…)",
     },
     backup: {
       value: "BACKUP",

@@ -41,7 +41,7 @@ export async function createStack(flags: Flags): Promise<number> {
   process.stdout.write(reportText(report));
 
   await saveStack(stack, async () => backup && placeKeys(backup, target));
-  if (flags["backup-key"] !== undefined) ignoreInGit(flags["backup-key"]);
+  if (flags["backup-key"] !== undefined && exists(flags["backup-key"])) ignoreInGit(flags["backup-key"]);
   printNextSteps(report.ok ? "Review the stack configuration" : "Fix the errors above", [
     ...(report.ok ? [] : ["kubeadm-ha check"]),
     ...((await readBackend()) === "remote" ? [compressionCommand] : []),

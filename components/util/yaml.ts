@@ -45,8 +45,8 @@ export function parseYaml(text: string, { single = false, uniqueKeys = true } = 
   const options = { lineCounter, prettyErrors: false, stringKeys: true, merge: true, uniqueKeys: false };
   const documents = parseAllDocuments(text, options);
   reportSyntax(text, documents, report);
-  if (single && documents.length > 1)
-    report(documents[1].range[0], "a second YAML document starts here; expected: a single document");
+  const second = documents.filter(hasContent)[1];
+  if (single && second) report(second.range[0], "a second YAML document starts here; expected: a single document");
   if (problems.length > 0) return { problems };
   const expansion = new Expansion(report, uniqueKeys);
   try {
@@ -57,6 +57,11 @@ export function parseYaml(text: string, { single = false, uniqueKeys = true } = 
     const { message } = error as Error;
     return { problems: [error instanceof LimitError ? ` ${message}` : ` is not valid YAML (${message})`] };
   }
+}
+
+/** A trailing `---` starts a document without content. */
+export function hasContent({ contents }: Document): boolean {
+  return contents !== null && !(isScalar(contents) && contents.value === null);
 }
 
 /** Counts the tokens before parsing, because the parser needs hundreds of bytes for each. */

@@ -1,4 +1,5 @@
 // Finds and reads all machines of a cluster that kubeadm-ha created, starting at one control-plane node.
+
 import { hostKeyProblems, loginFieldProblems } from "../../../components/machines/checks";
 import type { SavedSettings } from "../../../components/recovery/format";
 import type { SshLogin, SshRoute } from "../../../components/remote/ssh-files";
@@ -12,8 +13,9 @@ import type { LoginFlags } from "../../lib/login/flags";
 import { loginError, refuseMachines, trustedRoutes } from "../../lib/login/host-keys";
 import { isSameCertificate } from "../../lib/new-stack/keys";
 import { unless } from "../../lib/new-stack/settings";
+import { resolveHost } from "../../lib/ssh/config";
 import { isKeyError } from "../../lib/ssh/errors";
-import { knownHostsFiles, knownKeys } from "../../lib/ssh/known-hosts";
+import { lookUpHost } from "../../lib/ssh/known-hosts";
 import { withEach } from "../../lib/ssh/ssh";
 import { type ClusterFacts, clusterFacts } from "../facts";
 import { type Listed, listMachines } from "./machine-list";
@@ -67,7 +69,8 @@ export async function survey(contacts: Contact[], flags: LoginFlags): Promise<Su
     const mayBeForeign = copy === undefined && files["pki/ca.key"] === undefined;
     const isKnown = ({ entry }: Listed): boolean =>
       flags["accept-new-host-keys"] ||
-      knownKeys({ ...ssh.login, host: entry.address }, knownHostsFiles(flags["known-hosts"])).keys.length > 0;
+      lookUpHost(resolveHost({ ...ssh.login, name: entry.address }, ssh.login.user), flags["known-hosts"]).keys.length >
+        0;
     const withEtcdIf = <Each extends Listed>(all: Each[], test: (each: Each) => boolean): Each[] =>
       !mayBeForeign || all.some((each) => each.role === "etcd" && test(each))
         ? all

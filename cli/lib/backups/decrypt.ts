@@ -2,6 +2,7 @@ import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { privateDirectory } from "../private-directory";
 import { runToolSync } from "../process";
+import { explainAgeError, prepareKeyFile } from "./key-file";
 
 /** Returns the path of the unencrypted backup: `file` itself, or a decrypted copy that is deleted on exit. */
 export function decryptedPath(file: string, identity?: string): string {
@@ -10,11 +11,12 @@ export function decryptedPath(file: string, identity?: string): string {
 
   if (!file.endsWith(".age") && !startsWithAgeHeader(file)) return file;
   if (identity === undefined) throw new Error(`${file} is encrypted; pass the age private key file with --backup-key`);
+  const key = prepareKeyFile(identity);
   const path = join(privateDirectory(), "backup.tar.gz");
-  const { status, stderr } = runToolSync("age", ["--decrypt", "--identity", identity, "--output", path, file]);
+  const { status, stderr } = runToolSync("age", ["--decrypt", "--identity", key, "--output", path, file]);
   if (status !== 0)
     throw new Error(
-      `cannot decrypt ${file}: ${stderr.split("\n")[0]}; expected: an intact backup, and the private key of one of its recipients; nothing was changed`,
+      `cannot decrypt ${file}: ${explainAgeError(stderr)}; expected: an intact backup, and the private key of one of its recipients; nothing was changed`,
     );
   return path;
 }

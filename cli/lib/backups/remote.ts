@@ -7,7 +7,8 @@ import { requireText } from "../../../components/util/files";
 import { docs } from "../../../components/util/manual";
 import { privateDirectory } from "../private-directory";
 import { runTool } from "../process";
-import { knownHostsFiles, knownKeys } from "../ssh/known-hosts";
+import { resolveHost } from "../ssh/config";
+import { lookUpHost } from "../ssh/known-hosts";
 import { parseRecoveredFolder, withoutTrailingSlash } from "./recovered";
 import { newestFirst, type StoredBackup } from "./stored";
 
@@ -17,7 +18,8 @@ const directoryNotFound = 3;
 export function destinationAt(url: string): CopyTo {
   const { login } = parseTarget(url);
   if (login !== undefined) {
-    const { keys } = knownKeys(login, knownHostsFiles());
+    const { knownHosts } = resolveHost({ ...login, name: login.host }, login.user);
+    const { keys } = lookUpHost({ ...login, knownHosts });
     if (keys.length === 0) throw new Error(`${login.host} is not in known_hosts; verify its host key, and add it`);
     // Before version 1.63, rclone always asks for the ECDSA key if the server has one.
     return { url, hostKey: keys.find((key) => key.startsWith("ecdsa-")) ?? keys[0] };

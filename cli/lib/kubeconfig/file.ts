@@ -1,9 +1,11 @@
 // Writes kubeconfig files without losing the user's other entries.
+
 import { existsSync, mkdirSync, realpathSync, renameSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { isSeq, parseDocument } from "yaml";
+import { type Document, isSeq, parseAllDocuments } from "yaml";
 import { requireText } from "../../../components/util/files";
+import { hasContent, parseYaml } from "../../../components/util/yaml";
 import { ignoreInGit } from "../git-ignore";
 import { isPlaceholder, type Kubeconfig, parseKubeconfig } from "./client";
 
@@ -46,19 +48,10 @@ export function replacing(file: string, text: string): string {
 
 /** Returns the content of `file` with the cluster, user and context of `text`, which are all named `name`. */
 export function merging(file: string, text: string, name: string): string {
-  const existing = existingConfig(file);
-  const document = parseDocument(existing ? requireText("the kubeconfig", file) : "apiVersion: v1\nkind: Config\n", {
-    version: "1.1",
-  });
-  if (
-    existing &&
-    !["clusters", "contexts", "users"].some((key) => key in existing) &&
-    Reflect.get(existing, "kind") !== "Config"
-  )
-    throw new Error(`${file} is not a kubeconfig; correct it, or name a different --file`);
+  const { existing, document } = readForMerge(file);
   const { clusters = [], users = [], contexts = [] } = parseKubeconfig(text);
-  const context = existing?.contexts?.find((each) => each.name === name)?.context;
-  const other = existing?.clusters?.find(
+  const context = existing.contexts?.find((each) => each.name === name)?.context;
+  const other = existing.clusters?.find(
     (each) => [name, context?.cluster].includes(each.name) && each.cluster?.server !== clusters[0].cluster?.server,
   );
   if (other)
@@ -71,17 +64,32 @@ export function merging(file: string, text: string, name: string): string {
     contexts: { context: { ...context, ...contexts[0].context, cluster: name, user: name } },
   };
   for (const list of ["clusters", "users", "contexts"] as const) {
-    const present = existing?.[list] ?? [];
+    const present = existing[list] ?? [];
     if (present.length === 0 || !isSeq(document.get(list))) document.set(list, document.createNode(present));
     const index = present.findIndex((each) => each.name === name);
     document.setIn([list, index < 0 ? present.length : index], document.createNode({ ...entries[list], name }));
   }
-  if (!existing?.["current-context"]) document.set("current-context", name);
+  if (!existing["current-context"]) document.set("current-context", name);
   const merged = document.toString({ lineWidth: 0, indentSeq: false });
   // kubectl parses a file that starts with a brace as JSON.
   return merged.startsWith("{") ? `${JSON.stringify(document, undefined, 2)}\n` : merged;
 }
 
-function proxyOf(config: Kubeconfig | undefined, name: string): object {
-  return { "proxy-url": config?.clusters?.find((each) => each.name === name)?.cluster?.["proxy-url"] };
+function readForMerge(file: string): { existing: Kubeconfig; document: Document } {
+  const fix = "correct it, or name a different --file";
+  const content = existsSync(file) ? requireText("the kubeconfig", file) : "";
+  const given = isPlaceholder(content) ? "" : content;
+  const parsed = parseYaml(given, { single: true });
+  if ("problems" in parsed) throw new Error(`${file}${parsed.problems[0]}; ${fix}`);
+  const isEmpty = parsed.documents.length === 0;
+  const existing = isEmpty ? {} : (existingConfig(file) ?? {});
+  const hasList = ["clusters", "contexts", "users"].some((key) => key in existing);
+  if (!isEmpty && !hasList && Reflect.get(existing, "kind") !== "Config")
+    throw new Error(`${file} is not a kubeconfig; ${fix}`);
+  const text = isEmpty ? [...(given.match(/#.*/g) ?? []), "apiVersion: v1", "kind: Config"].join("\n") : given;
+  return { existing, document: [...parseAllDocuments(text, { version: "1.1" })].filter(hasContent)[0] };
+}
+
+function proxyOf(config: Kubeconfig, name: string): object {
+  return { "proxy-url": config.clusters?.find((each) => each.name === name)?.cluster?.["proxy-url"] };
 }

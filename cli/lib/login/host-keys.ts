@@ -5,7 +5,7 @@ import type { SshLogin, SshRoute } from "../../../components/remote/ssh-files";
 import { loginProblem } from "../check/problems";
 import { confirm, isTerminal } from "../prompt";
 import type { Destination } from "../ssh/config";
-import { knownHostsFiles, knownHostsName, knownKeys } from "../ssh/known-hosts";
+import { knownHostsName, lookUpHost } from "../ssh/known-hosts";
 import { offeredHostKey, withEach } from "../ssh/ssh";
 import type { LoginFlags } from "./flags";
 
@@ -16,14 +16,16 @@ type Trust = Pick<LoginFlags, "known-hosts" | "accept-new-host-keys">;
  * user accepts it. Throws one error that lists all machines without such a key.
  */
 export async function trustedRoutes(destinations: Destination[], trust: Trust, proxy?: SshLogin): Promise<SshRoute[]> {
-  const files = knownHostsFiles(trust["known-hosts"]);
   const hosts = destinations.map((destination) => {
-    const {
-      keys: [hostKey = ""],
-      revoked,
-    } = knownKeys(destination, files);
+    const known = lookUpHost(destination, trust["known-hosts"]);
     const { host, port, user } = destination;
-    return { revoked, ssh: { login: { host, port, user, hostKey }, proxy } };
+    return { ...known, ssh: { login: { host, port, user, hostKey: known.keys[0] ?? "" }, proxy } };
+  });
+  // known_hosts can still list an earlier key of a machine.
+  const ambiguous = hosts.filter(({ keys }) => new Set(keys).size > 1);
+  await withEach(ambiguous, async ({ ssh, keys }) => {
+    const { key } = await offeredHostKey(ssh);
+    if (keys.includes(key)) ssh.login.hostKey = key;
   });
   const unknown = hosts.filter(({ ssh }) => ssh.login.hostKey === "");
   const errors = await withEach(unknown, async ({ ssh, revoked }): Promise<string[]> => {

@@ -5,7 +5,7 @@ import { isIp, plainHost } from "../../../components/util/addresses";
 import { requireText } from "../../../components/util/files";
 import { problemText, secretKeys } from "../../../components/util/problems";
 import { pathText, shapeProblems } from "../../../components/util/schema-errors";
-import { parseYaml } from "../../../components/util/yaml";
+import { isTree, parseYaml } from "../../../components/util/yaml";
 import type { Config } from "../../../stacks/program/schema";
 import { defaultVersion } from "../default-version";
 import type { MachineFlags } from "../login/flags";
@@ -60,7 +60,7 @@ function readSettings(file: string): Settings {
     throw new Error(`--settings ${file} is not a map; expected: keys of 'cluster', such as "podCidr: 10.244.0.0/16"`);
   const problems = shapeProblems(clusterSchema.partial(), {
     ...given,
-    install: { mode: "packages", ...given.install },
+    install: isTree(given.install ?? {}) ? { mode: "packages", ...given.install } : given.install,
   });
   if (problems.length > 0) throw new Error(problemText(problems, `--settings ${file}`));
   const secrets = secretKeys({ cluster: given }).map(pathText);

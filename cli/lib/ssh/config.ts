@@ -22,6 +22,8 @@ export interface Destination {
   /** The configured key files. Unset if ssh would use its default files. */
   identityFiles?: string[];
   identityAgent?: string;
+  /** The configured known_hosts files. Unset if ssh would use its default files. */
+  knownHosts?: string[];
   hostKeyAlias?: string;
   proxyJump?: string;
   proxyCommand?: string;
@@ -42,10 +44,19 @@ export function resolveHost(named: NamedHost, defaultUser: string, options: stri
     ...login,
     identityFiles: areDefaults ? undefined : files.map((file) => expandPath(file, named.name, login)),
     identityAgent: first("identityagent"),
+    knownHosts: findKnownHosts(settings)?.map((file) => expandPath(file, named.name, login)),
     hostKeyAlias: first("hostkeyalias"),
     proxyJump: first("proxyjump"),
     proxyCommand: first("proxycommand"),
   };
+}
+
+function findKnownHosts(settings: string): string[] | undefined {
+  const text = valuesOf(settings, "(?:user|global)knownhostsfile").join(" ");
+  // `ssh -G` does not quote a path with a space, so both readings are returned.
+  const files = [...new Set([...text.split(" "), ...text.split(/ (?=[/~%$])/)])];
+  const defaults = ["~/.ssh/known_hosts", join(userInfo().homedir, ".ssh/known_hosts"), "/etc/ssh/ssh_known_hosts"];
+  return files.every((file) => defaults.includes(file.replace(/2$/, ""))) ? undefined : files;
 }
 
 /** Unlike `homedir`, this also follows a worker thread's own environment. */

@@ -9,8 +9,23 @@ export function knownHostsName({ host, port }: Destination): string {
   return port === sshPort ? host : `[${host}]:${port}`;
 }
 
-/** `file` is the value of `--known-hosts`. */
-export function knownHostsFiles(file?: string): string[] {
+interface KnownKeys {
+  keys: string[];
+  revoked: string[];
+}
+
+/**
+ * Looks up a host in `file`, the value of `--known-hosts`. Without that flag, it uses the files of the SSH
+ * configuration, and the default files if those have no key for the host.
+ */
+export function lookUpHost(destination: Destination, file?: string): KnownKeys {
+  const configured = file === undefined ? (destination.knownHosts ?? []).filter(existsSync) : [];
+  const all = knownKeys(destination, [...configured, ...knownHostsFiles(file)]);
+  const preferred = knownKeys(destination, configured).keys.filter((key) => all.keys.includes(key));
+  return preferred.length > 0 ? { ...all, keys: preferred } : all;
+}
+
+function knownHostsFiles(file?: string): string[] {
   if (file === undefined)
     return [join(homeDirectory(), ".ssh/known_hosts"), "/etc/ssh/ssh_known_hosts"].filter(existsSync);
   if (!existsSync(file)) throw new Error(`--known-hosts: ${file} does not exist; check the path`);
@@ -18,7 +33,7 @@ export function knownHostsFiles(file?: string): string[] {
 }
 
 /** Looks up a host's keys, with the preferred key first. ssh-keygen does the matching, because names may be hashed. */
-export function knownKeys(destination: Destination, files: string[]): { keys: string[]; revoked: string[] } {
+export function knownKeys(destination: Destination, files: string[]): KnownKeys {
   const name = destination.hostKeyAlias ?? knownHostsName(destination);
   const entries = files.flatMap((file) => {
     const { status, stdout, stderr } = runToolSync("ssh-keygen", ["-F", name, "-f", file]);

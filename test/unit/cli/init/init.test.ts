@@ -70,6 +70,7 @@ describe("flags", () => {
     ["backup: { copyTo: { url: 's3://b', secretAccessKey: hunter2 } }", "cluster.backup.copyTo.secretAccessKey"],
     ["podCird: 10.0.0.0/16", "podCird"],
     ["- a", "not a map"],
+    ["install: bundle\n---\n", /install: .*map/],
     ["a: [hunter2", "not valid YAML"],
   ])("the settings %s are refused without showing a secret", (text, message) => {
     expect(() => settings(text, "192.0.2.10")).toThrow(message);

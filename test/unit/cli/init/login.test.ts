@@ -2,6 +2,7 @@ import { userInfo } from "node:os";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { connect } from "../../../../cli/lib/login/connect";
 import { resolveDestinations } from "../../../../cli/lib/login/destinations";
+import { resolveHost } from "../../../../cli/lib/ssh/config";
 import { runCli } from "../../../support/cli";
 import { Sandbox } from "../../../support/shell/sandbox";
 import { startAgent } from "../../../support/ssh-agent";
@@ -135,5 +136,29 @@ describe("the key", () => {
     await expect(logIn({ user: "nobody" })).rejects.toThrow(
       /:\n- cannot log in to the bastion nobody@.*user name.*\nTried/,
     );
+  });
+});
+
+describe("the host key", () => {
+  const lineOf = (key) => `[127.0.0.1]:${machine.login.port} ${key}\n`;
+  function logIn(flags = {}) {
+    write("id_ed25519", machine.privateKey);
+    const destination = resolveHost({ ...machine.login, name: "127.0.0.1" }, "root");
+    return connect({ controlPlanes: [destination], workers: [] }, flags);
+  }
+
+  test.each(["User", "Global"])("is not new if %sKnownHostsFile lists a different key", async (scope) => {
+    write("config", `${scope}KnownHostsFile "${home.there}/.ssh/own hosts"`);
+    write("known_hosts", "");
+    write("own hosts", lineOf(newSshKey().public));
+    await expect(logIn({ "accept-new-host-keys": true })).rejects.toThrow("Host key verification failed");
+  });
+
+  test("may be any of the listed keys, but no other key", async () => {
+    const stale = lineOf(newSshKey().public) + lineOf(newSshKey().public);
+    write("known_hosts", stale + lineOf(machine.login.hostKey));
+    expect(machine.login.hostKey).toContain((await logIn()).inspected[0].hostKey);
+    write("known_hosts", stale);
+    await expect(logIn({ "accept-new-host-keys": true })).rejects.toThrow("Host key verification failed");
   });
 });

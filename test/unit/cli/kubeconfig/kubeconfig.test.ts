@@ -83,3 +83,19 @@ test("a restore names unexpired kubeconfigs, and all of them only if no etcd mem
   ]);
   expect(revokedWarnings([down, down])).toHaveLength(2);
 });
+
+test.each(["# mine\n", "# mine\nkind: Config\nclusters: []\n---\n"])(
+  "the merge accepts %j, as kubectl does",
+  (text) => {
+    const merged = merging(fileWith(text), own(), "ci@prod");
+    expect(merged).toContain("# mine");
+    expect(createClient(merged).server).toBe("https://a.invalid:6443");
+  },
+);
+
+test.each([
+  ["kind: Config\nkind: Config\n", /line 2.*appears twice/],
+  ["kind: Config\n---\nkind: Config\n", /line 2.*second YAML document/],
+])("the merge says why it refuses %j", (text, reason) =>
+  expect(() => merging(fileWith(text), own(), "ci@prod")).toThrow(reason),
+);

@@ -57,6 +57,7 @@ interface ClusterDocuments {
   aggregation?: ConfigMap["data"];
   /** The name of Flannel's DaemonSet. */
   flannel?: string;
+  "flannel-config"?: { Backend?: { MTU?: number } };
   /** The name of the DaemonSet that runs CoreDNS on every node. */
   dns?: string;
 }

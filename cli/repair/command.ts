@@ -7,10 +7,11 @@ export const repair = {
   summary: "find and undo manual changes on the machines",
   description: [
     "Compares the machines with what the stack last applied: static pod manifests, service configuration, " +
-      "systemd units, kernel settings and package holds. With --yes, it restores them one machine at a time, " +
+      "systemd units, kernel settings, package holds, and Nodes with their labels and taints. " +
+      "With --yes, it restores them one machine at a time, " +
       "restarts only the affected components, and keeps a copy of each replaced file on the machine. It also " +
       "names machines that have returned to an earlier snapshot. Without --yes, it changes nothing.",
-    "--rejoin and --rerun run 'pulumi up'. If the stack has other pending changes, they fail and leave the " +
+    "--rejoin, --rerun and the repair of a Node run 'pulumi up'. If the stack has other pending changes, they fail and leave the " +
       "task to your next 'pulumi up'.",
   ],
   argument: { syntax: "[MACHINE...]", description: "the machines (default: all)" },

@@ -6,7 +6,7 @@
 #   show          prints "drift KIND NAME" for each difference. Also prints "reset" if the node has no kubelet.conf,
 #                 "busy OPERATION ADVICE" if a different operation is unfinished, "unrecorded" if there is no baseline,
 #                 "duplicate TEXT" for a second manifest of a pod, and "unready" if the API server is not ready.
-#                 Also prints the lines of baseline_revision. Changes nothing.
+#                 Also prints the lines of baseline_revision and sysctl_describe. Changes nothing.
 #   services      restores everything except the static pods
 #   static_pods   restores the static pod manifests
 #   accept        records the current files as the baseline
@@ -19,6 +19,7 @@ set -euo pipefail
 . "$(dirname "$0")/../../shell/load.sh"
 load rollout/rollout rollout/static-pods cli/repair/services shell/host/baseline shell/kube/health shell/kube/pods
 load shell/membership/allowlist shell/host/duplicates shell/host/operation shell/host/rollback shell/kube/api
+load shell/host/sysctl
 
 ROLE=$(cat "$INPUT/role") ADDRESS=$(cat "$INPUT/address")
 
@@ -35,6 +36,7 @@ show() {
     [ "$ROLE" != control-plane ] || kube_ready_at "$ADDRESS" 2>/dev/null || echo unready
     { services_drift && baseline_drift | sed -n '/ static_pods$/p'; } | sed 's/^/drift /'
     baseline_revision
+    sysctl_describe
   fi
 }
 

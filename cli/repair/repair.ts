@@ -1,11 +1,13 @@
 import type { ListedMachine } from "../../components/remote/inventory";
 import type { FlagValues } from "../lib/command";
-import { type Drift, describeDrift, driftIn, duplicateFix } from "../lib/health/drift";
+import { collectApiFacts } from "../lib/health/cluster";
+import { type Drift, describeDrift, driftIn, duplicateFix, overrideFix, overridesIn } from "../lib/health/drift";
 import { printable, say } from "../lib/output";
 import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
-import { describeOutdated, parseRevision, type Revision } from "../lib/stack/revision";
-import { machinesNamed, readCluster } from "../lib/stack/stack";
+import { describeOutdated, parseRevision } from "../lib/stack/revision";
+import { machinesNamed, readCluster, type StackCluster } from "../lib/stack/stack";
 import type { repair } from "./command";
+import { findNodeDrift, type NodeDrift, repairNodes } from "./nodes";
 import { rerunTask } from "./rerun-task";
 
 type Flags = FlagValues<typeof repair.flags>;
@@ -19,6 +21,9 @@ interface Inspection {
   skipped?: string;
   /** How the baseline itself differs from the stack, and the remedy. */
   outdated?: string;
+  /** The files that would undo the repair of a kernel setting, and the remedy. */
+  overrides: string[];
+  node?: NodeDrift;
 }
 
 export async function repairMachines(flags: Flags, names: string[]): Promise<number> {
@@ -31,7 +36,7 @@ export async function repairMachines(flags: Flags, names: string[]): Promise<num
     throw new Error("--rejoin takes one node, and cannot be combined with --accept or other machines");
   const cluster = await readCluster(flags);
   const machines = machinesNamed(cluster, flags.rejoin === undefined ? names : [flags.rejoin]);
-  const found = await inspect(machines, cluster.revisions);
+  const found = await inspect(machines, cluster);
   if (flags.rejoin !== undefined) {
     if (!found[0].states.includes("reset"))
       throw new Error(`cannot rejoin ${flags.rejoin}: ${found[0].skipped ?? "it is not a node that was reset"}`);
@@ -40,14 +45,21 @@ export async function repairMachines(flags: Flags, names: string[]): Promise<num
   const usable = found.filter(({ skipped }) => skipped === undefined);
   const due = usable.filter(({ drift, states }) => drift.length > 0 || (flags.accept && states.includes("unrecorded")));
   const status = report(found);
-  if (due.length === 0) return status;
+  if (due.length === 0 && (flags.accept || listNodeDrift(found).length === 0)) return status;
   if (!flags.yes) {
     say(`Nothing was changed. Add --yes to ${flags.accept ? "accept" : "repair"} these differences.`);
     return 1;
   }
   for (const [action, { machine }] of flags.accept ? due.map((each) => ["accept", each] as const) : repairOrder(due))
     await runOrThrow([machine], { ...repairStep(action, machine.name), deadline: 3600, verbose: true });
-  return report(await inspect(machines, cluster.revisions));
+  const remaining = await inspect(machines, cluster);
+  if (flags.accept || listNodeDrift(remaining).length === 0) return report(remaining);
+  await repairNodes(listNodeDrift(remaining), { ...flags, cluster: cluster.name });
+  return report(await inspect(machines, cluster));
+}
+
+function listNodeDrift(found: Inspection[]): NodeDrift[] {
+  return found.flatMap(({ node, skipped }) => (skipped === undefined && node) || []);
 }
 
 /**
@@ -68,8 +80,10 @@ function repairStep(...args: string[]): MachineStep<"repair", ListedMachine> {
   return { kind: "repair", args, input: ({ role, address }) => ({ role, address }), deadline: 30 };
 }
 
-async function inspect(machines: ListedMachine[], revisions: Record<string, Revision> = {}): Promise<Inspection[]> {
+async function inspect(machines: ListedMachine[], cluster: StackCluster): Promise<Inspection[]> {
+  const { revisions = {} } = cluster;
   const answers = printable(await runStep(machines, repairStep("show")));
+  const { nodes } = printable(await collectApiFacts(cluster));
   const blockers = answers.map(({ stdout }, i) => {
     const [, operation, advice] = /^busy (\S+) (.*)/m.exec(stdout) ?? [];
     return operation && `a ${operation} is running or unfinished on ${machines[i].name}; ${advice}`;
@@ -89,6 +103,8 @@ async function inspect(machines: ListedMachine[], revisions: Record<string, Revi
       machine,
       states,
       drift: driftIn(answers[i].stdout),
+      overrides: overridesIn(answers[i].stdout).map((text) => `${text}; ${overrideFix}`),
+      node: findNodeDrift(machine, nodes),
       outdated: describeOutdated(machine.name, parseRevision(answers[i].stdout), revisions[machine.name])?.join("; "),
       skipped: failure?.replace(`${machine.name}: `, "") ?? reset ?? blockers[i] ?? restore ?? duplicate,
     };
@@ -97,9 +113,11 @@ async function inspect(machines: ListedMachine[], revisions: Record<string, Revi
 
 /** Prints the differences, and returns the exit status. */
 function report(found: Inspection[]): number {
-  const lines = found.flatMap(({ machine: { name }, drift, skipped, outdated }) =>
+  const lines = found.flatMap(({ machine: { name }, drift, skipped, outdated, overrides, node }) =>
     skipped === undefined
-      ? [...drift.map(describeDrift), ...(outdated ? [outdated] : [])].map((text) => `${name}: ${text}`)
+      ? [...drift.map(describeDrift), ...overrides, outdated, node?.found]
+          .filter(Boolean)
+          .map((text) => `${name}: ${text}`)
       : [`${name} was skipped: ${skipped}`],
   );
   const unrecorded = found.filter(({ states }) => states.includes("unrecorded")).map(({ machine }) => machine.name);

@@ -4,6 +4,7 @@
 # Sourced, never run. The caller sets RESTORE to the directory for the saved state.
 # lint: requires RESTORE
 load shell/kube/api shell/kube/dns membership/removed-machines shell/kube/explain shell/kube/explain-webhook
+load shell/kube/dns-policy
 
 # The ConfigMaps to preserve, as "NAMESPACE NAME".
 NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "kube-system kube-proxy"
@@ -79,7 +80,8 @@ node_state_restore_addons() {
     kube_retry delete pods -n kube-system -l k8s-app=kube-proxy --ignore-not-found --wait=false
   while read -r addon image; do
     found=$(kube_query get "$addon" -n kube-system --ignore-not-found -o name)
-    [ -z "$image" ] || [ -z "$found" ] || kube_retry set image "$addon" "$image" -n kube-system
+    [ -z "$image" ] || [ -z "$found" ] ||
+      kube_retry set image "$addon" "$image" -n kube-system --field-manager=kubeadm-ha
   done < <(cat "$RESTORE/addons" 2>/dev/null)
 }
 
@@ -101,8 +103,10 @@ node_state_restore_dns() {
   if [ -s "$RESTORE/dns" ]; then
     dns_install "$(cat "$RESTORE/dns")"
     dns_scale 0
+    poll 120 "the API server to accept the policy $DNS_POLICY" dns_policy_apply
   elif [ -n "$restored" ]; then
     dns_scale "$restored"
+    dns_policy_delete
     dns_uninstall
     dns_guard_replicas
   fi

@@ -80,7 +80,7 @@ const rules: { effects: FindingKind[]; causes: FindingKind[]; scope: Scope }[] =
   { effects: ["helper-service-down"], causes: [...expired, "api-server-down"], scope: sameMachine },
   {
     effects: ["node-not-ready"],
-    causes: ["ca-expired", "kubelet-certificate-expired", "certificate-not-yet-valid", "disk-full"],
+    causes: ["ca-expired", "kubelet-certificate-expired", "certificate-not-yet-valid", "disk-full", "hostname-changed"],
     scope: sameMachine,
   },
   { effects: ["etcd-quorum-lost"], causes: ["machine-down", "etcd-member-down", ...expired], scope: etcdMachine },

@@ -1,5 +1,5 @@
 import { describeExpiry } from "../lib/health/certificates";
-import type { Finding } from "../lib/health/finding";
+import type { Finding, Note } from "../lib/health/finding";
 import type { MachineReport, Report, State } from "../lib/health/report";
 import { columns } from "../lib/output";
 import { rotationLines } from "../lib/stack/rotation";
@@ -37,7 +37,7 @@ export function screen(report: Report, paint: Paint): string {
     paint(styleOf[state], `${cluster} ${headline[state]}.`) + paint("bold", verdict(report, problems.length)),
     ...problems.flatMap((problem) => ["", ...problemLines(problem, paint)]),
     ...rotationLines(report.rotation),
-    ...report.notes.flatMap(({ on, found, fix }) => ["", `note: ${on}: ${found}`, `  to do: ${fix}`]),
+    ...groupBy(report.notes, ({ found, fix }) => found + fix).flatMap(noteLines),
     "",
     ...columns(summary(report), (cell, i) => (i === 0 ? paint("dim", cell) : cell)),
     "",
@@ -68,6 +68,17 @@ function tolerance(mayFail: number, unit: string): string {
     : `The cluster tolerates the loss of ${count(mayFail, unit)}.`;
 }
 
+function noteLines(same: Note[]): string[] {
+  const [{ found, fix }] = same;
+  return ["", `note: ${shortList(same.map(({ on }) => on))}: ${found}`, ...errorLine(same, "  "), `  to do: ${fix}`];
+}
+
+/** Only the first machine's error is shown. The JSON output has all of them. */
+function errorLine(entries: (Finding | Note)[], indent: string): string[] {
+  const first = entries.find(({ lastError }) => lastError);
+  return first ? [`${indent}on ${first.on}, ${first.lastError}`] : [];
+}
+
 function problemLines({ findings, consequences }: Problem, paint: Paint): string[] {
   const [{ fix }] = findings;
   const isSevere = [...findings, ...consequences].some(({ severity }) => severity !== "degraded");
@@ -79,6 +90,7 @@ function problemLines({ findings, consequences }: Problem, paint: Paint): string
   const effects = groupBy(consequences, ({ kind }) => kind).flatMap((same) => findingLines(same, (on) => on));
   return [
     ...findingLines(findings, (on) => paint(isSevere ? "red" : "yellow", on)).map((line) => `  ${line}`),
+    ...errorLine(findings, "    "),
     ...(files.length > 1 ? [`    ${paint("dim", "files:")} ${shortList(files)}`] : []),
     `    ${paint("dim", "to do:")} ${fix}${repeat}`,
     ...(effects.length > 0 ? [`    ${paint("dim", "likely consequences:")}`] : []),

@@ -1,14 +1,13 @@
-import type { SshRoute } from "../../components/remote/ssh-files";
 import type { FlagValues } from "../lib/command";
 import { isJson } from "../lib/flags";
 import { queryApi } from "../lib/health/api";
 import { collectClusterFacts } from "../lib/health/cluster";
 import type { Facts, Listed } from "../lib/health/facts";
+import { type Login, withLastErrors } from "../lib/health/last-errors";
 import { collectFacts } from "../lib/health/machines";
-import { report } from "../lib/health/report";
+import { type Report, report } from "../lib/health/report";
 import { type Client, createClientFromFile } from "../lib/kubeconfig/client";
 import { printable, printJson } from "../lib/output";
-import type { OwnLogin } from "../lib/ssh/ssh";
 import { readCluster } from "../lib/stack/stack";
 import type { status } from "./command";
 import { listMachines, versionOf } from "./records";
@@ -18,23 +17,24 @@ type Flags = FlagValues<typeof status.flags>;
 
 export async function showStatus(flags: Flags): Promise<number> {
   const json = isJson(flags);
-  const found = report(await (flags.kubeconfig === undefined ? collectFromStack(flags) : collectFromKubeconfig(flags)));
+  const found = await (flags.kubeconfig === undefined ? collectFromStack(flags) : collectFromKubeconfig(flags));
   const paint = process.stdout.isTTY && !process.env.NO_COLOR ? colours : plain;
   if (json) printJson(found);
   else process.stdout.write(screen(printable(found), paint));
   return { whole: 0, degraded: 1, broken: 2, unknown: 2 }[found.state];
 }
 
-async function collectFromStack({ stack, cluster, ssh, identity }: Flags): Promise<Facts> {
+async function collectFromStack({ stack, cluster, ssh, identity }: Flags): Promise<Report> {
   if (ssh !== undefined || identity !== undefined)
     throw new Error(
       "--ssh and --identity require --kubeconfig; a stack already has the SSH credentials of its machines",
     );
-  return collectClusterFacts(await readCluster({ stack, cluster }));
+  const found = await readCluster({ stack, cluster });
+  return withLastErrors(report(await collectClusterFacts(found)), found.machines);
 }
 
 /** Without a stack, the machine list comes from the API, so the API is queried before the machines. */
-async function collectFromKubeconfig({ kubeconfig = "", stack, cluster, ssh, identity }: Flags): Promise<Facts> {
+async function collectFromKubeconfig({ kubeconfig = "", stack, cluster, ssh, identity }: Flags): Promise<Report> {
   if (stack !== undefined || cluster !== undefined)
     throw new Error("--kubeconfig cannot be combined with --stack or --cluster; use either a kubeconfig or a stack");
   if (identity !== undefined && ssh === undefined) throw new Error("--identity requires --ssh USER");
@@ -42,12 +42,12 @@ async function collectFromKubeconfig({ kubeconfig = "", stack, cluster, ssh, ide
   const api = await queryApi(client, []);
   const [user = "", hosts = ""] = ssh?.split("@") ?? [];
   const listed = listMachines(api, hosts.split(",").filter(Boolean));
-  const login = ({ name, address }: Listed): { name: string; ssh: SshRoute | OwnLogin } => ({
+  const login = ({ name, address }: Listed): Login => ({
     name,
     ssh: { host: address, user, identity },
   });
   const machines = ssh === undefined ? {} : await collectFacts(listed.map(login));
-  return {
+  const facts: Facts = {
     name: new URL(client.server).hostname,
     kubernetesVersion: versionOf(api),
     listed,
@@ -56,4 +56,5 @@ async function collectFromKubeconfig({ kubeconfig = "", stack, cluster, ssh, ide
     machines,
     now: Date.now(),
   };
+  return withLastErrors(report(facts), listed.map(login));
 }

@@ -87,6 +87,12 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   cni?: Cni;
   /**
+   * The MTU of the network between the nodes, if it is lower than the MTU of their interfaces. flannel subtracts 50
+   * bytes for VXLAN. After a change, running pods keep their MTU until they are recreated.
+   * @default The MTU of each node's interface.
+   */
+  flannelMtu?: number;
+  /**
    * Whether CoreDNS runs on every node, and pods query the instance on their own node. DNS then keeps working when
    * another node fails. If false, kubeadm's two replicas serve all nodes. The default is true, except in an adopted
    * cluster. You can change this later.

@@ -3,6 +3,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { InstallMode } from "../host/options";
+import { CertificateMode } from "../kubeadm/certificate-options";
 import { initialKeySet, keySetNames } from "../kubeadm/key-sets";
 import { selectEtcdTag } from "../kubeadm/versions/etcd-tag";
 import {
@@ -23,6 +24,7 @@ import { StateRecord } from "../remote/record";
 import { Removals } from "../remote/run-on-delete";
 import type { ManagedMachine } from "../remote/takeovers";
 import { refuseProblems } from "../util/errors";
+import type { Problem } from "../util/problems";
 import { knownValue } from "../util/sdk-internals";
 import { versionPattern } from "../util/versions";
 import { type EncryptionGuardArgs, type EncryptionReview, reviewEncryption } from "./encryption-guard";
@@ -30,6 +32,7 @@ import { endpointPath } from "./endpoint";
 import type { ClusterSpec } from "./validation/cluster-spec";
 import { componentConfigWarnings } from "./validation/component-configs";
 import { argumentPaths, type Paths } from "./validation/plan";
+import { siteHostProblems } from "./validation/site-hosts";
 import { versionWarnings } from "./validation/version";
 
 const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optional() });
@@ -90,6 +93,8 @@ export interface GuardArgs {
   endpoint?: { path: string; value: pulumi.Output<string> };
   /** Whether the load balancers run on the control-plane nodes. */
   colocated?: { path: string; value: boolean };
+  /** The configured addresses inside the cluster's CIDRs. `mayExist` is set if the cluster can be older than the stack. */
+  overlaps?: { problems: Problem[]; mayExist: boolean };
   hasAddons?: boolean;
   hasKeySets?: boolean;
   encryption?: EncryptionGuardArgs;
@@ -162,9 +167,23 @@ export class Guard {
   async etcdTag(): Promise<string> {
     const { generation, version, etcdTag = "" } = this.args;
     const wanted = { generation, version: version?.value ?? "" };
+    return selectEtcdTag((await this.previous) ?? ((await this.isNew()) ? undefined : wanted), { ...wanted, etcdTag });
+  }
+
+  /** Whether no update of this stack has created the cluster yet. */
+  async isNew(): Promise<boolean> {
     // A library stack of kubeadm-ha 0.2 has no record, but its delete commands show that the cluster exists.
     const isOld = (await this.removals.unguarded).some((each) => each.name.startsWith(`${this.name}-`));
-    return selectEtcdTag((await this.previous) ?? (isOld ? wanted : undefined), { ...wanted, etcdTag });
+    return !isOld && (await this.previous) === undefined;
+  }
+
+  /** An existing cluster gets only a warning, because its CIDRs cannot be changed. */
+  private async checkOverlaps(): Promise<GuardResult> {
+    const { problems = [], mayExist } = this.args.overlaps ?? {};
+    if (mayExist || !(await this.isNew()))
+      return { problems: [], notes: problems.map(({ path, message }) => `${path}: ${message}`) };
+    const fix = "choose a different CIDR (it cannot be changed later)";
+    return { problems: problems.map(({ path, message }) => ({ path, message: `${message}; ${fix}` })), notes: [] };
   }
 
   private async check(): Promise<void> {
@@ -175,6 +194,7 @@ export class Guard {
     const plain = { generation, controlPlanes: plainMembers(controlPlanes), etcd: plainMembers(etcd) };
     this.refuse(this.compare(previous, plain));
     const results = this.compare(previous, previous === undefined ? plain : this.preventable(await this.resolved()));
+    results.push(await this.checkOverlaps());
     this.refuse([...results, { problems: (await this.encryption)?.problems ?? [], notes: [] }]);
     if (previous !== undefined && previous.machines !== (await this.args.machines))
       await refuseTakenOver(controlPlanes);
@@ -267,6 +287,10 @@ export function createClusterGuard(spec: GuardedSpec, parent: pulumi.Resource): 
       path: `${paths.options}security.encryption.keys`,
       keys: spec.encryptionKeys,
       imported: args.importedKeys?.encryption,
+    },
+    overlaps: {
+      problems: siteHostProblems(args, paths),
+      mayExist: args.importedKeys !== undefined || args.certificates?.mode === CertificateMode.Kubeadm,
     },
     hasAddons: (args.addons ?? []).length > 0,
     machines: machinesRevision([...spec.nodes, ...spec.loadBalancers, ...etcdMachines]),

@@ -3,6 +3,7 @@
 import type { HostRequirements } from "../host/host";
 import { clusterRanges } from "../kubeadm/ranges";
 import { Cni, cniOf } from "../network/network";
+import { dnsAddress } from "../util/addresses";
 import {
   apiPort,
   controllerManagerPort,
@@ -13,6 +14,7 @@ import {
   vxlanPort,
 } from "../util/ports";
 import type { KubeadmClusterArgs } from "./args";
+import { listSiteHosts } from "./validation/site-hosts";
 
 const etcdPorts = [etcdClientPort, etcdPeerPort];
 const tcp = (port: number): string => `${port}/tcp`;
@@ -24,6 +26,8 @@ interface Layout<Text> {
   stackedEtcd: boolean;
   colocated: boolean;
   controlPlaneAddresses: Text[];
+  /** The result of `renderRanges`. */
+  ranges?: Text;
   options: Pick<KubeadmClusterArgs, "cni" | "addons" | "podCidr" | "ignorePreflightErrors">;
 }
 
@@ -31,6 +35,7 @@ export function nodeRequirements<Text>({
   stackedEtcd,
   colocated,
   controlPlaneAddresses,
+  ranges,
   options,
 }: Layout<Text>): Record<"controlPlane" | "worker", HostRequirements<Text>> {
   const flannelCidrs = cniOf(options) === Cni.None ? undefined : clusterRanges(options).podCidr;
@@ -38,6 +43,7 @@ export function nodeRequirements<Text>({
   const node = (ports: number[], checks: string[]): HostRequirements<Text> => ({
     ports: [...ports.map(tcp), tcp(kubeletPort), ...(flannelCidrs === undefined ? [] : [`${vxlanPort}/udp`])],
     flannelCidrs,
+    ranges,
     kubeadmChecks: ["SystemVerification", isFree(kubeletPort), ...checks].filter(
       (name) => !ignored.includes("all") && !ignored.includes(name.toLowerCase()),
     ),
@@ -49,4 +55,18 @@ export function nodeRequirements<Text>({
     controlPlane: colocated ? { ...controlPlane, vrrpAddresses: controlPlaneAddresses } : controlPlane,
     worker: node([], []),
   };
+}
+
+/** Returns the input file of host/overlaps.sh. A cluster from a backup is not new, because it must keep its CIDRs. */
+export function renderRanges(
+  options: Pick<KubeadmClusterArgs, "podCidr" | "serviceCidr" | "importedKeys">,
+  isNew: boolean,
+): string {
+  const ranges = clusterRanges(options);
+  return [
+    ...(isNew && options.importedKeys === undefined ? ["new"] : []),
+    `dns ${dnsAddress(ranges.serviceCidr)}`,
+    ...Object.entries(ranges).flatMap(([name, text]) => text.split(",").map((cidr) => `cidr ${cidr} ${name}`)),
+    ...listSiteHosts(options).map(({ path, host }) => `host ${host} ${path}`),
+  ].join("\n");
 }

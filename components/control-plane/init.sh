@@ -16,7 +16,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/client shell/kube/applied-config shell/kube/encryption shell/kube/approver shell/software/install
 load shell/kube/foreign shell/kube/ranges control-plane/disk shell/kube/bundled-etcd shell/kube/node
-load shell/kube/endpoint
+load shell/kube/endpoint shell/kube/name
 
 # Prints the address of the first other control-plane node that already runs an API server of this cluster.
 living_peer() {
@@ -83,6 +83,7 @@ main() {
   logged init kubeadm init --config "$INPUT/kubeadm.yaml" --skip-token-print --skip-certificate-key-print ||
     fail "kubeadm init failed on $node" "" \
       "read $LOGS/init.log on $node, then run 'pulumi up' to clean up and try again"
+  name_pin "$node"
   node_mark_member
   applied_save_own
   await_load_balancer "$node"

@@ -22,7 +22,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/etcd/client shell/etcd/lock shell/kube/applied-config shell/kube/encryption shell/kube/approver
 load shell/software/install shell/membership/teardown control-plane/etcd-join-preflight control-plane/sign
-load shell/kube/addons control-plane/disk control-plane/handover shell/kube/foreign
+load shell/kube/addons control-plane/disk control-plane/handover shell/kube/foreign shell/kube/name
 load shell/kube/ranges shell/host/virtual-ip shell/host/operation shell/kube/bundled-etcd shell/membership/fence
 load shell/host/instance shell/kube/api shell/kube/await-node shell/kube/node shell/kube/endpoint
 
@@ -159,6 +159,7 @@ join_cluster() {
   handover_begin "$(cat "$INPUT/ready")"
   run_kubeadm "$node" "$address"
   rm -f "$SIGN_DISCOVERY"
+  name_pin "$node"
   node_mark_member
   # Record the node as up to date only if the cluster's configuration and add-ons are current too. Otherwise an upgrade
   # may be unfinished, and rollout/control-plane.sh must still complete it on this node.

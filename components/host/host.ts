@@ -53,6 +53,8 @@ export interface HostRequirements<Text = pulumi.Input<string>> {
   ports: string[];
   /** The pod CIDRs that the firewall must forward. Set only for flannel, which also requires br_netfilter. */
   flannelCidrs?: string;
+  /** The cluster's CIDRs and the hosts that must be outside them, in the format of host/overlaps.sh. */
+  ranges?: Text;
   /** The addresses of the machines that share a virtual IP through VRRP. Unset if this machine is not one of them. */
   vrrpAddresses?: Text[];
   /** The names of the kubeadm preflight checks that the machine must pass, such as `NumCPU` and `Port-10250`. */
@@ -94,16 +96,16 @@ function hostInput({ machine, ...settings }: HostArgs, role: HostRole): pulumi.I
 
 function preflightInput(machine: MachineArgs, requirements: HostRequirements): pulumi.Output<Record<string, string>> {
   return pulumi
-    .all([clusterAddress(machine), machine.secondAddress, ...(requirements.vrrpAddresses ?? [])])
-    .apply(([address, second, ...vrrpAddresses]) =>
-      preflightFiles([address, second], { ...requirements, vrrpAddresses }),
+    .all([clusterAddress(machine), machine.secondAddress, requirements.ranges, ...(requirements.vrrpAddresses ?? [])])
+    .apply(([address, second, ranges, ...vrrpAddresses]) =>
+      preflightFiles([address, second], { ...requirements, ranges, vrrpAddresses }),
     );
 }
 
 /** Returns the input files of host/preflight.sh for a machine with the addresses `own`. */
 export function preflightFiles(
   own: (string | undefined)[],
-  { ports, flannelCidrs, kubeadmChecks, vrrpAddresses = [] }: HostRequirements<string | undefined>,
+  { ports, flannelCidrs, ranges, kubeadmChecks, vrrpAddresses = [] }: HostRequirements<string | undefined>,
 ): Record<string, string> {
   // An etcd member whose address is a DNS name listens on all addresses, so there is nothing to check.
   const addresses = own.filter((address) => address !== undefined && isIp(address));
@@ -112,6 +114,7 @@ export function preflightFiles(
     ports: ports.join(" "),
     ...(addresses.length === 0 ? {} : { addresses: addresses.join("\n") }),
     ...(flannelCidrs === undefined ? {} : { "flannel-cidrs": flannelCidrs }),
+    ...(ranges === undefined ? {} : { ranges }),
     ...(kubeadmChecks === undefined ? {} : { "kubeadm-checks": kubeadmChecks.join("\n") }),
     ...(peers.length === 0 ? {} : { "vrrp-peers": peers.join(" ") }),
   };

@@ -2,7 +2,7 @@
 # Kernel modules and settings for pod networking. Sourced, never run.
 # Input: ipv6, if the machine has an IPv6 address; flannel-cidrs, if flannel will run on the machine;
 # protect-kernel-defaults, if the kubelet has that setting.
-load shell/host/boot shell/host/packages
+load shell/host/boot shell/host/packages shell/host/sysctl
 
 # kernel_settings MODE: loads the modules and applies the sysctls. If the install mode MODE is `packages`, it may also
 # install missing modules.
@@ -12,20 +12,32 @@ kernel_settings() {
   write_if_changed "$INPUT/modules.conf" /etc/modules-load.d/kubeadm-ha.conf || true
   if kernel_installs_modules "$1"; then kernel_install_modules; fi
   modprobe -a overlay br_netfilter 2>/dev/null || true
-  printf '%s = 1\n' net.ipv4.ip_forward net.bridge.bridge-nf-call-iptables net.bridge.bridge-nf-call-ip6tables \
-    >"$INPUT/sysctl.conf"
+  kernel_sysctls >"$INPUT/sysctl.conf"
   if [ ! -e /proc/sys/net/bridge/bridge-nf-call-iptables ]; then
     kernel_refuse_missing_module
     sed -i '/bridge-nf/d' "$INPUT/sysctl.conf"
   fi
-  [ ! -f "$INPUT/ipv6" ] || kernel_forward_ipv6 >>"$INPUT/sysctl.conf"
-  # With protectKernelDefaults, the kubelet exits unless these values are set (setupKernelTunables in its source).
-  [ ! -f "$INPUT/protect-kernel-defaults" ] ||
-    printf '%s = %s\n' vm.overcommit_memory 1 vm.panic_on_oom 0 kernel.panic 10 kernel.panic_on_oops 1 \
-      kernel.keys.root_maxkeys 1000000 kernel.keys.root_maxbytes 25000000 >>"$INPUT/sysctl.conf"
+  kernel_warn_overrides <"$INPUT/sysctl.conf"
   write_if_changed "$INPUT/sysctl.conf" /etc/sysctl.d/90-kubeadm-ha.conf || true
   sysctl -q -p /etc/sysctl.d/90-kubeadm-ha.conf ||
     fail "cannot apply the kernel settings in /etc/sysctl.d/90-kubeadm-ha.conf"
+}
+
+kernel_sysctls() {
+  printf '%s = 1\n' net.ipv4.ip_forward net.bridge.bridge-nf-call-iptables net.bridge.bridge-nf-call-ip6tables
+  [ ! -f "$INPUT/ipv6" ] || kernel_forward_ipv6
+  # With protectKernelDefaults, the kubelet exits unless these values are set (setupKernelTunables in its source).
+  [ ! -f "$INPUT/protect-kernel-defaults" ] ||
+    printf '%s = %s\n' vm.overcommit_memory 1 vm.panic_on_oom 0 kernel.panic 10 kernel.panic_on_oops 1 \
+      kernel.keys.root_maxkeys 1000000 kernel.keys.root_maxbytes 25000000
+}
+
+# Warns about the files that override the settings on standard input.
+kernel_warn_overrides() {
+  local key file
+  sysctl_overrides | while read -r key file; do
+    warn "$file on $(hostname) overrides $key, which Kubernetes needs; remove the setting from that file"
+  done
 }
 
 # kernel_installs_modules MODE: succeeds if missing modules can be installed in this install mode.

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Read-only checks of a machine. `pulumi up` runs them before it installs anything, and `kubeadm-ha check` runs them on
 # demand. Sourced, never run.
-# Input, each optional: addresses, ports, flannel-cidrs, vrrp-peers, and kubeadm-checks. The last file names the kubeadm
-# preflight checks that apply to the machine. They are repeated here, because kubeadm is not installed yet.
-load shell/kube/node shell/host/firewall host/address shell/host/instance
+# Input, each optional: addresses, ports, flannel-cidrs, vrrp-peers, ranges, and kubeadm-checks. The last file names the
+# kubeadm preflight checks that apply to the machine. They are repeated here, because kubeadm is not installed yet.
+load shell/kube/node shell/host/firewall host/address shell/host/instance host/overlaps
 
 # The checks that take no arguments. Each is the name of a function below, without its prefix.
 # shellcheck disable=SC2034  # for the scripts that source this
-PREFLIGHT_CHECKS=(address firewall vrrp cpu memory cgroups ports)
+PREFLIGHT_CHECKS=(address firewall vrrp cpu memory cgroups ports overlaps)
 
 # Fails if the machine is already in use with a different role or node name. If this machine replaces another machine,
 # the check fails before Pulumi removes the other machine.
@@ -72,11 +72,18 @@ preflight_memory() {
 }
 
 preflight_cgroups() {
+  local controller
   preflight_kubeadm_checks SystemVerification >/dev/null || return 0
   # The number is the kernel's CGROUP2_SUPER_MAGIC.
   [ "$(stat -fc %t /sys/fs/cgroup)" = 63677270 ] || fail "$(hostname) uses cgroup v1" "cgroup v2" \
     "boot with systemd.unified_cgroup_hierarchy=1; or set kubelet.failCgroupV1 to false and add SystemVerification to \
 ignorePreflightErrors"
+  for controller in cpu cpuset memory pids; do
+    grep -qw "$controller" /sys/fs/cgroup/cgroup.controllers ||
+      fail "the $controller cgroup controller is disabled on $(hostname)" "the controllers cpu, cpuset, memory and pids" \
+        "remove cgroup_disable=$controller from the kernel command line, and reboot; on Raspberry Pi OS, add \
+cgroup_enable=$controller to /boot/firmware/cmdline.txt"
+  done
 }
 
 preflight_ports() {
@@ -89,4 +96,16 @@ preflight_ports() {
   done
   [ -z "$used" ] || fail "these ports are already in use on $(hostname): ${used%, }" "free ports for Kubernetes" \
     "stop those processes, or use a different machine"
+}
+
+preflight_overlaps() {
+  local found
+  [ -f "$INPUT/ranges" ] || return 0
+  found=$(overlaps_find)
+  [ -n "$found" ] || return 0
+  found=${found//$'\n'/; }
+  if preflight_is_new && grep -qx new "$INPUT/ranges"; then
+    fail "$found" "CIDRs that contain no server that the nodes need" "choose a different CIDR (it cannot be changed later)"
+  fi
+  warn "$found; unless that server runs in the cluster, give it an address outside the CIDR"
 }

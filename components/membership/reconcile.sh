@@ -100,7 +100,9 @@ reconcile_node() {
   fi
   # A control-plane Node that has never been reconciled still has the taint from kubeadm.
   [ -n "$settled" ] || [[ $file != */control-planes/* ]] || taints=$CONTROL_PLANE_TAINT
-  if [[ $file == */control-planes/* && -z $taints && -n $new_taints ]]; then
+  # The label is missing if the node was schedulable, or if its Node was deleted and has registered again.
+  if [[ $file == */control-planes/* && -n $new_taints ]] &&
+    [[ -z $taints || (-z $settled && -n ${MANAGED_TAINTS[$node]:-}) ]]; then
     kube_retry label node "$node" --overwrite "$EXCLUDED="
   fi
   reconcile_taints "$node" "$taints" "$new_taints" "$there"

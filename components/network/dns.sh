@@ -10,7 +10,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/api shell/kube/dns shell/kube/explain
+load shell/kube/api shell/kube/dns shell/kube/dns-policy shell/kube/explain
 
 # Prints "yes" for an adopted cluster. Only the nodes that were adopted have a mark. After they have been replaced, the
 # cluster is still older than the ConfigMap that its first `pulumi up` created.
@@ -49,6 +49,7 @@ turn_on() {
   local ready
   begin "starting CoreDNS on every node"
   dns_install "$1"
+  poll 120 "the API server to accept the policy $DNS_POLICY" dns_policy_apply
   # No replica is ready in a cluster that has no pod network yet.
   ready=$(dns_field deployment/coredns .status.readyReplicas)
   [ -z "$ready" ] || attempt await_daemonset "$1"
@@ -76,6 +77,7 @@ main() {
   replicas=$(dns_field deployment/coredns .spec.replicas)
   former=$(dns_former_replicas)
   [ "$1" != unless-adopted ] || [ -n "$former" ] || is_adopted=$(adopted)
+  [ "$1" != off ] || dns_policy_delete
   if [ -z "$replicas" ] || [ "${former:-$replicas}" = 0 ]; then
     say "note: cluster DNS is not changed, because kubeadm's CoreDNS was deleted or scaled to zero"
   elif [ -n "$is_adopted" ]; then

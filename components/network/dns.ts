@@ -19,7 +19,9 @@ export class ClusterDns extends pulumi.ComponentResource {
     super("kubeadm-ha:index:ClusterDns", name, {}, opts);
     const { controlPlanes: machines, onEveryNode, generation } = args;
     const mode = onEveryNode === undefined ? "unless-adopted" : onEveryNode ? "on" : "off";
-    const replaceOn = [changeToken("dnsSettings", name, [mode, generation], childOptions(this, opts))];
+    const settings = changeToken("dnsSettings", name, [mode, generation], childOptions(this, opts));
+    // The second trigger gives the admission policy to the clusters of release 0.4.
+    const replaceOn = mode === "off" ? [settings] : [settings, "policy 1"];
     const step = { machines, args: [mode], input: { "pki/ca.crt": args.caCertificate }, deadline: 600, replaceOn };
     runOnAny("placeDns", name, step, childOptions(this, opts));
     this.registerOutputs();

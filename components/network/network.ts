@@ -24,6 +24,8 @@ export interface NetworkArgs {
   /** The cluster CA's certificate in PEM. apply.sh uses it to check that a machine belongs to this cluster. */
   caCertificate: pulumi.Input<string>;
   podCidr: string;
+  /** The MTU of the network between the nodes. */
+  mtu?: number;
   /** The flannel image, with its tag. */
   image: string;
   /**
@@ -64,7 +66,7 @@ export class Network extends pulumi.ComponentResource {
     super("kubeadm-ha:index:Network", name, { podCidr, image }, withOldType(opts, "kubeadm-ha:network:Network"));
     const pluginImage = install.mode === "packages" ? args.pluginImage : undefined;
     const render = (endpoint: string, revision?: string): string =>
-      flannelManifest({ podCidr, image, pluginImage, endpoint, revision });
+      flannelManifest({ podCidr, image, pluginImage, endpoint, revision, mtu: args.mtu });
     // An offline bundle contains the flannel image. So a new bundle applies the manifest again, after every node has
     // imported the bundle.
     const bundle = install.mode === "bundle" ? [install.sha256 ?? ""] : [];

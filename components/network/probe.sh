@@ -7,6 +7,11 @@ PROBE_NAMESPACE=kube-flannel
 PROBE_IMAGE=""
 PROBE_SELECTOR=app=kubeadm-ha-network-check
 PROBE_PORT=8080
+# The answer on this port fills several packets, even with jumbo frames.
+PROBE_LARGE_PORT=8081
+# A file with one line "NODE SIDE" per test pod. The pods alternate between the sides 1 and 2. Port SIDE of the test
+# Service leads to the pods of that side, so a pod can always choose a different node.
+PROBE_SIDES=$INPUT/sides
 # The exit code of a test pod whose image lacks nc or nslookup.
 PROBE_NO_TOOLS=127
 
@@ -15,7 +20,7 @@ probe_use_image() {
   PROBE_NAMESPACE=kube-system PROBE_IMAGE=$1
 }
 
-# probe_manifest NODE IMAGE: prints a test pod that answers each connection with the name of its node. The pod has no
+# probe_manifest NODE IMAGE SIDE: prints a test pod that answers each connection with its node's name. The pod has no
 # priority class, so that it never preempts a workload on a full node.
 probe_manifest() {
   cat <<POD
@@ -37,11 +42,13 @@ spec:
   containers:
     - name: probe
       image: $2
+      ports: [{name: side-$3, containerPort: $PROBE_PORT}]
       command:
         - sh
         - -c
         - |
           command -v nc && command -v nslookup || exit $PROBE_NO_TOOLS
+          while true; do nc -l -p $PROBE_LARGE_PORT -e printf '%20000s\n%s\n' . $1 || sleep 1; done &
           while true; do nc -l -p $PROBE_PORT -e echo $1 || sleep 1; done
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 POD
@@ -49,15 +56,29 @@ POD
 
 # probe_create NODE…: creates a test pod on each NODE. Prints the API server's error if that fails.
 probe_create() {
-  local node image=$PROBE_IMAGE
+  local node side image=$PROBE_IMAGE
   [ -n "$image" ] ||
     image=$(kube -n "$PROBE_NAMESPACE" get daemonset flannel -o 'jsonpath={.spec.template.spec.containers[0].image}') ||
     return 1
-  for node; do probe_manifest "$node" "$image"; done | kube_apply -f - >/dev/null
+  printf '%s\n' "$@" | awk 'NF { print $1, 2 - NR % 2 }' >"$PROBE_SIDES"
+  while read -r node side; do probe_manifest "$node" "$image" "$side"; done <"$PROBE_SIDES" |
+    kube_apply -f - >/dev/null
+}
+
+# Creates the test Service, and prints its address.
+probe_create_service() {
+  kube_apply -f - -o 'jsonpath={.spec.clusterIP}' <<SERVICE
+apiVersion: v1
+kind: Service
+metadata: {name: kubeadm-ha-network-check, namespace: $PROBE_NAMESPACE, labels: {${PROBE_SELECTOR/=/: }}}
+spec:
+  selector: {${PROBE_SELECTOR/=/: }}
+  ports: [{name: side-1, port: 1, targetPort: side-1}, {name: side-2, port: 2, targetPort: side-2}]
+SERVICE
 }
 
 probe_delete_all() {
-  kube -n "$PROBE_NAMESPACE" delete pods --selector "$PROBE_SELECTOR" --wait=false >/dev/null
+  kube -n "$PROBE_NAMESPACE" delete pods,services --selector "$PROBE_SELECTOR" --wait=false >/dev/null
 }
 
 # probe_list: prints one line per test pod: "NODE PHASE EXIT_CODE ADDRESS…". EXIT_CODE is "-" if the container has not

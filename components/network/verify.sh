@@ -5,14 +5,15 @@
 #   verify.sh addon IMAGE     if an add-on is the CNI; IMAGE is for the test pods
 #
 # Input: nodes (their names, one per line), dns-domain, pki/ca.crt. Run on any control-plane node.
-# The nodes form a ring: a pod on each node connects to the pod on the next node, and queries cluster DNS.
+# The nodes form a ring: a pod on each node receives full-size packets from the pod on the next node. It also queries
+# cluster DNS, and connects to a different node through a Service.
 # Guarantees: the test pods are deleted afterwards. A node that is not Ready is skipped with a warning.
 # shellcheck disable=SC2016  # the conditions are awk code
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/api shell/kube/addons network/probe shell/kube/explain shell/kube/explain-webhook
+load shell/kube/api shell/kube/addons network/probe network/check shell/kube/explain shell/kube/explain-webhook
 
 # A file with one line per configured node: "NAME READY". The word "uninitialized" follows if the node still waits for
 # the cloud controller manager.
@@ -26,13 +27,13 @@ RESULTS=$INPUT/results
 # that has just failed stays Ready for 50 s.
 PATIENCE=75
 # The parts of error messages that depend on the CNI.
-TUNNEL="flannel's VXLAN traffic" PORTS="UDP port 8472" PROXY=kube-proxy
 POD_FIX="inspect the flannel pod of that node: kubectl -n kube-flannel get pods -o wide"
 IMAGE_PROBLEM="the flannel image has no nc or nslookup; use upstream's image"
 
+# shellcheck disable=SC2034  # read by check.sh
 use_addon() {
   probe_use_image "$1"
-  TUNNEL="the CNI's traffic" PORTS="the CNI's ports" PROXY="the Service proxy"
+  TUNNEL="the CNI's traffic" PORTS="the CNI's ports" PROXY="the Service proxy" MTU_SETTING="the CNI's MTU"
   POD_FIX="inspect the CNI's pod on that node; if $1 cannot be pulled, set the add-on's checkImage to a BusyBox image"
   IMAGE_PROBLEM="$1 has no nc or nslookup; set the add-on's checkImage to a BusyBox image"
 }
@@ -91,48 +92,6 @@ start_probes() {
   done
 }
 
-# check_exec NODE OUTPUT: prints the problem and fails if OUTPUT shows that `kubectl exec` into the test pod failed.
-check_exec() {
-  [[ $'\n'$2 != *$'\n'"exit "* ]] || return 0
-  echo "the API server cannot run a command in a pod on $1: $(tail -n 1 <<<"$2" | cut -c1-300)"
-  echo "allow TCP port 10250 from the control-plane nodes to $1, and check that its kubelet runs"
-  return 1
-}
-
-# check_traffic FROM TO ADDRESS: succeeds if the test pod on node FROM reaches the test pod on node TO at ADDRESS.
-check_traffic() {
-  local output
-  output=$(probe_run "$1" nc "$3" "$PROBE_PORT")
-  check_exec "$1" "$output" || return 1
-  ! grep -qxF -- "$2" <<<"$output" || return 0
-  if [[ $output == *"exit 1" ]]; then
-    echo "a pod on $1 cannot reach a pod on $2: the connection to $3 was rejected"
-    echo "a host firewall on $1 or $2 probably rejects forwarded traffic; allow the pod CIDR (docs/requirements.md)"
-  else
-    echo "a pod on $1 cannot reach a pod on $2: the connection to $3 timed out"
-    echo "a firewall or security group probably drops $TUNNEL; allow $PORTS between $1 and $2"
-  fi
-  return 1
-}
-
-# check_dns NODE SERVER ADDRESS: succeeds if the test pod on NODE resolves the Service `kubernetes` to ADDRESS.
-check_dns() {
-  local output
-  output=$(probe_run "$1" nslookup "kubernetes.default.svc.$(cat "$INPUT/dns-domain")." "$2")
-  check_exec "$1" "$output" || return 1
-  ! grep -qxF "Address: $3" <<<"$output" || return 0
-  echo "a pod on $1 gets no answer from cluster DNS at $2; CoreDNS runs on: $(dns_nodes)"
-  echo "CoreDNS, or $PROXY on $1, is probably not running; check 'kubectl -n kube-system get pods -o wide'. \
-If both run, allow $PORTS between these nodes"
-  return 1
-}
-
-dns_nodes() {
-  local nodes
-  nodes=$(kube -n kube-system get pods -l k8s-app=kube-dns -o 'jsonpath={.items[*].spec.nodeName}') || true
-  echo "${nodes:-no node}"
-}
-
 # start_check NAME COMMAND…: runs a check in the background, unless it has already passed. At most eight run at a time.
 start_check() {
   local result=$RESULTS/$1
@@ -153,6 +112,15 @@ start_traffic_checks() {
 start_dns_checks() {
   local node
   for node in $(names '$2 == "Running"' "$PROBES"); do start_check "$node-dns" check_dns "$node" "$@"; done
+}
+
+# start_service_checks ADDRESS
+start_service_checks() {
+  local node side
+  while read -r node side; do start_check "$node-service" check_service "$node" "$1" "$side"; done < <(
+    awk 'NR == FNR { side[$1] = $2; next } $2 == "Running" { nodes[$1]; served[side[$1]] }
+      END { for (node in nodes) if ((3 - side[node]) in served) print node, 3 - side[node] }' "$PROBE_SIDES" "$PROBES"
+  )
 }
 
 # await_checks COMMAND…: repeats the checks that COMMAND starts until all have passed. Fails after PATIENCE seconds.
@@ -181,7 +149,7 @@ service_address() {
 }
 
 verify_network() {
-  local server api skipped verified="pod traffic and cluster DNS work"
+  local service server api skipped verified="pod traffic and cluster DNS work"
   begin "verifying pod traffic between nodes"
   [ "$1" != flannel ] ||
     CAUSE="explain_pods kube-flannel" addons_await 600 "flannel to run on every node" kube-flannel flannel
@@ -191,6 +159,8 @@ verify_network() {
     warn "the pod network was not verified, because $IMAGE_PROBLEM"
     return
   fi
+  service=$(probe_create_service 2>"$INPUT/error") ||
+    warn "Services were not verified, because the test Service was not created: $(tail -n 1 "$INPUT/error")"
   await_checks start_traffic_checks
 
   server=$(service_address kube-system kube-dns)
@@ -202,6 +172,12 @@ verify_network() {
     await_checks start_dns_checks "$server" "$api"
   else
     verified="pod traffic works"
+  fi
+
+  if [ -n "$service" ]; then
+    begin "verifying a Service"
+    await_checks start_service_checks "$service"
+    [ "$1" != flannel ] || check_host "$service"
   fi
 
   skipped=$(awk 'FILENAME == ARGV[1] { if ($2 == "Running") done[$1]; next } !($1 in done) { print $1 }' \

@@ -23,6 +23,11 @@ main() {
   local name process processes=() status=0
   ssh_require
   while read -r name; do
+    # By default, the sshd of a bastion drops logins if more than ten are pending.
+    if [ "${#processes[@]}" = 8 ]; then
+      wait "${processes[0]}" || status=$?
+      processes=("${processes[@]:1}")
+    fi
     on_machine "$name" &
     processes+=($!)
   done <"$INPUT/machines"

@@ -145,6 +145,7 @@ export const stepKinds = {
   finishRotation: step("KeyRotation", "finish", "rotation/finish", "rotation/finish.sh", ca),
   scheduleRenewal: step("Maintenance", "<machine>-renewal", "rollout/renewal", "rollout/renewal/timer.sh", "settings"),
   protectHost: step("Maintenance", "<machine>-protect", "rollout/protect", "rollout/protect.sh"),
+  pinNames: step("Maintenance", "node-names", "rollout/pin-name", "rollout/pin-name.sh"),
   recordBaseline: step("Maintenance", "<machine>-baseline", "rollout/baseline", "rollout/record-baseline.sh"),
 
   sealNodeKeys: step("Recovery", "node-keys", "recovery/seal", "recovery/node-keys.sh", "recipients", "way", ca),

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Updates the kubelet's configuration file and flags, with the functions that rollout.sh calls. Pods keep running while
 # the kubelet restarts. Sourced, never run.
-load shell/host/rollback shell/software/files rollout/rollout
+load shell/host/rollback shell/software/files rollout/rollout shell/kube/name
 
 KUBELET_HOME=/var/lib/kubelet
 # The kubelet uses these flags only to register its Node. For an existing Node, membership/reconcile.sh sets the values.
@@ -16,7 +16,7 @@ kubelet_differs() {
   local file differs=()
   for file in config.yaml kubeadm-flags.env; do
     if rollback_has "$KUBELET_HOME/$file" ||
-      ! cmp -s <(kubelet_sorted "$ROLLOUT_WANTED/$file") <(kubelet_sorted "$KUBELET_HOME/$file"); then
+      ! cmp -s <(kubelet_effective "$ROLLOUT_WANTED/$file") <(kubelet_effective "$KUBELET_HOME/$file"); then
       differs+=("$file")
     fi
   done
@@ -26,7 +26,12 @@ kubelet_differs() {
   [ "${#differs[@]}" != 0 ]
 }
 
-# kubelet_render: renders the kubelet's files with kubeadm. A worker has ca.crt but no ca.key, so kubeadm would assume
+# kubelet_effective FILE: like kubelet_sorted, without a flag that only repeats the hostname.
+kubelet_effective() {
+  kubelet_sorted "$1" | grep -vixF -- "--hostname-override=$(hostname)" || true
+}
+
+# kubelet_render NODE: renders the files with kubeadm. A worker has ca.crt but no ca.key, so kubeadm would assume
 # an external CA. On a worker, kubeadm therefore gets a dummy certificatesDir, and the real path is put back afterwards.
 kubelet_render() {
   local config=$INPUT/kubeadm.yaml elsewhere=$ROLLOUT_WANTED/none
@@ -36,6 +41,7 @@ kubelet_render() {
   fi
   rollout_kubeadm kubelet-start --config "$config" --dry-run
   sed -i "s|$elsewhere|$PKI|" "$ROLLOUT_WANTED/config.yaml"
+  name_pin "$1" "$ROLLOUT_WANTED/kubeadm-flags.env"
   kubelet_keep_registration "$ROLLOUT_WANTED/kubeadm-flags.env" "$KUBELET_HOME/kubeadm-flags.env"
 }
 

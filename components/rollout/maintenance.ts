@@ -3,6 +3,7 @@ import { type CertificateOptions, KeyAlgorithm } from "../kubeadm/certificate-op
 import { leafHours } from "../kubeadm/validity";
 import { codeRevision } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
+import { runOnEach } from "../remote/run-on-any";
 import { stepKinds } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
 import { quote } from "../util/shell-words";
@@ -10,6 +11,8 @@ import { quote } from "../util/shell-words";
 export interface MaintenanceArgs {
   /** The control-plane nodes and the members of an external etcd. */
   machines: ManagedMachine[];
+  /** The control-plane nodes and the workers. */
+  nodes: ManagedMachine[];
   loadBalancers?: ManagedMachine[];
   certificates?: CertificateOptions;
   /** The directory of node-exporter's textfile collector. */
@@ -28,6 +31,11 @@ export class Maintenance extends pulumi.ComponentResource {
     const protection = { ...step, input: {}, also: [codeRevision([stepKinds.protectHost.script])] };
     for (const machine of [...args.machines, ...(args.loadBalancers ?? [])])
       runOn("protectHost", name, { ...protection, machine }, childOptions(this, opts));
+    // This step runs only once, because a join pins the name itself.
+    const skipped =
+      "so its node name may depend on its hostname; later, run 'kubeadm-ha repair --rerun settings --yes'";
+    const names = { machines: args.nodes, args: [], input: {}, deadline: 900, replaceOn: [], skipped };
+    runOnEach("pinNames", name, names, childOptions(this, opts));
     this.registerOutputs();
   }
 }

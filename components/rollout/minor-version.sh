@@ -19,7 +19,7 @@ minor_version_log() {
 minor_version_render() {
   runtime_render
   static_pods_render
-  kubelet_render
+  kubelet_render "$1"
 }
 
 minor_version_differs() {

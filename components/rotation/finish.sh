@@ -40,7 +40,7 @@ restart_workloads() {
   for each in "${WORKLOADS[@]}"; do
     if [[ $each == *deployment/coredns ]]; then
       available=$(dns_available)
-      kube_retry rollout restart "${each#* }" -n "${each% *}"
+      kube_retry rollout restart "${each#* }" -n "${each% *}" --field-manager=kubeadm-ha
       dns_await_replicas "$available"
     else
       daemonset_record_broken "${each% *}" "${each#*/}"

@@ -22,7 +22,7 @@ cause_find() {
 cause_in() {
   local log
   if [ ! -f "$MANIFESTS/$1.yaml" ]; then
-    journalctl --quiet --boot --output=cat --lines=30 "_SYSTEMD_UNIT=$1.service" | cause_last_error "$1"
+    journalctl --quiet --boot --output=cat --lines=100 "_SYSTEMD_UNIT=$1.service" | cause_last_error "$1"
     ! systemctl is-failed --quiet "$1" || return "$CAUSE_PERMANENT"
     return 0
   fi
@@ -30,14 +30,16 @@ cause_in() {
   log=$(ls -t /var/log/pods/kube-system_"$1"-*/"$1"/*.log | sed -n 1p) || true
   # If the pod has not started with this manifest, the kubelet has the reason, such as a missing image.
   if [ "$log" -nt "$MANIFESTS/$1.yaml" ]; then
-    tail -n 30 "$log" | cut -d' ' -f4- | cause_last_error "$1"
+    tail -n 100 "$log" | cut -d' ' -f4- | cause_last_error "$1"
   else
     cause_in kubelet
   fi
 }
 
-# cause_last_error NAME: prints the last error in the log on standard input, or else the last line.
+# cause_last_error NAME: prints the last error in the log on standard input, or else the last line. It skips
+# the lines of a Go stack trace.
 cause_last_error() {
-  awk -v name="$1" 'NF { last = $0 } /^[EF][0-9]+ / || tolower($0) ~ /error|fatal|fail|alert|emerg/ { error = $0 }
+  awk -v name="$1" '/^[^ ]+\(.*\)$|^[ \t]*[^ ]+\.go:[0-9]+( \+0x.*)?$/ { next }
+    NF { last = $0 } /^[EF][0-9]+ / || tolower($0) ~ /error|fatal|fail|panic|alert|emerg/ { error = $0 }
     END { if (last != "") print name " logged: " (error != "" ? error : last) }'
 }

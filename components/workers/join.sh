@@ -20,7 +20,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/kube/applied-config shell/software/install shell/kube/drain shell/kube/foreign shell/kube/ranges
 load shell/membership/fence shell/host/ca shell/host/instance shell/kube/api shell/kube/await-node shell/kube/node
-load shell/kube/expiry shell/kube/explain
+load shell/kube/expiry shell/kube/explain shell/kube/name
 
 DISCOVERY=/etc/kubernetes/discovery.conf
 # The kubelet's credentials can read its Node and the pods on it, which is all that this script needs after the join.
@@ -99,6 +99,7 @@ join_cluster() {
     fail "kubeadm join failed on $node" "" \
       "read $LOGS/join.log on $node, then run 'pulumi up' to clean up and try again"
   rm -f "$DISCOVERY"
+  name_pin "$node"
   node_mark_member
 }
 

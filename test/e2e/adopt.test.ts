@@ -20,7 +20,8 @@ const runningOn = (lab: Lab) => (machine: string) =>
     `for name in containerd kubelet etcd kube-apiserver kube-controller-manager kube-scheduler haproxy; do
        echo "$name $(pidof "$name" || true)"
      done
-     find /etc/kubernetes/manifests /etc/kubernetes/pki /var/lib/kubelet/config.yaml /var/lib/kubelet/kubeadm-flags.env \
+     sed "s/--hostname-override=$(hostname) //" /var/lib/kubelet/kubeadm-flags.env 2>/dev/null || true
+     find /etc/kubernetes/manifests /etc/kubernetes/pki /var/lib/kubelet/config.yaml \
        /etc/kubernetes/*.conf -type f 2>/dev/null | sort | xargs -r sha256sum || true`,
   );
 

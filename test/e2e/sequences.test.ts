@@ -3,6 +3,7 @@ import { type Command, Pairs, runDrawn, runListed, type System } from "../suppor
 import { accidents } from "./sequences/accidents";
 import { backupCommands } from "./sequences/backups";
 import { disasters } from "./sequences/disasters";
+import { hostAccidents } from "./sequences/host-accidents";
 import { checkInvariants } from "./sequences/invariants";
 import { operations } from "./sequences/operations";
 import { recover } from "./sequences/recovery";
@@ -13,6 +14,10 @@ import { World } from "./sequences/world";
 //   SEQUENCE="backup …"    replay a list of commands
 
 const cases = {
+  "host accidents: a new hostname is harmless, and faults of DNS and sysctls are named":
+    "change-hostname:2 override-sysctl loop-dns:1 edit-coredns",
+  "host accidents: a deleted Node and a low MTU are named, and the advice works": "delete-node drop-large-packets:1",
+  "host accidents: a member that was reverted to a snapshot joins again": "revert-follower:2",
   "latest is not the stale backup of a cut-off member, and the restore can be undone":
     "partition:2 backup end-fault restore-latest undo-restore",
   "a restore is refused while a member's manifest is moved away": "backup move-manifest:2 restore-latest",
@@ -34,7 +39,7 @@ async function logged(title: string, work: () => Promise<void>): Promise<void> {
 }
 
 const system: System<World> = {
-  commands: [...operations, ...backupCommands, ...accidents, ...disasters].map(
+  commands: [...operations, ...backupCommands, ...accidents, ...hostAccidents, ...disasters].map(
     (command): Command<World> => ({
       ...command,
       run: (_, choice) => logged(`${command.name}:${choice}`, () => command.run(world, choice)),

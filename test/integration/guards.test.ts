@@ -66,6 +66,13 @@ describe("KubeadmCluster", () => {
     await library.preview(cluster(), "--expect-no-changes");
   });
 
+  test("refuses a registry inside the Service CIDR only for a new cluster", async () => {
+    const edit = cluster({ imageRepository: "10.100.0.5:5000/kubernetes" });
+    expect(await library.preview(edit)).toMatch(/warning: serviceCidr: .* imageRepository/);
+    const empty = await Library.begin();
+    await expect(empty.preview(edit).finally(() => empty.end())).rejects.toThrow(/imageRepository.*different CIDR/);
+  });
+
   test("refuses to replace two of three control-plane nodes, unless giveUp names them", async () => {
     const giveUp = [2, 3].map((i) => `m-${i} ${all[`m-${i}`].address}`);
     const message = await refusal(cluster({ controlPlanes: on(1, 4, 5) }));

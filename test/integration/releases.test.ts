@@ -116,8 +116,12 @@ const intendedChanges: Record<string, Record<"stack" | "library", string[]> | un
     ],
   },
   "0.4": {
-    stack: scripts("test", controlPlanes, balancers),
-    library: [...scripts("prod", [...controlPlanes, ...etcd], controlPlanes), "prod-recovery-keys: trigger 0"],
+    stack: [...scripts("test", controlPlanes, balancers), "test-dns-place: trigger 1"],
+    library: [
+      ...scripts("prod", [...controlPlanes, ...etcd], controlPlanes),
+      "prod-recovery-keys: trigger 0",
+      "prod-dns-place: trigger 1",
+    ],
   },
 };
 

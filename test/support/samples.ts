@@ -93,6 +93,7 @@ export const samples = (ca: string): Sample[] => [
 /** The cluster options that `samples` does not set. Each value names what uses the option, or gives a reason. */
 export const elsewhere: Record<string, string> = {
   takeovers: "the steps compare it with a file on the machines",
+  flannelMtu: "the pod network",
   dnsOnEveryNode: "the DNS script",
   allowUntestedKubernetesVersion: "validation",
   loadBalancer: "HAProxy, NGINX and keepalived",

@@ -68,6 +68,7 @@ export function kubernetesOptions(
     certificates,
     patches: readPatches(files, local !== undefined),
     cni: documents.flannel ? undefined : "none",
+    flannelMtu: documents.flannel ? documents["flannel-config"]?.Backend?.MTU : undefined,
     dnsOnEveryNode: documents.dns !== undefined,
   };
 }

@@ -13,9 +13,8 @@ import type { LoginFlags } from "../../lib/login/flags";
 import { loginError, refuseMachines, trustedRoutes } from "../../lib/login/host-keys";
 import { isSameCertificate } from "../../lib/new-stack/keys";
 import { unless } from "../../lib/new-stack/settings";
-import { resolveHost } from "../../lib/ssh/config";
 import { isKeyError } from "../../lib/ssh/errors";
-import { lookUpHost } from "../../lib/ssh/known-hosts";
+import { lookUpHost, withKnownHosts } from "../../lib/ssh/known-hosts";
 import { withEach } from "../../lib/ssh/ssh";
 import { type ClusterFacts, clusterFacts } from "../facts";
 import { type Listed, listMachines } from "./machine-list";
@@ -69,8 +68,7 @@ export async function survey(contacts: Contact[], flags: LoginFlags): Promise<Su
     const mayBeForeign = copy === undefined && files["pki/ca.key"] === undefined;
     const isKnown = ({ entry }: Listed): boolean =>
       flags["accept-new-host-keys"] ||
-      lookUpHost(resolveHost({ ...ssh.login, name: entry.address }, ssh.login.user), flags["known-hosts"]).keys.length >
-        0;
+      lookUpHost(withKnownHosts({ ...ssh.login, host: entry.address }), flags["known-hosts"]).keys.length > 0;
     const withEtcdIf = <Each extends Listed>(all: Each[], test: (each: Each) => boolean): Each[] =>
       !mayBeForeign || all.some((each) => each.role === "etcd" && test(each))
         ? all
@@ -115,7 +113,7 @@ async function connectToMachines(
     return { ...login, ...own, host, hostKey: hostKey ?? "" };
   });
   const unknown = logins.filter((_, i) => listed[i].entry.hostKey === undefined);
-  for (const [i, route] of (await trustedRoutes(unknown, flags, proxy)).entries())
+  for (const [i, route] of (await trustedRoutes(unknown.map(withKnownHosts), flags, proxy)).entries())
     unknown[i].hostKey = route.login.hostKey;
   return listed.map((machine, i) => {
     const { user, port, hostKey } = logins[i];

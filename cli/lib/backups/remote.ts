@@ -7,8 +7,7 @@ import { requireText } from "../../../components/util/files";
 import { docs } from "../../../components/util/manual";
 import { privateDirectory } from "../private-directory";
 import { runTool } from "../process";
-import { resolveHost } from "../ssh/config";
-import { lookUpHost } from "../ssh/known-hosts";
+import { lookUpHost, withKnownHosts } from "../ssh/known-hosts";
 import { parseRecoveredFolder, withoutTrailingSlash } from "./recovered";
 import { newestFirst, type StoredBackup } from "./stored";
 
@@ -18,8 +17,7 @@ const directoryNotFound = 3;
 export function destinationAt(url: string): CopyTo {
   const { login } = parseTarget(url);
   if (login !== undefined) {
-    const { knownHosts } = resolveHost({ ...login, name: login.host }, login.user);
-    const { keys } = lookUpHost({ ...login, knownHosts });
+    const { keys } = lookUpHost(withKnownHosts(login));
     if (keys.length === 0) throw new Error(`${login.host} is not in known_hosts; verify its host key, and add it`);
     // Before version 1.63, rclone always asks for the ECDSA key if the server has one.
     return { url, hostKey: keys.find((key) => key.startsWith("ecdsa-")) ?? keys[0] };

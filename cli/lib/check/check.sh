@@ -12,8 +12,9 @@ set -euo pipefail
 load cli/lib/check/host cli/lib/check/network cli/lib/check/packages cli/lib/check/sources host/preflight
 
 CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,fsync,reservations,shutdown,inotify}
+  host_{sysctl,docker}
   "${PREFLIGHT_CHECKS[@]/#/preflight_}"
-  network_{cidrs,cni,dhcp,dns,reachability,balancer,virtual_ip,keepalived}
+  network_{cidrs,cni,dhcp,dns,resolver,mtu,reachability,balancer,virtual_ip,keepalived}
   sources_{software,kubernetes_repository,docker_repository,registries} packages_distribution)
 # The time limit for each check, in seconds.
 LIMIT=20

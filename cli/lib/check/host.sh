@@ -89,6 +89,16 @@ host_modules_package() {
   fi
 }
 
+host_sysctl() {
+  ! host_is_node || kernel_sysctls | kernel_warn_overrides
+}
+
+host_docker() {
+  host_is_new_node && [ "$INSTALL_MODE" != preinstalled ] && systemctl is-active --quiet docker || return 0
+  host_advise "Docker is running on $(hostname); 'pulumi up' reconfigures and restarts its containerd, and may upgrade it" \
+    "no other use of containerd" "move Docker's containers to a different machine, or plan for their interruption"
+}
+
 host_swap() {
   host_is_node || return 0
   # In all other cases, `pulumi up` disables swap.

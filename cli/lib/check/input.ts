@@ -6,7 +6,7 @@ import {
   nodeSoftwareFiles,
   type PrepareArgs,
 } from "../../../components/cluster/hosts";
-import { etcdRequirements, nodeRequirements } from "../../../components/cluster/requirements";
+import { etcdRequirements, nodeRequirements, renderRanges } from "../../../components/cluster/requirements";
 import { isColocated } from "../../../components/cluster/validation/plan";
 import { hostFiles, preflightFiles } from "../../../components/host/host";
 import { InstallMode } from "../../../components/host/options";
@@ -89,6 +89,7 @@ function renderHostFiles({ role, address, secondAddress }: TargetMachine, layout
     stackedEtcd: members[0]?.role === "control-plane",
     colocated,
     controlPlaneAddresses: controlPlanes.map((each) => each.address),
+    ranges: renderRanges(options, layout.caCertificate === undefined),
     options,
   })[role === "worker" ? "worker" : "controlPlane"];
   const settings = nodeHostSettings(prepared);
@@ -122,6 +123,8 @@ function renderOwnFiles(machine: TargetMachine, { machines, members, options, pr
     ...(role === "control-plane" && options.security?.kubeletServingCertificates !== false && { approver: "" }),
     ...(role === "control-plane" &&
       options.schedulable && { "kubelet-keys": Object.keys(options.kubelet ?? {}).join("\n") }),
+    ...(options.kubelet?.resolvConf !== undefined && { "resolv-conf": `${options.kubelet.resolvConf}` }),
+    ...(options.flannelMtu !== undefined && { "flannel-mtu": `${options.flannelMtu}` }),
     targets: machines
       .filter((other) => other !== machine)
       .flatMap((other) => portsBetween(machine, other, members).map((port) => `${other.name} ${other.address} ${port}`))

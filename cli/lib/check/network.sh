@@ -2,6 +2,7 @@
 # Checks the machine's network for `kubeadm-ha check`. Sourced, never run.
 # Input: targets, with one line "NAME ADDRESS PORT" for each port that this machine must reach. On a load balancer:
 # balancer, with the line "KIND [VIRTUAL-ADDRESS [INTERFACE]]", and the input of load-balancer.sh.
+# If they are configured: resolv-conf (the path in kubelet.resolvConf), and flannel-mtu.
 load cli/lib/check/host host/resolver shell/kube/node shell/kube/ranges load-balancer/keepalived load-balancer/ports
 load load-balancer/vrrp-owner shell/host/boot
 
@@ -33,6 +34,33 @@ network_dhcp() {
 
 network_dns() {
   if host_is_node && [ -f "$INPUT/looks-up" ]; then resolver_await "$(cat "$INPUT/looks-up")" 0; fi
+}
+
+# CoreDNS forwards to the name servers in the kubelet's resolvConf. In its pod, a loopback address is CoreDNS itself.
+network_resolver() {
+  local file=/etc/resolv.conf found
+  host_is_node || return 0
+  # kubeadm makes the same choice.
+  ! systemctl is-active --quiet systemd-resolved || file=$RESOLVER_UPSTREAM
+  [ ! -f "$INPUT/resolv-conf" ] || file=$(cat "$INPUT/resolv-conf")
+  found=$(resolver_servers "$file" | grep -xE '127\..*|::1|0\.0\.0\.0' | xargs) || return 0
+  host_advise "$file on $(hostname) has the loopback name server $found, so CoreDNS exits with 'Loop detected'" \
+    "name servers that pods can reach" \
+    "list the upstream name servers in a file on every node, and set kubelet.resolvConf to its path"
+}
+
+# Prints "mtu BYTES" for the interface with the node's address, unless flannelMtu decides the packet size.
+network_mtu() {
+  local interface mtu
+  host_is_node || return 0
+  interface=$(ip -o address show to "$(cat "$INPUT/address")" 2>/dev/null | awk 'NR == 1 { print $2 }') || true
+  mtu=$(ip -o link show dev "$interface" 2>/dev/null | sed -n 's/.* mtu \([0-9]*\) .*/\1/p') || return 0
+  if [ ! -f "$INPUT/flannel-mtu" ]; then
+    echo "mtu $mtu"
+  elif [ "$(cat "$INPUT/flannel-mtu")" -gt "$mtu" ]; then
+    fail "flannelMtu is $(cat "$INPUT/flannel-mtu"), but $interface on $(hostname) has the MTU $mtu" "" \
+      "set flannelMtu to at most $mtu"
+  fi
 }
 
 # Prints "blocked NAME PORT" for each target that does not respond. A refused connection counts as a response, because

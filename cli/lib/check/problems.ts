@@ -33,12 +33,26 @@ export function findProblems(results: MachineResult[], period: Period): CheckPro
   const complete = results.filter(({ stdout }) => /^== end$/m.test(stdout));
   const names = new Set(complete.map(({ name }) => name));
   const owners = new Map<string, string>();
-  return results.flatMap((result) => {
+  const own = results.flatMap((result) => {
     const found = names.has(result.name)
       ? [...reported(result), ...duplicateIds(result, owners), ...wrongClock(result, period), ...blocked(result, names)]
       : [loginProblem(result)];
     return found.map((each) => ({ machine: result.name, ...each }));
   });
+  return [...own, ...compareMtus(complete)];
+}
+
+function compareMtus(results: MachineResult[]): CheckProblem[] {
+  const nodes = results
+    .map(({ name, stdout }) => ({ name, mtu: Number(/^mtu (\d+)$/m.exec(stdout)?.[1]) }))
+    .filter(({ mtu }) => mtu > 0)
+    .sort((a, b) => a.mtu - b.mtu);
+  const [lowest, highest] = [nodes[0], nodes[nodes.length - 1]];
+  if (nodes.length === 0 || lowest.mtu === highest.mtu) return [];
+  const found = `${highest.name} has the MTU ${highest.mtu}, but ${lowest.name} has ${lowest.mtu}`;
+  const expected = "the same MTU on all nodes, because larger packets may be dropped";
+  const fix = `correct the interfaces; or with flannel, set flannelMtu to ${lowest.mtu}`;
+  return [{ machine: highest.name, check: "mtu", severity: "warning", found, expected, fix }];
 }
 
 /** Explains why a script did not run on a machine. */

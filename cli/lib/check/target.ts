@@ -17,7 +17,7 @@ export interface TargetMachine extends ListedMachine {
 /** The machines to check, and the settings of their cluster. */
 export interface Target {
   machines: TargetMachine[];
-  options: Config["cluster"];
+  options: Config["cluster"] & Pick<Config, "importedKeys">;
   /** The cluster's CA in PEM. Undefined before the first update. */
   caCertificate?: string;
   /** Replaces the stack's secret values in a message. */
@@ -57,7 +57,7 @@ export function targetOfConfig(config: Config): Target {
     const { name, secondAddress } = machine;
     return { name, role, secondAddress, address: clusterAddress(machine), ssh: routeOf(machine) } as TargetMachine;
   });
-  return { machines, options: config.cluster, mask: (text) => text };
+  return { machines, options: { ...config.cluster, importedKeys: config.importedKeys }, mask: (text) => text };
 }
 
 /** Reads a cluster from a state that was exported with `--show-secrets`. */

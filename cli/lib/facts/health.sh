@@ -145,6 +145,7 @@ collect_virtual_address() {
 
 # Prints:
 #   disk PATH KIB-FREE   once per file system
+#   hostname NAME        if the kubelet takes its node name from the hostname
 #   swap DEVICE          unless the kubelet is configured to allow swap
 #   operation NAME FIX   for each unfinished operation
 #   backup KEY=VALUE     the result of the last backup
@@ -159,6 +160,8 @@ collect_host() {
   if [ -f /var/lib/kubelet/config.yaml ] && ! grep -q '^failSwapOn: false' /var/lib/kubelet/config.yaml; then
     awk 'NR > 1 { print "swap", $1 }' /proc/swaps
   fi
+  grep -qs -- --hostname-override /var/lib/kubelet/kubeadm-flags.env /etc/{default,sysconfig}/kubelet ||
+    echo "hostname ${HOSTNAME,,}"
   for name in $(operation_unfinished); do echo "operation $name $(operation_advice "$name")"; done
   [ ! -f "$STATE/last-backup" ] || sed 's/^/backup /' "$STATE/last-backup"
   [ ! -f "$STATE/last-successful-backup" ] || sed 's/^/last-success /' "$STATE/last-successful-backup"
@@ -166,13 +169,13 @@ collect_host() {
 }
 
 # cli/lib/facts/collect.ts replaces this line with the text of the libraries.
-load shell/host/baseline shell/host/operation shell/host/duplicates shell/host/neighbour
+load shell/host/baseline shell/host/operation shell/host/duplicates shell/host/neighbour shell/host/sysctl
 
 main() {
   cat <(collect_host) <(collect_units) <(collect_api_server) <(collect_etcd) <(collect_certificates) \
     <(collect_loop kube-controller-manager 10257) <(collect_loop kube-scheduler 10259) <(collect_load_balancer) \
     <(baseline_drift | sed 's/^/drift /') <(duplicates_describe | sed 's/^/duplicate /') \
-    <(baseline_revision) <(collect_virtual_address)
+    <(baseline_revision) <(collect_virtual_address) <(sysctl_describe)
   echo end
 }
 

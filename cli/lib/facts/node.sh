@@ -82,6 +82,7 @@ collect_cluster() {
   document addons configmaps -l kubeadm-ha/addon -o 'jsonpath={range .items[*]}- {.metadata.name}{"\n"}{end}'
   document aggregation configmap extension-apiserver-authentication -o 'jsonpath={.data}'
   document flannel daemonset flannel -n kube-flannel -o name
+  document flannel-config configmap flannel -n kube-flannel -o 'jsonpath={.data.net-conf\.json}'
   document dns daemonset coredns-local -o name
 }
 
@@ -93,7 +94,7 @@ document() {
 }
 
 # Prints "hostname NAME", "kernel RELEASE", "system ID VERSION", "address CIDR" for each address, "route CIDR" for each
-# route, and "containerd distribution" if the distribution's own package is installed.
+# route, "nameserver ADDRESS", and "containerd distribution" if the distribution's own package is installed.
 collect_host() {
   local ID="" VERSION_ID=""
   # shellcheck source=/dev/null
@@ -104,6 +105,8 @@ collect_host() {
   # IPv6 privacy addresses change regularly, so a node cannot use them.
   ip -o address show scope global | awk '!/ temporary / { print "address", $4 }'
   { ip -4 route show && { ip -6 route show || true; }; } | awk '$1 ~ /\// { print "route", $1 }'
+  { cat /etc/resolv.conf /run/systemd/resolve/resolv.conf 2>/dev/null || true; } |
+    awk '$1 == "nameserver" { print $1, $2 }'
   if [[ $(dpkg-query -s containerd 2>/dev/null) == *"ok installed"* ]] || rpm -q containerd >/dev/null 2>&1; then
     echo "containerd distribution"
   fi

@@ -2,7 +2,8 @@ import { quote } from "../../../components/util/shell-words";
 import type { Reached } from "../ssh/run-step";
 import { onMachine } from "../ssh/ssh";
 import { parseObject, readState, stored } from "./api";
-import { extensionNotes } from "./extensions";
+import { dnsNotes } from "./dns";
+import { extensionNotes, type GetAll } from "./extensions";
 import type { ApiFacts } from "./facts";
 
 /** The timeout in seconds for all requests together, including the SSH connection. */
@@ -19,11 +20,12 @@ export async function queryApiOverSsh(controlPlanes: Reached[]): Promise<Omit<Ap
     const [ready, ...rest] = await request(["/readyz", ...stored]);
     if (ready?.status !== 200) throw new Error(`${name} cannot reach the API endpoint`);
     const state = await readState(async () => rest.map(parseObject));
-    const extensions = await extensionNotes(async (paths) => {
+    const getAll: GetAll = async (paths) => {
       const answers = await request(paths);
       return paths.map((_, i) => answers[i] && parseObject(answers[i]));
-    });
-    return { by: name, milliseconds: Math.round(ready.seconds * 1000), ...state, extensions };
+    };
+    const [extensions, dnsPods] = await Promise.all([extensionNotes(getAll), dnsNotes(getAll, state)]);
+    return { by: name, milliseconds: Math.round(ready.seconds * 1000), ...state, extensions, dnsPods };
   });
   return Promise.any(attempts).catch(() => undefined);
 }

@@ -5,8 +5,10 @@ import { gunzipSync } from "node:zlib";
 import { socketAddress } from "../../../components/util/addresses";
 import { apiPort } from "../../../components/util/ports";
 import type { Client } from "../kubeconfig/client";
+import { dnsNotes } from "./dns";
 import { extensionNotes, type GetAll } from "./extensions";
 import type { ApiFacts, NodeFacts } from "./facts";
+import { findRemovedMarks } from "./node-drift";
 import { markRemoved } from "./removed-machines";
 
 /** The timeout of one request, in milliseconds. */
@@ -43,7 +45,8 @@ export async function queryApi(client: Client, controlPlanes: string[]): Promise
     const milliseconds = Math.round(ready.at - begun);
     const answered = state.nodes?.find(({ name }) => ready.names.includes(name))?.name;
     const facts = { endpoint, begins, expires, answered, ...state };
-    if (ready.status === 200) return { ...facts, milliseconds, extensions };
+    if (ready.status === 200)
+      return { ...facts, milliseconds, extensions, dnsPods: await dnsNotes(getter(client), state) };
     return { ...facts, failure: `HTTP status ${ready.status} at /readyz`, refused: true };
   } catch (error) {
     const servers = controlPlanes.map((address) => `https://${socketAddress(address, apiPort)}`);
@@ -72,6 +75,7 @@ export const stored = [
   "/api/v1/nodes",
   "/api/v1/namespaces/kube-system/configmaps/kubeadm-ha-nodes",
   "/api/v1/namespaces/kube-system/configmaps/kubeadm-config",
+  "/api/v1/namespaces/kube-system/configmaps/kubeadm-ha-settled",
   "/apis/apps/v1/namespaces/kube-system/deployments/coredns",
   "/apis/apps/v1/namespaces/kube-system/daemonsets/coredns-local",
   ...loops.map((name) => `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`),
@@ -82,12 +86,16 @@ export const stored = [
  */
 export async function readState(
   getAll: GetAll,
-): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns" | "allowlist"> & ApiRecords> {
-  const [nodes, admitted, kubeadm, coredns, localDns, ...leases] = await getAll(stored);
+): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns" | "dnsIsIncomplete" | "allowlist"> & ApiRecords> {
+  const [nodes, admitted, kubeadm, managed, coredns, localDns, ...leases] = await getAll(stored);
+  const lacks = findRemovedMarks(managed?.data?.nodes);
   const dnsPods = (coredns?.status?.readyReplicas ?? 0) + (localDns?.status.numberReady ?? 0);
   return {
-    nodes: nodes?.items.map((node: Json) => markRemoved(parseNode(node), admitted?.data?.removed)),
+    nodes: nodes?.items.map((node: Json) =>
+      markRemoved({ ...parseNode(node), lacks: lacks(node) }, admitted?.data?.removed),
+    ),
     dns: coredns?.spec.replicas > 0 || localDns ? dnsPods : undefined,
+    dnsIsIncomplete: coredns?.status?.unavailableReplicas > 0 || localDns?.status.numberUnavailable > 0,
     leaders: Object.fromEntries(leases.flatMap((lease, i) => leaderOf(loops[i], lease))),
     admitted: admitted?.data?.nodes?.split("\n").flatMap((line: string) => line.split(" ")[0] || []),
     allowlist: admitted?.data?.nodes?.split("\n").filter(Boolean),

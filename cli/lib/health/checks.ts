@@ -4,7 +4,8 @@ import { ending, renewNow, renewWithKubeadm } from "./certificates";
 import { etcdReport } from "./etcd";
 import { type Facts, isReachable, type Listed } from "./facts";
 import type { Finding, Found } from "./finding";
-import { machineFindings, nodeFindings } from "./machine-checks";
+import { machineFindings } from "./machine-checks";
+import { nodeFindings } from "./node-checks";
 import { allowlistFindings, outdatedFindings } from "./outdated";
 import { excludedBalancers, foreignHolders, virtualAddress } from "./virtual-address";
 

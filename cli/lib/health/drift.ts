@@ -27,3 +27,12 @@ export function describeDrift({ kind, name }: Drift): string {
 
 /** The advice for an additional file that defines a control-plane pod. Moving the file restarts that pod. */
 export const duplicateFix = "move that file out of /etc/kubernetes/manifests, on one node at a time";
+
+/** Describes the lines "override KEY FILE" in a script's output. */
+export function overridesIn(output: string): string[] {
+  return [...output.matchAll(/^override (\S+) (.+)/gm)].map(
+    ([, key, file]) => `${file} overrides the kernel setting ${key}`,
+  );
+}
+
+export const overrideFix = "remove the setting from that file, and run 'sysctl --system' on the machine";

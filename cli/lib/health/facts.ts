@@ -63,6 +63,9 @@ export interface ApiFacts {
   allowlist?: string[];
   /** The number of ready CoreDNS pods. Undefined if CoreDNS was not found or is scaled to zero. */
   dns?: number;
+  dnsIsIncomplete?: boolean;
+  /** The nodes whose CoreDNS pod is not ready. */
+  dnsPods?: Note[];
   /** The admission webhooks and APIServices that are down. */
   extensions?: Note[];
   /** The validity period of the admin client certificate, in milliseconds since 1970. */
@@ -80,6 +83,8 @@ export interface NodeFacts {
   /** The reason why the Node is not Ready, if any, followed by its other true conditions, such as DiskPressure. */
   conditions: string[];
   schedulable: boolean;
+  /** Descriptions of the labels and taints that the stack has set, and that are gone. */
+  lacks?: string[];
   /** True if the Node has the name and address of a machine that was removed from the configuration. */
   removed?: boolean;
 }
@@ -100,6 +105,10 @@ export interface MachineFacts {
   renewalError?: string;
   /** The differences from what the stack last applied. */
   drift?: Drift[];
+  /** One sentence for each file that overrides a kernel setting. */
+  overrides?: string[];
+  /** Set only if the kubelet takes its node name from the hostname. */
+  hostname?: string;
   revision?: Revision;
   /** One sentence for each additional file that defines a control-plane pod. */
   duplicates?: string[];

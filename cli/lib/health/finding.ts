@@ -13,6 +13,8 @@ export interface Finding {
   found: string;
   /** How to fix the problem. */
   fix: string;
+  /** The last error that the failing component has logged. */
+  lastError?: string;
   /** For a certificate on a machine: its path, and the days until it expires (negative if it has expired). */
   certificate?: { file: string; days: number };
 }
@@ -60,6 +62,7 @@ export type FindingKind =
   | "component-down"
   | "version-mismatch"
   | "drift"
+  | "sysctl-overridden"
   | "machine-outdated"
   | "manifest-duplicate"
   | "timer-idle"
@@ -76,6 +79,7 @@ export type FindingKind =
   | "virtual-ip-foreign-holder"
   // Nodes
   | "allowlist-outdated"
+  | "hostname-changed"
   | "node-missing"
   | "node-not-ready"
   | "node-disk-pressure"
@@ -92,9 +96,11 @@ export interface Note {
   /** The name of the machine, or `API`. */
   on: string;
   /** Later versions may add values. */
-  kind: "webhook-down" | "api-service-down" | "not-checked" | "etcd-slow";
+  kind: "webhook-down" | "api-service-down" | "not-checked" | "etcd-slow" | "dns-pod-down";
   /** A description of the observation. */
   found: string;
   /** What to do about it. */
   fix: string;
+  /** The last error that the failing component has logged. */
+  lastError?: string;
 }

@@ -2,12 +2,11 @@ import { docs } from "../../../components/util/manual";
 import { versionIn } from "../../../components/util/versions";
 import { hasMember, runsBalancer } from "../roles";
 import { certificateFindings } from "./certificates";
-import { describeDrift, duplicateFix } from "./drift";
+import { describeDrift, duplicateFix, overrideFix } from "./drift";
 import { memberFindings } from "./etcd-member";
 import { type Facts, isReachable, type Listed, type MachineFacts } from "./facts";
 import type { Found } from "./finding";
 import { isRestoring, operationFindings } from "./operations";
-import { sharedNodeFindings } from "./removed-machines";
 
 /** The static pods whose image tag is the Kubernetes version. Other static pods have their own versions. */
 const versionedPods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -199,8 +198,9 @@ function drift({ drift = [], operations }: MachineFacts): Found[] {
   return operations.length > 0 ? [] : drift.map((each) => ["drift", describeDrift(each), repair]);
 }
 
-function host({ disks, swap, backup, duplicates = [], idleTimers = [] }: MachineFacts): Found[] {
+function host({ disks, swap, backup, duplicates = [], idleTimers = [], overrides = [] }: MachineFacts): Found[] {
   const found = duplicates.map((text): Found => ["manifest-duplicate", text, duplicateFix]);
+  for (const text of overrides) found.push(["sysctl-overridden", text, overrideFix]);
   for (const name of idleTimers)
     found.push([
       "timer-idle",
@@ -226,42 +226,6 @@ function host({ disks, swap, backup, duplicates = [], idleTimers = [] }: Machine
       "swap-on",
       `swap is enabled: ${swap.join(", ")}`,
       "run 'swapoff -a' on the machine and remove swap from /etc/fstab; the kubelet does not start with swap enabled",
-    ]);
-  return found;
-}
-
-/** Compares the Node object of a machine with what the stack expects. */
-export function nodeFindings({ api: { nodes }, machines, kubernetesVersion }: Facts, { name, role }: Listed): Found[] {
-  if (nodes === undefined || (role !== "control-plane" && role !== "worker")) return [];
-  const node = nodes.find((each) => each.name === name);
-  const machine = machines[name];
-  const explained = isReachable(machine) && explainsNode(machine);
-  if (node === undefined) {
-    const fix = "reboot the machine to register the Node again and restore its pod network";
-    return explained ? [] : [["node-missing", "the machine has no Node object", fix]];
-  }
-
-  const describe = `run 'kubectl describe node ${name}' for details`;
-  const found = sharedNodeFindings(node);
-  if (!node.ready && !explained)
-    found.push(["node-not-ready", `the Node is not Ready: ${node.conditions.join("; ")}`, describe]);
-  // If the machine was inspected over SSH, a failed backup already has its own finding.
-  const conditions = node.conditions.filter((type) => machine === undefined || type !== "EtcdBackupFailed").join(", ");
-  if (node.ready && conditions !== "") {
-    const kind = conditions === "DiskPressure" ? "node-disk-pressure" : "node-condition";
-    found.push([kind, `the Node reports ${conditions}`, describe]);
-  }
-  if (!node.schedulable)
-    found.push([
-      "node-cordoned",
-      "the Node is cordoned",
-      `run 'kubectl uncordon ${name}', unless the node is under maintenance`,
-    ]);
-  if (kubernetesVersion !== undefined && node.version !== kubernetesVersion)
-    found.push([
-      "version-mismatch",
-      `the kubelet has version ${node.version}, but the configured version is ${kubernetesVersion}`,
-      `reinstall kubelet ${kubernetesVersion} on the machine, and find out what changed it, such as a package upgrade`,
     ]);
   return found;
 }

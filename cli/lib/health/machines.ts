@@ -5,7 +5,7 @@ import type { Json } from "../json";
 import { explainFailure } from "../ssh/errors";
 import { isProxied, type OwnLogin, withEach } from "../ssh/ssh";
 import { parseRevision } from "../stack/revision";
-import { driftIn } from "./drift";
+import { driftIn, overridesIn } from "./drift";
 import type { BackupFacts, EtcdFacts, MachineFacts, Unreachable } from "./facts";
 
 /** Inspects the machines in parallel, so that a slow machine does not delay the others. `limit` is in seconds. */
@@ -50,6 +50,8 @@ export function parseMachineFacts(text: string): MachineFacts {
     certificates: of("certificate").flatMap(([file, base64]) => parseCertificate(file, base64)),
     renewalError: of("renewal-error")[0]?.join(" "),
     drift: driftIn(text),
+    overrides: overridesIn(text),
+    hostname: of("hostname")[0]?.[0],
     revision: parseRevision(text),
     duplicates: of("duplicate").map((words) => words.join(" ")),
     idleTimers: of("idle-timer").map(([name]) => name),

@@ -19,6 +19,7 @@ export interface Inspected extends Pick<SshLogin, "host" | "port" | "user" | "ho
   addresses: string[];
   /** The destinations of its routes, as CIDRs. */
   routes: string[];
+  nameServers?: string[];
   /** Whether the distribution's containerd package is installed. It conflicts with Docker's package. */
   hasContainerd: boolean;
 }
@@ -50,6 +51,7 @@ async function inspectOne(route: SshRoute): Promise<Inspected | string> {
     system: of("system")[0].trim(),
     addresses: of("address"),
     routes: of("route"),
+    nameServers: of("nameserver"),
     hasContainerd: of("containerd").length > 0,
   };
 }

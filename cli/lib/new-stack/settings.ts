@@ -2,6 +2,7 @@
 
 import { randomInt } from "node:crypto";
 import ipaddr from "ipaddr.js";
+import { listSiteHosts } from "../../../components/cluster/validation/site-hosts";
 import { ContainerdSource, InstallMode } from "../../../components/host/options";
 import { clusterRanges, parseRanges } from "../../../components/kubeadm/ranges";
 import type { SshLogin } from "../../../components/remote/ssh-files";
@@ -101,18 +102,22 @@ function clusterAddress({ host, addresses }: Inspected, virtualIp?: string): str
   return candidates.includes(host) ? host : (candidates[0] ?? host);
 }
 
-/** Returns the default CIDRs, or private /16 networks instead of those that overlap a network of the machines. */
+/** Returns the default CIDRs, or private /16 networks instead of those that overlap a network or a server in use. */
 function freeCidrs(machines: Inspected[], given: Settings): Settings {
   const known = parseNetworks(machines.flatMap(({ addresses, routes }) => [...addresses, ...routes]));
   // VPNs replace the default route with 0.0.0.0/1 and 128.0.0.0/1. Such routes are not networks.
   const taken = known.filter(([, length]) => length >= 8);
   taken.push(...parseRanges(`${given.podCidr},${given.serviceCidr}`).map(({ cidr }) => cidr));
+  const servers = [
+    ...machines.flatMap(({ nameServers = [] }) => nameServers),
+    ...listSiteHosts(given).map(({ host }) => host),
+  ];
   const series = (first: number, from: number, length: number): string[] =>
     Array.from({ length }, (_, i) => `${first}.${from + i}.0.0/16`);
   const others = [...series(10, 245, 10), ...series(172, 24, 8), ...series(100, 64, 64)];
   const choose = (key: "podCidr" | "serviceCidr"): string => {
     const free = parseRanges([clusterRanges({})[key], ...others].join(",")).find(
-      ({ cidr }) => !taken.some((other) => overlap(other, cidr)),
+      ({ cidr }) => !taken.some((other) => overlap(other, cidr)) && !servers.some((host) => contains(cidr, host)),
     );
     if (free === undefined)
       throw new Error(`the machines have routes to all candidates for ${key}; set ${key} in a --settings file`);

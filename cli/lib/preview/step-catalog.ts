@@ -137,6 +137,7 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   finishRotation: { done: "publish-cas" },
   scheduleRenewal: { done: "schedule-renewal" },
   protectHost: { done: "protect" },
+  pinNames: nothing,
   recordBaseline: nothing,
   sealNodeKeys: nothing,
   storeKeys: nothing,

@@ -4,6 +4,7 @@
 #   nodes.sh inspect     on any node: prints "cidr CIDR" for each network of flannel's bridge, and "provider-id ID"
 #   nodes.sh list        on a control-plane node: prints "node NAME PROVIDER_ID CIDR…" per Node; the ID is escaped
 #   nodes.sh recreate    on a control-plane node: deletes Nodes, and creates them again with a patch
+#   nodes.sh register NAME   on a node whose Node was deleted: restarts the kubelet and flannel
 #   nodes.sh reroute     on any node: restores the route to the node's own pods
 #
 # Input of "list": awaited, with a line "NAME" for each Node to wait for, or "NAME cidr" to also wait for its pod CIDR.
@@ -40,6 +41,13 @@ inspect() {
       awk '$1 ~ /\// && $1 !~ /^fe80:/ { print "cidr", $1 }' || true
   fi
   sed -n 's/.*--provider-id=\([^ "]*\).*/provider-id \1/p' /var/lib/kubelet/kubeadm-flags.env
+}
+
+# The kubelet creates its Node only at startup, and flannel annotates the Node only at startup.
+register() {
+  kube_use /etc/kubernetes/kubelet.conf
+  kube_retry delete pods -n kube-flannel -l app=flannel "--field-selector=spec.nodeName=$1" --wait=false
+  systemctl restart kubelet
 }
 
 are_registered() {
@@ -104,7 +112,7 @@ flannel_has_stopped() {
 }
 
 main() {
-  "$1"
+  "$1" "${@:2}"
 }
 
 main "$@" </dev/null

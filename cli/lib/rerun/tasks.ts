@@ -14,6 +14,10 @@ export const tasks: Record<string, Task> = {
     description: "apply the add-ons",
     shared: ["applyAddon"],
   },
+  dns: {
+    description: "copy the pod template of the CoreDNS Deployment to its DaemonSet",
+    shared: ["placeDns"],
+  },
   join: {
     description: "prepare the named machines, and join those that are not in the cluster",
     own: [
@@ -59,7 +63,7 @@ export const tasks: Record<string, Task> = {
   settings: {
     description: "roll out the stack's settings and encryption keys, on all or the named machines",
     own: ["readNewKey", "updateEtcd", "updateControlPlane", "updateWorker"],
-    shared: ["rewriteSecrets", "placeDns"],
+    shared: ["rewriteSecrets", "placeDns", "pinNames"],
   },
   software: {
     description: "install the software and refresh the signing keys, on all or the named machines",

@@ -1,12 +1,19 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { isHost } from "../../../components/util/addresses";
 import { sshPort } from "../../../components/util/ports";
 import { runToolSync } from "../process";
-import { type Destination, homeDirectory } from "./config";
+import { type Destination, homeDirectory, resolveHost } from "./config";
 
 /** The host's name as known_hosts writes it. */
 export function knownHostsName({ host, port }: Destination): string {
   return port === sshPort ? host : `[${host}]:${port}`;
+}
+
+/** Adds the configured known_hosts files to a login that does not come from the SSH configuration. */
+export function withKnownHosts({ host, port, user }: Destination): Destination {
+  const knownHosts = isHost(host) ? resolveHost({ name: host, port, user }, user).knownHosts : undefined;
+  return { host, port, user, knownHosts };
 }
 
 interface KnownKeys {

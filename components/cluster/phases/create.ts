@@ -73,6 +73,7 @@ export function installFlannel(
     ...{ machines, endpoint, podCidr, install },
     caCertificate: pki.caCertificate,
     generation: cluster.options.generation,
+    mtu: cluster.options.flannelMtu,
     image: release.flannel,
     pluginImage: release.flannelPlugin,
     softwareFiles: hosts.files.worker,

@@ -8,11 +8,12 @@ import { type Balancers, createBalancers, createColocatedBalancers } from "../..
 import { clusterAddress } from "../../machines/machine";
 import { customCa } from "../../pki/authority";
 import { RotatablePki } from "../../pki/pki";
+import { knownValue } from "../../util/sdk-internals";
 import { backupFiles } from "../backup";
 import { type EtcdOnMachines, etcdOnMachines } from "../etcd";
 import { nodeSoftware, prepareNodes } from "../hosts";
 import { etcdCaAliases, oldEtcdPkiUrns } from "../migrations";
-import { nodeRequirements } from "../requirements";
+import { nodeRequirements, renderRanges } from "../requirements";
 import { recordRotation } from "../rotation-guard";
 import type { Cluster } from "./check";
 import type { ClusterPki, Earlier, Hosts } from "./results";
@@ -23,12 +24,24 @@ export function prepareHosts(cluster: Cluster): Hosts {
   const { kubernetesVersion, imageRepository, endpointName, kubelet, patches } = cluster.options;
   const args = { kubernetesVersion, release, install, imageRepository, endpointName, kubelet, patches };
   const files = nodeSoftware(args, cluster.etcdTag);
-  const needs = nodeRequirements({ ...cluster, controlPlaneAddresses: cluster.controlPlanes.map(clusterAddress) });
+  const ranges = resolveRanges(cluster);
+  const needs = nodeRequirements({
+    ...cluster,
+    ranges,
+    controlPlaneAddresses: cluster.controlPlanes.map(clusterAddress),
+  });
   return {
     files,
     controlPlanes: prepareNodes(name, cluster.controlPlanes, files.controlPlane, args, opts, needs.controlPlane),
     workers: prepareNodes(name, cluster.workers, files.worker, args, opts, needs.worker),
   };
+}
+
+/** Waits for the options in which an address may be an Output. */
+async function resolveRanges({ options, guard }: Cluster): Promise<string> {
+  const { etcdEndpoints, backup, security } = options;
+  const resolved = await knownValue(pulumi.output<object>({ etcdEndpoints, backup, security }));
+  return renderRanges({ ...options, ...resolved }, await guard.isNew());
 }
 
 /** Creates the CAs, either in the Pulumi program or with kubeadm on the first control-plane node. */

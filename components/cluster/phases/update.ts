@@ -71,12 +71,12 @@ export function reconcileMembership(
 
 /** Sets up certificate renewal, drift detection and the control plane's protection, and warns if a CA expires soon. */
 export function setUpMaintenance(
-  { name, controlPlanes, etcdMachines, loadBalancers, options: { certificates, backup }, opts }: Cluster,
+  { name, controlPlanes, nodes, etcdMachines, loadBalancers, options: { certificates, backup }, opts }: Cluster,
   { controlPlane, membership }: Earlier<"controlPlane" | "membership">,
 ): void {
   warnOfExpiringCas(controlPlane.args.pki, opts.parent);
   const machines = [...controlPlanes, ...etcdMachines];
-  const args = { machines, loadBalancers, certificates, metricsDirectory: backup?.metricsDirectory };
+  const args = { machines, nodes, loadBalancers, certificates, metricsDirectory: backup?.metricsDirectory };
   new Maintenance(`${name}-maintenance`, args, { ...opts, dependsOn: membership });
 }
 

@@ -1,5 +1,6 @@
 import { clusterRanges, parseRanges } from "../../kubeadm/ranges";
 import { machinesWithPaths } from "../../machines/machine-lists";
+import { Cni, cniOf } from "../../network/network";
 import { type Cidr, contains, isReachable, overlap, parseCidr, rangeFamily } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
 import { joinNames } from "../../util/text";
@@ -40,6 +41,12 @@ export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     const listed = joinNames(inside);
     const message = `"${text}" contains the addresses of ${listed}; choose a CIDR that contains no machine's address`;
     check(inside.length === 0, name, message);
+  }
+  const { flannelMtu } = plan.options;
+  if (flannelMtu !== undefined) {
+    check(cniOf(plan.options) === Cni.Flannel, "flannelMtu", "applies only to the built-in flannel; remove it");
+    const message = `${flannelMtu} is too low for IPv6 pods, which need 1280 bytes; allowed: at least 1330`;
+    check(flannelMtu >= 1330 || !configured.podCidr.includes(":"), "flannelMtu", message);
   }
   return problems;
 }

@@ -135,6 +135,7 @@ export const clusterSchema = z.strictObject({
   schedulable: z.boolean().optional(),
   cloudProvider: z.enum(CloudProvider).optional(),
   cni: z.enum(Cni).optional(),
+  flannelMtu: z.int().min(1000).max(65535).optional(),
   dnsOnEveryNode: z.boolean().optional(),
   addons: z
     .array(

@@ -6,6 +6,8 @@ import { fingerprint } from "../../util/fingerprint";
 export interface FlannelValues {
   /** The pod CIDR. A dual-stack cluster has two, separated by a comma, in either order. */
   podCidr: string;
+  /** The MTU of the network between the nodes. */
+  mtu?: number;
   /** The flannel image, with its tag. */
   image: string;
   /** The API endpoint, as `host:port`. */
@@ -59,7 +61,7 @@ export function flannelManifest(values: FlannelValues): string {
   const metadata = { name: "flannel", namespace, labels };
   const config = {
     "cni-conf.json": JSON.stringify(cniConfig),
-    "net-conf.json": JSON.stringify({ ...renderNetworks(values.podCidr), Backend: { Type: "vxlan" } }),
+    "net-conf.json": JSON.stringify({ ...renderNetworks(values.podCidr), Backend: { Type: "vxlan", MTU: values.mtu } }),
   };
   const objects = [
     {

@@ -44,6 +44,12 @@ describe("the output of the machines", () => {
     ]);
   });
 
+  test("gives one warning if the MTUs differ", () => {
+    const same = [result("a", "mtu 1500"), result("b", "mtu 1500"), result("lb", "")];
+    expect(problems(...same)).toEqual([]);
+    expect(problems(...same, result("c", "mtu 9000"))).toMatchObject([{ found: "c has the MTU 9000, but a has 1500" }]);
+  });
+
   test("is compared with the local clock, and empty machine IDs are not duplicates", () => {
     const found = problems(result("a", "machine-id \ntime 1002"), result("b", "machine-id \ntime 900"));
     expect(found).toMatchObject([{ machine: "b", check: "clock", found: expect.stringContaining("100 s behind") }]);

@@ -70,7 +70,7 @@ describe("flags", () => {
     ["backup: { copyTo: { url: 's3://b', secretAccessKey: hunter2 } }", "cluster.backup.copyTo.secretAccessKey"],
     ["podCird: 10.0.0.0/16", "podCird"],
     ["- a", "not a map"],
-    ["install: bundle\n---\n", /install: .*map/],
+    ["install: bundle\n---\n", 'install: "bundle" has the wrong type'],
     ["a: [hunter2", "not valid YAML"],
   ])("the settings %s are refused without showing a secret", (text, message) => {
     expect(() => settings(text, "192.0.2.10")).toThrow(message);
@@ -132,6 +132,12 @@ describe("the chosen configuration", () => {
       true,
       undefined,
     ]);
+  });
+
+  test("avoids the name servers and the configured servers", () => {
+    const install = { proxy: { https: "http://10.244.0.3:3128" } };
+    const { cluster } = chosen(() => ({ nameServers: ["10.100.0.53"] }), { install });
+    expect(cluster).toMatchObject({ podCidr: "10.245.0.0/16", serviceCidr: "10.246.0.0/16" });
   });
 
   test("takes the private address from the virtual IP's subnet", () => {

@@ -6,6 +6,8 @@ import { runStep } from "../../../support/shell/run-step";
 function place(mode, { replicas = "2", ready = "2", former = "", pods = "3 3", age = "00:05", files = {} } = {}) {
   const kubectl = `case "$*" in
     *--local*) cat ;;
+    *" apply "*"-f -") cat >$there/policy ;;
+    *"delete validating"*) : >$there/policy ;;
     *" get "*.spec.replicas*) echo -n ${replicas} ;;
     *" get "*.readyReplicas*) echo -n ${ready} ;;
     *" get "*.annotations.*) echo -n ${former} ;;
@@ -49,4 +51,10 @@ test("the replicas keep running if a webhook rejects the new pods", () => {
   expect(did).toEqual(["apply"]);
   expect(stdout).toContain("warning: the pods of the DaemonSet coredns-local are not ready");
   expect(stderr).toContain("failed calling webhook");
+});
+
+test("the policy for the Deployment exists only together with the DaemonSet", () => {
+  expect(place("on").read("policy")).toContain("rollout restart daemonset/coredns-local");
+  expect(place("off", { former: "2", files: { policy: "old" } }).read("policy")).toBe("");
+  expect(place("unless-adopted", adopted).read("policy")).toBe("");
 });

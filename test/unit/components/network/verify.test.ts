@@ -15,6 +15,8 @@ case "$*" in
   *"get pods --selector"*) cat $there/probes ;;
   *"get daemonset/flannel"*) echo 'uid|RollingUpdate|1|1|3|3|3' ;;
   *"get daemonset flannel"*) echo -n flannel:running ;;
+  *" apply "*clusterIP*) cat >/dev/null; echo -n 10.96.7.7 ;;
+  *" nc 10.96.7.7 "*) echo cp-2; echo exit 0 ;;
   *" apply "*) cat >$there/applied ;;
   *"get service kube-dns"*) echo -n 10.96.0.10 ;;
   *"get service kubernetes"*) echo -n 10.96.0.1 ;;
@@ -24,12 +26,15 @@ case "$*" in
     printf 'Address: 10.96.0.10:53\\nAddress: 10.96.0.1\\nexit 0\\n' ;;
 esac`;
 
+/** Opens no connection from the host. */
+const timeout = '[[ $* == */dev/tcp/* ]] || exec /usr/bin/timeout "$@"; . $there/faults';
+
 function verify({ cni = "flannel", nodes = ready, probes = running, faults = "" }) {
   const { status, stdout, stderr, read } = runStep("network/verify.sh", {
     args: [cni],
     input: { nodes: Object.keys(addresses).join("\n"), "dns-domain": "corp.test" },
     files: { nodes, probes, faults },
-    programs: { kubectl },
+    programs: { kubectl, timeout },
     deadline: 1800,
     // The fake `sleep` returns immediately and advances bash's clock by 40 s.
     prelude: "sleep() { SECONDS=$((SECONDS + 40)); }",
@@ -46,9 +51,12 @@ test("each node's pod connects to the next node's pod and queries DNS, with the 
   expect(status).toBe(0);
   expect(reports).toMatch(/^pod traffic .*DNS work on 3 nodes\n$/);
   const connections = calls.flatMap(
-    (call) => /exec network-check-(\S+) .* nc (\S+)/.exec(call)?.slice(1).join(" ") ?? [],
+    (call) => /exec network-check-(\S+) .* nc (\S+) 8081/.exec(call)?.slice(1).join(" ") ?? [],
   );
   expect(connections.sort()).toEqual(["cp-1 10.244.1.2", "cp-2 10.244.2.2", "w-1 10.244.0.2"]);
+  const viaService = calls.flatMap((call) => /check-(\S+) .* 10.96.7.7 (\d)/.exec(call)?.slice(1).join(" ") ?? []);
+  expect(viaService.sort()).toEqual(["cp-1 2", "cp-2 1", "w-1 2"]);
+  expect(applied.match(/side-\d/g)).toEqual(["side-1", "side-2", "side-1"]);
   expect(calls.filter((call) => call.includes("nslookup"))).toHaveLength(3);
   expect(applied.match(/image: .*/g)).toEqual(Array(3).fill("image: flannel:running"));
   expect(calls.at(-1)).toContain("delete pods");
@@ -56,6 +64,13 @@ test("each node's pod connects to the next node's pod and queries DNS, with the 
 
 describe("a failure names the nodes and the likely cause, and removes the pods", () => {
   test.each([
+    ["a low MTU", when('*" nc 10.244.2.2 8081"', "echo exit 143"), /on cp-2 .* on w-1, but no full-size/, /flannelMtu/],
+    [
+      "a Service that does not work",
+      when("*-w-1*10.96.7.7*", "echo exit 143"),
+      /w-1 .* Service/,
+      /kube-proxy.*offload/,
+    ],
     ["dropped traffic", when('*" nc 10.244.2.2 "*', "echo exit 143"), /on cp-2 .* on w-1/, /8472 between cp-2 and w-1/],
     [
       "rejected traffic",
@@ -110,6 +125,12 @@ describe("succeeds with a warning", () => {
       "if a policy rejects the pods",
       { faults: when('*" apply "*', "cat >/dev/null; echo denied the request >&2; false") },
       /not verified.*denied the request/,
+    ],
+    ["if only the host cannot reach the Service", { faults: when("*/dev/tcp/*", "exit 124") }, /itself.*offload/],
+    [
+      "if a quota rejects the Service",
+      { faults: when("*apply*clusterIP*", "echo quota >&2; false") },
+      /Services.*quota/,
     ],
     ["without cluster DNS", { faults: when('*"service kube-dns"*', "true") }, /no Service kube-dns/],
     [

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { siteHostProblems } from "../../../../../components/cluster/validation/site-hosts";
 import { labConfig } from "../../../../support/fixtures";
 import { configOf } from "../../../../support/model";
 import { only, problems } from "../../../../support/problems";
@@ -48,3 +49,21 @@ test("rejects node CIDR mask flags that are malformed, conflicting or for an unu
     problem(`${at}-ipv6`, "not allowed", "IPv4 podCidr", "remove"),
   );
 });
+
+test.each([
+  ["10.244.0.0/16", { cni: "none", flannelMtu: 1400 }, "only to the built-in flannel"],
+  ["fd00:10::/56", { flannelMtu: 1280 }, "at least 1330"],
+])("refuses flannelMtu with %s and %j", (podCidr, options, message) => {
+  const config = pods(podCidr, {});
+  expect(JSON.stringify(problems({ ...config, cluster: { ...config.cluster, ...options } }))).toContain(message);
+});
+
+test.each([
+  [{ install: { registryMirrors: { "ghcr.io": "https://10.100.0.5" } } }, 1],
+  [{ install: { registries: [{ host: "10.244.0.5:5000" }] } }, 1],
+  [{ etcdEndpoints: ["https://[fd00::5]:2379"], serviceCidr: "fd00::/112" }, 1],
+  [{ backup: { copyTo: { url: "sftp://me@10.100.0.5/backups" } } }, 1],
+  [{ install: { source: "/10.100.0.5", proxy: { http: "http://10.0.0.5", noProxy: ["10.96.0.1"] } } }, 0],
+])("%j has %i addresses inside the CIDRs", (options, count) =>
+  expect(siteHostProblems(options, { options: "", machines: "" })).toHaveLength(count),
+);

@@ -68,13 +68,13 @@ check_dns() {
   output=$(probe_run "$1" nslookup "kubernetes.default.svc.$(cat "$INPUT/dns-domain")." "$2")
   check_exec "$1" "$output" || return 1
   ! grep -qxF "Address: $3" <<<"$output" || return 0
-  echo "a pod on $1 gets no answer from cluster DNS at $2; CoreDNS runs on: $(dns_nodes)"
+  echo "a pod on $1 gets no answer from cluster DNS at $2; CoreDNS runs on: $(check_dns_nodes)"
   echo "CoreDNS, or $PROXY on $1, is probably not running; check 'kubectl -n kube-system get pods -o wide'. \
 'kubeadm-ha status' shows the last error of CoreDNS. If both run, allow $PORTS between these nodes"
   return 1
 }
 
-dns_nodes() {
+check_dns_nodes() {
   local nodes
   nodes=$(kube -n kube-system get pods -l k8s-app=kube-dns -o 'jsonpath={.items[*].spec.nodeName}') || true
   echo "${nodes:-no node}"

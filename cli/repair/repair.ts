@@ -52,7 +52,7 @@ export async function repairMachines(flags: Flags, names: string[]): Promise<num
   }
   for (const [action, { machine }] of flags.accept ? due.map((each) => ["accept", each] as const) : repairOrder(due))
     await runOrThrow([machine], { ...repairStep(action, machine.name), deadline: 3600, verbose: true });
-  const remaining = await inspect(machines, cluster);
+  const remaining = due.length === 0 ? found : await inspect(machines, cluster);
   if (flags.accept || listNodeDrift(remaining).length === 0) return report(remaining);
   await repairNodes(listNodeDrift(remaining), { ...flags, cluster: cluster.name });
   return report(await inspect(machines, cluster));

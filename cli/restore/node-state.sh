@@ -103,7 +103,7 @@ node_state_restore_dns() {
   if [ -s "$RESTORE/dns" ]; then
     dns_install "$(cat "$RESTORE/dns")"
     dns_scale 0
-    poll 120 "the API server to accept the policy $DNS_POLICY" dns_policy_apply
+    dns_policy_install
   elif [ -n "$restored" ]; then
     dns_scale "$restored"
     dns_policy_delete

@@ -49,7 +49,7 @@ turn_on() {
   local ready
   begin "starting CoreDNS on every node"
   dns_install "$1"
-  poll 120 "the API server to accept the policy $DNS_POLICY" dns_policy_apply
+  dns_policy_install
   # No replica is ready in a cluster that has no pod network yet.
   ready=$(dns_field deployment/coredns .status.readyReplicas)
   [ -z "$ready" ] || attempt await_daemonset "$1"

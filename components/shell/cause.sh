@@ -26,14 +26,24 @@ cause_in() {
     ! systemctl is-failed --quiet "$1" || return "$CAUSE_PERMANENT"
     return 0
   fi
-  # shellcheck disable=SC2012  # the kubelet creates these names
-  log=$(ls -t /var/log/pods/kube-system_"$1"-*/"$1"/*.log | sed -n 1p) || true
+  log=$(cause_pod_log "$1")
   # If the pod has not started with this manifest, the kubelet has the reason, such as a missing image.
   if [ "$log" -nt "$MANIFESTS/$1.yaml" ]; then
-    tail -n 100 "$log" | cut -d' ' -f4- | cause_last_error "$1"
+    cause_in_log "$1" "$log"
   else
     cause_in kubelet
   fi
+}
+
+# cause_pod_log NAME: prints the path of the newest log of a pod in kube-system, if there is one.
+cause_pod_log() {
+  # shellcheck disable=SC2012  # the kubelet creates these names
+  ls -t /var/log/pods/kube-system_"$1"-*/"$1"/*.log | sed -n 1p || true
+}
+
+# cause_in_log NAME FILE: prints the last error in a container's log.
+cause_in_log() {
+  tail -n 100 "$2" | cut -d' ' -f4- | cause_last_error "$1"
 }
 
 # cause_last_error NAME: prints the last error in the log on standard input, or else the last line. It skips

@@ -12,11 +12,8 @@ MANIFESTS=/etc/kubernetes/manifests
 load shell/cause
 
 last_error() {
-  local log
   if [ "$1" = coredns ]; then
-    # shellcheck disable=SC2012  # the kubelet creates these names
-    log=$(ls -t /var/log/pods/kube-system_coredns-*/coredns/*.log | sed -n 1p)
-    tail -n 100 "$log" | cut -d' ' -f4- | cause_last_error coredns
+    cause_in_log "$1" "$(cause_pod_log "$1")"
   else
     cause_in "$1"
   fi

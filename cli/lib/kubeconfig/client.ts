@@ -28,6 +28,11 @@ export function isPlaceholder(text: string): boolean {
   return ["", hidden, `"${hidden}"`].includes(text.trim());
 }
 
+export function isKubeconfig(config: unknown): config is Kubeconfig {
+  const isList = (value: unknown): boolean => Array.isArray(value) && value.every(isTree);
+  return isTree(config) && [config.clusters, config.contexts, config.users].every((list) => isList(list ?? []));
+}
+
 /** `name` starts each error message. */
 export function parseKubeconfig(text: string, name = "the kubeconfig"): Kubeconfig {
   const fix = "export it with 'pulumi stack output kubeconfig --show-secrets'";
@@ -35,8 +40,7 @@ export function parseKubeconfig(text: string, name = "the kubeconfig"): Kubeconf
   const parsed = parseYaml(text, { single: true });
   if ("problems" in parsed) throw new Error(`${name}${parsed.problems[0]}`);
   const [config] = parsed.documents;
-  const isList = (value: unknown): boolean => Array.isArray(value) && value.every(isTree);
-  if (!isTree(config) || ![config.clusters, config.contexts, config.users].every((list) => isList(list ?? [])))
+  if (!isKubeconfig(config))
     throw new Error(`${name} is not a map with the lists clusters, contexts and users; ${fix}`);
   return config;
 }

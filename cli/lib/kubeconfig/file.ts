@@ -7,7 +7,7 @@ import { type Document, isSeq, parseAllDocuments } from "yaml";
 import { requireText } from "../../../components/util/files";
 import { hasContent, parseYaml } from "../../../components/util/yaml";
 import { ignoreInGit } from "../git-ignore";
-import { isPlaceholder, type Kubeconfig, parseKubeconfig } from "./client";
+import { isKubeconfig, isPlaceholder, type Kubeconfig, parseKubeconfig } from "./client";
 
 /** The file to which kubectl adds entries. */
 export function userKubeconfig(): string {
@@ -82,7 +82,7 @@ function readForMerge(file: string): { existing: Kubeconfig; document: Document 
   const parsed = parseYaml(given, { single: true });
   if ("problems" in parsed) throw new Error(`${file}${parsed.problems[0]}; ${fix}`);
   const isEmpty = parsed.documents.length === 0;
-  const existing = isEmpty ? {} : (existingConfig(file) ?? {});
+  const existing = parsed.documents.find(isKubeconfig) ?? {};
   const hasList = ["clusters", "contexts", "users"].some((key) => key in existing);
   if (!isEmpty && !hasList && Reflect.get(existing, "kind") !== "Config")
     throw new Error(`${file} is not a kubeconfig; ${fix}`);

@@ -6,6 +6,10 @@ load shell/kube/api
 
 DNS_POLICY=kubeadm-ha-coredns
 
+dns_policy_install() {
+  poll 120 "the API server to accept the policy $DNS_POLICY" dns_policy_apply
+}
+
 dns_policy_apply() {
   kube_apply --field-manager=kubeadm-ha -f - <<YAML
 apiVersion: admissionregistration.k8s.io/v1

@@ -69,12 +69,12 @@ certificates_undo() {
 }
 
 certificates_names() {
-  openssl x509 -noout -ext subjectAltName -in "$1" | tr ',' '\n' | sed 's/^ *//' | sort
+  read_x509 -noout -ext subjectAltName -in "$1" | tr ',' '\n' | sed 's/^ *//' | sort
 }
 
 certificates_served() {
   local served
   served=$(openssl s_client -connect "$(url_host "$1"):6443" </dev/null 2>/dev/null |
-    openssl x509 -noout -fingerprint -sha256) || return 1
-  [ "$served" = "$(openssl x509 -noout -fingerprint -sha256 -in "$CERTIFICATES_SERVING.crt")" ]
+    read_x509 -noout -fingerprint -sha256) || return 1
+  [ "$served" = "$(read_x509 -noout -fingerprint -sha256 -in "$CERTIFICATES_SERVING.crt")" ]
 }

@@ -49,7 +49,7 @@ fetch_certificate() {
 
 # Keeps a certificate that the user has installed, because the kubelet could not replace it.
 drop_self_signed() {
-  [[ $(openssl x509 -noout -issuer -in "$SELF_SIGNED.crt" 2>/dev/null) =~ -ca@[0-9]+$ ]] || return 0
+  [[ $(read_x509 -noout -issuer -in "$SELF_SIGNED.crt" 2>/dev/null) =~ -ca@[0-9]+$ ]] || return 0
   ! grep -qsE 'tlsCertFile|tls-cert-file' "$KUBELET_HOME"/{config.yaml,kubeadm-flags.env} || return 0
   rm -f "$SELF_SIGNED".{key,crt}
 }
@@ -92,7 +92,7 @@ main() {
   kube_use "$KUBELET_CONF"
   ca_use_given
   ca_require_phase "$PKI/ca.crt" "$INPUT/pki/ca.crt"
-  openssl x509 -in "$INPUT/pki/ca.crt" >"$INPUT/signer.crt"
+  read_x509 -in "$INPUT/pki/ca.crt" >"$INPUT/signer.crt"
   ca_embedded "$INPUT/pki/ca.crt" <"$KUBELET_CONF" >"$INPUT/kubelet.conf"
   is_signed "$EXPIRY_KUBELET" || request_certificate "$1"
   rollout_apply "$1" "" credentials

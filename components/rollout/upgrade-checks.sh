@@ -102,7 +102,7 @@ upgrade_refuse_expiring() {
     if [ ! -f "$file" ] || [[ $file = */apiserver-etcd-client.crt ]]; then continue; fi
     fix="run 'kubeadm certs renew all' on that machine, then 'pulumi up'"
     [[ $file != *ca.crt ]] || fix="kubeadm cannot renew a CA certificate; see docs/certificates.md"
-    openssl x509 -noout -checkend 172800 -in "$file" >/dev/null ||
+    read_x509 -noout -checkend 172800 -in "$file" >/dev/null ||
       fail "$file on $(hostname) expires within two days" "certificates that stay valid during the upgrade" "$fix"
   done
 }

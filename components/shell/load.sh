@@ -268,6 +268,12 @@ install_library() {
   (loaded=" " && load shell/cause "$1" && install_script "$@")
 }
 
+# read_x509 ARGUMENT…: runs `openssl x509`. OpenSSL 3.0 would first parse all of the system's CAs, although it does not
+# use them here. That takes nine tenths of its time.
+read_x509() {
+  SSL_CERT_FILE=/dev/null openssl x509 "$@"
+}
+
 # url_host ADDRESS: prints the address for use in a URL, with brackets around an IPv6 address.
 url_host() {
   case $1 in *:*) echo "[$1]" ;; *) echo "$1" ;; esac

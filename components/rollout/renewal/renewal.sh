@@ -65,7 +65,7 @@ renewal_mend() {
 renewal_is_intact() {
   local pem public
   if [[ $1 == *.conf ]]; then pem=$(kube_identity "$1"); else pem=$(cat "$1" "${1%.crt}.key"); fi 2>/dev/null
-  public=$(openssl x509 -noout -pubkey <<<"$pem" 2>/dev/null) &&
+  public=$(read_x509 -noout -pubkey <<<"$pem" 2>/dev/null) &&
     [ "$public" = "$(openssl pkey -pubout <<<"$pem" 2>/dev/null)" ]
 }
 

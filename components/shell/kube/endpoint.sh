@@ -9,7 +9,7 @@ ENDPOINT_EXPECTED=$STATE/endpoint-expected
 # endpoint_probe: opens one connection, and prints which API server it has reached: "own", "other" or "none".
 endpoint_probe() {
   local status=0
-  openssl x509 -in "$PKI/apiserver.crt" -noout -pubkey >"$INPUT/apiserver.pub" 2>/dev/null &&
+  read_x509 -in "$PKI/apiserver.crt" -noout -pubkey >"$INPUT/apiserver.pub" 2>/dev/null &&
     kube_curl /livez/ping -o /dev/null --max-time 2 --pinnedpubkey "$INPUT/apiserver.pub" 2>/dev/null || status=$?
   case $status in 0) echo own ;; 90) echo other ;; *) echo none ;; esac
 }

@@ -14,25 +14,30 @@ expiry_pem() {
 # expiry_period FILE: prints the start and the end of the certificate's validity as Unix times. Fails if FILE has none.
 expiry_period() {
   local dates
-  dates=$(expiry_pem "$1" 2>/dev/null | openssl x509 -noout -dates 2>/dev/null) || return 1
-  cut -d= -f2 <<<"$dates" | date -f - +%s | xargs
+  dates=$(expiry_pem "$1" 2>/dev/null | read_x509 -noout -dates 2>/dev/null) || return 1
+  dates=${dates#notBefore=}
+  dates=$(date -f - +%s <<<"${dates/notAfter=/}") && echo "${dates/$'\n'/ }"
 }
 
-# expiry_has_passed FILE: succeeds if FILE has a certificate, and that certificate has expired.
-expiry_has_passed() {
-  local period
-  [ -f "$1" ] && period=$(expiry_period "$1") && [ "${period#* }" -le "$(date +%s)" ]
+# expiry_problem FILE: prints "expired" or "premature" if FILE has a certificate that is not valid. A premature
+# certificate was signed while a clock was ahead, and does not become valid within ten minutes.
+expiry_problem() {
+  local period now
+  [ -f "$1" ] && period=$(expiry_period "$1") || return 0
+  now=$(date +%s)
+  if [ "${period#* }" -le "$now" ]; then
+    echo expired
+  elif [ "${period% *}" -gt $((now + 600)) ]; then
+    echo premature
+  fi
 }
 
-# expiry_is_premature FILE: succeeds if FILE has a certificate that is not yet valid, because it was signed while a clock
-# was ahead. A certificate that becomes valid within ten minutes does not count.
 expiry_is_premature() {
-  local period
-  [ -f "$1" ] && period=$(expiry_period "$1") && [ "${period% *}" -gt $(($(date +%s) + 600)) ]
+  [ "$(expiry_problem "$1")" = premature ]
 }
 
 expiry_is_invalid() {
-  expiry_has_passed "$1" || expiry_is_premature "$1"
+  [ -n "$(expiry_problem "$1")" ]
 }
 
 # expiry_is_near FILE [PARTS]: succeeds if the certificate has expired, or is in the last of PARTS (by default 3) equal
@@ -54,11 +59,12 @@ expiry_kubelet_serves() {
 
 # Fails if a certificate that the scripts depend on is not valid. Otherwise they would wait minutes for the API.
 expiry_refuse() {
-  local file
+  local file problem
   for file in "$PKI"/{apiserver,etcd/server}.crt "${PKI%/*}/admin.conf" "$EXPIRY_KUBELET"; do
-    ! expiry_has_passed "$file" || fail "the certificate $file on $(hostname) has expired" "valid certificates" \
+    problem=$(expiry_problem "$file")
+    [ "$problem" != expired ] || fail "the certificate $file on $(hostname) has expired" "valid certificates" \
       "run 'kubeadm-ha certs renew', then run 'pulumi up' again"
-    ! expiry_is_premature "$file" || fail "the certificate $file on $(hostname) is not yet valid" "valid certificates" \
+    [ "$problem" != premature ] || fail "the certificate $file on $(hostname) is not yet valid" "valid certificates" \
       "correct the clocks, run 'kubeadm-ha certs renew', then run 'pulumi up' again"
   done
 }

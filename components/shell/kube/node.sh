@@ -52,7 +52,7 @@ node_refuse_worker() {
 
 # node_own_name: prints the node name from the kubelet's client certificate, or nothing if the machine has not joined.
 node_own_name() {
-  openssl x509 -noout -subject -nameopt multiline -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>/dev/null |
+  read_x509 -noout -subject -nameopt multiline -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>/dev/null |
     sed -n 's/^ *commonName *= system:node://p' || true
 }
 

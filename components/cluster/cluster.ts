@@ -72,9 +72,9 @@ export function declarePhases(
 
   // Configure what depends on the final set of nodes, and on their labels and taints.
   setUpMaintenance(cluster, { controlPlane, membership });
-  const dns = configureDns(cluster, { pki, membership });
+  const dns = configureDns(cluster, { pki, controlPlane, membership });
   const remainingAddons = applyRemainingAddons(cluster, { pki, joined, addons, membership });
-  const rotation = completeRotation(cluster, { pki, dns }); // the updated control plane signs for the kubelets
+  const rotation = completeRotation(cluster, { pki, membership, dns }); // the control plane signs for the kubelets
 
   // Finish after all changes, so that a recovery never starts from settings that were not applied.
   const changes = { membership, dns, remainingAddons, rotation };

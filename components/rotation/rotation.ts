@@ -47,7 +47,7 @@ export class KeyRotation extends pulumi.ComponentResource {
   }
 
   /** Updates the kubelets and the pods. The control plane must be updated first, because it signs for them. */
-  finish(edit: Edit, caCertificate: pulumi.Output<string>, after: pulumi.Resource): pulumi.Resource[] {
+  finish(edit: Edit, caCertificate: pulumi.Output<string>, after: pulumi.Resource[]): pulumi.Resource[] {
     const phase = phaseOf(edit);
     if (phase === undefined) return [];
     const { controlPlanes, workers, maxUnavailable } = this.args;
@@ -59,7 +59,7 @@ export class KeyRotation extends pulumi.ComponentResource {
           const step = { ...common, machine, args: [machine.name], also: [serial] };
           return runOn("rotateKubelet", this.name, step, { parent: this, dependsOn });
         }),
-      [after],
+      after,
     );
     const replaceOn = [serial, phase, pulumi.unsecret(caCertificate).apply((text) => fingerprint(text))];
     const step = { ...common, machines: controlPlanes, args: [phase], replaceOn };

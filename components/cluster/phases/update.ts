@@ -80,22 +80,26 @@ export function setUpMaintenance(
   new Maintenance(`${name}-maintenance`, args, { ...opts, dependsOn: membership });
 }
 
-/** Runs CoreDNS on every node, unless that is turned off. */
+/**
+ * Runs CoreDNS on every node, unless that is turned off. A new cluster does not wait for its nodes, so each DNS pod
+ * starts while its node joins, and kubeadm's replicas never start.
+ */
 export function configureDns(
-  { name, options, controlPlanes, generation, opts }: Cluster,
-  { pki: { caCertificate }, membership }: Earlier<"pki" | "membership">,
+  { name, options, controlPlanes, generation, guard, opts }: Cluster,
+  { pki: { caCertificate }, controlPlane, membership }: Earlier<"pki" | "controlPlane" | "membership">,
 ): ClusterDns {
   const mayBeAdopted = options.certificates?.mode === CertificateMode.Kubeadm;
   const { dnsOnEveryNode: onEveryNode = mayBeAdopted ? undefined : true } = options;
   const args = { controlPlanes, onEveryNode, caCertificate, generation };
-  return new ClusterDns(`${name}-dns`, args, { ...opts, dependsOn: membership });
+  const dependsOn = guard.isNew().then((isNew) => [isNew && !mayBeAdopted ? controlPlane.init : membership]);
+  return new ClusterDns(`${name}-dns`, args, { ...opts, dependsOn });
 }
 
 /** Gives the kubelets and the pods the CAs of the current phase of a CA rotation. */
 export async function completeRotation(
   cluster: Cluster,
-  { pki, dns }: Earlier<"pki" | "dns">,
+  { pki, membership, dns }: Earlier<"pki" | "membership" | "dns">,
 ): Promise<pulumi.Resource[]> {
   const rotation = await cluster.rotation;
-  return rotation?.component.finish(rotation.edit, pki.caCertificate, dns) ?? [];
+  return rotation?.component.finish(rotation.edit, pki.caCertificate, [membership, dns]) ?? [];
 }

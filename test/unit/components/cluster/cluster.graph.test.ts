@@ -45,7 +45,7 @@ test("every step depends on exactly the resources that it needs", () => {
     "lab-init": ["lab-cp-1-stage", "lab-dissolve", "lab-lb-1-configure", ...machines, balancer],
     // flannel waits for the `-stage` resources, which install the software, because that determines the flannel image.
     "lab-network-flannel": ["lab-cp-1-stage", "lab-cp-2-stage", "lab-cp-3-stage", "lab-init", ...machines, balancer],
-    "lab-dns-place": [...machines, "lab-roster-depart", "lab-roster-settle"],
+    "lab-dns-place": ["lab-init", ...machines],
     "lab-maintenance-node-names": [...machines, "lab-roster-depart", "lab-roster-settle"],
     "lab-maintenance-cp-1-protect": ["lab-machines-cp-1", "lab-roster-depart", "lab-roster-settle"],
     "lab-maintenance-cp-2-protect": ["lab-machines-cp-2", "lab-roster-depart", "lab-roster-settle"],

@@ -88,7 +88,6 @@ describe.each([
     expect(needs("rollout-worker-1")).toContain("rollout-cp-3");
     // On destroy, Pulumi deletes `roster-dissolve` first. That disables the etcd quorum checks for node removal.
     expect(neededBy("roster-depart").filter((name) => !name.startsWith("maintenance-"))).toEqual([
-      "dns-place",
       "network-check-verify",
       "roster-dissolve",
       "roster-settle",

@@ -81,6 +81,8 @@ start_probes() {
     [ "$SECONDS" -lt "$end" ] || fail "cannot create the pods that verify the network: $error"
     sleep 1
   done
+  # One watch is cheaper than polling. The loop handles the pods that fail or start slowly.
+  kube_await_ready -n "$PROBE_NAMESPACE" pods --selector "$PROBE_SELECTOR" --timeout=8s >/dev/null || true
   end=$((SECONDS + 180))
   while read_probes; do
     pending=$(awk '$2 == "Pending" || ($2 == "Running" && NF < 4) { print $1; exit }' "$PROBES")

@@ -128,7 +128,7 @@ shell_scripts() {
 # release and the image's folder.
 machine_key() { echo "$1-$(key "$LAB/$2")"; }
 bundle_key() {
-  local scripts=("$LAB"/{versions,sources,contents,machine,artifacts,images,packet-filter}.sh "$CONTENTS")
+  local scripts=("$LAB"/{versions,sources,contents,machine,artifacts,images,packet-filter}.sh "$CONTENTS" "$NEXT_RELEASE")
   echo "$KUBERNETES-$(key "$RELEASES" "$LAB"/{machine,minimal-machine,pause,coredns,flannel} "${scripts[@]}")"
 }
 

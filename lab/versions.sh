@@ -4,18 +4,23 @@
 # Changing a version changes the cache key of the artifacts that use it. Sourced.
 
 RELEASES=$ROOT/components/kubeadm/versions/releases.json
+# kubeadm's default images for the minor version after the supported ones, which the suite `next-minor` runs.
+NEXT_RELEASE=$LAB/next-release.json
 CONTENTS=$ROOT/cli/bundle/contents.txt
 
 # release KEY: prints the value of KEY for the selected Kubernetes minor version. Relies on one key per line in
 # releases.json.
 release() {
-  sed -n "/\"${KUBERNETES%.*}\": {/,/}/s/^ *\"$1\": \"\(.*\)\",\{0,1\}$/\1/p" "$RELEASES"
+  sed -n "/\"${KUBERNETES%.*}\": {/,/}/s/^ *\"$1\": \"\(.*\)\",\{0,1\}$/\1/p" "$RELEASES" "$NEXT_RELEASE"
 }
 
-# Use $KUBERNETES if it is set, otherwise the stack's version. Fall back to a default if releases.json does not list
+# Use $KUBERNETES if it is set, otherwise the stack's version. Fall back to a default if neither file lists
 # that minor version.
 KUBERNETES=${KUBERNETES:-$(stack_kubernetes)}
 [[ -n $(release pause) ]] || KUBERNETES=1.37.2
+# The version of the Go module. Some Go proxies serve only the release candidate of 1.38.0. Its build reports 1.38.0,
+# because kubeadm-ha refuses pre-releases.
+KUBERNETES_MODULE=${KUBERNETES/%1.38.0/1.38.0-rc.0}
 ETCD_IMAGE=$(release etcd) # the etcd version, followed by upstream's image revision
 ETCD=${ETCD_IMAGE%-*}
 COREDNS=$(release coredns)

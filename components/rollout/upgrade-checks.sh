@@ -80,8 +80,8 @@ newly adopted cluster, install kubelet $1 on $node"
   done <"$INPUT/kubelets"
 }
 
-# upgrade_refuse_containerd RUNNING WANTED: fails if the kubelet of version WANTED cannot run with a node's containerd.
-# From 1.38, the kubelet needs the CRI method RuntimeConfig, which containerd has since 2.0:
+# upgrade_refuse_containerd RUNNING WANTED: fails if a node's containerd is too old for version WANTED. containerd 1.x
+# lacks the CRI method RuntimeConfig. The kubelet's fallback is scheduled for removal in 1.38, although rc.0 still has it:
 # https://github.com/kubernetes/enhancements/issues/4033
 upgrade_refuse_containerd() {
   local old each='{{.metadata.name}} {{urlquery .status.nodeInfo.containerRuntimeVersion}}{{"\n"}}'

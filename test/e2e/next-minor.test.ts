@@ -4,13 +4,16 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import releases from "../../components/kubeadm/versions/releases.json";
+import nextRelease from "../../lab/next-release.json";
 import { Lab } from "../support/cluster/lab";
 import { kubernetes, root } from "../support/place";
 import { isOfVersion, provideVersions } from "./upgrade/versions";
 
-// Runs Kubernetes 1.37 with a copy of the built package whose version table ends at 1.36.
+// Runs the minor version after the supported ones, with a copy of the built package whose version table can be edited.
 
-const { "1.37": hidden, ...known } = releases;
+const [[nextMinor, defaults]] = Object.entries(nextRelease);
+const next = `${nextMinor}.0`;
+const [newestMinor, newest] = Object.entries(releases).at(-1);
 const copy = mkdtempSync(join(tmpdir(), "kubeadm-ha-next-minor-"));
 const inCopy = ["--cwd", copy];
 
@@ -37,42 +40,42 @@ afterAll(() => rmSync(copy, { recursive: true, force: true }));
 
 describe.each([
   ["a new cluster", undefined],
-  ["an upgrade", "1.36.8"],
+  ["an upgrade", kubernetes],
 ])("%s", (_, before) => {
   const lab = new Lab("next-minor");
 
   beforeAll(async () => {
-    writeTable(known);
+    writeTable(releases);
+    await provideVersions(next);
     await lab.begin();
     if (before === undefined) return;
-    await provideVersions(before);
     lab.configure({ cluster: { kubernetesVersion: before } });
     await lab.up(...inCopy);
   }, 5_400_000);
   afterAll(() => lab.end());
 
   test("refuses the next minor version without the opt-in", async () => {
-    lab.configure({ cluster: { kubernetesVersion: kubernetes } });
+    lab.configure({ cluster: { kubernetesVersion: next } });
     const { status, output } = await lab.pulumi("preview", ...inCopy);
     expect(output).toContain("set cluster.allowUntestedKubernetesVersion");
     expect(status).not.toBe(0);
   });
 
   test("with the opt-in, warns and uses kubeadm's default images", async () => {
-    // The bundle does not contain this pause image, so the update fails if it uses the tag of 1.36.
-    writeTable({ ...known, "1.36": { ...known["1.36"], pause: "0.0" } });
-    lab.configure({ cluster: { kubernetesVersion: kubernetes, allowUntestedKubernetesVersion: true } });
-    expect(await lab.up(...inCopy)).toContain(`not been tested with Kubernetes ${kubernetes}`);
-    await isOfVersion(lab, kubernetes);
-    expect(await lab.on("cp-1", "cat /etc/containerd/config.toml")).toContain(`/pause:${hidden.pause}'`);
+    // The bundle does not contain this pause image, so the update fails if it uses the tag of the previous version.
+    writeTable({ ...releases, [newestMinor]: { ...newest, pause: "0.0" } });
+    lab.configure({ cluster: { kubernetesVersion: next, allowUntestedKubernetesVersion: true } });
+    expect(await lab.up(...inCopy)).toContain(`not been tested with Kubernetes ${next}`);
+    await isOfVersion(lab, next);
+    expect(await lab.on("cp-1", "cat /etc/containerd/config.toml")).toContain(`/pause:${defaults.pause}'`);
   });
 
   test("a release that supports the version restarts nothing", async () => {
     const running = await processes(lab);
-    writeTable(releases);
+    writeTable({ ...releases, ...nextRelease });
     expect(await lab.up(...inCopy)).not.toContain("not been tested with Kubernetes");
     expect(await processes(lab)).toEqual(running);
     const { data } = await lab.get("configmap", "kubeadm-config", "-n", "kube-system");
-    expect(parse(data.ClusterConfiguration).etcd.local.imageTag).toBe(hidden.etcd);
+    expect(parse(data.ClusterConfiguration).etcd.local.imageTag).toBe(defaults.etcd);
   });
 });

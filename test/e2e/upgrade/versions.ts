@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import releases from "../../../components/kubeadm/versions/releases.json";
 import { minorOf } from "../../../components/util/versions";
+import nextRelease from "../../../lab/next-release.json";
 import type { Any, Lab } from "../../support/cluster/lab";
 import { root } from "../../support/place";
 import { output } from "../../support/process";
@@ -14,7 +15,7 @@ export async function provideVersions(...versions: string[]): Promise<void> {
 
 /** Checks that the kubelets, static pods, kube-proxy, CoreDNS and etcd all match this Kubernetes version. */
 export async function isOfVersion(lab: Lab, version: string): Promise<void> {
-  const { etcd, coredns } = (releases as Any)[minorOf(version)];
+  const { etcd, coredns } = { ...releases, ...nextRelease }[minorOf(version)];
   const { items: nodes } = await lab.get("nodes");
   const workers = (lab.configured.workerPools ?? []).flatMap(({ machines }: Any) => machines);
   const count = lab.controlPlanes.length + workers.length;

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=schema.json
-# Pulumi.aws.example.yaml on an emulated AWS. See docs/lab.md.
+# Pulumi.aws.example.yaml on an emulated AWS. See docs/reference/testing.md.
 config:
   lab:aws: { registrationDelay: 0, propagationDelay: 0 }
   aws:region: eu-central-1

@@ -1,5 +1,5 @@
 # Creates the stacked AWS example on real AWS, resizes it, and destroys it. It costs money, so it starts only by hand.
-# docs/aws.md lists its settings.
+# docs/reference/testing.md lists its settings.
 name: aws
 on:
   workflow_dispatch:
@@ -33,7 +33,7 @@ jobs:
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0; without a command, only installs Pulumi
         with:
           pulumi-version: 3.260.0
-      - run: npm ci
+      - run: npm ci && npm link
       - uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
         with:
           role-to-assume: ${{ vars.AWS_TEST_ROLE }}
@@ -47,13 +47,13 @@ jobs:
           pulumi config set --path 'machines.bastion.allowedCidrs[0]' "$address/32"
           pulumi config set --path cluster.protect false
       - run: pulumi up --yes
-      - run: npx --no-install kubeadm-ha status
+      - run: kubeadm-ha status
       - name: Resize all nodes
         run: |
           pulumi config set --path machines.instanceTypes.controlPlane m6a.large
           pulumi config set --path machines.instanceTypes.worker m6a.large
           pulumi up --yes
-      - run: npx --no-install kubeadm-ha status
+      - run: kubeadm-ha status
 
   destroy:
     needs: create

@@ -52,7 +52,7 @@ jobs:
       - name: Start the machines
         timeout-minutes: 15
         run: .github/first-run-machines.sh "$IMAGE"
-      - run: npm ci
+      - run: npm ci && npm link
       - run: pulumi login --local
       - name: Create the stack
         run: |
@@ -61,11 +61,13 @@ jobs:
             echo 'install: { mode: packages, selinuxPermissive: true }' >"$RUNNER_TEMP/settings.yaml"
             settings=(--settings "$RUNNER_TEMP/settings.yaml")
           fi
-          npx --no-install kubeadm-ha init --ssh admin@192.0.2.11,192.0.2.12,192.0.2.13 --virtual-ip 192.0.2.10 \
-            "${settings[@]}"
-      - run: pulumi up --yes
+          mkdir ../prod && cd ../prod
+          kubeadm-ha init --ssh admin@192.0.2.11,192.0.2.12,192.0.2.13 --virtual-ip 192.0.2.10 "${settings[@]}"
+      - run: npm install && pulumi up --yes
+        working-directory: ../prod
         timeout-minutes: 30
       - name: Check that three nodes are Ready and serve logs
+        working-directory: ../prod
         timeout-minutes: 5
         run: |
           (umask 077 && pulumi stack output kubeconfig --show-secrets >"$KUBECONFIG")

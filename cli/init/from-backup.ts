@@ -35,7 +35,7 @@ export async function openBackup(source: string, flags: Flags): Promise<OpenedBa
   if (!files["settings.json"] || !files["pki/ca.key"] || !files["encryption.yaml"])
     throw new Error(
       `${name} lacks the cluster's keys or settings; expected: an encrypted backup from kubeadm-ha 0.4 or later; ` +
-        `with the Pulumi state, you can still restore it (${docs}/backup.md); nothing was changed`,
+        `with the Pulumi state, you can still restore it (${docs}/recovery.md); nothing was changed`,
     );
   const { names } = ownEncryption(files["encryption.yaml"]);
   const lost = aboutValue(files, "encryptionKeys")

@@ -96,7 +96,7 @@ export async function revokeAll(flags: FlagValues<typeof kubeconfigRevoke.flags>
   if (found.length === 0)
     throw new Error(
       `no issued kubeconfig matches "${visible(name)}"; see 'kubeadm-ha kubeconfig list'. Only a rotation revokes the ` +
-        `administrator's kubeconfig (${docs}/rotation.md)`,
+        `administrator's kubeconfig (${docs}/certificates.md)`,
     );
   for (const credential of found) {
     await revoke(cluster, credential);

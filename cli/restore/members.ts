@@ -33,13 +33,13 @@ export async function findLostMachines(cluster: ListedCluster, stack?: string): 
   if (gone.length > lost.length)
     problems.push(
       "a restore needs every control-plane node and etcd member; nothing was changed. If a machine is permanently " +
-        `lost, power it off, and list it in the stack configuration (see ${docs}/backup.md): ` +
+        `lost, power it off, and list it in the stack configuration (see ${docs}/recovery.md): ` +
         `kubeadm-ha:giveUp: [${gone.map((machine) => `"${giveUpEntry(machine)}"`).join(", ")}]`,
     );
   if (problems.length > 0) throw new Error(problems.join("\n"));
   if ([members, controlPlanes].some((group) => group.every((machine) => lost.includes(machine))))
     throw new Error(
-      `giveUp leaves no etcd member or no control-plane node; see ${docs}/backup.md for the loss of all machines`,
+      `giveUp leaves no etcd member or no control-plane node; see ${docs}/recovery.md for the loss of all machines`,
     );
   if (lost.length > 0)
     say(`warning: the restore omits ${joinNames(lost)}, as listed in giveUp; never start the old machines again`);

@@ -54,7 +54,7 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
     );
   say(`restarting etcd with ${name} as its only member`);
   await runOrThrow(survivor, { kind: "survive", deadline: dataDeadline, verbose: true });
-  say(`etcd is recovered; now replace the other machines with 'pulumi up' (see ${docs}/backup.md)`);
+  say(`etcd is recovered; now replace the other machines with 'pulumi up' (see ${docs}/recovery.md)`);
   return 0;
 }
 

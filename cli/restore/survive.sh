@@ -79,7 +79,7 @@ main() {
   [ -n "$data" ] || fail "$(hostname) does not run an etcd member" "a machine that has the data of an etcd member"
   refuse_quorum
   [ -d "$data/member" ] || fail "$data on $(hostname) has no etcd data" "the data of the surviving member" \
-    "choose a different member, or restore a backup (docs/backup.md); nothing was changed"
+    "choose a different member, or restore a backup (docs/recovery.md); nothing was changed"
   operation_claim restore
   operation_record
   begin "stopping the control-plane pods and etcd on $(hostname)"

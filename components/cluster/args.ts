@@ -61,7 +61,7 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    * The server of the exported kubeconfig, as `host` or `host:port`. Set it if clients reach the load balancer at a
    * different address than the nodes do, such as a cloud's public address. Changing it does not affect the
    * nodes, but a Kubernetes provider that uses the kubeconfig replaces its resources unless it has a
-   * `clusterIdentifier` (see docs/rotation.md).
+   * `clusterIdentifier` (see docs/certificates.md).
    * @default The endpoint that the nodes use.
    */
   kubeconfigEndpoint?: pulumi.Input<string>;

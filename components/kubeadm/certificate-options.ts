@@ -59,7 +59,7 @@ export interface CertificateOptions extends SigningOptions {
   /**
    * The names of the trusted key sets. A key set consists of the cluster, etcd and front-proxy CAs and the service
    * account key. The first set signs. A rotation takes three updates: `[initial, next]`, `[next, initial]` and `[next]`.
-   * It needs the mode `pulumi`. See docs/rotation.md.
+   * It needs the mode `pulumi`. See docs/certificates.md.
    * @default ["initial"]
    */
   keySets?: string[];

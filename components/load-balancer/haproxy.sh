@@ -24,7 +24,7 @@ haproxy_refuse_other_ca() {
     --resolve kubernetes:8405:127.0.0.1 https://kubernetes:8405/readyz ||
     fail "the load balancer $(hostname) serves a running cluster with a different CA (its API server $up is up)" \
       "the CA that the cluster uses" \
-      "revert your change to the certificate authorities; only a rotation can replace a CA (docs/rotation.md)"
+      "revert your change to the certificate authorities; only a rotation can replace a CA (docs/certificates.md)"
 }
 
 haproxy_run() {

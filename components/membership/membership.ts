@@ -42,7 +42,7 @@ const deadline = 4 * 3600;
 /**
  * Reconciles the cluster's Nodes with the configuration: sets labels, taints and provider IDs, and removes the nodes
  * that are no longer configured. It runs after new nodes have joined, so that evicted pods can move there, and before
- * Pulumi deletes any machine. docs/architecture.md has a diagram.
+ * Pulumi deletes any machine. ARCHITECTURE.md has a diagram.
  */
 export class Membership extends pulumi.ComponentResource {
   constructor(name: string, args: MembershipArgs, opts?: pulumi.ComponentResourceOptions) {

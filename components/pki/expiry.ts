@@ -15,6 +15,6 @@ export function caWarnings(files: Record<string, string>, now: number): string[]
     const expires = certificate && new Date(certificate.validTo);
     if (!expires || expires.getTime() - now > caWarningDays * 86_400_000) return [];
     const date = expires.toISOString().slice(0, 10);
-    return `the CA ${file} is valid only until ${date}; rotate it before then (${docs}/rotation.md)`;
+    return `the CA ${file} is valid only until ${date}; rotate it before then (${docs}/certificates.md)`;
   });
 }

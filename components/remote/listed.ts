@@ -2,7 +2,7 @@
 //
 // Pulumi runs a delete command from the state, so the command cannot see the program. The program therefore writes
 // temporary files for each of its machines, and listed.sh reads them. The name of their folder contains the TCP port of
-// the Pulumi process, so the files are valid only while that port is open. docs/architecture.md explains the design.
+// the Pulumi process, so the files are valid only while that port is open. ARCHITECTURE.md explains the design.
 
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, type MachineArgs } from "../machines/machine";

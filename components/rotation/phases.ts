@@ -73,5 +73,5 @@ export function orderProblem(last: Edit, isFinished: boolean, sets: string[]): s
     return `${wanted} lists "${added}", which the cluster cannot return to; keep ${current}, or add a set with a new name`;
   const allowed = (other === undefined ? [[signer, `${added}`]] : [[other, signer], [signer]]).map(listText);
   if (allowed.includes(wanted)) return undefined;
-  return `${wanted} skips a phase, because the cluster has ${current}; expected: ${allowed.join(" or ")} (${docs}/rotation.md)`;
+  return `${wanted} skips a phase, because the cluster has ${current}; expected: ${allowed.join(" or ")} (${docs}/certificates.md)`;
 }

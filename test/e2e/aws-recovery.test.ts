@@ -7,7 +7,7 @@ import { output, poll } from "../support/process";
 import { AwsLab, quickShutdown } from "./aws/aws-lab";
 import { hasVoters } from "./cluster/members";
 
-// Follows the recovery procedures of docs/aws.md.
+// Follows the recovery procedures of docs/aws.md and docs/recovery.md.
 
 const lab = new AwsLab("aws-loss");
 const rebuilt = new AwsLab("aws-rebuilt");

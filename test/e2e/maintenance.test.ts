@@ -24,7 +24,7 @@ const scratch = mkdtempSync(join(tmpdir(), "maintenance-"));
 beforeAll(async () => {
   await lab.begin();
   lab.configure({ cluster: { backup: {}, kubelet: { protectKernelDefaults: true }, addons: [addon("1")] } });
-  lab.configure({ cluster: parse(/kubeadm-ha:cluster:\n([^`]*)/.exec(textOf("docs/next-steps.md"))[1]) });
+  lab.configure({ cluster: parse(/kubeadm-ha:cluster:\n([^`]*)/.exec(textOf("docs/production.md"))[1]) });
   await lab.up();
 });
 afterAll(async () => {

@@ -14,7 +14,7 @@ import { hasVoters } from "./cluster/members";
 import { type Project, Site } from "./recovery/site";
 import { provideVersions } from "./upgrade/versions";
 
-// Follows "Recover from the loss of all machines" in docs/backup.md. It uses the CAs and keys from an earlier release's
+// Follows "Recover from the loss of all machines" in docs/recovery.md. It uses the CAs and keys from an earlier release's
 // state, new machines, and the archive that the earlier release wrote.
 
 /** The part of the backed-up cluster's state that a restore needs. */

@@ -12,7 +12,7 @@ import { hasVoters } from "./cluster/members";
 import { startedDuring } from "./maintenance/processes";
 import { type Project, Site } from "./recovery/site";
 
-// Follows docs/updating.md in a project outside the checkout. Both versions are installed from git, so this tests HEAD
+// Follows docs/releases.md in a project outside the checkout. Both versions are installed from git, so this tests HEAD
 // without uncommitted changes, and needs the repository's history.
 
 const previous = "f5f5f922";

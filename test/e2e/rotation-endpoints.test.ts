@@ -3,7 +3,7 @@ import { type Any, Lab } from "../support/cluster/lab";
 import { createOnExistingEtcd } from "./etcd-endpoints/create";
 import { importCommands, leak, phases, setKeySets } from "./rotation/checks";
 
-// Follows docs/rotation.md in a cluster that uses `etcdEndpoints`.
+// Follows docs/certificates.md in a cluster that uses `etcdEndpoints`.
 const lab = new Lab("rotation-endpoints");
 
 beforeAll(async () => {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Project, Site } from "./recovery/site";
 import { importCommands, isSignedBy, leak, phases, staysAvailable } from "./rotation/checks";
 
-// Follows docs/rotation.md with external etcd and the certificate mode `kubeadm`, and then loses the state.
+// Follows docs/certificates.md with external etcd and the certificate mode `kubeadm`, and then loses the state.
 
 const site = new Site("rotation-etcd");
 const { lab } = site;

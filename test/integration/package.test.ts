@@ -6,7 +6,7 @@ import { sshKey } from "../support/fixtures";
 import { kubernetes, labEnvironment, root } from "../support/place";
 import { output, Running } from "../support/process";
 import { plannedBy } from "../support/pulumi/component-package";
-import { Consumer, compilers, described, planned, provideYamlHost, readmeLines } from "../support/pulumi/consumer";
+import { Consumer, codeBlock, compilers, described, planned, provideYamlHost, readmeLines } from "../support/pulumi/consumer";
 
 let env: NodeJS.ProcessEnv;
 let project: Consumer;
@@ -171,5 +171,10 @@ describe("the package, installed in a user's project", () => {
 
   test("previews a cluster with the TypeScript example in docs/integrations.md", async () => {
     expect(await planned(project)).toEqual({ create: described });
+  });
+
+  test("previews a cluster with the README's example", async () => {
+    project.write("index.ts", codeBlock("README.md", "In your own program", "ts"));
+    expect(await project.does("preview")).toContain("prod-cp-3-configure");
   });
 });

@@ -14,7 +14,7 @@ export function rotationWarnings(found: Survey): string[] {
   if (`pki/${signerFile}` in found.files)
     return [
       "a rotation is unfinished. The stack has only the signing key set, so its first update restarts the control " +
-        `plane without the other set. Afterwards, run a complete rotation (${docs}/rotation.md)`,
+        `plane without the other set. Afterwards, run a complete rotation (${docs}/certificates.md)`,
     ];
   const names = findOutdatedTrust(found);
   if (names.length === 0) return [];
@@ -22,7 +22,7 @@ export function rotationWarnings(found: Survey): string[] {
   return [
     `a rotation is unfinished: a CA that this stack lacks is still trusted by ${list}. To remove that CA, run ` +
       "'pulumi up' three times: as the stack is, with cluster.certificates.keySets [initial, temporary], and with " +
-      `[initial] (${docs}/rotation.md)`,
+      `[initial] (${docs}/certificates.md)`,
   ];
 }
 

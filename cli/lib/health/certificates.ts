@@ -69,7 +69,7 @@ const expiredKinds: Partial<Record<Renewer, FindingKind>> = {
 };
 
 function renewalAdvice({ stackless }: Facts, renewer: Renewer, expired: boolean): string {
-  if (renewer === "none") return `a CA is not renewed automatically; see ${docs}/rotation.md`;
+  if (renewer === "none") return `a CA is not renewed automatically; see ${docs}/certificates.md`;
   if (renewer === "operator") return `ask the operator of your etcd cluster for a new certificate; see ${docs}/etcd.md`;
   if (renewer === "kubelet" && (stackless || !expired))
     return "run 'journalctl -u kubelet' on the machine to find out why the kubelet did not renew its certificate";

@@ -139,7 +139,7 @@ function etcdFindings(facts: Facts): Finding[] {
     broken.push([
       "etcd-quorum-lost",
       `quorum is lost: ${healthy} of ${voters} members are healthy, ${quorum} are needed`,
-      `start or reconnect the failed members with their data; if they are permanently lost, see ${docs}/backup.md`,
+      `start or reconnect the failed members with their data; if they are permanently lost, see ${docs}/recovery.md`,
     ]);
   for (const alarm of etcd.errors.filter((error) => /alarm/i.test(error)))
     broken.push(

@@ -79,7 +79,7 @@ export function requireCluster(state: State, name?: string, advice?: string): St
     throw new Error(
       old.includes(chosen)
         ? `the state of the cluster ${chosen} is from kubeadm-ha 0.1 and does not list its machines; 'pulumi up' ` +
-            `records them, but also restarts etcd, so read ${docs}/updating.md first`
+            `records them, but also restarts etcd, so read ${docs}/releases.md first`
         : `the last update of the cluster ${chosen} did not finish, so the state does not list its machines; ` +
             "run 'pulumi up' to resume the update, which changes the machines",
     );

@@ -21,7 +21,7 @@ export function keySetProblems({ etcd, options }: Pick<ClusterPlan, "etcd" | "op
   check(
     certificates?.mode !== CertificateMode.Kubeadm || `${names}` === initialKeySet,
     path,
-    `[${names.join(", ")}] needs certificates.mode pulumi; ${docs}/rotation.md explains how to change the mode`,
+    `[${names.join(", ")}] needs certificates.mode pulumi; ${docs}/certificates.md explains how to change the mode`,
   );
   const ofInitial = {
     authorities: Object.keys(authorities).length > 0,

@@ -1,4 +1,4 @@
-// Surrounds an update that stops a VM with the steps of a reboot. docs/architecture.md explains the design.
+// Surrounds an update that stops a VM with the steps of a reboot. ARCHITECTURE.md explains the design.
 
 import * as pulumi from "@pulumi/pulumi";
 import { storeTriggers } from "../../remote/change-token";

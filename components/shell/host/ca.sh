@@ -64,7 +64,7 @@ ca_require_phase() {
     grep -qxF -- "$(ca_blocks "$2" | sed -n 1p)" <(ca_blocks "$1"); } ||
     fail "the stack's key sets do not match $1 on $(hostname)" \
       "key sets that include the current signer, and whose first set the machine already trusts" \
-      "put the cluster's current keys into authorities and importedKeys (docs/rotation.md); $1 was not changed"
+      "put the cluster's current keys into authorities and importedKeys (docs/certificates.md); $1 was not changed"
 }
 
 ca_is_bundle() {

@@ -21,15 +21,7 @@ interface Variant {
 }
 
 /** The README's commands, from `npm ci` to `kubectl get nodes`. */
-function readmeCommands(): string[] {
-  const readme = textOf("README.md");
-  const first = readme
-    .split(/^```.*\n/m)[1]
-    .trim()
-    .replaceAll(/ +#.*/g, "")
-    .split("\n");
-  return [...new Set([...first, ...(readme.match(/(?<=^\$ ).*/gm) ?? [])])].filter((line) => line !== "npm test");
-}
+const readmeCommands = textOf("README.md").split(/^```.*\n/m)[1];
 
 /**
  * Runs the README's commands against three minimal Debian 13 machines, and then operates the cluster. Only the addresses
@@ -38,7 +30,7 @@ function readmeCommands(): string[] {
 export function followsReadme(name: string, { login, prepare }: Variant): void {
   const lab = new Lab(name, "lab-three");
   const user = new Workstation();
-  const cli = (args: string) => user.run(`npx --no-install kubeadm-ha ${args} 2>&1`);
+  const cli = (args: string) => user.run(`kubeadm-ha ${args} 2>&1`);
   const isHealthy = () => poll("a healthy status", 120, () => cli("status"));
   const onAll = (script: string) => Promise.all(lab.controlPlanes.map((node) => lab.on(node, script)));
   const image = "debian-13-minimal";
@@ -81,12 +73,9 @@ export function followsReadme(name: string, { login, prepare }: Variant): void {
 
   test("the README's commands create three Ready nodes that serve logs", async () => {
     expect(await onAll("command -v iptables || ls /var/lib/apt/lists")).toEqual(["", "", ""]);
-    let printed = "";
-    for (const line of readmeCommands()) {
-      const inLab = line.replaceAll("192.0.2.", network).replace(" init ", " init --settings ~/settings.yaml ");
-      // `pulumi login --local` ignores HOME, and would use the developer's own state.
-      printed = await user.run(inLab.replace("--local", "file://$HOME"));
-    }
+    const inLab = readmeCommands.replaceAll("192.0.2.", network).replace(" init ", " init --settings ~/settings.yaml ");
+    // `pulumi login --local` ignores HOME, and would use the developer's own state. `bash -e` ignores a failure before &&.
+    const printed = await user.run(inLab.replace("--local", "file://$HOME").replaceAll("&&", ";"), user.clone);
     expect(printed.match(/^cp-\d +Ready /gm)).toHaveLength(3);
     lab.trust(await user.run("cat kubeconfig.yaml"));
     await servesLogs();
@@ -101,7 +90,7 @@ export function followsReadme(name: string, { login, prepare }: Variant): void {
   test("a backup restores a deleted Secret", async () => {
     await lab.kubectl(["create", "secret", "generic", "kept", "--from-literal=key=value"]);
     const [file] = /\/\S+cp-1-\S+/.exec(await cli("backup")) ?? [];
-    await lab.engine("cp", `${lab.container("cp-1")}:${file}`, join(user.clone, "backup.tar.gz"));
+    await lab.engine("cp", `${lab.container("cp-1")}:${file}`, join(user.project, "backup.tar.gz"));
     await lab.kubectl(["delete", "secret", "kept"]);
     await cli("restore backup.tar.gz --yes");
     expect((await lab.get("secret", "kept")).data).toEqual({ key: btoa("value") });

@@ -8,6 +8,7 @@ import { output, poll, Running } from "../../support/process";
 export class Workstation {
   readonly home = mkdtempSync(join(tmpdir(), "home-"));
   readonly clone = join(this.home, "kubeadm-ha");
+  readonly project = join(this.home, "prod");
   private env: NodeJS.ProcessEnv = {};
   private agent?: Running;
 
@@ -23,7 +24,8 @@ export class Workstation {
       npm_config_prefer_offline: "true",
       ...env,
       HOME: this.home,
-      PATH: `${env.PATH}:${kubectlDirectory}`,
+      npm_config_prefix: join(this.home, ".local"),
+      PATH: `${this.home}/.local/bin:${env.PATH}:${kubectlDirectory}`,
       PULUMI_HOME: join(this.home, ".pulumi"),
       PULUMI_SKIP_CONFIRMATIONS: "true",
     };
@@ -41,9 +43,9 @@ export class Workstation {
     await poll("the SSH agent", 10, () => output(["ssh-add", "-"], { env: this.env, input: key }));
   }
 
-  /** Runs a command line in the clone. It must succeed. */
-  run(line: string): Promise<string> {
-    return output(["bash", "-ec", line], { cwd: this.clone, env: this.env, deadline: 900 });
+  /** Runs a command line in a folder. It must succeed. */
+  run(line: string, cwd = this.project): Promise<string> {
+    return output(["bash", "-ec", line], { cwd, env: this.env, deadline: 1200 });
   }
 
   end(): void {

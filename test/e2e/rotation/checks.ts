@@ -100,7 +100,7 @@ export async function isSignedBy(lab: Lab, set: "initial" | "next") {
 
 /** The manual's commands that import the keys of a cluster in `kubeadm` mode. */
 export function importCommands(topology: string): string {
-  const [, block] = textOf("docs/rotation.md").split("## Clusters in `kubeadm` mode")[1].split(/```.*/);
+  const [, block] = textOf("docs/certificates.md").split("## Clusters in `kubeadm` mode")[1].split(/```.*/);
   return block
     .split("\n")
     .filter((line) => !line.includes("# only") || line.endsWith(topology))

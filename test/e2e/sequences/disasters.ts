@@ -1,4 +1,4 @@
-// Losses that a replacement alone cannot repair. Each command also follows its procedure in docs/backup.md.
+// Losses that a replacement alone cannot repair. Each command also follows its procedure in docs/recovery.md.
 import { type Command, pick } from "../../support/sequences/sequence";
 import { hasKeysOf, restore } from "./backups";
 import { replace } from "./edits";

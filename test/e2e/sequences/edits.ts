@@ -39,7 +39,7 @@ export const rotateKey: Edit = async (world) =>
     cluster.security = { ...cluster.security, encryption };
   });
 
-/** The next phase of docs/rotation.md. A newer key set has a higher number. */
+/** The next phase of docs/certificates.md. A newer key set has a higher number. */
 export const rotateCa: Edit = async (world) => {
   const [first, second] = world.cluster.certificates?.keySets ?? ["initial"];
   const number = (name: string) => Number(name.replace(/\D/g, ""));

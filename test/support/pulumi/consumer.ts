@@ -158,7 +158,7 @@ export async function planned(project: Consumer): Promise<unknown> {
 }
 
 /** The first code block in `language` under a second-level heading of a Markdown page. */
-function codeBlock(page: string, heading: string, language: string): string {
+export function codeBlock(page: string, heading: string, language: string): string {
   const text = readFileSync(join(root, page), "utf8");
   const section = text.split(`\n## ${heading}\n`)[1]?.split("\n## ")[0];
   const block = section?.split(`\n\`\`\`${language}\n`)[1]?.split("\n```")[0];

@@ -18,6 +18,10 @@ test("every page that a message names exists, with its section", () => {
   expect(broken.map(([text]) => text)).toEqual([]);
 });
 
+test.each(["operations.md", "rotation.md"])("%s still exists, because messages of earlier releases name it", (page) => {
+  expect(existsSync(join(root, "docs", page))).toBe(true);
+});
+
 test("TypeScript messages get the manual's folder from util/manual.ts, because only a clone has docs/", () => {
   const lines = sources.filter((file) => file.endsWith(".ts")).flatMap((file) => textOf(file).split("\n"));
   expect(lines.filter((line) => /(?<![\w/])docs\/[\w/-]+\.md/.test(line) && !/^\s*(\/\/|\/?\*)/.test(line))).toEqual(

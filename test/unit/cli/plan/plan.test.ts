@@ -229,8 +229,8 @@ test("names the add-ons that change", async () => {
   expect(page(preview)).toContain("add-ons: `web` |");
 });
 
-test("the example in docs/cli.md matches the golden plan", () => {
-  expect(textOf("docs/cli.md")).toContain(textOf("test/fixtures/golden/5-to-3.md"));
+test("the example in the README matches the golden plan", () => {
+  expect(textOf("README.md").replaceAll(/^> ?/gm, "")).toContain(textOf("test/fixtures/golden/5-to-3.md"));
 });
 
 test("prints only one short line if nothing changes", () =>

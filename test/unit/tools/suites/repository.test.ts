@@ -52,5 +52,5 @@ test.each([
 });
 
 test("a page that no test reads selects nothing", () => {
-  expect(select("docs/architecture.md")).toEqual([]);
+  expect(select("ARCHITECTURE.md")).toEqual([]);
 });

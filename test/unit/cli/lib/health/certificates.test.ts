@@ -25,7 +25,7 @@ test("the advice for renewing the etcd client certificate depends on who manages
 
 test.each([
   ["/var/lib/kubelet/pki/kubelet-client-current.pem", -1, "kubelet-certificate-expired", "kubeadm-ha certs renew"],
-  ["/etc/kubernetes/pki/front-proxy-ca.crt", 364, "certificate-expiring", "docs/rotation.md"],
+  ["/etc/kubernetes/pki/front-proxy-ca.crt", 364, "certificate-expiring", "docs/certificates.md"],
 ])("reports %s with %i days left", (file, days, kind, fix) => {
   const { facts } = found((cluster) => {
     cluster.machines["cp-1"].certificates.push({ file, begins: now - 365 * day, expires: now + days * day });

@@ -15,13 +15,12 @@ import { type Project, Site } from "./recovery/site";
 // Follows docs/releases.md in a project outside the checkout. Both versions are installed from git, so this tests HEAD
 // without uncommitted changes, and needs the repository's history.
 
-const previous = "f5f5f922";
 const cli = "node_modules/.bin/kubeadm-ha";
 
 describe.each([
-  ["three machines with a virtual IP", false],
-  ["a dedicated load balancer", true],
-])("%s", (_, dedicated) => {
+  ["0.4, on three machines with a virtual IP", "ebb4b24a", { dedicated: false, encrypts: true }],
+  ["0.3, with a dedicated load balancer", "f5f5f922", { dedicated: true, encrypts: false }],
+])("from %s", (_, previous, { dedicated, encrypts }) => {
   const site = new Site("previous-release");
   const { lab } = site;
   let project: Project;
@@ -38,6 +37,14 @@ describe.each([
     await project.run("pulumi preview --expect-no-changes");
     await poll("a healthy status", 180, () => project.run(`${cli} status`));
     await hasVoters(lab, lab.controlPlanes);
+  }
+
+  async function saveEncryptedBackup() {
+    const recipients = (await project.run("age-keygen -o ~/backup.key")).match(/age1\w+/g);
+    project.edit(({ cluster }) => Object.assign(cluster.backup, { recipients }));
+    await project.run("pulumi up");
+    await lab.kubectl(["create", "secret", "generic", "late", "--from-literal=word=second"]);
+    await downloadBackup(lab, await project.run(`${cli} backup`), join(site.home, "old.tar.gz.age"));
   }
 
   beforeAll(async () => {
@@ -61,6 +68,7 @@ describe.each([
     await site.trust(project);
     await lab.kubectl(["create", "secret", "generic", "early", "--from-literal=word=first"]);
     await downloadBackup(lab, await project.run(`${cli} backup`), join(site.home, "old.tar.gz"));
+    if (encrypts) await saveEncryptedBackup();
   });
   afterAll(() => site.end().finally(() => bundle && rmSync(bundle.path, { recursive: true })));
 
@@ -82,6 +90,14 @@ describe.each([
     const dns = await lab.get("daemonsets", "--namespace=kube-system", "--selector=k8s-app=kube-dns");
     expect(dns.items.map(({ metadata }) => metadata.name)).toEqual(["coredns-local"]);
   });
+
+  if (encrypts)
+    test("the previous release's encrypted backup restores", async () => {
+      expect(await lab.kubectl(["get", "secret", "late", "--ignore-not-found"])).toBe("");
+      await project.run(`${cli} restore ~/old.tar.gz.age --backup-key ~/backup.key --yes`);
+      expect((await lab.get("secret", "late")).data).toEqual({ word: btoa("second") });
+      await isSettled();
+    });
 
   if (dedicated)
     test("this version destroys the cluster, and creates a new cluster on the same machines", async () => {

@@ -31,6 +31,7 @@ import { type EncryptionGuardArgs, type EncryptionReview, reviewEncryption } fro
 import { endpointPath } from "./endpoint";
 import type { ClusterSpec } from "./validation/cluster-spec";
 import { componentConfigWarnings } from "./validation/component-configs";
+import { removedGateWarnings } from "./validation/flag-names";
 import { argumentPaths, type Paths } from "./validation/plan";
 import { siteHostProblems } from "./validation/site-hosts";
 import { versionWarnings } from "./validation/version";
@@ -263,7 +264,7 @@ export interface GuardedSpec extends ClusterSpec {
 export function createClusterGuard(spec: GuardedSpec, parent: pulumi.Resource): Guard {
   const { name, options: args, controlPlanes, etcdMachines, generation, validated, endpoint, protect, stack } = spec;
   const paths = stack?.paths ?? argumentPaths;
-  const warnings = [...versionWarnings(args, paths), ...componentConfigWarnings(args, paths)];
+  const warnings = [versionWarnings, removedGateWarnings, componentConfigWarnings].flatMap((list) => list(args, paths));
   for (const { path, message } of warnings) pulumi.log.warn(`${path}: ${message}`, parent);
   const guardArgs: GuardArgs = {
     title: stack ? undefined : `KubeadmCluster "${name}"`,

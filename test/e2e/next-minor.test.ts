@@ -3,6 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
+import { flagCatalogOf } from "../../components/kubeadm/versions/flag-catalog";
+import nextGates from "../../components/kubeadm/versions/next-gates.json";
 import releases from "../../components/kubeadm/versions/releases.json";
 import nextRelease from "../../lab/next-release.json";
 import { Lab } from "../support/cluster/lab";
@@ -69,6 +71,17 @@ describe.each([
     await isOfVersion(lab, next);
     expect(await lab.on("cp-1", "cat /etc/containerd/config.toml")).toContain(`/pause:${defaults.pause}'`);
   });
+
+  if (before === undefined)
+    test("the preview warns about exactly the feature gates that the API server no longer has", async () => {
+      const metrics = await lab.kubectl(["get", "--raw", "/metrics"]);
+      const gates = Object.keys(flagCatalogOf(kubernetes).featureGates);
+      const removed = gates.filter((gate) => !metrics.includes(`kubernetes_feature_enabled{name="${gate}"`));
+      expect(nextGates).toEqual({ minor: nextMinor, removed });
+      const key = `cluster.featureGates.${removed[0]}`;
+      const { output } = await lab.pulumi("preview", "--config-path", `--config=${key}=true`, ...inCopy);
+      expect(output).toContain(`${key}: Kubernetes ${nextMinor} removes`);
+    });
 
   test("a release that supports the version restarts nothing", async () => {
     const running = await processes(lab);

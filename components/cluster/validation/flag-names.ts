@@ -1,4 +1,11 @@
-import { describeHistory, type FlagCatalog, flagCatalogOf, valueProblem } from "../../kubeadm/versions/flag-catalog";
+import type { ControlPlaneOptions } from "../../kubeadm/options";
+import {
+  describeHistory,
+  type FlagCatalog,
+  findGateRemoval,
+  flagCatalogOf,
+  valueProblem,
+} from "../../kubeadm/versions/flag-catalog";
 import type { Problem } from "../../util/problems";
 import { minorOf } from "../../util/versions";
 import type { ClusterPlan, Paths } from "./plan";
@@ -30,13 +37,10 @@ export function unknownNameProblems({ options }: ClusterPlan, paths: Paths): Pro
         message: flagProblem({ known, hint }, component, flag, value),
       })),
     ),
-    ...Object.entries({ "": options, "kubelet.": kubelet, "kubeProxy.": kubeProxy }).flatMap(
-      ([path, { featureGates }]) =>
-        Object.entries(featureGates ?? {}).map(([gate, on]) => ({
-          path: `${path}featureGates.${gate}`,
-          message: gateProblem({ known, hint }, gate, on, version),
-        })),
-    ),
+    ...listGates(options).map(({ path, gate, on }) => ({
+      path,
+      message: gateProblem({ known, hint }, gate, on, version),
+    })),
     ...Object.entries({ kubelet, kubeProxy }).flatMap(([key, fields]) =>
       Object.keys(fields)
         .filter((field) => !["apiVersion", "kind", ...known[key as "kubelet" | "kubeProxy"]].includes(field))
@@ -48,6 +52,28 @@ export function unknownNameProblems({ options }: ClusterPlan, paths: Paths): Pro
   ];
   return problems.flatMap(({ path, message }) =>
     message === undefined ? [] : [{ path: `${paths.options}${path}`, message }],
+  );
+}
+
+type GateOptions = Pick<ControlPlaneOptions, "kubernetesVersion" | "featureGates" | "kubelet" | "kubeProxy">;
+
+/** Reports the configured feature gates that would block the next minor upgrade. */
+export function removedGateWarnings(options: GateOptions, paths: Paths): Problem[] {
+  return listGates(options).flatMap(({ path, gate }) => {
+    const minor = findGateRemoval(options.kubernetesVersion, gate);
+    const message = `Kubernetes ${minor} removes this feature gate, and does not start with it; remove the setting`;
+    return minor === undefined ? [] : [{ path: `${paths.options}${path}`, message }];
+  });
+}
+
+function listGates(options: GateOptions): { path: string; gate: string; on: unknown }[] {
+  const sections = { "": options, "kubelet.": options.kubelet, "kubeProxy.": options.kubeProxy };
+  return Object.entries(sections).flatMap(([prefix, section]) =>
+    Object.entries(section?.featureGates ?? {}).map(([gate, on]) => ({
+      path: `${prefix}featureGates.${gate}`,
+      gate,
+      on,
+    })),
   );
 }
 

@@ -3,6 +3,7 @@ import { minorOf } from "../../util/versions";
 import known135 from "./flags-1.35.json";
 import known136 from "./flags-1.36.json";
 import known137 from "./flags-1.37.json";
+import nextGates from "./next-gates.json";
 
 /** The flags, feature gates and configuration fields that one Kubernetes minor version accepts. */
 export interface FlagCatalog {
@@ -52,6 +53,18 @@ export function describeHistory(kubernetesVersion: string, has: (known: FlagCata
   if (last !== undefined) return `; it was removed in ${minors[minors.indexOf(last) + 1]}`;
   const next = having.find((minor) => minors.indexOf(minor) > at);
   return next === undefined ? "" : `; it was added in ${next}`;
+}
+
+/**
+ * Returns the minor version that removes a feature gate, if that is the version after `kubernetesVersion`. The untested
+ * minor version has no catalog, so next-gates.json lists its removals, which are also reported for that version itself.
+ */
+export function findGateRemoval(kubernetesVersion: string, gate: string): string | undefined {
+  const minors = Object.keys(tables);
+  const at = minors.indexOf(minorOf(kubernetesVersion));
+  const next = at === -1 ? undefined : tables[minors[at + 1]];
+  if (next !== undefined) return Object.hasOwn(next.featureGates, gate) ? undefined : minors[at + 1];
+  return nextGates.removed.includes(gate) ? nextGates.minor : undefined;
 }
 
 const integer: [RegExp, string] = [/^[+-]?\d+$/, "an integer"];

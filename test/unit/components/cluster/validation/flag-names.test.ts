@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { removedGateWarnings } from "../../../../../components/cluster/validation/flag-names";
+import { argumentPaths } from "../../../../../components/cluster/validation/plan";
 import { labConfig } from "../../../../support/fixtures";
 import { only, problems } from "../../../../support/problems";
 import { problem } from "./expected";
@@ -98,4 +100,22 @@ test("escapes invisible characters and dashes that look like a hyphen in a quote
   expect(found("\u200b10.244.0.0/16")).toContain('"\\u200b10.244.0.0/16" is not');
   expect(found("10.244.0.0/16\r")).toContain('"10.244.0.0/16\\r" is not');
   expect(found("10.244.0.0\u201316")).toContain('"10.244.0.0\\u201316" is not');
+});
+
+test.each([
+  ["1.36.8", "APIServerTracing", "1.37"],
+  ["1.36.8", "NodeSwap", undefined],
+  ["1.37.2", "NodeSwap", "1.38"],
+  ["1.37.2", "RotateKubeletServerCertificate", undefined],
+  ["1.38.0", "NodeSwap", "1.38"],
+  ["1.38.0", "NewInThisVersion", undefined],
+])("with Kubernetes %s, the gate %s gets a warning about version %s", (kubernetesVersion, gate, minor) => {
+  const gates = { featureGates: { [gate]: true } };
+  const options = { kubernetesVersion, ...gates, kubelet: gates, kubeProxy: gates };
+  expect(removedGateWarnings(options, argumentPaths)).toEqual(
+    (minor ? ["", "kubelet.", "kubeProxy."] : []).map((prefix) => ({
+      path: `${prefix}featureGates.${gate}`,
+      message: expect.stringContaining(`${minor} removes`),
+    })),
+  );
 });

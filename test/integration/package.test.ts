@@ -6,7 +6,15 @@ import { sshKey } from "../support/fixtures";
 import { kubernetes, labEnvironment, root } from "../support/place";
 import { output, Running } from "../support/process";
 import { plannedBy } from "../support/pulumi/component-package";
-import { Consumer, codeBlock, compilers, described, planned, provideYamlHost, readmeLines } from "../support/pulumi/consumer";
+import {
+  Consumer,
+  codeBlock,
+  compilers,
+  described,
+  planned,
+  provideYamlHost,
+  readmeLines,
+} from "../support/pulumi/consumer";
 
 let env: NodeJS.ProcessEnv;
 let project: Consumer;

@@ -53,6 +53,9 @@ async function expectHarmlessPreview(stack: FrozenStack): Promise<Plan> {
   // Count the kept resources too. If `pulumi stack import` had lost resources, the check above would still pass.
   const kept = plan.steps.filter(({ op, oldState }) => ["same", "update"].includes(op) && mustSurvive(oldState));
   expect(kept).toHaveLength(stack.fixture.state.deployment.resources.filter(mustSurvive).length);
+  // Only a new cluster starts CoreDNS before its nodes have been updated and removed.
+  const dns = plan.steps.find(({ urn, newState }) => urn.endsWith("-dns-place") && newState);
+  expect(dns.newState.dependencies).toContainEqual(expect.stringMatching(/-roster-settle$/));
   return plan;
 }
 

@@ -19,7 +19,7 @@ describe("test/run", () => {
     home = new LabHome();
     since = "";
     clone = join(home.path, "clone");
-    const copied = ["test/run", "test/support/totals.ts", "lab/lib.sh", "lab/versions.sh"];
+    const copied = ["test/run", "test/support/totals.ts", "lab/lib.sh", "lab/versions.sh", "lab/next-release.json"];
     for (const file of [...copied, "components/kubeadm/versions/releases.json", "cli/bundle/contents.txt"])
       cpSync(join(root, file), join(clone, file));
     mkdirSync(join(clone, "test/e2e"));

@@ -31,7 +31,7 @@ describe.each(["check", "status", "reboot", "backup", "certs"])("%s", (command) 
     ["has only other resources", [{ type: "pulumi:pulumi:Stack", urn: "" }], /no cluster yet; 'pulumi up' creates it/],
     ["has only individual components", [resource("ExternalEtcd", "etcd")], /no KubeadmCluster.*individual components/],
     ["is partly created", unfinished, /update of the cluster green did not finish.*'pulumi up'.*changes the machines/],
-    ["is from 0.1", readFixture("0.1", "library").state.deployment.resources, /0\.1.*restarts etcd.*docs\/updating/],
+    ["is from 0.1", readFixture("0.1", "library").state.deployment.resources, /0\.1.*restarts etcd.*docs\/releases/],
   ])("explains what 'pulumi up' does to a stack that %s", async (_, resources, expected) => {
     selectStack(resources);
     await expect(runCli(command)).rejects.toThrow(expected);

@@ -45,7 +45,7 @@ export class Workstation {
 
   /** Runs a command line in a folder. It must succeed. */
   run(line: string, cwd = this.project): Promise<string> {
-    return output(["bash", "-ec", line], { cwd, env: this.env, deadline: 1200 });
+    return output(["bash", "-ec", line], { cwd, env: this.env, deadline: 900 });
   }
 
   end(): void {

@@ -28,14 +28,15 @@ test("an expired certificate is signed again with the same key and lifetime, but
 test.each([
   [-243, 122, ""],
   [-244, 121, "is_near\n"],
-  [-366, -1, "is_near\nis_invalid\n"],
+  [-366, -1, "is_near\nis_invalid\nexpired\n"],
 ])(
   "a node classifies a certificate and a kubeconfig that are valid from day %i to day %i",
   async (from, days, expected) => {
     const pem = await valid(from, days);
     const input = { "a.crt": pem, "a.conf": `    client-certificate-data: ${btoa(pem)}\n` };
     for (const file of Object.keys(input)) {
-      const script = `for check in is_near is_invalid; do ! expiry_$check $INPUT/${file} || echo $check; done`;
+      const script = `for check in is_near is_invalid; do ! expiry_$check $INPUT/${file} || echo $check; done
+        expiry_problem $INPUT/${file}`;
       expect(shell(script, { libraries: ["shell/kube/expiry"], input })).toMatchObject({ status: 0, stdout: expected });
     }
   },

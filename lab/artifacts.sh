@@ -59,7 +59,7 @@ kubernetes_build() {
   mapfile -t targets < <(printf '%s\n' "${@:2}" | sed 's#.*#&=k8s.io/kubernetes/cmd/&#')
   GO_REPLACE=$(awk -v version="v0.${KUBERNETES_MODULE#1.}" \
     '$2 == "=>" && $3 ~ /^\.\/staging\// { print "replace", $1, "=>", $1, version }' "$staging") \
-  GO_VERSION=$(sed -n 's/^go //p' "$staging") \
+  GO_DIRECTIVE=$(sed -n 's/^go //p' "$staging") \
   GO_LDFLAGS="-X $version.gitVersion=v$KUBERNETES -X $version.gitTreeState=clean" \
     go_build "$1" k8s.io/kubernetes "v$KUBERNETES_MODULE" "${targets[@]}"
 }

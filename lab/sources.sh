@@ -79,7 +79,7 @@ go_compile() {
 }
 
 # go_build DIR MODULE VERSION NAME=PACKAGE...: builds static binaries into DIR. Optional variables: GO_LDFLAGS,
-# GO_VERSION (the oldest usable toolchain, which Go downloads if necessary),
+# GO_DIRECTIVE (the oldest usable toolchain, which Go downloads if necessary),
 # GO_REPLACE (lines for go.mod) and GO_MAIN (a source file that becomes the package "."). The build uses a
 # temporary module that requires only MODULE, so Go selects exactly the dependency versions of that release.
 go_build() {
@@ -91,7 +91,7 @@ go_build() {
   work=$(mktemp -d "$CACHE/tmp/XXXXXX")
   {
     # Include the patch version, because Go 1.21 and 1.22 look for a toolchain with exactly this name.
-    printf 'module build\n\ngo %s\n\nrequire %s %s\n' "${GO_VERSION:-1.24.0}" "$2" "$3"
+    printf 'module build\n\ngo %s\n\nrequire %s %s\n' "${GO_DIRECTIVE:-1.24.0}" "$2" "$3"
     [[ -n ${GO_MAIN:-} ]] || printf 'tool %s\n' "${packages[@]}"
     printf '%s\n' "${GO_REPLACE:-}"
   } >"$work/go.mod"

@@ -38,6 +38,7 @@ describe("the package, installed in a user's project", () => {
       .filter((file) => !/^dist\/(cli|components|lab\/machines|plugin|policies|stacks)\//.test(file))
       .sort();
     expect(others).toEqual([
+      "ARCHITECTURE.md",
       "CHANGELOG.md",
       "LICENSE",
       "README.md",

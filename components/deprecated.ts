@@ -1,4 +1,4 @@
-/** Type names from earlier releases. They are never removed (docs/integrations.md). */
+/** Type names from earlier releases. They are never removed (docs/releases.md). */
 
 import type { InstallOptions } from "./host/options";
 import type { CustomCa, CustomCas } from "./kubeadm/certificate-options";

@@ -53,7 +53,7 @@ delete_earlier_rotation() {
 has_newer_ca() {
   local block begins
   for block in $(ca_blocks "$PKI/ca.crt"); do
-    begins=$(base64 -d <<<"$block" | openssl x509 -inform DER -noout -startdate)
+    begins=$(base64 -d <<<"$block" | read_x509 -inform DER -noout -startdate)
     [ "$(date -d "${begins#*=}" +%s)" -le "$(date -d "$1" +%s)" ] || return 0
   done
   return 1

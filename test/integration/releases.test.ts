@@ -26,7 +26,7 @@ import {
 import { configurationBreaks, packageBreaks } from "../support/releases/schema-breaks";
 import { changedTriggers } from "../support/releases/triggers";
 
-// Checks the compatibility promises of docs/integrations.md against frozen fixtures. This file must not use snapshots:
+// Checks the compatibility promises of docs/releases.md against frozen fixtures. This file must not use snapshots:
 // `vitest -u` would accept a break. If a test fails, fix the code, not the fixture.
 
 async function open(version: string, name: string): Promise<FrozenStack> {

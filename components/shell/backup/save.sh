@@ -14,7 +14,7 @@ load shell/etcd/client shell/kube/api shell/backup/retention shell/etcd/secrets 
 load shell/backup/keys shell/host/ca
 
 # The version of the backup format, stored in the metadata file `about` in each backup. Increase it if an earlier
-# release would restore a new backup incorrectly. Every earlier format must stay restorable (docs/integrations.md).
+# release would restore a new backup incorrectly. Every earlier format must stay restorable (docs/releases.md).
 BACKUP_FORMAT=1
 
 # backup_save: saves a backup, copies it to the remote destination, and deletes old backups. The backup status shows the

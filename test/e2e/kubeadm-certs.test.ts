@@ -7,10 +7,10 @@ import { aCluster } from "./cluster/suite";
 
 describe("a cluster with certificates.mode: kubeadm", () => {
   aCluster(new Lab("kubeadm-certs", "lab-kubeadm-certs"), {
-    // The expected SSH logins per machine, one for each Command resource. Compared with cluster.test.ts, every
-    // control-plane node also downloads the certificates. cp-1 also creates the CA, uploads the certificates, signs the
-    // admin certificate and revokes the upload. The worker runs prepare, software, join and rollout.
-    dials: { "cp-1": 20, "cp-2": 9, "cp-3": 9, "lb-1": 3, "worker-1": 4 },
+    // The expected SSH logins per machine. Compared with cluster.test.ts, every control-plane node also downloads the
+    // certificates. cp-1 also creates the CA, uploads the certificates, signs the admin certificate and revokes the
+    // upload. The worker gets the script archive, and runs prepare, software, join, rollout and node name.
+    dials: { "cp-1": 22, "cp-2": 11, "cp-3": 11, "lb-1": 4, "worker-1": 6 },
     keys: 6,
     besides: keepsAuthorities,
   });

@@ -86,8 +86,8 @@ export function keepsSecrets(lab: Lab, firstUp: () => string, keys: number): voi
 
     // The failed run left the Pulumi state unchanged, so the join command runs again only with --replace.
     await lab.up("--replace", join);
-    await poll("a new SSH login on cp-3", 10, async () =>
-      expect(await logins(lab)).toEqual({ ...before, "cp-3": before["cp-3"] + 1 }),
+    await poll("the logins for the script archive and the join on cp-3", 10, async () =>
+      expect(await logins(lab)).toEqual({ ...before, "cp-3": before["cp-3"] + 2 }),
     );
   });
 }

@@ -38,7 +38,9 @@ export class S3 {
     await this.start(address, "--cert", certificate, "--key", key, "--iam-dir", files);
     const endpoint = `https://${address}:${this.port}`;
     const { Statement } = JSON.parse(backupPolicy(this.bucket, true));
-    const policy = JSON.stringify({ Statement: [{ ...Statement[0], Principal: user.access }] });
+    // A bucket policy cannot have the statement for KMS.
+    const forS3 = Statement.filter(({ Action }) => Action.every((action) => action.startsWith("s3:")));
+    const policy = JSON.stringify({ Statement: forS3.map((each) => ({ ...each, Principal: user.access })) });
     const curl = ["curl", "-sS", "--fail-with-body", "--cacert", certificate, "--aws-sigv4", "aws:amz:us-east-1:s3"];
     const put = [
       "-XPUT",

@@ -9,9 +9,9 @@ import { aCluster } from "./cluster/suite";
 describe("a cluster", () => {
   aCluster(new Lab("cluster"), {
     // The expected SSH logins per machine, one for the script archive and one for each step. Every node has nine steps:
-    // prepare, software, join, scripts, rollout, renewal, protection, node name and recovery. cp-1 has seven more: init,
-    // pod network, allowlist, encryption keys, membership, DNS and network check. lb-1 has three: HAProxy, the baseline
-    // and protection.
+    // prepare, software, join, scripts, rollout, renewal, protection, node name and recovery. cp-1 has seven more:
+    // init, pod network, allowlist, encryption keys, membership, DNS and network check. lb-1 has three: HAProxy, the
+    // baseline and protection.
     dials: { "cp-1": 17, "cp-2": 10, "cp-3": 10, "lb-1": 4 },
     keys: 9,
     // One node is enough here: kubeadm-certs.test.ts kills every control-plane node in turn, and a separate test in

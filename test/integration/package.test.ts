@@ -57,9 +57,8 @@ describe("the package, installed in a user's project", () => {
 
   test("its commands and scripts name pages that exist in the project", async () => {
     const help = `for command in adopt backup init status; do ${project.package}/dist/cli/main.js $command --help; done`;
-    const render = `const { renderStep } = require("${project.package}/dist/components/remote/render");
-      const sources = require("${project.package}/dist/components/remote/sources").shellSources("host/prepare.sh");
-      renderStep({ script: "host/prepare.sh", sources, input: {}, deadline: 1 }).replaceAll(/^#.*/gm, "")`;
+    const render = `const { getArchive } = require("${project.package}/dist/components/remote/archive");
+      getArchive().text.replaceAll(/^#.*/gm, "")`;
     for (const command of [
       ["bash", "-c", help],
       ["bash", "-c", `cd node_modules; ${help}`],

@@ -42,6 +42,8 @@ export class KubeadmCluster extends pulumi.ComponentResource {
  * Every update has the same phases, whether it creates, scales or upgrades the cluster. A phase only declares
  * resources, and receives the earlier results that it uses or waits for. Pulumi then runs the steps whose triggers have
  * changed, in parallel unless one step depends on another.
+ *
+ * @internal Its parameters use zod's types, which do not compile with every user's TypeScript settings.
  */
 export function declarePhases(
   component: pulumi.ComponentResource,

@@ -11,6 +11,7 @@ import { packageSchema } from "../../plugin/schema";
 import { configSchema } from "../../stacks/program/schema";
 import type { Any } from "../support/model";
 import { labEnvironment, root } from "../support/place";
+import { run } from "../support/process";
 import type { Plan } from "../support/pulumi/plan";
 import { machineNames, stepIds } from "../support/releases/machine-names";
 import { publicNames } from "../support/releases/public-names";
@@ -153,6 +154,14 @@ test("every release has fixtures", () => {
   const changelog = readFileSync(join(root, "CHANGELOG.md"), "utf8");
   expect(releases).toEqual(expect.arrayContaining(["0.1", "0.2", ...(changelog.match(/(?<=^## )\d+\.\d+/gm) ?? [])]));
   expect(encryptedBackups).toContain("0.4");
+});
+
+test("the public types compile without skipLibCheck and esModuleInterop", async () => {
+  const flags = "--noEmit --strict --module commonjs --moduleResolution node10 --target es2020 --types node";
+  const entries = ["dist/components/index.d.ts", "dist/components/aws.d.ts"];
+  const tsc = join(root, "node_modules/.bin/tsc");
+  const { status, output } = await run([tsc, ...flags.split(" "), ...entries], { cwd: root, deadline: 300 });
+  expect(status, output).toBe(0);
 });
 
 describe.each(releases)("release %s", (version) => {

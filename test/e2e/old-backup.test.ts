@@ -120,7 +120,9 @@ describe.each(encryptedBackups)("an encrypted backup of release %s", (version) =
   const { lab } = site;
   const archive = fixturePath(version, "backup.tar.gz.age");
   const key = join(site.home, "backup.key");
-  let bundle: Awaited<ReturnType<typeof oldBundle>>;
+  const hasOldEtcd = version === "0.4";
+  const { etcd } = releaseOf(kubernetes);
+  let bundle: Awaited<ReturnType<typeof oldBundle>> | undefined;
   let project: Project;
 
   beforeAll(async () => {
@@ -129,8 +131,9 @@ describe.each(encryptedBackups)("an encrypted backup of release %s", (version) =
     await site.create(hosts);
     // Restored pods connect to the old cluster's endpoint at first. That traffic must not leave these machines.
     for (const name of lab.controlPlanes) await lab.on(name, "ip route add unreachable 10.89.0.0/16");
-    bundle = await oldBundle(lab.facts, oldEtcd);
-    writeFileSync(join(site.home, "settings.yaml"), stringify({ install: bundle.install, ...labOptions(lab.facts) }));
+    if (hasOldEtcd) bundle = await oldBundle(lab.facts, oldEtcd);
+    const install = bundle?.install ?? labInstall(lab.facts);
+    writeFileSync(join(site.home, "settings.yaml"), stringify({ install, ...labOptions(lab.facts) }));
     // `init` would add a key in this repository to its .gitignore.
     copyFileSync(fixturePath(version, "backup-identity.txt"), key);
     project = site.project();
@@ -140,11 +143,13 @@ describe.each(encryptedBackups)("an encrypted backup of release %s", (version) =
   test("creates a cluster with its keys and settings, and with the bundle's etcd", async () => {
     const machines = site.local("--ssh admin@192.0.2.21,192.0.2.22,192.0.2.23 --virtual-ip 192.0.2.10");
     await project.run(`kubeadm-ha init --backup ${archive} --backup-key ${key} ${machines} --settings ~/settings.yaml`);
-    expect(await project.run("npm install; pulumi up")).toContain("using etcd 3.7.0-0, because the bundle");
+    const printed = await project.run("npm install; pulumi up");
+    expect(printed.includes("using etcd 3.7.0-0, because the bundle"), printed).toBe(hasOldEtcd);
     await site.trust(project);
     expect((await lab.get("secret", "sealed")).data).toEqual({ release: btoa(version) });
+    const image = hasOldEtcd ? oldEtcd : `registry.k8s.io/etcd:${etcd}`;
     for (const name of lab.controlPlanes)
-      expect(await lab.on(name, "cat /etc/kubernetes/manifests/etcd.yaml")).toContain(`image: ${oldEtcd}\n`);
+      expect(await lab.on(name, "cat /etc/kubernetes/manifests/etcd.yaml")).toContain(`image: ${image}\n`);
   });
 
   test("is restored with its ConfigMap and its encrypted Secret, and the cluster works", async () => {
@@ -155,14 +160,14 @@ describe.each(encryptedBackups)("an encrypted backup of release %s", (version) =
     await project.run("pulumi preview --expect-no-changes");
   });
 
-  test("a new bundle updates etcd", async () => {
-    project.edit(({ cluster }) => Object.assign(cluster, { install: labInstall(lab.facts) }));
-    await project.run("pulumi up");
-    const { etcd } = releaseOf(kubernetes);
-    for (const name of lab.controlPlanes)
-      expect(await lab.on(name, "cat /etc/kubernetes/manifests/etcd.yaml")).toContain(`/etcd:${etcd}\n`);
-    const { data } = await lab.get("configmap", "kubeadm-config", "--namespace=kube-system");
-    expect(data.ClusterConfiguration).toContain(`imageTag: ${etcd}\n`);
-    await hasVoters(lab, lab.controlPlanes);
-  });
+  if (hasOldEtcd)
+    test("a new bundle updates etcd", async () => {
+      project.edit(({ cluster }) => Object.assign(cluster, { install: labInstall(lab.facts) }));
+      await project.run("pulumi up");
+      for (const name of lab.controlPlanes)
+        expect(await lab.on(name, "cat /etc/kubernetes/manifests/etcd.yaml")).toContain(`/etcd:${etcd}\n`);
+      const { data } = await lab.get("configmap", "kubeadm-config", "--namespace=kube-system");
+      expect(data.ClusterConfiguration).toContain(`imageTag: ${etcd}\n`);
+      await hasVoters(lab, lab.controlPlanes);
+    });
 });

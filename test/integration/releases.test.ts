@@ -153,7 +153,7 @@ const pulumiFlags = ["command picture --json", "command picture --show-sames", "
 test("every release has fixtures", () => {
   const changelog = readFileSync(join(root, "CHANGELOG.md"), "utf8");
   expect(releases).toEqual(expect.arrayContaining(["0.1", "0.2", ...(changelog.match(/(?<=^## )\d+\.\d+/gm) ?? [])]));
-  expect(encryptedBackups).toContain("0.4");
+  expect(encryptedBackups).toEqual(expect.arrayContaining(["0.4", "0.5"]));
 });
 
 test("the public types compile without skipLibCheck and esModuleInterop", async () => {

@@ -46,6 +46,11 @@ async function freezeStack(name: string, program: ProgramKind, port: number, key
   const hostKey = newSshKey();
   const servers = new YesMachines(hostKey);
   const project = await ReleaseProject.create(version, program, checkout);
+  // The sample program writes the host keys of its VMs into its folder.
+  servers.readHostKeys = (machine) => {
+    const files = ["host", "final"].map((key) => join(project.consumer.directory, `sample/vms-${machine}-${key}-key`));
+    return files.every(existsSync) ? files.map((file) => readFileSync(file, "utf8")) : [hostKey.private];
+  };
   try {
     const etcd = program === "library" ? ["etcd-1", "etcd-2", "etcd-3"] : [];
     const machines: YesMachine[] = [];

@@ -104,12 +104,13 @@ describe("the stored states", () => {
     ["0.2", {}],
     ["0.3", { security: { tokenJoin: true } }],
     ["0.4", { security: { tokenJoin: true }, backup: copiedBackup }],
+    ["0.5", { security: { tokenJoin: true }, backup: copiedBackup }],
   ])("the options of the sample program of %s are read back", (version, added) => {
     expect(recover(storedMachines(readFixture(version, "library")))).toEqual({ ...program, ...added, ...explicit });
   });
 
-  test("the secrets in the copy of the settings of 0.4 are filled from the files in use", () => {
-    const fixture = readFixture("0.4", "library");
+  test.each(["0.4", "0.5"])("the secrets in the saved settings of %s are filled from the files in use", (version) => {
+    const fixture = readFixture(version, "library");
     const text = stepInputs(fixture, "recovery-settings")["plain/settings.json"];
     expect(text).not.toContain("not-a-real");
     const cluster = recover(storedMachines(fixture), parseSettings(text, "settings.json"));

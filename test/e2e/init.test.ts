@@ -204,6 +204,8 @@ describe("joining by token", () => {
     );
     const join = (await lab.on("cp-1", "kubeadm token create --print-join-command")).trim();
     await lab.on("spare", `${join} --ignore-preflight-errors=Swap,SystemVerification`, { deadline: 180 });
+    // On a worker, kubeadm join can return before the kubelet has registered the Node.
+    await lab.kubectl(["wait", "--for=create", "--timeout=60s", "node/spare"], { deadline: 70 });
     await lab.kubectl(["wait", "--for=condition=Ready", "--timeout=120s", "node/spare"], { deadline: 130 });
     const { items } = await lab.get("csr", "--field-selector=spec.signerName=kubernetes.io/kubelet-serving");
     const requests = items.filter(({ spec }) => spec.username === "system:node:spare");

@@ -52,16 +52,18 @@ stop_serving() {
   local limit
   limit=$(pods_stop_limit 120)
   [ -n "$NODE_ETCD_DATA" ] || [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || lock_external_etcd "$1"
-  virtual_ip_release
   begin "shutting down the API server on $1 gracefully"
   # The kubelet must be running to stop the pods whose manifests are removed.
   systemctl start kubelet 2>/dev/null || true
   rm -f "$MANIFESTS"/kube-{apiserver,controller-manager,scheduler}.yaml
   attempt poll "$limit" "the API server on $1 to stop" pods_ended kube-apiserver
   # shellcheck disable=SC2154  # set by load.sh
-  [ "$attempted" != 0 ] || return 0
-  say "the kubelet on $1 did not stop the API server; killing the process"
-  poll 20 "the API server on $1 to stop" kill_api_server
+  if [ "$attempted" != 0 ]; then
+    say "the kubelet on $1 did not stop the API server; killing the process"
+    poll 20 "the API server on $1 to stop" kill_api_server
+  fi
+  # This comes last; rollout/protect.sh says why.
+  virtual_ip_release
 }
 
 stop_etcd() {

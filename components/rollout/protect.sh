@@ -18,12 +18,15 @@ UNIT=kubeadm-ha-shutdown.service
 
 # Without this unit, systemd stops the network first and the containers last, which looks like a power loss to the other
 # machines. Units stop in the reverse of their start order.
+#
+# The virtual IP must move only after the API server has left the `kubernetes` Service. A move cuts kube-proxy's watch
+# silently, so for up to 30 s it would keep sending pods to the stopped server.
 install_unit() {
   install_script rollout/protect "$HOME_DIRECTORY"
   cat >"$INPUT/$UNIT" <<UNIT
 [Unit]
 Description=Hand over the Kubernetes control plane's work before a shutdown
-After=network-online.target containerd.service etcd.service haproxy.service
+After=network-online.target containerd.service etcd.service haproxy.service keepalived.service
 Before=kubelet.service
 
 [Service]

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { protectionSettings } from "../../cli/lib/new-stack/protection";
 import { command, isHealthy, succeeds } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
-import { podViewDuring } from "../support/cluster/pod-view";
+import { drillScript, podViewDuring } from "../support/cluster/pod-view";
 import { trafficDuring } from "../support/cluster/traffic";
 import { flannelImage } from "../support/place";
 import { poll } from "../support/process";
@@ -104,8 +104,9 @@ test.each([
      until systemd-inhibit --list | grep kubelet; do sleep 0.2; done`,
   ],
 ])("a plain poweroff of the etcd leader %s transfers the leadership, and pods notice nothing", async (_, prepare) => {
-  const statuses = await Promise.all(lab.controlPlanes.map((node) => lab.etcd(node, "endpoint", "status")));
-  const leader = lab.controlPlanes[statuses.findIndex(([{ Status }]) => Status.leader === Status.header.member_id)];
+  // The worst case: kube-proxy's connection to the API also goes through the machine that stops.
+  const leader = await holderOf(lab);
+  await drillScript(lab, leader, "lead", leader);
   const transfers = async () => {
     const count = "cat /var/log/pods/kube-system_etcd-*/etcd/*.log | grep -c 'received MsgTimeoutNow' || true";
     const counts = await Promise.all(
@@ -124,6 +125,12 @@ test.each([
   expect(await transfers()).toBeGreaterThan(before);
   expect([dns.failed, service.failed]).toEqual([0, 0]);
   await isHealthy(lab);
+});
+
+test("pods notice nothing when reboot restarts the holder of the virtual IP", async () => {
+  const holder = await holderOf(lab);
+  const { dns, service } = await podViewDuring(lab, worker, () => succeeds(lab, "reboot", holder, "--yes"));
+  expect([dns.failed, service.failed]).toEqual([0, 0]);
 });
 
 test("reboot leaves a node cordoned until its pod network works", async () => {

@@ -146,14 +146,15 @@ stop_gracefully() {
     etcd_hold 900
   fi
   trap '[ $? = 0 ] || start_services' EXIT
-  release_virtual_ip
+  # A control-plane node keeps the virtual IP until its API server has stopped; ../protect.sh says why.
+  health_is_control_plane || release_virtual_ip
   run_command
   await_others
   etcd_refuse_lost_lock
   begin "$1 $NAME"
-  # The command may have started keepalived again.
-  release_virtual_ip
   stop_components
+  # On a dedicated load balancer, the command may have started keepalived again.
+  release_virtual_ip
   etcd_release
   touch "$SAME_BOOT" "$MARKS/stopped"
   sync -f "$MARKS"

@@ -29,6 +29,18 @@ test.each([
   expect(machine.read("calls").match(/systemctl reboot/g)).toHaveLength(reboots);
 });
 
+test("a control-plane node releases the virtual IP only after its API server has stopped", () => {
+  const machine = runningMachine("control-plane");
+  machine.write("/etc/kubernetes/pki/apiserver.crt", "");
+  machine.write("/etc/systemd/system/keepalived.service.d/kubeadm-ha.conf", "");
+  const { status, stderr } = reboot(machine, "enqueue", "reboot");
+  expect(status, stderr).toBe(0);
+  const [before, after] = machine.read("calls").split("systemctl stop keepalived");
+  // The script finds the API server's process by its port.
+  expect(before).toMatch(/systemctl stop kubelet.*sport = :6443/s);
+  expect(after).toContain("systemctl reboot");
+});
+
 test("a member that etcd needs for quorum is not stopped", () => {
   const machine = runningMachine("etcd");
   machine.note("down", "3");

@@ -67,6 +67,17 @@ describe("the removal of a control-plane node", () => {
     expect(during.at(-1)).toContain("/lock:");
   });
 
+  test("releases the virtual IP after the API server has stopped, and before the member is removed", () => {
+    const { machine, run } = prepared({
+      programs: { systemctl: '[[ $* != *keepalived ]] || echo "$*" >>$there/events' },
+    });
+    machine.write("/etc/systemd/system/keepalived.service.d/kubeadm-ha.conf", "");
+    const { status, events } = run(["cp-2", "keep"]);
+    expect(status).toBe(0);
+    const released = events.indexOf("disable --now keepalived");
+    expect([events[released - 1], events[released + 1]]).toEqual(["left: etcd.yaml", `removed b2 ${others}`]);
+  });
+
   test("does not move etcd leadership if a different member is the leader", () => {
     expect(leave().events).toEqual(inOrder.filter((event) => !event.startsWith("leader")));
   });

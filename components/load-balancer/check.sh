@@ -51,9 +51,10 @@ has_majority() {
 }
 
 # If an interface is recreated, as by a restart of a bond or VLAN, keepalived 2.2.7 does not reopen its socket and never
-# takes over again (update_added_interface in vrrp_if.c). 0x70 is VRRP's protocol number.
+# takes over again (update_added_interface in vrrp_if.c). 112 is VRRP's protocol number. The owner matters, because
+# members.sh has such a socket too.
 reopen_socket() {
-  grep -qs ':0070 ' /proc/net/raw /proc/net/raw6 || kill -HUP "$(cat /run/keepalived.pid)"
+  [[ $(ss -Hwanp 'sport = :112') == *'"keepalived"'* ]] || kill -HUP "$(cat /run/keepalived.pid)"
 }
 
 main() {

@@ -16,6 +16,7 @@ export async function podViewDuring(lab: Lab, node: string, cause: () => Promise
   const { dns, service } = parseProbes(await drillScript(lab, node, "observe", "stop"), Date.now());
   expect(dns.length).toBeGreaterThan(10);
   const figures = { dns: probeFigures(dns), service: probeFigures(service) };
-  console.log(`from a pod on ${node}: ${JSON.stringify(figures)}`);
+  const failedAt = [...dns, ...service].filter(({ ok }) => !ok).map(({ sent }) => new Date(sent));
+  console.log(`from a pod on ${node}: ${JSON.stringify({ ...figures, failedAt })}`);
   return figures;
 }

@@ -17,7 +17,9 @@ test("check reads the machines from the state, and finds no error on running nod
 
 test("the cluster recovers from each drill fault on the virtual IP holder, and loses no write", async () => {
   const only = ["balancer", "address", "address-leader", "partition"];
-  const { stdout, output } = await command(lab, "drill", "--break-this-cluster", "--output=json", `--only=${only}`);
+  // kube-proxy needs up to 45 s to notice that the holder is gone. A shorter fault would hide that from the figures.
+  const flags = [`--only=${only}`, "--seconds=55"];
+  const { stdout, output } = await command(lab, "drill", "--break-this-cluster", "--output=json", ...flags);
   console.log(stdout);
   const { faults = [] } = JSON.parse(stdout || "{}");
   const results = faults.map(({ name, leftOut, lost, findings }) => ({ name, leftOut, lost, findings }));

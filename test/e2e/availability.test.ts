@@ -55,7 +55,7 @@ test.each([
   [undefined, "DaemonSet", 4],
   [false, "ReplicaSet", 2],
   [true, "DaemonSet", 4],
-])("setting dnsOnEveryNode to %s fails no query and restarts no component", async (dnsOnEveryNode, kind, count) => {
+])("setting dnsOnEveryNode to %s fails no new flow and restarts no component", async (dnsOnEveryNode, kind, count) => {
   lab.configure({ cluster: { dnsOnEveryNode } });
   const { dns } = await podViewDuring(lab, worker, async () => {
     expect(await startedDuring(lab, () => lab.up())).toEqual([]);

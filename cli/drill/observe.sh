@@ -41,14 +41,21 @@ query() {
   printf '\0\0%b\0\1' "$2"
 }
 
+# The probes do not use timeout(1), whose deadline includes the start of the command. On a busy node, that alone can take
+# 1 s. They send first, and check the result when the deadline has passed.
+#
 # The eighth byte of a response counts its answers. cat sends the query in one datagram, which printf does not promise.
 probe_dns() {
   local header
-  { cat "$WORK/query" >&3 && header=$(timeout 1 od -An -tu1 -N8 <&3); } 3<>"/dev/udp/$1/53" && [ "${header##* }" -gt 0 ]
+  { cat "$WORK/query" >&3 && sleep 1 && read -rt 0 <&3 && header=$(od -An -tu1 -N8 <&3); } 3<>"/dev/udp/$1/53" &&
+    [ "${header##* }" -gt 0 ]
 }
 
 probe_service() {
-  timeout 1 bash -c ": </dev/tcp/$1/443"
+  : <"/dev/tcp/$1/443" &
+  sleep 1
+  kill "$!" 2>/dev/null || true
+  wait "$!"
 }
 
 # record KIND ADDRESS

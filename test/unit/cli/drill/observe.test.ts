@@ -1,28 +1,27 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { root } from "../../../support/place";
 import { output } from "../../../support/process";
+import { Sandbox } from "../../../support/shell/sandbox";
 
 const script = readFileSync(join(root, "cli/drill/observe.sh"), "utf8");
 
 /** Runs one probe of observe.sh against `target`, a path for bash to open, and returns the recorded result. */
 async function probe(kind: "dns" | "service", target: string, slowPrograms: string[] = []) {
-  const work = mkdtempSync(join(tmpdir(), "kubeadm-ha-observe-"));
-  onTestFinished(() => rmSync(work, { recursive: true }));
-  for (const name of slowPrograms)
-    writeFileSync(join(work, name), `#!/bin/sh\nsleep 1.2\nPATH=\${PATH#*:}\nexec ${name} "$@"\n`, { mode: 0o755 });
+  const programs = slowPrograms.map((name) => [name, `sleep 1.2; PATH=\${PATH#*:}; exec ${name} "$@"`]);
+  const { there } = new Sandbox(Object.fromEntries(programs));
+  onTestFinished(() => rmSync(there, { recursive: true }));
   const input = `${script.replaceAll(/\/dev\/(udp|tcp)\/\$1\/\d+/g, target).replace(/^main "\$@".*/m, "")}
-    WORK=$PWD PATH=$PWD:$PATH
+    WORK=$PWD PATH=$PWD/bin:$PATH
     mkfifo blocked
     query kubernetes.default '\\x01' >query
     record ${kind} 127.0.0.1
     cut -d' ' -f3 probes`;
-  return (await output(["bash"], { input, cwd: work, deadline: 20 })).trim();
+  return (await output(["bash"], { input, cwd: there, deadline: 20 })).trim();
 }
 
 /** Starts a DNS server whose responses count this many answers. Without `answers`, it does not respond. */

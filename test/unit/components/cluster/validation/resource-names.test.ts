@@ -1,11 +1,11 @@
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename } from "node:path";
 import { expect, test } from "vitest";
 import type { ClusterPlan } from "../../../../../components/cluster/validation/plan";
 import { clusterNames } from "../../../../../components/cluster/validation/resource-names";
 import { machineNames } from "../../../../../components/machines/aws/names";
 import { machinesWithPaths } from "../../../../../components/machines/machine-lists";
 import type { DerivedName } from "../../../../../components/machines/names";
+import { filesLike } from "../../../../support/docs";
 import { staticConfig } from "../../../../support/fixtures";
 import { only, problems } from "../../../../support/problems";
 import { recordUrns } from "../../../../support/pulumi/urns";
@@ -61,7 +61,7 @@ const expectedOf = (stack: string) => [
   ...(stack.startsWith("lab") && stack !== "lab-aws" ? ["LabMachines$Command: network"] : []),
 ];
 
-const stacks = readdirSync(join(__dirname, "../../../../../stacks")).filter((file) => file.endsWith(".yaml"));
+const stacks = filesLike("stacks/Pulumi.*.yaml").map((file) => basename(file));
 test.each(stacks)(
   "%s: only the known machine names can collide with a resource name, and validation covers all names",
   async (file) => {

@@ -8,9 +8,6 @@ import { type ClusterChoice, readCluster, type StackCluster } from "../lib/stack
 /** How long the machines may take to become healthy, in milliseconds. */
 const patience = 180_000;
 
-/** How long one inspection may take, in seconds. The machines are busy after a replacement. */
-const inspectionLimit = 45;
-
 /** Findings that the report of a machine does not show, and that would keep a load balancer from taking over. */
 const serviceFaults: FindingKind[] = [
   "service-stopped",
@@ -22,7 +19,7 @@ const serviceFaults: FindingKind[] = [
 type Inspected = MachineReport & { finding?: string; isDown?: boolean };
 
 export async function inspectMachines(cluster: StackCluster): Promise<Inspected[]> {
-  return judgeMachines(report(await collectClusterFacts(cluster, inspectionLimit)));
+  return judgeMachines(report(await collectClusterFacts(cluster)));
 }
 
 export function judgeMachines({ machines, findings, etcd, endpoint }: Report): Inspected[] {

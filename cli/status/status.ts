@@ -15,6 +15,9 @@ import { colours, plain, screen } from "./screen";
 
 type Flags = FlagValues<typeof status.flags>;
 
+/** How long an inspection may take, in seconds. `status` reports a slow machine instead of waiting for it. */
+const inspectionLimit = 10;
+
 export async function showStatus(flags: Flags): Promise<number> {
   const json = isJson(flags);
   const found = await (flags.kubeconfig === undefined ? collectFromStack(flags) : collectFromKubeconfig(flags));
@@ -30,7 +33,7 @@ async function collectFromStack({ stack, cluster, ssh, identity }: Flags): Promi
       "--ssh and --identity require --kubeconfig; a stack already has the SSH credentials of its machines",
     );
   const found = await readCluster({ stack, cluster });
-  return withLastErrors(report(await collectClusterFacts(found)), found.machines);
+  return withLastErrors(report(await collectClusterFacts(found, inspectionLimit)), found.machines);
 }
 
 /** Without a stack, the machine list comes from the API, so the API is queried before the machines. */
@@ -46,7 +49,7 @@ async function collectFromKubeconfig({ kubeconfig = "", stack, cluster, ssh, ide
     name,
     ssh: { host: address, user, identity },
   });
-  const machines = ssh === undefined ? {} : await collectFacts(listed.map(login));
+  const machines = ssh === undefined ? {} : await collectFacts(listed.map(login), inspectionLimit);
   const facts: Facts = {
     name: new URL(client.server).hostname,
     kubernetesVersion: versionOf(api),

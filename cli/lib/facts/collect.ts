@@ -5,8 +5,8 @@ import { shellSources } from "../../../components/remote/sources";
 import type { SshRoute } from "../../../components/remote/ssh-files";
 import { type CommandResult, type OwnLogin, onMachine } from "../ssh/ssh";
 
-/** The time limit of each topic, in seconds. */
-const limits = { errors: 5, files: 120, health: 10, node: 60, settings: 60 };
+/** The time limit of each topic, in seconds. It includes the login, which is slow on a busy machine. */
+const limits = { errors: 5, files: 120, health: 45, node: 60, settings: 60 };
 
 /** Runs the script of a topic. A failure is reported in the result, which may still have some facts. */
 export function collect(

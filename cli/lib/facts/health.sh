@@ -172,7 +172,8 @@ collect_host() {
 load shell/host/baseline shell/host/operation shell/host/duplicates shell/host/neighbour shell/host/sysctl
 
 main() {
-  cat <(collect_host) <(collect_units) <(collect_api_server) <(collect_etcd) <(collect_certificates) \
+  # A timeout cuts off the end of the output. Expired certificates can make etcd hang, so they are printed before it.
+  cat <(collect_host) <(collect_units) <(collect_certificates) <(collect_api_server) <(collect_etcd) \
     <(collect_loop kube-controller-manager 10257) <(collect_loop kube-scheduler 10259) <(collect_load_balancer) \
     <(baseline_drift | sed 's/^/drift /') <(duplicates_describe | sed 's/^/duplicate /') \
     <(baseline_revision) <(collect_virtual_address) <(sysctl_describe)

@@ -1,21 +1,22 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { standalone } from "../../../../../cli/lib/facts/collect";
-import { parseMachineFacts } from "../../../../../cli/lib/health/machines";
+import { collectFacts, parseMachineFacts } from "../../../../../cli/lib/health/machines";
 import { explainFailure } from "../../../../../cli/lib/ssh/errors";
 import { type Authority, newAuthority } from "../../../../support/authority";
+import { fakeStack } from "../../../../support/cli-on-state";
 import { Sandbox } from "../../../../support/shell/sandbox";
 
 const script = standalone("cli/lib/facts/health.sh");
 
-/** Runs health.sh in a sandbox with the given files and stub binaries, and parses its output. */
-function collect(files: Record<string, string>, programs: Record<string, string>) {
+/** Runs health.sh in a sandbox with the given files and stub binaries, and parses its output up to `cutAt`. */
+function collect(files: Record<string, string>, programs: Record<string, string>, cutAt = /$/) {
   const sandbox = new Sandbox({ df: "echo head; echo / 1 1 99999999 1 /", ...programs });
   const { there } = sandbox;
   for (const [path, text] of Object.entries(files)) sandbox.write(path.slice(1), text);
   const text = script.replaceAll(/(?<![\w/}])\/(etc|proc|run|var)\//g, `${there}/$1/`);
   const { status, stdout, stderr } = sandbox.run(["-s"], { input: text, timeout: 20_000 });
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
-  return parseMachineFacts(stdout.replaceAll(there, ""));
+  return parseMachineFacts(stdout.split(cutAt)[0].replaceAll(there, ""));
 }
 
 const manifest = (image: string, ...flags: string[]) =>
@@ -146,6 +147,25 @@ test.each([true, false])("the kubelet's serving certificate is reported only if 
     "/var/lib/kubelet/config.yaml": `serverTLSBootstrap: ${used}\nfailSwapOn: false\n`,
   };
   expect(collect(files, {}).certificates).toHaveLength(Number(used));
+});
+
+test("an inspection that times out while it waits for etcd or the API server has the certificates", async () => {
+  const file = "/etc/kubernetes/pki/etcd/peer.crt";
+  const files = { ...controlPlane, [file]: (await newAuthority()).certificate };
+  const found = collect(files, { curl: answers }, /^(apiserver|etcd-status) /m);
+  expect(found).toMatchObject({ whole: false, certificates: [{ file }] });
+});
+
+test.each([
+  ["is inspected by default", undefined, { whole: true }],
+  ["is unreachable with a shorter limit", 10, { unreachable: "no answer within 10 s" }],
+])("a machine that needs 20 s %s", async (_, limit, expected) => {
+  fakeStack({}, { facts: "end\n" });
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const found = collectFacts([{ name: "etcd-1", ssh: { host: "127.0.0.1", user: "root" } }], limit);
+  vi.advanceTimersByTime(20_000);
+  expect(await found).toMatchObject({ "etcd-1": expected });
 });
 
 test("a command that hangs does not block the other facts", () => {

@@ -7,7 +7,7 @@ import { joinNames } from "../../components/util/text";
 import { decryptedPath } from "../lib/backups/decrypt";
 import { localBackup } from "../lib/backups/locate";
 import type { FlagValues } from "../lib/command";
-import { isReachable } from "../lib/health/facts";
+import { type EtcdFacts, isReachable } from "../lib/health/facts";
 import { collectFacts } from "../lib/health/machines";
 import { say } from "../lib/output";
 import { requireEtcdMachines } from "../lib/roles";
@@ -40,22 +40,33 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
   if (survivor.length === 0)
     throw new Error(`"${name}" does not run an etcd member; expected one of: ${joinNames(members)}`);
   await requireSurvivor(survivor[0], members);
-  // Refuse if the other members still have quorum. They may have newer data, which the recovery would discard.
-  const others = members.filter((machine) => machine.name !== name);
+  await requireLostQuorum(members.filter((machine) => machine.name !== name));
+  say(`restarting etcd with ${name} as its only member`);
+  await runOrThrow(survivor, { kind: "survive", deadline: dataDeadline, verbose: true });
+  say(`etcd is recovered; now replace the other machines with 'pulumi up' (see ${docs}/recovery.md)`);
+  return 0;
+}
+
+/** Fails if the other members still have quorum. They may have newer data, which the recovery would discard. */
+async function requireLostQuorum(others: ListedMachine[]): Promise<void> {
   const found = await collectFacts(others);
-  const healthy = others.filter((machine) => {
-    const other = found[machine.name];
-    return isReachable(other) && other.etcd?.healthy;
-  });
+  const etcdOf = ({ name }: ListedMachine): EtcdFacts | undefined => {
+    const facts = found[name];
+    return isReachable(facts) ? facts.etcd : undefined;
+  };
+  const healthy = others.filter((machine) => etcdOf(machine)?.healthy);
   if (healthy.length > 0)
     throw new Error(
       `etcd still has quorum (healthy members: ${joinNames(healthy)}); replace the lost machines with 'pulumi up' ` +
         "instead; nothing was changed",
     );
-  say(`restarting etcd with ${name} as its only member`);
-  await runOrThrow(survivor, { kind: "survive", deadline: dataDeadline, verbose: true });
-  say(`etcd is recovered; now replace the other machines with 'pulumi up' (see ${docs}/recovery.md)`);
-  return 0;
+  // An overloaded member fails its health check even with quorum. A leader without quorum steps down within seconds.
+  const withLeader = others.filter((machine) => (etcdOf(machine)?.leader ?? "0") !== "0");
+  if (withLeader.length > 0)
+    throw new Error(
+      `etcd still has a leader according to ${joinNames(withLeader)}, so it may only be overloaded; run ` +
+        "'kubeadm-ha status', and power off any machine that is permanently broken; nothing was changed",
+    );
 }
 
 /**

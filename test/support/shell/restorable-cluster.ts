@@ -56,6 +56,8 @@ export class RestorableCluster {
   readonly members: string[];
   /** The names of the machines that SSH cannot reach. */
   unreachable: string[] = [];
+  /** The output of health.sh, by machine name. */
+  facts: Record<string, string> = {};
   giveUp: string[] = [];
   kubernetesVersion = "1.37.2";
   /** The connections break at this phase, and stay broken until the command has exited. */
@@ -170,6 +172,7 @@ export class RestorableCluster {
       const name = "login" in route ? route.login.host.replace(".example", "") : "";
       isBroken ||= this.interruptAt !== undefined && script.args?.[0] === this.interruptAt;
       if (isBroken || this.unreachable.includes(name)) return { status: 255, stdout: "", stderr: "no route to host" };
+      if (script.text.includes("collect_etcd")) return { status: 0, stdout: this.facts[name] ?? "", stderr: "" };
       const { status, stdout, stderr } = await this.runOn(this.machines[name], script);
       if (script.progress) stderr.split("\n").forEach(script.progress);
       return { status: status ?? 255, stdout, stderr };

@@ -50,6 +50,30 @@ test.each([
   expect(output).toMatch(new RegExp(`${name}: .* lacks \\S*/${pod}.yaml`));
 });
 
+test.each([
+  ["passes", 'etcd-health {"health":"true"}', "etcd still has quorum (healthy members: cp-2)"],
+  ["times out", "", "etcd still has a leader according to cp-2"],
+  ["fails", 'etcd-health {"health":"false","reason":"RANGE ERROR"}', "etcd still has a leader according to cp-2"],
+])("--survivor is refused if another member has a leader and its health check %s", async (_, health, error) => {
+  const cluster = new RestorableCluster();
+  cluster.facts["cp-2"] = `etcd-status {"header":{},"leader":"3"}\n${health}\nend\n`;
+  cluster.unreachable = ["cp-3"];
+  const before = filesOf(cluster);
+  const { status, output } = await cluster.restore("--survivor", "cp-1");
+  expect(status, output).toBe(2);
+  expect(output).toContain(error);
+  expect(filesOf(cluster)).toEqual(before);
+});
+
+test("--survivor recovers if another member runs without a leader", async () => {
+  const cluster = new RestorableCluster();
+  cluster.facts["cp-2"] = 'etcd-status {"header":{}}\netcd-health {"health":"false"}\nend\n';
+  cluster.unreachable = ["cp-3"];
+  const { status, output } = await cluster.restore("--survivor", "cp-1");
+  expect(status, output).toBe(0);
+  expect(output).toContain("is now the only etcd member");
+});
+
 test("--undo is refused if a stopped manifest was moved away", { timeout: 180_000 }, async () => {
   const cluster = new RestorableCluster();
   cluster.interruptAt = "start-etcd";

@@ -40,28 +40,30 @@ async function survive(members: ListedMachine[], name: string): Promise<number> 
   if (survivor.length === 0)
     throw new Error(`"${name}" does not run an etcd member; expected one of: ${joinNames(members)}`);
   await requireSurvivor(survivor[0], members);
-  await requireLostQuorum(members.filter((machine) => machine.name !== name));
+  await requireLostQuorum(members, name);
   say(`restarting etcd with ${name} as its only member`);
   await runOrThrow(survivor, { kind: "survive", deadline: dataDeadline, verbose: true });
   say(`etcd is recovered; now replace the other machines with 'pulumi up' (see ${docs}/recovery.md)`);
   return 0;
 }
 
-/** Fails if the other members still have quorum. They may have newer data, which the recovery would discard. */
-async function requireLostQuorum(others: ListedMachine[]): Promise<void> {
-  const found = await collectFacts(others);
+/** Fails if etcd still has quorum. The other members may have newer data, which the recovery would discard. */
+async function requireLostQuorum(members: ListedMachine[], survivor: string): Promise<void> {
+  const found = await collectFacts(members);
   const etcdOf = ({ name }: ListedMachine): EtcdFacts | undefined => {
     const facts = found[name];
     return isReachable(facts) ? facts.etcd : undefined;
   };
-  const healthy = others.filter((machine) => etcdOf(machine)?.healthy);
+  // After an interrupted recovery, the survivor can already be the only member, and therefore its own leader.
+  const checked = members.filter((machine) => machine.name !== survivor || etcdOf(machine)?.members.length !== 1);
+  const healthy = checked.filter((machine) => etcdOf(machine)?.healthy);
   if (healthy.length > 0)
     throw new Error(
       `etcd still has quorum (healthy members: ${joinNames(healthy)}); replace the lost machines with 'pulumi up' ` +
         "instead; nothing was changed",
     );
   // An overloaded member fails its health check even with quorum. A leader without quorum steps down within seconds.
-  const withLeader = others.filter((machine) => (etcdOf(machine)?.leader ?? "0") !== "0");
+  const withLeader = checked.filter((machine) => (etcdOf(machine)?.leader ?? "0") !== "0");
   if (withLeader.length > 0)
     throw new Error(
       `etcd still has a leader according to ${joinNames(withLeader)}, so it may only be overloaded; run ` +

@@ -173,3 +173,8 @@ test("a lone survivor holds the virtual IP after it has been recovered", async (
   await succeeds(lab, "restore", "--survivor", "cp-2");
   await poll("the API to respond", 30, async () => expect(await lab.request("/api/v1/nodes", 2_000)).toBe(200));
 });
+
+test("the recovery can be repeated, although the survivor is now the leader", async () => {
+  await succeeds(lab, "restore", "--survivor", "cp-2");
+  await poll("the API to respond", 30, async () => expect(await lab.request("/api/v1/nodes", 2_000)).toBe(200));
+});

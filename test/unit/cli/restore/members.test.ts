@@ -65,6 +65,34 @@ test.each([
   expect(filesOf(cluster)).toEqual(before);
 });
 
+test.each([
+  ["lists three members", 'etcd-members {"members":[{"ID":"1"},{"ID":"2"},{"ID":"3"}]}'],
+  ["is too slow to list the members", ""],
+])("--survivor is refused if SSH reaches only the survivor, which has a leader and %s", async (_, members) => {
+  const cluster = new RestorableCluster();
+  cluster.facts["cp-1"] = `etcd-status {"header":{},"leader":"3"}\n${members}\nend\n`;
+  cluster.unreachable = ["cp-2", "cp-3"];
+  const before = filesOf(cluster);
+  const { status, output } = await cluster.restore("--survivor", "cp-1");
+  expect(status, output).toBe(2);
+  expect(output).toContain("etcd still has a leader according to cp-1");
+  expect(filesOf(cluster)).toEqual(before);
+});
+
+test.each([
+  ["resumes on", "cp-1", "is now the only etcd member"],
+  ["is refused beside", "cp-2", "etcd still has quorum (healthy members: cp-1)"],
+])("--survivor %s a member that is already the only one", async (_, name, message) => {
+  const cluster = new RestorableCluster();
+  cluster.facts["cp-1"] = `etcd-status {"header":{},"leader":"1"}
+etcd-members {"members":[{"ID":"1"}]}
+etcd-health {"health":"true"}
+end
+`;
+  cluster.unreachable = ["cp-3"];
+  expect((await cluster.restore("--survivor", name)).output).toContain(message);
+});
+
 test("--survivor recovers if another member runs without a leader", async () => {
   const cluster = new RestorableCluster();
   cluster.facts["cp-2"] = 'etcd-status {"header":{}}\netcd-health {"health":"false"}\nend\n';

@@ -12,7 +12,7 @@ OFFLOAD_FIX="turn off the VXLAN checksum offload (docs/troubleshooting.md#networ
 check_exec() {
   [[ $'\n'$2 != *$'\n'"exit "* ]] || return 0
   echo "the API server cannot run a command in a pod on $1: $(tail -n 1 <<<"$2" | cut -c1-300)"
-  echo "allow TCP port 10250 from the control-plane nodes to $1, and check that its kubelet runs"
+  echo "allow TCP port 10250 from the control-plane nodes to $1, and check that its kubelet runs and is not overloaded"
   return 1
 }
 

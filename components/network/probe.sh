@@ -14,6 +14,9 @@ PROBE_LARGE_PORT=8081
 PROBE_SIDES=$INPUT/sides
 # The exit code of a test pod whose image lacks nc or nslookup.
 PROBE_NO_TOOLS=127
+# Seconds for `kubectl exec`. A busy node still starts a command after the client has given up, so early retries only
+# add to its load.
+PROBE_EXEC_TIMEOUT=60
 
 # probe_use_image IMAGE: for a cluster without the built-in flannel.
 probe_use_image() {
@@ -101,6 +104,7 @@ probe_last_event() {
 # "exit STATUS". If that line is missing, the command could not be started.
 probe_run() {
   # shellcheck disable=SC2016  # for the shell in the pod
-  timeout 20 kubectl --kubeconfig "$KUBE_CONFIG" -n "$PROBE_NAMESPACE" exec "network-check-$1" -- \
-    sh -c 'timeout 4 "$@" </dev/null 2>&1; echo "exit $?"' sh "${@:2}" 2>&1 </dev/null || true
+  timeout "$PROBE_EXEC_TIMEOUT" kubectl --kubeconfig "$KUBE_CONFIG" -n "$PROBE_NAMESPACE" exec "network-check-$1" -- \
+    sh -c 'timeout 4 "$@" </dev/null 2>&1; echo "exit $?"' sh "${@:2}" 2>&1 </dev/null ||
+    [ $? != 124 ] || echo "no response within $PROBE_EXEC_TIMEOUT s"
 }

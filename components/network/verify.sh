@@ -99,6 +99,8 @@ start_check() {
   local result=$RESULTS/$1
   [ ! -e "$result.passed" ] || return 0
   while [ "$(jobs -pr | wc -l)" -ge 8 ]; do wait -n || true; done
+  # If a firewall blocks every kubelet, each check takes a minute. After eight, leave the rest for the next round.
+  [ "$(grep -ls "no response within" "$RESULTS"/*.failed | wc -l)" -lt 8 ] || return 0
   { ! "${@:2}" >"$result.failed" || mv "$result.failed" "$result.passed"; } &
 }
 

@@ -26,13 +26,13 @@ case "$*" in
     printf 'Address: 10.96.0.10:53\\nAddress: 10.96.0.1\\nexit 0\\n' ;;
 esac`;
 
-/** Opens no connection from the host. */
-const timeout = '[[ $* == */dev/tcp/* ]] || exec /usr/bin/timeout "$@"; . $there/faults';
+/** Opens no connection from the host. Faults can read the time limit from $LIMIT. */
+const timeout = '[[ $* == */dev/tcp/* ]] || LIMIT=$1 exec /usr/bin/timeout "$@"; . $there/faults';
 
-function verify({ cni = "flannel", nodes = ready, probes = running, faults = "" }) {
+function verify({ cni = "flannel", nodes = ready, probes = running, faults = "", names = Object.keys(addresses) }) {
   const { status, stdout, stderr, read } = runStep("network/verify.sh", {
     args: [cni],
-    input: { nodes: Object.keys(addresses).join("\n"), "dns-domain": "corp.test" },
+    input: { nodes: names.join("\n"), "dns-domain": "corp.test" },
     files: { nodes, probes, faults },
     programs: { kubectl, timeout },
     deadline: 1800,
@@ -90,6 +90,12 @@ describe("a failure names the nodes and the likely cause, and removes the pods",
       /w-1: error dialing/,
       /10250/,
     ],
+    [
+      "a node that does not respond",
+      when('*"exec network-check-w-1"*', "exit 124"),
+      /w-1: no response within 60 s/,
+      /10250.*overloaded/,
+    ],
   ])("%s", (_, faults, found, cause) => {
     const { status, stderr, calls } = verify({ faults });
     expect(status).toBe(1);
@@ -109,6 +115,31 @@ describe("a failure names the nodes and the likely cause, and removes the pods",
 test("retries a failed connection, because a route can appear late", () => {
   const faults = `[ -e $there/once ] || ${when('*" nc 10.244.2.2 "*', "touch $there/once; echo exit 143")}`;
   expect(verify({ faults }).status).toBe(0);
+});
+
+test("waits for a busy node that takes 50 s to run a command", () => {
+  const { status, stderr } = verify({ faults: '[[ $* != *"exec network-check-w-1"* ]] || ((LIMIT > 50)) || exit 124' });
+  expect(status, stderr).toBe(0);
+});
+
+describe("with many nodes that do not respond", () => {
+  const names = Array.from({ length: 30 }, (_, i) => `w-${i}`).concat("cp-2");
+  const nodes = names.map((name) => `${name} True\n`).join("");
+  const probes = names.map((name, i) => `${name} Running - 10.244.${i}.2\n`).join("");
+  const tried = (calls) => new Set(calls.flatMap((call) => /exec (\S+) .* 8081/.exec(call)?.[1] ?? [])).size;
+
+  test("fails without waiting for each of them", () => {
+    const { status, stderr, calls } = verify({ names, nodes, probes, faults: when('*" exec "*', "exit 124") });
+    expect([status, stderr]).toEqual([1, expect.stringContaining("no response within 60 s")]);
+    expect(tried(calls)).toBeLessThanOrEqual(16);
+  });
+
+  test("checks all of them once they respond", () => {
+    const faults = `(($(grep -c 'get pods --selector' $there/calls) > 1)) || ${when('*" exec "*', "exit 124")}`;
+    const { status, stderr, calls } = verify({ names, nodes, probes, faults });
+    expect(status, stderr).toBe(0);
+    expect(tried(calls)).toBe(31);
+  });
 });
 
 describe("succeeds with a warning", () => {

@@ -23,6 +23,7 @@ check_traffic() {
   check_exec "$1" "$output" || return 1
   ! grep -qxF -- "$2" <<<"$output" || return 0
   output=$(probe_run "$1" nc "$3" "$PROBE_PORT")
+  check_exec "$1" "$output" || return 1
   if grep -qxF -- "$2" <<<"$output"; then
     echo "a pod on $1 receives small packets from a pod on $2, but no full-size packets"
     echo "the network between $1 and $2 probably has a lower MTU than their interfaces; correct the interfaces, or set \

@@ -96,6 +96,12 @@ describe("a failure names the nodes and the likely cause, and removes the pods",
       /w-1: no response within 60 s/,
       /10250.*overloaded/,
     ],
+    [
+      "a node that stops responding before the test with small packets",
+      `${when("*-w-1*8081", "echo exit 143")}; ${when("*-w-1*8080", "exit 124")}`,
+      /w-1: no response within 60 s/,
+      /10250.*overloaded/,
+    ],
   ])("%s", (_, faults, found, cause) => {
     const { status, stderr, calls } = verify({ faults });
     expect(status).toBe(1);

@@ -143,7 +143,7 @@ describe("the files in test/fixtures/adopt", () => {
   const read = (name: string) => parse(readFileSync(join(root, `test/fixtures/adopt/${name}.yaml`), "utf8"));
   const options = read("options");
 
-  test.each(["0.2", "0.3", "0.4"])("the options of a hardened cluster of %s are read back", (version) => {
+  test.each(["0.2", "0.3", "0.4", "0.5"])("the options of a hardened cluster of %s are read back", (version) => {
     const { "etcd.service": unit, "keepalived.conf": vrrp, ...inputs } = read(version).hardened;
     const machines = [
       machine("control-plane", "cp-1", "10.0.0.1", inputs),
@@ -153,7 +153,7 @@ describe("the files in test/fixtures/adopt", () => {
     expect(recover(machines)).toEqual({ ...explicit, ...options.hardened });
   });
 
-  test.each(["0.3", "0.4"])("the options of an unhardened cluster of %s are read back", (version) => {
+  test.each(["0.3", "0.4", "0.5"])("the options of an unhardened cluster of %s are read back", (version) => {
     const machines = [machine("control-plane", "cp-1", "10.0.0.1", read(version).unhardened)];
     expect(recover(machines)).toEqual({ ...explicit, ...options.unhardened });
   });

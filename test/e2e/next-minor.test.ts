@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { flagCatalogOf } from "../../components/kubeadm/versions/flag-catalog";
 import nextGates from "../../components/kubeadm/versions/next-gates.json";
@@ -78,9 +78,9 @@ describe.each([
       const gates = Object.keys(flagCatalogOf(kubernetes).featureGates);
       const removed = gates.filter((gate) => !metrics.includes(`kubernetes_feature_enabled{name="${gate}"`));
       expect(nextGates).toEqual({ minor: nextMinor, removed });
-      const key = `cluster.featureGates.${removed[0]}`;
-      const { output } = await lab.pulumi("preview", "--config-path", `--config=${key}=true`, ...inCopy);
-      expect(output).toContain(`${key}: Kubernetes ${nextMinor} removes`);
+      onTestFinished(lab.configure({ cluster: { featureGates: { [removed[0]]: true } } }));
+      const { output } = await lab.pulumi("preview", ...inCopy);
+      expect(output).toContain(`cluster.featureGates.${removed[0]}: Kubernetes ${nextMinor} removes`);
     });
 
   test("a release that supports the version restarts nothing", async () => {

@@ -89,6 +89,7 @@ describe.each([
     expect(await lab.up(...inCopy)).not.toContain("not been tested with Kubernetes");
     expect(await processes(lab)).toEqual(running);
     const { data } = await lab.get("configmap", "kubeadm-config", "-n", "kube-system");
-    expect(parse(data.ClusterConfiguration).etcd.local.imageTag).toBe(defaults.etcd);
+    // The table's tag applies only from the next upgrade on, so etcd keeps kubeadm's default image.
+    expect(parse(data.ClusterConfiguration).etcd.local).not.toHaveProperty("imageTag");
   });
 });

@@ -62,9 +62,18 @@ export class Running {
    * as all machines together, and could starve etcd until every API server fails its health check.
    */
   lowerPriority(): this {
+    return this.setSessionNice(7);
+  }
+
+  /** Lets each busy thread of the command use almost a whole CPU, however busy the lab's machines are. */
+  raisePriority(): this {
+    return this.setSessionNice(-15);
+  }
+
+  private setSessionNice(nice: number): this {
     const file = `/proc/${this.child.pid}/autogroup`;
     // The kernel limits how often users other than root may write this file.
-    if (process.getuid?.() === 0 && existsSync(file)) writeFileSync(file, "7");
+    if (process.getuid?.() === 0 && existsSync(file)) writeFileSync(file, `${nice}`);
     return this;
   }
 

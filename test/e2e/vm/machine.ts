@@ -40,6 +40,9 @@ export class VirtualMachine {
     // removes it when QEMU exits.
     const attach = join(this.directory, "attach");
     writeFileSync(attach, `#!/bin/sh\nexec ip link set "$1" master ${bridge} up\n`, { mode: 0o755 });
+    // These kernel features are costly to emulate. With randomized addresses, QEMU translates the code of every new
+    // process again.
+    const disabled = "mitigations=off norandmaps init_on_alloc=0";
     const options = {
       // Without KVM, emulate one Nehalem CPU. Nehalem has no AVX instructions, which are slow to emulate. With two
       // emulated CPUs, the kernel can panic with "Oops: int3" while it patches its own code.
@@ -47,7 +50,7 @@ export class VirtualMachine {
       m: "3072",
       kernel: join(image, "vmlinuz"),
       initrd: join(image, "initrd.img"),
-      append: "root=/dev/vda rw console=ttyS0 net.ifnames=0 mitigations=off quiet systemd.ssh_auto=no",
+      append: `root=/dev/vda rw console=ttyS0 net.ifnames=0 ${disabled} quiet systemd.ssh_auto=no`,
       drive: `file=${disk},format=raw,if=virtio,cache=unsafe`,
       nic: `tap,ifname=${this.tap},script=${attach},downscript=no,model=virtio-net-pci`,
       display: "none",
@@ -55,6 +58,8 @@ export class VirtualMachine {
     };
     const words = Object.entries(options).flatMap(([name, value]) => [`-${name}`, value]);
     this.qemu = new Running(["qemu-system-x86_64", "-nodefaults", ...words], { deadline: 3600 });
+    // An idle kubelet needs much of an emulated CPU, so little is left if that CPU also competes with the cluster.
+    if (!hasKvm()) this.qemu.raisePriority();
     await this.awaitBoot();
   }
 

@@ -1,9 +1,13 @@
 #!/usr/bin/env bash
-# Corrects the immutable fields of Nodes, which a restore can bring back from an earlier machine.
+# Corrects the immutable fields and flannel's annotations of Nodes, which a restore can bring back from an earlier
+# machine.
 #
-#   nodes.sh inspect     on any node: prints "cidr CIDR" for each network of flannel's bridge, and "provider-id ID"
-#   nodes.sh list        on a control-plane node: prints "node NAME PROVIDER_ID CIDR…" per Node; the ID is escaped
+#   nodes.sh inspect     on any node: prints "cidr CIDR" for each network of flannel's bridge, "tunnel MAC ADDRESS" for
+#                        each of its VXLAN devices, and "provider-id ID"
+#   nodes.sh list        on a control-plane node: prints "node NAME PROVIDER_ID CIDR…" per Node; the ID is escaped.
+#                        Also prints "annotations NAME VALUE…" with the tunnel endpoints that flannel has published.
 #   nodes.sh recreate    on a control-plane node: deletes Nodes, and creates them again with a patch
+#   nodes.sh restart-flannel NAME…   on a control-plane node: restarts flannel on these Nodes
 #   nodes.sh register NAME   on a node whose Node was deleted: restarts the kubelet and flannel
 #   nodes.sh reroute     on any node: restores the route to the node's own pods
 #
@@ -33,12 +37,18 @@ reroute() {
   done
 }
 
+tunnels() {
+  ip -d -o link show type vxlan 2>/dev/null |
+    sed -nE 's/^[0-9]+: flannel(-v6)?\..* link\/ether ([^ ]+) .* local ([^ ]+) .*/tunnel \2 \3/p' || true
+}
+
 # A restarted flannel pod writes the Node's CIDR to its subnet file, so only the bridge shows which CIDR the pods use.
 inspect() {
   if [ -f /run/flannel/subnet.env ]; then
     bridge_ipv4 | awk '{ print "cidr", $1 }'
     ip -o -6 route show dev cni0 proto kernel 2>/dev/null |
       awk '$1 ~ /\// && $1 !~ /^fe80:/ { print "cidr", $1 }' || true
+    tunnels
   fi
   sed -n 's/.*--provider-id=\([^ "]*\).*/provider-id \1/p' /var/lib/kubelet/kubeadm-flags.env
 }
@@ -50,12 +60,16 @@ register() {
   systemctl restart kubelet
 }
 
+# shellcheck disable=SC2016  # Go template variables
 are_registered() {
   local each='node {{.metadata.name}} {{with .spec.providerID}}{{urlquery .}}{{end}}'
-  each+='{{range .spec.podCIDRs}} {{.}}{{end}}'
+  each+='{{range .spec.podCIDRs}} {{.}}{{end}}{{"\n"}}'
+  each+='annotations {{.metadata.name}}{{range $key, $value := .metadata.annotations}}{{if eq $key'
+  each+=$(printf ' "flannel.alpha.coreos.com/%s"' backend-data backend-v6-data public-ip public-ipv6)
+  each+='}} {{$value}}{{end}}{{end}}'
   KUBE_TIMEOUT=60 kube get nodes -o "go-template={{range .items}}$each{{\"\\n\"}}{{end}}" >"$INPUT/new" || return 1
   mv "$INPUT/new" "$INPUT/nodes"
-  awk 'FILENAME == ARGV[1] { found[$2] = $NF; next }
+  awk 'FILENAME == ARGV[1] { if ($1 == "node") found[$2] = $NF; next }
     NF && (!($1 in found) || ($2 == "cidr" && found[$1] !~ /\//)) { print $1 " has not registered"; left = 1 }
     END { exit left }' "$INPUT/nodes" "$INPUT/awaited"
 }
@@ -97,8 +111,13 @@ recreate() {
   for name in "${names[@]}"; do
     CAUSE=explain_webhook poll 120 "the API server to create the Node $name" create "$name"
   done
-  # flannel reads the pod CIDR only at startup.
-  for name in "${names[@]}"; do
+  restart_flannel "${names[@]}"
+}
+
+# flannel reads the pod CIDR and annotates its Node only at startup.
+restart_flannel() {
+  local name
+  for name in "$@"; do
     kube_retry delete pods -n kube-flannel -l app=flannel "--field-selector=spec.nodeName=$name" --wait=false
   done
   # The old pods could still change routes. A pod on an unreachable node never stops.
@@ -112,7 +131,7 @@ flannel_has_stopped() {
 }
 
 main() {
-  "$1" "${@:2}"
+  "${1//-/_}" "${@:2}"
 }
 
 main "$@" </dev/null

@@ -1,5 +1,6 @@
 // A restored Node can have the pod CIDR or the provider ID of an earlier machine, and a Node that registers again gets
-// any free CIDR. The steps of the stack cannot correct these fields, because they are immutable.
+// any free CIDR. The steps of the stack cannot correct these fields, because they are immutable. It can also have
+// the earlier machine's tunnel endpoint, to which flannel on the other nodes then sends the pod traffic.
 
 import type { ListedMachine } from "../../../components/remote/inventory";
 import { joinNames } from "../../../components/util/text";
@@ -14,9 +15,15 @@ export interface NodeSpec {
   providerId?: string;
 }
 
+export interface InspectedMachine extends NodeSpec {
+  /** The MAC addresses and IP addresses of flannel's VXLAN devices. */
+  tunnel: string[];
+}
+
 /**
- * Recreates the Nodes whose pod CIDR or provider ID differs from their machine. `node` sends the API requests. Returns
- * false if a Node is still missing. Its kubelet may be able to register only after the allowlist has been written.
+ * Recreates the Nodes whose pod CIDR or provider ID differs from their machine, and restarts flannel where the tunnel
+ * endpoint differs. `node` sends the API requests. Returns false if a Node is still missing. Its kubelet may be able to
+ * register only after the allowlist has been written.
  */
 export async function matchNodesToMachines(machines: ListedMachine[], node: ListedMachine): Promise<boolean> {
   const used = await inspect(machines.filter(({ role }) => role === "control-plane" || role === "worker"));
@@ -34,19 +41,25 @@ export async function matchNodesToMachines(machines: ListedMachine[], node: List
     const patches = corrected.map((each) => `${each.name} ${renderPatch(each)}\n`).join("");
     await runOrThrow([node], { ...step, args: ["recreate"], input: () => ({ patches }) });
   }
+  // Recreating a Node has restarted its flannel pod.
+  const stale = staleTunnels(listed, used).filter(({ name }) => !corrected.some((each) => each.name === name));
+  if (stale.length > 0) {
+    say(`restarting flannel on Nodes with a wrong tunnel endpoint: ${joinNames(stale)}`);
+    await runOrThrow([node], { ...step, args: ["restart-flannel", ...stale.map(({ name }) => name)] });
+  }
   const bridged = machines.filter((machine) => used.some(({ name, cidrs }) => name === machine.name && cidrs.length));
   await runOrThrow(bridged, { kind: "repairNodes", args: ["reroute"], deadline: 30 });
   return used.every((machine) => nodes.some(({ name }) => name === machine.name));
 }
 
-async function inspect(machines: ListedMachine[]): Promise<NodeSpec[]> {
+async function inspect(machines: ListedMachine[]): Promise<InspectedMachine[]> {
   const answers = await runStep(machines, { kind: "repairNodes", args: ["inspect"], deadline: 30 });
   for (const each of failures(machines, answers))
     say(`note: ${each}; when the machine is reachable, reboot it and run 'kubeadm-ha repair --rerun nodes --yes'`);
   return machines.flatMap(({ name }, i) => {
     const lines = factLines(answers[i].stdout);
     const spec = { name, cidrs: lines("cidr").flat(), providerId: lines("provider-id")[0]?.[0] };
-    return answers[i].status === 0 ? [spec] : [];
+    return answers[i].status === 0 ? [{ ...spec, tunnel: lines("tunnel").flat() }] : [];
   });
 }
 
@@ -67,6 +80,18 @@ export function correctedNodes(nodes: NodeSpec[], machines: NodeSpec[]): NodeSpe
     return `${cidrs}` === `${node.cidrs}` && providerId === node.providerId ? [] : [{ ...node, cidrs, providerId }];
   });
   return changed.sort((a, b) => b.cidrs.length - a.cidrs.length);
+}
+
+/** Returns the machines whose Node does not publish their tunnel endpoint. `listed` is the output of "list". */
+export function staleTunnels(listed: string, machines: InspectedMachine[]): InspectedMachine[] {
+  // The MAC addresses are strings inside JSON values.
+  const published = new Map(
+    factLines(listed)("annotations").map(([name, ...values]) => [name, values.flatMap((value) => value.split('"'))]),
+  );
+  return machines.filter(({ name, tunnel }) => {
+    const words = published.get(name);
+    return words !== undefined && tunnel.some((word) => !words.includes(word));
+  });
 }
 
 function renderPatch({ cidrs, providerId }: NodeSpec): string {

@@ -26,12 +26,18 @@ async function membersMatch(world: World): Promise<void> {
   expect(data.nodes.match(/^\S+/gm).sort(), "the allowlist").toEqual(listed);
 }
 
+/** The DNS Service prefers the local CoreDNS pod, so each pod also asks the CoreDNS pods on the other nodes. */
 async function newPodsResolveNames({ lab, listed }: World): Promise<void> {
+  const servers = (await lab.get("-n=kube-system", "pods", "-l=k8s-app=kube-dns")).items
+    .filter(({ metadata, spec }: Any) => listed.includes(spec.nodeName) && !metadata.deletionTimestamp)
+    .map(({ status }: Any) => status.podIP);
+  expect(servers.length, "the number of CoreDNS pods").toBeGreaterThan(1);
+  const lookups = ["", ...servers].map((server) => `nslookup kubernetes.default.svc.cluster.local. ${server}`);
   const container = {
     name: "lookup",
     image: flannelImage,
     imagePullPolicy: "Never",
-    command: ["sh", "-c", "until nslookup kubernetes.default.svc.cluster.local.; do sleep 1; done"],
+    command: ["sh", "-c", `until ${lookups.join(" && ")}; do sleep 1; done`],
   };
   const items = listed.map((nodeName) => ({
     apiVersion: "v1",

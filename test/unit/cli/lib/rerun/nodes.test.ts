@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { correctedNodes } from "../../../../../cli/lib/rerun/nodes";
+import { correctedNodes, staleTunnels } from "../../../../../cli/lib/rerun/nodes";
 import { runningMachine, runOn } from "../../../../support/shell/running-node";
 
 const spec = (name, ...cidrs) => ({ name, cidrs });
@@ -21,6 +21,44 @@ test.each([
   ],
 ])("the Nodes to recreate for %s", (_, nodes, machines, expected) => {
   expect(correctedNodes(nodes, machines)).toEqual(expected);
+});
+
+const [mac, macV6] = ["82:63:9f:fb:0d:c0", "82:63:9f:fb:0d:c6"];
+const backend = (address) => `{"VNI":1,"VtepMAC":"${address}"}`;
+
+test.each([
+  ["its own endpoint", `x ${backend(mac)} 192.0.2.1`, [mac, "192.0.2.1"], false],
+  ["the MAC address of an earlier machine", `x ${backend("da:6c:ca:16:89:57")} 192.0.2.1`, [mac, "192.0.2.1"], true],
+  ["the IP address of an earlier machine", `x ${backend(mac)} 192.0.2.11`, [mac, "192.0.2.1"], true],
+  ["no annotations", "x", [mac, "192.0.2.1"], true],
+  ["only one of two endpoints", `x ${backend(mac)} null 192.0.2.1`, [mac, "192.0.2.1", macV6, "fd00::1"], true],
+  ["a different CNI", "x", [], false],
+  ["a different name", "y", [mac, "192.0.2.1"], false],
+])("whether to restart flannel for a Node with %s", (_, annotations, tunnel, isStale) => {
+  const machine = { ...spec("x"), tunnel };
+  expect(staleTunnels(`annotations ${annotations}\n`, [machine])).toEqual(isStale ? [machine] : []);
+});
+
+test("a machine reports the endpoints of flannel's tunnels, and of no other", () => {
+  const link = (name, address, local) =>
+    `3: ${name}: <UP> \\    link/ether ${address} brd ff:ff:ff:ff:ff:ff \\    vxlan id 1 local ${local} dev eth0`;
+  const links = [
+    link("flannel.1", mac, "192.0.2.1"),
+    link("flannel-v6.1", macV6, "fd00::1"),
+    link("vxlan0", "da:6c:ca:16:89:57", "192.0.2.9"),
+  ];
+  const machine = runningMachine("worker", { ip: `[[ $* != *vxlan* ]] || echo '${links.join("\n")}'` });
+  machine.write("/run/flannel/subnet.env", "");
+  machine.write("/var/lib/kubelet/kubeadm-flags.env", "");
+  expect(runOn(machine, "cli/lib/rerun/nodes.sh inspect").stdout).toBe(
+    `tunnel ${mac} 192.0.2.1\ntunnel ${macV6} fd00::1\n`,
+  );
+});
+
+test("restarts flannel on the given Nodes, and keeps the Nodes", () => {
+  const machine = runningMachine("control-plane", { kubectl: ":" });
+  expect(runOn(machine, "cli/lib/rerun/nodes.sh restart-flannel x y").status).toBe(0);
+  expect(machine.read("calls").match(/delete node|spec.nodeName=./g)).toEqual(["spec.nodeName=x", "spec.nodeName=y"]);
 });
 
 /** A worker whose flannel has a wrong CIDR, and has overwritten the IPv4 route of the bridge. */
@@ -55,6 +93,14 @@ test("waits for a Node's pod CIDR, and still lists the Nodes if a kubelet never 
     machine.input("awaited", awaited);
     expect(runOn(machine, "cli/lib/rerun/nodes.sh list")).toMatchObject({ status: 0, stdout: `node x  ${a}\n` });
   }
+});
+
+test("does not take the annotations of a Node for its pod CIDR", () => {
+  const listed = `node x  ${a}\nannotations x 192.0.2.1\n`;
+  const machine = runningMachine("control-plane", { kubectl: `printf '${listed}'` });
+  machine.input("awaited", "x cidr\n");
+  expect(runOn(machine, "cli/lib/rerun/nodes.sh list")).toMatchObject({ status: 0, stdout: listed });
+  expect(machine.read("calls").match(/get nodes/g)).toHaveLength(1);
 });
 
 function recreate(dryRun: string) {

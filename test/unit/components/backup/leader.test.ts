@@ -57,7 +57,9 @@ test.each([
 });
 
 test("a backup that is killed reports the signal, not its last progress line", () => {
-  const { status, report } = backUp("true", { mv: '[[ $1 != *.part ]] || exec kill -KILL $PPID; command -p mv "$@"' });
+  // The backup's own last line depends on how long the archive takes, so `mv` prints one before it kills the backup.
+  const mv = '[[ $1 != *.part ]] || { echo "moving the archive" >&2; exec kill -KILL $PPID; }; command -p mv "$@"';
+  const { status, report } = backUp("true", { mv });
   expect(status).toBe(137);
-  expect(report).toMatch(/^error=the backup was killed by SIGKILL; last output: backing up etcd on cp-1$/m);
+  expect(report).toMatch(/^error=the backup was killed by SIGKILL; last output: moving the archive$/m);
 });

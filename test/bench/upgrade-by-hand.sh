@@ -11,6 +11,16 @@ on() { "$engine" exec "$stack-$1" "${@:2}"; }
 
 kube() { on cp-1 kubectl --kubeconfig /etc/kubernetes/admin.conf "$@"; }
 
+import_images() {
+  # shellcheck disable=SC2016  # expanded by the shell in the container
+  on "$1" bash -euc '
+    for archive in "$0"/images/*.tar; do ctr -n k8s.io images import --local --all-platforms "$archive"; done
+    # The bundle may have a later patch release of etcd than kubeadm expects.
+    etcd=$(ctr -n k8s.io images list -q | grep /etcd: | sort -V | tail -n 1)
+    expected=$("$0/bin/kubeadm" config images list --kubernetes-version "$1" | grep /etcd:)
+    [ "$etcd" = "$expected" ] || ctr -n k8s.io images tag "$etcd" "$expected"' "$bundle" "$version"
+}
+
 # upgrade_node NODE KUBEADM-ARGUMENT…
 upgrade_node() {
   on "$1" install -m 755 "$bundle/bin/kubeadm" /usr/local/bin/
@@ -34,9 +44,7 @@ main() {
   engine=$1 stack=$2 bundle=/opt/kubeadm-ha/bundles/$3 version=$4
   local node pids=()
   for node in cp-1 cp-2 cp-3; do
-    # shellcheck disable=SC2016  # expanded by the shell in the container
-    on "$node" sh -ec 'for tar in "$0"/images/*.tar; do ctr -n k8s.io images import --local --all-platforms "$tar"; done' \
-      "$bundle" &
+    import_images "$node" &
     pids+=($!)
   done
   for node in "${pids[@]}"; do wait "$node"; done

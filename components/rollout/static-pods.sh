@@ -247,11 +247,12 @@ static_pods_undo() {
   CAUSE="cause_in kube-apiserver" poll 300 "the API server on $1 to be ready" kube_ready_at "$2"
 }
 
-# static_pods_logs POD: prints the pod's newest log directory, which is different for each version of the manifest.
-# Prints nothing if the pod has never started.
+# static_pods_logs POD: prints the directory of the pod's newest log, which is different for each version of the
+# manifest. Prints nothing if the pod has never started. The time of the directory itself is no guide, because it also
+# changes when the kubelet deletes the logs of a former pod.
 static_pods_logs() {
   # shellcheck disable=SC2012  # the kubelet creates these names
-  ls -td /var/log/pods/kube-system_"$1"-*/"$1" 2>/dev/null | head -n 1 || true
+  ls -t /var/log/pods/kube-system_"$1"-*/"$1"/* 2>/dev/null | sed -n '1s|/[^/]*$||p' || true
 }
 
 # static_pods_is_healthy POD ADDRESS LOGS: succeeds if a new pod has started and passes its health check. LOGS is the

@@ -16,7 +16,9 @@ file=\${*: -1}
 pod=$(basename $file .yaml) version=$(<$file)
 event "start $version $pod"
 rm -rf $root/var/log/pods/kube-system_$pod-*
-mkdir -p $cgroups/pod$pod-$version $root/var/log/pods/kube-system_$pod-cp-1_$pod-$version/$pod`;
+logs=$root/var/log/pods/kube-system_$pod-cp-1_$pod-$version/$pod
+mkdir -p $cgroups/pod$pod-$version $logs
+touch $logs/0.log`;
 
 /** Takes no time. A pod without a manifest stops only here, so a script that does not wait leaves the pod running. */
 const sleep = `exec 7>$there/kubelet.lock; flock 7
@@ -126,7 +128,7 @@ function addStaticPods(machine: Elsewhere): void {
     machine.write(`/etc/kubernetes/manifests/${pod}.yaml`, "old\n");
     machine.input(`wanted/${pod}.yaml`, "new\n");
     machine.mkdir(`/sys/fs/cgroup/pod${pod}-old`);
-    machine.mkdir(`/var/log/pods/kube-system_${pod}-cp-1_${pod}-old/${pod}`);
+    machine.write(`/var/log/pods/kube-system_${pod}-cp-1_${pod}-old/${pod}/0.log`, "");
   }
 }
 

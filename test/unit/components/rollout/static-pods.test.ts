@@ -47,6 +47,33 @@ describe("a change to only the etcd manifest", () => {
   });
 });
 
+describe("the kubelet's garbage collection of a former pod's logs", () => {
+  /** Bash code that leaves the pod's log directory empty and most recently modified, as before its removal. */
+  function collect(root: string, pod: string, version: string): string {
+    const logs = `${root}/var/log/pods/kube-system_${pod}-cp-1_${pod}-${version}/${pod}`;
+    return `mkdir -p ${logs} && touch -d tomorrow ${logs}`;
+  }
+
+  test("does not fail the update of a healthy pod", () => {
+    const etcdctl = `[ ! -d $cgroups/podetcd-new ] || { ${collect("$root", "etcd", "old")}; }`;
+    const machine = outdatedNode("control-plane", { etcdctl });
+    run(machine, "static_pods_apply cp-1 10.0.0.1");
+    expect(readManifests(machine)).toEqual(["new", "new", "new", "new"]);
+  });
+
+  test("does not let etcd stop before the API server", () => {
+    const machine = outdatedNode("control-plane");
+    const lines = `${collect(machine.root, "kube-apiserver", "older")}; static_pods_end kube-apiserver etcd`;
+    expect(run(machine, lines)).toEqual(["stop kube-apiserver", "stop etcd"]);
+  });
+
+  test("does not restart the kubelet for a mirror pod that is current", () => {
+    const machine = outdatedNode("control-plane", { kubectl: "echo etcd-old" });
+    machine.input("static-pods/changed", "etcd\n");
+    expect(run(machine, `${collect(machine.root, "etcd", "older")}; static_pods_show cp-1`)).toEqual([]);
+  });
+});
+
 test.each([
   { kubelet: "has just started", age: 0, failures: 3, requests: 4 },
   { kubelet: "has run for a minute", age: 60, failures: 3, requests: 0 },

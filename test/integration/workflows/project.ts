@@ -34,11 +34,8 @@ export class Project {
   /** Creates the project without a stack, and commits it. */
   async create(): Promise<void> {
     const { PULUMI_BACKEND_URL, PULUMI_CONFIG_PASSPHRASE_FILE, PULUMI_STACK, ...lab } = await labEnvironment("unused");
-    const npm = {
-      npm_config_cache: await this.npmCache(),
-      npm_config_prefer_offline: "true",
-      npm_config_audit: "false",
-    };
+    // With `prefer-offline`, `npm ci` would trust cached metadata that is older than the project's lock file.
+    const npm = { npm_config_cache: await this.npmCache(), npm_config_audit: "false" };
     this.env = { ...lab, ...quick, ...npm };
     mkdirSync(this.directory);
     await { clone: this.clone, init: this.init, library: this.library }[this.layout].call(this);

@@ -251,8 +251,10 @@ static_pods_undo() {
 # manifest. Prints nothing if the pod has never started. The time of the directory itself is no guide, because it also
 # changes when the kubelet deletes the logs of a former pod.
 static_pods_logs() {
-  # shellcheck disable=SC2012  # the kubelet creates these names
-  ls -t /var/log/pods/kube-system_"$1"-*/"$1"/* 2>/dev/null | sed -n '1s|/[^/]*$||p' || true
+  local log
+  # Rotated files count too, because a pod briefly has no other log during a rotation.
+  log=$(cause_pod_log "$1" '*')
+  [ -z "$log" ] || echo "${log%/*}"
 }
 
 # static_pods_is_healthy POD ADDRESS LOGS: succeeds if a new pod has started and passes its health check. LOGS is the

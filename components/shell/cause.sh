@@ -35,10 +35,17 @@ cause_in() {
   fi
 }
 
-# cause_pod_log NAME: prints the path of the newest log of a pod in kube-system, if there is one.
+# cause_pod_log NAME [PATTERN]: prints the path of the newest log of a pod in kube-system, if there is one. PATTERN
+# matches the file name (default: *.log). The symlinks lead to the logs in a current or former custom podLogsDir.
+# shellcheck disable=SC2012,SC2206  # the kubelet creates these names, and PATTERN is a glob
 cause_pod_log() {
-  # shellcheck disable=SC2012  # the kubelet creates these names
-  ls -t /var/log/pods/kube-system_"$1"-*/"$1"/*.log | sed -n 1p || true
+  local link target pattern=${2:-*.log}
+  local files=(/var/log/pods/kube-system_"$1"-*/"$1"/$pattern)
+  for link in /var/log/containers/"$1"-*_kube-system_*.log; do
+    target=$(readlink "$link") || continue
+    [[ $target != */"$1"/+([0-9]).log ]] || files+=("${target%/*}"/$pattern)
+  done
+  ls -t "${files[@]}" 2>/dev/null | sed -n 1p || true
 }
 
 # cause_in_log NAME FILE: prints the last error in a container's log.

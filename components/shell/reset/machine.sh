@@ -115,6 +115,11 @@ reset_data() {
 # Deletes the pod logs and the audit log, because they contain user data. Users who need these logs must copy them
 # before the machine is reset.
 reset_logs() {
+  local custom
+  custom=$(sed -n 's/^podLogsDir: //p' "$RESET_KUBELET/config.yaml" 2>/dev/null || true)
+  # A custom directory may contain other files. The name of a pod's directory ends in the pod's UID.
+  [ ! -d "$custom" ] || find "$custom/" -mindepth 1 -maxdepth 1 -regextype posix-extended \
+    -regex '.*/[^/_]+_[^/_]+_[0-9a-f-]{32,36}' -exec rm -rf {} +
   rm -rf /var/log/pods /var/log/containers /var/log/kubernetes/audit
   reset_remove_empty /var/log/kubernetes
 }

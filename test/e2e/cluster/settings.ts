@@ -14,7 +14,7 @@ const change = (lab: Lab, keys: string[], apiServer: Record<string, string>) =>
     cluster: {
       backup: {},
       extraSans: ["api.changed.example"],
-      kubelet: { maxPods: 99 },
+      kubelet: { maxPods: 99, podLogsDir: "/var/log/pods-moved" },
       apiServer: { extraArgs: apiServer },
       security: { encryption: { keys }, audit: { policy } },
     },
@@ -78,6 +78,7 @@ export function refusesSettings(lab: Lab): void {
       expect(changed(before, after, name), name).toEqual([]);
       await readsSecret(lab, name, "before", "first");
       await readsSecret(lab, name, "after", "second");
+      expect(await lab.on(name, "ls /var/log/pods-moved"), name).toContain(`kube-system_kube-apiserver-${name}_`);
       expect(await lab.on(name, "cat /etc/kubernetes/security/encryption.yaml"), name).not.toContain("key-1");
     }
     expect(await keysInUse(lab)).toEqual(["key-2"]);

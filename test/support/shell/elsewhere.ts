@@ -1,5 +1,14 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
 import { shellSources } from "../../../components/remote/sources";
 import { Sandbox } from "./sandbox";
 
@@ -49,6 +58,12 @@ export class Elsewhere {
   /** Creates a directory on the fake machine. */
   mkdir(path: string): void {
     mkdirSync(join(this.root, path), { recursive: true });
+  }
+
+  /** Creates a symlink on the fake machine. */
+  link(path: string, target: string): void {
+    this.mkdir(dirname(path));
+    symlinkSync(join(this.root, target), join(this.root, path));
   }
 
   /** Removes these binaries from the fake machine's PATH. */

@@ -9,16 +9,21 @@ export const staticPods = ["etcd", "kube-apiserver", "kube-controller-manager", 
 const common = `root=$there/root; manifests=$root/etc/kubernetes/manifests cgroups=$root/sys/fs/cgroup
 event() { echo "$*" >>$there/events; }`;
 
-/** The kubelet starts a static pod as soon as its manifest is moved into place. */
+/**
+ * The kubelet starts a static pod as soon as its manifest is moved into place. The file `pod-logs-dir` in the sandbox
+ * has the kubelet setting `podLogsDir`.
+ */
 const mv = `command -p mv "$@" || exit
 file=\${*: -1}
 [[ $file == $manifests/*.yaml ]] || exit 0
 pod=$(basename $file .yaml) version=$(<$file)
 event "start $version $pod"
-rm -rf $root/var/log/pods/kube-system_$pod-*
-logs=$root/var/log/pods/kube-system_$pod-cp-1_$pod-$version/$pod
-mkdir -p $cgroups/pod$pod-$version $logs
-touch $logs/0.log`;
+directory=$root$(cat $there/pod-logs-dir 2>/dev/null || echo /var/log/pods)
+rm -rf "$directory"/kube-system_$pod-*
+logs=$directory/kube-system_$pod-cp-1_$pod-$version/$pod
+mkdir -p $cgroups/pod$pod-$version "$logs" $root/var/log/containers
+touch "$logs/0.log"
+ln -sf "$logs/0.log" $root/var/log/containers/$pod-cp-1_kube-system_$pod-$version.log`;
 
 /** Takes no time. A pod without a manifest stops only here, so a script that does not wait leaves the pod running. */
 const sleep = `exec 7>$there/kubelet.lock; flock 7

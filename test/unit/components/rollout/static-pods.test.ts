@@ -74,6 +74,29 @@ describe("the kubelet's garbage collection of a former pod's logs", () => {
   });
 });
 
+describe.each([
+  { change: "is set", before: "/var/pod logs", after: "/var/pod logs" },
+  { change: "was just set", before: "/var/log/pods", after: "/var/pod logs" },
+  { change: "was just removed", before: "/var/pod logs", after: "/var/log/pods" },
+])("if the kubelet setting podLogsDir $change", ({ before, after }) => {
+  function node(): Elsewhere {
+    const machine = outdatedNode("control-plane");
+    machine.remove("/var/log/pods");
+    for (const pod of staticPods) {
+      const log = `${before}/kube-system_${pod}-cp-1_${pod}-old/${pod}/0.log`;
+      machine.write(log, "");
+      machine.link(`/var/log/containers/${pod}-cp-1_kube-system_${pod}-old.log`, log);
+    }
+    machine.note("pod-logs-dir", after);
+    return machine;
+  }
+
+  test("the pods are updated in the usual order", () => {
+    const apply = "sleep() { SECONDS=$((SECONDS + 10)); command sleep 1; }; static_pods_apply cp-1 10.0.0.1";
+    expect(run(node(), apply)).toEqual(run(outdatedNode("control-plane"), apply));
+  });
+});
+
 test.each([
   { kubelet: "has just started", age: 0, failures: 3, requests: 4 },
   { kubelet: "has run for a minute", age: 60, failures: 3, requests: 0 },

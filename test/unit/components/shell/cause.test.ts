@@ -28,6 +28,18 @@ test("a wait for a static pod shows the kubelet's error until the pod has a log"
   expect(errorOf(machine, wait)).toContain("kube-scheduler logged: unknown flag");
 });
 
+test("a wait for a static pod shows its log from a custom podLogsDir, and not the log of a similar container", () => {
+  const machine = new Elsewhere({ journalctl, systemctl: "exit 1" });
+  machine.write("/etc/kubernetes/manifests/etcd.yaml", "");
+  const wait = 'touch -d yesterday "$MANIFESTS/etcd.yaml"; CAUSE="cause_in etcd" poll 10 "etcd" false';
+  for (const container of ["etcd", "etcd-metrics"]) {
+    const log = `/var/pods/kube-system_${container}-cp-1_1/${container}/0.log`;
+    machine.write(log, `time stderr F ${container} has failed\n`);
+    machine.link(`/var/log/containers/${container}-cp-1_kube-system_${container}-0123.log`, log);
+  }
+  expect(errorOf(machine, wait)).toContain("etcd logged: etcd has failed");
+});
+
 test("a wait stops early if the API server finds an object invalid", () => {
   const machine = new Elsewhere({ kubectl: `echo 'The Node "cp-1" is invalid: metadata.labels' >&2; exit 1` });
   expect(errorOf(machine, "kube_retry label node cp-1")).toMatch(/stopped waiting.*is invalid: metadata.labels/);

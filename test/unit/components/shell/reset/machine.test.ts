@@ -51,6 +51,17 @@ describe("the reset of a control-plane node", () => {
     expect(left(machine)).toEqual(before.filter(stays));
   });
 
+  test("deletes the pod logs in a custom podLogsDir, and keeps the other files there", () => {
+    const { machine } = controlPlane();
+    machine.write("/var/lib/kubelet/config.yaml", `podLogsDir: ${machine.root}/var/pod logs\n`);
+    machine.write("/var/pod logs/kube-system_etcd-cp-1_0123456789abcdef0123456789abcdef/etcd/0.log", "x\n");
+    machine.write("/var/pod logs/default_web_01234567-89ab-cdef-0123-456789abcdef/web/0.log", "x\n");
+    machine.write("/var/pod logs/audit_2026_01/notes", "x\n");
+    const { status, stderr } = run(machine);
+    expect(status, stderr).toBe(0);
+    expect(machine.below("/var/pod logs")).toEqual(["audit_2026_01", "audit_2026_01/notes"]);
+  });
+
   test("works without kubeadm and with an unresponsive containerd", () => {
     const { machine, before } = controlPlane({
       ctr: "exec sleep 60",

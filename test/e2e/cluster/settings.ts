@@ -57,6 +57,8 @@ export function refusesSettings(lab: Lab): void {
     expect(ended.status).not.toBe(0);
     expect(ended.output).toContain("error: kube-apiserver on cp-1 did not become healthy");
     expect(ended.output).toContain("--goaway-chance can not be less than 0 or greater than 0.02");
+    // The reason came from the custom podLogsDir, which applies to the pods that start after the previous update.
+    expect(await lab.on("cp-1", "ls /var/log/pods-moved")).toContain("kube-system_kube-apiserver-cp-1_");
     expect(answers.gap, failed(answers)).toBeLessThan(3);
 
     const after = await pods(lab);
@@ -78,7 +80,6 @@ export function refusesSettings(lab: Lab): void {
       expect(changed(before, after, name), name).toEqual([]);
       await readsSecret(lab, name, "before", "first");
       await readsSecret(lab, name, "after", "second");
-      expect(await lab.on(name, "ls /var/log/pods-moved"), name).toContain(`kube-system_kube-apiserver-${name}_`);
       expect(await lab.on(name, "cat /etc/kubernetes/security/encryption.yaml"), name).not.toContain("key-1");
     }
     expect(await keysInUse(lab)).toEqual(["key-2"]);

@@ -45,8 +45,8 @@ export class Library {
   private constructor(readonly project: Consumer) {}
 
   /** `program` is a different program in test/fixtures, which reads its own kind of edit.json. */
-  static async begin(program?: string): Promise<Library> {
-    const project = new Consumer("library", { ...(await labEnvironment("library")), ...quick });
+  static async begin(program?: string, env: NodeJS.ProcessEnv = {}): Promise<Library> {
+    const project = new Consumer("library", { ...(await labEnvironment("library")), ...quick, ...env });
     project.copy(join(root, "test/fixtures/library"), ".");
     if (program) project.copy(join(root, "test/fixtures", program), "program.js");
     project.copy(join(root, "dist"), "dist");

@@ -1,4 +1,5 @@
-import { createServer, type Server } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { gunzipSync } from "node:zlib";
 import ssh2, { type Connection } from "ssh2";
 import { newSshKey } from "../ssh-key";
@@ -17,8 +18,11 @@ export interface ReceivedStep {
   machine: string;
   /** The script's path, such as `rollout/control-plane.sh`. */
   script: string;
+  args: string[];
   /** The script's input files, by name. */
   input: Record<string, string>;
+  /** Writes to the script's standard output. */
+  print(text: string): void;
 }
 
 /**
@@ -50,17 +54,38 @@ export class YesMachines {
   /** Starts the SSH server of one fake machine. Nothing listens on the machine's private address. */
   async start(name: string, number: number, port = 0): Promise<YesMachine> {
     const address = `127.0.1.${number}`;
-    const protocol = () =>
-      new ssh2.Server({ hostKeys: this.readHostKeys?.(name) ?? [this.key.private] }, (client) =>
-        this.serve(name, client),
-      );
+    const at = await this.listen(address, port, (socket) => this.answer(name, socket));
+    return { name, address, privateAddress: `10.0.0.${number}`, port: at, hostKey: this.key.public };
+  }
+
+  /** Starts a bastion on 127.0.0.1. `route` returns the machine at an address, if there is one. */
+  async startBastion(route: (address: string) => string | undefined, port = 0) {
+    const forward = (client: Connection) => {
+      client.on("error", () => client.end()).on("authentication", (ctx) => ctx.accept());
+      client.on("tcpip", (accept, reject, { destIP }) => {
+        const name = route(destIP);
+        if (name === undefined) reject();
+        else this.answer(name, accept());
+      });
+    };
+    // ssh2's ChaCha20 has global state, so it cannot encrypt both the inner and the outer connection.
+    const algorithms = { cipher: ["aes128-gcm@openssh.com" as const] };
+    const server = new ssh2.Server({ hostKeys: [this.key.private], algorithms }, forward);
+    const at = await this.listen("127.0.0.1", port, (socket) => server.injectSocket(socket));
+    return { host: "127.0.0.1", port: at, hostKey: this.key.public, privateKey: this.key.private };
+  }
+
+  private async listen(address: string, port: number, accept: (socket: Socket) => void): Promise<number> {
     // Nagle's algorithm and delayed acknowledgements would hold up every handshake several times for 40 ms.
-    const server = createServer({ noDelay: true }, (socket) => protocol().injectSocket(socket));
+    const server = createServer({ noDelay: true }, accept);
     this.servers.push(server);
     await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, address, resolve));
-    const at = server.address();
-    if (at === null || typeof at === "string") throw new Error(`${name} is not listening on a TCP port`);
-    return { name, address, privateAddress: `10.0.0.${number}`, port: at.port, hostKey: this.key.public };
+    return (server.address() as AddressInfo).port;
+  }
+
+  private answer(name: string, socket: Duplex): void {
+    const hostKeys = this.readHostKeys?.(name) ?? [this.key.private];
+    new ssh2.Server({ hostKeys }, (client) => this.serve(name, client)).injectSocket(socket as Socket);
   }
 
   /** Clears the recorded scripts, uploads and logins. */
@@ -95,8 +120,10 @@ export class YesMachines {
         channel.on("end", async () => {
           let status = script === this.failing ? 1 : 0;
           try {
+            const args = / -- (.*) # /.exec(command)?.[1].split(" ") ?? [];
+            const print = (text: string) => void channel.write(text);
             if (!isOwnerCheck && !isUpload)
-              await this.onStep?.({ machine, script, input: readInput(`${Buffer.concat(stdin)}`) });
+              await this.onStep?.({ machine, script, args, input: readInput(`${Buffer.concat(stdin)}`), print });
           } catch (error) {
             channel.stderr.write(`error: ${(error as Error).message}\n`);
             status = 1;

@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { brotliCompressSync, constants } from "node:zlib";
 import { z } from "zod";
 import { newAuthority } from "../authority";
+import { defaults, type Result, Site } from "../cloud/site";
 import type { Any } from "../model";
 import { type YesMachine, YesMachines } from "../pulumi/yes-machines";
 import { newSshKey } from "../ssh-key";
@@ -23,6 +24,15 @@ function writeJson(name: string, value: unknown): void {
   // these repetitions.
   const params = { [constants.BROTLI_PARAM_LGWIN]: 24, [constants.BROTLI_PARAM_QUALITY]: 9 };
   write(`${name}.json.br`, brotliCompressSync(JSON.stringify(value), { params }));
+}
+
+/** Removes the source positions, because they contain local file paths. Pulumi uses them only in messages. */
+function withoutPositions(state: Any): Any {
+  for (const resource of state.deployment.resources) {
+    delete resource.sourcePosition;
+    delete resource.stackTrace;
+  }
+  return state;
 }
 
 async function configOf(program: ProgramKind, machines: YesMachine[]): Promise<Any> {
@@ -60,12 +70,7 @@ async function freezeStack(name: string, program: ProgramKind, port: number, key
     project.configure(config);
     await project.pulumi("stack", "init");
     await project.pulumi("up", "--yes", "--skip-preview");
-    const state = JSON.parse(await project.pulumi("stack", "export", "--show-secrets"));
-    // Remove the source positions, because they contain local file paths. Pulumi uses them only in messages.
-    for (const resource of state.deployment.resources) {
-      delete resource.sourcePosition;
-      delete resource.stackTrace;
-    }
+    const state = withoutPositions(JSON.parse(await project.pulumi("stack", "export", "--show-secrets")));
     writeJson(name, { program, config, machines, hostKey, state } satisfies StackFixture);
   } finally {
     servers.stop();
@@ -89,8 +94,43 @@ function freezeBackupKeys(): void {
   writeJson("backup-keys", { stack: cluster.urn.split("::").pop(), kubernetesVersion, resources });
 }
 
+/**
+ * Freezes a stack on the fake cloud after a resize and three replacements, and again after a blocked destroy. Uses the
+ * build of this checkout.
+ */
+async function freezeCloud(name: "vms" | "aws", port: number): Promise<void> {
+  const settings = { ...defaults, aws: name === "aws" };
+  const site = await Site.open(
+    { settings, vms: [], bastion: { key: newSshKey(), port } },
+    `releases/${version}/cloud.js`,
+  );
+  const save = async (file: string): Promise<void> => {
+    const saved = await site.save();
+    writeJson(file, { ...saved, state: withoutPositions(saved.state) });
+  };
+  const succeed = async (result: Promise<Result>): Promise<void> => {
+    const { status, output } = await result;
+    if (status !== 0) throw new Error(output);
+  };
+  try {
+    await succeed(site.up());
+    site.edit({ size: "m6i.xlarge" });
+    await succeed(site.up());
+    for (const machine of ["cp-2", "cp-3", "w-1"]) await succeed(site.up(...site.replacing(machine)));
+    await save(name);
+    // To find what it must keep, Pulumi 3.260 visits every path of the dependency graph. AWS has too many.
+    if (name === "aws") return;
+    await succeed(site.pulumi("destroy", "--yes", "--skip-preview", "--exclude-protected"));
+    await save(`${name}-after-destroy`);
+  } finally {
+    site.end();
+  }
+}
+
 async function main(): Promise<void> {
   if (process.argv[3] === "--backup-keys") return freezeBackupKeys();
+  const port = 22_000 + 10 * releases.indexOf(version);
+  if (process.argv[3] === "--cloud") return freezeCloud("vms", port + 3).then(() => freezeCloud("aws", port + 4));
   write("names.txt", `${(await publicNames(checkout)).join("\n")}\n`);
   write("machine-names.txt", `${machineNames(checkout).join("\n")}\n`);
   write("step-ids.txt", `${stepIds().join("\n")}\n`);
@@ -98,7 +138,6 @@ async function main(): Promise<void> {
   writeJson("configuration-schema", z.toJSONSchema(configSchema, { io: "input" }));
   const packageSchema = join(checkout, "dist/plugin/schema.json");
   if (existsSync(packageSchema)) writeJson("package-schema", JSON.parse(readFileSync(packageSchema, "utf8")));
-  const port = 22_000 + 10 * releases.indexOf(version);
   await freezeStack("stack", "clone", port);
   // Only 0.1 made the comment of a host key part of the instance ID.
   if (version === "0.1") await freezeStack("stack-key-comments", "clone", port + 1, " root@host");

@@ -4,7 +4,7 @@
 # Sourced, never run. The caller sets RESTORE to the directory for the saved state.
 # lint: requires RESTORE
 load shell/kube/api shell/kube/dns membership/removed-machines shell/kube/explain shell/kube/explain-webhook
-load shell/kube/dns-policy
+load shell/kube/dns-policy shell/membership/allowlist shell/membership/fence
 
 # The ConfigMaps to preserve, as "NAMESPACE NAME".
 NODE_STATE_SETTINGS=("kube-system kubeadm-config" "kube-system kubelet-config" "kube-system kube-proxy"
@@ -20,6 +20,7 @@ node_state_save() {
   local settings addon
   poll 60 "the API to list the Nodes" node_state_save_nodes
   for settings in "${NODE_STATE_SETTINGS[@]}"; do
+    if [ "$settings" = "kube-system $ALLOWLIST_CONFIGMAP" ] && node_state_has_stale_allowlist; then continue; fi
     # shellcheck disable=SC2086  # two words
     kube_query get configmap --ignore-not-found -o yaml -n $settings | node_state_strip >"$RESTORE/${settings/ /_}.yaml"
   done
@@ -30,6 +31,16 @@ node_state_save() {
   dns_former_replicas >"$RESTORE/dns"
   # A resumed restore takes this file as proof that everything was saved.
   mv "$RESTORE/nodes.yaml.new" "$RESTORE/nodes.yaml"
+}
+
+# An earlier restore may have brought back an old allowlist. Reapplying it would give it a new resource version, and a
+# machine that it records as removed would then stop, although the machine has joined again.
+node_state_has_stale_allowlist() {
+  local version listed
+  listed=$(cat "$FENCE_LISTED" 2>/dev/null) || return 1
+  version=$(kube_query -n kube-system get configmap "$ALLOWLIST_CONFIGMAP" --ignore-not-found \
+    -o 'jsonpath={.metadata.resourceVersion}') || exit 1
+  [ -n "$version" ] && [ "$version" -lt "${listed:-0}" ]
 }
 
 node_state_save_nodes() {

@@ -54,9 +54,10 @@ list_nodes() {
 }
 
 # Lists the Nodes, and waits briefly for a configured Node that is missing. After a restore, its kubelet may have been
-# rejected as a removed machine until the allowlist was written. A kubelet retries every 7 s.
+# rejected as a removed machine until the allowlist was written. A kubelet retries every 7 s. A worker that has stopped
+# because of its removal checks every 30 s whether it is listed again.
 await_nodes() {
-  local end=$((SECONDS + 10))
+  local end=$((SECONDS + 50))
   list_nodes
   while [ "$SECONDS" -lt "$end" ] && lacks_node; do
     sleep 2
@@ -88,7 +89,7 @@ reconcile_node() {
   line=$(node_line "$node")
   taints=${MANAGED_TAINTS[$node]:-} labels=${MANAGED_LABELS[$node]:-}
   [ -n "$line" ] || {
-    say "note: the Node $node does not exist; reboot the machine to register it again"
+    say "note: the Node $node does not exist; run 'kubeadm-ha repair $node --yes' to register it again"
     # Keep this Node's list of managed taints and labels, because the Node may register again with them.
     managed_add "$node" "$taints" "$labels"
     return

@@ -2,7 +2,8 @@
 # Stops Kubernetes on a node that was removed from the cluster while it was unreachable. Sourced, never run.
 # kubeadm-ha-fence.timer runs fence_check on every node.
 #
-# Guarantees: no data is deleted, and a join reverts the stop. A node is stopped only if all of these are true:
+# Guarantees: no data is deleted, and a join reverts the stop. A worker also starts again if a newer allowlist lists
+# it. A node is stopped only if all of these are true:
 # - The allowlist records the node's name and one of its addresses as removed.
 # - That allowlist is newer than every allowlist that listed the node. A restore can bring back an older allowlist.
 # - The removal is complete: the Node is deleted or has a different machine's address, and the etcd member is removed.
@@ -18,6 +19,8 @@ FENCE_TIMER=kubeadm-ha-fence.timer
 FENCE_LISTED=$STATE/listed
 # The units that fence_stop has disabled, one per line.
 FENCE_DISABLED=$STATE/fenced
+# The resource version of the allowlist because of which this worker has stopped.
+FENCE_STOPPED=$STATE/fenced-at
 
 fence_install() {
   local file
@@ -62,11 +65,13 @@ UNIT
 fence_lift() {
   local unit
   [ ! -f "$FENCE_LISTED" ] || [ "$(node_own_name)" = "$1" ] || return 0
-  rm -f "$FENCE_LISTED"
-  [ -f "$FENCE_DISABLED" ] || return 0
-  say "starting Kubernetes on $(hostname), which stopped after its removal from the cluster"
-  while read -r unit; do systemctl enable --quiet --now "$unit"; done <"$FENCE_DISABLED"
-  rm "$FENCE_DISABLED"
+  if [ -f "$FENCE_DISABLED" ]; then
+    say "starting Kubernetes on $(hostname), which stopped after its removal from the cluster"
+    # A new Node may get a different pod CIDR.
+    systemctl is-active --quiet kubelet || node_clear_network
+    while read -r unit; do systemctl enable --quiet --now "$unit"; done <"$FENCE_DISABLED"
+  fi
+  rm -f "$FENCE_LISTED" "$FENCE_DISABLED" "$FENCE_STOPPED"
 }
 
 fence_check() {
@@ -78,13 +83,15 @@ fence_check() {
   [ -f "$KUBE_CONFIG" ] || kube_use /etc/kubernetes/kubelet.conf
   allowlist=$(kube_curl "$path?resourceVersion=0&pretty=false" -f 2>/dev/null) || return 0
   version=$(fence_field resourceVersion <<<"$allowlist")
-  listed=$(cat "$FENCE_LISTED" 2>/dev/null) || true
+  listed=$(cat "$FENCE_STOPPED" 2>/dev/null || cat "$FENCE_LISTED" 2>/dev/null) || true
   [[ $version =~ ^[0-9]+$ && $listed =~ ^[0-9]*$ ]] && [ "$version" -gt "${listed:-0}" ] || return 0
   if fence_has_machine "$node" "$(fence_field nodes <<<"$allowlist")"; then
+    # A control-plane node needs a new etcd member, which only a join adds.
+    [ -f "$PKI/apiserver.crt" ] || fence_lift "$node"
     echo "$version" >"$FENCE_LISTED"
   elif [ -n "$listed" ] && fence_has_machine "$node" "$(fence_field removed <<<"$allowlist")" &&
     fence_node_is_gone "$node" && fence_member_is_gone; then
-    fence_stop "$node"
+    fence_stop "$node" "$version"
   fi
 }
 
@@ -133,7 +140,7 @@ fence_member_is_gone() {
   members=$(etcd_members) && [[ -n $members && $members != *"|$url|"* ]]
 }
 
-# fence_stop NODE: the timer stops last, so that it repeats an interrupted stop.
+# fence_stop NODE VERSION: the last command marks the stop as complete, so that the timer repeats an interrupted stop.
 fence_stop() {
   local unit
   say "$1 was removed from the cluster; stopping Kubernetes on this machine (see docs/nodes.md)"
@@ -141,7 +148,7 @@ fence_stop() {
   # An API server that shuts down gracefully removes itself from the `kubernetes` Service.
   [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || attempt pods_terminate
   poll 30 "the pod processes on $(hostname) to exit" reset_pods_kill
-  fence_disable "$FENCE_TIMER"
+  if [ -f "$PKI/apiserver.crt" ]; then fence_disable "$FENCE_TIMER"; else echo "$2" >"$FENCE_STOPPED"; fi
 }
 
 fence_disable() {

@@ -25,3 +25,16 @@ test.each([
   expect(status, stderr).toBe(0);
   expect(machine.read("calls").includes("delete configmap kubeadm-ha-key-sets")).toBe(isDeleted);
 });
+
+test.each([
+  ["the current allowlist", 20, true],
+  ["an allowlist that an earlier restore has brought back", 10, false],
+])("before a restore, %s is saved: %s", (_, version, isSaved) => {
+  const kubectl = `case $* in *resourceVersion*) echo ${version} ;; *configmap*) echo data ;; esac`;
+  const machine = runningMachine("control-plane", { kubectl });
+  machine.write(`${state}/listed`, "20\n");
+  machine.write(`${state}/restore/unused`, "");
+  const { status, stderr } = machine.run(["cli/restore/node-state"], "RESTORE=$STATE/restore; node_state_save");
+  expect(status, stderr).toBe(0);
+  expect(machine.below(`${state}/restore`).includes("kube-system_kubeadm-ha-nodes.yaml")).toBe(isSaved);
+});

@@ -86,7 +86,7 @@ describe("reconciling labels and taints", () => {
       inPools: "w-1",
     });
     expect({ status, changed }).toEqual({ status: 0, changed: [apply] });
-    expect(stderr).toMatch(/^reconciling .*\nnote: .*Node w-2 does not exist.*reboot.*\n$/);
+    expect(stderr).toMatch(/^reconciling .*\nnote: .*Node w-2 does not exist.*repair w-2 --yes.*\n$/);
   });
 
   test("removes kubeadm's taint from a schedulable control-plane node, but not if a user added it later", () => {

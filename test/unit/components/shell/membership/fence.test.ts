@@ -15,6 +15,7 @@ function controlPlane() {
   const failing = '[[ "$0 $*" != *"$(cat $there/failing)"* ]] || exit 1\n';
   const machine = new Elsewhere({
     ss: "",
+    nft: "",
     sleep: "",
     "systemd-analyze": "",
     openssl: "echo '    commonName = system:node:cp-3'",
@@ -24,6 +25,7 @@ function controlPlane() {
     kubectl: `${failing}case $* in *" get node "*) cat $there/node ;; *) echo 'cp-1 "10.0.0.11"' ;; esac`,
     systemctl: `case $1 in
       is-enabled) [ -e "$there/enabled/\${@: -1}" ] ;;
+      is-active) [ -e "$there/enabled/\${@: -1}.service" ] ;;
       enable) touch "$there/enabled/\${@: -1}" ;;
       disable) rm "$there/enabled/\${@: -1}" ;;
     esac`,
@@ -62,6 +64,15 @@ function listed(version = 10) {
   return machine;
 }
 
+function worker() {
+  const machine = listed();
+  for (const path of ["admin.conf", "manifests", "pki/apiserver.crt"]) machine.remove(`/etc/kubernetes/${path}`);
+  machine.write("/etc/kubernetes/kubelet.conf", "    server: https://10.0.0.10:6443\n");
+  return machine;
+}
+
+const onlyTimer = ["kubeadm-ha-fence.timer"];
+
 describe("a node stops", () => {
   test("after its removal, deletes nothing, and starts again when it joins", () => {
     const machine = listed();
@@ -77,10 +88,18 @@ describe("a node stops", () => {
   });
 
   test("if it is a worker whose Node belongs to a replacement with the same name", () => {
-    const machine = listed();
-    for (const path of ["admin.conf", "manifests"]) machine.remove(`/etc/kubernetes/${path}`);
-    machine.write("/etc/kubernetes/kubelet.conf", "    server: https://10.0.0.10:6443\n");
-    expect(check(machine, { nodes: "cp-3 10.0.0.14\n", node: "Node 10.0.0.14" })).toEqual([]);
+    expect(check(worker(), { nodes: "cp-3 10.0.0.14\n", node: "Node 10.0.0.14" })).toEqual(onlyTimer);
+  });
+
+  test("until a newer allowlist lists it again, if it is a worker", () => {
+    const machine = worker();
+    const relisted = { nodes: other + own, removed: "" };
+    expect([check(machine), check(machine)]).toEqual([onlyTimer, onlyTimer]);
+    expect(machine.read("calls").match(/systemctl stop kubelet/g)).toHaveLength(1);
+    expect(check(machine, { ...relisted, version: 15 })).toEqual(onlyTimer);
+    expect(check(machine, { ...relisted, version: 30 })).toEqual(units);
+    expect(machine.read("calls")).toMatch(/ip link delete cni0.*enable --quiet --now kubelet/s);
+    expect(check(machine, { version: 40 })).toEqual(onlyTimer);
   });
 });
 

@@ -1,8 +1,6 @@
 // The roles of machines, and which machines run etcd and the load balancer.
 
-import type { ListedCluster, ListedMachine, Role } from "../../components/remote/inventory";
-
-export const roles: Role[] = ["etcd", "control-plane", "load-balancer", "worker"];
+import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 
 /** Whether a machine should run an etcd member. */
 export function hasMember(

@@ -1,6 +1,6 @@
+import { roles } from "../../components/machines/order";
 import type { Declaration } from "../lib/command";
 import { clusterFlags } from "../lib/flags";
-import { roles } from "../lib/roles";
 
 export const reboot = {
   name: "reboot",
@@ -25,7 +25,8 @@ export const reboot = {
     yes: { description: "perform the reboots" },
     batch: {
       value: "COUNT",
-      description: "how many workers reboot at the same time (default: 10% of the selected workers, at least 1)",
+      description:
+        "how many workers reboot at the same time (default: upgrade.maxUnavailable, or 10% of the selected workers)",
     },
     timeout: { value: "SECONDS", description: "the time limit for each drain, boot and health check", default: "600" },
     cancel: { description: "abandon an unfinished run, and uncordon the nodes that it cordoned" },

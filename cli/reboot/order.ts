@@ -1,6 +1,5 @@
+import { planBatches } from "../../components/machines/order";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
-import { batches } from "../../components/util/batches";
-import { roles } from "../lib/roles";
 import { machinesNamed } from "../lib/stack/stack";
 
 /** A machine, and the words that `reboot.sh state` printed on it. */
@@ -25,16 +24,10 @@ export function select(
   );
 }
 
-/**
- * Returns the batches in which the machines reboot. A machine whose reboot was interrupted comes first in its role. The
- * holder of the virtual IP comes last, so that the address moves only once.
- */
+/** Returns the batches in which the machines reboot. The holder of the virtual IP is last, so that it moves only once. */
 export function rebootOrder(machines: Observed[], batchSize?: number): Observed[][] {
-  const rank = ({ states }: Observed): number => (states.includes("started") ? -1 : Number(states.includes("holder")));
-  return roles.flatMap((role) =>
-    batches(
-      machines.filter((machine) => machine.role === role).sort((a, b) => rank(a) - rank(b)),
-      role === "worker" ? batchSize : 1,
-    ),
-  );
+  return planBatches(machines, batchSize, ({ states }) => {
+    if (states.includes("started")) return "unfinished";
+    return states.includes("holder") ? "last" : "normal";
+  });
 }

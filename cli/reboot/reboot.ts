@@ -6,8 +6,8 @@ import { withEach } from "../lib/ssh/ssh";
 import { exportState, openCluster } from "../lib/stack/stack";
 import type { reboot } from "./command";
 import { observe, rebootMachine, rebootStep } from "./machine";
+import { readOptions } from "./options";
 import { type Observed, rebootOrder, select } from "./order";
-import { readProxy } from "./proxy";
 
 type Flags = FlagValues<typeof reboot.flags>;
 
@@ -16,7 +16,8 @@ export async function rebootMachines(flags: Flags, names: string[]): Promise<num
   const timeout = parseCount("--timeout", flags.timeout);
   const state = await exportState(flags.stack, "--show-secrets");
   const cluster = openCluster(JSON.parse(state), flags.cluster);
-  const settings = { timeout, command: flags.command, proxy: readProxy(state, cluster.name) };
+  const { proxy, maxUnavailable } = readOptions(state, cluster.name);
+  const settings = { timeout, command: flags.command, proxy };
   const balancers = cluster.machines.filter(({ role }) => role === "load-balancer");
   const selected = select(cluster, names, flags).filter((machine) => {
     const skipped = names.length === 0 && !flags.cancel && balancers.length === 1 && machine === balancers[0];
@@ -33,7 +34,7 @@ export async function rebootMachines(flags: Flags, names: string[]): Promise<num
   if (pending.length > 0) say("Resuming an unfinished run. To start a new run instead, first use --cancel.");
   const due =
     pending.length > 0 ? pending : observed.filter(({ states }) => !flags["if-needed"] || states.includes("needed"));
-  const order = rebootOrder(due, batchSize);
+  const order = rebootOrder(due, batchSize ?? maxUnavailable);
   const effects = await runOrThrow(due, rebootStep(flags.yes ? "allowed" : "preview", settings));
   if (!flags.yes || order.length === 0) {
     const notes = (batch: Observed[]): string =>

@@ -1,10 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress } from "../machines/machine";
+import type { Role } from "../machines/order";
 import { resolveLogin } from "./login";
 import type { SshRoute } from "./ssh-files";
 import type { ManagedMachine } from "./takeovers";
 
-export type Role = "control-plane" | "worker" | "load-balancer" | "etcd";
+export type { Role };
 
 /** A machine and its SSH login, as stored in the Pulumi state for the kubeadm-ha CLI. */
 export interface ListedMachine {

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { identityFile } from "../kubeadm/key-sets";
+import { planBatches, type Role } from "../machines/order";
 import { changeToken } from "../remote/change-token";
 import { serviceScripts } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { dataDeadline, type Files, type InputName, type ResourceKind, type StepKind } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
-import { batches } from "../util/batches";
 import { secretFingerprint } from "../util/fingerprint";
 import { pkiFiles, prefixPaths } from "../util/shell-words";
 
@@ -74,47 +74,59 @@ export class Rollout extends pulumi.ComponentResource {
   readonly lastSteps: pulumi.ResourceOptions["dependsOn"];
 
   constructor(name: string, args: RolloutArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { etcd, controlPlanes, workers, encryptionKeys } = args;
+    const { etcd, controlPlanes, workers, encryptionKeys, maxUnavailable } = args;
     super("kubeadm-ha:index:Rollout", name, { encryptionKeys }, opts);
     // `also` adds the Kubernetes version to each node's triggers. The Pulumi state then shows the version of each node,
     // even if an upgrade fails halfway.
     const node = { args: [args.namespaces.join(",")], also: [`Kubernetes ${args.kubernetesVersion}`] };
     let after = raiseQuota(name, args, childOptions(this, opts));
     if (etcd && controlPlanes) after = checkUpgrade(name, { ...args, etcd, controlPlanes }, after);
-    if (etcd) after = update("updateEtcd", "etcdSettings", name, { ...etcd, size: 1, args: [], also: [] }, after);
+    if (etcd) after = update("updateEtcd", "etcdSettings", name, { ...etcd, role: "etcd", args: [], also: [] }, after);
     if (controlPlanes) {
       after = readNewKey(name, controlPlanes, args, after);
-      const role = { ...withCertificates(controlPlanes, args.pki), size: 1, ...node };
-      after = update("updateControlPlane", "controlPlaneSettings", name, role, after);
+      const group = { ...withCertificates(controlPlanes, args.pki), ...node };
+      after = update("updateControlPlane", "controlPlaneSettings", name, { ...group, role: "control-plane" }, after);
       rewriteSecrets(name, controlPlanes, args, after);
     }
     if (workers)
-      after = update("updateWorker", "workerSettings", name, { ...workers, size: args.maxUnavailable, ...node }, after);
+      after = update(
+        "updateWorker",
+        "workerSettings",
+        name,
+        { ...workers, role: "worker", maxUnavailable, ...node },
+        after,
+      );
     this.lastSteps = after.dependsOn;
     this.registerOutputs();
   }
 }
 
-/** Updates machines in batches of `size`. Returns resource options whose `dependsOn` is the last batch. */
+/** Updates the machines of one role. Returns resource options whose `dependsOn` is the last batch. */
 function update<Kind extends StepKind>(
   kind: Kind,
   settingsKind: ResourceKind,
   name: string,
-  role: RolloutRole<InputName<NoInfer<Kind>>> & { size?: number; args: string[]; also: string[] },
+  group: RolloutRole<InputName<NoInfer<Kind>>> & {
+    role: Role;
+    maxUnavailable?: number;
+    args: string[];
+    also: string[];
+  },
   after: Options,
 ): Options {
-  if (role.machines.length === 0) return after;
+  if (group.machines.length === 0) return after;
   const { parent } = after;
-  const text = pulumi.output(role.shared).apply((files) => secretFingerprint(Object.entries(files).flat().join("\n")));
-  const also = [changeToken(settingsKind, name, [pulumi.unsecret(text)], { parent }), ...role.also];
+  const text = pulumi.output(group.shared).apply((files) => secretFingerprint(Object.entries(files).flat().join("\n")));
+  const also = [changeToken(settingsKind, name, [pulumi.unsecret(text)], { parent }), ...group.also];
   const common = {
     deadline: dataDeadline,
     also,
     installs: kind === "updateWorker" ? undefined : serviceScripts,
   };
-  return batches(role.machines, role.size).reduce((previous: Options, batch): Options => {
+  const machines = group.machines.map((each) => ({ ...each, role: group.role }));
+  return planBatches(machines, group.maxUnavailable).reduce((previous: Options, batch): Options => {
     const steps = batch.map(({ machine, files: input }) =>
-      runOn(kind, name, { machine, args: [machine.name, ...role.args], input, ...common }, previous),
+      runOn(kind, name, { machine, args: [machine.name, ...group.args], input, ...common }, previous),
     );
     return { parent, dependsOn: steps };
   }, after);

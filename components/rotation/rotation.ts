@@ -1,11 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { planBatches } from "../machines/order";
+import { listWithRoles } from "../remote/inventory";
 import { StateRecord } from "../remote/record";
 import { runOn } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { dataDeadline } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
-import { batches } from "../util/batches";
 import { fingerprint } from "../util/fingerprint";
 import { type Edit, editSchema, phaseOf } from "./phases";
 
@@ -53,9 +54,10 @@ export class KeyRotation extends pulumi.ComponentResource {
     const { controlPlanes, workers, maxUnavailable } = this.args;
     const common = { input: { "pki/ca.crt": caCertificate }, deadline: 1800 };
     const serial = `${edit.serial}`;
-    const kubelets = [...batches(controlPlanes, 1), ...batches(workers, maxUnavailable)].reduce<pulumi.Resource[]>(
+    const nodes = listWithRoles({ controlPlanes, workerPools: [{ machines: workers }] });
+    const kubelets = planBatches(nodes, maxUnavailable).reduce<pulumi.Resource[]>(
       (dependsOn, batch) =>
-        batch.map((machine) => {
+        batch.map(({ machine }) => {
           const step = { ...common, machine, args: [machine.name], also: [serial] };
           return runOn("rotateKubelet", this.name, step, { parent: this, dependsOn });
         }),

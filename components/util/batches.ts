@@ -1,9 +1,4 @@
-/** Splits machines into the batches of a rollout. */
-export function batches<Machine>(machines: Machine[], size = batchSize(machines.length)): Machine[][] {
-  return Array.from({ length: Math.ceil(machines.length / size) }, (_, i) => machines.slice(i * size, (i + 1) * size));
-}
-
-/** The default size of a batch of workers. */
-export function batchSize(workers: number): number {
-  return Math.max(1, Math.floor(workers / 10));
+/** Splits a list into consecutive lists of at most `size` items. */
+export function batches<Item>(items: Item[], size: number): Item[][] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
 }

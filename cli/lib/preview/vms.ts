@@ -1,7 +1,7 @@
 // Finds the VMs of a cluster in a preview, and the order in which `kubeadm-ha replace` replaces them.
 
+import { defaultMaxUnavailable, planBatches, type Role, roles } from "../../../components/machines/order";
 import { vmComponents } from "../../../components/remote/step-kinds";
-import { batches, batchSize } from "../../../components/util/batches";
 import { inputsOf, type Parts } from "./parts";
 import { findSlots, type Slot } from "./slots";
 import { classOf } from "./urn";
@@ -9,8 +9,8 @@ import { classOf } from "./urn";
 /** A machine that AwsMachines or VirtualMachines has created. */
 export interface Vm {
   name: string;
-  /** A control-plane node that also runs a load balancer has the role `ControlPlane`. */
-  role: Slot["role"];
+  /** A control-plane node that also runs a load balancer has the role `control-plane`. */
+  role: Role;
   /** The URN of the component that stands for the VM. */
   urn: string;
   isOutdated: boolean;
@@ -28,13 +28,18 @@ export interface ClusterVms {
   order(vms: Vm[]): Vm[][];
 }
 
-const roles: Slot["role"][] = ["EtcdCluster", "ControlPlane", "LoadBalancer", "Worker"];
+const slotRoles: Record<Slot["role"], Role> = {
+  EtcdCluster: "etcd",
+  ControlPlane: "control-plane",
+  LoadBalancer: "load-balancer",
+  Worker: "worker",
+};
 
 /** `owner` is the URN of the cluster. */
 export function findVms({ steps, components }: Parts, owner: string): ClusterVms {
   const own = steps.filter((step) => step.owner === owner);
   const slots = findSlots(own).filter(({ after }) => after);
-  const byRole = roles.flatMap((role) => slots.filter((slot) => slot.role === role));
+  const byRole = roles.flatMap((role) => slots.filter((slot) => slotRoles[slot.role] === role));
   const mainSlots = new Map(byRole.reverse().map((slot) => [slot.machine, slot]));
   const markers = components.filter(({ urn }) => classOf(urn) === "PendingReplacement");
   const outdated = new Set(markers.map(({ after }) => after?.parent));
@@ -47,7 +52,7 @@ export function findVms({ steps, components }: Parts, owner: string): ClusterVms
     return [
       {
         name: slot.machine,
-        role: slot.role,
+        role: slotRoles[slot.role],
         urn,
         isOutdated: outdated.has(urn),
         isAbsent: slot.joins,
@@ -58,22 +63,12 @@ export function findVms({ steps, components }: Parts, owner: string): ClusterVms
   const { upgrade } = inputsOf(components.find(({ urn }) => urn === owner)) as {
     upgrade?: { maxUnavailable?: number };
   };
-  const size = Number(upgrade?.maxUnavailable) || batchSize(slots.filter(({ role }) => role === "Worker").length);
+  const workers = slots.filter(({ role }) => role === "Worker");
+  const size = Number(upgrade?.maxUnavailable) || defaultMaxUnavailable(workers.length);
   const balancers = slots.filter(({ role }) => role === "LoadBalancer");
   return {
     vms: vms.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
     soleBalancer: balancers.length === 1 ? balancers[0].machine : undefined,
-    order: (due) => orderVms(due, size),
+    order: (due) => planBatches(due, size, ({ isAbsent }) => (isAbsent ? "down" : "normal")),
   };
-}
-
-/** Absent VMs are replaced first and together, because each of them could fail any other update. */
-export function orderVms(vms: Vm[], workersAtOnce: number): Vm[][] {
-  const members = roles.flatMap((role) =>
-    batches(
-      vms.filter((vm) => vm.role === role && !vm.isAbsent),
-      role === "Worker" ? workersAtOnce : 1,
-    ),
-  );
-  return [vms.filter(({ isAbsent }) => isAbsent), ...members].filter((batch) => batch.length > 0);
 }

@@ -1,10 +1,11 @@
 // Decides in which order an update stops instances, and which replacements must wait for a later update.
 
 import { formatMember } from "../../membership/change-guards";
-import { batches, batchSize } from "../../util/batches";
+import { batches } from "../../util/batches";
 import type { Problem } from "../../util/problems";
 import { joinNames } from "../../util/text";
 import { architectureOf } from "../architecture";
+import { defaultMaxUnavailable } from "../order";
 import type { AwsMachinesArgs, AwsRole } from "./options";
 import { type Placed, place } from "./placement";
 import type { StoredInstance } from "./stored";
@@ -50,7 +51,7 @@ function classify(
 
 /** `running` has the IDs of the instances that EC2 reports as running. */
 export function planRollout(args: AwsMachinesArgs, changes: Change[], running: string[]): RolloutPlan {
-  const size = args.maxUnavailable ?? batchSize(args.workers?.length ?? 0);
+  const size = args.maxUnavailable ?? defaultMaxUnavailable(args.workers?.length ?? 0);
   const isRunning = ({ stored }: Change): boolean => running.includes(stored.id);
   const split = (list: Change[]): Change[][] =>
     roles.flatMap((role) =>

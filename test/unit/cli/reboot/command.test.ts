@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { rebootStep } from "../../../../cli/reboot/machine";
-import { readProxy } from "../../../../cli/reboot/proxy";
+import { readOptions } from "../../../../cli/reboot/options";
 import type { ListedMachine } from "../../../../components/remote/inventory";
 import { shell } from "../../../support/shell/shell";
 
@@ -40,5 +40,5 @@ test("reads the proxy of the selected cluster, even if it is secret", () => {
   const install = { "4dabf18193072939515e22adb298388d": "secret", plaintext: JSON.stringify({ proxy }) };
   const resources = [{ urn: "index:KubeadmCluster::a" }, { urn: "index:KubeadmCluster::b", inputs: { install } }];
   const state = JSON.stringify({ deployment: { resources } });
-  expect([readProxy(state, "a"), readProxy(state, "b")]).toEqual([undefined, proxy]);
+  expect([readOptions(state, "a").proxy, readOptions(state, "b").proxy]).toEqual([undefined, proxy]);
 });

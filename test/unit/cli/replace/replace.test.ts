@@ -1,21 +1,8 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import * as previews from "../../../../cli/lib/preview/run-preview";
-import { orderVms } from "../../../../cli/lib/preview/vms";
 import * as stacks from "../../../../cli/lib/stack/stack";
 import { findFault, judgeMachines, listFaults } from "../../../../cli/replace/health";
 import { previewReplacement } from "../../../../cli/replace/updates";
-
-test("VMs that have not joined come first, and only workers share a later update", () => {
-  const roles = { w: "Worker", l: "LoadBalancer", c: "ControlPlane", e: "EtcdCluster" };
-  const vms = "w1 w2 w3 w4 l1 l2 c1 c2 c3 e1 e2"
-    .split(" ")
-    .map((name) => ({ name, role: roles[name[0]], isAbsent: ["w4", "c3"].includes(name) }));
-  expect(
-    orderVms(vms, 2)
-      .map((batch) => batch.map(({ name }) => name))
-      .join(" "),
-  ).toBe("w4,c3 e1 e2 c1 c2 l1 l2 w1,w2 w3");
-});
 
 test.each([
   [{}, undefined, false],

@@ -10,7 +10,7 @@ import { versionOf } from "../lib/preview/triggers";
 import { classOf, parseUrn, titleOf } from "../lib/preview/urn";
 import { differing } from "../lib/preview/values";
 import { type Api, predictApi } from "./api";
-import { findReplacedDependencies, planReplacements, type ReplacedDependency, type Replacement } from "./replacements";
+import { findDependencies, planReplacements, type ReplacedDependency, type Replacement } from "./replacements";
 import { selectEtcdSlots, type Voters, votersAt } from "./voters";
 
 /** The planned changes to a cluster, or to a standalone component such as an external etcd. */
@@ -63,7 +63,8 @@ export function buildPlan(preview: Preview): Plan {
     ({ op, urn, owner }) =>
       op !== "same" ||
       classOf(urn) === "PendingReplacement" ||
-      (urn === owner && findReplacedDependencies(parts, owner).length > 0),
+      (urn === owner &&
+        (["replace", "update"] as const).some((change) => findDependencies(parts, owner, change).length > 0)),
   );
   const owners = [...new Set(changed.map(({ owner }) => owner))].sort();
   const byOp: Record<string, string[]> = {};
@@ -87,14 +88,17 @@ function clusterPlan(owner: string, parts: Parts, preview: Preview): ClusterPlan
   const kind = classOf(owner) ?? "";
   const slots = findSlots(steps);
   const version = versionsOf(component, steps);
-  const { events: found, unknown } = orderEvents(steps, slots);
+  const { events: found, unknown: unknownSteps } = orderEvents(steps, slots);
   const events = found.map((event) => upgraded(event, version));
   const { etcdEndpoints } = inputsOf(component);
   const hasEtcd = etcdEndpoints === undefined && selectEtcdSlots(slots).length > 0;
   const counted = complete && hasEtcd && !hidesVoters(events, slots);
   const etcd = counted ? votersAt(events, slots) : [];
   const replacements = planReplacements(parts, owner, counted ? selectEtcdSlots(slots) : []);
-  const replacedDependencies = findReplacedDependencies(parts, owner);
+  const replacedDependencies = findDependencies(parts, owner, "replace");
+  // The update of such a resource may stop a VM.
+  const updated = findDependencies(parts, owner, "update").map(({ resource }) => resource);
+  const unknown = [...unknownSteps.map(({ urn }) => titleOf(urn)), ...updated];
   const understood = unknown.length === 0 && replacedDependencies.length === 0 && preview.errors === 0;
   return {
     name,
@@ -106,7 +110,7 @@ function clusterPlan(owner: string, parts: Parts, preview: Preview): ClusterPlan
     ...(version && { version }),
     configured: changedSettings(component, components).filter((path) => !version || path !== versionKey),
     events: events.map((event, i) => ({ ...event, etcd: etcd[i] })),
-    unknown: unknown.map(({ urn }) => titleOf(urn)),
+    unknown,
     ...(replacements.length > 0 && { replacements }),
     ...(replacedDependencies.length > 0 && { replacedDependencies }),
   };

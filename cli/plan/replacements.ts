@@ -37,12 +37,17 @@ export interface ReplacedDependency {
   machines: string[];
 }
 
-export function findReplacedDependencies({ steps, components, others }: Parts, owner: string): ReplacedDependency[] {
+/** Returns the resources of the user's program that the machines depend on, and that Pulumi replaces or updates. */
+export function findDependencies(
+  { steps, components, others }: Parts,
+  owner: string,
+  change: "replace" | "update",
+): ReplacedDependency[] {
   const cluster = components.find(({ urn }) => urn === owner);
   // Unlike most steps, the removal of a machine depends on no other machine.
   const removals = steps.filter((step) => step.owner === owner && step.machine && step.after?.inputs.delete);
   return others
-    .filter(({ op }) => op === "replace")
+    .filter(({ op }) => op === change)
     .flatMap(({ urn }) => {
       const users = removals.filter(({ after }) => after?.dependencies.includes(urn));
       const machines = [...new Set(users.map(({ machine }) => `${machine}`))].sort();

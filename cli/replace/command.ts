@@ -5,9 +5,10 @@ export const replace = {
   name: "replace",
   summary: "replace the VMs that have an old image or revision, one after another",
   description: [
-    "Applies the stack's pending changes, and then runs one 'pulumi up' for each outdated machine, or for each " +
-      "batch of workers. Before each replacement, it waits until all machines are healthy. It stops at the first " +
-      "failure. Run the command again to resume. It works for the machines of AwsMachines and VirtualMachines.",
+    "Applies the stack's pending changes, unless they destroy a running VM. It then runs one 'pulumi up' for each " +
+      "outdated machine, or for each batch of workers. Before each replacement, it waits until all machines are " +
+      "healthy. It stops at the first failure. " +
+      "Run the command again to resume. It works for the machines of AwsMachines and VirtualMachines.",
     "Without --yes, it only shows the order. Name machines to replace them whatever their revision, for example " +
       "because they are lost. A cluster's only load balancer is replaced only if you name it, because the API is " +
       "then unreachable.",

@@ -6,7 +6,7 @@ import type { Vm } from "../lib/preview/vms";
 import { readCluster, requireNames } from "../lib/stack/stack";
 import type { replace } from "./command";
 import { awaitHealthy, inspectMachines } from "./health";
-import { applyPendingChanges, previewReplacement, type Survey, surveyVms, update } from "./updates";
+import { previewReplacement, type Survey, surveyVms, update } from "./updates";
 
 type Flags = FlagValues<typeof replace.flags>;
 
@@ -15,11 +15,12 @@ export async function replaceMachines(flags: Flags, names: string[]): Promise<nu
   if (survey.vms.length === 0)
     throw new Error(`no machine comes from AwsMachines or VirtualMachines; see ${docs}/nodes.md#replace-a-node`);
   const due = await markDown(select(survey, names), names, flags);
+  await refuseDestruction(survey.destroyed, flags);
   if (!flags.yes) return printOrder(survey, due);
   // A plain update would fail on a VM that is down or cannot join.
   if (survey.hasChanges && !due.some(({ isAbsent }) => isAbsent)) {
     say("Applying the stack's pending changes.");
-    await applyPendingChanges(survey, flags);
+    update(flags.stack);
   }
   const order = survey.order(due);
   for (const [i, batch] of order.entries()) {
@@ -61,11 +62,25 @@ async function markDown(vms: Vm[], names: string[], flags: Flags): Promise<Vm[]>
   return vms.map((vm) => (suspects.includes(vm) && down.includes(vm.name) ? { ...vm, isAbsent: true } : vm));
 }
 
+/** Pending changes get no health check, so they may destroy only VMs that are already down. */
+async function refuseDestruction(destroyed: string[], flags: Flags): Promise<void> {
+  if (destroyed.length === 0) return;
+  const machines = await inspectMachines(await readCluster(flags));
+  const running = destroyed.filter((machine) => !machines.some(({ name, isDown }) => name === machine && isDown));
+  if (running.length > 0)
+    throw new Error(
+      `the stack's pending changes would destroy the running VMs of ${running.join(", ")}; check them with ` +
+        "'kubeadm-ha plan', and then revert them or apply them with 'pulumi up'",
+    );
+}
+
 async function replaceBatch(batch: Vm[], names: string[], flags: Flags): Promise<void> {
-  const replacements = await previewReplacement(batch, flags.stack);
+  const replacement = await previewReplacement(batch, flags.stack);
+  const others = replacement.destroyed.filter((machine) => !batch.some(({ name }) => name === machine));
+  await refuseDestruction(others, flags);
   const named = batch.map(({ name }) => name).filter((name) => names.includes(name));
   if (!batch.every(({ isAbsent }) => isAbsent)) await awaitHealthy(flags, named);
-  update(flags.stack, replacements);
+  update(flags.stack, replacement.flags);
 }
 
 function printOrder({ order, hasChanges }: Survey, due: Vm[]): number {

@@ -1,9 +1,9 @@
 // The Pulumi previews and updates of `kubeadm-ha replace`.
 
 import { vmRecordSchema } from "../../components/machines/vm/record";
-import { splitResources } from "../lib/preview/parts";
+import { findEffects } from "../lib/preview/effects";
+import { type Parts, splitResources } from "../lib/preview/parts";
 import { runPreview } from "../lib/preview/run-preview";
-import { findSlots } from "../lib/preview/slots";
 import { classOf, parseUrn, titleOf } from "../lib/preview/urn";
 import { type ClusterVms, findVms, type Vm } from "../lib/preview/vms";
 import { runUpdate } from "../lib/pulumi";
@@ -12,8 +12,8 @@ import { type ClusterChoice, chooseCluster, exportState } from "../lib/stack/sta
 export interface Survey extends ClusterVms {
   /** Whether a plain update would change anything other than the state. */
   hasChanges: boolean;
-  /** The names of the machines that a plain update would join. */
-  joining: string;
+  /** The machines whose VM a plain update would delete or replace. */
+  destroyed: string[];
 }
 
 export async function surveyVms({ stack, cluster }: ClusterChoice): Promise<Survey> {
@@ -22,27 +22,28 @@ export async function surveyVms({ stack, cluster }: ClusterChoice): Promise<Surv
     .filter(({ urn, before, after }) => classOf(urn) === "KubeadmCluster" && before && after)
     .map(({ urn }) => ({ urn, name: parseUrn(urn).name }));
   if (clusters.length === 0) throw new Error("the stack has no KubeadmCluster yet; 'pulumi up' creates it");
-  const joining = findSlots(parts.steps).flatMap(({ joins, machine }) => (joins ? machine : []));
   return {
     ...findVms(parts, chooseCluster(clusters, cluster).urn),
     hasChanges: [...parts.steps, ...parts.others].some(({ op }) => op !== "same" && op !== "read"),
-    joining: joining.sort().join(),
+    destroyed: listDestroyed(parts),
   };
 }
 
-/** Finishes an interrupted update. A new CPU architecture on AWS needs one update for each batch of workers. */
-export async function applyPendingChanges(before: Survey, choice: ClusterChoice): Promise<void> {
-  update(choice.stack);
-  if (before.joining === "") return;
-  const after = await surveyVms(choice);
-  if (after.joining !== "" && after.joining !== before.joining) await applyPendingChanges(after, choice);
+function listDestroyed({ steps }: Parts): string[] {
+  const effects = steps.flatMap((step) => findEffects(step, []) ?? []);
+  const destroying = effects.filter(({ action }) => action === "machine-anew" || action === "destroy-machine");
+  return [...new Set(destroying.flatMap(({ machines }) => machines))].sort();
 }
 
-/** Previews the replacement of VMs, which runs the membership checks. Returns the flags for the update. */
-export async function previewReplacement(vms: Vm[], stack?: string): Promise<string[]> {
+/**
+ * Previews the replacement of VMs, which runs the membership checks. Returns the flags for the update, and the
+ * machines whose VM it would delete or replace.
+ */
+export async function previewReplacement(vms: Vm[], stack?: string): Promise<{ flags: string[]; destroyed: string[] }> {
   const { resources } = JSON.parse(await exportState(stack, "--show-secrets")).deployment;
   const flags = vms.flatMap((vm) => listResources(vm, resources)).flatMap((urn) => ["--replace", urn]);
-  const provider = (await runPreview(stack, flags)).resources.find(
+  const preview = await runPreview(stack, flags);
+  const provider = preview.resources.find(
     ({ urn, op }) => op === "replace" && parseUrn(urn).type.startsWith("pulumi:providers:"),
   );
   if (provider !== undefined)
@@ -50,7 +51,7 @@ export async function previewReplacement(vms: Vm[], stack?: string): Promise<str
       `the update would also replace ${titleOf(provider.urn)} and all of its resources; set clusterIdentifier on a ` +
         "Kubernetes provider, or move the provider to a different stack",
     );
-  return flags;
+  return { flags, destroyed: listDestroyed(splitResources(preview)) };
 }
 
 export function update(stack?: string, flags: string[] = []): void {

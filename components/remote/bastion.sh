@@ -23,13 +23,12 @@ bastion_require() {
 
 # bastion_is_needed ADDRESS: succeeds in an update of a cluster, unless the user has given up the bastion.
 bastion_is_needed() {
-  local port folder key
-  port=$(listed_processes | listed_own_port)
-  for folder in {/tmp,"${TMPDIR:-/tmp}"}/kubeadm-ha-listed."${port:+$port.}"*; do
-    { [ -O "$folder" ] && listed_is_running "$folder" && grep -qsx 'needs bastions' "$folder/index"; } || continue
+  local folder key
+  while read -r folder; do
+    grep -qsx 'needs bastions' "$folder/index" || continue
     # In `pulumi destroy --run-program`, the program has registered the resource that is being deleted.
     if [ -f "$INPUT/listed" ] && read -r key <"$INPUT/listed" && [ -e "$folder/$key" ]; then continue; fi
     grep -qxF "lost bastion $1" "$folder/index" || return 0
-  done
+  done < <(listed_own_folders)
   return 1
 }

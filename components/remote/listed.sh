@@ -24,6 +24,15 @@ listed_still() {
   return 1
 }
 
+# Prints the folders that the program of this Pulumi operation has created.
+listed_own_folders() {
+  local port folder
+  port=$(listed_processes | listed_own_port)
+  for folder in {/tmp,"${TMPDIR:-/tmp}"}/kubeadm-ha-listed."${port:+$port.}"*; do
+    if [ -O "$folder" ] && listed_is_running "$folder"; then echo "$folder"; fi
+  done
+}
+
 # listed_in FOLDER: succeeds if a file in FOLDER protects one of the machines.
 listed_in() {
   local key owner state

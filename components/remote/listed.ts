@@ -79,7 +79,12 @@ export function listWithoutCommand(keys: pulumi.Output<string>[]): Promise<void>
  * bastion.sh). Call it synchronously, because Pulumi may replace an instance before it registers the cluster.
  */
 export function requireBastions(lost: string[]): void {
-  currentFolder()?.addFacts(["needs bastions", ...lost.map((address) => `lost bastion ${address}`)]);
+  addFacts(["needs bastions", ...lost.map((address) => `lost bastion ${address}`)]);
+}
+
+/** Writes lines that any delete command of this update can read. Each must contain a space. */
+export function addFacts(lines: string[]): void {
+  currentFolder()?.addFacts(lines);
 }
 
 function ignore(): void {}

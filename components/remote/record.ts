@@ -15,16 +15,20 @@ export class StateRecord<T> extends pulumi.ComponentResource {
   readonly previous: Promise<T | undefined>;
 
   /**
-   * Nothing can depend on a component itself, so only `protect` keeps the record during a destroy that stops at a
-   * different protected resource.
+   * A destroy that stops at a protected resource still deletes all resources that it does not depend on. `keep` says
+   * how the record survives that: it is protected if `keep` is true, and VMs depend on it if `keep` is "with VMs".
    */
-  constructor(name: string, schema: z.ZodType<T>, parent: pulumi.Resource, protect?: boolean) {
+  constructor(name: string, schema: z.ZodType<T>, parent: pulumi.Resource, keep?: boolean | "with VMs") {
+    const protect = keep === "with VMs" ? undefined : keep;
     super("kubeadm-ha:index:StateRecord", `${name}-record`, {}, { parent, protect });
     this.previous = previousOutputs(this).then(async ({ record }) => {
       if (record === undefined) return undefined;
       const parsed = schema.safeParse(record);
       if (parsed.success) return parsed.data;
-      throw unreadable(name, await urnOf(this), parsed.error);
+      // Pulumi deletes a resource from the state only together with its dependents.
+      const edit = `remove the outputs of ${name}-record with 'pulumi state edit'`;
+      const fix = keep === "with VMs" ? edit : `run "pulumi state delete '${await urnOf(this)}' --force"`;
+      throw unreadable(name, fix, parsed.error);
     });
   }
 
@@ -44,13 +48,13 @@ export class StateRecord<T> extends pulumi.ComponentResource {
   }
 }
 
-function unreadable(name: string, urn: string, error: z.ZodError): Error {
+function unreadable(name: string, fix: string, error: z.ZodError): Error {
   const fields = error.issues.map(({ path }) => ["record", ...path].join("."));
   return userError(
     `the record of "${name}" in the stack's state cannot be read, so this update cannot be checked\n` +
       `  found: unexpected content in ${[...new Set(fields)].join(", ")}\n` +
       "  expected: a record that this version of kubeadm-ha, or an earlier one, has written\n" +
-      "  to do: use the version that last updated the stack. If the state was edited by hand, run " +
-      `"pulumi state delete '${urn}' --force", then 'pulumi up' without any other change`,
+      "  to do: use the version that last updated the stack. If the state was edited by hand, " +
+      `${fix}, then 'pulumi up' without any other change`,
   );
 }

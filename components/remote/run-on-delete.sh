@@ -14,7 +14,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load remote/archive remote/bastion remote/listed remote/ssh
+load remote/archive remote/bastion remote/holds remote/listed remote/ssh
 
 main() {
   local name=$1 fix=$2 command=$3 status=0
@@ -22,6 +22,7 @@ main() {
     say "$name is still in the configuration, so it is not removed"
     return
   fi
+  holds_refuse "$name"
   ssh_require
   cd "$INPUT"
   begin "removing $name"

@@ -2,6 +2,7 @@ import { dirname } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, type MachineArgs } from "../machines/machine";
 import { knownValue, urnOf } from "../util/sdk-internals";
+import { holdFiles } from "./holds";
 import { listing, listingKeys, listWithoutCommand } from "./listed";
 import { localStep } from "./local-step";
 import { resolveLogin } from "./login";
@@ -79,7 +80,9 @@ export class Removals {
         {
           script: "remote/run-on-delete.sh",
           delete: command.apply((line) => [machine.name, args.fix, line, ...(insists ? ["insist"] : [])]),
-          input: pulumi.all([files, listed.input]).apply(([files, listed]) => ({ ...files, ...listed })),
+          input: pulumi
+            .all([files, listed.input])
+            .apply(([files, listed]) => ({ ...files, ...listed, ...holdFiles(machine) })),
           machines: [machine],
           deadline: deadline + 30,
           replaceOn: [instanceOf(machine)],

@@ -112,7 +112,7 @@ function fingerprints(input: Record<string, string>): Record<string, string> {
 }
 
 /** A Command resource that runs a script, with the script's standard output. */
-export type Step = pulumi.CustomResource & Pick<remote.Command, "stdout">;
+export type Step = pulumi.CustomResource & Pick<remote.Command, "stdout" | "triggers">;
 
 /** Returns a Command's stdout from the text `beginning` onward, because `~/.bashrc` may print other text first. */
 export function printed({ stdout }: Pick<Step, "stdout">, beginning: string): pulumi.Output<string> {

@@ -56,7 +56,10 @@ const joining = [...node, "join.yaml"] as const;
 export const stepKinds = {
   storeArchive: script("remote/archive", "remote/store-archive.sh", "archive"),
   beginResize: resource("resize", ...vmComponents),
-  drainInstance: { ...resource("drain", ...vmComponents), ...restart },
+  // Only states of release 0.5 have this resource.
+  drainInstance: resource("drain", ...vmComponents),
+  observeMachines: script("vm/observe", "machines/vm/observe.sh", "machines"),
+  checkVm: script("vm/check", "machines/vm/check.sh"),
   awaitInstance: { ...resource("ready", ...vmComponents), ...restart },
   installHostKey: { ...resource("install-key", ...vmComponents), ...hostKey("key", "key.pub") },
   retireHostKey: { ...resource("retire-key", ...vmComponents), ...hostKey() },

@@ -47,9 +47,15 @@ export function splitResources(read: Preview): Parts {
       parts.steps.push(describeStep(resource, owner, parentOf(resource.urn), resources));
     else parts.others.push(resource);
   }
-  const { steps, ...rest } = withMachines(parts);
+  const { steps, ...rest } = withMachines({ ...parts, steps: markRestarted(parts.steps) });
   const owners = [...new Set(steps.map(({ owner }) => owner))];
   return { ...rest, steps: owners.flatMap((owner) => withCauses(steps.filter((step) => step.owner === owner))) };
+}
+
+function markRestarted(steps: Step[]): Step[] {
+  const restarts = steps.filter(({ kind, op }) => kind === "beginResize" && (op === "create" || op === "replace"));
+  const vms = new Set(restarts.map(({ after }) => after?.parent));
+  return steps.map((step) => (vms.has(step.after?.parent) ? { ...step, isRestarted: true } : step));
 }
 
 function describeStep(resource: Resource, owner: string, parent: string, resources: Map<string, Resource>): Step {

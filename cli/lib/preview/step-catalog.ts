@@ -1,9 +1,10 @@
+import { harmlessInstanceInputs } from "../../../components/machines/instance-inputs";
 import { type ResourceKind, type Script, stepKinds } from "../../../components/remote/step-kinds";
 import { type ActionName, actions } from "./actions";
 import type { Slot } from "./slots";
 import type { Step } from "./step";
 import { position, triggerOf } from "./triggers";
-import { compare, isHidden } from "./values";
+import { differing, isHidden } from "./values";
 
 /**
  * Defines what `kubeadm-ha plan` reports when Pulumi creates, updates, replaces or deletes one kind of resource. If the
@@ -76,8 +77,7 @@ const init = (done: ActionName): CatalogEntry => ({ subject: "generation", done,
 
 /** The actions to report for each kind of Command resource that kubeadm-ha creates. */
 const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
-  // For an EC2 instance, its own update is reported instead.
-  beginResize: { done: ({ component }) => (component.name === "VirtualMachine" ? "machine-stops" : undefined) },
+  beginResize: { done: "machine-stops" },
   drainInstance: nothing,
   installHostKey: nothing,
   retireHostKey: nothing,
@@ -177,7 +177,7 @@ const resources: Partial<Record<string, Partial<Record<string, CatalogEntry>>>> 
   },
   VirtualMachines: { "*": nothing },
   VirtualMachine: { PrivateKey: nothing, "*": machine },
-  LabMachines: { "Command network": infrastructure, Command: machine, "*": nothing },
+  LabMachines: { "Command network": infrastructure, Command: { ...machine, updated: "surroundings" }, "*": nothing },
   Pki: {
     SelfSignedCert: authority,
     "PrivateKey service-account-key": { ...authority, lost: "the service account key" },
@@ -206,11 +206,18 @@ function appliedAddon({ after }: Step): ActionName {
   return `${after?.inputs.create}`.includes(" before-rollout #") ? "network-addons" : "addons";
 }
 
-/** EC2 stops an instance to change its instance type. Other updates, such as new tags, leave the instance running. */
-function machineUpdated({ before, after, diff }: Step): ActionName | "unknown" {
-  const type = compare(before?.inputs.instanceType, after?.inputs.instanceType);
-  if (type === "different") return "machine-stops";
-  return type === "same" || (diff.length > 0 && !diff.includes("instanceType")) ? "surroundings" : "unknown";
+/**
+ * The update of a VM is harmless only if all changed inputs are known to be. After a refresh, only the provider's diff
+ * may show the change.
+ */
+function machineUpdated({ before, after, diff, component, isRestarted }: Step): ActionName | "unknown" {
+  if (isRestarted) return "machine-stops";
+  const paths = diff.length > 0 ? diff : differing(before?.inputs, after?.inputs);
+  const changed = paths.map((path) => path.split(/[.[]/)[0]).filter((key) => !key.startsWith("__"));
+  // The bastion has no restart step.
+  if (component.name === "AwsInstance" && changed.includes("instanceType")) return "machine-stops";
+  const harmless = component.name === "AwsInstance" ? harmlessInstanceInputs : [component.after?.updateOn].flat();
+  return changed.length > 0 && changed.every((key) => harmless.includes(key)) ? "surroundings" : "unknown";
 }
 
 /** A load balancer is replaced if its machine or its kind (HAProxy or NGINX) changes. Other changes only reload it. */

@@ -29,6 +29,8 @@ export interface Step extends Resource {
   kind?: ResourceKind;
   /** The name of the machine that the resource belongs to. Undefined if it does not belong to one specific machine. */
   machine?: string;
+  /** Whether the resource belongs to a VM that the update drains and restarts. */
+  isRestarted?: boolean;
   /** The name of the add-on that the Command applies. */
   addon?: string;
   /**

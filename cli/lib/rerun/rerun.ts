@@ -59,5 +59,5 @@ async function reopenJoins(upload: Step, stack?: string): Promise<void> {
     ({ urn, after }) =>
       after?.parent === upload.after?.parent && classOf(urn) === "StateRecord" && urn.endsWith("-finished-record"),
   );
-  if (record !== undefined) await pulumi(["state", "delete", "--yes", ...stackFlag(stack), record.urn]);
+  if (record !== undefined) await pulumi(["state", "delete", "--yes", "--force", ...stackFlag(stack), record.urn]);
 }

@@ -2,6 +2,7 @@
 
 import type * as pulumi from "@pulumi/pulumi";
 import { warnOfMissingIds } from "../../machines/identity-warning";
+import { declareLimits } from "../../machines/vm/cluster-limits";
 import { isProtected } from "../../remote/lifecycle";
 import type { Removals } from "../../remote/run-on-delete";
 import { type Endpoint, resolveEndpoint } from "../endpoint";
@@ -31,6 +32,8 @@ export function checkChanges(
 ): Cluster {
   const protect = isProtected(`KubeadmCluster "${spec.name}"`, spec.options.protect, opts);
   void warnOfMissingIds([...spec.nodes, ...spec.loadBalancers, ...spec.etcdMachines], opts);
+  const { upgrade, giveUp } = spec.options;
+  declareLimits(spec.name, { maxUnavailable: upgrade?.maxUnavailable, generation: spec.generation, giveUp });
   const guarded = { ...spec, ...resolveEndpoint(spec.options), protect, stack };
   const guard = createClusterGuard(guarded, component);
   const rotation = checkRotation(guarded, guard, component);

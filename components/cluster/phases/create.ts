@@ -152,13 +152,13 @@ interface Credentials {
 }
 
 function joinCredentials(
-  { name, options, controlPlanes: machines, workers, endpoint, generation, opts }: Cluster,
+  { name, options, controlPlanes: machines, workers, endpoint, generation, protect, opts }: Cluster,
   { hosts, pki: { signer, caCertificate }, controlPlane }: Earlier<"hosts" | "pki" | "controlPlane">,
 ): Credentials {
   if (signer)
     return { kubeconfig: signer.kubeconfig, createDiscovery: discovery(signer, { clusterName: name, endpoint }) };
   const args = {
-    ...{ machines, workers, endpoint, options, generation, caCertificate, clusterName: name },
+    ...{ machines, workers, endpoint, options, generation, caCertificate, protect, clusterName: name },
     hosts: hosts.controlPlanes.map(({ software }) => software),
     etcdEndpoints: controlPlane.args.etcdEndpoints,
   };

@@ -25,6 +25,7 @@ export interface KubeadmCertificatesArgs extends ClusterCaArgs {
   clusterName: string;
   /** The client URLs of an external etcd. Absent with stacked etcd, in which case kubeadm also shares the etcd CA. */
   etcdEndpoints?: pulumi.Input<string[]>;
+  protect?: boolean;
 }
 
 /**
@@ -56,7 +57,7 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
     this.caCertificate = pulumi.output(caCertificate);
     const ids = [...machines, ...workers].map(instanceOf);
     const batch = pulumi.all(ids).apply(identifyBatch);
-    this.attempt = new UploadAttempt(name, batch, this);
+    this.attempt = new UploadAttempt(name, batch, this, args.protect);
     const seed = new tls.PrivateKey(`${name}-seed`, { algorithm: "ED25519" }, { parent: this }).privateKeyPem;
     this.credentials = pulumi.secret(
       pulumi.all([seed, batch]).apply(([seed, batch]) => deriveCredentials(seed, batch)),
@@ -103,7 +104,7 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
         { parent: this, dependsOn: [this.uploaded, hosts[i]] },
       ),
     );
-    const renewal = new KubeconfigRenewal(name, this);
+    const renewal = new KubeconfigRenewal(name, this, args.protect);
     const administrator = runOnAny(
       "signAdministrator",
       name,

@@ -14,10 +14,10 @@ export class UploadAttempt {
   readonly trigger: pulumi.Output<string>;
   private readonly finished: StateRecord<string>;
 
-  constructor(name: string, batch: pulumi.Output<string>, parent: pulumi.Resource) {
-    const begun = new StateRecord(`${name}-begun`, z.string(), parent);
+  constructor(name: string, batch: pulumi.Output<string>, parent: pulumi.Resource, protect?: boolean) {
+    const begun = new StateRecord(`${name}-begun`, z.string(), parent, protect);
     // `repair --rerun join` finds this record by its name, and deletes it.
-    this.finished = new StateRecord(`${name}-finished`, z.string(), parent);
+    this.finished = new StateRecord(`${name}-finished`, z.string(), parent, protect);
     begun.write(batch, []);
     this.trigger = batch.apply(async (now) => uploadTrigger(now, await begun.previous, await this.finished.previous));
   }
@@ -45,8 +45,8 @@ export class KubeconfigRenewal {
   private readonly record: StateRecord<Renewal>;
   private readonly renewals: Promise<number>;
 
-  constructor(name: string, parent: pulumi.Resource) {
-    this.record = new StateRecord(`${name}-renewal`, renewalSchema, parent);
+  constructor(name: string, parent: pulumi.Resource, protect?: boolean) {
+    this.record = new StateRecord(`${name}-renewal`, renewalSchema, parent, protect);
     this.renewals = this.record.previous.then(renewalsAfter);
   }
 

@@ -8,7 +8,9 @@ import { refuseProblems } from "../../util/errors";
 import type { Problem } from "../../util/problems";
 import { aliasIncarnation, type MachineArgs, type SshArgs } from "../machine";
 import { nameConflicts, reserveNames } from "../names";
+import { warnOfDrift } from "../vm/drift";
 import { dialErrorLimit, warnOfOutdated } from "../vm/identity";
+import { getSchedule, listOptionReferences, listReferences } from "../vm/schedule";
 import { AwsBalancer } from "./balancer";
 import { AwsBastion } from "./bastion";
 import { awsProblems } from "./checks";
@@ -66,7 +68,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
     );
     const protect = isProtected(`AwsMachines "${name}"`, args.protect, opts);
     const guard = new AwsGuard(name, args, this);
-    const rollout = new InstanceRollout(name, args, this, guard.passed);
+    const rollout = new InstanceRollout(name, args, this, guard);
     const parent = { parent: this, dependsOn: rollout.passed };
 
     const network = new AwsNetwork(`${name}-network`, { ...args.network, zones, cluster, tags }, parent);
@@ -153,7 +155,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
           profile: profiles[machine.role],
           refusesPublicAddress: args.network?.vpcId !== undefined,
           authorizedKeys,
-          rollout,
+          member: { role: machine.role, rollout },
           ssh,
           // The address of the HAProxy machine is the cluster's endpoint, so it must survive a replacement.
           lastingAddress: machine.role === "load-balancer" ? { protect } : undefined,
@@ -166,7 +168,16 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
       );
       return { ...machine, instance };
     });
-    void warnOfOutdated(created.map(({ name, instance }) => ({ name, isOutdated: instance.isOutdated })));
+    const guards = created.flatMap(({ instance }) => instance.guard ?? []);
+    getSchedule().add(this, guards, [...listOptionReferences(opts), ...listReferences(args)]);
+    const named = created.map(({ name, instance: { isOutdated, isAssumed, drifted } }) => ({
+      name,
+      isOutdated,
+      isAssumed,
+      drifted,
+    }));
+    void warnOfOutdated(named);
+    void warnOfDrift(`AwsMachines "${name}"`, named);
     let attached: AwsBalancer["attached"] = {};
     if (networkLoadBalancer) {
       const subnets =

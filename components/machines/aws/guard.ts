@@ -15,14 +15,14 @@ import { place, placementOf } from "./placement";
 export class AwsGuard {
   /** Resolves if the change is accepted. Every instance depends on it. */
   readonly passed: Promise<void>;
-  private readonly record: StateRecord<Members>;
+  readonly record: StateRecord<Members>;
 
   constructor(
     name: string,
     private readonly args: AwsMachinesArgs,
     parent: pulumi.Resource,
   ) {
-    this.record = new StateRecord(name, membersSchema, parent);
+    this.record = new StateRecord(name, membersSchema, parent, "with VMs");
     this.passed = Promise.all([this.record.previous, readRegion(parent)]).then(([previous, region]) => {
       const paths = { controlPlanes: "controlPlanes", etcd: "etcd" };
       const { problems } = checkMembers(previous, this.members(), args.giveUp, paths);

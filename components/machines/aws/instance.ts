@@ -5,14 +5,17 @@ import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import { childOptions } from "../../remote/run-on";
 import { withOldType } from "../../util/aliases";
-import { urnOf } from "../../util/sdk-internals";
+import { knownValue, urnOf } from "../../util/sdk-internals";
 import { architectureOf } from "../architecture";
+import { harmlessInstanceInputs } from "../instance-inputs";
 import type { MachineArgs, SshArgs } from "../machine";
+import type { ChangePolicy } from "../vm/changes";
+import { VmGuard } from "../vm/guard";
 import { createFirstKey, VmIdentity } from "../vm/identity";
 import { findAmi } from "./ami";
 import { imageSource } from "./images";
-import { type AwsEtcdVolumeOptions, type AwsImage, awsDefaults } from "./options";
-import type { InstanceRollout, InstanceTurn } from "./rollout";
+import { type AwsEtcdVolumeOptions, type AwsImage, type AwsRole, awsDefaults } from "./options";
+import type { InstanceRollout } from "./rollout";
 import type { StoredInstance } from "./stored";
 import { userData } from "./user-data";
 
@@ -54,7 +57,7 @@ export interface AwsInstanceArgs {
    */
   metadataForPods?: boolean;
   /** Not set for the bastion, which needs no drain, and has no pods that could read its user data. */
-  rollout?: InstanceRollout;
+  member?: { role: AwsRole; rollout: InstanceRollout };
   /** Boots a replacement before the old instance leaves the cluster. */
   createBeforeDelete?: boolean;
   /** The login for the steps on the instance. */
@@ -78,9 +81,13 @@ export class AwsInstance extends pulumi.ComponentResource {
   /** The SSH user. */
   readonly user: pulumi.Output<string>;
   readonly isOutdated: Promise<boolean>;
+  readonly isAssumed: Promise<boolean>;
+  readonly drifted: Promise<string[]>;
+  /** Not set for the bastion. */
+  readonly guard?: VmGuard;
 
   constructor(name: string, args: AwsInstanceArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { machine, zone, instanceType, image, etcdVolume, tags } = args;
+    const { machine, zone, instanceType, image, etcdVolume, tags, member } = args;
     super(
       "kubeadm-ha:index:AwsInstance",
       name,
@@ -92,7 +99,7 @@ export class AwsInstance extends pulumi.ComponentResource {
     // Wait for the parent, so that a failed lookup cannot hide the reason why the parent was refused.
     const ami = findAmi(args, urnOf(opts?.parent ?? this), parent);
     const key = createFirstKey(name, this);
-    const identity = args.rollout && new VmIdentity(name, key, this);
+    const identity = member && new VmIdentity(name, key, this);
     const volume = etcdVolume && this.volume(name, etcdVolume, args);
     const network = this.network(name, args, opts);
     const boot = pulumi.all([
@@ -109,14 +116,26 @@ export class AwsInstance extends pulumi.ComponentResource {
     });
     const reachStored = ({ privateIp, tags }: StoredInstance): MachineArgs =>
       reach(privateIp, identity?.readPreviousKey() ?? firstKey, tags?.[loginTag]);
-    const child = childOptions(this, opts);
-    const turn: Promise<InstanceTurn> =
-      args.rollout?.begin(machine, reachStored, child) ?? Promise.resolve({ dependsOn: [] });
+    const child = { ...childOptions(this, opts), parent: this };
+    const guard =
+      member &&
+      identity &&
+      new VmGuard(
+        name,
+        {
+          ...{ machine, policy: instancePolicy, identity },
+          records: [member.rollout.guard.record],
+          checked: member.rollout.passed,
+          survey: () => member.rollout.survey(machine, member.role, reachStored),
+        },
+        child,
+      );
+    const postponed = Promise.resolve(member?.rollout.findPostponed(machine));
     const instance = new ec2.Instance(
       name,
       {
-        ami: ami.apply(async (id) => (await turn).keep?.ami ?? id),
-        instanceType: turn.then(({ keep }) => keep?.instanceType ?? instanceType),
+        ami: ami.apply(async (id) => (await postponed)?.ami ?? id),
+        instanceType: postponed.then((kept) => kept?.instanceType ?? instanceType),
         iamInstanceProfile: args.profile,
         ...(network
           ? { primaryNetworkInterface: { networkInterfaceId: network.id } }
@@ -153,9 +172,9 @@ export class AwsInstance extends pulumi.ComponentResource {
         tags: { ...tags, [loginTag]: source.user },
       },
       {
-        ...pulumi.mergeOptions(child, { dependsOn: turn.then<pulumi.Resource[]>(({ dependsOn }) => dependsOn) }),
-        // A new image or new user data must not replace an existing instance.
-        ignoreChanges: ["ami", "userData", `tags["${loginTag}"]`],
+        ...(guard?.protect(child) ?? child),
+        // A new image or new user data must not replace an existing instance. Some CNIs turn off sourceDestCheck.
+        ignoreChanges: ["ami", "userData", `tags["${loginTag}"]`, "sourceDestCheck"],
         deleteBeforeReplace: !args.createBeforeDelete,
         additionalSecretOutputs: ["userData"],
       },
@@ -176,17 +195,26 @@ export class AwsInstance extends pulumi.ComponentResource {
     this.privateDns = instance.privateDns;
     // Instances created by kubeadm-ha 0.1 have no tag with the SSH user, so use the image's default user.
     this.user = instance.tags.apply((recorded) => recorded?.[loginTag] ?? source.user);
-    const tracked = identity?.track({
-      id: instance.id,
-      resources: [instance],
-      revision: args.revision ?? "",
-      image,
-      isOutdated: instance.ami.apply((id) => (args.amiId ?? id) !== id),
-      reach: (hostKey) => reach(address, hostKey, this.user),
-    });
+    guard?.watch(instance);
+    const tracked =
+      guard &&
+      identity?.track({
+        resource: instance,
+        resources: [instance],
+        revision: args.revision ?? "",
+        image,
+        isOutdated: instance.ami.apply((id) => (args.amiId ?? id) !== id),
+        wasCreated: () => guard.wasCreated,
+        looksOutdated: async () => (await knownValue(instance.ami)) !== (await knownValue(ami)),
+        hashOutputs: (isNew) => guard.drift.advance(instance, isNew, guard.frozen),
+        reach: (hostKey) => reach(address, hostKey, this.user),
+      });
     this.hostKey = tracked?.hostKey ?? firstKey;
     this.isOutdated = tracked?.isOutdated ?? Promise.resolve(false);
-    this.privateIp = args.rollout?.restarts.finish(turn, reach(address, this.hostKey, this.user), this) ?? address;
+    this.isAssumed = tracked?.isAssumed ?? Promise.resolve(false);
+    this.drifted = guard?.listDrift() ?? Promise.resolve([]);
+    this.privateIp = guard?.finish(reach(address, this.hostKey, this.user), instance.id) ?? address;
+    this.guard = guard;
     this.registerOutputs();
   }
 
@@ -220,6 +248,12 @@ export class AwsInstance extends pulumi.ComponentResource {
     );
   }
 }
+
+const instancePolicy: ChangePolicy = {
+  updateOn: harmlessInstanceInputs,
+  restartOn: ["instanceType"],
+  watched: ["instanceType", "userData", "sourceDestCheck"],
+};
 
 /** The tag that records the image's SSH user. */
 const loginTag = "kubeadm-ha/login";

@@ -6,48 +6,52 @@ import { batches } from "../../util/batches";
 import { refuseProblems } from "../../util/errors";
 import { joinNames } from "../../util/text";
 import type { MachineArgs } from "../machine";
-import { Restarts, type Turn } from "../vm/restarts";
-import type { AwsMachinesArgs } from "./options";
-import { findChanges, planRollout, type RolloutPlan } from "./rollout-plan";
+import type { Survey } from "../vm/guard";
+import type { AwsGuard } from "./guard";
+import type { AwsMachinesArgs, AwsRole } from "./options";
+import { type Change, findChanges, findMaxUnavailable, planRollout, type RolloutPlan } from "./rollout-plan";
 import { readStoredInstances, type StoredInstance } from "./stored";
 
-export interface InstanceTurn extends Turn {
-  /** Set if the instance must stay as it is in this update. */
-  keep?: StoredInstance;
-}
-
-type Plan = RolloutPlan & { instances: Map<string, StoredInstance>; running: string[] };
+type Plan = RolloutPlan & { instances: Map<string, StoredInstance>; changes: Change[]; running: string[] };
 
 export class InstanceRollout {
   private readonly plan: Promise<Plan>;
-  readonly restarts: Restarts;
   /** Resolves if the changes are accepted. */
   readonly passed: Promise<pulumi.Resource[]>;
 
-  constructor(name: string, args: AwsMachinesArgs, parent: pulumi.Resource, guard: Promise<void>) {
-    this.plan = guard.then(() => readPlan(name, args, parent));
-    this.restarts = new Restarts(name);
+  constructor(
+    name: string,
+    private readonly args: AwsMachinesArgs,
+    private readonly parent: pulumi.Resource,
+    readonly guard: AwsGuard,
+  ) {
+    this.plan = guard.passed.then(() => readPlan(name, args, parent));
     this.passed = this.plan.then(() => []);
   }
 
-  /** Drains the machine if its instance is about to stop. `reach` returns the login for the existing instance. */
-  async begin(
-    machine: string,
-    reach: (stored: StoredInstance) => MachineArgs,
-    opts: pulumi.CustomResourceOptions,
-  ): Promise<InstanceTurn> {
-    const { instances, order, postponed, running } = await this.plan;
+  /** Returns the instance if it must keep its CPU architecture in this update. */
+  async findPostponed(machine: string): Promise<StoredInstance | undefined> {
+    return (await this.plan).postponed.find(({ name }) => name === machine)?.stored;
+  }
+
+  /** `reach` returns the login for the existing instance. */
+  async survey(machine: string, role: AwsRole, reach: (stored: StoredInstance) => MachineArgs): Promise<Survey> {
+    const [{ instances, changes, running }, members] = await Promise.all([this.plan, this.guard.record.previous]);
     const stored = instances.get(machine);
-    if (stored === undefined) return { dependsOn: [] };
-    const batch = order.findIndex((each) => each.some(({ name }) => name === machine));
-    const restart = {
-      counts: stored.resizes,
-      stops: order[batch]?.some(({ name, kind }) => name === machine && kind === "resize") ?? false,
-      isRunning: running.includes(stored.id),
-      after: (order[batch - 1] ?? []).map(({ name }) => name),
+    const shared = { role, maxUnavailable: findMaxUnavailable(this.args) };
+    if (stored === undefined) return { ...shared, isLost: true, expectsRestart: false };
+    const { giveUp = [], generation = "1" } = this.args;
+    const kind = changes.find(({ name }) => name === machine)?.kind;
+    const isGivenUp =
+      giveUp.includes(`${machine} ${stored.privateIp}`) || (members?.generation ?? generation) !== generation;
+    return {
+      ...shared,
+      isLost: isGivenUp || (kind !== undefined && !running.includes(stored.id)),
+      expectsRestart: kind === "resize",
+      expectsReplacement: kind === "move" || kind === "replace",
+      login: reach(stored),
+      isStopped: async () => (await findRunning([stored.id], this.parent)).length === 0,
     };
-    const turn = await this.restarts.begin(reach(stored), restart, opts);
-    return { ...turn, keep: turn.isSkipped || postponed.some(({ name }) => name === machine) ? stored : undefined };
   }
 }
 
@@ -64,7 +68,7 @@ async function readPlan(name: string, args: AwsMachinesArgs, parent: pulumi.Reso
     await pulumi.log.warn(
       `a new CPU architecture replaces one batch of workers per update; run 'pulumi up' again for: ${joinNames(plan.postponed)}`,
     );
-  return { ...plan, instances, running };
+  return { ...plan, instances, changes, running };
 }
 
 /** An unreachable machine may still run, so only EC2 can show that it needs no drain. A filter takes 200 values. */

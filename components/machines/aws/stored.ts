@@ -4,7 +4,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { stepName } from "../../remote/step-kinds";
 import { storedOutputs, urnOf } from "../../util/sdk-internals";
-import { countRestarts, type RestartCounts } from "../vm/restarts";
 
 const instanceSchema = z.object({
   id: z.string(),
@@ -18,7 +17,8 @@ const instanceSchema = z.object({
 
 /** An instance as the last update left it. */
 export interface StoredInstance extends z.infer<typeof instanceSchema> {
-  resizes: RestartCounts;
+  /** Whether a resize has begun, but not finished. */
+  isUnfinished: boolean;
   /** Whether the instance is a worker of a cluster in this stack, and has not joined yet. */
   isJoining: boolean;
 }
@@ -47,9 +47,11 @@ export function findInstances(name: string, urn: string, state: [string, unknown
   return new Map(
     instances.filter(hasAddress).map((each) => {
       const [machine, instance] = [each.name.slice(name.length + 1), instanceSchema.parse(each.outputs)];
-      const resizes = countRestarts((kind) => triggers.get(stepName(kind, each.name)));
+      const [begun, finished] = (["beginResize", "awaitInstance"] as const).map((kind) =>
+        triggers.get(stepName(kind, each.name)),
+      );
       const isJoining = !joined.has(instance.id) && workers.some((worker) => worker.name.endsWith(`-${machine}`));
-      return [machine, { ...instance, resizes, isJoining }];
+      return [machine, { ...instance, isUnfinished: begun !== finished, isJoining }];
     }),
   );
 }

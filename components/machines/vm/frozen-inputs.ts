@@ -3,6 +3,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { secretFingerprint } from "../../util/fingerprint";
 import { knownValue } from "../../util/sdk-internals";
+import { type Properties, reflects } from "./changes";
 
 /** Hashes by input name. Inputs without a value are omitted. */
 export type InputHashes = Record<string, string>;
@@ -38,6 +39,23 @@ export class FrozenInputs {
       .filter(([key, value]) => value !== undefined && isWanted(key))
       .map(async ([key, value]) => [key, secretFingerprint(`${JSON.stringify(await knownValue([value]), sortKeys)}`)]);
     return Object.fromEntries(await Promise.all(hashes));
+  }
+
+  pick(resource: pulumi.Resource, keys: string[]): pulumi.Inputs {
+    return Object.fromEntries(keys.map((key) => [key, this.resources.get(resource)?.[key]]));
+  }
+
+  /** Whether the provider reports a different value for a frozen input. Many providers report only a secret's hash. */
+  async differsFrom(resource: pulumi.Resource, outputs: Properties): Promise<boolean> {
+    const inputs = Object.entries(this.resources.get(resource) ?? {});
+    const frozen = inputs.filter(
+      ([key, value]) => value !== undefined && outputs[key] && !this.changeable.includes(key),
+    );
+    const differences = frozen.map(
+      async ([key, value]) =>
+        !(await pulumi.isSecret(pulumi.output(value))) && !reflects(outputs[key], await knownValue(value)),
+    );
+    return (await Promise.all(differences)).includes(true);
   }
 
   listIgnored(existing: InputHashes, wanted: InputHashes): string[] {

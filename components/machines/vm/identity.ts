@@ -7,8 +7,9 @@ import { runOn } from "../../remote/run-on";
 import { anyTakeovers } from "../../remote/takeovers";
 import { knownValue, urnOf } from "../../util/sdk-internals";
 import type { MachineArgs } from "../machine";
+import type { Baseline } from "./changes";
 import { type VmRecord, vmRecordSchema } from "./record";
-import { findTrigger, readStoredChildren, type StoredChildren } from "./stored";
+import { readStoredVm, type StoredVm } from "./stored";
 
 /** A VM takes a minute or two to boot. 60 attempts, 5 seconds apart, allow about five minutes. */
 export const dialErrorLimit = 60;
@@ -20,8 +21,8 @@ export function createFirstKey(name: string, parent: pulumi.Resource): tls.Priva
 
 /** A VM whose resource has been declared. */
 export interface DeclaredVm {
-  id: pulumi.Output<string>;
-  /** The resources that a replacement replaces. */
+  resource: pulumi.CustomResource;
+  /** The resources that a replacement replaces, including the VM. */
   resources: pulumi.Resource[];
   /** The revision that a new VM gets. */
   revision: string;
@@ -29,8 +30,11 @@ export interface DeclaredVm {
   image?: string;
   /** A further reason for a replacement. */
   isOutdated?: pulumi.Output<boolean>;
-  /** Whether this update has created the VM. It is called after `id` has resolved. */
-  wasCreated?(): boolean;
+  /** Whether this update has created the VM. This and the next two functions are called after the VM's step. */
+  wasCreated(): boolean;
+  /** Whether the VM differs from a new VM. It stands in for the revision if the VM's record is lost. */
+  looksOutdated(): Promise<boolean>;
+  hashOutputs(isNew: boolean): Promise<Baseline>;
   reach(hostKey: pulumi.Input<string>): MachineArgs;
 }
 
@@ -40,15 +44,33 @@ export interface TrackedVm {
   /** Resolves when the VM no longer uses the host key of its user data. */
   hostKey: pulumi.Output<string>;
   isOutdated: Promise<boolean>;
+  /** Whether the VM's revision was lost, and is assumed to be current. */
+  isAssumed: Promise<boolean>;
 }
 
-const formatId = ({ id, number }: VmRecord): string => `${id} ${number}`;
+type Recalled = Omit<VmRecord, "revision"> & { revision?: string };
+
+/**
+ * A blocked destroy of release 0.5 deleted the record, and its next update counted the VM from 1 again. The step that
+ * installed the VM's host key still has the ID and the number.
+ */
+function recall(record: VmRecord | undefined, stored: StoredVm | undefined): Recalled | undefined {
+  const [, id, count] = /^(.*) (\d+)$/.exec(`${stored?.findTrigger("installHostKey")}`) ?? [];
+  const number = Number(count);
+  if (record !== undefined) return record.id === id && number > record.number ? { ...record, number } : record;
+  if (id === undefined) return undefined;
+  return { id, number, firstKey: `${stored?.findPublicKey("host")}`, keepsFirstKey: false, resources: [] };
+}
+
+const formatId = ({ id, number }: Recalled): string => `${id} ${number}`;
 const publicLine = (key: tls.PrivateKey): pulumi.Output<string> => key.publicKeyOpenssh.apply((line) => line.trim());
 
 export class VmIdentity {
+  readonly record: StateRecord<VmRecord>;
+  readonly stored: Promise<StoredVm | undefined>;
+  /** The record of the VM that existed before this update. Its `revision` is undefined if the record was lost. */
+  readonly previous: Promise<Recalled | undefined>;
   private readonly finalKey: tls.PrivateKey;
-  private readonly record: StateRecord<VmRecord>;
-  private readonly stored: Promise<StoredChildren>;
 
   constructor(
     private readonly name: string,
@@ -56,19 +78,20 @@ export class VmIdentity {
     private readonly parent: pulumi.Resource,
   ) {
     this.finalKey = new tls.PrivateKey(`${name}-final-key`, { algorithm: "ED25519" }, { parent });
-    this.record = new StateRecord(`${name}-vm`, vmRecordSchema, parent);
-    this.stored = readStoredChildren(parent);
+    this.record = new StateRecord(`${name}-vm`, vmRecordSchema, parent, "with VMs");
+    this.stored = this.record.previous.then((found) => readStoredVm(parent, found !== undefined));
+    this.previous = Promise.all([this.record.previous, this.stored]).then(([found, stored]) => recall(found, stored));
   }
 
   /** Returns the host key of the VM that existed before this update. */
   readPreviousKey(): pulumi.Output<string> {
-    return pulumi.output(this.record.previous.then((record) => this.findServedKey(record)));
+    return pulumi.output(this.previous.then((record) => this.findServedKey(record)));
   }
 
   /** Records the VM, replaces its first host key, and marks it if it needs a replacement. */
   track(vm: DeclaredVm): TrackedVm {
     const { name, parent } = this;
-    const record = vm.id.apply((id) => this.identify(id, vm));
+    const record = vm.resource.id.apply((id) => this.identify(id, vm));
     this.record.write(record, []);
     const known = knownValue(record);
     const instanceId = record.apply(formatId);
@@ -83,23 +106,33 @@ export class VmIdentity {
     const hostKey = known.then((found) =>
       found?.keepsFirstKey ? found.firstKey : this.swapKey(vm, instanceId, found),
     );
-    return { instanceId, hostKey: pulumi.output(hostKey), isOutdated };
+    const isAssumed = Promise.all([this.previous, isOutdated]).then(
+      ([previous, due]) => previous !== undefined && previous.revision === undefined && !due && !vm.wasCreated(),
+    );
+    return { instanceId, hostKey: pulumi.output(hostKey), isOutdated, isAssumed };
   }
 
   private async identify(id: string, vm: DeclaredVm): Promise<VmRecord> {
-    const [previous, stored] = await Promise.all([this.record.previous, this.stored]);
-    const urns = await Promise.all([this.firstKey, ...vm.resources].map(urnOf));
-    const resources = urns.map((urn) => urn.split("::").slice(2).join("::"));
-    if (previous?.id === id && !vm.wasCreated?.()) return { ...previous, resources };
+    const [previous, stored] = await Promise.all([this.previous, this.stored]);
+    const urns = await Promise.all([vm.resource, this.firstKey, ...vm.resources].map(urnOf));
+    const [own, ...resources] = urns.map((urn) => urn.split("::").slice(2).join("::"));
+    const isKnown = previous?.id === id && !vm.wasCreated();
+    const current = { resources, vm: own, outputs: await vm.hashOutputs(!isKnown) };
+    if (isKnown && previous.revision !== undefined) return { ...previous, revision: previous.revision, ...current };
+    if (isKnown) {
+      const revision = (await vm.looksOutdated()) ? `earlier than ${vm.revision}` : vm.revision;
+      return { ...previous, revision, image: vm.image, ...current };
+    }
     const firstKey = `${await knownValue(publicLine(this.firstKey))}`;
-    const keepsFirstKey = stored.get(this.name)?.id === id && !stored.has(`${this.name}-final-key`);
+    const isStored = stored?.findChild(pulumi.resourceType(vm.resource), this.name)?.id === id;
+    const keepsFirstKey = isStored && stored.findPublicKey("final") === undefined;
     const revision = keepsFirstKey ? "" : vm.revision;
-    return { id, number: (previous?.number ?? 0) + 1, revision, image: vm.image, firstKey, keepsFirstKey, resources };
+    return { id, number: (previous?.number ?? 0) + 1, revision, image: vm.image, firstKey, keepsFirstKey, ...current };
   }
 
-  private async findServedKey(record?: VmRecord): Promise<pulumi.Input<string>> {
+  private async findServedKey(record?: Recalled): Promise<pulumi.Input<string>> {
     if (record === undefined) return publicLine(this.firstKey);
-    const isInstalled = findTrigger(await this.stored, "installHostKey", this.name) === formatId(record);
+    const isInstalled = (await this.stored)?.findTrigger("installHostKey") === formatId(record);
     return isInstalled ? publicLine(this.finalKey) : record.firstKey;
   }
 
@@ -126,9 +159,17 @@ export class VmIdentity {
   }
 }
 
-/** Logs one warning for all machines of a component that need a replacement. */
-export async function warnOfOutdated(machines: { name: string; isOutdated: Promise<boolean> }[]): Promise<void> {
-  const due = await Promise.all(machines.map(async ({ name, isOutdated }) => ((await isOutdated) ? name : [])));
-  if (due.flat().length > 0)
-    await pulumi.log.warn(`to apply the new image or revision, run 'kubeadm-ha replace': ${due.flat().join(", ")}`);
+/** Logs one warning for all machines of a component that need a replacement, and one for those that may need it. */
+export async function warnOfOutdated(
+  machines: ({ name: string } & Pick<TrackedVm, "isOutdated" | "isAssumed">)[],
+): Promise<void> {
+  const list = async (key: "isOutdated" | "isAssumed"): Promise<string> =>
+    (await Promise.all(machines.map(async (each) => ((await each[key]) ? each.name : [])))).flat().join(", ");
+  const [due, assumed] = await Promise.all([list("isOutdated"), list("isAssumed")]);
+  if (due) await pulumi.log.warn(`to apply the new image or revision, run 'kubeadm-ha replace': ${due}`);
+  if (assumed)
+    await pulumi.log.warn(
+      `the state has lost the revision of these VMs, which now count as current: ${assumed}. If a rollout was ` +
+        "unfinished, name the remaining machines in 'kubeadm-ha replace'",
+    );
 }

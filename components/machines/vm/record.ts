@@ -15,6 +15,19 @@ export const vmRecordSchema = z.object({
   keepsFirstKey: z.boolean(),
   /** The URNs that `kubeadm-ha replace` replaces, without the stack and the project, which can be renamed. */
   resources: z.array(z.string()),
+  /** The one of them that is the VM. */
+  vm: z.string().optional(),
+  /** The hashes of the VM's outputs, by name. A different hash shows a change outside Pulumi. */
+  outputs: z.record(z.string(), z.string()).optional(),
 });
 
 export type VmRecord = z.infer<typeof vmRecordSchema>;
+
+/** The inputs that a VM of VirtualMachines has, and its addresses. Never rename or remove a field. */
+export const appliedSchema = z.object({
+  instanceId: z.string(),
+  address: z.string(),
+  port: z.number().optional(),
+  privateAddress: z.string().optional(),
+  inputs: z.record(z.string(), z.string()),
+});

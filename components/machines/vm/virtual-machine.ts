@@ -1,18 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
 import type * as tls from "@pulumi/tls";
-import { z } from "zod";
-import { hookName } from "../../remote/archive-hook";
+import type { z } from "zod";
 import { StateRecord } from "../../remote/record";
 import { childOptions } from "../../remote/run-on";
 import { refuseProblems, userError } from "../../util/errors";
 import { enginePort, knownValue } from "../../util/sdk-internals";
 import type { MachineArgs } from "../machine";
+import { keepsAddress, type WantedAddresses } from "./addresses";
 import { createdProblems } from "./checks";
+import { readOutputs, resolveProperties } from "./drift";
 import { FrozenInputs } from "./frozen-inputs";
-import { createFirstKey, dialErrorLimit, VmIdentity } from "./identity";
+import { type Survey, VmGuard } from "./guard";
+import { createFirstKey, dialErrorLimit, type TrackedVm, VmIdentity } from "./identity";
 import type { CreatedVm, VirtualMachinesArgs } from "./options";
-import { countRestarts, type Restart, type Restarts, type Turn } from "./restarts";
-import { findTrigger, readStoredChildren } from "./stored";
+import { appliedSchema } from "./record";
+import { listOptionReferences, listReferences } from "./schedule";
+import type { StoredVm } from "./stored";
 import { renderUserData } from "./user-data";
 
 const user = "kubeadm-ha";
@@ -24,33 +27,30 @@ const settings = {
   write_files: [{ path: "/etc/cloud/cloud.cfg.d/99-kubeadm-ha.cfg", content: "manual_cache_clean: true\n" }],
 };
 
-/** The inputs that the VM has, and its SSH address. Never rename or remove a field. */
-const appliedSchema = z.object({
-  instanceId: z.string(),
-  address: z.string(),
-  port: z.number().optional(),
-  inputs: z.record(z.string(), z.string()),
-});
-
 export interface VirtualMachineArgs extends VirtualMachinesArgs {
   index: number;
   clientKey: tls.PrivateKey;
-  restarts: Restarts;
-  /** Returns the machines that restart directly before this machine. */
-  findEarlier(): Promise<string[]>;
+  /** Resolves if no VM of the component takes the address of a different VM. */
+  checked: Promise<void>;
 }
 
 /** One VM of VirtualMachines. The user's resources are its children. */
 export class VirtualMachine extends pulumi.ComponentResource {
   readonly machine: MachineArgs;
-  readonly isOutdated: Promise<boolean>;
+  readonly guard: VmGuard;
+  readonly tracked: TrackedVm;
   /** The changed inputs that the VM does not get. */
   readonly ignored: Promise<string[]>;
-  readonly restart: Promise<Pick<Restart, "counts" | "stops">>;
+  /** The settings that were changed outside Pulumi, and that stay. */
+  readonly drifted: Promise<string[]>;
+  /** The user's resources and their Outputs. */
+  readonly provides: Set<object>;
+  /** What those resources wait for. */
+  readonly references: object[] = [];
   private readonly applied: StateRecord<z.infer<typeof appliedSchema>>;
   private readonly inputs: FrozenInputs;
   private readonly identity: VmIdentity;
-  private wasCreated = false;
+  private readonly created: CreatedVm;
 
   constructor(
     private readonly name: string,
@@ -58,30 +58,52 @@ export class VirtualMachine extends pulumi.ComponentResource {
     opts: pulumi.ComponentResourceOptions,
   ) {
     const { index, revision = "", updateOn = [], restartOn = [], createBeforeDelete } = args;
-    super("kubeadm-ha:index:VirtualMachine", name, { machine: args.names[index] }, opts);
+    const machine = args.names[index];
+    // `kubeadm-ha plan` reads these inputs.
+    super("kubeadm-ha:index:VirtualMachine", name, { machine, updateOn: args.updateOn }, opts);
     const firstKey = createFirstKey(name, this);
     this.identity = new VmIdentity(name, firstKey, this);
-    this.applied = new StateRecord(`${name}-inputs`, appliedSchema, this);
+    this.applied = new StateRecord(`${name}-inputs`, appliedSchema, this, "with VMs");
     this.inputs = new FrozenInputs([...updateOn, ...restartOn]);
-    const turn = this.awaitTurn(childOptions(this, opts));
-    const created = this.create(firstKey, turn, opts);
-    const { vm } = created;
-    const address = pulumi.all([created.address, vm.id]).apply(([address]) => address);
-    const reach = (hostKey: pulumi.Input<string>): MachineArgs => this.reach({ ...created, address }, hostKey);
-    const { instanceId, hostKey, isOutdated } = this.identity.track({
-      id: vm.id,
-      resources: [...this.inputs.resources.keys()],
-      revision,
-      wasCreated: () => this.wasCreated,
-      reach,
+    const child = { ...childOptions(this, opts), parent: this };
+    const guard = new VmGuard(
+      name,
+      {
+        machine,
+        policy: { updateOn, restartOn },
+        identity: this.identity,
+        records: [this.applied],
+        checked: args.checked,
+        survey: (stored) => this.survey(stored),
+        checkSuccessor: (stored) => this.refuseRenamed(stored),
+      },
+      child,
+    );
+    this.guard = guard;
+    const userData = this.renderUserData(firstKey);
+    this.created = this.create(userData, child);
+    const { vm, privateAddress } = this.created;
+    const resources = [...this.inputs.resources.keys()];
+    this.provides = new Set([this, userData, ...resources, ...resources.flatMap((each) => Object.values(each))]);
+    guard.watch(vm);
+    const address = pulumi.all([this.created.address, vm.id]).apply(async ([address]) => {
+      await this.refuseMoved();
+      return address;
     });
-    this.isOutdated = isOutdated;
-    this.restart = this.findRestart(vm);
-    this.ignored = this.recordInputs(created, instanceId);
+    const reach = (hostKey: pulumi.Input<string>): MachineArgs => this.reach({ ...this.created, address }, hostKey);
+    this.tracked = this.identity.track({
+      ...{ resource: vm, resources, revision, reach },
+      wasCreated: () => guard.wasCreated,
+      looksOutdated: async () => this.inputs.differsFrom(vm, await readOutputs(vm)),
+      hashOutputs: (isNew) => guard.drift.advance(vm, isNew, guard.frozen),
+    });
+    const { instanceId, hostKey } = this.tracked;
+    this.ignored = this.recordInputs(address, instanceId);
+    this.drifted = guard.listDrift();
     this.machine = {
       ...reach(hostKey),
-      address: args.restarts.finish(turn, reach(hostKey), this),
-      privateAddress: created.privateAddress,
+      address: guard.finish(reach(hostKey), instanceId),
+      privateAddress,
       instanceId,
       // An old VM that outlives its removal must be reset, because its successor takes over its Node.
       disposable: !createBeforeDelete,
@@ -89,9 +111,19 @@ export class VirtualMachine extends pulumi.ComponentResource {
     this.registerOutputs();
   }
 
-  private create(firstKey: tls.PrivateKey, turn: Promise<Turn>, opts: pulumi.ComponentResourceOptions): CreatedVm {
-    const { index, names, clientKey, cloudInit, createBeforeDelete } = this.args;
-    const userData = pulumi
+  /** Returns the addresses that are known before the VM is registered. */
+  async listAddresses(): Promise<WantedAddresses> {
+    const { address, port, privateAddress = address } = this.created;
+    const plain = (value: unknown): string | undefined => (typeof value === "string" ? value : undefined);
+    const stored = await this.identity.stored;
+    const hasPort = port === undefined || typeof port === "number";
+    const route = hasPort ? { address: plain(address), port } : {};
+    return { machine: this.machine.name, ...route, privateAddress: plain(privateAddress), stored };
+  }
+
+  private renderUserData(firstKey: tls.PrivateKey): pulumi.Output<string> {
+    const { index, names, clientKey, cloudInit } = this.args;
+    return pulumi
       .secret({
         private: firstKey.privateKeyOpenssh,
         public: firstKey.publicKeyOpenssh,
@@ -100,25 +132,28 @@ export class VirtualMachine extends pulumi.ComponentResource {
       .apply(({ login, ...hostKey }) =>
         renderUserData({ hostname: names[index], hostKey, authorizedKeys: [login], settings, cloudInit }),
       );
-    const isVm = ({ type, name }: { type: string; name: string }): boolean =>
-      type === pulumi.resourceType(created.vm) && name === pulumi.resourceName(created.vm);
-    const noteCreation = (resource: pulumi.ResourceHookArgs): void => {
-      this.wasCreated ||= isVm(resource);
-    };
+  }
+
+  private create(userData: pulumi.Output<string>, child: pulumi.CustomResourceOptions): CreatedVm {
+    const { index, names, createBeforeDelete } = this.args;
     const freezeDeleted: pulumi.ResourceTransform = async (resource) =>
-      isVm(resource) ? this.inputs.freezeDeleted(resource, (await this.applied.previous)?.inputs) : undefined;
-    const own = pulumi.mergeOptions(childOptions(this, opts), {
-      dependsOn: turn.then<pulumi.Resource[]>(({ dependsOn }) => dependsOn),
+      this.guard.isVm(resource)
+        ? this.inputs.freezeDeleted(resource, (await this.applied.previous)?.inputs)
+        : undefined;
+    // The user may overwrite options. A transformation runs afterwards, and `createdProblems` notices if it is dropped.
+    const protect: pulumi.ResourceTransformation = ({ props, opts }) => {
+      this.references.push(...listReferences(props), ...listOptionReferences(opts));
+      // Pulumi's test mocks cannot register callbacks.
+      const frozen = pulumi.mergeOptions(opts, enginePort() ? { transforms: [freezeDeleted] } : {});
+      return { props, opts: this.guard.protect(frozen) };
+    };
+    const opts = {
+      ...child,
       // Pulumi then runs the machine's removal before it deletes the VM.
       deleteBeforeReplace: !createBeforeDelete,
-      transformations: [this.inputs.transformation],
-      // Pulumi's test mocks cannot register callbacks.
-      ...(enginePort() && {
-        hooks: { beforeCreate: [new pulumi.ResourceHook(hookName(this), noteCreation, { onDryRun: true })] },
-        transforms: [freezeDeleted],
-      }),
-    });
-    const created: CreatedVm = this.args.create({ name: names[index], index, userData, opts: own });
+      transformations: [this.inputs.transformation, protect],
+    };
+    const created: CreatedVm = this.args.create({ name: names[index], index, userData, opts });
     refuseProblems(createdProblems(created, this.inputs.resources, this.args), `the VM "${this.name}"`);
     return created;
   }
@@ -129,32 +164,56 @@ export class VirtualMachine extends pulumi.ComponentResource {
     return { name: names[index], address, ssh };
   }
 
-  private async findRestart(vm: pulumi.Resource): VirtualMachine["restart"] {
+  private async survey(stored?: StoredVm): Promise<Survey> {
+    const { vm } = this.created;
     const { restartOn = [] } = this.args;
-    const [previous, stored] = await Promise.all([this.applied.previous, readStoredChildren(this)]);
-    const wanted = await this.inputs.hash(vm, (key) => restartOn.includes(key));
+    const [previous, hashes, wanted] = await Promise.all([
+      this.applied.previous,
+      this.inputs.hash(vm, (key) => restartOn.includes(key)),
+      resolveProperties(this.inputs.pick(vm, restartOn)),
+    ]);
+    const outputs = stored?.findChild(pulumi.resourceType(vm), pulumi.resourceName(vm)) ?? {};
+    const isEdited = previous !== undefined && restartOn.some((key) => previous.inputs[key] !== hashes[key]);
+    const addresses = previous ?? stored?.addresses;
     return {
-      counts: countRestarts((kind) => findTrigger(stored, kind, this.name)),
-      stops: previous !== undefined && restartOn.some((key) => previous.inputs[key] !== wanted[key]),
+      expectsRestart: !stored?.isGone && (isEdited || (await this.guard.drift.predictsRestart(outputs, wanted))),
+      login: addresses && this.reach(addresses, this.identity.readPreviousKey()),
     };
   }
 
-  private async awaitTurn(opts: pulumi.CustomResourceOptions): Promise<Turn> {
-    const previous = await this.applied.previous;
-    if (previous === undefined) return { dependsOn: [] };
-    const restart = { ...(await this.restart), isRunning: true, after: await this.args.findEarlier() };
-    const turn = await this.args.restarts.begin(this.reach(previous, this.identity.readPreviousKey()), restart, opts);
-    if (turn.isSkipped) throw userError(`${this.name} must be drained first; run 'pulumi up' without --target`);
-    return turn;
+  /** Pulumi deletes a resource that the program has renamed only at the end of the update. */
+  private refuseRenamed(stored: StoredVm): void {
+    const { vm, address, privateAddress = address } = this.created;
+    const isRenamed = !stored.isGone && !stored.findChild(pulumi.resourceType(vm), pulumi.resourceName(vm));
+    if (isRenamed && stored.addresses?.privateAddress === privateAddress)
+      throw new Error(
+        `the resource of ${this.machine.name} has a new name or type, so a second VM would get the address of its ` +
+          "running VM; revert that edit, or give the resource an alias",
+      );
+  }
+
+  /** The cluster must not use a new address before the VM has it. */
+  private async refuseMoved(): Promise<void> {
+    const { vm, address, privateAddress = address } = this.created;
+    const before = (await this.identity.stored)?.addresses?.privateAddress;
+    if (this.guard.wasCreated || typeof privateAddress !== "string" || [undefined, privateAddress].includes(before))
+      return;
+    if (keepsAddress(await readOutputs(vm), `${before}`, privateAddress))
+      throw userError(
+        `the address of ${this.machine.name} changes from ${before} to ${privateAddress} in the program, but its VM ` +
+          "keeps the old address; restore the address. To use the new address, add a machine with a new name",
+      );
   }
 
   /** Returns the names of the frozen inputs that differ from the inputs with which the VM was created. */
-  private async recordInputs({ vm, address, port }: CreatedVm, instanceId: pulumi.Output<string>): Promise<string[]> {
+  private async recordInputs(address: pulumi.Output<string>, instanceId: pulumi.Output<string>): Promise<string[]> {
+    const { vm, port, privateAddress = address } = this.created;
     const [previous, wanted] = await Promise.all([this.applied.previous, this.inputs.hash(vm)]);
-    const existing = previous && previous.instanceId === (await knownValue(instanceId)) ? previous.inputs : wanted;
+    const existing = previous?.instanceId === (await knownValue(instanceId)) && previous ? previous.inputs : wanted;
     const ignored = this.inputs.listIgnored(existing, wanted);
-    const inputs = { ...wanted, ...Object.fromEntries(ignored.map((key) => [key, existing[key]])) };
-    this.applied.write(pulumi.output({ instanceId, address, port, inputs }), []);
-    return (await this.isOutdated) ? [] : ignored;
+    const kept = [...ignored, ...this.guard.frozen].map((key) => [key, existing[key]]);
+    const inputs = { ...wanted, ...Object.fromEntries(kept) };
+    this.applied.write(pulumi.output({ instanceId, address, port, privateAddress, inputs }), []);
+    return (await this.tracked.isOutdated) ? [] : ignored;
   }
 }

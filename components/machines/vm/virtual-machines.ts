@@ -2,14 +2,17 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { withRenameCheck } from "../../remote/renames";
 import { childOptions } from "../../remote/run-on";
+import { deferred } from "../../util/deferred";
 import { refuseProblems } from "../../util/errors";
-import { memoize } from "../../util/memoize";
 import type { MachineArgs } from "../machine";
 import { derived, listNames, nameConflicts, reserveNames } from "../names";
+import { findAddressConflicts } from "./addresses";
 import { argumentProblems } from "./checks";
+import { warnOfDrift } from "./drift";
 import { warnOfOutdated } from "./identity";
 import type { VirtualMachinesArgs } from "./options";
-import { Restarts } from "./restarts";
+import { getSchedule, listOptionReferences, listReferences } from "./schedule";
+import { readStoredVms } from "./stored";
 import { VirtualMachine } from "./virtual-machine";
 
 /**
@@ -36,25 +39,39 @@ export class VirtualMachines extends pulumi.ComponentResource {
     const options = withRenameCheck(opts, "VirtualMachines", component);
     super("kubeadm-ha:index:VirtualMachines", name, { names, revision }, options);
     const clientKey = new tls.PrivateKey(`${name}-client-key`, { algorithm: "ED25519" }, { parent: this });
-    const shared = { ...args, clientKey, restarts: new Restarts(name) };
-    const vms: VirtualMachine[] = names.map((machine, index) => {
-      const findEarlier = async (): Promise<string[]> => (await orderRestarts(vms)).get(machine) ?? [];
-      return new VirtualMachine(`${name}-${machine}`, { ...shared, index, findEarlier }, childOptions(this, opts));
-    });
+    const checked = deferred<void>();
+    const shared = { ...args, clientKey, checked: checked.promise };
+    const vms = names.map(
+      (machine, index) => new VirtualMachine(`${name}-${machine}`, { ...shared, index }, childOptions(this, opts)),
+    );
+    refuseAddressConflicts(title, vms, args.proxy === undefined).then(checked.resolve, checked.reject);
     this.machines = vms.map(({ machine }) => machine);
-    void warnOfOutdated(vms.map(({ machine, isOutdated }) => ({ name: machine.name, isOutdated })));
+    addToSchedule(this, vms, [...listOptionReferences(opts), ...listReferences(args.proxy)]);
+    void warnOfOutdated(vms.map(({ machine, tracked }) => ({ name: machine.name, ...tracked })));
+    void warnOfDrift(
+      title,
+      vms.map(({ machine, drifted }) => ({ name: machine.name, drifted })),
+    );
     void warnOfIgnored(title, vms);
     this.registerOutputs();
   }
 }
 
-/** Maps each restarting machine to its predecessor. An unfinished machine is first, because it may be drained. */
-const orderRestarts = memoize(async (vms: VirtualMachine[]): Promise<Map<string, string[]>> => {
-  const all = await Promise.all(vms.map(async ({ machine, restart }) => ({ name: machine.name, ...(await restart) })));
-  const unfinished = all.filter(({ counts }) => counts.started !== counts.finished);
-  const order = [...new Set([...unfinished, ...all.filter(({ stops }) => stops)])];
-  return new Map(order.slice(1).map(({ name }, i) => [name, [order[i].name]]));
-});
+async function refuseAddressConflicts(title: string, vms: VirtualMachine[], isDirect: boolean): Promise<void> {
+  const wanted = await Promise.all(vms.map((vm) => vm.listAddresses()));
+  refuseProblems(findAddressConflicts(wanted, await readStoredVms(), isDirect), title);
+}
+
+/** `shared` is what the component itself waits for. */
+function addToSchedule(component: object, vms: VirtualMachine[], shared: object[]): void {
+  const foreign = vms.flatMap(({ references, provides }) => references.filter((each) => !provides.has(each)));
+  const provided = new Set(vms.flatMap(({ provides }) => [...provides]));
+  const guards = vms.map(({ guard }) => guard);
+  // VMs that depend on each other keep their order. A new object as a reference gives each its own stage.
+  if (foreign.some((each) => provided.has(each)))
+    for (const guard of guards) getSchedule().add(component, [guard], [{}]);
+  else getSchedule().add(component, guards, [...shared, ...foreign]);
+}
 
 async function warnOfIgnored(title: string, vms: VirtualMachine[]): Promise<void> {
   const keys = [...new Set((await Promise.all(vms.map(({ ignored }) => ignored))).flat())];

@@ -16,7 +16,7 @@
 #   resume    like finish, whether or not the machine has restarted since `stop`
 #
 # Input: name, timeout (in seconds), and optionally the input of command.sh.
-# Guarantees: an etcd member or API server is stopped only under the etcd lock, and only if etcd keeps quorum and all
+# Guarantees: a working etcd member or API server is stopped only under the etcd lock, and only if etcd keeps quorum and all
 # other API servers are ready. A node that was already cordoned stays cordoned.
 set -euo pipefail
 
@@ -62,7 +62,7 @@ action_state() {
   ! is_needed || echo needed
   has_virtual_ip || return 0
   ! virtual_ip_is_here "$(virtual_ip_address)" || echo holder
-  if systemctl is-active --quiet keepalived && /etc/keepalived/check.sh api; then echo standby; fi
+  if virtual_ip_can_serve; then echo standby; fi
 }
 
 action_allowed() {
@@ -124,12 +124,13 @@ stop_components() {
   [ ! -f "$STATE/etcd" ] || systemctl stop etcd
 }
 
-# stop_gracefully rebooting|stopping
+# stop_gracefully rebooting|stopping [unhealthy]: with `unhealthy`, an etcd member that does not work may stop without
+# a quorum check, which it could not answer.
 stop_gracefully() {
   local MEMBER=""
   expiry_refuse
   start_services
-  if [ -n "$(pods_data)" ]; then
+  if [ -n "$(pods_data)" ] && { [ -z "${2:-}" ] || etcd_is_healthy "$(etcd_own_url)" >/dev/null; }; then
     MEMBER=$(etcd_member_id "$NAME")
     [ -n "$MEMBER" ] || fail "etcd has no member named $NAME, so quorum cannot be checked" "" "run 'kubeadm-ha status'"
   fi
@@ -160,14 +161,19 @@ stop_gracefully() {
   sync -f "$MARKS"
 }
 
+# shellcheck disable=SC2154  # load.sh sets `attempted`
 action_stop() {
+  local state=""
   [ -s "$INPUT/attempt" ] && ! cmp -s "$INPUT/attempt" "$STATE/last-resize" || return 0
   operation_claim reboot
   if [ -e "$MARKS/stopped" ]; then
     start_services
-    health_await "$NAME" "$TIMEOUT"
+    # The last change may have broken the machine, and this change may repair it.
+    attempt health_await "$NAME" "$((TIMEOUT / 5))"
+    [ "$attempted" = 0 ] || state=unhealthy
+    [ -z "$state" ] || say "$NAME has not been healthy since its last restart; continuing with the new settings"
   fi
-  stop_gracefully stopping
+  stop_gracefully stopping "$state"
   cp "$INPUT/attempt" "$STATE/last-resize"
 }
 

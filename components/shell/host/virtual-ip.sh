@@ -14,6 +14,11 @@ virtual_ip_is_here() {
   [ -n "$(ip -o address show to "$1")" ]
 }
 
+# Succeeds if this machine's load balancer works, and could take the address over.
+virtual_ip_can_serve() {
+  systemctl is-active --quiet keepalived && /etc/keepalived/check.sh api
+}
+
 # Fails if this node receives no VRRP advertisements. After its join, the node would claim the virtual IP as a second
 # holder.
 virtual_ip_require_vrrp() {

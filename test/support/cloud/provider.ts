@@ -86,7 +86,8 @@ function createMethods(cloud: Cloud) {
         return new pb.UpdateResponse().setProperties(write({ ...before, ...properties }));
       const vm = cloud.find(request.getId());
       if (vm === undefined) throw new Error(`the VM ${request.getId()} does not exist`);
-      const isKept = (key) => /^(labels|tags)$/.test(key) || isDeepStrictEqual(before[key], properties[key]);
+      const isKept = (key) =>
+        /^(labels|tags|rootBlockDevice)$/.test(key) || isDeepStrictEqual(before[key], properties[key]);
       if (Object.keys({ ...vm.properties, ...properties }).every(isKept)) cloud.act("change", vm, { properties });
       else {
         cloud.act("stop", vm, { isRunning: false });

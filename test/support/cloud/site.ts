@@ -25,8 +25,8 @@ export interface Settings {
   site: string;
   label?: string;
   maxUnavailable?: number;
-  /** Whether the workers' image is deleted before its replacement is created. */
-  hasFixedName?: boolean;
+  /** Whether the workers' image and provider are deleted before their replacements are created. */
+  deletesFirst?: boolean;
   /** The components in the order of their creation. With `chained`, each depends on the one before it. */
   order?: string[];
   chained?: boolean;

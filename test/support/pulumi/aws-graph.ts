@@ -98,7 +98,7 @@ export function isSoundOnAws(stack: string, expected: Expected): void {
       });
       expect(String(inputs.subnetId), name).toContain(name.endsWith("bastion") ? "-public-" : "-private-");
       expect(options, name).toMatchObject({
-        ignoreChanges: ["ami", "userData", 'tags["kubeadm-ha/login"]'],
+        ignoreChanges: ["ami", "userData", 'tags["kubeadm-ha/login"]', "sourceDestCheck"],
         deleteBeforeReplace: !name.includes("-general-"),
       });
     }

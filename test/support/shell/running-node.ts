@@ -3,7 +3,7 @@ import { Elsewhere } from "./elsewhere";
 export const state = "/var/lib/kubeadm-ha";
 
 /** A healthy etcd whose members are cp-1 to cp-3. Those whose numbers are in the file `down` do not respond. */
-const etcdctl = `case $* in
+export const healthyEtcd = `case $* in
   *" member list "*) for n in 1 2 3; do echo "a$n, started, cp-$n, https://10.0.0.$n:2380, https://10.0.0.$n:2379, false"; done ;;
   *" endpoint health") for n in $(cat $there/down); do [[ $1 != *0.0.$n:* ]] || exit 1; done ;;
   *" alarm list") cat $there/alarms ;;
@@ -17,7 +17,7 @@ export function runningMachine(role: string, programs: Record<string, string> = 
     ["kubectl", "kubeadm", "curl", "ss", "sync", "systemd-run", "journalctl"].map((name) => [name, ""]),
   );
   const systemctl = 'case $1 in is-active) [ "$2" = --quiet ] || echo active ;; is-failed) exit 1 ;; esac';
-  const machine = new Elsewhere({ ...quiet, etcdctl, systemctl, ...programs });
+  const machine = new Elsewhere({ ...quiet, etcdctl: healthyEtcd, systemctl, ...programs });
   machine.note("down", "");
   machine.note("alarms", "");
   machine.note("clock.sh", "unset SECONDS; SECONDS=0; sleep() { SECONDS=$((SECONDS + 10)); command sleep 0.05; }");

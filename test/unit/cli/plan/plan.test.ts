@@ -35,7 +35,9 @@ describe("the step catalog", () => {
     for (const op of ["create", "update", "replace", "delete"]) {
       const changes = Object.fromEntries(all.map(({ urn }) => [urn.split("::")[3], op]));
       const { clusters, others } = plan(previewOf(all, changes));
-      expect(clusters.flatMap(({ unknown }) => unknown)).toEqual([]);
+      // vms.test.ts covers the updates of instances, whose effect depends on the changed inputs.
+      const unknown = clusters.flatMap((each) => each.unknown);
+      expect(unknown.filter((each) => op !== "update" || !each.includes(":Instance "))).toEqual([]);
       expect(clusters).toHaveLength(1);
       expect(others).toEqual({});
     }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { runningMachine, runOn, unfinished } from "../../../support/shell/running-node";
+import { healthyEtcd, runningMachine, runOn, unfinished } from "../../../support/shell/running-node";
 
 const reboot = (machine, ...actions) =>
   actions.map((action) => runOn(machine, `rollout/reboot/reboot.sh ${action}`)).at(-1);
@@ -103,6 +103,20 @@ test("every attempt of a resize checks the quorum, even if the machine has resta
   machine.remove("/run/kubeadm-ha-reboot");
   machine.note("down", "3");
   expect(reboot(machine, "stop").stderr).toMatch(/error: .*cp-3 does not respond/);
+});
+
+test("a member that its resize has broken stops for the next attempt, which may repair it", () => {
+  const etcdctl = `[ ! -e $there/broken ] || exit 1\n${healthyEtcd}`;
+  const machine = runningMachine("etcd", { etcdctl });
+  machine.input("attempt", "1");
+  reboot(machine, "stop");
+  machine.input("attempt", "2");
+  machine.remove("/run/kubeadm-ha-reboot");
+  machine.note("broken", "");
+  const { status, stderr } = reboot(machine, "stop");
+  expect(status, stderr).toBe(0);
+  expect(stderr).toContain("has not been healthy since its last restart");
+  expect(machine.read("calls").match(/systemctl stop etcd/g)).toHaveLength(2);
 });
 
 test.each([

@@ -60,7 +60,7 @@ describe("the preview of a replacement", () => {
   };
 
   test("uses the stack's current name", () =>
-    expect(run("update")).resolves.toEqual(["--replace", `${stack}::a:b:Vm::cp-1`]));
+    expect(run("update")).resolves.toMatchObject({ flags: ["--replace", `${stack}::a:b:Vm::cp-1`] }));
   test("refuses to replace a provider", () =>
     expect(run("replace")).rejects.toThrow(/kubernetes k8s .* clusterIdentifier/));
   test("needs the record of the VM", () => expect(run("same", [])).rejects.toThrow("first run 'pulumi up'"));

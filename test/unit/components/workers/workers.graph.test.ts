@@ -1,5 +1,4 @@
 import { beforeAll, expect, test } from "vitest";
-import { batches } from "../../../../components/util/batches";
 import { labConfig, labFacts } from "../../../support/fixtures";
 import { type Registration, recordGraph } from "../../../support/pulumi/graph";
 
@@ -63,14 +62,6 @@ test("workers join after all control-plane nodes behind NGINX, which does not ch
   expect(joins).toHaveLength(3);
   for (const { dependencies } of joins)
     expect(dependencies).toEqual(expect.arrayContaining(["lab-cp-1-join", "lab-cp-2-join", "lab-cp-3-join"]));
-});
-
-test("a rollout batch has a tenth of the workers, unless a batch size is configured", () => {
-  expect(batches([1, 2, 3, 4, 5], 2)).toEqual([[1, 2], [3, 4], [5]]);
-  const sizes = (count: number) => batches(Array.from({ length: count })).map((batch) => batch.length);
-  expect(sizes(0)).toEqual([]);
-  expect(sizes(3)).toEqual([1, 1, 1]);
-  expect(sizes(25)).toEqual([...Array(12).fill(2), 1]);
 });
 
 test("a worker receives its own bootstrap certificate, and no cluster key or administrator credentials", () => {

@@ -6,7 +6,7 @@ import { commandAndTls, record } from "../../../../support/pulumi/record";
 const zones = ["eu-central-1a", "eu-central-1b", "eu-central-1c"];
 const controlPlanes = [1, 2, 3].map((i) => ({ name: `cp-${i}` }));
 const args = { cluster: "prod", zones, controlPlanes, networkLoadBalancer: {}, sshCidrs: ["10.0.0.0/16"] };
-const types = "kubeadm-ha:index:AwsMachines$kubeadm-ha:index:AwsInstance$aws:ec2/instance:Instance";
+const types = "kubeadm-ha:index:AwsMachines$kubeadm-ha:index:AwsInstance";
 const recorded = {
   id: "i-old",
   number: 1,
@@ -22,7 +22,8 @@ afterEach(() => vi.restoreAllMocks());
 /** Updates a stack in which release 0.4 has created cp-1 as i-old. `id` is the instance's ID after this update. */
 async function update(changes, { id = "i-old", stored = undefined } = {}) {
   vi.spyOn(sdk, "storedOutputs").mockResolvedValue([
-    [`urn:pulumi:test::kubeadm-ha::${types}::aws-cp-1`, { id: "i-old" }],
+    [`urn:pulumi:test::kubeadm-ha::${types}::aws-cp-1`, {}],
+    [`urn:pulumi:test::kubeadm-ha::${types}$aws:ec2/instance:Instance::aws-cp-1`, { id: "i-old" }],
   ]);
   const answer = await commandAndTls();
   const resource = (type, name, inputs) =>

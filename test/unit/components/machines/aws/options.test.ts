@@ -130,7 +130,7 @@ test("records the image's SSH user in a tag, and ignores later changes to the im
   const { of, component } = await create({ image: AwsImage.Debian13, bastion });
   for (const { name, inputs, options } of of("Instance")) {
     expect(inputs.tags, name).toMatchObject({ "kubeadm-ha/login": "admin" });
-    expect(options.ignoreChanges, name).toEqual(["ami", "userData", 'tags["kubeadm-ha/login"]']);
+    expect(options.ignoreChanges, name).toEqual(["ami", "userData", 'tags["kubeadm-ha/login"]', "sourceDestCheck"]);
   }
   expect(await resolved(component.machines[0].ssh.user)).toBe("admin");
 });

@@ -37,27 +37,20 @@ function plan(edit, { stopped = [], unfinished = [], joining = [] } = {}) {
   const running = place(before).flatMap(({ name }) => (stopped.includes(name) ? [] : `i-${name}`));
   const result = planRollout(args, findChanges(args, findInstances("aws", urn(component, "aws"), state)), running);
   const names = (list) => list.map(({ name }) => name).join("+");
-  return { order: result.order.map(names).join(" "), postponed: names(result.postponed), problems: result.problems };
+  return { postponed: names(result.postponed), problems: result.problems };
 }
 
-const larger = { instanceTypes: { controlPlane: "m6i.xlarge", worker: "m6i.xlarge" } };
 const graviton = { instanceTypes: { worker: "m7g.large" } };
-
-test.each([
-  ["no edit", {}, {}, ""],
-  ["new workers", { workers: named("w", 9) }, {}, ""],
-  ["new types", larger, {}, "cp-1 cp-2 cp-3 w-1 w-2 w-3"],
-  ["larger batches", { ...larger, maxUnavailable: 2 }, {}, "cp-1 cp-2 cp-3 w-1+w-2 w-3"],
-  ["an interrupted resize", larger, { unfinished: ["cp-3"] }, "cp-3 cp-1 cp-2 w-1 w-2 w-3"],
-  ["a reverted resize", {}, { unfinished: ["cp-2"] }, "cp-2"],
-  ["stopped instances", larger, { stopped: ["cp-2", "cp-3"] }, "cp-2+cp-3 cp-1 w-1 w-2 w-3"],
-])("the order of resizes with %s", (_, edit, state, order) => {
-  expect(plan(edit, state)).toEqual({ order, postponed: "", problems: [] });
-});
 
 test.each([
   ["by default", graviton, {}, "w-2+w-3"],
   ["with larger batches", { ...graviton, maxUnavailable: 2 }, {}, "w-3"],
+  [
+    "during an unfinished resize",
+    { ...graviton, workers: [{ name: "w-1", instanceType: "m6i.large" }, { name: "w-2" }] },
+    { unfinished: ["w-1"] },
+    "w-2",
+  ],
   ["with a stopped worker", graviton, { stopped: ["w-3"] }, "w-1+w-2"],
   [
     "until the last replacement has joined",
@@ -66,7 +59,7 @@ test.each([
     "w-2",
   ],
 ])("a new architecture postpones the other workers %s", (_, edit, state, postponed) => {
-  expect(plan(edit, state)).toEqual({ order: "", postponed, problems: [] });
+  expect(plan(edit, state)).toEqual({ postponed, problems: [] });
 });
 
 test("several workers move to a different zone only if they are lost", () => {

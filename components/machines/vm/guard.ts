@@ -1,0 +1,264 @@
+// Checks what Pulumi is about to do to one VM. ARCHITECTURE.md explains the design.
+
+import { AsyncResource } from "node:async_hooks";
+import * as pulumi from "@pulumi/pulumi";
+import { hookName } from "../../remote/archive-hook";
+import { holdRemoval, releaseRemoval } from "../../remote/holds";
+import { resolveLogin } from "../../remote/login";
+import type { SshRoute } from "../../remote/ssh-files";
+import { deferred } from "../../util/deferred";
+import { userError } from "../../util/errors";
+import { enginePort, knownValue } from "../../util/sdk-internals";
+import type { MachineArgs } from "../machine";
+import { type ChangePolicy, judgeUpdate } from "./changes";
+import { DriftCheck, resolveProperties } from "./drift";
+import type { VmIdentity } from "./identity";
+import { hasStandby, isUnreachable, type Observation, observeCluster } from "./observe";
+import { Restart } from "./restart";
+import type { Participant } from "./schedule";
+import { readStoredVms, type StoredVm } from "./stored";
+import type { Candidate, Outcome, Turn } from "./turns";
+
+export interface ResourceName {
+  type: string;
+  name: string;
+}
+
+/** What the VM's component knows about an existing VM. */
+export interface Survey extends Partial<Pick<Candidate, "role" | "maxUnavailable" | "isLost">> {
+  expectsRestart: boolean;
+  /** Set if a changed input in `restartOn` replaces the VM this time. */
+  expectsReplacement?: boolean;
+  /** The login of the VM as it is now. */
+  login?: MachineArgs;
+  /** Queries the provider, if the component can. */
+  isStopped?(): Promise<boolean>;
+}
+
+export interface VmGuardArgs {
+  machine: string;
+  policy: ChangePolicy;
+  identity: VmIdentity;
+  /** Further records that a destroy must keep as long as it keeps the VM. */
+  records: pulumi.Resource[];
+  /** Resolves if the component's own checks have passed. */
+  checked: Promise<unknown>;
+  survey(stored?: StoredVm): Promise<Survey>;
+  /** Throws if the existing VM must not get a successor. */
+  checkSuccessor?(stored: StoredVm): void;
+}
+
+/** An update of a VM that appeared to be new has no login and no place in the order. */
+const firstTurn: Turn = { blocker: "the state has no record of it yet", findLimit: async () => undefined };
+
+export class VmGuard implements Participant {
+  readonly candidate: Promise<Candidate | undefined>;
+  readonly drift: DriftCheck;
+  /** The inputs in `restartOn`, if the VM must not stop in this update. */
+  frozen: string[] = [];
+  wasCreated = false;
+  private readonly key: string;
+  private readonly turn = deferred<Turn>();
+  private readonly outcome = deferred<Outcome>();
+  private readonly gate: Promise<pulumi.Resource[]>;
+  private readonly restart: Promise<Restart>;
+  private readonly hook?: pulumi.ResourceHook;
+  private vm?: pulumi.CustomResource;
+  private stored?: StoredVm;
+  private survey?: Survey;
+  private stopping?: Promise<void>;
+
+  constructor(
+    name: string,
+    private readonly args: VmGuardArgs,
+    opts: pulumi.CustomResourceOptions & { parent: pulumi.Resource },
+  ) {
+    this.key = hookName(opts.parent);
+    this.drift = new DriftCheck(args.policy, args.identity);
+    this.restart = args.identity.stored.then((stored) => new Restart(name, stored?.restarts ?? 0, opts));
+    this.candidate = this.findCandidate();
+    this.gate = this.awaitTurn();
+    // The Automation API runs several operations in one process, and tells them apart by the asynchronous context.
+    const check = AsyncResource.bind((action: pulumi.ResourceHookArgs) => this.check(action));
+    // Pulumi's test mocks cannot register callbacks.
+    this.hook = enginePort() ? new pulumi.ResourceHook(this.key, check, { onDryRun: true }) : undefined;
+  }
+
+  /** Adds the guard to the options of the VM's resource, or of a resource that holds a part of the VM. */
+  protect(opts: pulumi.CustomResourceOptions): pulumi.CustomResourceOptions {
+    const { hook, gate } = this;
+    const transforms = [AsyncResource.bind((resource: pulumi.ResourceTransformArgs) => this.restrict(resource))];
+    const callbacks = hook && { hooks: { beforeCreate: [hook], beforeUpdate: [hook] }, transforms };
+    return pulumi.mergeOptions(opts, { dependsOn: gate, ...callbacks });
+  }
+
+  /** Call this with the VM's resource, before `finish`. */
+  watch(vm: pulumi.CustomResource): void {
+    this.vm = vm;
+  }
+
+  isVm({ type, name }: ResourceName): boolean {
+    return this.vm !== undefined && type === pulumi.resourceType(this.vm) && name === pulumi.resourceName(this.vm);
+  }
+
+  /** Returns the machine's address, which resolves when a restarted machine is healthy again. */
+  finish(machine: MachineArgs, instanceId: pulumi.Output<string>): pulumi.Output<string> {
+    holdRemoval(this.key, instanceId);
+    const step = Promise.all([this.restart, knownValue(this.vm?.id)]).then(([restart]) =>
+      restart.finish(machine, this.stopping !== undefined),
+    );
+    step.then((found) => this.conclude(found?.isDone)).then(this.outcome.resolve, this.outcome.reject);
+    return pulumi.all([machine.address, step.then((found) => found?.urn)]).apply(([address]) => address);
+  }
+
+  /** Returns the settings that were changed outside Pulumi, and that this update leaves alone. */
+  async listDrift(): Promise<string[]> {
+    const { vm } = this;
+    return vm && (await knownValue(vm.id)) && !this.wasCreated ? this.drift.listIgnored(vm) : [];
+  }
+
+  abort(error: unknown): void {
+    this.turn.reject(error);
+  }
+
+  private async findCandidate(): Promise<Candidate | undefined> {
+    const { machine, identity, checked } = this.args;
+    const [stored, record] = await Promise.all([identity.stored, identity.previous]);
+    // Without any VM in the state, there is nothing to check.
+    if ((await readStoredVms()).length > 0) await checked;
+    const { vm } = this;
+    if (record === undefined && !(vm && stored?.findChild(pulumi.resourceType(vm), pulumi.resourceName(vm)))) return;
+    this.stored = stored;
+    this.survey = await this.args.survey(stored);
+    const { role = stored?.listed?.role, maxUnavailable, isLost = stored?.isGone ?? false } = this.survey;
+    return {
+      ...{ name: machine, role, maxUnavailable, isLost, stored },
+      expectsRestart: this.survey.expectsRestart,
+      isDown: (observed) => this.isDown(observed),
+      take: (turn) => {
+        this.turn.resolve(turn);
+        return this.outcome.promise;
+      },
+    };
+  }
+
+  /** An expected restart is stored before the drain. For any other restart, the hook cannot wait until it is stored. */
+  private async awaitTurn(): Promise<pulumi.Resource[]> {
+    const candidate = await this.candidate;
+    if (candidate === undefined) this.turn.resolve(firstTurn);
+    const turn = await this.turn.promise;
+    if (candidate?.expectsRestart && !turn.blocker && !(await (await this.restart).begin()))
+      turn.blocker = "--target or --exclude skips their drain";
+    if (candidate && turn.blocker && !this.survey?.expectsReplacement) this.frozen = this.args.policy.restartOn;
+    return [];
+  }
+
+  /** Pulumi calls this when a resource's inputs have resolved, and before it compares them with the state. */
+  private async restrict(resource: pulumi.ResourceTransformArgs): Promise<pulumi.ResourceTransformResult> {
+    const { props, opts } = resource;
+    const isVm = this.isVm(resource);
+    releaseRemoval(this.key);
+    const ignoreChanges = this.frozen.filter((key) => isVm || key in props);
+    if (isVm) await this.drift.noteProgram(props, opts.ignoreChanges ?? []);
+    // No hook runs before a deletion. If the successor is created first, the hook can still refuse the replacement.
+    const isLimited = !pulumi.runtime.isDryRun() && (await this.findLimit()) !== undefined;
+    // Only a transform can add a dependency on a component itself.
+    const dependsOn = [this.args.identity.record, ...this.args.records];
+    const added = { ignoreChanges, dependsOn, ...(isLimited && { deleteBeforeReplace: false }) };
+    // A transform receives an unset option as false, which Pulumi 3.200 would prefer to the parent's value.
+    return { props, opts: { ...pulumi.mergeOptions(opts, added), retainOnDelete: opts.retainOnDelete || undefined } };
+  }
+
+  private async findLimit(): Promise<string | undefined> {
+    return (await this.turn.promise).findLimit();
+  }
+
+  private async check(action: pulumi.ResourceHookArgs): Promise<void> {
+    try {
+      await (action.oldInputs === undefined ? this.checkCreation(action) : this.checkUpdate(action));
+    } catch (error) {
+      this.outcome.resolve("failed");
+      throw error;
+    }
+  }
+
+  private async checkCreation(resource: ResourceName): Promise<void> {
+    const { stored } = this;
+    const isVm = this.isVm(resource);
+    if (isVm && stored) this.args.checkSuccessor?.(stored);
+    const role = (await this.candidate)?.role;
+    // In a preview, the cluster checks its control-plane nodes and etcd members itself.
+    const isChecked = pulumi.runtime.isDryRun() && (role === "control-plane" || role === "etcd");
+    const limit = !isChecked && (isVm || stored?.findChild(resource.type, resource.name)) && (await this.findLimit());
+    if (limit) throw new Error(limit);
+    this.wasCreated ||= isVm;
+  }
+
+  private async checkUpdate(action: pulumi.ResourceHookArgs): Promise<void> {
+    const { machine, policy } = this.args;
+    const isVm = this.isVm(action);
+    const [oldInputs, newInputs, oldOutputs] = await Promise.all(
+      [action.oldInputs, action.newInputs, action.oldOutputs].map(resolveProperties),
+    );
+    const baseline = isVm ? await this.drift.noteUpdate(oldOutputs) : undefined;
+    const verdict = judgeUpdate({ oldInputs, newInputs, oldOutputs, ignored: this.drift.ignored }, policy, baseline);
+    if (verdict.effect === "harmless") {
+      if (isVm && !this.stored?.isUnfinished && !this.survey?.expectsRestart) this.outcome.resolve("unchanged");
+      return;
+    }
+    const { blocker } = await this.turn.promise;
+    const refusal =
+      verdict.effect === "unlisted"
+        ? `the provider would change ${verdict.keys.join(", ")}, which neither updateOn nor restartOn lists. If the ` +
+          "value was changed outside Pulumi, add it to the VM's option ignoreChanges, or undo that change and refresh"
+        : blocker && `the provider would stop it, although ${blocker}. Run 'pulumi up' without this change first`;
+    if (refusal && !(await this.isDownNow())) throw new Error(`the VM of ${machine} was not changed: ${refusal}`);
+    this.stopping ??= this.stop();
+    await this.stopping;
+  }
+
+  private async stop(): Promise<void> {
+    const { machine } = this.args;
+    const restart = await this.restart;
+    void restart.begin();
+    if (pulumi.runtime.isDryRun()) return;
+    const route = await this.findRoute();
+    if (route === undefined)
+      throw new Error(`the state has no address of ${machine}; run 'pulumi up' without this change first`);
+    const cluster = this.stored?.cluster;
+    if (cluster && !(await hasStandby(cluster, machine)) && !(await this.isDownNow()))
+      throw new Error(`no other load balancer is ready to take over from ${machine}; run 'kubeadm-ha status'`);
+    await restart.drain(machine, route, () => this.isDownNow());
+  }
+
+  private async conclude(isDone?: Promise<boolean>): Promise<Outcome> {
+    const restart = await this.restart;
+    if (this.wasCreated) return "replaced";
+    if (this.stopping && !(await restart.begin()))
+      throw userError(
+        `${this.args.machine} stays drained, because --target or --exclude has skipped its health check; run ` +
+          `'kubeadm-ha reboot ${this.args.machine} --cancel'`,
+      );
+    const isRestarted = this.stopping !== undefined || this.stored?.isUnfinished;
+    if (isRestarted && !(await isDone)) return "failed";
+    const isDue = this.survey?.expectsRestart || (this.vm && (await this.drift.needsRestart(this.vm)));
+    if (this.frozen.length > 0 && isDue) return "postponed";
+    return isRestarted ? "restarted" : "unchanged";
+  }
+
+  private async findRoute(): Promise<SshRoute | undefined> {
+    const login = this.survey?.login;
+    return login && knownValue(resolveLogin(login));
+  }
+
+  private async isDownNow(): Promise<boolean> {
+    const cluster = this.stored?.cluster;
+    return this.isDown(cluster && (await observeCluster(cluster)));
+  }
+
+  private async isDown(observed?: Observation): Promise<boolean> {
+    if (await this.survey?.isStopped?.()) return true;
+    const route = observed && !observed.up.has(this.args.machine) ? await this.findRoute() : undefined;
+    return route !== undefined && isUnreachable(route);
+  }
+}

@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# Reports which machines serve the cluster, as seen from this control-plane node. It changes nothing.
+#
+# Input: machines, with one line "NAME ROLE ADDRESS" for each machine.
+# Prints "NAME up" or "NAME down" for each machine.
+# Guarantees: fails unless this node's API server is ready, because a node without quorum may be the one that is cut off.
+set -euo pipefail
+
+# shellcheck source=components/shell/load.sh
+. "$(dirname "$0")/../../shell/load.sh"
+load shell/kube/api shell/kube/pods
+
+# accepts ADDRESS PORT
+accepts() {
+  # shellcheck disable=SC2016  # arguments of the inner shell
+  timeout 3 bash -c 'true <"/dev/tcp/$0/$1"' "$1" "$2" 2>/dev/null
+}
+
+# is_up NAME ROLE ADDRESS
+is_up() {
+  case $2 in
+    worker) grep -qxF "$1 True" "$INPUT/nodes" ;;
+    etcd) accepts "$3" 2379 ;;
+    control-plane) accepts "$3" 6443 || accepts "$3" 2379 ;;
+    load-balancer) accepts "$3" 6443 ;;
+  esac
+}
+
+report_machine() {
+  if is_up "$@"; then echo "$1 up"; else echo "$1 down"; fi
+}
+
+main() {
+  local name role address template='{{range .items}}{{.metadata.name}}{{range .status.conditions}}'
+  template+='{{if eq .type "Ready"}} {{urlquery .status}}{{end}}{{end}}{{"\n"}}{{end}}'
+  pods_api_ready
+  # The endpoint may be a load balancer that is down.
+  (umask 077 && sed -E "$(kube_server_at "$(pods_address)")" "$KUBE_CONFIG" >"$INPUT/own.conf")
+  kube_use "$INPUT/own.conf"
+  kube get nodes -o "go-template=$template" >"$INPUT/nodes"
+  while read -r name role address; do
+    # Only the other roles wait for connections.
+    if [ "$role" = worker ]; then report_machine "$name" "$role"; else report_machine "$name" "$role" "$address" & fi
+  done <"$INPUT/machines"
+  wait
+}
+
+main "$@" </dev/null

@@ -5,7 +5,7 @@ import type { SshProxyArgs } from "../machine";
 export interface NewVm {
   /** The machine's name, which the user data makes its hostname. */
   name: string;
-  /** The position of the name in `names`, from 0. If you derive addresses from it, remove only the last names. */
+  /** The position of the name in `names`, from 0. It changes if you remove an earlier name, so do not derive addresses from it. */
   index: number;
   /** The cloud-init user data. It is a secret. */
   userData: pulumi.Output<string>;
@@ -52,8 +52,8 @@ export interface VirtualMachinesArgs {
    */
   updateOn?: string[];
   /**
-   * The inputs of the VM resource that its provider changes by stopping and starting the VM, such as `serverType`. The
-   * VMs are changed one at a time, each after a quorum check and a drain.
+   * The inputs of the VM resource that its provider changes by stopping and starting the VM, such as `serverType`. Each
+   * VM is changed after a quorum check and a drain: one at a time, and workers in batches of `upgrade.maxUnavailable`.
    * @default No inputs
    */
   restartOn?: string[];

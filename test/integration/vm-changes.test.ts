@@ -119,6 +119,21 @@ describe.each([
     expect(succeeded(await site.up(...flags)).match(/ join/g)).toHaveLength(2);
   });
 
+  test("the cluster's maxUnavailable allows more replacements", async () => {
+    const site = getSite();
+    site.edit({ maxUnavailable: 2 });
+    succeeded(await site.pulumi("preview", ...site.replacing("w-2", "x-1")));
+    refused(await site.pulumi("preview", ...site.replacing(...workers)), /VM of x-1 .* 2 running workers/);
+  });
+
+  test("--target stops no VM whose health check it would skip", async () => {
+    const site = getSite();
+    site.edit({ size: larger });
+    const result = await site.up("--target", site.replacing("cp-1")[1]);
+    expect(succeeded(result)).toBe("");
+    expect(result.output).toContain("as it does with --target: cp-1");
+  });
+
   test("without a preview, the second control-plane node is not deleted", async () => {
     const site = getSite();
     const result = await site.up(...site.replacing("cp-1", "cp-2"));

@@ -64,7 +64,11 @@ export function findVms({ steps, components }: Parts, owner: string): ClusterVms
     upgrade?: { maxUnavailable?: number };
   };
   const workers = slots.filter(({ role }) => role === "Worker");
-  const size = Number(upgrade?.maxUnavailable) || defaultMaxUnavailable(workers.length);
+  const aws = components.filter((each) => each.owner === owner && classOf(each.urn) === "AwsMachines");
+  const size = Math.min(
+    Number(upgrade?.maxUnavailable) || defaultMaxUnavailable(workers.length),
+    ...aws.flatMap((each) => Number(inputsOf(each).maxUnavailable) || []),
+  );
   const balancers = slots.filter(({ role }) => role === "LoadBalancer");
   return {
     vms: vms.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),

@@ -63,7 +63,13 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
     super(
       "kubeadm-ha:index:AwsMachines",
       name,
-      { cluster, zones, image, machines: placed.map(({ name, zone, instanceType }) => ({ name, zone, instanceType })) },
+      {
+        cluster,
+        zones,
+        image,
+        maxUnavailable: args.maxUnavailable,
+        machines: placed.map(({ name, zone, instanceType }) => ({ name, zone, instanceType })),
+      },
       withOldType(withRenameCheck(opts, "AwsMachines", component), "kubeadm-ha:machines:AwsMachines"),
     );
     const protect = isProtected(`AwsMachines "${name}"`, args.protect, opts);

@@ -198,7 +198,7 @@ export interface AwsMachinesArgs {
   managedPolicyArns?: AwsPolicyArns;
   /**
    * The maximum number of workers that are resized or replaced at the same time.
-   * @default 10% of the workers, rounded down, and at least 1
+   * @default The cluster's `upgrade.maxUnavailable`, or 10% of the workers, rounded down, and at least 1
    */
   maxUnavailable?: number;
   /**

@@ -4,7 +4,6 @@ import { formatMember } from "../../membership/change-guards";
 import type { Problem } from "../../util/problems";
 import { joinNames } from "../../util/text";
 import { architectureOf } from "../architecture";
-import { defaultMaxUnavailable } from "../order";
 import type { AwsMachinesArgs } from "./options";
 import { type Placed, place } from "./placement";
 import type { StoredInstance } from "./stored";
@@ -42,13 +41,9 @@ function classify(
   return instanceType === stored.instanceType ? "none" : "resize";
 }
 
-export function findMaxUnavailable({ maxUnavailable, workers = [] }: AwsMachinesArgs): number {
-  return maxUnavailable ?? defaultMaxUnavailable(workers.length);
-}
-
 /** `running` has the IDs of the instances that EC2 reports as running. */
 export function planRollout(args: AwsMachinesArgs, changes: Change[], running: string[]): RolloutPlan {
-  const size = findMaxUnavailable(args);
+  const size = args.maxUnavailable ?? 1;
   const isRunning = ({ stored }: Change): boolean => running.includes(stored.id);
   const workers = changes.filter(({ role }) => role === "worker");
   const entry = ({ name, stored }: Change): string => formatMember({ name, address: stored.privateIp });

@@ -6,13 +6,21 @@ import { batches } from "../../util/batches";
 import { refuseProblems } from "../../util/errors";
 import { joinNames } from "../../util/text";
 import type { MachineArgs } from "../machine";
+import { defaultMaxUnavailable } from "../order";
+import { findMaxUnavailable } from "../vm/cluster-limits";
 import type { Survey } from "../vm/guard";
+import { readStoredVms } from "../vm/stored";
 import type { AwsGuard } from "./guard";
 import type { AwsMachinesArgs, AwsRole } from "./options";
-import { type Change, findChanges, findMaxUnavailable, planRollout, type RolloutPlan } from "./rollout-plan";
+import { type Change, findChanges, planRollout, type RolloutPlan } from "./rollout-plan";
 import { readStoredInstances, type StoredInstance } from "./stored";
 
-type Plan = RolloutPlan & { instances: Map<string, StoredInstance>; changes: Change[]; running: string[] };
+type Plan = RolloutPlan & {
+  instances: Map<string, StoredInstance>;
+  changes: Change[];
+  running: string[];
+  maxUnavailable: number;
+};
 
 export class InstanceRollout {
   private readonly plan: Promise<Plan>;
@@ -36,9 +44,12 @@ export class InstanceRollout {
 
   /** `reach` returns the login for the existing instance. */
   async survey(machine: string, role: AwsRole, reach: (stored: StoredInstance) => MachineArgs): Promise<Survey> {
-    const [{ instances, changes, running }, members] = await Promise.all([this.plan, this.guard.record.previous]);
+    const [{ instances, changes, running, maxUnavailable }, members] = await Promise.all([
+      this.plan,
+      this.guard.record.previous,
+    ]);
     const stored = instances.get(machine);
-    const shared = { role, maxUnavailable: findMaxUnavailable(this.args) };
+    const shared = { role, maxUnavailable };
     if (stored === undefined) return { ...shared, isLost: true, expectsRestart: false };
     const { giveUp = [], generation = "1" } = this.args;
     const kind = changes.find(({ name }) => name === machine)?.kind;
@@ -62,13 +73,18 @@ async function readPlan(name: string, args: AwsMachinesArgs, parent: pulumi.Reso
     changes.map(({ stored }) => stored.id),
     parent,
   );
-  const plan = planRollout(args, changes, running);
+  const cluster = (await readStoredVms()).find(({ record }) =>
+    [...instances.values()].some(({ id }) => id === record?.id),
+  )?.cluster;
+  const maxUnavailable =
+    args.maxUnavailable ?? (cluster ? findMaxUnavailable(cluster) : defaultMaxUnavailable(args.workers?.length ?? 0));
+  const plan = planRollout({ ...args, maxUnavailable }, changes, running);
   refuseProblems(plan.problems, `AwsMachines "${name}"`);
   if (plan.postponed.length > 0)
     await pulumi.log.warn(
       `a new CPU architecture replaces one batch of workers per update; run 'pulumi up' again for: ${joinNames(plan.postponed)}`,
     );
-  return { ...plan, instances, changes, running };
+  return { ...plan, instances, changes, running, maxUnavailable };
 }
 
 /** An unreachable machine may still run, so only EC2 can show that it needs no drain. A filter takes 200 values. */

@@ -51,7 +51,7 @@ export class DriftCheck {
     return this.predictsRestart(await readOutputs(vm), this.inputs);
   }
 
-  /** Returns the drift that this update leaves alone, apart from the inputs in `restartOn`. */
+  /** Returns the drift that this update leaves alone. */
   async listIgnored(vm: pulumi.CustomResource): Promise<string[]> {
     return (await this.listDrift(vm)).filter((key) => this.ignored.includes(key));
   }
@@ -61,7 +61,9 @@ export class DriftCheck {
     const now = hashOutputs(await readOutputs(vm), this.policy);
     const previous = isNew ? undefined : (await this.identity.previous)?.outputs;
     if (previous === undefined) return now;
-    const remaining = (await this.listDrift(vm)).filter((key) => [...this.ignored, ...frozen].includes(key));
+    // If the user ignores an input in `restartOn`, its drift must not predict a restart in every update.
+    const left = [...this.ignored.filter((key) => !this.policy.restartOn.includes(key)), ...frozen];
+    const remaining = (await this.listDrift(vm)).filter((key) => left.includes(key));
     const kept = remaining.map((key) => [key, previous[key] ?? ""]);
     return { ...now, ...Object.fromEntries(kept) };
   }

@@ -8,7 +8,7 @@ import { resolveLogin } from "../../remote/login";
 import type { SshRoute } from "../../remote/ssh-files";
 import { deferred } from "../../util/deferred";
 import { userError } from "../../util/errors";
-import { enginePort, knownValue } from "../../util/sdk-internals";
+import { enginePort, knownValue, urnOf } from "../../util/sdk-internals";
 import type { MachineArgs } from "../machine";
 import { type ChangePolicy, judgeUpdate } from "./changes";
 import { DriftCheck, resolveProperties } from "./drift";
@@ -64,6 +64,7 @@ export class VmGuard implements Participant {
   private readonly restart: Promise<Restart>;
   private readonly hook?: pulumi.ResourceHook;
   private vm?: pulumi.CustomResource;
+  private resources: pulumi.Resource[] = [];
   private stored?: StoredVm;
   private survey?: Survey;
   private stopping?: Promise<void>;
@@ -92,9 +93,10 @@ export class VmGuard implements Participant {
     return pulumi.mergeOptions(opts, { dependsOn: gate, ...callbacks });
   }
 
-  /** Call this with the VM's resource, before `finish`. */
-  watch(vm: pulumi.CustomResource): void {
+  /** Call this before `finish`. `resources` has all resources that `protect` was used for. */
+  watch(vm: pulumi.CustomResource, resources: pulumi.Resource[] = [vm]): void {
     this.vm = vm;
+    this.resources = resources;
   }
 
   isVm({ type, name }: ResourceName): boolean {
@@ -104,7 +106,7 @@ export class VmGuard implements Participant {
   /** Returns the machine's address, which resolves when a restarted machine is healthy again. */
   finish(machine: MachineArgs, instanceId: pulumi.Output<string>): pulumi.Output<string> {
     holdRemoval(this.key, instanceId);
-    const step = Promise.all([this.restart, knownValue(this.vm?.id)]).then(([restart]) =>
+    const step = Promise.all([this.restart, ...this.resources.map(urnOf)]).then(([restart]) =>
       restart.finish(machine, this.stopping !== undefined),
     );
     step.then((found) => this.conclude(found?.isDone)).then(this.outcome.resolve, this.outcome.reject);
@@ -148,7 +150,7 @@ export class VmGuard implements Participant {
     if (candidate === undefined) this.turn.resolve(firstTurn);
     const turn = await this.turn.promise;
     if (candidate?.expectsRestart && !turn.blocker && !(await (await this.restart).begin()))
-      turn.blocker = "--target or --exclude skips their drain";
+      turn.blocker = "Pulumi skips their steps, as it does with --target";
     if (candidate && turn.blocker && !this.survey?.expectsReplacement) this.frozen = this.args.policy.restartOn;
     return [];
   }
@@ -203,7 +205,9 @@ export class VmGuard implements Participant {
     const baseline = isVm ? await this.drift.noteUpdate(oldOutputs) : undefined;
     const verdict = judgeUpdate({ oldInputs, newInputs, oldOutputs, ignored: this.drift.ignored }, policy, baseline);
     if (verdict.effect === "harmless") {
-      if (isVm && !this.stored?.isUnfinished && !this.survey?.expectsRestart) this.outcome.resolve("unchanged");
+      // The next VM need not wait for the provider.
+      const isOnlyChange = this.resources.length === 1 && !this.stored?.isUnfinished && !this.survey?.expectsRestart;
+      if (isOnlyChange && this.frozen.length === 0) this.outcome.resolve("unchanged");
       return;
     }
     const { blocker } = await this.turn.promise;
@@ -241,8 +245,8 @@ export class VmGuard implements Participant {
       );
     const isRestarted = this.stopping !== undefined || this.stored?.isUnfinished;
     if (isRestarted && !(await isDone)) return "failed";
-    const isDue = this.survey?.expectsRestart || (this.vm && (await this.drift.needsRestart(this.vm)));
-    if (this.frozen.length > 0 && isDue) return "postponed";
+    const { vm, frozen, survey } = this;
+    if (vm && frozen.length > 0 && (survey?.expectsRestart || (await this.drift.needsRestart(vm)))) return "postponed";
     return isRestarted ? "restarted" : "unchanged";
   }
 

@@ -19,7 +19,8 @@ accepts() {
 # is_up NAME ROLE ADDRESS
 is_up() {
   case $2 in
-    worker) grep -qxF "$1 True" "$INPUT/nodes" ;;
+    # While the load balancer is down, no worker is Ready, but their pods still run.
+    worker) accepts "$3" 10250 ;;
     etcd) accepts "$3" 2379 ;;
     control-plane) accepts "$3" 6443 || accepts "$3" 2379 ;;
     load-balancer) accepts "$3" 6443 ;;
@@ -39,8 +40,11 @@ main() {
   kube_use "$INPUT/own.conf"
   kube get nodes -o "go-template=$template" >"$INPUT/nodes"
   while read -r name role address; do
-    # Only the other roles wait for connections.
-    if [ "$role" = worker ]; then report_machine "$name" "$role"; else report_machine "$name" "$role" "$address" & fi
+    if [ "$role" = worker ] && grep -qxF "$name True" "$INPUT/nodes"; then
+      echo "$name up"
+    else
+      report_machine "$name" "$role" "$address" &
+    fi
   done <"$INPUT/machines"
   wait
 }

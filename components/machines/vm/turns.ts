@@ -34,11 +34,14 @@ export interface Turn {
 
 export type Outcome = "unchanged" | "restarted" | "replaced" | "postponed" | "failed";
 
+const unlimited: Turn = { findLimit: async () => undefined };
+
 export class Turns {
   /** The machines that the cluster cannot rely on, with their roles. */
   private readonly missing = new Map<string, Role | undefined>();
   /** Those of them that only a join brings back. A join needs the addresses of all VMs, so it follows the last turn. */
   private readonly joining = new Map<string, Role | undefined>();
+  private readonly postponed: { name: string; reason: string }[] = [];
   private failed?: string;
   private observation?: Promise<Observation | undefined>;
 
@@ -62,36 +65,35 @@ export class Turns {
       if (vm.isLost || idle.includes(vm)) return "down";
       return vm.stored?.isUnfinished ? "unfinished" : "normal";
     };
-    const size = Math.min(...vms.map((vm) => vm.maxUnavailable ?? Number.POSITIVE_INFINITY));
-    const workers = Number.isFinite(size) ? size : this.cluster && findMaxUnavailable(this.cluster);
+    const own = vms.flatMap(({ maxUnavailable }) => maxUnavailable ?? []);
+    const workers = own.length > 0 ? Math.min(...own) : this.cluster ? findMaxUnavailable(this.cluster) : 1;
     // A VM with an unknown role may run etcd.
     const entries = vms.map((vm) => ({ vm, role: vm.role ?? "etcd" }));
-    const postponed = new Map<Candidate, string>();
     for (const batch of planBatches(entries, workers, rank)) {
-      const isIdle = rank(batch[0]) === "down";
-      const limit = batch[0].role === "worker" ? (workers ?? 1) : 1;
-      const waiting = batch.map(({ vm }) => vm);
-      while (waiting.length > 0) {
-        // Any VM may turn out to be replaced, so only as many start as could be replaced together.
-        const free = isIdle ? waiting.length : limit - this.listJoining(waiting[0]).length;
-        const turns = waiting.splice(0, free > 0 ? free : waiting.length).map((vm) => ({
-          vm,
-          blocker: isIdle ? undefined : this.findBlocker(vm),
-          findLimit: async () => (isIdle || (free > 0 && !this.failed) ? undefined : this.explainLimit(vm, limit)),
-        }));
-        await Promise.all(
-          turns.map(async ({ vm, ...turn }) => {
-            const outcome = await vm.take(turn);
-            if (outcome === "postponed") postponed.set(vm, `${turn.blocker}`);
-            this.note(vm, outcome);
-          }),
-        );
-      }
+      const members = batch.map(({ vm }) => vm);
+      if (rank(batch[0]) === "down") await Promise.all(members.map((vm) => this.give(vm, { ...unlimited })));
+      else await this.runBatch(members, batch[0].role === "worker" ? workers : 1);
     }
-    await warnOfPostponed(postponed);
+    await this.warnOfPostponed();
   }
 
-  private note({ name, role, isLost }: Candidate, outcome: Outcome): void {
+  /** Any VM may turn out to be replaced, so only as many start together as may still be replaced. */
+  private async runBatch(vms: Candidate[], limit: number): Promise<void> {
+    if (vms.length === 0) return;
+    const free = this.failed ? 0 : limit - this.listJoining(vms[0]).length;
+    const count = free > 0 ? free : vms.length;
+    const turns = vms.slice(0, count).map((vm) => {
+      const findLimit = free > 0 ? unlimited.findLimit : () => this.explainLimit(vm, limit);
+      return this.give(vm, { blocker: this.findBlocker(vm), findLimit });
+    });
+    await Promise.all(turns);
+    await this.runBatch(vms.slice(count), limit);
+  }
+
+  private async give(vm: Candidate, turn: Turn): Promise<void> {
+    const { name, role, isLost } = vm;
+    const outcome = await vm.take(turn);
+    if (outcome === "postponed") this.postponed.push({ name, reason: `${turn.blocker}` });
     if (outcome === "failed") this.failed ??= name;
     if (outcome === "restarted") this.missing.delete(name);
     // A lost worker has served nothing before its replacement either.
@@ -150,13 +152,13 @@ export class Turns {
       "names, and then remove the old machines. If the machines are lost, power them off first"
     );
   }
-}
 
-async function warnOfPostponed(postponed: Map<Candidate, string>): Promise<void> {
-  if (postponed.size === 0) return;
-  const [reason] = postponed.values();
-  await pulumi.log.warn(
-    `these VMs are not restarted and keep their settings, because ${reason}: ${joinNames([...postponed.keys()])}; ` +
-      "run 'pulumi up' again afterwards",
-  );
+  private async warnOfPostponed(): Promise<void> {
+    const vms = this.postponed.splice(0);
+    if (vms.length > 0)
+      await pulumi.log.warn(
+        `these VMs are not restarted and keep their settings, because ${vms[0].reason}: ${joinNames(vms)}; run ` +
+          "'pulumi up' again afterwards",
+      );
+  }
 }

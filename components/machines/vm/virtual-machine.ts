@@ -85,7 +85,7 @@ export class VirtualMachine extends pulumi.ComponentResource {
     const { vm, privateAddress } = this.created;
     const resources = [...this.inputs.resources.keys()];
     this.provides = new Set([this, userData, ...resources, ...resources.flatMap((each) => Object.values(each))]);
-    guard.watch(vm);
+    guard.watch(vm, resources);
     const address = pulumi.all([this.created.address, vm.id]).apply(async ([address]) => {
       await this.refuseMoved();
       return address;

@@ -9,7 +9,7 @@ function observe(curl: string) {
   const machine = runningMachine("control-plane", {
     curl,
     kubectl: "printf '%s\\n' 'w-1 True' 'w-2 Unknown'",
-    timeout: '[[ " 10.0.0.1:6443 10.0.0.2:2379 " == *" $5:$6 "* ]]',
+    timeout: '[[ " 10.0.0.1:6443 10.0.0.2:2379 10.0.1.3:10250 " == *" $5:$6 "* ]]',
   });
   machine.write("/etc/kubernetes/admin.conf", "    server: https://10.0.0.10:6443\n");
   machine.write("/etc/kubernetes/manifests/kube-apiserver.yaml", "    - --advertise-address=10.0.0.1\n");
@@ -19,9 +19,9 @@ function observe(curl: string) {
   return runOn(machine, "machines/vm/observe.sh");
 }
 
-test("a control-plane node is up while its API server or its etcd member runs, and a worker while it is Ready", () => {
+test("a machine is up while its API server or etcd member runs, or if it is a worker that is Ready or has a kubelet", () => {
   const lines = observe("").stdout.trim().split("\n").sort();
-  expect(lines).toEqual(["cp-1 up", "cp-2 up", "cp-3 down", "w-1 up", "w-2 down", "w-3 down"]);
+  expect(lines).toEqual(["cp-1 up", "cp-2 up", "cp-3 down", "w-1 up", "w-2 down", "w-3 up"]);
 });
 
 test("a node without quorum reports nothing", () => {

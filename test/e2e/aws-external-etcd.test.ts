@@ -67,19 +67,21 @@ test("a new CPU architecture replaces one worker per update", async () => {
 test("a resize stops no member that etcd needs, and its revert finishes", async () => {
   const boots = await lab.boots(...etcd);
   await lab.on("etcd-3", "systemctl stop etcd");
-  resizeEtcd("m6i.xlarge");
-  expect(await lab.refusedUp()).toContain("etcd to have quorum without etcd-1");
-  await lab.on("etcd-3", "systemctl start etcd");
-  resizeEtcd("m6i.large");
-  await lab.up();
+  const members = etcd.map((name) => ({ name, instanceType: name === "etcd-3" ? undefined : "m6i.xlarge" }));
+  const revert = lab.configure({ machines: { etcd: members } });
+  expect(await lab.up()).toContain("because etcd-3 must be healthy first: etcd-1, etcd-2");
   expect(await lab.boots(...etcd)).toEqual(boots);
+  await lab.on("etcd-3", "systemctl start etcd");
+  revert();
+  await lab.up();
+  await isHealthy(lab);
 });
 
 test("a resize that is killed after a drain can be reverted", async () => {
   const traffic = await trafficDuring(lab, async () => {
     resizeEtcd("m6i.xlarge");
     const update = lab.start("up", "--yes", "--skip-preview");
-    await poll("the drain of etcd-2", 400, () => expect(update.output).toMatch(/etcd-2-drain creating.*stopping/));
+    await poll("the drain of etcd-2", 400, () => expect(update.output).toMatch(/stopping etcd-2/));
     update.crash();
     await update.ended;
     // The provider may already have stopped the instance.
@@ -99,7 +101,7 @@ test("a stopped instance is resized without a drain, and an additional security 
   const groups = JSON.parse((await lab.pulumi("stack", "output", "securityGroupIds", "--json")).stdout);
   const members = etcd.map((name) => ({ name, instanceType: name === "etcd-3" ? "m6i.xlarge" : undefined }));
   lab.configure({ machines: { etcd: members, extraSecurityGroupIds: { worker: [groups.etcd] } } });
-  expect(await lab.up()).not.toContain("etcd-3-drain");
+  expect(await lab.up()).toContain("etcd-3 is down, so it is not drained");
   await lab.on("general-1", `timeout 3 bash -c '</dev/tcp/${instances["etcd-3"].privateIp}/2379'`);
   await isHealthy(lab);
 });

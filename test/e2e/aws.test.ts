@@ -47,14 +47,8 @@ describe("after creation", () => {
   });
 });
 
-test("one update resizes all instances, one at a time", async () => {
-  const boots = await lab.boots(...lab.machines, "bastion");
-  lab.configure({
-    machines: { instanceTypes: { controlPlane: "m6i.xlarge", worker: "m6i.xlarge", bastion: "t3.small" } },
-  });
-  expect(await lab.make("preview")).toMatch(
-    /The API stays up.*Change the instance type|Change the instance type.*The API stays up/s,
-  );
+/** Asserts that `cause` restarts these machines as m6i.xlarge, one at a time, and that no client notices. */
+async function expectRestarts(machines: string[], cause: () => Promise<unknown>) {
   const unavailable = new Set<string>();
   const readyPods = new Set<number>();
   let over = false;
@@ -65,17 +59,39 @@ test("one update resizes all instances, one at a time", async () => {
     }
   };
   const update = () =>
-    lab.up().finally(() => {
+    cause().finally(() => {
       over = true;
     });
   const traffic = await trafficDuring(lab, () => Promise.all([update(), observe()]), { again: true });
   expect(traffic).toMatchObject({ lost: [], failed: [] });
-  expect([...unavailable]).toEqual(["", ...lab.machines]);
+  expect([...unavailable]).toEqual(["", ...machines]);
   expect(readyPods).not.toContain(0);
-  expect((await lab.boots(...lab.machines, "bastion")).filter((each) => boots.includes(each))).toEqual([]);
   expect((await lab.ec2("DescribeInstances")).match(/>m6i\.xlarge</g)).toHaveLength(5);
   expect(await lab.unavailable()).toEqual([]);
   await lab.expectEmptyPreview();
+}
+
+test("one update resizes all instances, one at a time", async () => {
+  const boots = await lab.boots(...lab.machines, "bastion");
+  lab.configure({
+    machines: { instanceTypes: { controlPlane: "m6i.xlarge", worker: "m6i.xlarge", bastion: "t3.small" } },
+  });
+  expect(await lab.make("preview")).toMatch(
+    /The API stays up.*Change the instance type|Change the instance type.*The API stays up/s,
+  );
+  await expectRestarts(lab.machines, () => lab.up());
+  expect((await lab.boots(...lab.machines, "bastion")).filter((each) => boots.includes(each))).toEqual([]);
+});
+
+test("'up --refresh' reverts a resize in the console, one instance at a time", async () => {
+  const changed = ["cp-2", "cp-3", "general-1"];
+  const instances = await lab.instances();
+  // Unlike EC2, the emulator changes the type of a running instance.
+  for (const name of changed)
+    await lab.ec2("ModifyInstanceAttribute", `InstanceId=${instances[name].id}`, "InstanceType.Value=m6i.2xlarge");
+  const boots = await lab.boots("cp-1", "general-2");
+  await expectRestarts(changed, () => lab.up("--refresh"));
+  expect(await lab.boots("cp-1", "general-2")).toEqual(boots);
 });
 
 test("a replacement is refused while the bastion is blocked", async () => {

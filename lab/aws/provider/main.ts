@@ -69,7 +69,13 @@ const methods = {
   async read(request: pb.ReadRequest): Promise<pb.ReadResponse> {
     const outputs = await open(request, request.getProperties()).read();
     if (outputs === undefined) return new pb.ReadResponse();
-    return new pb.ReadResponse().setId(request.getId()).setProperties(toStruct(outputs)).setInputs(request.getInputs());
+    // Pulumi's provider also refreshes the inputs. This adapter does that only for plain values.
+    const refreshed = Object.entries(fromStruct(request.getInputs())).map(([key, value]) => [
+      key,
+      typeof value !== "object" && typeof outputs[key] === typeof value ? outputs[key] : value,
+    ]);
+    const inputs = toStruct(Object.fromEntries(refreshed));
+    return new pb.ReadResponse().setId(request.getId()).setProperties(toStruct(outputs)).setInputs(inputs);
   },
 
   async delete(request: pb.DeleteRequest): Promise<Empty> {

@@ -8,7 +8,7 @@ import { Library } from "../../support/pulumi/library";
 /** A lab cluster in a user's own project, which creates its machines with VirtualMachines. */
 export class VmLab extends Lab {
   private library?: Library;
-  private settings = { system: "debian-12", revision: 0, size: 1, cloudInit: undefined };
+  private settings = { system: "debian-12", revision: 0, size: 1, sizes: {}, cloudInit: undefined };
 
   override async begin() {
     await super.begin();

@@ -82,14 +82,15 @@ test("a new size restarts the machines of both components one at a time, each af
 });
 
 test("a size with which a VM is unhealthy or does not boot can be changed again", async () => {
-  await lab.on("cp-1", "systemctl mask kubelet");
+  const dropIn = "/etc/systemd/system/kubelet.service.d/broken.conf";
+  await lab.on("cp-1", `printf '[Unit]\\nConditionPathExists=/missing\\n' >${dropIn}`);
   lab.edit({ sizes: { "cp-1": 3 } });
   await crash(await updateUntil(/still waiting for kubelet on cp-1/));
   // The health check has outlived its connection.
   await lab.engine("restart", "--time=0", lab.container("cp-1"));
   lab.edit({ sizes: { "cp-1": 4 } });
   await crash(await updateUntil(/not been healthy since its last restart.*cp-1-ready creating/s));
-  await lab.on("cp-1", "systemctl unmask kubelet");
+  await lab.on("cp-1", `rm ${dropIn}`);
   await lab.kill("cp-1");
   lab.edit({ sizes: {} });
   expect(await lab.up()).toContain("cp-1 is down, so it is not drained");

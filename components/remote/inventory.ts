@@ -39,6 +39,8 @@ export interface ListedCluster {
   etcdAuthority?: { certificate: string; privateKey: string };
   /** The cluster's `backup.copyTo`. */
   copyTo?: { url: string };
+  /** The cluster's `upgrade.maxUnavailable`. */
+  maxUnavailable?: number;
   /** The names of the workers, by pool. */
   pools?: Record<string, string[]>;
   machines: ListedMachine[];
@@ -47,7 +49,7 @@ export interface ListedCluster {
 export interface InventoryArgs
   extends Pick<
     ListedCluster,
-    "name" | "kubernetesVersion" | "colocated" | "networkLoadBalancer" | "tokenJoin" | "pools"
+    "name" | "kubernetesVersion" | "colocated" | "networkLoadBalancer" | "tokenJoin" | "pools" | "maxUnavailable"
   > {
   /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: pulumi.Input<string>;

@@ -65,18 +65,3 @@ test.each(Object.entries(components))(
     await library.destroy();
   },
 );
-
-test("a blocked destroy keeps every record of a cluster whose certificates come from kubeadm", async () => {
-  const library = await Library.begin();
-  onTestFinished(() => library.end());
-  machines.outputs["control-plane/kubeadm-certificates/make-ca.sh"] = caCertificate;
-  await library.up({
-    args: { ...components.KubeadmCluster(all[2]), protect: true, certificates: { mode: "kubeadm" } },
-  });
-  const listRecords = async () =>
-    (await library.project.does("stack", "export")).match(/(?<="urn": ".*::).*-record(?=")/g).sort();
-  const before = await listRecords();
-  expect(before).toContain("prod-sharing-renewal-record");
-  await library.destroy("--exclude-protected");
-  expect(await listRecords()).toEqual(before);
-});

@@ -43,4 +43,12 @@ test("an update that resumes a failed --rerun join replaces the expired join cre
 
   project.write("program.js", program);
   await library.preview({ args }, "--expect-no-changes");
+
+  // The records that decide about these credentials must survive a destroy that `protect` blocks.
+  const listRecords = async () =>
+    (await project.does("stack", "export")).match(/(?<="urn": ".*::).*-record(?=")/g).sort();
+  const records = await listRecords();
+  expect(records).toContain("prod-sharing-finished-record");
+  await library.destroy("--exclude-protected");
+  expect(await listRecords()).toEqual(records);
 });

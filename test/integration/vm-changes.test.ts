@@ -134,6 +134,15 @@ describe.each([
     expect(result.output).toContain("as it does with --target: cp-1");
   });
 
+  test("every VM depends on its records", async () => {
+    const { resources } = (await getSite().export()).deployment;
+    const keys = resources.filter(({ urn }) => urn.endsWith("-host-key"));
+    const used = new Set(keys.flatMap(({ dependencies }) => dependencies));
+    const records = resources.filter(({ urn }) => /Machines\$.*-record$/.test(urn));
+    expect(records.length).toBeGreaterThan(6);
+    expect(records.map(({ urn }) => urn).filter((urn) => !used.has(urn))).toEqual([]);
+  });
+
   test("without a preview, the second control-plane node is not deleted", async () => {
     const site = getSite();
     const result = await site.up(...site.replacing("cp-1", "cp-2"));
@@ -200,13 +209,14 @@ describe("VirtualMachines", () => {
     expect(refused(await site.up(), /running VM of w-2/)).toBe("w-1 leave, w-1 delete, w-1 create");
   });
 
-  test("an image or a provider that is deleted before its replacement takes no VM with it", async () => {
+  test.each([
+    ["an image", { revision: "b" }],
+    ["a provider", { site: "b" }],
+  ])("%s that is deleted before its replacement takes no VM with it", async (_, change) => {
     const site = getSite();
-    site.edit({ revision: "b", deletesFirst: true });
-    expect(describeLog(await site.up())).toBe("");
-    site.edit({ site: "b" });
+    site.edit({ ...change, deletesFirst: true });
     expect(refused(await site.up(), /Pulumi would delete .* and all other VMs/)).toBe("");
-    site.edit({ site: "a" });
+    site.edit({ revision: "a", site: "a", deletesFirst: undefined });
     expect(succeeded(await site.up())).not.toMatch(/leave|delete/);
   });
 });

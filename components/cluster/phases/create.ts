@@ -191,6 +191,7 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, et
       copyTo,
       machines: { controlPlanes, workerPools, loadBalancers, etcdMachines },
       pools,
+      maxUnavailable: cluster.options.upgrade?.maxUnavailable,
       networkLoadBalancer: controlPlanes[0].aws?.networkLoadBalancer || undefined,
       ...modes,
     },

@@ -98,8 +98,10 @@ export class AwsInstance extends pulumi.ComponentResource {
     const source = imageSource(image, architectureOf(instanceType));
     // Wait for the parent, so that a failed lookup cannot hide the reason why the parent was refused.
     const ami = findAmi(args, urnOf(opts?.parent ?? this), parent);
-    const key = createFirstKey(name, this);
-    const identity = member && new VmIdentity(name, key, this);
+    const key = createFirstKey(name, this, () =>
+      member && identity ? [identity.record, member.rollout.guard.record] : [],
+    );
+    const identity: VmIdentity | undefined = member && new VmIdentity(name, key, this);
     const volume = etcdVolume && this.volume(name, etcdVolume, args);
     const network = this.network(name, args, opts);
     const boot = pulumi.all([
@@ -124,7 +126,6 @@ export class AwsInstance extends pulumi.ComponentResource {
         name,
         {
           ...{ machine, policy: instancePolicy, identity },
-          records: [member.rollout.guard.record],
           checked: member.rollout.passed,
           survey: () => member.rollout.survey(machine, member.role, reachStored),
         },

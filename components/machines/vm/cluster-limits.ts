@@ -16,9 +16,10 @@ export function declareLimits(cluster: string, limits: ClusterLimits): void {
   getDeclared().set(cluster, limits);
 }
 
-export function findMaxUnavailable({ name, machines }: StoredCluster): number {
+export function findMaxUnavailable({ name, machines, maxUnavailable }: StoredCluster): number {
   const workers = machines.filter(({ role }) => role === "worker");
-  return getDeclared().get(name)?.maxUnavailable ?? defaultMaxUnavailable(workers.length);
+  // An asynchronous program may declare the cluster too late.
+  return (getDeclared().get(name) ?? { maxUnavailable }).maxUnavailable ?? defaultMaxUnavailable(workers.length);
 }
 
 /** Whether the user has declared the machine lost, or its whole cluster. */

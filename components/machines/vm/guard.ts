@@ -39,8 +39,6 @@ export interface VmGuardArgs {
   machine: string;
   policy: ChangePolicy;
   identity: VmIdentity;
-  /** Further records that a destroy must keep as long as it keeps the VM. */
-  records: pulumi.Resource[];
   /** Resolves if the component's own checks have passed. */
   checked: Promise<unknown>;
   survey(stored?: StoredVm): Promise<Survey>;
@@ -67,6 +65,7 @@ export class VmGuard implements Participant {
   private resources: pulumi.Resource[] = [];
   private stored?: StoredVm;
   private survey?: Survey;
+  private limit?: Promise<string | undefined>;
   private stopping?: Promise<void>;
 
   constructor(
@@ -156,7 +155,7 @@ export class VmGuard implements Participant {
   }
 
   /** Pulumi calls this when a resource's inputs have resolved, and before it compares them with the state. */
-  private async restrict(resource: pulumi.ResourceTransformArgs): Promise<pulumi.ResourceTransformResult> {
+  private async restrict(resource: pulumi.ResourceTransformArgs): Promise<pulumi.ResourceTransformResult | undefined> {
     const { props, opts } = resource;
     const isVm = this.isVm(resource);
     releaseRemoval(this.key);
@@ -164,15 +163,17 @@ export class VmGuard implements Participant {
     if (isVm) await this.drift.noteProgram(props, opts.ignoreChanges ?? []);
     // No hook runs before a deletion. If the successor is created first, the hook can still refuse the replacement.
     const isLimited = !pulumi.runtime.isDryRun() && (await this.findLimit()) !== undefined;
-    // Only a transform can add a dependency on a component itself.
-    const dependsOn = [this.args.identity.record, ...this.args.records];
-    const added = { ignoreChanges, dependsOn, ...(isLimited && { deleteBeforeReplace: false }) };
+    // Pulumi's SDK drops the dependencies of single inputs from a transform's result.
+    if (!isLimited && ignoreChanges.length === 0) return undefined;
+    const added = { ignoreChanges, ...(isLimited && { deleteBeforeReplace: false }) };
     // A transform receives an unset option as false, which Pulumi 3.200 would prefer to the parent's value.
     return { props, opts: { ...pulumi.mergeOptions(opts, added), retainOnDelete: opts.retainOnDelete || undefined } };
   }
 
-  private async findLimit(): Promise<string | undefined> {
-    return (await this.turn.promise).findLimit();
+  /** The transform and the hook must get the same answer. */
+  private findLimit(): Promise<string | undefined> {
+    this.limit ??= this.turn.promise.then((turn) => turn.findLimit());
+    return this.limit;
   }
 
   private async check(action: pulumi.ResourceHookArgs): Promise<void> {

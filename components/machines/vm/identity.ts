@@ -5,7 +5,7 @@ import * as tls from "@pulumi/tls";
 import { StateRecord } from "../../remote/record";
 import { runOn } from "../../remote/run-on";
 import { anyTakeovers } from "../../remote/takeovers";
-import { knownValue, urnOf } from "../../util/sdk-internals";
+import { enginePort, knownValue, urnOf } from "../../util/sdk-internals";
 import type { MachineArgs } from "../machine";
 import type { Baseline } from "./changes";
 import { type VmRecord, vmRecordSchema } from "./record";
@@ -14,9 +14,22 @@ import { readStoredVm, type StoredVm } from "./stored";
 /** A VM takes a minute or two to boot. 60 attempts, 5 seconds apart, allow about five minutes. */
 export const dialErrorLimit = 60;
 
-/** Creates the host key for a VM's user data. */
-export function createFirstKey(name: string, parent: pulumi.Resource): tls.PrivateKey {
-  return new tls.PrivateKey(`${name}-host-key`, { algorithm: "ECDSA", ecdsaCurve: "P256" }, { parent });
+/**
+ * Creates the host key for a VM's user data. The VM depends on the key, and the key on the VM's records, so a destroy
+ * keeps the records as long as it keeps the VM.
+ */
+export function createFirstKey(
+  name: string,
+  parent: pulumi.Resource,
+  listRecords: () => pulumi.Resource[],
+): tls.PrivateKey {
+  // Only a transform can add a dependency on a component itself. Pulumi's test mocks cannot register one.
+  const dependOnRecords: pulumi.ResourceTransform = ({ props, opts }) => ({
+    props,
+    opts: pulumi.mergeOptions(opts, { dependsOn: listRecords() }),
+  });
+  const transforms = enginePort() ? [dependOnRecords] : [];
+  return new tls.PrivateKey(`${name}-host-key`, { algorithm: "ECDSA", ecdsaCurve: "P256" }, { parent, transforms });
 }
 
 /** A VM whose resource has been declared. */

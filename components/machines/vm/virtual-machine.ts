@@ -61,7 +61,7 @@ export class VirtualMachine extends pulumi.ComponentResource {
     const machine = args.names[index];
     // `kubeadm-ha plan` reads these inputs.
     super("kubeadm-ha:index:VirtualMachine", name, { machine, updateOn: args.updateOn }, opts);
-    const firstKey = createFirstKey(name, this);
+    const firstKey = createFirstKey(name, this, () => [this.identity.record, this.applied]);
     this.identity = new VmIdentity(name, firstKey, this);
     this.applied = new StateRecord(`${name}-inputs`, appliedSchema, this, "with VMs");
     this.inputs = new FrozenInputs([...updateOn, ...restartOn]);
@@ -72,7 +72,6 @@ export class VirtualMachine extends pulumi.ComponentResource {
         machine,
         policy: { updateOn, restartOn },
         identity: this.identity,
-        records: [this.applied],
         checked: args.checked,
         survey: (stored) => this.survey(stored),
         checkSuccessor: (stored) => this.refuseRenamed(stored),

@@ -127,6 +127,11 @@ const intendedChanges: Record<string, Record<"stack" | "library", string[]> | un
       "prod-dns-place: trigger 1",
     ],
   },
+  // The fence's script has changed.
+  "0.5": {
+    stack: onEach([...controlPlanes, ...balancers], "test-maintenance-*-protect", "trigger 3"),
+    library: onEach([...controlPlanes, ...etcd], "prod-maintenance-*-protect", "trigger 3"),
+  },
 };
 
 /** Asserts that only the intended Command triggers changed. Skips version 0.1, which had different Commands. */

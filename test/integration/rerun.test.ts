@@ -46,7 +46,7 @@ test("an update that resumes a failed --rerun join replaces the expired join cre
 
   // The records that decide about these credentials must survive a destroy that `protect` blocks.
   const listRecords = async () =>
-    (await project.does("stack", "export")).match(/(?<="urn": ".*::).*-record(?=")/g).sort();
+    (await project.does("stack", "export")).match(/(?<="urn": ".*::)[\w-]+-record(?=")/g).sort();
   const records = await listRecords();
   expect(records).toContain("prod-sharing-finished-record");
   await library.destroy("--exclude-protected");

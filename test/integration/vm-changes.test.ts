@@ -178,6 +178,15 @@ describe("VirtualMachines", () => {
     expect(succeeded(await site.up())).toBe(restarts("x-1", ...controlPlanes, "w-1", "w-2"));
   });
 
+  test("a new VM that has never booted gets its corrected size without a drain", async () => {
+    const site = getSite();
+    const { pools } = site.settings;
+    site.edit({ workerSize: sizes.unbootable, pools: { ...pools, general: { ...pools.general, "w-3": 23 } } });
+    refused(await site.up(), /w-3-install-key/);
+    site.edit({ workerSize: "m6i.large" });
+    expect(succeeded(await site.up()).match(/w-3 \w+/g)).toEqual(["w-3 stop", "w-3 start", "w-3 resume", "w-3 join"]);
+  });
+
   test("a setting that the program never had is not reverted", async () => {
     const site = getSite();
     site.cloud.edit("w-1", { backups: true });

@@ -263,7 +263,8 @@ export class VmGuard implements Participant {
 
   private async isDown(observed?: Observation): Promise<boolean> {
     if (await this.survey?.isStopped?.()) return true;
-    const route = observed && !observed.up.has(this.args.machine) ? await this.findRoute() : undefined;
+    const servesNothing = observed ? !observed.up.has(this.args.machine) : this.stored?.wasNeverReached;
+    const route = servesNothing ? await this.findRoute() : undefined;
     return route !== undefined && isUnreachable(route);
   }
 }

@@ -67,6 +67,12 @@ export class StoredVm {
     return this.restarts !== Number(this.findTrigger("awaitInstance") ?? 0);
   }
 
+  /** Whether no step has ever run on the VM. The first step installs its final host key. */
+  get wasNeverReached(): boolean {
+    const isExpected = this.findPublicKey("final") !== undefined && this.record?.keepsFirstKey !== true;
+    return this.cluster === undefined && isExpected && this.findTrigger("installHostKey") === undefined;
+  }
+
   get record(): VmRecord | undefined {
     return vmRecordSchema.safeParse(this.findRecord("vm")).data;
   }

@@ -16,8 +16,8 @@ export async function recover(world: World): Promise<void> {
     ...(isBad(workerSize) && { workerSize: "m6i.large" }),
   });
   world.history.push(site.settings);
-  // Start the VMs that were left stopped.
-  for (const vm of site.cloud.vms) vm.isRunning ||= sizeOf(vm) !== sizes.unbootable;
+  // Start the VMs that were left stopped, unless they already have a successor.
+  for (const vm of site.cloud.vms) vm.isRunning ||= site.cloud.find(vm.name) === vm && sizeOf(vm) !== sizes.unbootable;
   // Each update may postpone restarts until a machine has joined.
   for (let attempt = 1; ; attempt++) {
     const { status, output } = await world.run(() => site.up("--refresh"));

@@ -172,6 +172,16 @@ describe("VirtualMachines", () => {
     expect(succeeded(await site.up())).toBe(restarts(...controlPlanes));
   });
 
+  test("a VM that has not joined yet can still join after a blocked destroy", async () => {
+    const site = getSite();
+    site.edit({ control: { "cp-2": 12, "cp-3": 13, "cp-4": 14 } });
+    site.cloud.edit("cp-3", {}, false);
+    expect(refused(await site.up("--continue-on-error"), /prod-cp-3-/)).toBe("cp-4 create");
+    succeeded(await site.pulumi("destroy", "--yes", "--skip-preview", "--exclude-protected"));
+    site.cloud.edit("cp-3", {}, true);
+    expect(succeeded(await site.up())).toBe("cp-4 join, cp-1 leave, cp-1 delete");
+  });
+
   test("components that depend on each other restart in the order of their creation", async () => {
     const site = getSite();
     site.edit({ size: larger, workerSize: larger, order: ["other", "control", "general"], chained: true });

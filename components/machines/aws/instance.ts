@@ -99,7 +99,7 @@ export class AwsInstance extends pulumi.ComponentResource {
     // Wait for the parent, so that a failed lookup cannot hide the reason why the parent was refused.
     const ami = findAmi(args, urnOf(opts?.parent ?? this), parent);
     const key = createFirstKey(name, this, () =>
-      member && identity ? [identity.record, member.rollout.guard.record] : [],
+      member && identity ? [identity.record, identity.finalKey, member.rollout.guard.record] : [],
     );
     const identity: VmIdentity | undefined = member && new VmIdentity(name, key, this);
     const volume = etcdVolume && this.volume(name, etcdVolume, args);
@@ -116,8 +116,10 @@ export class AwsInstance extends pulumi.ComponentResource {
       address,
       ssh: { ...args.ssh, user, hostKey },
     });
-    const reachStored = ({ privateIp, tags }: StoredInstance): MachineArgs =>
-      reach(privateIp, identity?.readPreviousKey() ?? firstKey, tags?.[loginTag]);
+    const reachStored = ({ privateIp, tags }: StoredInstance): MachineArgs => {
+      const withKey = (hostKey: Text): MachineArgs => reach(privateIp, hostKey, tags?.[loginTag]);
+      return withKey(identity?.readPreviousKey(withKey) ?? firstKey);
+    };
     const child = { ...childOptions(this, opts), parent: this };
     const guard =
       member &&

@@ -2,12 +2,14 @@
 
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+import { resolveLogin } from "../../remote/login";
 import { StateRecord } from "../../remote/record";
 import { runOn } from "../../remote/run-on";
 import { anyTakeovers } from "../../remote/takeovers";
 import { enginePort, knownValue, urnOf } from "../../util/sdk-internals";
 import type { MachineArgs } from "../machine";
 import type { Baseline } from "./changes";
+import { isUnreachable } from "./observe";
 import { type VmRecord, vmRecordSchema } from "./record";
 import { readStoredVm, type StoredVm } from "./stored";
 
@@ -15,18 +17,18 @@ import { readStoredVm, type StoredVm } from "./stored";
 export const dialErrorLimit = 60;
 
 /**
- * Creates the host key for a VM's user data. The VM depends on the key, and the key on the VM's records, so a destroy
- * keeps the records as long as it keeps the VM.
+ * Creates the host key for a VM's user data. The VM depends on the key, and the key on the VM's records and its final
+ * host key, so a destroy keeps them as long as it keeps the VM.
  */
 export function createFirstKey(
   name: string,
   parent: pulumi.Resource,
-  listRecords: () => pulumi.Resource[],
+  listKept: () => pulumi.Resource[],
 ): tls.PrivateKey {
   // Only a transform can add a dependency on a component itself. Pulumi's test mocks cannot register one.
   const dependOnRecords: pulumi.ResourceTransform = ({ props, opts }) => ({
     props,
-    opts: pulumi.mergeOptions(opts, { dependsOn: listRecords() }),
+    opts: pulumi.mergeOptions(opts, { dependsOn: listKept() }),
   });
   const transforms = enginePort() ? [dependOnRecords] : [];
   return new tls.PrivateKey(`${name}-host-key`, { algorithm: "ECDSA", ecdsaCurve: "P256" }, { parent, transforms });
@@ -83,7 +85,7 @@ export class VmIdentity {
   readonly stored: Promise<StoredVm | undefined>;
   /** The record of the VM that existed before this update. Its `revision` is undefined if the record was lost. */
   readonly previous: Promise<Recalled | undefined>;
-  private readonly finalKey: tls.PrivateKey;
+  readonly finalKey: tls.PrivateKey;
 
   constructor(
     private readonly name: string,
@@ -97,8 +99,8 @@ export class VmIdentity {
   }
 
   /** Returns the host key of the VM that existed before this update. */
-  readPreviousKey(): pulumi.Output<string> {
-    return pulumi.output(this.previous.then((record) => this.findServedKey(record)));
+  readPreviousKey(reach: DeclaredVm["reach"]): pulumi.Output<string> {
+    return pulumi.output(this.previous.then((record) => this.findServedKey(record, reach)));
   }
 
   /** Records the VM, replaces its first host key, and marks it if it needs a replacement. */
@@ -143,10 +145,15 @@ export class VmIdentity {
     return { id, number: (previous?.number ?? 0) + 1, revision, image: vm.image, firstKey, keepsFirstKey, ...current };
   }
 
-  private async findServedKey(record?: Recalled): Promise<pulumi.Input<string>> {
+  private async findServedKey(record: Recalled | undefined, reach: DeclaredVm["reach"]): Promise<pulumi.Input<string>> {
     if (record === undefined) return publicLine(this.firstKey);
-    const isInstalled = (await this.stored)?.findTrigger("installHostKey") === formatId(record);
-    return isInstalled ? publicLine(this.finalKey) : record.firstKey;
+    const final = publicLine(this.finalKey);
+    const [previous, stored] = await Promise.all([this.previous, this.stored]);
+    if (stored?.findTrigger("installHostKey") === formatId(record)) return final;
+    // A blocked destroy deletes the steps of a VM that is in no cluster, although they may have run.
+    const mayHaveRun = previous !== undefined && formatId(previous) === formatId(record) && !record.keepsFirstKey;
+    const route = mayHaveRun && !pulumi.runtime.isDryRun() ? await knownValue(resolveLogin(reach(final))) : undefined;
+    return route === undefined || (await isUnreachable(route)) ? record.firstKey : final;
   }
 
   /** Two steps are needed, because an interrupted step is repeated with the host key that it verified before. */
@@ -160,7 +167,7 @@ export class VmIdentity {
       replaceOn: [instanceId],
     });
     const input = { key: finalKey.privateKeyOpenssh, "key.pub": final };
-    const served = pulumi.output(this.findServedKey(record));
+    const served = pulumi.output(this.findServedKey(record, vm.reach));
     const install = runOn("installHostKey", name, { ...step("install", served), input }, { parent });
     const retire = runOn(
       "retireHostKey",

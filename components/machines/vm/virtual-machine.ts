@@ -61,7 +61,7 @@ export class VirtualMachine extends pulumi.ComponentResource {
     const machine = args.names[index];
     // `kubeadm-ha plan` reads these inputs.
     super("kubeadm-ha:index:VirtualMachine", name, { machine, updateOn: args.updateOn }, opts);
-    const firstKey = createFirstKey(name, this, () => [this.identity.record, this.applied]);
+    const firstKey = createFirstKey(name, this, () => [this.identity.record, this.identity.finalKey, this.applied]);
     this.identity = new VmIdentity(name, firstKey, this);
     this.applied = new StateRecord(`${name}-inputs`, appliedSchema, this, "with VMs");
     this.inputs = new FrozenInputs([...updateOn, ...restartOn]);
@@ -174,9 +174,10 @@ export class VirtualMachine extends pulumi.ComponentResource {
     const outputs = stored?.findChild(pulumi.resourceType(vm), pulumi.resourceName(vm)) ?? {};
     const isEdited = previous !== undefined && restartOn.some((key) => previous.inputs[key] !== hashes[key]);
     const addresses = previous ?? stored?.addresses;
+    const reach = addresses && ((hostKey: pulumi.Input<string>) => this.reach(addresses, hostKey));
     return {
       expectsRestart: !stored?.isGone && (isEdited || (await this.guard.drift.predictsRestart(outputs, wanted))),
-      login: addresses && this.reach(addresses, this.identity.readPreviousKey()),
+      login: reach?.(this.identity.readPreviousKey(reach)),
     };
   }
 

@@ -47,11 +47,11 @@ export {
 export type { LoadBalancersArgs } from "./load-balancer/args";
 export { LoadBalancers } from "./load-balancer/load-balancers";
 export { LoadBalancerKind, type LoadBalancerOptions } from "./load-balancer/options";
-export type { ApiServerArgs, AwsPlacement, MachineArgs, SshArgs, SshProxyArgs } from "./machines/machine";
+export type { ApiServerArgs, AwsPlacement, MachineArgs, SshArgs, SshProxyArgs } from "./machine-spec/machine";
+export { type Taint, TaintEffect, type WorkerPool } from "./machine-spec/worker-pool";
 export { type StaticMachine, type StaticSsh, staticMachines } from "./machines/static";
 export type { CreatedVm, NewVm, VirtualMachinesArgs } from "./machines/vm/options";
 export { VirtualMachines } from "./machines/vm/virtual-machines";
-export { type Taint, TaintEffect, type WorkerPool } from "./machines/worker-pool";
 export { Cni } from "./network/network";
 export type { Authority } from "./pki/authority";
 export { Pki, type PkiArgs } from "./pki/pki";

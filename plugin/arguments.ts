@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withKnownValue } from "../components/machines/plain-values";
+import { withKnownValue } from "../components/machine-spec/plain-values";
 import type { Problem } from "../components/util/problems";
 import { isSecret } from "../components/util/schema-errors";
 import { internalsOf } from "../components/util/sdk-internals";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { main } from "@pulumi/pulumi/provider";
-import { declareSingleDeployment } from "../components/machines/names";
+import { declareSingleDeployment } from "../components/machine-spec/names";
 import { filterProviderInputs } from "../components/util/sdk-internals";
 import { withoutNulls } from "./arguments";
 import { ComponentPackage } from "./package";

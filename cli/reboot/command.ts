@@ -1,4 +1,4 @@
-import { roles } from "../../components/machines/order";
+import { roles } from "../../components/machine-spec/order";
 import type { Declaration } from "../lib/command";
 import { clusterFlags } from "../lib/flags";
 

@@ -1,4 +1,4 @@
-import { planBatches } from "../../components/machines/order";
+import { planBatches } from "../../components/machine-spec/order";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
 import { machinesNamed } from "../lib/stack/stack";
 

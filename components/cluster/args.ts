@@ -6,8 +6,8 @@ import type { CustomCas } from "../kubeadm/certificate-options";
 import type { ImportedKeys } from "../kubeadm/imported-keys";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import type { LoadBalancerOptions } from "../load-balancer/options";
-import type { MachineArgs } from "../machines/machine";
-import type { WorkerPool } from "../machines/worker-pool";
+import type { MachineArgs } from "../machine-spec/machine";
+import type { WorkerPool } from "../machine-spec/worker-pool";
 import type { Cni } from "../network/network";
 import type { UpgradeOptions } from "../rollout/options";
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { shutdownDelayFlag } from "../kubeadm/patches";
-import { isDeferred, plainValues } from "../machines/plain-values";
+import { isDeferred, plainValues } from "../machine-spec/plain-values";
 import type { KubeadmClusterArgs } from "./args";
 
 /**

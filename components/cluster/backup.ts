@@ -4,7 +4,7 @@ import type { BackupOptions } from "../backup/options";
 import { InstallMode, type InstallOptions } from "../host/options";
 import { withoutPasswords } from "../host/registries";
 import { CertificateMode, type CertificateOptions } from "../kubeadm/certificate-options";
-import { plainValues } from "../machines/plain-values";
+import { plainValues } from "../machine-spec/plain-values";
 import { hideConfigSecrets } from "../remote/secrets";
 import { refuseProblems } from "../util/errors";
 import { backupProblems } from "./validation/backup";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { endpointAt } from "../load-balancer/load-balancer";
-import { clusterAddress } from "../machines/machine";
+import { clusterAddress } from "../machine-spec/machine";
 import { normalizeEndpoint, socketAddress } from "../util/addresses";
 import { apiPort } from "../util/ports";
 import type { KubeadmClusterArgs } from "./args";

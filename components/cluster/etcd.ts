@@ -8,7 +8,7 @@ import type { ImportedEtcdClient } from "../kubeadm/imported-keys";
 import { keyRevisions } from "../kubeadm/key-sets";
 import { etcdFlags } from "../kubeadm/security";
 import type { TlsVersion } from "../kubeadm/security-options";
-import { addressLines } from "../machines/machine";
+import { addressLines } from "../machine-spec/machine";
 import { teardown } from "../membership/teardown";
 import type { Authority } from "../pki/authority";
 import { EtcdCertificates, type EtcdCertificatesArgs } from "../pki/etcd";

@@ -4,13 +4,20 @@ import { InstallMode, type InstallOptions } from "../host/options";
 import type { CustomCa, SigningOptions } from "../kubeadm/certificate-options";
 import type { EtcdOptions } from "../kubeadm/etcd-options";
 import type { TlsVersion } from "../kubeadm/security-options";
-import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
-import { warnOfMissingIds } from "../machines/identity-warning";
-import type { MachineArgs } from "../machines/machine";
-import { listProblems, withPaths } from "../machines/machine-lists";
-import { derived, listAddresses, listNames, type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
-import { deferredProblems, plainValues } from "../machines/plain-values";
-import { machineShapeProblems } from "../machines/schema";
+import { placeProblems, reachProblems, sshProblems } from "../machine-spec/checks";
+import { warnOfMissingIds } from "../machine-spec/identity-warning";
+import type { MachineArgs } from "../machine-spec/machine";
+import { listProblems, withPaths } from "../machine-spec/machine-lists";
+import {
+  derived,
+  listAddresses,
+  listNames,
+  type NamedComponent,
+  nameConflicts,
+  reserveNames,
+} from "../machine-spec/names";
+import { deferredProblems, plainValues } from "../machine-spec/plain-values";
+import { machineShapeProblems } from "../machine-spec/schema";
 import { giveUpSchema } from "../membership/members";
 import { customCa } from "../pki/authority";
 import { customCaProblems, signingProblems } from "../pki/checks";

@@ -8,7 +8,7 @@ import type { ControlPlaneOptions } from "../kubeadm/options";
 import { patchesKubelet } from "../kubeadm/patches";
 import type { ResolvedPatch } from "../kubeadm/resolved-options";
 import { type Release, sandboxImage } from "../kubeadm/versions/supported";
-import { plainValues } from "../machines/plain-values";
+import { plainValues } from "../machine-spec/plain-values";
 import type { InputFiles } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
 import { etcdRequirements } from "./requirements";

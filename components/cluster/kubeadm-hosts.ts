@@ -2,12 +2,19 @@ import * as pulumi from "@pulumi/pulumi";
 import type { InstallOptions } from "../host/options";
 import { withoutPasswords } from "../host/registries";
 import { releaseOf } from "../kubeadm/versions/supported";
-import { type MachineWithPath, placeProblems, sshProblems } from "../machines/checks";
-import type { MachineArgs } from "../machines/machine";
-import { listProblems, withPaths } from "../machines/machine-lists";
-import { derived, listAddresses, listNames, type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
-import { deferredProblems, type PlainValues, plainValues } from "../machines/plain-values";
-import { machineShapeProblems } from "../machines/schema";
+import { type MachineWithPath, placeProblems, sshProblems } from "../machine-spec/checks";
+import type { MachineArgs } from "../machine-spec/machine";
+import { listProblems, withPaths } from "../machine-spec/machine-lists";
+import {
+  derived,
+  listAddresses,
+  listNames,
+  type NamedComponent,
+  nameConflicts,
+  reserveNames,
+} from "../machine-spec/names";
+import { deferredProblems, type PlainValues, plainValues } from "../machine-spec/plain-values";
+import { machineShapeProblems } from "../machine-spec/schema";
 import { agentProblems } from "../remote/agent";
 import { lifecycleOptions } from "../remote/lifecycle";
 import { childOptions } from "../remote/run-on";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { CertificateMode } from "../kubeadm/certificate-options";
-import type { MachineArgs } from "../machines/machine";
+import type { MachineArgs } from "../machine-spec/machine";
 import type { CaOptions } from "../pki/authority";
 import type { Removals } from "../remote/run-on-delete";
 import { stepName } from "../remote/step-kinds";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
 import type { EtcdOptions } from "../kubeadm/etcd-options";
-import { addressLines, clusterAddress, clusterAddresses, instanceOf } from "../machines/machine";
+import { addressLines, clusterAddress, clusterAddresses, instanceOf } from "../machine-spec/machine";
 import { updateScripts } from "../remote/installed-scripts";
 import { runOn } from "../remote/run-on";
 import { type Removal, type Removals, removalArgs } from "../remote/run-on-delete";

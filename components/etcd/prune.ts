@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { defaultDataDir } from "../kubeadm/etcd-flags";
-import { addressLines } from "../machines/machine";
+import { addressLines } from "../machine-spec/machine";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import type { ManagedMachine } from "../remote/takeovers";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { clusterAddress, type MachineArgs } from "../machines/machine";
+import { clusterAddress, type MachineArgs } from "../machine-spec/machine";
 import { childOptions, runOn } from "../remote/run-on";
 import type { ManagedMachine } from "../remote/takeovers";
 import { isIp } from "../util/addresses";

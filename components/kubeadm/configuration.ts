@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import type { Node } from "../machines/node";
+import type { Node } from "../machine-spec/node";
 import { apiPort } from "../util/ports";
 import { sharedConfiguration } from "./cluster-configuration";
 import type { JoinCredentials } from "./join-credentials";

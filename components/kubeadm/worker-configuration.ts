@@ -1,5 +1,5 @@
-import type { Node } from "../machines/node";
-import type { Taint } from "../machines/worker-pool";
+import type { Node } from "../machine-spec/node";
+import type { Taint } from "../machine-spec/worker-pool";
 import { memoize } from "../util/memoize";
 import { apiPort } from "../util/ports";
 import { kubeletConfiguration, networking } from "./cluster-configuration";

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { ApiServerArgs, MachineArgs } from "../machines/machine";
+import type { ApiServerArgs, MachineArgs } from "../machine-spec/machine";
 import type { ProxyOptions } from "../util/proxy";
 import type { LoadBalancerOptions } from "./options";
 

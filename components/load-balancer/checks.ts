@@ -1,4 +1,4 @@
-import { clusterHosts, type MachineWithPath } from "../machines/checks";
+import { clusterHosts, type MachineWithPath } from "../machine-spec/checks";
 import { addressProblem, familyOf, isIp, isReachable, isSameHost } from "../util/addresses";
 import type { Problem } from "../util/problems";
 import type { LoadBalancerOptions } from "./options";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machines/machine";
+import { clusterAddress, clusterAddresses, instanceOf, type MachineArgs } from "../machine-spec/machine";
 import { changeToken } from "../remote/change-token";
 import { codeRevision } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";

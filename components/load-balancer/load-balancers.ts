@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { placeProblems, reachProblems, sshProblems } from "../machines/checks";
-import { warnOfMissingIds } from "../machines/identity-warning";
-import { listProblems, withPaths } from "../machines/machine-lists";
+import { placeProblems, reachProblems, sshProblems } from "../machine-spec/checks";
+import { warnOfMissingIds } from "../machine-spec/identity-warning";
+import { listProblems, withPaths } from "../machine-spec/machine-lists";
 import {
   derived,
   listAddresses,
@@ -11,9 +11,9 @@ import {
   nameConflicts,
   reserveNames,
   sharedAddress,
-} from "../machines/names";
-import { deferredProblems, plainValues } from "../machines/plain-values";
-import { machineShapeProblems } from "../machines/schema";
+} from "../machine-spec/names";
+import { deferredProblems, plainValues } from "../machine-spec/plain-values";
+import { machineShapeProblems } from "../machine-spec/schema";
 import { agentProblems } from "../remote/agent";
 import { lifecycleOptions } from "../remote/lifecycle";
 import { StateRecord } from "../remote/record";

@@ -1,10 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "../machine-spec/machine";
+import { listProblems } from "../machine-spec/machine-lists";
+import { deferredProblems } from "../machine-spec/plain-values";
 import { refuseProblems } from "../util/errors";
 import { plainHostKey } from "../util/host-key";
 import { docs } from "../util/manual";
-import { aliasIncarnation, type MachineArgs, type SshProxyArgs } from "./machine";
-import { listProblems } from "./machine-lists";
-import { deferredProblems } from "./plain-values";
 
 /** An existing machine that you manage yourself. */
 export interface StaticMachine {

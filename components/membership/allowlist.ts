@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
+import type { MachineArgs } from "../machine-spec/machine";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import type { ManagedMachine } from "../remote/takeovers";

@@ -1,4 +1,4 @@
-import { isSameKind } from "../machines/machine";
+import { isSameKind } from "../machine-spec/machine";
 import { plainHost, socketHost } from "../util/addresses";
 import { docs } from "../util/manual";
 import { hidden, type Problem } from "../util/problems";

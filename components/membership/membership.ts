@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machines/machine";
-import { nodeOf } from "../machines/node";
-import type { WorkerPool } from "../machines/worker-pool";
+import { instanceOf, type MachineArgs } from "../machine-spec/machine";
+import { nodeOf } from "../machine-spec/node";
+import type { WorkerPool } from "../machine-spec/worker-pool";
 import { changeToken } from "../remote/change-token";
 import { localStep } from "../remote/local-step";
 import { renderDeleteStep } from "../remote/render";

@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
 import { machineLabels } from "../kubeadm/configuration";
 import { poolLabel } from "../kubeadm/worker-configuration";
-import type { Node } from "../machines/node";
-import type { Taint } from "../machines/worker-pool";
+import type { Node } from "../machine-spec/node";
+import type { Taint } from "../machine-spec/worker-pool";
 
 /** The properties of a Node that the configuration determines. */
 export interface DesiredNode {

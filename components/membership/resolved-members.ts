@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, kindOf, type MachineArgs } from "../machines/machine";
-import { isDeferred } from "../machines/plain-values";
+import { instanceOf, kindOf, type MachineArgs } from "../machine-spec/machine";
+import { isDeferred } from "../machine-spec/plain-values";
 import { knownValue } from "../util/sdk-internals";
 import type { Member } from "./members";
 

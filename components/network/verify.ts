@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf } from "../machines/machine";
+import { instanceOf } from "../machine-spec/machine";
 import { newReports } from "../remote/reports";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";

@@ -1,6 +1,6 @@
 import type { CustomCa, CustomCas, SigningOptions } from "../kubeadm/certificate-options";
 import { validity } from "../kubeadm/validity";
-import type { PlainValues } from "../machines/plain-values";
+import type { PlainValues } from "../machine-spec/plain-values";
 import type { Problem } from "../util/problems";
 import { caProblems } from "./custom-ca";
 

@@ -6,7 +6,7 @@ import type { SigningOptions } from "../kubeadm/certificate-options";
 import type { ImportedEtcdClient } from "../kubeadm/imported-keys";
 import { identityFile } from "../kubeadm/key-sets";
 import { leafHours } from "../kubeadm/validity";
-import { clusterAddress, type MachineArgs } from "../machines/machine";
+import { clusterAddress, type MachineArgs } from "../machine-spec/machine";
 import { withOldType } from "../util/aliases";
 import { type Authority, type CaOptions, keylessCa, type LeafKeyOptions, newAuthority, newLeafKey } from "./authority";
 

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { CustomCas, SigningOptions } from "../kubeadm/certificate-options";
-import { type NamedComponent, nameConflicts, reserveNames } from "../machines/names";
-import { deferredProblems, plainValues } from "../machines/plain-values";
+import { type NamedComponent, nameConflicts, reserveNames } from "../machine-spec/names";
+import { deferredProblems, plainValues } from "../machine-spec/plain-values";
 import { isProtected, lifecycleOptions } from "../remote/lifecycle";
 import { withRenameCheck } from "../remote/renames";
 import { isSocketAddress } from "../util/addresses";

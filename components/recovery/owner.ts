@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machines/machine";
+import { instanceOf, type MachineArgs } from "../machine-spec/machine";
 import { takenOverError } from "../remote/launcher";
 import { type RemoteStepText, renderStep } from "../remote/render";
 import { shellSources } from "../remote/sources";

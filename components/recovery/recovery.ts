@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf } from "../machines/machine";
+import { instanceOf } from "../machine-spec/machine";
 import { runOnAny, runOnEach } from "../remote/run-on-any";
 import type { Files } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";

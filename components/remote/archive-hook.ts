@@ -4,7 +4,7 @@
 import { AsyncResource } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machines/machine";
+import { instanceOf, type MachineArgs } from "../machine-spec/machine";
 import { fingerprint } from "../util/fingerprint";
 import { memoize } from "../util/memoize";
 import { enginePort, knownValue, parentOf, urnOf } from "../util/sdk-internals";

@@ -2,7 +2,7 @@
 // calling the program. Their removals run first, so a failed removal stops that. holds.sh reads what this file writes.
 
 import type * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machines/machine";
+import { instanceOf, type MachineArgs } from "../machine-spec/machine";
 import { addFacts } from "./listed";
 
 const holds = new WeakMap<object, string>();

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { clusterAddress } from "../machines/machine";
-import type { Role } from "../machines/order";
+import { clusterAddress } from "../machine-spec/machine";
+import type { Role } from "../machine-spec/order";
 import { resolveLogin } from "./login";
 import type { SshRoute } from "./ssh-files";
 import type { ManagedMachine } from "./takeovers";

@@ -5,7 +5,7 @@
 // the Pulumi process, so the files are valid only while that port is open. ARCHITECTURE.md explains the design.
 
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machines/machine";
+import { instanceOf, type MachineArgs } from "../machine-spec/machine";
 import { fingerprint } from "../util/fingerprint";
 import { plainHostKey } from "../util/host-key";
 import { memoize } from "../util/memoize";

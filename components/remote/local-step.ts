@@ -1,6 +1,6 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs } from "../machines/machine";
+import type { MachineArgs } from "../machine-spec/machine";
 import { userError } from "../util/errors";
 import { quote } from "../util/shell-words";
 import { withArchive } from "./archive-hook";

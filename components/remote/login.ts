@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs, SshArgs, SshProxyArgs } from "../machines/machine";
+import type { MachineArgs, SshArgs, SshProxyArgs } from "../machine-spec/machine";
 import { memoize } from "../util/memoize";
 import { sshPort } from "../util/ports";
 import type { SshLogin, SshRoute } from "./ssh-files";

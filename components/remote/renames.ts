@@ -2,7 +2,7 @@
 // different component, so Pulumi would create a new cluster and destroy the existing cluster.
 
 import * as pulumi from "@pulumi/pulumi";
-import { isDeclared, type NamedComponent } from "../machines/names";
+import { isDeclared, type NamedComponent } from "../machine-spec/names";
 import { userError } from "../util/errors";
 import { memoize } from "../util/memoize";
 import { knownValue, storedOutputs } from "../util/sdk-internals";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { MachineArgs, SshProxyArgs } from "../machines/machine";
+import type { MachineArgs, SshProxyArgs } from "../machine-spec/machine";
 import { plainHostKey } from "../util/host-key";
 import { memoize } from "../util/memoize";
 

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs } from "../machines/machine";
+import { instanceOf, type MachineArgs } from "../machine-spec/machine";
 import { knownValue, urnOf } from "../util/sdk-internals";
 import { holdFiles } from "./holds";
 import { listing, listingKeys, listWithoutCommand } from "./listed";

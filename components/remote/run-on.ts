@@ -1,6 +1,6 @@
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { instanceOf, type MachineArgs, type SshProxyArgs } from "../machines/machine";
+import { instanceOf, type MachineArgs, type SshProxyArgs } from "../machine-spec/machine";
 import { userError } from "../util/errors";
 import { secretFingerprint } from "../util/fingerprint";
 import { memoize } from "../util/memoize";

@@ -1,7 +1,7 @@
 // Keeps the secrets among a component's options out of the state, previews and messages.
 
 import * as pulumi from "@pulumi/pulumi";
-import { isDeferred } from "../machines/plain-values";
+import { isDeferred } from "../machine-spec/plain-values";
 import { registerGuessableSecret } from "../util/fingerprint";
 import { hidden } from "../util/problems";
 import { isConfigSecret, knownValue } from "../util/sdk-internals";

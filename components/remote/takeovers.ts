@@ -1,5 +1,5 @@
 // After `kubeadm-ha adopt`, the machines have a higher takeover count than the previous stack, and refuse its steps.
-import type { MachineArgs } from "../machines/machine";
+import type { MachineArgs } from "../machine-spec/machine";
 
 /** A machine on which a component runs steps. */
 export interface ManagedMachine extends MachineArgs {

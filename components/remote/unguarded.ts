@@ -4,7 +4,7 @@
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import type { MachineArgs } from "../machines/machine";
+import type { MachineArgs } from "../machine-spec/machine";
 import { userError } from "../util/errors";
 import { plainHostKey } from "../util/host-key";
 import { knownValue, storedOutputs } from "../util/sdk-internals";

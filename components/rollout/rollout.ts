@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { identityFile } from "../kubeadm/key-sets";
-import { planBatches, type Role } from "../machines/order";
+import { planBatches, type Role } from "../machine-spec/order";
 import { changeToken } from "../remote/change-token";
 import { serviceScripts } from "../remote/installed-scripts";
 import { childOptions, runOn } from "../remote/run-on";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { planBatches } from "../machines/order";
+import { planBatches } from "../machine-spec/order";
 import { listWithRoles } from "../remote/inventory";
 import { StateRecord } from "../remote/record";
 import { runOn } from "../remote/run-on";

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import type { MachineArgs } from "../../components/machines/machine";
+import type { MachineArgs } from "../../components/machine-spec/machine";
 import { localStep } from "../../components/remote/local-step";
 import { withOldType } from "../../components/util/aliases";
 import { knownValue, storedOutputs } from "../../components/util/sdk-internals";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import type { ClusterRecord } from "../../components/cluster/guard";
-import { isSameKind } from "../../components/machines/machine";
+import { isSameKind } from "../../components/machine-spec/machine";
 import { userError } from "../../components/util/errors";
 import { previousOutputs } from "../../components/util/sdk-internals";
 import { versionPattern } from "../../components/util/versions";

@@ -1,8 +1,8 @@
 // Lists the machines of a cluster that kubeadm-ha created, from the copy of its settings and from its API.
 import { hostOf } from "../../../components/kubeadm/cluster-configuration";
 import { poolLabel } from "../../../components/kubeadm/worker-configuration";
+import type { Taint, TaintEffect, WorkerPool } from "../../../components/machine-spec/worker-pool";
 import type { StaticMachine } from "../../../components/machines/static";
-import type { Taint, TaintEffect, WorkerPool } from "../../../components/machines/worker-pool";
 import type { SavedSettings } from "../../../components/recovery/format";
 import type { Role } from "../../../components/remote/inventory";
 import { withoutEmpty } from "../../lib/json";

@@ -1,6 +1,6 @@
 // Finds and reads all machines of a cluster that kubeadm-ha created, starting at one control-plane node.
 
-import { hostKeyProblems, loginFieldProblems } from "../../../components/machines/checks";
+import { hostKeyProblems, loginFieldProblems } from "../../../components/machine-spec/checks";
 import type { SavedSettings } from "../../../components/recovery/format";
 import type { SshLogin, SshRoute } from "../../../components/remote/ssh-files";
 import { isHost } from "../../../components/util/addresses";

@@ -1,4 +1,4 @@
-import { clusterAddress } from "../../../components/machines/machine";
+import { clusterAddress } from "../../../components/machine-spec/machine";
 import { type ListedMachine, listWithRoles } from "../../../components/remote/inventory";
 import { routeOf } from "../../../components/remote/login";
 import { checkConfig } from "../../../stacks/program/config";

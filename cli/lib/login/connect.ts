@@ -1,6 +1,6 @@
 // Finds the SSH keys that the bastion and the machines accept.
 
-import { agentFix } from "../../../components/machines/ssh-agent";
+import { agentFix } from "../../../components/machine-spec/ssh-agent";
 import type { SshLogin, SshRoute } from "../../../components/remote/ssh-files";
 import { joinNames } from "../../../components/util/text";
 import { loginProblem } from "../check/problems";

@@ -1,7 +1,7 @@
 // Converts the lists of machines and --bastion into the addresses, ports and users of the machines.
 
 import { userInfo } from "node:os";
-import { loginFieldProblems } from "../../../components/machines/checks";
+import { loginFieldProblems } from "../../../components/machine-spec/checks";
 import { isHost, isIp } from "../../../components/util/addresses";
 import { clusterSizes } from "../../../components/util/quorum";
 import { type Destination, type NamedHost, resolveHost } from "../ssh/config";

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { agentFailure, agentFix } from "../../../components/machines/ssh-agent";
+import { agentFailure, agentFix } from "../../../components/machine-spec/ssh-agent";
 import type { SshLogin } from "../../../components/remote/ssh-files";
 import { requireText } from "../../../components/util/files";
 import { sshKeyProblems } from "../../../components/util/private-key";

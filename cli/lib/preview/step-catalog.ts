@@ -1,4 +1,4 @@
-import { harmlessInstanceInputs } from "../../../components/machines/instance-inputs";
+import { harmlessInstanceInputs } from "../../../components/machines/aws/instance-inputs";
 import { type ResourceKind, type Script, stepKinds } from "../../../components/remote/step-kinds";
 import { type ActionName, actions } from "./actions";
 import type { Slot } from "./slots";

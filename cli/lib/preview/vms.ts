@@ -1,6 +1,6 @@
 // Finds the VMs of a cluster in a preview, and the order in which `kubeadm-ha replace` replaces them.
 
-import { defaultMaxUnavailable, planBatches, type Role, roles } from "../../../components/machines/order";
+import { defaultMaxUnavailable, planBatches, type Role, roles } from "../../../components/machine-spec/order";
 import { vmComponents } from "../../../components/remote/step-kinds";
 import { inputsOf, type Parts } from "./parts";
 import { findSlots, type Slot } from "./slots";

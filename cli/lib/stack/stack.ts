@@ -1,4 +1,4 @@
-import { agentFailure, agentFix } from "../../../components/machines/ssh-agent";
+import { agentFailure, agentFix } from "../../../components/machine-spec/ssh-agent";
 import type { ListedCluster, ListedMachine } from "../../../components/remote/inventory";
 import { docs } from "../../../components/util/manual";
 import { joinNames } from "../../../components/util/text";

@@ -1,7 +1,7 @@
 // The first phase. It compares the arguments with the last update, and modifies no machine.
 
 import type * as pulumi from "@pulumi/pulumi";
-import { warnOfMissingIds } from "../../machines/identity-warning";
+import { warnOfMissingIds } from "../../machine-spec/identity-warning";
 import { declareLimits } from "../../machines/vm/cluster-limits";
 import { isProtected } from "../../remote/lifecycle";
 import type { Removals } from "../../remote/run-on-delete";

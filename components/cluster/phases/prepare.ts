@@ -5,7 +5,7 @@ import { ClusterCa } from "../../control-plane/kubeadm-certificates/cluster-ca";
 import { CertificateMode, type CertificateOptions } from "../../kubeadm/certificate-options";
 import { identityFile } from "../../kubeadm/key-sets";
 import { type Balancers, createBalancers, createColocatedBalancers } from "../../load-balancer/load-balancer";
-import { clusterAddress } from "../../machines/machine";
+import { clusterAddress } from "../../machine-spec/machine";
 import { customCa } from "../../pki/authority";
 import { RotatablePki } from "../../pki/pki";
 import { knownValue } from "../../util/sdk-internals";

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { manifestProblem } from "../../addons/manifest";
 import type { Addon } from "../../addons/options";
-import type { PlainValues } from "../../machines/plain-values";
+import type { PlainValues } from "../../machine-spec/plain-values";
 import { Cni, cniOf } from "../../network/network";
 import { isDnsLabel, isHttpAddress } from "../../util/addresses";
 import { readText } from "../../util/files";

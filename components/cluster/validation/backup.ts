@@ -1,7 +1,7 @@
 import { parseTarget } from "../../backup/destination";
 import type { BackupCopyOptions, BackupOptions } from "../../backup/options";
 import { scheduleProblem } from "../../backup/schedule";
-import type { PlainValues } from "../../machines/plain-values";
+import type { PlainValues } from "../../machine-spec/plain-values";
 import { isHttpAddress } from "../../util/addresses";
 import { noCertificate, readCertificates } from "../../util/certificates";
 import { hostKeyProblem } from "../../util/host-key";

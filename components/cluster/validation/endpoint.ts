@@ -2,7 +2,7 @@ import { clusterRanges, parseRanges } from "../../kubeadm/ranges";
 import { portSharingFlag } from "../../kubeadm/shared-port";
 import { type BalancerPlan, balancerProblems, sharingProblems } from "../../load-balancer/checks";
 import { LoadBalancerKind } from "../../load-balancer/options";
-import { machinesWithPaths } from "../../machines/machine-lists";
+import { machinesWithPaths } from "../../machine-spec/machine-lists";
 import {
   addressProblem,
   contains,

@@ -1,6 +1,6 @@
 import { clusterRanges, exampleRanges, familiesOf } from "../../kubeadm/ranges";
-import { clusterHosts } from "../../machines/checks";
-import { machinesWithPaths } from "../../machines/machine-lists";
+import { clusterHosts } from "../../machine-spec/checks";
+import { machinesWithPaths } from "../../machine-spec/machine-lists";
 import { type Family, familyOf, isReachable, socketHost } from "../../util/addresses";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { CertificateMode } from "../../kubeadm/certificate-options";
 import { EncryptionProvider, type ImportedKeys } from "../../kubeadm/imported-keys";
 import { identity } from "../../kubeadm/security";
-import type { PlainValues } from "../../machines/plain-values";
+import type { PlainValues } from "../../machine-spec/plain-values";
 import { keyMessage } from "../../pki/custom-ca";
 import { noCertificate, readCertificates } from "../../util/certificates";
 import { refuseProblems } from "../../util/errors";

@@ -1,6 +1,6 @@
 import { InstallMode, type InstallOptions } from "../../host/options";
 import { fingerprint } from "../../host/software-files";
-import type { PlainValues } from "../../machines/plain-values";
+import type { PlainValues } from "../../machine-spec/plain-values";
 import { isHttpAddress } from "../../util/addresses";
 import { type Check, checks, type Problem } from "../../util/problems";
 import { proxyProblems } from "../../util/proxy";

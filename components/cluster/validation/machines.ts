@@ -1,5 +1,5 @@
-import { nodeAddressProblems, placeProblems, reachProblems } from "../../machines/checks";
-import { machinesWithPaths } from "../../machines/machine-lists";
+import { nodeAddressProblems, placeProblems, reachProblems } from "../../machine-spec/checks";
+import { machinesWithPaths } from "../../machine-spec/machine-lists";
 import type { Problem } from "../../util/problems";
 import { clusterSizes } from "../../util/quorum";
 import type { ClusterPlan, Paths } from "./plan";

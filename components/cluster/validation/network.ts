@@ -1,5 +1,5 @@
 import { clusterRanges, parseRanges } from "../../kubeadm/ranges";
-import { machinesWithPaths } from "../../machines/machine-lists";
+import { machinesWithPaths } from "../../machine-spec/machine-lists";
 import { Cni, cniOf } from "../../network/network";
 import { type Cidr, contains, isReachable, overlap, parseCidr, rangeFamily } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";

@@ -1,5 +1,5 @@
 import { poolLabel } from "../../kubeadm/worker-configuration";
-import { machinesWithPaths } from "../../machines/machine-lists";
+import { machinesWithPaths } from "../../machine-spec/machine-lists";
 import { isDnsName } from "../../util/addresses";
 import { type Check, checks, type Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";

@@ -1,5 +1,5 @@
 import type { OidcOptions } from "../../kubeadm/security-options";
-import type { PlainValues } from "../../machines/plain-values";
+import type { PlainValues } from "../../machine-spec/plain-values";
 import { noCertificate, readCertificates } from "../../util/certificates";
 import type { Check } from "../../util/problems";
 import { type ClusterPlan, defaultDnsDomain } from "./plan";

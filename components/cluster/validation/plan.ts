@@ -1,7 +1,7 @@
 import type { ResolvedInputs, SecretOption } from "../../kubeadm/resolved-options";
-import type { MachineArgs, SshArgs } from "../../machines/machine";
-import type { MachineLists } from "../../machines/machine-lists";
-import type { PlainValues } from "../../machines/plain-values";
+import type { MachineArgs, SshArgs } from "../../machine-spec/machine";
+import type { MachineLists } from "../../machine-spec/machine-lists";
+import type { PlainValues } from "../../machine-spec/plain-values";
 import { apiPort } from "../../util/ports";
 import type { KubeadmClusterArgs } from "../args";
 

@@ -1,6 +1,6 @@
 import type { InstallOptions } from "../../host/options";
 import { isAt, isRegistry } from "../../host/registries";
-import type { PlainValues } from "../../machines/plain-values";
+import type { PlainValues } from "../../machine-spec/plain-values";
 import { isHttpAddress } from "../../util/addresses";
 import { noCertificate, readCertificates } from "../../util/certificates";
 import type { Check } from "../../util/problems";

@@ -1,7 +1,7 @@
 import { CertificateMode } from "../../kubeadm/certificate-options";
 import { encryptionKeys, identity } from "../../kubeadm/security";
-import { type MachineLists, machinesWithPaths } from "../../machines/machine-lists";
-import { type DerivedName, derived, type GivenName, listNames } from "../../machines/names";
+import { type MachineLists, machinesWithPaths } from "../../machine-spec/machine-lists";
+import { type DerivedName, derived, type GivenName, listNames } from "../../machine-spec/names";
 import type { Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { initConfiguration } from "../../kubeadm/configuration";
 import type { ControlPlaneOptions } from "../../kubeadm/options";
-import { nodeOf } from "../../machines/node";
+import { nodeOf } from "../../machine-spec/node";
 import { childOptions, printed, runOn } from "../../remote/run-on";
 import type { ManagedMachine } from "../../remote/takeovers";
 import { withOldType } from "../../util/aliases";

@@ -4,8 +4,8 @@ import { downloadConfiguration, initConfiguration } from "../../kubeadm/configur
 import { deriveCredentials, identifyBatch, type JoinCredentials } from "../../kubeadm/join-credentials";
 import { kubeconfig } from "../../kubeadm/kubeconfig";
 import { leafHours } from "../../kubeadm/validity";
-import { instanceOf } from "../../machines/machine";
-import { nodeOf } from "../../machines/node";
+import { instanceOf } from "../../machine-spec/machine";
+import { nodeOf } from "../../machine-spec/node";
 import { childOptions, printed, runOn } from "../../remote/run-on";
 import { runOnAny } from "../../remote/run-on-any";
 import type { ManagedMachine } from "../../remote/takeovers";

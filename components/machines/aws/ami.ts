@@ -1,7 +1,7 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import type * as pulumi from "@pulumi/pulumi";
+import { architectureOf } from "../../machine-spec/architecture";
 import { userError } from "../../util/errors";
-import { architectureOf } from "../architecture";
 import { imageSource } from "./images";
 import type { AwsImage } from "./options";
 

@@ -1,13 +1,13 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+import { aliasIncarnation, type MachineArgs, type SshArgs } from "../../machine-spec/machine";
+import { nameConflicts, reserveNames } from "../../machine-spec/names";
 import { isProtected } from "../../remote/lifecycle";
 import { withRenameCheck } from "../../remote/renames";
 import { withOldType } from "../../util/aliases";
 import { refuseProblems } from "../../util/errors";
 import type { Problem } from "../../util/problems";
-import { aliasIncarnation, type MachineArgs, type SshArgs } from "../machine";
-import { nameConflicts, reserveNames } from "../names";
 import { warnOfDrift } from "../vm/drift";
 import { dialErrorLimit, warnOfOutdated } from "../vm/identity";
 import { getSchedule, listOptionReferences, listReferences } from "../vm/schedule";

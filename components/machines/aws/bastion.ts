@@ -1,8 +1,8 @@
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
 import type * as tls from "@pulumi/tls";
+import type { SshProxyArgs } from "../../machine-spec/machine";
 import { withOldType } from "../../util/aliases";
-import type { SshProxyArgs } from "../machine";
 import { AwsInstance, type AwsInstanceArgs } from "./instance";
 import { forwardingOnly } from "./user-data";
 

@@ -1,6 +1,6 @@
+import { architectureOf } from "../../machine-spec/architecture";
 import { isDnsName } from "../../util/addresses";
 import { type Check, checks, type Problem } from "../../util/problems";
-import { architectureOf } from "../architecture";
 import { additionProblems } from "./addition-checks";
 import { imageSize, isInstanceType, isLargeEnough, isNitro } from "./images";
 import { listedMachines } from "./names";

@@ -1,12 +1,12 @@
 // Rejects changes that would replace too many instances at once. EC2 does not check etcd's quorum.
 
 import * as pulumi from "@pulumi/pulumi";
+import { kindOf, type MachineArgs } from "../../machine-spec/machine";
 import { checkMembers } from "../../membership/change-guards";
 import { type Member, type Members, membersSchema } from "../../membership/members";
 import { StateRecord } from "../../remote/record";
 import { refuseProblems } from "../../util/errors";
 import { knownValue } from "../../util/sdk-internals";
-import { kindOf, type MachineArgs } from "../machine";
 import { regionProblems } from "./checks";
 import type { AwsMachinesArgs, AwsRole } from "./options";
 import { place, placementOf } from "./placement";

@@ -1,4 +1,4 @@
-import type { Architecture } from "../architecture";
+import type { Architecture } from "../../machine-spec/architecture";
 import type { AwsImage } from "./options";
 
 /** How to find an AMI and log in to its instances. */

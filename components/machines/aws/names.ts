@@ -1,5 +1,5 @@
-import { withPaths } from "../machine-lists";
-import { type DerivedName, derived, listNames } from "../names";
+import { withPaths } from "../../machine-spec/machine-lists";
+import { type DerivedName, derived, listNames } from "../../machine-spec/names";
 import type { AwsMachinesArgs } from "./options";
 
 /** All machines, each with the name of its list and its path for validation messages. */

@@ -1,6 +1,6 @@
 import ipaddr from "ipaddr.js";
-import { architectureOf } from "../architecture";
-import type { AwsPlacement } from "../machine";
+import { architectureOf } from "../../machine-spec/architecture";
+import type { AwsPlacement } from "../../machine-spec/machine";
 import { type AwsMachine, type AwsMachinesArgs, type AwsRole, awsDefaults } from "./options";
 
 /** A machine with its role, zone and instance type resolved. */

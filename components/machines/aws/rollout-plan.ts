@@ -1,9 +1,9 @@
 // Decides which replacements of instances must wait for a later update.
 
+import { architectureOf } from "../../machine-spec/architecture";
 import { formatMember } from "../../membership/change-guards";
 import type { Problem } from "../../util/problems";
 import { joinNames } from "../../util/text";
-import { architectureOf } from "../architecture";
 import type { AwsMachinesArgs } from "./options";
 import { type Placed, place } from "./placement";
 import type { StoredInstance } from "./stored";

@@ -2,11 +2,11 @@
 
 import * as ec2 from "@pulumi/aws/ec2";
 import * as pulumi from "@pulumi/pulumi";
+import type { MachineArgs } from "../../machine-spec/machine";
+import { defaultMaxUnavailable } from "../../machine-spec/order";
 import { batches } from "../../util/batches";
 import { refuseProblems } from "../../util/errors";
 import { joinNames } from "../../util/text";
-import type { MachineArgs } from "../machine";
-import { defaultMaxUnavailable } from "../order";
 import { findMaxUnavailable } from "../vm/cluster-limits";
 import type { Survey } from "../vm/guard";
 import { readStoredVms } from "../vm/stored";

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { deferredProblems } from "../../machine-spec/plain-values";
 import { checks, type Problem } from "../../util/problems";
 import { shapeProblems } from "../../util/schema-errors";
-import { deferredProblems } from "../plain-values";
 import type { CreatedVm, VirtualMachinesArgs } from "./options";
 import { findCloudInitProblem } from "./user-data";
 

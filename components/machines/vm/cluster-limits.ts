@@ -1,7 +1,7 @@
 // A VM is registered before the cluster that uses it, so the cluster passes its options to the VMs through this module.
 
+import { defaultMaxUnavailable } from "../../machine-spec/order";
 import { perOperation } from "../../util/per-operation";
-import { defaultMaxUnavailable } from "../order";
 import type { StoredCluster } from "./stored";
 
 export interface ClusterLimits {

@@ -2,6 +2,7 @@
 
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
+import type { MachineArgs } from "../../machine-spec/machine";
 import { hookName } from "../../remote/archive-hook";
 import { holdRemoval, releaseRemoval } from "../../remote/holds";
 import { resolveLogin } from "../../remote/login";
@@ -9,7 +10,6 @@ import type { SshRoute } from "../../remote/ssh-files";
 import { deferred } from "../../util/deferred";
 import { userError } from "../../util/errors";
 import { enginePort, knownValue, urnOf } from "../../util/sdk-internals";
-import type { MachineArgs } from "../machine";
 import { type ChangePolicy, judgeUpdate } from "./changes";
 import { DriftCheck, resolveProperties } from "./drift";
 import type { VmIdentity } from "./identity";

@@ -2,12 +2,12 @@
 
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+import type { MachineArgs } from "../../machine-spec/machine";
 import { resolveLogin } from "../../remote/login";
 import { StateRecord } from "../../remote/record";
 import { runOn } from "../../remote/run-on";
 import { anyTakeovers } from "../../remote/takeovers";
 import { enginePort, knownValue, urnOf } from "../../util/sdk-internals";
-import type { MachineArgs } from "../machine";
 import type { Baseline } from "./changes";
 import { isUnreachable } from "./observe";
 import { type VmRecord, vmRecordSchema } from "./record";

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { SshProxyArgs } from "../machine";
+import type { SshProxyArgs } from "../../machine-spec/machine";
 
 /** What `create` needs for one VM. */
 export interface NewVm {

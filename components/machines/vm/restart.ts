@@ -3,13 +3,13 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import type { MachineArgs } from "../../machine-spec/machine";
 import { storeTriggers } from "../../remote/change-token";
 import { runNow } from "../../remote/run-now";
 import { runOn, type Step } from "../../remote/run-on";
 import type { SshRoute } from "../../remote/ssh-files";
 import { anyTakeovers } from "../../remote/takeovers";
 import { knownValue } from "../../util/sdk-internals";
-import type { MachineArgs } from "../machine";
 
 /** The time limits in seconds: for each drain and health check, and for the whole script. */
 const [timeout, deadline] = [600, 3600];

@@ -1,8 +1,8 @@
 // Lets the existing VMs of one cluster take turns, and decides what Pulumi may do to each of them.
 
 import * as pulumi from "@pulumi/pulumi";
+import { planBatches, type Rank, type Role } from "../../machine-spec/order";
 import { joinNames } from "../../util/text";
-import { planBatches, type Rank, type Role } from "../order";
 import { findMaxUnavailable, isGivenUp } from "./cluster-limits";
 import { type Observation, observeCluster } from "./observe";
 import type { StoredCluster, StoredVm } from "./stored";

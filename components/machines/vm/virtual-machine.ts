@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type * as tls from "@pulumi/tls";
 import type { z } from "zod";
+import type { MachineArgs } from "../../machine-spec/machine";
 import { StateRecord } from "../../remote/record";
 import { childOptions } from "../../remote/run-on";
 import { refuseProblems, userError } from "../../util/errors";
 import { enginePort, knownValue } from "../../util/sdk-internals";
-import type { MachineArgs } from "../machine";
 import { keepsAddress, type WantedAddresses } from "./addresses";
 import { createdProblems } from "./checks";
 import { readOutputs, resolveProperties } from "./drift";

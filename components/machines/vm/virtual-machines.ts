@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+import type { MachineArgs } from "../../machine-spec/machine";
+import { derived, listNames, nameConflicts, reserveNames } from "../../machine-spec/names";
 import { withRenameCheck } from "../../remote/renames";
 import { childOptions } from "../../remote/run-on";
 import { deferred } from "../../util/deferred";
 import { refuseProblems } from "../../util/errors";
-import type { MachineArgs } from "../machine";
-import { derived, listNames, nameConflicts, reserveNames } from "../names";
 import { findAddressConflicts } from "./addresses";
 import { argumentProblems } from "./checks";
 import { warnOfDrift } from "./drift";

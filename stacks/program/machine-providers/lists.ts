@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { poolSchema } from "../../../components/machines/schema";
+import { poolSchema } from "../../../components/machine-spec/schema";
 
 const text = z.string();
 

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import type { AwsPlacement, KubeadmClusterArgs, MachineArgs } from "../../../components";
-import type { MachineLists } from "../../../components/machines/machine-lists";
+import type { MachineLists } from "../../../components/machine-spec/machine-lists";
 import type { Problem } from "../../../components/util/problems";
 import type { SshKeys } from "./ssh";
 

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { hostKeyProblems, loginFieldProblems } from "../../../components/machines/checks";
-import type { SshArgs } from "../../../components/machines/machine";
+import { hostKeyProblems, loginFieldProblems } from "../../../components/machine-spec/checks";
+import type { SshArgs } from "../../../components/machine-spec/machine";
 import { isHost } from "../../../components/util/addresses";
 import { sshPort } from "../../../components/util/ports";
 import { sshKeyProblems } from "../../../components/util/private-key";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { beforeEach, expect, test } from "vitest";
-import { plainValues } from "../../../components/machines/plain-values";
+import { plainValues } from "../../../components/machine-spec/plain-values";
 import { type Property, resolveArgument, type Types, withoutNulls } from "../../../plugin/arguments";
 
 const machine = { $ref: "#/types/kubeadm-ha:index:Machine" };

@@ -35,9 +35,9 @@ const commandFolders = [...new Set(sources.flatMap((file) => /^cli\/(?!lib\/)[^/
  */
 const layers = [
   ["components/util/"],
-  ["components/machines/"],
+  ["components/machine-spec/"],
   ["components/kubeadm/", "components/remote/"],
-  [...subjects, "machines/vm"].map((folder) => `components/${folder}/`),
+  [...subjects, "machines"].map((folder) => `components/${folder}/`),
   ["components/cluster/", "components/machines/aws/"],
   ["components/"],
   ["lab/", "plugin/", "policies/"],

@@ -1,6 +1,6 @@
+import { omittedKeyProblems } from "../../../../components/machine-spec/ssh-agent";
 import { awsProblems, regionProblems } from "../../../../components/machines/aws/checks";
 import type { AwsMachinesArgs } from "../../../../components/machines/aws/options";
-import { omittedKeyProblems } from "../../../../components/machines/ssh-agent";
 import { checks, type Problem } from "../../../../components/util/problems";
 import type { AroundMachines } from "../source";
 import { keyProblems, proxyProblems, sshKeys } from "../ssh";

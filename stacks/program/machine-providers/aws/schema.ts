@@ -1,7 +1,7 @@
 import { z } from "zod";
+import { poolSchema } from "../../../../components/machine-spec/schema";
 import { AwsNat, AwsProtocol, AwsScheme } from "../../../../components/machines/aws/network-options";
 import { AwsImage, type AwsMachine } from "../../../../components/machines/aws/options";
-import { poolSchema } from "../../../../components/machines/schema";
 import { lists } from "../lists";
 import { proxySchema } from "../ssh";
 

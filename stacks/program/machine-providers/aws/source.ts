@@ -1,10 +1,10 @@
 import { createRequire } from "node:module";
 import type { Output } from "@pulumi/pulumi";
 import { type AwsPlacement, type BackupCopyOptions, CloudProvider } from "../../../../components";
+import { kindOf } from "../../../../components/machine-spec/machine";
+import { type PlainValues, plainValues } from "../../../../components/machine-spec/plain-values";
 import type { AwsMachinesArgs, MadeMachines } from "../../../../components/machines/aws/options";
 import { place, placementOf } from "../../../../components/machines/aws/placement";
-import { kindOf } from "../../../../components/machines/machine";
-import { type PlainValues, plainValues } from "../../../../components/machines/plain-values";
 import { userError } from "../../../../components/util/errors";
 import { byRole, type MachineSource, named } from "../source";
 import { proxyKey } from "../ssh";

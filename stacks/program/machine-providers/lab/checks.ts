@@ -1,5 +1,5 @@
 import { InstallMode } from "../../../../components";
-import { machinesWithPaths } from "../../../../components/machines/machine-lists";
+import { machinesWithPaths } from "../../../../components/machine-spec/machine-lists";
 import { contains, isIp, parseCidr } from "../../../../components/util/addresses";
 import { checks, type Problem } from "../../../../components/util/problems";
 import { configPaths } from "../lists";

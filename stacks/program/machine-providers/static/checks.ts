@@ -1,6 +1,6 @@
-import { hostKeyProblems, loginFieldProblems } from "../../../../components/machines/checks";
-import { machinesWithPaths } from "../../../../components/machines/machine-lists";
-import { omittedKeyProblems } from "../../../../components/machines/ssh-agent";
+import { hostKeyProblems, loginFieldProblems } from "../../../../components/machine-spec/checks";
+import { machinesWithPaths } from "../../../../components/machine-spec/machine-lists";
+import { omittedKeyProblems } from "../../../../components/machine-spec/ssh-agent";
 import type { Problem } from "../../../../components/util/problems";
 import { configPaths } from "../lists";
 import type { AroundMachines } from "../source";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type MachineArgs, staticMachines } from "../../../../components";
-import { instanceOf } from "../../../../components/machines/machine";
-import { machineShapeProblems } from "../../../../components/machines/schema";
+import { instanceOf } from "../../../../components/machine-spec/machine";
+import { machineShapeProblems } from "../../../../components/machine-spec/schema";
 import { hostKey, sshKey } from "../../../support/fixtures";
 
 const create = (): MachineArgs =>

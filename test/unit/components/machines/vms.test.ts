@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { afterEach, expect, test, vi } from "vitest";
 import { staticMachines, VirtualMachines } from "../../../../components";
-import { warnOfMissingIds } from "../../../../components/machines/identity-warning";
+import { warnOfMissingIds } from "../../../../components/machine-spec/identity-warning";
 import { commandAndTls, record } from "../../../support/pulumi/record";
 
 const run = async (program) => record(program, { config: {} }, { resource: await commandAndTls(), call: () => ({}) });

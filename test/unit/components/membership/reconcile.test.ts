@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { type Taint, TaintEffect } from "../../../../components/machines/worker-pool";
+import { type Taint, TaintEffect } from "../../../../components/machine-spec/worker-pool";
 import { allowlistLine, controlPlaneTaint, nodeManifest } from "../../../../components/membership/node";
 import { settle } from "../../../support/shell/membership";
 import { runStep } from "../../../support/shell/run-step";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { PatchType } from "../../../../components/kubeadm/options";
 import { workerConfiguration, workerKubeadm } from "../../../../components/kubeadm/worker-configuration";
-import { TaintEffect } from "../../../../components/machines/worker-pool";
+import { TaintEffect } from "../../../../components/machine-spec/worker-pool";
 import { controlPlaneTaint, nodeManifest } from "../../../../components/membership/node";
 
 const node = { name: "worker-1", address: "10.0.0.21", zone: "a", labels: { rack: "7" } };

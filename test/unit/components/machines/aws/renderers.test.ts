@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { architectureOf } from "../../../../../components/machines/architecture";
+import { architectureOf } from "../../../../../components/machine-spec/architecture";
 import { isLargeEnough, isNitro } from "../../../../../components/machines/aws/images";
 import { balancerName, securityGroupName } from "../../../../../components/machines/aws/names";
 import { place, subnetCidrs, zoneOf } from "../../../../../components/machines/aws/placement";

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { KubeadmCluster, type KubeadmClusterArgs } from "../../../../components";
+import { declareSingleDeployment } from "../../../../components/machine-spec/names";
 import { AwsMachines } from "../../../../components/machines/aws/aws";
-import { declareSingleDeployment } from "../../../../components/machines/names";
 import { hostKey } from "../../../support/fixtures";
 import { refusal, urns } from "../../../support/pulumi/urns";
 

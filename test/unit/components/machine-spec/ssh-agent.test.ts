@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { agentFailure } from "../../../../components/machines/ssh-agent";
+import { agentFailure } from "../../../../components/machine-spec/ssh-agent";
 
 test("an SSH agent is queried until it has a key, and then no more", () => {
   const folder = mkdtempSync(join(tmpdir(), "ssh-add-"));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { planBatches } from "../../../../components/machines/order";
+import { planBatches } from "../../../../components/machine-spec/order";
 
 const roles = { w: "worker", l: "load-balancer", c: "control-plane", e: "etcd" };
 

@@ -2,7 +2,6 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { text } from "node:stream/consumers";
-import { setTimeout as sleep } from "node:timers/promises";
 import { memoize } from "../util/memoize";
 import { visible } from "../util/problems";
 import { type Archive, getArchive } from "./archive";
@@ -17,13 +16,8 @@ const { id, script } = stepKinds.storeArchive;
 const deadline = 40;
 
 /** Copies the script archive to a machine with the local ssh(1). Returns the reason if that fails. */
-export async function uploadArchive(route: SshRoute): Promise<string | undefined> {
-  for (let attempt = 1; ; attempt++) {
-    const failure = await runUpload(route).catch((error: Error) => error.message);
-    // A busy sshd drops logins at random (MaxStartups), as a bastion does if many uploads start together.
-    if (attempt === 3 || !/Connection (closed|reset)/.test(failure ?? "")) return failure;
-    await sleep(1000 * Math.random(), undefined, { ref: false });
-  }
+export function uploadArchive(route: SshRoute): Promise<string | undefined> {
+  return runUpload(route).catch((error: Error) => error.message);
 }
 
 const renderStore = memoize(({ text: archive }: Archive) => {

@@ -11,54 +11,53 @@
 #   command.step   the standard input of that command
 #   limit          the time limit on one machine, in seconds
 # Prints SCRIPT's standard output.
-# Guarantees: a machine that is unreachable or exits with status 75 is skipped, which takes a few seconds. The list is
-# retried for two minutes. Any other failure of SCRIPT fails this script with the same status. If the connection
-# breaks while SCRIPT runs, the next machine runs SCRIPT again, which is safe because SCRIPT must be idempotent.
+# Guarantees: a machine that is unreachable, rejects the key or exits with status 75 is skipped, which takes a few
+# seconds. The list is retried for two minutes, unless every machine rejects the key. Any other failure of SCRIPT fails
+# this script with the same status. If the connection breaks, SCRIPT runs again, so SCRIPT must be idempotent.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
 load remote/ssh
 
-# on_machine NAME: runs the remote script on machine NAME over SSH, and sets `status` to its exit status. Overwrites the
-# file `output` with the script's standard output.
-on_machine() {
+# run_on_machine NAME: runs the remote script on machine NAME over SSH, and sets `status` to its exit status. Overwrites
+# the file `output` with the script's standard output.
+run_on_machine() {
   status=0
   cd "$INPUT/$1"
-  ssh_limited "$LIMIT" -E ssh.log machine "$(cat command)" <"$INPUT/command.step" >"$INPUT/output" || status=$?
+  ssh_run "$LIMIT" "$INPUT/command.step" "$(cat command)" -E ssh.log >"$INPUT/output" || status=$?
 }
 
-# ask_all: tries each machine until the remote script succeeds. If no machine can run the script, returns 1 and stores
-# the reason for each machine in the variable `refusals`.
-ask_all() {
-  local name begun
+# try_each_machine: tries each machine until the remote script succeeds. If no machine can run the script, returns 1 and
+# stores the reason for each machine in the variable `refusals`.
+try_each_machine() {
+  local name reason all_reject=true
   refusals=""
   while read -r name; do
-    begun=$SECONDS
-    on_machine "$name"
+    run_on_machine "$name"
+    if [ "$status" = 255 ] && reason=$(ssh_find_rejection); then
+      refusals+="${refusals:+; }the SSH login to $name was refused ($reason)"
+      continue
+    fi
+    all_reject=false
     case $status in
       0) return ;;
-      255) refusals+="${refusals:+; }$name is unreachable ($(tail -n 1 ssh.log 2>/dev/null | tr -d '\r'))" ;;
+      255) refusals+="${refusals:+; }$name is unreachable ($(tail -n 1 ssh.log | tr -d '\r'))" ;;
       "$TRY_NEXT_MACHINE") refusals+="${refusals:+; }$name is not ready or not part of this cluster" ;;
-      *) give_up "$name" $((SECONDS - begun)) ;;
+      124) fail "the step did not finish on $name within $LIMIT s" "" "check that machine, then run 'pulumi up' again" ;;
+      # The remote script has already printed its error.
+      *) exit "$status" ;;
     esac
   done <"$INPUT/machines"
+  [ "$all_reject" = false ] || ssh_fail_login "$refusals"
   return 1
-}
-
-# give_up NAME SECONDS: exits because the remote script failed on machine NAME after SECONDS. Prints an error only for a
-# timeout, because the remote script has already printed any other error.
-give_up() {
-  [ "$2" -lt "$LIMIT" ] || fail "the step did not finish on $1 within $LIMIT s" "" \
-    "check that machine, then run 'pulumi up' again"
-  exit "$status"
 }
 
 main() {
   local status refusals tell=0
   ssh_require
   LIMIT=$(cat "$INPUT/limit")
-  until ask_all; do
+  until try_each_machine; do
     [ "$SECONDS" -lt 120 ] || fail "no machine could run this step: $refusals" \
       "at least one reachable and ready machine of this cluster" "check these machines, then run 'pulumi up' again"
     if [ "$SECONDS" -ge "$tell" ]; then

@@ -51,45 +51,59 @@ ssh_limited() {
 # The longest time, in seconds, that a connection attempt to an unreachable machine takes.
 SSH_UNREACHABLE=25
 
-# ssh_step SECONDS FILE COMMAND: runs COMMAND on the host `machine`, with FILE as standard input. It retries in two
-# cases: the connection fails immediately, as when a busy sshd drops logins (MaxStartups); or an established connection
-# breaks, which shows that the machine was running.
+# ssh_step SECONDS FILE COMMAND: like ssh_run, but fails the script if the key is rejected. Otherwise, a destroy with
+# the wrong key would skip every machine as unreachable, and succeed.
 ssh_step() {
-  local begun lasted status tries=0
+  local status=0 reason
+  ssh_run "$@" || status=$?
+  if [ "$status" = 255 ] && reason=$(ssh_find_rejection); then ssh_fail_login "the SSH login was refused: $reason"; fi
+  return "$status"
+}
+
+# ssh_run SECONDS FILE COMMAND [OPTION…]: runs COMMAND on the host `machine`, with FILE as standard input, and prints the
+# output of the last attempt. It retries in two cases: the connection fails immediately, as when a busy sshd drops
+# logins (MaxStartups); or an established connection breaks, which shows that the machine was running.
+ssh_run() {
+  local seconds=$1 file=$2 command=$3 begun lasted status tries=0
+  shift 3
   ssh_open_keys || fail "the SSH key cannot be used: $(cat ssh.log)"
   while :; do
     begun=$SECONDS status=0
-    ssh_attempt "$1" "$3" <"$2" || status=$?
+    : >ssh.log
+    ssh_limited "$seconds" "$@" machine "$command" <"$file" 2>&1 >ssh.output | copy_lines ssh.errors >&2 || status=$?
     lasted=$((SECONDS - begun)) tries=$((tries + 1))
     # If ssh was stopped at the time limit, always report status 124, as GNU timeout(1) does. Other tools differ.
-    case $status in 142 | 143 | 255) [ "$lasted" -lt "$1" ] || status=124 ;; esac
-    if [ "$status" = 255 ] && [ "$lasted" -gt "$SSH_UNREACHABLE" ] && [ "$tries" = 1 ]; then
+    case $status in 137 | 142 | 143 | 255) [ "$lasted" -lt "$seconds" ] || status=124 ;; esac
+    if [ "$status" != 255 ] || ssh_find_rejection >/dev/null; then
+      break
+    elif [ "$lasted" -gt "$SSH_UNREACHABLE" ] && [ "$tries" = 1 ]; then
       say "the SSH connection was lost; retrying"
-    elif [ "$status" = 255 ] && [ "$lasted" -lt 2 ] && [ "$tries" -lt 3 ]; then
+    elif [ "$lasted" -lt 2 ] && [ "$tries" -lt 3 ]; then
       sleep $((1 + RANDOM % 2))
     else
       break
     fi
   done
+  cat ssh.output
   # Status 124 before the local time limit comes from timeout(1) on the machine. The machine is therefore reachable, so
   # report an ordinary failure.
-  [ "$status" != 124 ] || [ "$lasted" -ge "$1" ] || status=1
+  [ "$status" != 124 ] || [ "$lasted" -ge "$seconds" ] || status=1
   return "$status"
 }
 
-# ssh_attempt SECONDS COMMAND: runs COMMAND on the host `machine`. Fails the script if the agent's keys are rejected.
-# Otherwise, a destroy with the wrong agent or an unplugged token would skip every machine as unreachable, and succeed.
-ssh_attempt() {
-  local status=0 reason
-  if ! ssh_uses_agent ssh_config; then
-    ssh_limited "$1" machine "$2"
-    return
-  fi
-  { ssh_limited "$1" machine "$2" 2>&1 >&3 | copy_lines ssh.errors >&2; } 3>&1 || status=$?
-  if [ "$status" = 255 ] && reason=$(grep -E 'Permission denied \(|Too many authentication failures' ssh.errors); then
-    ssh_fail_agent "the SSH login was refused: ${reason%$'\r'}"
-  fi
-  return "$status"
+# ssh_find_rejection: prints the message with which the machine or its bastion has rejected the key in the last attempt.
+# Fails if there is none.
+ssh_find_rejection() {
+  local line
+  line=$(grep -hE 'Permission denied \(|Too many authentication failures' ssh.errors ssh.log) || return
+  echo "${line%%[$'\r\n']*}"
+}
+
+# ssh_fail_login FOUND
+ssh_fail_login() {
+  if ssh_uses_agent ssh_config; then ssh_fail_agent "$1"; fi
+  fail "$1" "a login that accepts the stack's SSH key" \
+    "add the key to the user's authorized_keys, then run the command again. If a machine is lost, power it off"
 }
 
 # ssh_is_unreachable STATUS: succeeds if the exit status means that the machine is unreachable: ssh itself failed, or

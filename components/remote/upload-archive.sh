@@ -14,8 +14,8 @@ load remote/ssh
 main() {
   ssh_require
   cd "$INPUT"
-  ssh_open_keys || fail "the SSH key cannot be used: $(cat ssh.log)"
-  ssh_limited "$DEADLINE" machine "$1" <&3
+  cat <&3 >step
+  ssh_run "$DEADLINE" step "$1"
 }
 
 main "$@" </dev/null

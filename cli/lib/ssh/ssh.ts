@@ -49,9 +49,9 @@ export interface MachineScript {
 const concurrency = 50;
 /**
  * The maximum number of parallel connections through a bastion host. By default, sshd starts to drop connections when
- * more than ten logins are in progress (`MaxStartups`).
+ * ten logins are in progress (`MaxStartups`). remote/run-on-each.sh has the same limit.
  */
-const bastionConcurrency = 10;
+const bastionConcurrency = 8;
 
 /** Calls `act` for each machine, with limited concurrency. Returns the results in the order of `machines`. */
 export async function withEach<Machine extends { ssh: SshRoute | OwnLogin }, Result>(

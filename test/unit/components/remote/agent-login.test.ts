@@ -64,6 +64,11 @@ test("runOnAny logs in with the agent, and fails at once without an agent", asyn
     output: "ran\n",
   });
   expect(await runWith("")).toMatchObject({ status: 1, output: expect.stringContaining("no SSH agent") });
+  for (const { privateKey } of [machine, bastion])
+    expect(await runWith(await startAgent(privateKey))).toMatchObject({
+      status: 1,
+      output: expect.stringMatching(/login to cp-1 was refused.*ssh-add/s),
+    });
 });
 
 describe("a stored delete command", () => {
@@ -84,6 +89,15 @@ describe("a stored delete command", () => {
     ["lacks the bastion's key", () => startAgent(machine.privateKey), "login was refused"],
   ])("fails instead of skipping the machine if the agent %s", async (_, agent, message) => {
     expect(await remove(await agent())).toMatchObject({ status: 1, output: expect.stringContaining(message) });
+  });
+
+  test("fails instead of skipping the machine if its stored key is rejected", async () => {
+    const login = { ...machine.login, privateKey: bastion.privateKey };
+    const input = { ...sshFiles(login), step: "removed", listed: "key" };
+    const before = machine.connections;
+    const ended = await runScript("remote/run-on-delete.sh", input, "", "w-1", "reset it", "cat");
+    expect(ended).toMatchObject({ status: 1, output: expect.stringMatching(/login was refused.*authorized_keys/s) });
+    expect(machine.connections - before).toBe(1);
   });
 
   test("skips an unreachable machine", async () => {

@@ -41,7 +41,25 @@ test("skips machines that are unreachable or not ready, and discards their outpu
   const { status, stdout, asked } = runOnAny(
     "echo of $machine; case $machine in cp-1) exit 255 ;; cp-2) exit 75 ;; esac",
   );
-  expect({ status, stdout, asked }).toEqual({ status: 0, stdout: "of cp-3\n", asked: names });
+  expect({ status, stdout, asked }).toEqual({ status: 0, stdout: "of cp-3\n", asked: ["cp-1", "cp-1", ...names] });
+});
+
+test("repeats a login that a busy sshd has dropped, and prints only the output of the last attempt", () => {
+  const { status, stdout, asked } = runOnAny('echo result; [ "$(wc -l <$there/asked)" -gt 1 ] || exit 255');
+  expect({ status, stdout, asked }).toEqual({ status: 0, stdout: "result\n", asked: ["cp-1", "cp-1"] });
+});
+
+const reject = 'echo "root@$machine: Permission denied (publickey)." >>ssh.log; exit 255';
+
+test("skips a machine that rejects the key, without a second login", () => {
+  expect(runOnAny(`[ $machine = cp-2 ] || { ${reject}; }`)).toMatchObject({ status: 0, asked: ["cp-1", "cp-2"] });
+});
+
+test("fails at once if every machine rejects the key, and calls no machine unreachable", () => {
+  const { status, stderr, asked } = runOnAny(reject);
+  expect({ status, asked }).toEqual({ status: 1, asked: names });
+  expect(stderr).toMatch(/^error: the SSH login to cp-1 was refused .*\n.*\n {2}to do: .*authorized_keys/);
+  expect(stderr).not.toContain("unreachable");
 });
 
 test("passes the step's progress to standard error, and its result only to standard output", () => {
@@ -63,7 +81,7 @@ test("retries all machines while none can run the step, and prints the reasons",
 
 test("fails after two minutes with each machine's reason, and does not repeat ssh's error", () => {
   const unreachable = 'echo "ssh: connect to host $machine port 22: Connection refused" >>ssh.log; exit 255';
-  const { status, stderr } = runOnAny(`[ $machine = cp-2 ] && exit 75; ${unreachable}`, { begun: 118 });
+  const { status, stderr } = runOnAny(`[ $machine = cp-2 ] && exit 75; ${unreachable}`, { begun: 110 });
   const reasons = [
     "cp-1 is unreachable \\(ssh: connect to host cp-1 port 22: Connection refused\\)",
     "cp-2 is not ready[^;]*",

@@ -31,7 +31,9 @@ function run(sources: Readonly<Record<string, string>>, lines: string, ...more: 
 }
 
 test("runs the step on a reachable machine, with only the supplied files", () => {
-  const { read, ...ended } = remove('printf "%s|" "$@" >$there/words; ls . | xargs >>$there/words; cat >$there/step');
+  const { read, ...ended } = remove(
+    'printf "%s|" "$@" >$there/words; ls . | grep -vF ssh. | xargs >>$there/words; cat >$there/step',
+  );
   expect(ended).toEqual({ status: 0, stdout: "", stderr: "removing lb-2\n" });
   expect(read("words")).toBe("-F|ssh_config|machine|bash -s # leave|listed ssh_config step\n");
   expect(read("step")).toBe("the step text\n");

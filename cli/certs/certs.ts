@@ -3,7 +3,7 @@ import { isJson } from "../lib/flags";
 import type { Facts } from "../lib/health/facts";
 import { collectFacts } from "../lib/health/machines";
 import { printJson } from "../lib/output";
-import { readCluster, type StackCluster } from "../lib/stack/stack";
+import { readCluster, type StoredCluster } from "../lib/stack/stack";
 import type { certs, certsRenew } from "./command";
 import { formatCertificates, listCertificates } from "./list";
 import { renew } from "./renew";
@@ -23,6 +23,6 @@ export async function renewCertificates(flags: FlagValues<typeof certsRenew.flag
   return renew(cluster, await inspect(cluster), flags.kubeconfig);
 }
 
-function inspect({ machines }: StackCluster): Promise<Facts["machines"]> {
+function inspect({ machines }: StoredCluster): Promise<Facts["machines"]> {
   return collectFacts(machines.filter(({ role }) => role !== "load-balancer"));
 }

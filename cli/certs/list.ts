@@ -3,7 +3,7 @@ import { type Facts, isReachable } from "../lib/health/facts";
 import { createClient } from "../lib/kubeconfig/client";
 import { columns, printable } from "../lib/output";
 import { type RotationReport, rotationLines } from "../lib/stack/rotation";
-import type { StackCluster } from "../lib/stack/stack";
+import type { StoredCluster } from "../lib/stack/stack";
 
 /** The JSON output of `kubeadm-ha certs`. */
 export interface CertificateList {
@@ -21,7 +21,7 @@ export interface CertificateList {
   rotation?: RotationReport;
 }
 
-export function listCertificates(cluster: StackCluster, facts: Facts["machines"], now: number): CertificateList {
+export function listCertificates(cluster: StoredCluster, facts: Facts["machines"], now: number): CertificateList {
   const format = (time: number): string => new Date(time).toISOString().replace(".000", "");
   const validity = (begins: number, expires: number) => ({
     ...(isPremature(now, begins) && { notValidBefore: format(begins) }),

@@ -1,9 +1,9 @@
+import { classOf, parseUrn } from "../../components/util/urn";
 import { actions } from "../lib/preview/actions";
 import { type Event, orderEvents } from "../lib/preview/events";
 import { type Component, inputsOf, splitResources } from "../lib/preview/parts";
 import type { Preview } from "../lib/preview/preview";
 import { findSlots, isColocated, type Slot } from "../lib/preview/slots";
-import { classOf, parseUrn } from "../lib/preview/urn";
 
 /** How the update changes a machine or load balancer in the picture. An unchanged item has no `Mark`. */
 export type Mark = "new" | "gone" | "replaced" | "changed" | "unknown";
@@ -34,7 +34,7 @@ export interface DrawnCluster {
   pools: { name: string; machines: Drawn[] }[];
 }
 
-/** Returns the clusters in a Pulumi preview. To draw a stack's state, convert it with `readState` first. */
+/** Returns the clusters in a Pulumi preview. To draw a stack's state, convert it with `toPreview` first. */
 export function findClusters(preview: Preview): DrawnCluster[] {
   const { steps, components } = splitResources(preview);
   return components

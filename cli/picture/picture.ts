@@ -1,7 +1,8 @@
 import type { FlagValues } from "../lib/command";
 import { type Preview, previewIn } from "../lib/preview/preview";
-import { readState } from "../lib/preview/state";
-import { chooseCluster, exportState } from "../lib/stack/stack";
+import { toPreview } from "../lib/preview/state";
+import { chooseCluster } from "../lib/stack/stack";
+import { readStackState } from "../lib/stack-state";
 import type { picture } from "./command";
 import { drawing } from "./drawing";
 import { findClusters } from "./drawn";
@@ -12,7 +13,7 @@ export async function drawPicture(flags: Flags, [file]: string[]): Promise<numbe
   const { stack, cluster } = flags;
   if (file !== undefined && stack !== undefined)
     throw new Error("--stack cannot be used with a preview, because the preview already belongs to a stack");
-  const shown = file === undefined ? readState(await exportState(stack)) : requireComplete(await previewIn(file));
+  const shown = file === undefined ? toPreview(await readStackState(stack)) : requireComplete(await previewIn(file));
   const clusters = findClusters(shown);
   if (clusters.length === 0) throw new Error("there is no KubeadmCluster to draw");
   process.stdout.write(drawing(chooseCluster(clusters, cluster)));

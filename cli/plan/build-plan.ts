@@ -1,3 +1,4 @@
+import { classOf, parseUrn } from "../../components/util/urn";
 import { type VersionStep, versionPattern, versionStep } from "../../components/util/versions";
 import { type ActionName, actions } from "../lib/preview/actions";
 import { findLosses, type Loss } from "../lib/preview/effects";
@@ -7,7 +8,7 @@ import type { Preview } from "../lib/preview/preview";
 import { findSlots, type Slot } from "../lib/preview/slots";
 import type { Step } from "../lib/preview/step";
 import { versionOf } from "../lib/preview/triggers";
-import { classOf, parseUrn, titleOf } from "../lib/preview/urn";
+import { titleOf } from "../lib/preview/urn";
 import { differing } from "../lib/preview/values";
 import { type Api, predictApi } from "./api";
 import { findDependencies, planReplacements, type ReplacedDependency, type Replacement } from "./replacements";

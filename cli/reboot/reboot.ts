@@ -1,23 +1,30 @@
+import type { ProxyOptions } from "../../components/util/proxy";
 import { joinNames } from "../../components/util/text";
 import type { FlagValues } from "../lib/command";
 import { printable, say } from "../lib/output";
 import { runOrThrow } from "../lib/ssh/run-step";
 import { withEach } from "../lib/ssh/ssh";
-import { exportState, openCluster } from "../lib/stack/stack";
+import { openCluster } from "../lib/stack/stack";
+import { readStackState } from "../lib/stack-state";
 import type { reboot } from "./command";
 import { observe, rebootMachine, rebootStep } from "./machine";
-import { readOptions } from "./options";
 import { type Observed, rebootOrder, select } from "./order";
 
 type Flags = FlagValues<typeof reboot.flags>;
 
+/** The options of a cluster that apply to a reboot. */
+interface RebootOptions {
+  install?: { proxy?: ProxyOptions };
+  upgrade?: { maxUnavailable?: number };
+}
+
 export async function rebootMachines(flags: Flags, names: string[]): Promise<number> {
   const batchSize = flags.batch === undefined ? undefined : parseCount("--batch", flags.batch);
   const timeout = parseCount("--timeout", flags.timeout);
-  const state = await exportState(flags.stack, "--show-secrets");
-  const cluster = openCluster(JSON.parse(state), flags.cluster);
-  const { proxy, maxUnavailable } = readOptions(state, cluster.name);
-  const settings = { timeout, command: flags.command, proxy };
+  const state = await readStackState(flags.stack, { showSecrets: true });
+  const cluster = openCluster(state, flags.cluster);
+  const { install, upgrade }: RebootOptions = state.findComponent("KubeadmCluster", cluster.name)?.inputs ?? {};
+  const settings = { timeout, command: flags.command, proxy: install?.proxy };
   const balancers = cluster.machines.filter(({ role }) => role === "load-balancer");
   const selected = select(cluster, names, flags).filter((machine) => {
     const skipped = names.length === 0 && !flags.cancel && balancers.length === 1 && machine === balancers[0];
@@ -34,7 +41,7 @@ export async function rebootMachines(flags: Flags, names: string[]): Promise<num
   if (pending.length > 0) say("Resuming an unfinished run. To start a new run instead, first use --cancel.");
   const due =
     pending.length > 0 ? pending : observed.filter(({ states }) => !flags["if-needed"] || states.includes("needed"));
-  const order = rebootOrder(due, batchSize ?? maxUnavailable);
+  const order = rebootOrder(due, batchSize ?? upgrade?.maxUnavailable);
   const effects = await runOrThrow(due, rebootStep(flags.yes ? "allowed" : "preview", settings));
   if (!flags.yes || order.length === 0) {
     const notes = (batch: Observed[]): string =>

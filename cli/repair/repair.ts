@@ -5,7 +5,7 @@ import { type Drift, describeDrift, driftIn, duplicateFix, overrideFix, override
 import { printable, say } from "../lib/output";
 import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
 import { describeOutdated, parseRevision } from "../lib/stack/revision";
-import { machinesNamed, readCluster, type StackCluster } from "../lib/stack/stack";
+import { machinesNamed, readCluster, type StoredCluster } from "../lib/stack/stack";
 import type { repair } from "./command";
 import { findNodeDrift, type NodeDrift, repairNodes } from "./nodes";
 import { rerunTask } from "./rerun-task";
@@ -80,7 +80,7 @@ function repairStep(...args: string[]): MachineStep<"repair", ListedMachine> {
   return { kind: "repair", args, input: ({ role, address }) => ({ role, address }), deadline: 30 };
 }
 
-async function inspect(machines: ListedMachine[], cluster: StackCluster): Promise<Inspection[]> {
+async function inspect(machines: ListedMachine[], cluster: StoredCluster): Promise<Inspection[]> {
   const { revisions = {} } = cluster;
   const answers = printable(await runStep(machines, repairStep("show")));
   const { nodes } = printable(await collectApiFacts(cluster));

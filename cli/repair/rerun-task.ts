@@ -1,7 +1,7 @@
+import { parseUrn } from "../../components/util/urn";
 import { isReachable } from "../lib/health/facts";
 import { collectFacts } from "../lib/health/machines";
 import { say } from "../lib/output";
-import { parseUrn } from "../lib/preview/urn";
 import { matchNodesToMachines } from "../lib/rerun/nodes";
 import { readSteps, rerun } from "../lib/rerun/rerun";
 import { tasks } from "../lib/rerun/tasks";

@@ -3,7 +3,7 @@ import { collectClusterFacts } from "../lib/health/cluster";
 import type { FindingKind } from "../lib/health/finding";
 import { type MachineReport, type Report, report } from "../lib/health/report";
 import { say } from "../lib/output";
-import { type ClusterChoice, readCluster, type StackCluster } from "../lib/stack/stack";
+import { type ClusterChoice, readCluster, type StoredCluster } from "../lib/stack/stack";
 
 /** How long the machines may take to become healthy, in milliseconds. */
 const patience = 180_000;
@@ -18,7 +18,7 @@ const serviceFaults: FindingKind[] = [
 
 type Inspected = MachineReport & { finding?: string; isDown?: boolean };
 
-export async function inspectMachines(cluster: StackCluster): Promise<Inspected[]> {
+export async function inspectMachines(cluster: StoredCluster): Promise<Inspected[]> {
   return judgeMachines(report(await collectClusterFacts(cluster)));
 }
 

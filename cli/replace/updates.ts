@@ -1,13 +1,15 @@
 // The Pulumi previews and updates of `kubeadm-ha replace`.
 
 import { vmRecordSchema } from "../../components/machines/vm/record";
+import { classOf, parseUrn } from "../../components/util/urn";
 import { findEffects } from "../lib/preview/effects";
 import { type Parts, splitResources } from "../lib/preview/parts";
 import { runPreview } from "../lib/preview/run-preview";
-import { classOf, parseUrn, titleOf } from "../lib/preview/urn";
+import { titleOf } from "../lib/preview/urn";
 import { type ClusterVms, findVms, type Vm } from "../lib/preview/vms";
 import { runUpdate } from "../lib/pulumi";
-import { type ClusterChoice, chooseCluster, exportState } from "../lib/stack/stack";
+import { type ClusterChoice, chooseCluster } from "../lib/stack/stack";
+import { readStackState, type StackState } from "../lib/stack-state";
 
 export interface Survey extends ClusterVms {
   /** Whether a plain update would change anything other than the state. */
@@ -40,8 +42,8 @@ function listDestroyed({ steps }: Parts): string[] {
  * machines whose VM it would delete or replace.
  */
 export async function previewReplacement(vms: Vm[], stack?: string): Promise<{ flags: string[]; destroyed: string[] }> {
-  const { resources } = JSON.parse(await exportState(stack, "--show-secrets")).deployment;
-  const flags = vms.flatMap((vm) => listResources(vm, resources)).flatMap((urn) => ["--replace", urn]);
+  const state = await readStackState(stack, { showSecrets: true });
+  const flags = vms.flatMap((vm) => listResources(vm, state)).flatMap((urn) => ["--replace", urn]);
   const preview = await runPreview(stack, flags);
   const provider = preview.resources.find(
     ({ urn, op }) => op === "replace" && parseUrn(urn).type.startsWith("pulumi:providers:"),
@@ -58,15 +60,9 @@ export function update(stack?: string, flags: string[] = []): void {
   if (!runUpdate(stack, "up", "--yes", "--skip-preview", ...flags)) throw new Error("the update failed");
 }
 
-interface StoredResource {
-  urn: string;
-  parent?: string;
-  outputs?: { record?: { plaintext?: string } };
-}
-
-function listResources(vm: Vm, state: StoredResource[]): string[] {
-  const text = state.find(({ urn, parent }) => parent === vm.urn && urn.endsWith("-vm-record"))?.outputs?.record
-    ?.plaintext;
-  if (text === undefined) throw new Error(`the state has no record of the VM ${vm.name}; first run 'pulumi up'`);
-  return vmRecordSchema.parse(JSON.parse(text)).resources.map((each) => `${parseUrn(vm.urn).stack}::${each}`);
+function listResources(vm: Vm, state: StackState): string[] {
+  const { stack, name } = parseUrn(vm.urn);
+  const record = state.findRecord(vm.urn, `${name}-vm`);
+  if (record === undefined) throw new Error(`the state has no record of the VM ${vm.name}; first run 'pulumi up'`);
+  return vmRecordSchema.parse(record).resources.map((each) => `${stack}::${each}`);
 }

@@ -1,7 +1,6 @@
 // Compares `security.encryption.keys` with the keys that earlier updates have rolled out.
 
 import * as pulumi from "@pulumi/pulumi";
-import { z } from "zod";
 import type { ImportedEncryptionKey } from "../kubeadm/imported-keys";
 import type { Members } from "../membership/members";
 import {
@@ -21,7 +20,8 @@ import {
 import { generatedKey } from "../pki/encryption-keys";
 import { stepName } from "../remote/step-kinds";
 import type { Problem } from "../util/problems";
-import { knownValue, storedOutputs } from "../util/sdk-internals";
+import { knownValue } from "../util/sdk-internals";
+import { readStoredState, type StoredResource } from "../util/stored-state";
 
 export interface EncryptionGuardArgs {
   path: string;
@@ -35,9 +35,8 @@ export interface EncryptionReview {
   problems: Problem[];
 }
 
-const outputsSchema = z.object({ triggers: z.array(z.unknown()).optional(), privateKeyPem: z.string().optional() });
-/** The outputs of the resources in the Pulumi state, by resource name. */
-type Stored = Map<string, z.infer<typeof outputsSchema> | undefined>;
+/** The resources in the Pulumi state, by name. */
+type Stored = Map<string, StoredResource>;
 
 export async function reviewEncryption(
   cluster: string,
@@ -76,8 +75,8 @@ async function importedFingerprints(keys: ImportedEncryptionKey[]): Promise<Fing
 
 async function readStored(): Promise<Stored | undefined> {
   try {
-    const all = await storedOutputs();
-    return new Map(all.map(([urn, outputs]) => [urn.split("::")[3], outputsSchema.safeParse(outputs).data]));
+    const { resources } = await readStoredState();
+    return new Map(resources.map((each) => [each.name, each]));
   } catch (error) {
     await pulumi.log.warn(`cannot read the stack's state (${error}), so only the nodes check the encryption keys`);
     return undefined;
@@ -86,21 +85,21 @@ async function readStored(): Promise<Stored | undefined> {
 
 /** The `keysRevision` for which the Secrets were last re-encrypted. */
 function finishedRevision(cluster: string, stored?: Stored): string | undefined {
-  const trigger = stored?.get(stepName("rewriteSecrets", `${cluster}-rollout`))?.triggers?.[0];
+  const trigger = stored?.get(stepName("rewriteSecrets", `${cluster}-rollout`))?.triggers[0];
   return typeof trigger === "string" ? trigger : undefined;
 }
 
 function readProgress(cluster: string, last: KeyHistory, { controlPlanes }: Members, stored: Stored): KeyProgress {
   const revision = keysRevision(last);
   const prefix = `${cluster}-pki-encryption-`;
-  const generated = [...stored].flatMap(([name, outputs]) =>
-    name.startsWith(prefix) && outputs?.privateKeyPem
+  const generated = [...stored].flatMap(([name, { outputs }]) =>
+    name.startsWith(prefix) && typeof outputs.privateKeyPem === "string"
       ? [[name.slice(prefix.length), keyFingerprint(generatedKey(outputs.privateKeyPem))]]
       : [],
   );
   return {
     isLoaded: controlPlanes.every(({ name }) =>
-      stored.get(stepName("readNewKey", `${cluster}-rollout`, name))?.triggers?.includes(revision),
+      stored.get(stepName("readNewKey", `${cluster}-rollout`, name))?.triggers.includes(revision),
     ),
     isFinished: finishedRevision(cluster, stored) === revision,
     generated: Object.fromEntries(generated),

@@ -161,7 +161,14 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     guard.recordAfter(cluster.joined);
     new Rollout(
       `${name}-rollout`,
-      { etcd: rollout, etcdQuota: options.etcd?.quotaBackendBytes, pki: {}, encryptionKeys: [], namespaces: [] },
+      {
+        etcd: rollout,
+        etcdQuota: options.etcd?.quotaBackendBytes,
+        pki: {},
+        encryptionKeys: [],
+        namespaces: [],
+        protect,
+      },
       { ...parent, dependsOn: [cluster, members] },
     );
 

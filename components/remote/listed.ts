@@ -10,6 +10,7 @@ import { fingerprint } from "../util/fingerprint";
 import { plainHostKey } from "../util/host-key";
 import { memoize } from "../util/memoize";
 import { enginePort, knownValue, urnOf } from "../util/sdk-internals";
+import { parseUrn } from "../util/urn";
 import { ListingFolder } from "./listing-folder";
 
 /**
@@ -54,7 +55,7 @@ export function listing(name: string, parent: pulumi.Resource | undefined, keys:
   // Identify the resource by its name and its parents' types. Unlike a full URN, this value stays the same when the
   // stack or the project is renamed.
   const owner = urnOf(parent ?? (pulumi.runtime.getStackResource() as pulumi.Resource)).then((urn) =>
-    fingerprint(urn.split("::")[2], name),
+    fingerprint(parseUrn(urn).qualifiedType, name),
   );
   const write = async (state: string) => writeKeys(keys, `${await owner} ${state}`);
   const written = write("registering").then((): pulumi.Resource[] => []);

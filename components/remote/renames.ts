@@ -5,27 +5,27 @@ import * as pulumi from "@pulumi/pulumi";
 import { isDeclared, type NamedComponent } from "../machine-spec/names";
 import { userError } from "../util/errors";
 import { memoize } from "../util/memoize";
-import { knownValue, storedOutputs } from "../util/sdk-internals";
+import { knownValue } from "../util/sdk-internals";
+import { readStoredState, type StoredState } from "../util/stored-state";
+import { parseUrn } from "../util/urn";
 
 /** The names of the components of one class, such as `KubeadmCluster`, in the stack's state. */
 export async function storedNames(className: string): Promise<string[]> {
   const engine = pulumi.runtime.getEngine();
-  const urns = engine === undefined ? [] : await storedUrns(engine);
-  // Release 0.1 used other module names than `index`.
-  const pattern = new RegExp(`(?:::|\\$)kubeadm-ha:\\w+:${className}::(.*)`);
-  return urns.flatMap((urn) => pattern.exec(urn)?.[1] ?? []);
+  const state = engine && (await readStateOrWarn(engine));
+  return state?.listComponents(className).map(({ name }) => name) ?? [];
 }
 
 /** Warns at most once for each Pulumi operation. */
-const storedUrns = memoize(async (_engine: object): Promise<string[]> => {
+const readStateOrWarn = memoize(async (_engine: object): Promise<StoredState | undefined> => {
   try {
-    return (await storedOutputs()).map(([urn]) => urn);
+    return await readStoredState();
   } catch (error) {
     await pulumi.log.warn(
       `cannot read the stack's state (${(error as Error).message}), so a renamed stack is not detected. If you have ` +
         "renamed the stack, check that the preview creates no new cluster",
     );
-    return [];
+    return undefined;
   }
 });
 
@@ -75,7 +75,7 @@ export function formerStack(stored: string, name: string, stack: string): string
 
 async function aliasNames(opts?: pulumi.ComponentResourceOptions): Promise<(string | undefined)[]> {
   const aliases = await knownValue(pulumi.output(opts?.aliases ?? []));
-  return (aliases ?? []).map((alias) => (typeof alias === "string" ? alias.split("::").at(-1) : alias.name));
+  return (aliases ?? []).map((alias) => (typeof alias === "string" ? parseUrn(alias).name : alias.name));
 }
 
 /** The message names no component, so that Pulumi shows it once if several components are named after the stack. */

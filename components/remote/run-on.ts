@@ -82,7 +82,7 @@ export function runOn<Kind extends StepKind>(
     triggers: args.replaceOn ?? [
       args.args.join(" "),
       instanceId,
-      pulumi.unsecret(pulumi.output(tracked)).apply(fingerprints),
+      pulumi.unsecret(pulumi.output(tracked)).apply(hashInputFiles),
       ...(args.also ?? []),
     ],
     // By default the command provider logs stdout and stderr while the script runs, even if they are secret outputs.
@@ -107,7 +107,7 @@ export function runOn<Kind extends StepKind>(
 }
 
 /** Hashes each input file separately, so that a preview shows which file changes. */
-function fingerprints(input: Record<string, string>): Record<string, string> {
+export function hashInputFiles(input: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(input).map(([path, text]) => [path, secretFingerprint(text)]));
 }
 

@@ -7,11 +7,12 @@ import { z } from "zod";
 import type { MachineArgs } from "../machine-spec/machine";
 import { userError } from "../util/errors";
 import { plainHostKey } from "../util/host-key";
-import { knownValue, storedOutputs } from "../util/sdk-internals";
+import { knownValue } from "../util/sdk-internals";
 import { quote } from "../util/shell-words";
+import { readStoredState } from "../util/stored-state";
 import { buildConnection } from "./run-on";
 
-const commandSchema = z.object({ delete: z.string(), stdin: z.string(), triggers: z.array(z.unknown()).optional() });
+const commandSchema = z.object({ delete: z.string(), stdin: z.string() });
 
 /** A delete command that kubeadm-ha 0.1 or 0.2 stored in the state. */
 export interface UnguardedCommand {
@@ -26,21 +27,21 @@ export interface UnguardedCommand {
 
 /** Finds the delete commands of versions 0.1 and 0.2 in the stack's state. */
 export async function unguardedCommands(): Promise<UnguardedCommand[]> {
-  const stored = await storedOutputs().catch(async (error: Error) => {
+  const stored = await readStoredState().catch(async (error: Error) => {
     await pulumi.log.warn(
       `cannot read the stack's state (${error.message}). If kubeadm-ha 0.2 or earlier last updated this stack, run ` +
         "'pulumi up' once without changing the configuration. Otherwise, Pulumi may replace a resource whose name " +
         "ends in '-leave', which resets that machine",
     );
-    return [];
+    return { resources: [] };
   });
-  return stored.flatMap(([urn, outputs]) => {
-    const { delete: command = "", stdin = "", triggers = [] } = commandSchema.safeParse(outputs).data ?? {};
+  return stored.resources.flatMap(({ name, outputs, triggers }) => {
+    const { delete: command = "", stdin = "" } = commandSchema.safeParse(outputs).data ?? {};
     const [, script] = /(remote\/on-removal|remote\/farewell|workers\/pools)\.sh/.exec(stdin) ?? [];
     if (script === undefined || stdin.includes("remote/listed.sh")) return [];
     const trigger = `${triggers[0]}`;
     const instance = script === "remote/farewell" ? withoutKeyComment(trigger) : trigger;
-    return [{ name: urn.split("::")[3], command, trigger, instance }];
+    return [{ name, command, trigger, instance }];
   });
 }
 

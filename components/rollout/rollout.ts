@@ -1,14 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
 import { identityFile } from "../kubeadm/key-sets";
 import { planBatches, type Role } from "../machine-spec/order";
 import { changeToken } from "../remote/change-token";
 import { serviceScripts } from "../remote/installed-scripts";
-import { childOptions, runOn } from "../remote/run-on";
+import { StateRecord } from "../remote/record";
+import { childOptions, hashInputFiles, runOn } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { dataDeadline, type Files, type InputName, type ResourceKind, type StepKind } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
 import { secretFingerprint } from "../util/fingerprint";
 import { pkiFiles, prefixPaths } from "../util/shell-words";
+import { computeRevision, identifyInput } from "./revision";
 
 type PemFiles = pulumi.Input<Files>;
 /** The rollout itself adds the CA to the files of a control-plane node. */
@@ -56,6 +59,8 @@ export interface RolloutArgs {
    * @default 10% of the workers, and at least 1
    */
   maxUnavailable?: number;
+  /** Whether the record of the revisions is protected from deletion. */
+  protect?: boolean;
 }
 
 /** The files that describe how a control-plane node reaches etcd. */
@@ -82,9 +87,10 @@ export class Rollout extends pulumi.ComponentResource {
     let after = raiseQuota(name, args, childOptions(this, opts));
     if (etcd && controlPlanes) after = checkUpgrade(name, { ...args, etcd, controlPlanes }, after);
     if (etcd) after = update("updateEtcd", "etcdSettings", name, { ...etcd, role: "etcd", args: [], also: [] }, after);
-    if (controlPlanes) {
+    const withPki = controlPlanes && withCertificates(controlPlanes, args.pki);
+    if (controlPlanes && withPki) {
       after = readNewKey(name, controlPlanes, args, after);
-      const group = { ...withCertificates(controlPlanes, args.pki), ...node };
+      const group = { ...withPki, ...node };
       after = update("updateControlPlane", "controlPlaneSettings", name, { ...group, role: "control-plane" }, after);
       rewriteSecrets(name, controlPlanes, args, after);
     }
@@ -96,9 +102,22 @@ export class Rollout extends pulumi.ComponentResource {
         { ...workers, role: "worker", maxUnavailable, ...node },
         after,
       );
+    // A child would wait for the joins, so `protect: false` could not reach the record while a join fails.
+    const record = new StateRecord(`${name}-revisions`, z.unknown(), opts?.parent ?? this, args.protect);
+    record.write(listRevisions([etcd, withPki, workers]), []);
     this.lastSteps = after.dependsOn;
     this.registerOutputs();
   }
+}
+
+/** Returns what each machine will report after its step, so that the CLI detects a return to an earlier snapshot. */
+function listRevisions(roles: (RolloutRole<never> | undefined)[]): pulumi.Inputs {
+  const machines = roles.flatMap((role) => role?.machines ?? []);
+  const entries = machines.map(({ machine, files }) => [
+    machine.name,
+    files.apply((all) => ({ input: identifyInput(hashInputFiles(all)), revision: computeRevision(all) })),
+  ]);
+  return Object.fromEntries(entries);
 }
 
 /** Updates the machines of one role. Returns resource options whose `dependsOn` is the last batch. */

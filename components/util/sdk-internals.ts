@@ -5,6 +5,7 @@ import * as rpc from "@pulumi/pulumi/runtime/rpc";
 import { z } from "zod";
 import { userError } from "./errors";
 import { memoize } from "./memoize";
+import { parseUrn } from "./urn";
 
 interface OutputInternals<T> {
   isKnown: Promise<boolean>;
@@ -45,7 +46,7 @@ export function hasProtectOption({ protect, parent }: pulumi.ResourceOptions = {
  * Sets the type of `parent` from its URN. When this code runs as a Pulumi plugin, it receives only the parent's URN.
  */
 export async function restoreType(parent: pulumi.Resource): Promise<void> {
-  const types = (await urnOf(parent)).split("::")[2];
+  const types = parseUrn(await urnOf(parent)).qualifiedType;
   Reflect.set(parent, "__pulumiType", types);
   if (pulumi.resourceType(parent) !== types) throw unsupported("Resource.__pulumiType");
 }
@@ -116,7 +117,7 @@ export async function previousOutputs(component: pulumi.Resource): Promise<Recor
 
 const storedSchema = z.object({ outputs: z.record(z.string(), z.object({ outputs: z.unknown() })) });
 
-/** The outputs of every resource in the stack's state, by URN. The first call of an operation reads the whole state. */
+/** The outputs of every resource in the stack's state, by URN. Use `readStoredState` in stored-state.ts. */
 export async function storedOutputs(): Promise<[urn: string, outputs: unknown][]> {
   const engine = pulumi.runtime.getEngine();
   return engine === undefined ? [] : readState(engine);

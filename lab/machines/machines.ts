@@ -4,8 +4,10 @@ import * as tls from "@pulumi/tls";
 import type { MachineArgs } from "../../components/machine-spec/machine";
 import { localStep } from "../../components/remote/local-step";
 import { withOldType } from "../../components/util/aliases";
-import { knownValue, storedOutputs } from "../../components/util/sdk-internals";
+import { knownValue } from "../../components/util/sdk-internals";
 import { quote } from "../../components/util/shell-words";
+import { readStoredState } from "../../components/util/stored-state";
+import { parseUrn } from "../../components/util/urn";
 import type { LabFacts, LabImage } from "./facts";
 
 /** A lab machine in the stack configuration. */
@@ -114,8 +116,8 @@ function containerId(
       [command.stdout, command.id, ...keys.map(({ id }) => id)].map(knownValue),
     );
     if (stdout !== undefined || ids.includes(undefined)) return undefined;
-    const stored = new Map(await storedOutputs()).get(urn) as { create?: string; stdout?: string } | undefined;
-    return stored?.create?.includes(` up ${words.map(quote).join(" ")} #`) ? stored.stdout : undefined;
+    const stored: { create?: string; stdout?: string } = (await readStoredState()).find(parseUrn(urn))?.outputs ?? {};
+    return stored.create?.includes(` up ${words.map(quote).join(" ")} #`) ? stored.stdout : undefined;
   };
   return command.urn.apply(storedId).apply((id) => id ?? command.stdout) as pulumi.Output<string>;
 }

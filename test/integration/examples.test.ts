@@ -57,6 +57,7 @@ test("external-etcd plans three etcd members and no Kubernetes components", asyn
     "Members store-members",
     "Rollout store-rollout",
     "StateRecord store-etcd-record",
+    "StateRecord store-rollout-revisions-record",
   ]);
   const perMember = members.flatMap((name) =>
     ["join", "leave", "prepare", "scripts", "stage"].map((step) => `store-${name}-${step}`),

@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { readPreview } from "../../cli/lib/preview/preview";
-import { readState } from "../../cli/lib/preview/state";
+import { toPreview } from "../../cli/lib/preview/state";
+import { StackState } from "../../cli/lib/stack-state";
 import { findClusters } from "../../cli/picture/drawn";
 import { buildPlan } from "../../cli/plan/build-plan";
 import { buildPage } from "../../cli/plan/page";
@@ -77,7 +78,10 @@ describe("with stacked etcd", () => {
     await expectGolden(plans, "creation", config({}));
     await plans.up(config({}));
     // `kubeadm-ha picture` must find the same cluster in the state as in a preview.
-    const [preview, state] = [readPreview(await plans.preview(config({}))), readState(await plans.state())];
+    const [preview, state] = [
+      readPreview(await plans.preview(config({}))),
+      toPreview(new StackState(JSON.parse(await plans.state()))),
+    ];
     expect(findClusters(state)).toEqual(findClusters(preview));
     expect(findClusters(state)[0].controlPlanes).toHaveLength(3);
   });

@@ -124,7 +124,7 @@ describe("KubeadmCluster", () => {
 
   test("fails on an unreadable state record, and writes a new record after the suggested command is run", async () => {
     const state = JSON.parse(await library.project.does("stack", "export"));
-    const record = state.deployment.resources.find(({ type }) => type === "kubeadm-ha:index:StateRecord");
+    const record = state.deployment.resources.find(({ urn }) => urn.endsWith("::prod-record"));
     record.outputs = { record: { generation: "1", controlPlanes: "m-1", etcd: [] } };
     library.project.write("state.json", JSON.stringify(state));
     await library.project.does("stack", "import", "--file=state.json");

@@ -1,6 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { readRevisions } from "../../cli/lib/stack/applied";
+import { requireCluster } from "../../cli/lib/stack/stack";
+import { recoverRevision } from "../../cli/lib/stack/unrecorded-revision";
+import { StackState } from "../../cli/lib/stack-state";
 import { newAuthority } from "../support/authority";
 import { Library, libraryMachine } from "../support/pulumi/library";
 import { YesMachines } from "../support/pulumi/yes-machines";
@@ -44,11 +48,21 @@ test("an update that resumes a failed --rerun join replaces the expired join cre
   project.write("program.js", program);
   await library.preview({ args }, "--expect-no-changes");
 
+  // The recorded revisions are those of the input that the steps have received.
+  const state = new StackState(JSON.parse(await project.does("stack", "export", "--show-secrets")));
+  const cluster = requireCluster(state);
+  const recorded = readRevisions(state, cluster);
+  expect(Object.keys(recorded)).toEqual(["cp-1", "cp-2", "cp-3", "worker-1"]);
+  for (const [name, revision] of Object.entries(recorded)) {
+    const step = state.resources.find((each) => each.name === `prod-rollout-${name}`);
+    expect(revision).toEqual(recoverRevision(step.inputs.stdin));
+  }
+
   // The records that decide about these credentials must survive a destroy that `protect` blocks.
   const listRecords = async () =>
     (await project.does("stack", "export")).match(/(?<="urn": ".*::)[\w-]+-record(?=")/g).sort();
   const records = await listRecords();
-  expect(records).toContain("prod-sharing-finished-record");
+  expect(records).toEqual(expect.arrayContaining(["prod-sharing-finished-record", "prod-rollout-revisions-record"]));
   await library.destroy("--exclude-protected");
   expect(await listRecords()).toEqual(records);
 });

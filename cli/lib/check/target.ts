@@ -7,8 +7,9 @@ import { convertStaticMachines } from "../../../stacks/program/machine-providers
 import type { Config } from "../../../stacks/program/schema";
 import { secretTexts, withoutTexts } from "../../../stacks/program/secrets";
 import { createClient } from "../kubeconfig/client";
-import { type ClusterChoice, clustersIn, exportState, requireAgent, requireCluster } from "../stack/stack";
+import { type ClusterChoice, listClusters, requireAgent, requireCluster } from "../stack/stack";
 import { stackValues } from "../stack/values";
+import { readStackState, type StackState } from "../stack-state";
 
 export interface TargetMachine extends ListedMachine {
   secondAddress?: string;
@@ -31,9 +32,9 @@ export interface Target {
 export async function targetOfStack(choice: ClusterChoice): Promise<Target> {
   const { stack, placed, unread, mask } = await stackValues(choice.stack);
   const { source } = (placed.raw.machines ?? {}) as { source?: string };
-  const state = await exportState(stack, "--show-secrets");
+  const state = await readStackState(stack, { showSecrets: true });
   if (source !== "static" && placed.unread.length === 0) return targetOfState(state, choice);
-  const caCertificate = readCa(clustersIn(JSON.parse(state))[0]?.kubeconfig);
+  const caCertificate = readCa(listClusters(state)[0]?.kubeconfig);
   try {
     return {
       ...targetOfConfig(checkConfig(placed.raw, [...unread, ...placed.unread], {}, placed.file)),
@@ -61,19 +62,13 @@ export function targetOfConfig(config: Config): Target {
 }
 
 /** Reads a cluster from a state that was exported with `--show-secrets`. */
-export function targetOfState(text: string, { cluster }: ClusterChoice): Target {
-  const state: { deployment: { resources: { type: string; urn: string; inputs?: object }[] } } = JSON.parse(text);
+function targetOfState(state: StackState, { cluster }: ClusterChoice): Target {
   const advice = "To check the machines first, list them with --ssh; see 'kubeadm-ha check --help'";
   const { name, machines, kubeconfig } = requireCluster(state, cluster, advice);
   requireAgent(machines);
-  const { inputs } = state.deployment.resources.find(({ urn }) => urn.endsWith(`:KubeadmCluster::${name}`)) ?? {};
-  if (inputs === undefined) throw new Error(`the state has no settings for the cluster ${name}; run 'pulumi up'`);
-  const secrets: ReturnType<typeof secretTexts> = [];
-  const options = JSON.parse(JSON.stringify(inputs), (key, value) => {
-    if (typeof value?.plaintext !== "string") return value;
-    const plain = JSON.parse(value.plaintext);
-    secrets.push(...secretTexts("cluster", { [key]: plain }, undefined));
-    return plain;
-  });
+  const component = state.findComponent("KubeadmCluster", name);
+  if (component === undefined) throw new Error(`the state has no settings for the cluster ${name}; run 'pulumi up'`);
+  const options = component.inputs as Target["options"];
+  const secrets = component.secretInputs.flatMap(([key, value]) => secretTexts("cluster", { [key]: value }, undefined));
   return { machines, options, caCertificate: readCa(kubeconfig), mask: (message) => withoutTexts(message, secrets) };
 }

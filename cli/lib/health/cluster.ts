@@ -1,12 +1,12 @@
 import { createClient } from "../kubeconfig/client";
-import type { StackCluster } from "../stack/stack";
+import type { StoredCluster } from "../stack/stack";
 import { queryApi } from "./api";
 import { queryApiOverSsh } from "./api-over-ssh";
 import type { ApiFacts, Facts } from "./facts";
 import { collectFacts } from "./machines";
 
 /** Collects the facts about a stack's cluster from its API and its machines, which get `limit` seconds each. */
-export async function collectClusterFacts(cluster: StackCluster, limit?: number): Promise<Facts> {
+export async function collectClusterFacts(cluster: StoredCluster, limit?: number): Promise<Facts> {
   const { name, kubernetesVersion, machines, etcdEndpoints, colocated, tokenJoin } = cluster;
   const inspection = collectFacts(machines, limit);
   const [api, found] = await Promise.all([collectApiFacts(cluster, inspection), inspection]);
@@ -28,7 +28,7 @@ export async function collectClusterFacts(cluster: StackCluster, limit?: number)
 
 /** Queries the API directly, or else over SSH. That waits for the other `logins`, because a bastion limits them. */
 export async function collectApiFacts(
-  { kubeconfig, machines }: StackCluster,
+  { kubeconfig, machines }: StoredCluster,
   logins?: Promise<unknown>,
 ): Promise<ApiFacts> {
   const controlPlanes = machines.filter(({ role }) => role === "control-plane");

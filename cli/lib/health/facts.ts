@@ -1,5 +1,5 @@
 import type { ListedCluster, ListedMachine } from "../../../components/remote/inventory";
-import type { Revision } from "../stack/revision";
+import type { Revision } from "../../../components/rollout/revision";
 import type { RotationReport } from "../stack/rotation";
 import type { Drift } from "./drift";
 import type { Note } from "./finding";

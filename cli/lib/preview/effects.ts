@@ -1,8 +1,8 @@
+import { parseUrn } from "../../../components/util/urn";
 import type { ActionName } from "./actions";
 import type { Slot } from "./slots";
 import type { Step } from "./step";
 import { type CatalogEntry, catalogEntries } from "./step-catalog";
-import { parseUrn } from "./urn";
 
 interface Effect {
   action: ActionName;

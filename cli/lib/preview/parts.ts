@@ -1,8 +1,9 @@
 import { identifyStep, vmComponents } from "../../../components/remote/step-kinds";
+import { classOf, parseUrn } from "../../../components/util/urn";
 import { withCauses } from "./causes";
 import type { Preview, Resource } from "./preview";
 import type { Step } from "./step";
-import { classOf, ownerOf, parentsIn, parseUrn, withCurrentTypes } from "./urn";
+import { ownerOf, parentsIn, withCurrentTypes } from "./urn";
 
 /** The Pulumi providers that kubeadm-ha uses. A child resource of any other provider comes from the user's program. */
 const stepProviders = /^(command|tls|aws):/;

@@ -1,29 +1,8 @@
+import { classOf, parseUrn } from "../../../components/util/urn";
 import type { Preview, State } from "./preview";
-
-interface Urn {
-  /** The start of the URN: `urn:pulumi:<stack>::<project>`. */
-  stack: string;
-  /** The types of the resource's ancestors, outermost first. */
-  within: string[];
-  /** The resource's own type, such as `command:remote:Command`. */
-  type: string;
-  name: string;
-}
 
 /** The placeholder name of a component that the preview omits and whose name cannot be inferred. */
 const unnamed = "?";
-
-/** Reads `urn:pulumi:<stack>::<project>::<type>$<type>::<name>`. */
-export function parseUrn(urn: string): Urn {
-  const [stack, project, types = "", ...name] = urn.split("::");
-  const within = types.split("$");
-  return { stack: `${stack}::${project}`, type: within.pop() ?? "", within, name: name.join("::") };
-}
-
-/** Returns the class name in the URN of a kubeadm-ha component, such as `ControlPlane`. Undefined for other URNs. */
-export function classOf(urn: string): string | undefined {
-  return /^kubeadm-ha:[\w-]+:(\w+)$/.exec(parseUrn(urn).type)?.[1];
-}
 
 /**
  * Rewrites the component types in all URNs to `kubeadm-ha:index:*`. Version 0.1 used other module names than `index`. A
@@ -52,8 +31,7 @@ export function parentsIn({ resources }: Preview): (urn: string) => string {
   const known = new Map(resources.map(({ urn, before, after }) => [urn, (after ?? before)?.parent ?? ""]));
   const byTypes = new Map<string, string[]>();
   for (const urn of new Set([...known.keys(), ...known.values()])) {
-    const { within, type } = parseUrn(urn);
-    const types = [...within, type].join("$");
+    const types = parseUrn(urn).qualifiedType;
     byTypes.set(types, [...(byTypes.get(types) ?? []), urn]);
   }
   return (urn) => {

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { secretSignature } from "../../../components/util/secret-signature";
 
 /** The result of comparing a value before and after a run. */
 export type Comparison = "same" | "different" | "unknown";
@@ -12,12 +13,9 @@ const computed = [
   "dd056dcd-154b-4c76-9bd3-c8f88648b5ff",
 ];
 
-/** The object key that marks a secret in Pulumi's event log. `pulumi preview --json` prints `[secret]` instead. */
-const secretKey = "4dabf18193072939515e22adb298388d";
-
-/** Whether the preview masks the value as a secret. */
+/** Whether the value is a masked secret. Pulumi's event log has an object, and `pulumi preview --json` has `[secret]`. */
 export function isSecret(value: unknown): boolean {
-  return value === "[secret]" || (isObject(value) && secretKey in value);
+  return value === "[secret]" || (isObject(value) && secretSignature in value);
 }
 
 /** Whether the value is unknown in the preview, because Pulumi computes it during the update. */

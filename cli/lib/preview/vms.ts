@@ -2,9 +2,9 @@
 
 import { defaultMaxUnavailable, planBatches, type Role, roles } from "../../../components/machine-spec/order";
 import { vmComponents } from "../../../components/remote/step-kinds";
+import { classOf } from "../../../components/util/urn";
 import { inputsOf, type Parts } from "./parts";
 import { findSlots, type Slot } from "./slots";
-import { classOf } from "./urn";
 
 /** A machine that AwsMachines or VirtualMachines has created. */
 export interface Vm {

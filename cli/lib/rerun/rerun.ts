@@ -1,18 +1,19 @@
 // Makes Pulumi repeat steps that its state shows as complete. Only the Pulumi program can create their input.
 
 import type { ResourceKind } from "../../../components/remote/step-kinds";
+import { parseUrn } from "../../../components/util/urn";
 import { splitResources } from "../preview/parts";
-import { readState } from "../preview/state";
+import { toPreview } from "../preview/state";
 import type { Step } from "../preview/step";
-import { classOf, parseUrn } from "../preview/urn";
 import { pulumi, runUpdate, stackFlag } from "../pulumi";
 import { requirePulumiVersion } from "../pulumi-version";
-import { type ClusterChoice, chooseCluster, exportState } from "../stack/stack";
+import { type ClusterChoice, chooseCluster } from "../stack/stack";
+import { readStackState } from "../stack-state";
 import { tasks } from "./tasks";
 
 /** Returns the steps in the stack's state that belong to a cluster, or to a different kubeadm-ha component. */
 export async function readSteps({ stack, cluster }: ClusterChoice, kinds: ResourceKind[]): Promise<Step[]> {
-  const { steps } = splitResources(readState(await exportState(stack)));
+  const { steps } = splitResources(toPreview(await readStackState(stack)));
   const known = steps.filter(({ kind }) => kind !== undefined);
   const names = [...new Set(known.map(({ owner }) => parseUrn(owner).name))];
   if (names.length === 0) return [];
@@ -55,9 +56,9 @@ export async function rerun(steps: Step[], stack?: string): Promise<void> {
  * would use the rerun's join credentials even after they have expired.
  */
 async function reopenJoins(upload: Step, stack?: string): Promise<void> {
-  const record = readState(await exportState(stack)).resources.find(
-    ({ urn, after }) =>
-      after?.parent === upload.after?.parent && classOf(urn) === "StateRecord" && urn.endsWith("-finished-record"),
+  const records = (await readStackState(stack)).listComponents("StateRecord");
+  const record = records.find(
+    ({ parent, name }) => parent === upload.after?.parent && name.endsWith("-finished-record"),
   );
   if (record !== undefined) await pulumi(["state", "delete", "--yes", "--force", ...stackFlag(stack), record.urn]);
 }

@@ -1,15 +1,7 @@
+import type { Revision } from "../../../components/rollout/revision";
 import { docs } from "../../../components/util/manual";
 import { joinNames } from "../../../components/util/text";
 import { factLines } from "../facts/collect";
-
-/** Identifies the settings and keys of a machine by their hashes. Never print the hashes: they cover passwords. */
-export interface Revision {
-  /** Undefined on an external etcd member, and while a rollout changes the machine. */
-  settings?: string;
-  cas: string[];
-  /** The keys that encrypt Secrets. The first key is the write key. */
-  keys: { name: string; fingerprint: string }[];
-}
 
 /** Parses the output of `baseline_revision`. */
 export function parseRevision(output: string): Revision {

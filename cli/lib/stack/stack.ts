@@ -1,11 +1,11 @@
 import { agentFailure, agentFix } from "../../../components/machine-spec/ssh-agent";
 import type { ListedCluster, ListedMachine } from "../../../components/remote/inventory";
+import type { Revision } from "../../../components/rollout/revision";
+import type { Edit } from "../../../components/rotation/phases";
 import { docs } from "../../../components/util/manual";
 import { joinNames } from "../../../components/util/text";
-import { parseUrn } from "../preview/urn";
-import { pulumi, stackFlag } from "../pulumi";
-import { type ExportedResource, readRevisions } from "./applied";
-import type { Revision } from "./revision";
+import { readStackState, type StackState } from "../stack-state";
+import { readRevisions } from "./applied";
 import { type RotationReport, rotationReport } from "./rotation";
 
 /** Selects the cluster that a command operates on. */
@@ -16,7 +16,7 @@ export interface ClusterChoice {
   cluster?: string;
 }
 
-export interface StackCluster extends ListedCluster {
+export interface StoredCluster extends ListedCluster {
   rotation?: RotationReport;
   /** What the last rollout applied, by machine. */
   revisions?: Record<string, Revision>;
@@ -26,16 +26,16 @@ export interface StackCluster extends ListedCluster {
  * Reads a cluster from the stack's state: its machines, their SSH credentials, and a kubeconfig. The result contains
  * secrets, and this function keeps it in memory only.
  */
-export async function readCluster({ stack, cluster }: ClusterChoice): Promise<StackCluster> {
-  return openCluster(JSON.parse(await exportState(stack, "--show-secrets")), cluster);
+export async function readCluster({ stack, cluster }: ClusterChoice): Promise<StoredCluster> {
+  return openCluster(await readStackState(stack, { showSecrets: true }), cluster);
 }
 
 /** Like `readCluster`, for a caller that needs more of the state. */
-export function openCluster(state: State, name?: string): StackCluster {
+export function openCluster(state: StackState, name?: string): StoredCluster {
   const chosen = requireCluster(state, name);
   requireAgent(chosen.machines);
   // During a phase of a CA rotation, the machines get the CAs in different steps.
-  const revisions = chosen.rotation?.finished === false ? {} : readRevisions(state.deployment?.resources ?? [], chosen);
+  const revisions = chosen.rotation?.finished === false ? {} : readRevisions(state, chosen);
   return { ...chosen, revisions, machines: chosen.machines.map((machine) => ({ takeovers: 0, ...machine })) };
 }
 
@@ -46,45 +46,26 @@ export function requireAgent(machines: ListedMachine[]): void {
   if (failure !== undefined) throw new Error(`the stack logs in with an SSH agent, but ${failure}; ${agentFix}`);
 }
 
-/** Exports the state of a stack as JSON. Secrets stay encrypted unless `flags` contains `--show-secrets`. */
-export function exportState(stack?: string, ...flags: string[]): Promise<string> {
-  return pulumi(["stack", "export", ...flags, ...stackFlag(stack)]);
-}
-
-/** The fields of an exported resource that this module reads. */
-interface StateResource extends ExportedResource {
-  type: string;
-  outputs?: Partial<Record<"cluster" | "record", { plaintext?: string }>>;
-}
-
-interface State {
-  deployment?: { resources?: StateResource[] };
-}
-
 /**
  * Returns a cluster of a state that was exported with `--show-secrets`. If the state does not list the cluster's
  * machines, the error explains what `pulumi up` would do. `advice` is added to the error for a new stack.
  */
-export function requireCluster(state: State, name?: string, advice?: string): StackCluster {
-  const clusters = clustersIn(state);
+export function requireCluster(state: StackState, name?: string, advice?: string): StoredCluster {
+  const clusters = listClusters(state);
   const isChosen = (cluster: string): boolean => name === undefined || cluster === name;
   if (clusters.some((cluster) => isChosen(cluster.name))) return chooseCluster(clusters, name);
-  const resources = state.deployment?.resources ?? [];
-  const namesOf = (type: string): string[] =>
-    resources.flatMap((each) => (each.type === type && each.urn ? [parseUrn(each.urn).name] : []));
-  const [old, current] = [namesOf("kubeadm-ha:cluster:KubeadmCluster"), namesOf("kubeadm-ha:index:KubeadmCluster")];
-  const all = [...old, ...current].map((each) => ({ name: each }));
+  const all = state.listComponents("KubeadmCluster");
   if (all.length > 0) {
-    const chosen = chooseCluster(all, name).name;
+    const { name: chosen, type } = chooseCluster(all, name);
     throw new Error(
-      old.includes(chosen)
+      type === "kubeadm-ha:cluster:KubeadmCluster"
         ? `the state of the cluster ${chosen} is from kubeadm-ha 0.1 and does not list its machines; 'pulumi up' ` +
             `records them, but also restarts etcd, so read ${docs}/releases.md first`
         : `the last update of the cluster ${chosen} did not finish, so the state does not list its machines; ` +
             "run 'pulumi up' to resume the update, which changes the machines",
     );
   }
-  const reason = resources.some(({ type }) => type.startsWith("kubeadm-ha:"))
+  const reason = state.resources.some(({ type }) => type.startsWith("kubeadm-ha:"))
     ? "the stack's state has no KubeadmCluster, and this command does not work with individual components; if your " +
       "program has a KubeadmCluster, 'pulumi up' creates it"
     : "the stack has no cluster yet; 'pulumi up' creates it, which changes the machines";
@@ -92,20 +73,15 @@ export function requireCluster(state: State, name?: string, advice?: string): St
 }
 
 /** Returns the clusters in a state that was exported with `--show-secrets`. */
-export function clustersIn(state: State): StackCluster[] {
-  const resources = state.deployment?.resources ?? [];
-  return resources.flatMap(({ type, urn, outputs }) => {
-    const text = type === "kubeadm-ha:index:Inventory" ? outputs?.cluster?.plaintext : undefined;
-    if (text === undefined) return [];
-    const [begun, finished] = ["begun", "finished"].map((name) => {
-      const record = urn?.replace(
-        /Inventory::(.*)-inventory$/,
-        (_, cluster) => `KeyRotation$kubeadm-ha:index:StateRecord::${cluster}-rotation-${name}-record`,
-      );
-      const value = resources.find((each) => each.urn === record)?.outputs?.record?.plaintext;
-      return value && JSON.parse(value);
-    });
-    return [{ ...JSON.parse(text), rotation: rotationReport(begun, finished) }];
+export function listClusters(state: StackState): StoredCluster[] {
+  return state.listComponents("Inventory").flatMap(({ parent, outputs }) => {
+    const cluster = outputs.cluster as ListedCluster | undefined;
+    if (cluster === undefined) return [];
+    const name = `${cluster.name}-rotation`;
+    const rotation = state.listChildren(parent).find((each) => each.name === name)?.urn;
+    const begun = state.findRecord(rotation, `${name}-begun`) as Edit | undefined;
+    const finished = state.findRecord(rotation, `${name}-finished`) as number | undefined;
+    return { ...cluster, rotation: rotationReport(begun, finished) };
   });
 }
 

@@ -37,6 +37,7 @@ export function rollOutChanges(
       encryptionRevision: cluster.guard.encryptionRevision(),
       namespaces,
       maxUnavailable: options.upgrade?.maxUnavailable,
+      protect: cluster.protect,
     },
     {
       ...cluster.opts,

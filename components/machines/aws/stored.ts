@@ -3,7 +3,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { stepName } from "../../remote/step-kinds";
-import { storedOutputs, urnOf } from "../../util/sdk-internals";
+import { urnOf } from "../../util/sdk-internals";
+import { readStoredState, type StoredState } from "../../util/stored-state";
+import { parseUrn } from "../../util/urn";
 
 const instanceSchema = z.object({
   id: z.string(),
@@ -28,22 +30,19 @@ export async function readStoredInstances(
   name: string,
   component: pulumi.Resource,
 ): Promise<Map<string, StoredInstance>> {
-  return findInstances(name, await urnOf(component), await storedOutputs());
+  return findInstances(name, await urnOf(component), await readStoredState());
 }
 
-export function findInstances(name: string, urn: string, state: [string, unknown][]): Map<string, StoredInstance> {
-  const all = state.map(([each, outputs]) => {
-    const [, , types, name] = each.split("::");
-    return { types, name, outputs, trigger: (outputs as { triggers?: unknown[] } | undefined)?.triggers?.[0] };
-  });
+export function findInstances(name: string, urn: string, state: StoredState): Map<string, StoredInstance> {
   // With an alias, the component had different parents. Otherwise, other parents mean a different component.
-  const parents = state.some(([each]) => each === urn) ? urn.split("::")[2] : "";
-  const own = all.filter(({ types }) => types.startsWith(parents) && /:AwsMachines\$[^$]*:AwsInstance\$/.test(types));
-  const triggers = new Map(own.map((each) => [each.name, each.trigger]));
-  const joins = all.filter((each) => each.types.endsWith(":Worker$command:remote:Command"));
-  const joined = new Set(joins.map(({ trigger }) => trigger));
-  const workers = all.filter(({ types }) => /kubeadm-ha:\w+:Worker$/.test(types));
-  const instances = own.filter((each) => each.types.endsWith(":Instance") && each.name.startsWith(`${name}-`));
+  const parents = state.find(parseUrn(urn))?.qualifiedType ?? "";
+  const own = state
+    .select(/:AwsMachines\$[^$]*:AwsInstance\$/)
+    .filter((each) => each.qualifiedType.startsWith(parents));
+  const triggers = new Map(own.map((each) => [each.name, each.triggers[0]]));
+  const joined = new Set(state.select(/:Worker\$command:remote:Command$/).map((each) => each.triggers[0]));
+  const workers = state.listComponents("Worker");
+  const instances = own.filter((each) => each.type.endsWith(":Instance") && each.name.startsWith(`${name}-`));
   return new Map(
     instances.filter(hasAddress).map((each) => {
       const [machine, instance] = [each.name.slice(name.length + 1), instanceSchema.parse(each.outputs)];

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { fingerprint } from "../../util/fingerprint";
+import { secretSignature } from "../../util/secret-signature";
 
 export type Properties = Record<string, unknown>;
 /** The hashes of a VM's outputs, by name. */
@@ -15,15 +16,12 @@ export interface ChangePolicy {
   watched?: string[];
 }
 
-/** The key with which Pulumi marks a secret. */
-const signature = "4dabf18193072939515e22adb298388d";
-
 /** Unwraps secrets, sorts keys and drops empty values, because a refresh turns one empty value into another. */
 function normalize(value: unknown): unknown {
   if (value === undefined || value === null || value === "") return undefined;
   if (typeof value !== "object") return `${value}`;
   if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(normalize);
-  if (signature in value && "value" in value) return normalize(value.value);
+  if (secretSignature in value && "value" in value) return normalize(value.value);
   const entries = listKeys(value as Properties).map((key) => [key, normalize((value as Properties)[key])]);
   const present = entries.filter(([, each]) => each !== undefined);
   return present.length === 0 ? undefined : Object.fromEntries(present);

@@ -8,6 +8,7 @@ import { StateRecord } from "../../remote/record";
 import { runOn } from "../../remote/run-on";
 import { anyTakeovers } from "../../remote/takeovers";
 import { enginePort, knownValue, urnOf } from "../../util/sdk-internals";
+import { parseUrn, toRelativeUrn } from "../../util/urn";
 import type { Baseline } from "./changes";
 import { isUnreachable } from "./observe";
 import { type VmRecord, vmRecordSchema } from "./record";
@@ -130,7 +131,7 @@ export class VmIdentity {
   private async identify(id: string, vm: DeclaredVm): Promise<VmRecord> {
     const [previous, stored] = await Promise.all([this.previous, this.stored]);
     const urns = await Promise.all([vm.resource, this.firstKey, ...vm.resources].map(urnOf));
-    const [own, ...resources] = urns.map((urn) => urn.split("::").slice(2).join("::"));
+    const [own, ...resources] = urns.map((urn) => toRelativeUrn(parseUrn(urn)));
     const isKnown = previous?.id === id && !vm.wasCreated();
     const current = { resources, vm: own, outputs: await vm.hashOutputs(!isKnown) };
     if (isKnown && previous.revision !== undefined) return { ...previous, revision: previous.revision, ...current };

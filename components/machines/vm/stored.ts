@@ -1,33 +1,18 @@
-// Reads from the Pulumi state what must be known about the VMs before they are registered. During `pulumi up --refresh`,
-// this is the state from before the refresh.
+// Reads from the Pulumi state what must be known about the VMs before they are registered.
 
 import type * as pulumi from "@pulumi/pulumi";
 import type { ListedCluster, ListedMachine } from "../../remote/inventory";
 import { type ResourceKind, stepName, vmComponents } from "../../remote/step-kinds";
 import { memoize } from "../../util/memoize";
-import { storedOutputs, urnOf } from "../../util/sdk-internals";
+import { urnOf } from "../../util/sdk-internals";
+import { type Outputs, readStoredState, type StoredResource, type StoredState } from "../../util/stored-state";
+import { parseRelativeUrn, parseUrn } from "../../util/urn";
 import { appliedSchema, type VmRecord, vmRecordSchema } from "./record";
-
-export type Outputs = Record<string, unknown>;
-type State = [urn: string, outputs: unknown][];
 
 /** A cluster as its last update has listed it. */
 export interface StoredCluster extends ListedCluster {
   generation?: unknown;
 }
-
-/** The outputs in a state, by the part of the URN after the project. */
-class Index extends Map<string, Outputs> {
-  /** Returns the types, the name and the outputs of the resources whose types match. */
-  select(pattern: RegExp): { types: string; name: string; outputs: Outputs }[] {
-    return [...this].flatMap(([key, outputs]) => {
-      const [types, name] = key.split("::");
-      return pattern.test(types) ? { types, name, outputs } : [];
-    });
-  }
-}
-
-const readTrigger = (outputs?: Outputs): unknown => (outputs?.triggers as unknown[] | undefined)?.[0];
 
 /** The component that stands for one VM, and its children. */
 export class StoredVm {
@@ -38,19 +23,20 @@ export class StoredVm {
   isJoining = false;
 
   constructor(
-    private readonly index: Index,
-    readonly types: string,
+    private readonly state: StoredState,
+    readonly qualifiedType: string,
     readonly name: string,
   ) {}
 
   findChild(type: string, name: string): Outputs | undefined {
-    return this.index.get(`${this.types}$${type}::${name}`);
+    return this.findResource(type, name)?.outputs;
   }
 
   /** Returns the first trigger of one of the VM's steps. */
   findTrigger(kind: ResourceKind): unknown {
     const name = stepName(kind, this.name);
-    return readTrigger(this.findChild("command:remote:Command", name) ?? this.findChild("command:local:Command", name));
+    const step = this.findResource("command:remote:Command", name) ?? this.findResource("command:local:Command", name);
+    return step?.triggers[0];
   }
 
   findPublicKey(which: "host" | "final"): string | undefined {
@@ -80,8 +66,9 @@ export class StoredVm {
   /** Whether a refresh has found that the provider no longer has the VM. */
   get isGone(): boolean {
     const { record } = this;
-    const children = (record?.vm ? [record.vm] : (record?.resources ?? [])).map((urn) => urn.replace(/.*\$/, ""));
-    return children.some((child) => !this.index.has(`${this.types}$${child}`));
+    const relativeUrns = record?.vm ? [record.vm] : (record?.resources ?? []);
+    const children = relativeUrns.map(parseRelativeUrn);
+    return children.some(({ type, name }) => this.findChild(type, name) === undefined);
   }
 
   /** The addresses of a VM of VirtualMachines. */
@@ -92,51 +79,50 @@ export class StoredVm {
     return known && { ...known, privateAddress: applied?.privateAddress ?? this.listed?.address };
   }
 
+  private findResource(type: string, name: string): StoredResource | undefined {
+    return this.state.find({ qualifiedType: `${this.qualifiedType}$${type}`, name });
+  }
+
   private findRecord(kind: "vm" | "inputs"): unknown {
-    return this.findChild("kubeadm-ha:index:StateRecord", `${this.name}-${kind}-record`)?.record;
+    return this.state.findRecord(this.qualifiedType, `${this.name}-${kind}`);
   }
 }
 
 export async function readStoredVms(): Promise<StoredVm[]> {
-  return listStoredVms(await storedOutputs());
+  return listStoredVms(await readStoredState());
 }
 
 /** Returns what the state has of the component that stands for one VM. */
 export async function readStoredVm(component: pulumi.Resource, hasRecord: boolean): Promise<StoredVm | undefined> {
-  const [[, , types, name], all] = await Promise.all([
-    urnOf(component).then((urn) => urn.split("::")),
-    readStoredVms(),
-  ]);
+  const [{ qualifiedType, name }, all] = await Promise.all([urnOf(component).then(parseUrn), readStoredVms()]);
   const named = all.filter((vm) => vm.name === name);
   // Release 0.1 used other module names than `index`.
-  const same = named.find((vm) => vm.types.replaceAll("kubeadm-ha:machines:", "kubeadm-ha:index:") === types);
+  const same = named.find(
+    (vm) => vm.qualifiedType.replaceAll("kubeadm-ha:machines:", "kubeadm-ha:index:") === qualifiedType,
+  );
   // With an alias, the component had different parents. Otherwise, other parents mean a different component.
   return same ?? (hasRecord && named.length === 1 ? named[0] : undefined);
 }
 
-export const listStoredVms = memoize((state: State): StoredVm[] => {
-  const index = new Index(
-    state.map(([urn, outputs]) => [urn.split("::").slice(2).join("::"), (outputs ?? {}) as Outputs]),
-  );
+const listStoredVms = memoize((state: StoredState): StoredVm[] => {
   const members = new Map(
-    listClusters(index).flatMap((cluster) =>
+    listClusters(state).flatMap((cluster) =>
       cluster.machines.map((listed) => [listed.ssh.login.hostKey, { cluster, listed }]),
     ),
   );
-  const joins = index.select(/:(ControlPlane|Worker|EtcdCluster)\$command:remote:Command$/);
-  const components = index.select(new RegExp(`kubeadm-ha:\\w+:(${vmComponents.join("|")})$`));
-  return components.map(({ types, name }) => {
-    const vm = new StoredVm(index, types, name);
+  const joins = state.select(/:(ControlPlane|Worker|EtcdCluster)\$command:remote:Command$/);
+  return state.listComponents(...vmComponents).map(({ qualifiedType, name }) => {
+    const vm = new StoredVm(state, qualifiedType, name);
     // Names and addresses may repeat in different clusters, but host keys do not.
     const member = members.get(`${vm.findPublicKey("final")}`) ?? members.get(`${vm.findPublicKey("host")}`);
     return Object.assign(vm, member, { isJoining: member !== undefined && !hasJoined(vm, member, joins) });
   });
 });
 
-function listClusters(index: Index): StoredCluster[] {
-  return index.select(/:Inventory$/).flatMap(({ types, outputs }) => {
+function listClusters(state: StoredState): StoredCluster[] {
+  return state.listComponents("Inventory").flatMap(({ within, outputs }) => {
     const cluster = outputs.cluster as ListedCluster | undefined;
-    const record = index.get(`${types.replace(/Inventory$/, "StateRecord")}::${cluster?.name}-record`)?.record;
+    const record = state.findRecord(within.join("$"), `${cluster?.name}`);
     return cluster === undefined ? [] : { ...cluster, generation: (record as Outputs | undefined)?.generation };
   });
 }
@@ -144,12 +130,12 @@ function listClusters(index: Index): StoredCluster[] {
 function hasJoined(
   { record }: StoredVm,
   { cluster, listed }: { cluster: StoredCluster; listed: ListedMachine },
-  steps: { name: string; outputs: Outputs }[],
+  steps: StoredResource[],
 ): boolean {
   if (listed.role === "load-balancer" || record === undefined) return true;
   const triggers = steps
     .filter(({ name }) => name.startsWith(`${cluster.name}-`) && name.endsWith(`-${listed.name}-join`))
-    .map(({ outputs }) => `${readTrigger(outputs)}`);
+    .map((step) => `${step.triggers[0]}`);
   const ownIds = [record.id, `${record.id} ${record.number}`];
   // A trigger in a different form is an instance ID that the program has set itself.
   return triggers.some((id) => ownIds.includes(id) || !/^i-| \d+$/.test(id));

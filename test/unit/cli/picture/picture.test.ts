@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { readPreview } from "../../../../cli/lib/preview/preview";
-import { readState } from "../../../../cli/lib/preview/state";
+import { toPreview } from "../../../../cli/lib/preview/state";
+import { StackState } from "../../../../cli/lib/stack-state";
 import { drawing } from "../../../../cli/picture/drawing";
 import { type Drawn, type DrawnCluster, findClusters } from "../../../../cli/picture/drawn";
 import { root } from "../../../support/place";
@@ -43,9 +44,9 @@ describe("the picture of a stack", () => {
 
   test("is the same from a state, in any resource order, as from a preview without changes", () => {
     const resources = creation.map(({ urn, newState }) => ({ urn, ...newState, parent: newState.parent || undefined }));
-    const state = readState(JSON.stringify({ version: 3, deployment: { resources: resources.reverse() } }));
+    const state = toPreview(new StackState({ version: 3, deployment: { resources: resources.reverse() } }));
     expect(findClusters(state)).toEqual([clusterOf(previewOf(creation, {}))]);
-    expect(findClusters(readState('{"version":3,"deployment":{}}'))).toEqual([]);
+    expect(findClusters(toPreview(new StackState({ version: 3, deployment: {} })))).toEqual([]);
   });
 
   test("marks each machine with its change in the preview", () => {

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { rebootStep } from "../../../../cli/reboot/machine";
-import { readOptions } from "../../../../cli/reboot/options";
 import type { ListedMachine } from "../../../../components/remote/inventory";
 import { shell } from "../../../support/shell/shell";
 
@@ -34,11 +33,4 @@ test.each([
   ["does not retry a different error", "exit 100", 100, "clean\n"],
 ])("%s", (_, apt, status, calls) => {
   expect(run("set -eu; apt-get clean; apt-get update", apt)).toMatchObject({ status, calls });
-});
-
-test("reads the proxy of the selected cluster, even if it is secret", () => {
-  const install = { "4dabf18193072939515e22adb298388d": "secret", plaintext: JSON.stringify({ proxy }) };
-  const resources = [{ urn: "index:KubeadmCluster::a" }, { urn: "index:KubeadmCluster::b", inputs: { install } }];
-  const state = JSON.stringify({ deployment: { resources } });
-  expect([readOptions(state, "a").proxy, readOptions(state, "b").proxy]).toEqual([undefined, proxy]);
 });

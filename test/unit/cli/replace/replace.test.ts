@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import * as previews from "../../../../cli/lib/preview/run-preview";
-import * as stacks from "../../../../cli/lib/stack/stack";
+import * as states from "../../../../cli/lib/stack-state";
 import { findFault, judgeMachines, listFaults } from "../../../../cli/replace/health";
 import { previewReplacement } from "../../../../cli/replace/updates";
 
@@ -47,12 +47,12 @@ describe("the preview of a replacement", () => {
   const vm = { name: "cp-1", urn: `${stack}::kubeadm-ha:index:VirtualMachine::vms-cp-1` };
   const record = { id: "1", number: 1, revision: "", firstKey: "", keepsFirstKey: false, resources: ["a:b:Vm::cp-1"] };
   const stored = {
-    urn: "vms-cp-1-vm-record",
+    urn: `${stack}::kubeadm-ha:index:VirtualMachine$kubeadm-ha:index:StateRecord::vms-cp-1-vm-record`,
     parent: vm.urn,
-    outputs: { record: { plaintext: JSON.stringify(record) } },
+    outputs: { record },
   };
   const run = (op, resources = [stored]) => {
-    vi.spyOn(stacks, "exportState").mockResolvedValue(JSON.stringify({ deployment: { resources } }));
+    vi.spyOn(states, "readStackState").mockResolvedValue(new states.StackState({ deployment: { resources } }));
     vi.spyOn(previews, "runPreview").mockResolvedValue({
       resources: [{ op, urn: `${stack}::pulumi:providers:kubernetes::k8s` }],
     });

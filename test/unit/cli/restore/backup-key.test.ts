@@ -6,8 +6,9 @@ import { Sandbox } from "../../../support/shell/sandbox";
 
 /** Returns the path of an encrypted backup. age reports its arguments and fails. */
 function encryptedBackup(): string {
-  const cluster = { plaintext: JSON.stringify({ name: "test", machines: [] }) };
-  fakeStack({ deployment: { resources: [{ type: "kubeadm-ha:index:Inventory", outputs: { cluster } }] } }, {});
+  const cluster = { name: "test", machines: [] };
+  const urn = "urn:pulumi:test::site::kubeadm-ha:index:Inventory::test-inventory";
+  fakeStack({ deployment: { resources: [{ urn, outputs: { cluster } }] } }, {});
   const sandbox = new Sandbox({ age: 'echo "$*" >&2; exit 1' });
   sandbox.write("backup.tar.gz.age", "age-encryption.org/v1");
   vi.stubEnv("PATH", `${join(sandbox.there, "bin")}:${process.env.PATH}`);

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { requireCluster } from "../../../../cli/lib/stack/stack";
+import { StackState } from "../../../../cli/lib/stack-state";
 import { outdated, reapply } from "../../../../cli/restore/reapply";
 import { fakeStack } from "../../../support/cli-on-state";
 import { readFixture } from "../../../support/releases/releases";
@@ -21,7 +22,7 @@ test.each([
 });
 
 const { state } = readFixture("0.4", "stack");
-const { machines } = requireCluster(state);
+const { machines } = requireCluster(new StackState(state));
 const listed = machines
   .filter(({ role }) => role !== "load-balancer")
   .map(({ name, address }) => `listed ${name} ${address}\n`)

@@ -65,6 +65,7 @@ test("a standalone ExternalEtcd registers the etcd steps and no Kubernetes steps
     "Members store-members",
     "Rollout store-rollout",
     "StateRecord store-etcd-record",
+    "StateRecord store-rollout-revisions-record",
   ]);
 });
 
@@ -89,11 +90,12 @@ test("outputs the etcd client settings for kubeadm, and marks only the key as se
 
 test("protects the CA by default, rejects retainOnDelete, and accepts a custom CA", async () => {
   const protectedNames = (all: Registration[]) => all.filter((r) => r.protect).map((r) => r.name);
-  expect(protectedNames(graph)).toEqual([
-    "store-etcd-record",
-    "store-etcd-pki-ca-key",
-    "store-etcd-pki-ca",
+  expect(protectedNames(graph).sort()).toEqual([
     "store-etcd-dissolve",
+    "store-etcd-pki-ca",
+    "store-etcd-pki-ca-key",
+    "store-etcd-record",
+    "store-rollout-revisions-record",
   ]);
   const record = (args: Partial<ExternalEtcdArgs>) =>
     recordProgram(async () => void new ExternalEtcd("store", { machines, ...args }), { config: {} });

@@ -42,6 +42,7 @@ test("protects the CAs, the service account key and the teardown markers, but no
     "prod-pki-front-proxy-ca-key",
     "prod-pki-service-account-key",
     "prod-record",
+    "prod-rollout-revisions-record",
     "prod-roster-dissolve",
   ]);
 });

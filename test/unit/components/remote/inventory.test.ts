@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import { expect, test } from "vitest";
-import { chooseCluster, clustersIn } from "../../../../cli/lib/stack/stack";
+import { chooseCluster, listClusters } from "../../../../cli/lib/stack/stack";
+import { StackState } from "../../../../cli/lib/stack-state";
 import { Inventory } from "../../../../components/remote/inventory";
 
 /** The key that marks a secret in Pulumi's serialized properties. */
@@ -45,12 +46,13 @@ test("stores the machines and their logins as one secret output, with no inputs 
   const { [secret]: mark, value } = outputs.cluster as Record<string, unknown>;
   expect(mark).toBeDefined();
   // The format of `pulumi stack export --show-secrets`.
-  const type = "kubeadm-ha:index:Inventory";
-  const state = { deployment: { resources: [{ type, outputs: { cluster: { plaintext: JSON.stringify(value) } } }] } };
+  const urn = "urn:pulumi:prod::site::kubeadm-ha:index:Inventory::prod-inventory";
+  const cluster = { [secret]: mark, plaintext: JSON.stringify(value) };
+  const state = new StackState({ deployment: { resources: [{ urn, outputs: { cluster } }] } });
   const login = (host: string) => ({
     login: { host, user: "admin", port: 22, privateKey: "KEY", hostKey: "ssh-ed25519 AAAA" },
   });
-  expect(clustersIn(state)).toEqual([
+  expect(listClusters(state)).toEqual([
     {
       name: "prod",
       kubernetesVersion: "1.36.3",

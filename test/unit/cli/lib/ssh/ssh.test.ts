@@ -41,8 +41,10 @@ test("names the bastion only if the login to the bastion failed", async () => {
 });
 
 test("a command on a stack without a key needs the agent, and logs in with it", async () => {
-  const plaintext = JSON.stringify({ name: "prod", machines: [{ ssh: { login: sshd.login } }] });
-  const resources = [{ type: "kubeadm-ha:index:Inventory", outputs: { cluster: { plaintext } } }];
+  const cluster = { name: "prod", machines: [{ ssh: { login: sshd.login } }] };
+  const resources = [
+    { urn: "urn:pulumi:prod::site::kubeadm-ha:index:Inventory::prod-inventory", outputs: { cluster } },
+  ];
   const { there } = new Sandbox({ pulumi: `echo '${JSON.stringify({ deployment: { resources } })}'` });
   vi.stubEnv("PATH", `${there}/bin:${process.env.PATH}`);
   await expect(readCluster({})).rejects.toThrow("SSH_AUTH_SOCK is not set");

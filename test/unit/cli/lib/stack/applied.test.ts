@@ -2,15 +2,17 @@ import { describe, expect, test } from "vitest";
 import { readRevisions } from "../../../../../cli/lib/stack/applied";
 import { parseRevision } from "../../../../../cli/lib/stack/revision";
 import { requireCluster } from "../../../../../cli/lib/stack/stack";
+import { StackState } from "../../../../../cli/lib/stack-state";
 import { encryptionConfiguration } from "../../../../../components/kubeadm/security";
 import { renderStep } from "../../../../../components/remote/render";
+import { computeRevision, identifyInput } from "../../../../../components/rollout/revision";
 import { runCli } from "../../../../support/cli";
 import { fakeStack } from "../../../../support/cli-on-state";
 import { readFixture } from "../../../../support/releases/releases";
 import { Elsewhere } from "../../../../support/shell/elsewhere";
 
 const named = (state, name) => state.deployment.resources.find(({ urn }) => urn.endsWith(`::test-rollout-${name}`));
-const revisionsIn = (state) => readRevisions(state.deployment.resources, requireCluster(state));
+const revisionsIn = (state) => readRevisions(new StackState(state), requireCluster(new StackState(state)));
 
 /** Unpacks the input of a step with bash, installs it as a rollout does, and returns what the machine reports. */
 function reportAfter(stdin: string) {
@@ -31,7 +33,7 @@ baseline_revision`,
   return parseRevision(stdout);
 }
 
-describe.each(["0.3", "0.4"])("the state of release %s", (version) => {
+describe.each(["0.3", "0.4", "0.5"])("the state of release %s", (version) => {
   const { state } = readFixture(version, "stack");
   test.each(["cp-2", "worker-1"])("expects what %s reports after its rollout", (name) => {
     const found = reportAfter(JSON.parse(named(state, name).inputs.stdin.plaintext));
@@ -58,6 +60,20 @@ test("the state and a machine agree on files with quotes, Windows line endings a
   const found = reportAfter(stdin);
   expect(found.keys.map(({ name }) => name)).toEqual(["2", "key-1", "identity"]);
   expect(revisionsIn(state)["cp-1"]).toEqual(found);
+  expect(computeRevision(input)).toEqual(found);
+});
+
+test("a recorded revision is expected only after the machine's step has run with that input", () => {
+  const { state } = readFixture("0.5", "stack");
+  const revision = { settings: "recorded", cas: [], keys: [] };
+  const input = identifyInput(named(state, "cp-1").inputs.triggers[2]);
+  const { parent } = state.deployment.resources.find(({ urn }) => urn.endsWith("::test-rollout"));
+  state.deployment.resources.push({
+    urn: parent.replace(/::test$/, "$kubeadm-ha:index:StateRecord::test-rollout-revisions-record"),
+    parent,
+    outputs: { record: { "cp-1": { input, revision }, "cp-2": { input, revision } } },
+  });
+  expect(revisionsIn(state)).toEqual({ "cp-1": revision });
 });
 
 test("nothing is expected of a machine that an unfinished rollout may have changed", () => {

@@ -44,11 +44,8 @@ test("check names the flag for machines that are not in the state yet", async ()
 });
 
 test("a partly created cluster next to a complete cluster is not reported as unknown", async () => {
-  const plaintext = JSON.stringify({ name: "blue", machines: [] });
-  const blue = [
-    resource("KubeadmCluster", "blue"),
-    resource("Inventory", "blue-inventory", { cluster: { plaintext } }),
-  ];
+  const cluster = { name: "blue", machines: [] };
+  const blue = [resource("KubeadmCluster", "blue"), resource("Inventory", "blue-inventory", { cluster })];
   selectStack([...blue, ...unfinished]);
   await expect(readCluster({ cluster: "green" })).rejects.toThrow("cluster green did not finish");
   await expect(readCluster({ cluster: "red" })).rejects.toThrow('no cluster "red"');
@@ -62,7 +59,7 @@ test.each(["reboot", "repair", "defrag"])(
     const machines = [{ name: "cp-1", role: "control-plane", address: login.host, ssh: { login } }];
     selectStack([
       resource("KubeadmCluster", "blue"),
-      resource("Inventory", "blue-inventory", { cluster: { plaintext: JSON.stringify({ name: "blue", machines }) } }),
+      resource("Inventory", "blue-inventory", { cluster: { name: "blue", machines } }),
     ]);
     const sent = vi.spyOn(ssh, "onMachine").mockRejectedValue(new Error("stopped by the test"));
     onTestFinished(() => sent.mockRestore());

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { place } from "../../../../../components/machines/aws/placement";
 import { findChanges, planRollout } from "../../../../../components/machines/aws/rollout-plan";
 import { findInstances } from "../../../../../components/machines/aws/stored";
+import { StoredState } from "../../../../../components/util/stored-state";
 
 const named = (prefix, length) => Array.from({ length }, (_, i) => ({ name: `${prefix}-${i + 1}` }));
 const zones = ["eu-central-1a", "eu-central-1b", "eu-central-1c"];
@@ -35,7 +36,11 @@ function plan(edit, { stopped = [], unfinished = [], joining = [] } = {}) {
   ];
   const args = { ...before, ...edit };
   const running = place(before).flatMap(({ name }) => (stopped.includes(name) ? [] : `i-${name}`));
-  const result = planRollout(args, findChanges(args, findInstances("aws", urn(component, "aws"), state)), running);
+  const result = planRollout(
+    args,
+    findChanges(args, findInstances("aws", urn(component, "aws"), new StoredState(state))),
+    running,
+  );
   const names = (list) => list.map(({ name }) => name).join("+");
   return { postponed: names(result.postponed), problems: result.problems };
 }
@@ -73,5 +78,5 @@ test("several workers move to a different zone only if they are lost", () => {
 
 test("an instance whose creation failed counts as new", () => {
   const state = [[child("aws:ec2/instance:Instance", "cp-1"), { id: "i-1" }]];
-  expect(findInstances("aws", urn(component, "aws"), state).size).toBe(0);
+  expect(findInstances("aws", urn(component, "aws"), new StoredState(state)).size).toBe(0);
 });

@@ -16,7 +16,7 @@ import type { ClusterConfiguration } from "./objects";
 export type ClusterConfig = Config["cluster"];
 
 /** Builds the `kubeadm-ha:cluster` section of the stack configuration. Settings with default values are omitted. */
-export function clusterOptions(
+export function buildClusterConfig(
   cluster: ClusterFacts,
   machines: Machine[],
   inspected: Record<string, InspectedNode>,

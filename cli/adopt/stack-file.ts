@@ -4,7 +4,7 @@ import { withoutEmpty } from "../lib/json";
 import { renderStackConfig, type StackConfig, staticMachinesConfig } from "../lib/new-stack/config";
 import { type Encryption, parseEncryption } from "../lib/new-stack/encryption";
 import { configProblems } from "../lib/new-stack/validate";
-import { clusterOptions } from "./cluster-options";
+import { buildClusterConfig } from "./cluster-options";
 import type { ClusterFacts, InspectedNode } from "./facts";
 import type { Machine } from "./machines";
 
@@ -35,7 +35,7 @@ export function stackFile(
   const warnings = new Set<string>();
   const found = {
     machines: staticMachinesConfig(ssh, controlPlanes.map(listed), workers.map(listed)),
-    cluster: clusterOptions(cluster, machines, inspected, (message) => warnings.add(message)),
+    cluster: buildClusterConfig(cluster, machines, inspected, (message) => warnings.add(message)),
   };
   const read = parseEncryption(inspected[controlPlanes[0].name].documents.encryption);
   const encryption = typeof read === "string" ? undefined : read;

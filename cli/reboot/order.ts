@@ -1,6 +1,6 @@
 import { planBatches } from "../../components/machine-spec/order";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
-import { machinesNamed } from "../lib/stack/stack";
+import { selectMachines } from "../lib/stack/stack";
 
 /** A machine, and the words that `reboot.sh state` printed on it. */
 export interface Observed extends ListedMachine {
@@ -18,7 +18,7 @@ export function select(
     throw new Error(
       `--pool "${pool}" is unknown; the last 'pulumi up' recorded these pools: ${Object.keys(pools).join(", ") || "none"}`,
     );
-  return machinesNamed(cluster, names).filter(
+  return selectMachines(cluster, names).filter(
     (machine) =>
       (role === undefined || machine.role === role) && (pool === undefined || pools[pool].includes(machine.name)),
   );

@@ -5,7 +5,7 @@ import { type Drift, describeDrift, driftIn, duplicateFix, overrideFix, override
 import { printable, say } from "../lib/output";
 import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
 import { describeOutdated, parseRevision } from "../lib/stack/revision";
-import { machinesNamed, readCluster, type StoredCluster } from "../lib/stack/stack";
+import { readCluster, type StoredCluster, selectMachines } from "../lib/stack/stack";
 import type { repair } from "./command";
 import { findNodeDrift, type NodeDrift, repairNodes } from "./nodes";
 import { rerunTask } from "./rerun-task";
@@ -35,7 +35,7 @@ export async function repairMachines(flags: Flags, names: string[]): Promise<num
   if (flags.rejoin !== undefined && (flags.accept || names.length > 0))
     throw new Error("--rejoin takes one node, and cannot be combined with --accept or other machines");
   const cluster = await readCluster(flags);
-  const machines = machinesNamed(cluster, flags.rejoin === undefined ? names : [flags.rejoin]);
+  const machines = selectMachines(cluster, flags.rejoin === undefined ? names : [flags.rejoin]);
   const found = await inspect(machines, cluster);
   if (flags.rejoin !== undefined) {
     if (!found[0].states.includes("reset"))

@@ -4,6 +4,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ImportedEncryptionKey } from "../kubeadm/imported-keys";
 import type { Members } from "../membership/members";
 import {
+  applyKeyEdit,
+  applyKeyProgress,
   type Fingerprints,
   type KeyHistory,
   type KeyProgress,
@@ -13,8 +15,6 @@ import {
   reuseProblems,
   startHistory,
   type WantedKeys,
-  withEdit,
-  withProgress,
   writerProblem,
 } from "../pki/encryption-history";
 import { generatedKey } from "../pki/encryption-keys";
@@ -44,22 +44,22 @@ export async function reviewEncryption(
   generation: string,
   previous?: Members & { encryption?: KeyHistory },
 ): Promise<EncryptionReview> {
-  const wanted = { keys, imported: await importedFingerprints(imported.filter(({ name }) => keys.includes(name))) };
+  const wanted = { keys, imported: await hashImportedKeys(imported.filter(({ name }) => keys.includes(name))) };
   if (previous === undefined) return { history: startHistory(wanted), problems: [] };
   const isSameCluster = previous.generation === generation;
   const recorded = previous.encryption;
   if (recorded && isSameCluster && !needsProgress(recorded, wanted))
-    return { history: withEdit(recorded, wanted), problems: [] };
+    return { history: applyKeyEdit(recorded, wanted), problems: [] };
 
   const stored = await readStored();
   // Up to kubeadm-ha 0.4, the record had no history.
-  const finished = finishedRevision(cluster, stored)?.split(" ")[0].split(",");
+  const finished = findFinishedRevision(cluster, stored)?.split(" ")[0].split(",");
   const begun = recorded ?? startHistory({ ...wanted, keys: finished ?? keys });
-  if (stored === undefined) return { history: withEdit({ ...begun, writers: [] }, wanted), problems: [] };
+  if (stored === undefined) return { history: applyKeyEdit({ ...begun, writers: [] }, wanted), problems: [] };
   const progress = readProgress(cluster, begun, previous, stored);
-  const last = { ...withProgress(begun, progress), ...(!isSameCluster && { writers: [] }) };
+  const last = { ...applyKeyProgress(begun, progress), ...(!isSameCluster && { writers: [] }) };
   const messages = [writerProblem(last, keys) ?? [], reuseProblems(last, wanted, progress.generated)].flat();
-  return { history: withEdit(last, wanted), problems: messages.map((message) => ({ path, message })) };
+  return { history: applyKeyEdit(last, wanted), problems: messages.map((message) => ({ path, message })) };
 }
 
 /** Reading the whole state is slow, so it is skipped unless the keys change or a new write key is being rolled out. */
@@ -68,7 +68,7 @@ function needsProgress(last: KeyHistory, wanted: WantedKeys): boolean {
   return isPending || `${last.keys}` !== `${wanted.keys}` || returningNames(last, wanted).length > 0;
 }
 
-async function importedFingerprints(keys: ImportedEncryptionKey[]): Promise<Fingerprints> {
+async function hashImportedKeys(keys: ImportedEncryptionKey[]): Promise<Fingerprints> {
   const secrets = await Promise.all(keys.map(({ secret }) => knownValue(secret)));
   return Object.fromEntries(secrets.map((secret, i) => [keys[i].name, secret ? keyFingerprint(secret) : ""]));
 }
@@ -84,7 +84,7 @@ async function readStored(): Promise<Stored | undefined> {
 }
 
 /** The `keysRevision` for which the Secrets were last re-encrypted. */
-function finishedRevision(cluster: string, stored?: Stored): string | undefined {
+function findFinishedRevision(cluster: string, stored?: Stored): string | undefined {
   const trigger = stored?.get(stepName("rewriteSecrets", `${cluster}-rollout`))?.triggers[0];
   return typeof trigger === "string" ? trigger : undefined;
 }
@@ -101,7 +101,7 @@ function readProgress(cluster: string, last: KeyHistory, { controlPlanes }: Memb
     isLoaded: controlPlanes.every(({ name }) =>
       stored.get(stepName("readNewKey", `${cluster}-rollout`, name))?.triggers.includes(revision),
     ),
-    isFinished: finishedRevision(cluster, stored) === revision,
+    isFinished: findFinishedRevision(cluster, stored) === revision,
     generated: Object.fromEntries(generated),
   };
 }

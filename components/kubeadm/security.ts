@@ -184,14 +184,14 @@ function contentFiles(security: ResolvedSecurity): { name: string; text: string 
   const file = (kind: string, text: string) => ({ name: `${kind}-${fingerprint(text)}.yaml`, text });
   const active = activeFeatures(security);
   return [
-    ...(active.podSecurity ? [file("admission", admission(security))] : []),
-    ...(active.authentication ? [file("authentication", authentication(security))] : []),
+    ...(active.podSecurity ? [file("admission", renderAdmissionConfig(security))] : []),
+    ...(active.authentication ? [file("authentication", renderAuthenticationConfig(security))] : []),
     ...(active.audit ? [file("audit-policy", unixLines(security.audit?.policy ?? auditPolicy()))] : []),
   ];
 }
 
 /** https://kubernetes.io/docs/tasks/configure-pod-container/enforce-standards-admission-controller/ */
-function admission({ podSecurity = {} }: SecurityOptions): string {
+function renderAdmissionConfig({ podSecurity = {} }: SecurityOptions): string {
   const level = (mode: "enforce" | "audit" | "warn") => ({
     [mode]: podSecurity[mode] ?? securityDefaults.podSecurity[mode],
     [`${mode}-version`]: "latest",
@@ -217,7 +217,7 @@ function admission({ podSecurity = {} }: SecurityOptions): string {
  * Limits anonymous requests to the listed paths, and configures the OIDC provider.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-authentication-configuration
  */
-function authentication(security: ResolvedSecurity): string {
+function renderAuthenticationConfig(security: ResolvedSecurity): string {
   const { anonymousPaths = [], oidc, tokenJoin } = security;
   const paths = [...healthPaths, ...anonymousPaths];
   if (tokenJoin && !paths.includes(clusterInfo)) paths.push(clusterInfo);

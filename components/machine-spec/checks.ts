@@ -110,7 +110,7 @@ function loginProblems(machines: MachineWithPath[]): Problem[] {
 
 /** Reports addresses that other machines cannot use, such as loopback addresses, or that are not in canonical form. */
 export function reachProblems(machines: MachineWithPath[]): Problem[] {
-  return [...clusterHosts(machines), ...secondHosts(machines)].flatMap(({ path, host }) => {
+  return [...clusterHosts(machines), ...listSecondAddresses(machines)].flatMap(({ path, host }) => {
     const problem = isReachable(host)
       ? addressProblem(host)
       : "is not reachable from other machines; expected: this machine's address on the cluster's network";
@@ -149,7 +149,7 @@ export function clusterHosts(machines: MachineWithPath[]): HostWithPath[] {
 }
 
 /** The `secondAddress` of each machine. Omits addresses that are invalid or not known yet. */
-function secondHosts(machines: MachineWithPath[]): HostWithPath[] {
+function listSecondAddresses(machines: MachineWithPath[]): HostWithPath[] {
   return machines.flatMap(({ path, secondAddress: host }) =>
     host === undefined || !isIp(host) ? [] : [{ path: `${path}.secondAddress`, host }],
   );

@@ -58,7 +58,7 @@ export function startHistory(wanted: WantedKeys): KeyHistory {
   return { ...wanted, serial: 0, writers: [], used: {} };
 }
 
-export function withProgress(last: KeyHistory, { isLoaded, isFinished, generated }: KeyProgress): KeyHistory {
+export function applyKeyProgress(last: KeyHistory, { isLoaded, isFinished, generated }: KeyProgress): KeyHistory {
   const [first] = last.keys;
   const used = { ...last.used };
   for (const name of last.keys)
@@ -68,7 +68,7 @@ export function withProgress(last: KeyHistory, { isLoaded, isFinished, generated
   return { ...last, writers, used };
 }
 
-export function withEdit(last: KeyHistory, wanted: WantedKeys): KeyHistory {
+export function applyKeyEdit(last: KeyHistory, wanted: WantedKeys): KeyHistory {
   return { ...last, ...wanted, serial: last.serial + (`${wanted.keys}` === `${last.keys}` ? 0 : 1) };
 }
 

@@ -10,7 +10,7 @@ import { readStoredState, type StoredState } from "../util/stored-state";
 import { parseUrn } from "../util/urn";
 
 /** The names of the components of one class, such as `KubeadmCluster`, in the stack's state. */
-export async function storedNames(className: string): Promise<string[]> {
+export async function listStoredNames(className: string): Promise<string[]> {
   const engine = pulumi.runtime.getEngine();
   const state = engine && (await readStateOrWarn(engine));
   return state?.listComponents(className).map(({ name }) => name) ?? [];
@@ -51,12 +51,12 @@ export function withRenameCheck(
   const engine = pulumi.runtime.getEngine();
   if (engine === undefined || checkedByProgram.has(engine) || !component.name.includes(stack)) return { ...opts };
   const check = async (): Promise<pulumi.Resource[]> => {
-    const stored = await storedNames(className);
-    const own = [component.name, ...(await aliasNames(opts))];
+    const stored = await listStoredNames(className);
+    const own = [component.name, ...(await listAliasNames(opts))];
     if (stored.some((name) => own.includes(name))) return [];
     const [former] = stored
       .filter((name) => !isDeclared(component.word, name))
-      .flatMap((name) => formerStack(name, component.name, stack) ?? []);
+      .flatMap((name) => findFormerStack(name, component.name, stack) ?? []);
     if (former !== undefined) throw renameError(former, stack);
     return [];
   };
@@ -64,7 +64,7 @@ export function withRenameCheck(
 }
 
 /** Returns the text that `stored` has in place of the stack's name, if the two names are otherwise equal. */
-export function formerStack(stored: string, name: string, stack: string): string | undefined {
+export function findFormerStack(stored: string, name: string, stack: string): string | undefined {
   for (let at = name.indexOf(stack); at >= 0; at = name.indexOf(stack, at + 1)) {
     const [before, after] = [name.slice(0, at), name.slice(at + stack.length)];
     const middle = stored.slice(before.length, stored.length - after.length);
@@ -73,7 +73,7 @@ export function formerStack(stored: string, name: string, stack: string): string
   return undefined;
 }
 
-async function aliasNames(opts?: pulumi.ComponentResourceOptions): Promise<(string | undefined)[]> {
+async function listAliasNames(opts?: pulumi.ComponentResourceOptions): Promise<(string | undefined)[]> {
   const aliases = await knownValue(pulumi.output(opts?.aliases ?? []));
   return (aliases ?? []).map((alias) => (typeof alias === "string" ? parseUrn(alias).name : alias.name));
 }

@@ -12,7 +12,7 @@ import { shellSources, sourcesFingerprint } from "./sources";
 import { sshFiles } from "./ssh-files";
 import { type StepKind, stepKinds, stepName } from "./step-kinds";
 import type { ManagedMachine } from "./takeovers";
-import { refusal, refuseInPreview, type UnguardedCommand, unguardedCommands, updateOnly } from "./unguarded";
+import { listUnguardedCommands, refusal, refuseInPreview, type UnguardedCommand, updateOnly } from "./unguarded";
 
 /** The settings of a script that runs on a machine when the machine is removed from the stack. */
 export interface RunOnDeleteArgs<Kind extends StepKind> {
@@ -54,7 +54,7 @@ export class Removals {
     record: Promise<unknown>,
     private readonly giveUp: string[] = [],
   ) {
-    this.unguarded = record.then((found) => (found === undefined ? unguardedCommands() : []));
+    this.unguarded = record.then((found) => (found === undefined ? listUnguardedCommands() : []));
   }
 
   /**

@@ -26,7 +26,7 @@ export interface UnguardedCommand {
 }
 
 /** Finds the delete commands of versions 0.1 and 0.2 in the stack's state. */
-export async function unguardedCommands(): Promise<UnguardedCommand[]> {
+export async function listUnguardedCommands(): Promise<UnguardedCommand[]> {
   const stored = await readStoredState().catch(async (error: Error) => {
     await pulumi.log.warn(
       `cannot read the stack's state (${error.message}). If kubeadm-ha 0.2 or earlier last updated this stack, run ` +

@@ -171,10 +171,10 @@ function checkUpgrade(
     ...pick(all, ["kubeadm.yaml", "software/way"], ["proxy.env", ...etcdAccess, ...software]),
     "pki/ca.crt": pki["ca.crt"],
   }));
-  const check = { ...version, machines: machinesOf(controlPlanes), input, deadline: 600 };
+  const check = { ...version, machines: listMachines(controlPlanes), input, deadline: 600 };
   const checked = runOnAny("checkUpgrade", name, check, after);
   const etcdInput = etcd.machines[0].files.apply((all) => pick(all, ["etcd-software"], ["proxy.env"]));
-  const save = { ...version, machines: machinesOf(etcd), input: etcdInput, deadline: dataDeadline };
+  const save = { ...version, machines: listMachines(etcd), input: etcdInput, deadline: dataDeadline };
   const { parent } = after;
   return { parent, dependsOn: runOnAny("saveEtcd", name, save, { parent, dependsOn: checked }) };
 }
@@ -183,7 +183,7 @@ function checkUpgrade(
 function raiseQuota(name: string, { etcd, controlPlanes, etcdQuota }: RolloutArgs, after: Options): Options {
   const role = etcd ?? controlPlanes;
   if (etcdQuota === undefined || role === undefined) return after;
-  return machinesOf(role).reduce((previous: Options, machine, i, all): Options => {
+  return listMachines(role).reduce((previous: Options, machine, i, all): Options => {
     const args = [machine.name, `${etcdQuota}`, ...(i === all.length - 1 ? ["last"] : [])];
     const step = { machine, args, input: {}, deadline: dataDeadline, replaceOn: [`${etcdQuota}`] };
     return { parent: after.parent, dependsOn: runOn("raiseQuota", name, step, previous) };
@@ -219,7 +219,7 @@ function rewriteSecrets(
     .all([role.machines[0].files, pki])
     .apply(([all, pki]) => ({ ...pick(all, [], etcdAccess), "pki/ca.crt": pki["ca.crt"] }));
   const replaceOn = [encryptionRevision];
-  const args = { machines: machinesOf(role), args: keys, input, deadline: dataDeadline, replaceOn };
+  const args = { machines: listMachines(role), args: keys, input, deadline: dataDeadline, replaceOn };
   runOnAny("rewriteSecrets", name, args, after);
 }
 
@@ -246,7 +246,7 @@ function withCertificates(
   };
 }
 
-function machinesOf({ machines }: { machines: { machine: ManagedMachine }[] }): ManagedMachine[] {
+function listMachines({ machines }: { machines: { machine: ManagedMachine }[] }): ManagedMachine[] {
   return machines.map(({ machine }) => machine);
 }
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { clusterNameOf } from "../../components/kubeadm/kubeconfig";
-import { skipRenameChecks, storedNames } from "../../components/remote/renames";
+import { listStoredNames, skipRenameChecks } from "../../components/remote/renames";
 import { userError } from "../../components/util/errors";
 import { previousOutputs } from "../../components/util/sdk-internals";
 import type { Config } from "./schema";
@@ -13,7 +13,7 @@ export async function checkedClusterName({ cluster, machines }: Config): Promise
   const name = cluster.name ?? pulumi.getStack();
   skipRenameChecks();
   if (name === (await exportedName())) return name;
-  const stored = await storedNames("KubeadmCluster");
+  const stored = await listStoredNames("KubeadmCluster");
   if (stored.length === 0 || stored.includes(name)) return name;
   const [former] = stored;
   const [reason, source] =

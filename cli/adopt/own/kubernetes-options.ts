@@ -15,7 +15,7 @@ import type { Texts } from "../../lib/backups/archive";
 import type { NodeFacts } from "../../lib/facts/node";
 import { withoutEmpty } from "../../lib/json";
 import { unless } from "../../lib/new-stack/settings";
-import { type ClusterConfig, clusterOptions } from "../cluster-options";
+import { buildClusterConfig, type ClusterConfig } from "../cluster-options";
 import { withoutDefaults } from "../compare";
 import type { ClusterFacts } from "../facts";
 import { listNodeMachines } from "../machines";
@@ -56,7 +56,7 @@ export function kubernetesOptions(
   const nodes = listNodeMachines(cluster).filter(({ controlPlane }) => controlPlane);
   const inspected = Object.fromEntries(nodes.map(({ name }) => [name, node]));
   // The warnings are about manual edits of a hand-made cluster. Here, `repair` deals with such edits.
-  const options = clusterOptions(
+  const options = buildClusterConfig(
     { ...cluster, configuration: own, kubelet: subtractKubelet(kubelet, security) },
     nodes,
     inspected,

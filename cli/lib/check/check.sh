@@ -15,12 +15,12 @@ CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,
   host_{sysctl,docker}
   "${PREFLIGHT_CHECKS[@]/#/preflight_}"
   network_{cidrs,cni,dhcp,dns,resolver,mtu,reachability,balancer,virtual_ip,keepalived}
-  sources_{software,kubernetes_repository,docker_repository,registries} packages_distribution)
+  sources_check_{software,kubernetes_repository,docker_repository,registries} packages_distribution)
 # The time limit for each check, in seconds.
 LIMIT=20
 
 main() {
-  local check status
+  local check name status
   local -A pids
   if [ $# = 1 ]; then
     # lint: calls "${CHECKS[@]}"
@@ -32,9 +32,9 @@ main() {
     pids[$check]=$!
   done
   for check in "${CHECKS[@]}"; do
-    status=0
+    name=${check#*_} status=0
     wait "${pids[$check]}" || status=$?
-    printf '== %s %s\n%s\n' "${check#*_}" "$status" "$(cat "$INPUT/$check.out")"
+    printf '== %s %s\n%s\n' "${name#check_}" "$status" "$(cat "$INPUT/$check.out")"
   done
   echo "== end"
 }

@@ -6,7 +6,7 @@ load shell/software/packages
 
 SOURCES_VERSION=$(cat "$INPUT/version")
 
-sources_software() {
+sources_check_software() {
   host_is_new_node || return 0
   software_use
   case $INSTALL_MODE in
@@ -26,26 +26,26 @@ sources_are_checked() {
   host_is_node && [ "$INSTALL_MODE" = packages ] && command -v curl >/dev/null && command -v apt-get dnf >/dev/null
 }
 
-sources_kubernetes_repository() {
+sources_check_kubernetes_repository() {
   local urls
   sources_are_checked || return 0
   software_use
   urls=$(software_packages kubernetes_key_urls "$KUBERNETES_REPOSITORY/v${SOURCES_VERSION%.*}")
-  sources_key "the Kubernetes packages" "$urls" "$KUBERNETES_KEY" "$(software_packages key_file kubernetes)"
+  sources_check_key "the Kubernetes packages" "$urls" "$KUBERNETES_KEY" "$(software_packages key_file kubernetes)"
 }
 
-sources_docker_repository() {
+sources_check_docker_repository() {
   local url key
   sources_are_checked || return 0
   software_use
   [ "$(software_packages_containerd 2>/dev/null)" = containerd.io ] || return 0
   url=$(software_packages docker_key_url "$DOCKER_REPOSITORY")
   key=DOCKER_KEY_${PACKAGES^^}
-  sources_key "Docker's packages" "$url" "${!key}" "$(software_packages key_file docker)"
+  sources_check_key "Docker's packages" "$url" "${!key}" "$(software_packages key_file docker)"
 }
 
-# sources_key NAME URLS FINGERPRINT FILE: checks a repository through its signing key. See software_keys_verify.
-sources_key() {
+# sources_check_key NAME URLS FINGERPRINT FILE: checks a repository through its signing key. See software_keys_verify.
+sources_check_key() {
   local error status=0 url=${2%%$'\n'*}
   error=$(proxied curl -fsSL --max-time 5 -o /dev/null "$url" 2>&1) || status=$?
   # With these two statuses, curl has reached the server but cannot verify its certificate.
@@ -61,16 +61,16 @@ sources_key() {
   ! command -v gpg >/dev/null || software_keys_verify "$@"
 }
 
-sources_registries() {
+sources_check_registries() {
   local urls
   sources_are_checked || return 0
-  while read -ra urls; do sources_registry "${urls[@]}" & done <"$INPUT/registries"
+  while read -ra urls; do sources_check_registry "${urls[@]}" & done <"$INPUT/registries"
   wait
 }
 
-# sources_registry URL…: reports an error unless one of the URLs responds. The request has no credentials, so any HTTP
+# sources_check_registry URL…: reports an error unless one of the URLs responds. The request has no credentials, so any HTTP
 # status counts. The certificate is not verified, because containerd may use different CAs.
-sources_registry() {
+sources_check_registry() {
   local url error
   for url; do
     ! error=$(proxied curl -sSk --max-time $((6 / $#)) -o /dev/null "$url" 2>&1) || return 0

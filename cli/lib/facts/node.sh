@@ -71,23 +71,23 @@ collect_control_plane() {
 # the CAs that aggregated API servers trust, and what kubeadm-ha has installed.
 collect_cluster() {
   local name field
-  document nodes nodes -o json
+  print_document nodes nodes -o json
   for name in kubeadm-config:ClusterConfiguration kubelet-config:kubelet kube-proxy:config.conf; do
     field=${name#*:}
-    document "${name%:*}" configmap "${name%:*}" -o "jsonpath={.data.${field//./\\.}}"
+    print_document "${name%:*}" configmap "${name%:*}" -o "jsonpath={.data.${field//./\\.}}"
   done
-  document kube-proxy-pod daemonset kube-proxy -o 'jsonpath={.spec.template.spec}'
-  document allowlist configmap kubeadm-ha-nodes -o json
-  document managed-labels configmap kubeadm-ha-settled -o json
-  document addons configmaps -l kubeadm-ha/addon -o 'jsonpath={range .items[*]}- {.metadata.name}{"\n"}{end}'
-  document aggregation configmap extension-apiserver-authentication -o 'jsonpath={.data}'
-  document flannel daemonset flannel -n kube-flannel -o name
-  document flannel-config configmap flannel -n kube-flannel -o 'jsonpath={.data.net-conf\.json}'
-  document dns daemonset coredns-local -o name
+  print_document kube-proxy-pod daemonset kube-proxy -o 'jsonpath={.spec.template.spec}'
+  print_document allowlist configmap kubeadm-ha-nodes -o json
+  print_document managed-labels configmap kubeadm-ha-settled -o json
+  print_document addons configmaps -l kubeadm-ha/addon -o 'jsonpath={range .items[*]}- {.metadata.name}{"\n"}{end}'
+  print_document aggregation configmap extension-apiserver-authentication -o 'jsonpath={.data}'
+  print_document flannel daemonset flannel -n kube-flannel -o name
+  print_document flannel-config configmap flannel -n kube-flannel -o 'jsonpath={.data.net-conf\.json}'
+  print_document dns daemonset coredns-local -o name
 }
 
-# document NAME ARGUMENT…: fails if the request fails, so that an error is not mistaken for a missing object.
-document() {
+# print_document NAME ARGUMENT…: fails if the request fails, so that an error is not mistaken for a missing object.
+print_document() {
   local content
   content=$(kubectl --request-timeout=10s -n kube-system get --ignore-not-found "${@:2}" | base64 -w 0)
   echo "document $1 $content"

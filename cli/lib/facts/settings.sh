@@ -12,7 +12,7 @@ set -euo pipefail
 
 MANIFESTS=/etc/kubernetes/manifests
 
-document() {
+print_document() {
   echo "document $1 $(base64 -w 0)"
 }
 
@@ -46,11 +46,11 @@ collect_control_plane() {
   render_manifests
   for pod in kube-apiserver kube-controller-manager kube-scheduler etcd; do
     [ -f "$WORK/$pod.yaml" ] || continue
-    document "$pod" <"$MANIFESTS/$pod.yaml"
-    document "kubeadm-$pod" <"$WORK/$pod.yaml"
+    print_document "$pod" <"$MANIFESTS/$pod.yaml"
+    print_document "kubeadm-$pod" <"$WORK/$pod.yaml"
   done
   openssl x509 -noout -ext subjectAltName -in /etc/kubernetes/pki/apiserver.crt | tr , '\n' |
-    sed -nE 's/^ *(DNS|IP Address):(.*)/- "\2"/p' | document sans
+    sed -nE 's/^ *(DNS|IP Address):(.*)/- "\2"/p' | print_document sans
   collect_encryption
 }
 
@@ -61,14 +61,14 @@ collect_encryption() {
     # A workload may run an API server too, but not in the machine's network namespace.
     [ "/proc/$process/ns/net" -ef /proc/self/ns/net ] || continue
     file=$(tr '\0' ' ' <"/proc/$process/cmdline" | sed -n 's/.* --encryption-provider-config[= ]\([^ ]*\).*/\1/p')
-    [ ! -f "/proc/$process/root$file" ] || document encryption <"/proc/$process/root$file"
+    [ ! -f "/proc/$process/root$file" ] || print_document encryption <"/proc/$process/root$file"
   done
 }
 
 main() {
-  document kubelet </var/lib/kubelet/config.yaml
+  print_document kubelet </var/lib/kubelet/config.yaml
   tr '\0' '\n' <"/proc/$(systemctl show --property=MainPID --value kubelet)/cmdline" |
-    sed -nE 's/^--?([a-z][a-z0-9-]*).*/- "\1"/p' | document kubelet-flags
+    sed -nE 's/^--?([a-z][a-z0-9-]*).*/- "\1"/p' | print_document kubelet-flags
   [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || collect_control_plane
   echo end
 }

@@ -13,7 +13,7 @@ export interface RotationReport {
 }
 
 /** `serial` identifies the last edit that has finished. */
-export function rotationReport(edit?: Edit, serial?: number): RotationReport | undefined {
+export function buildRotationReport(edit?: Edit, serial?: number): RotationReport | undefined {
   if (edit === undefined) return undefined;
   const { sets: keySets, former } = edit;
   const [signer, other] = keySets;

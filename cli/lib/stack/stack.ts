@@ -6,7 +6,7 @@ import { docs } from "../../../components/util/manual";
 import { joinNames } from "../../../components/util/text";
 import { readStackState, type StackState } from "../stack-state";
 import { readRevisions } from "./applied";
-import { type RotationReport, rotationReport } from "./rotation";
+import { buildRotationReport, type RotationReport } from "./rotation";
 
 /** Selects the cluster that a command operates on. */
 export interface ClusterChoice {
@@ -81,7 +81,7 @@ export function listClusters(state: StackState): StoredCluster[] {
     const rotation = state.listChildren(parent).find((each) => each.name === name)?.urn;
     const begun = state.findRecord(rotation, `${name}-begun`) as Edit | undefined;
     const finished = state.findRecord(rotation, `${name}-finished`) as number | undefined;
-    return { ...cluster, rotation: rotationReport(begun, finished) };
+    return { ...cluster, rotation: buildRotationReport(begun, finished) };
   });
 }
 
@@ -98,7 +98,7 @@ export function chooseCluster<Cluster extends { name: string }>(clusters: Cluste
 }
 
 /** Returns the machines with these names, or all machines if `names` is empty. Throws on an unknown name. */
-export function machinesNamed({ machines }: Pick<ListedCluster, "machines">, names: string[]): ListedMachine[] {
+export function selectMachines({ machines }: Pick<ListedCluster, "machines">, names: string[]): ListedMachine[] {
   requireNames(
     names,
     machines.map(({ name }) => name),

@@ -39,7 +39,7 @@ endpoint_check_stopped() {
   [ ! -e "$ENDPOINT_EXPECTED" ] || endpoint_is_reliable || echo late >"$ENDPOINT_EXPECTED"
 }
 
-endpoint_reaches_own() {
+endpoint_verify_own_server() {
   [ "$(endpoint_probe)" = own ] && return
   echo "check its health checks; if it is not meant to use this node, delete $ENDPOINT_EXPECTED there"
   return 1
@@ -48,7 +48,7 @@ endpoint_reaches_own() {
 # endpoint_await NODE: waits until the load balancer uses the API server again, so that the next node may stop.
 endpoint_await() {
   [ -e "$ENDPOINT_EXPECTED" ] || return 0
-  poll 600 "the load balancer to use the API server on $1" endpoint_reaches_own
+  poll 600 "the load balancer to use the API server on $1" endpoint_verify_own_server
   [ ! -s "$ENDPOINT_EXPECTED" ] || warn "connections to the endpoint failed after the API server on $1 had stopped; \
 let the load balancer check /readyz, and raise shutdown-delay-duration in apiServer.extraArgs (docs/availability.md)"
   rm -f "$ENDPOINT_EXPECTED"

@@ -95,17 +95,18 @@ describe("the checks on a machine", () => {
   });
 
   test("report an unreachable repository with its URL", () => {
-    expect(check("sources_kubernetes_repository", { curl }).join()).toMatch(
+    expect(check("sources_check_kubernetes_repository", { curl }).join()).toMatch(
       /^error: .*\/deb\/Release.key: curl: \(6\)/,
     );
   });
 
   test("report an unreachable registry, unless its mirror responds", () => {
-    expect(check("sources_registries", { curl })).toEqual([expect.stringMatching(/^error: .*registry\.k8s\.io/)]);
+    expect(check("sources_check_registries", { curl })).toEqual([expect.stringMatching(/^error: .*registry\.k8s\.io/)]);
   });
 
   test("only warn about a repository that cannot be verified before ca-certificates is installed", () => {
-    const found = (missing: string[]) => checkWithout(missing, "sources_kubernetes_repository", { curl: "exit 77" });
+    const found = (missing: string[]) =>
+      checkWithout(missing, "sources_check_kubernetes_repository", { curl: "exit 77" });
     expect(found(["ca-certificates"])).toMatch(/^warning: .*no CA certificates$/);
     expect(found([])).toMatch(/^error: /);
   });

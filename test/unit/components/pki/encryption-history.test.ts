@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import {
+  applyKeyEdit,
+  applyKeyProgress,
   type KeyHistory,
   reuseProblems,
   startHistory,
-  withEdit,
-  withProgress,
   writerProblem,
 } from "../../../../components/pki/encryption-history";
 
@@ -16,7 +16,7 @@ function after(...updates: string[]): KeyHistory {
   return updates.reduce(
     (last, update) => {
       const progress = { isLoaded: !update.endsWith("?"), isFinished: !/[!?]$/.test(update), generated };
-      return withProgress(withEdit(last, wanted(update.replace(/[!?]$/, ""))), progress);
+      return applyKeyProgress(applyKeyEdit(last, wanted(update.replace(/[!?]$/, ""))), progress);
     },
     startHistory(wanted(updates[0])),
   );
@@ -53,7 +53,7 @@ test("a removed name returns only with the same key", () => {
   expect(problems({ a: "other" })).toHaveLength(1);
   expect(problems({ a: "aa" })).toEqual([]);
   expect(problems({}, generated), "the update that removed the key stopped before the deletion").toEqual([]);
-  expect(reuseProblems(withEdit(history, wanted("b a", { a: "aa" })), wanted("b a"), {})).toHaveLength(1);
+  expect(reuseProblems(applyKeyEdit(history, wanted("b a", { a: "aa" })), wanted("b a"), {})).toHaveLength(1);
 });
 
 test("identity, and a name whose key the API servers have not loaded, can be used again", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formerStack } from "../../../../components/remote/renames";
+import { findFormerStack } from "../../../../components/remote/renames";
 
 test.each([
   ["test", "prod", "prod", "test"],
@@ -12,5 +12,5 @@ test.each([
   ["k8s-eu", "k8s-prod-eu", "prod", undefined],
   ["blue", "green", "prod", undefined],
 ])("the stored name %s and the name %s in the stack %s give the former stack %s", (stored, name, stack, former) => {
-  expect(formerStack(stored, name, stack)).toBe(former);
+  expect(findFormerStack(stored, name, stack)).toBe(former);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { rotationReport } from "../../../../cli/lib/stack/rotation";
+import { buildRotationReport } from "../../../../cli/lib/stack/rotation";
 import { edited, orderProblem, phaseOf, unedited } from "../../../../components/rotation/phases";
 
 /** Applies edits such as "ab ba!", in which each letter is a key set and "!" marks an unfinished phase. */
@@ -46,7 +46,7 @@ test.each([
 ])("after %s, the step is %s, status shows phase %s, and only %s can follow", (history, step, phase, allowed) => {
   const { edit, isFinished } = after(history);
   expect(phaseOf(edit)).toBe(step);
-  expect(rotationReport(edit, edit.serial - Number(!isFinished))?.phase).toBe(phase);
+  expect(buildRotationReport(edit, edit.serial - Number(!isFinished))?.phase).toBe(phase);
   const all = "a b c ab ac ba bc ca cb".split(" ");
   expect(all.filter((sets) => !orderProblem(edit, isFinished, [...sets])).join(" ")).toBe(allowed);
 });

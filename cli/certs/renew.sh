@@ -6,6 +6,7 @@
 #   renew.sh kubelet          installs the input file kubelet.pem, and restarts the kubelet
 #   renew.sh place            installs the certificates in the input folder pki/, which keep their keys
 #   renew.sh await NAME       waits until the machine is healthy
+# Input: kubelet.pem, for the action `kubelet`.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh

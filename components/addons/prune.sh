@@ -94,6 +94,7 @@ main() {
   done >"$INPUT/prunable"
   obsolete "$INPUT/prunable" >"$INPUT/obsolete"
   unused "$INPUT/obsolete"
+  # lint: creates obsolete.unused
   delete_all "$INPUT/obsolete.unused"
   for name in $recorded; do forget "$name"; done
 }

@@ -5,6 +5,7 @@
 load shell/kube/api shell/kube/applied-config control-plane/sign control-plane/learner shell/etcd/lock shell/kube/node
 
 # HANDOVER_OWN is the kubelet's final kubeconfig. HANDOVER_FAILED exists if the switch to that kubeconfig failed.
+# lint: creates handover-failed
 HANDOVER_OWN=$INPUT/kubelet.conf HANDOVER_FAILED=$INPUT/handover-failed
 
 # handover_begin ADDRESS: configures the kubelet to start with the API server at ADDRESS, if their versions are equal.

@@ -5,7 +5,7 @@
 #
 # NAMESPACES: the namespaces of the CNI and of the control plane, comma-separated. Empty if the user installs the CNI.
 # Input: kubeadm.yaml, pki/ (the shared CAs and keys), patches/ (optional), peers (the addresses of the other
-# control-plane nodes, one per line).
+# control-plane nodes, one per line), network-load-balancer (if the endpoint is an AWS Network Load Balancer).
 # Guarantees:
 # - An existing cluster is never initialized again, whether it runs on this machine or on a peer.
 # - An incomplete `kubeadm init` is cleaned up and repeated.

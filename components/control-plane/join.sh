@@ -5,7 +5,7 @@
 #
 # NAMESPACES: the namespaces whose pods on this node must be ready, comma-separated. Empty without a CNI.
 # Input: address (of this machine), kubeadm.yaml (the cluster's configuration), join.yaml, pki/, software/. Optional:
-# patches/, security/, approver/.
+# patches/, security/, approver/, network-load-balancer.
 #
 # The join needs no bootstrap token, no certificate key and no specific other node. It signs a one-hour client
 # certificate with the shared CA key, and finds the cluster through the endpoint. The machine gets the Kubernetes

@@ -3,6 +3,7 @@
 load shell/kube/node shell/kube/api shell/host/ca
 
 SIGN_DISCOVERY=/etc/kubernetes/discovery.conf
+# lint: creates admin.conf
 SIGN_ADMINISTRATOR=$INPUT/admin.conf
 SIGN_KUBELET_CONF=/etc/kubernetes/kubelet.conf
 SIGN_KUBELET_PEM=/var/lib/kubelet/pki/kubelet-client-current.pem

@@ -4,7 +4,8 @@
 #   run-on-each.sh SCRIPT ARGUMENT…
 #
 # The arguments are only passed so that previews show them.
-# Input: as for run-on-any.sh, and `skipped`, which ends the warning about an unreachable machine.
+# Input: machines, NAME/, command.step and limit, as for run-on-any.sh; skipped, which ends the warning about an
+# unreachable machine.
 # Guarantees: if SCRIPT fails on a reachable machine, this script fails with the same status.
 set -euo pipefail
 # shellcheck source=components/shell/load.sh

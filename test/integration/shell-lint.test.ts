@@ -2,9 +2,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are bash code
 
 import { beforeAll, describe, expect, test } from "vitest";
+import { readStateFiles } from "../../tools/shell-lint/check-state-files";
 import { lint, readScripts } from "../../tools/shell-lint/lint";
 import type { Script } from "../../tools/shell-lint/script";
-import { readSources } from "../../tools/shell-lint/sources";
+import { readSources, readSuppliedNames } from "../../tools/shell-lint/sources";
 import { createParser, type Parse } from "../../tools/shell-lint/syntax";
 import { root } from "../support/place";
 import { output } from "../support/process";
@@ -17,6 +18,7 @@ beforeAll(async () => {
 
 describe("samples", () => {
   const library = "# Sourced, never run.\n";
+  const known = { stateFiles: [], suppliedNames: new Set(["nodes", "way", "unlisted"]) };
   let loader: Script[];
   beforeAll(async () => {
     const files = ["components/shell/load.sh", "components/shell/cause.sh"].map((path) => [path, sources[path]]);
@@ -31,7 +33,8 @@ describe("samples", () => {
       "components/main.sh": `. "/shell/load.sh"\n${code}`,
       ...Object.fromEntries(Object.entries(libraries).map(([name, text]) => [`components/${name}.sh`, library + text])),
     };
-    return lint([...loader, ...(await readScripts(files, parse))]);
+    const problems = lint([...loader, ...(await readScripts(files, parse))], known);
+    return problems.filter((problem) => !problem.startsWith("components/shell/load.sh"));
   }
   const only = (pattern: RegExp) => [expect.stringMatching(pattern)];
 
@@ -129,19 +132,33 @@ describe("samples", () => {
     expect(await lintSample(code)).toEqual(only(/main.sh:2: \$node is not set/));
   });
 
+  test.each([
+    ['echo >"$INPUT/found"; cat "$INPUT/NAME"', "found"],
+    ['FILE=$INPUT/found; cp /a "$FILE"; [ -f "$INPUT/NAME" ]', "found"],
+    ['# lint: creates found\ncat "$INPUT"/{NAME,found}', "found"],
+    ['load a\ncat <"$INPUT/NAME"', "nodes"],
+    ['load a\ncat "$INPUT/software/NAME"', "way"],
+  ])("a misspelled input file is found in: %s", async (code, name) => {
+    const lintWith = (text: string) => lintSample(code.replace("NAME", text), { a: "# Input: nodes, software/.\n" });
+    expect(await lintWith(name)).toEqual([]);
+    expect(await lintWith(`${name}s`)).toEqual(only(/main.sh:[23]: \$INPUT\/\S+ is neither written/));
+  });
+
+  test("an input file must be in a header, even if the TypeScript code has its name", async () => {
+    expect(await lintSample('cat "$INPUT/unlisted"')).toEqual(only(/list it after 'Input:'/));
+  });
+
   test("a syntax error names the file and the line", async () => {
     await expect(lintSample("if true")).rejects.toThrow(/components\/main.sh:2:/);
   });
 });
 
+// `make check` lints the unchanged scripts.
 describe("the product's scripts", () => {
+  const known = { stateFiles: readStateFiles(), suppliedNames: readSuppliedNames() };
   let scripts: Script[];
   beforeAll(async () => {
     scripts = await readScripts(sources, parse);
-  });
-
-  test("have no problems", () => {
-    expect(lint(scripts)).toEqual([]);
   });
 
   const [keys, health] = ["components/rollout/keys.sh", "cli/lib/facts/health.sh"];
@@ -154,11 +171,31 @@ describe("the product's scripts", () => {
     ["a missing phase", "cli/restore/restore.sh", "phase_clean_up()", "phase_clean()", /phase_clean_up \(computed/],
     ["a missing check", "cli/lib/check/check.sh", "{cidrs,", "{cidr,", /check.sh:\d+: network_cidr is not/],
     ["a missing backend function", "components/shell/host/dnf.sh", "dnf_version()", "dnf_v()", /dnf_version \(comp/],
+    ["a misspelled state file", health, "$STATE/renewal-error", "$STATE/renewal-eror", /renewal-eror is not a state/],
+    ["a misspelled constant", keys, "/placing-keys", "/placing-key", /keys.sh:\d+: \$STATE\/placing-key is not/],
+    [
+      "a misspelled file in a folder",
+      "components/shell/host/operation.sh",
+      "reboot/started",
+      "reboot/start",
+      /no other/,
+    ],
+    ["an unlisted reader", health, "echo end", 'cat "$STATE/cas"', /health.sh:\d+: .* among the readers of cas/],
+    [
+      "a misspelled input file",
+      "components/rotation/check.sh",
+      "$INPUT/nodes",
+      "$INPUT/node",
+      /\$INPUT\/node is neither/,
+    ],
     ["load.sh in a standalone script", health, "echo end", "say end", /health.sh:\d+: say /],
     ["load.sh in a standalone script's library", health, "echo end", "operation_claim x", /fail is needed by .*health/],
   ])("fail with %s", async (_, path, before, after, problem) => {
     const [mutated] = await readScripts({ [path]: sources[path].replace(before, after) }, parse);
-    const problems = lint(scripts.map((script) => (script.path === path ? mutated : script)));
+    const problems = lint(
+      scripts.map((script) => (script.path === path ? mutated : script)),
+      known,
+    );
     expect(problems).toContainEqual(expect.stringMatching(problem));
   });
 });

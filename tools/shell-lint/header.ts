@@ -4,9 +4,16 @@ import { basename } from "node:path";
 import { expandBraces } from "./words";
 
 /** Returns the names in the comments `# lint: KIND NAME…  # reason`. */
-export function readDeclared(text: string, kind: "requires" | "external"): string[] {
+export function readDeclared(text: string, kind: "requires" | "external" | "creates"): string[] {
   const lines = text.matchAll(new RegExp(`^ *# lint: ${kind} ([^#\\n]*)`, "gm"));
   return [...lines].flatMap(([, names]) => names.trim().split(/ +/));
+}
+
+/** Returns the words from `Input` to the end of the header, or to its guarantees. They include the input files. */
+export function readInputs(text: string): string[] {
+  const header = /^(#.*\n)*/.exec(text)?.[0] ?? "";
+  const paragraph = /\bInput\b.*?(?=^# Guarantees|$(?!\n))/ms.exec(header)?.[0] ?? "";
+  return (paragraph.match(/[\w./*@{},-]*[\w/*}]/g) ?? []).flatMap(expandBraces);
 }
 
 /**

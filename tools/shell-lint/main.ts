@@ -2,12 +2,14 @@
 //
 //   main.ts SHFMT    SHFMT: the path of the shfmt binary
 
+import { readStateFiles } from "./check-state-files";
 import { lint, readScripts } from "./lint";
-import { readSources } from "./sources";
+import { readSources, readSuppliedNames } from "./sources";
 import { createParser } from "./syntax";
 
 async function main(shfmt: string): Promise<void> {
-  const problems = lint(await readScripts(readSources(), createParser(shfmt)));
+  const scripts = await readScripts(readSources(), createParser(shfmt));
+  const problems = lint(scripts, { stateFiles: readStateFiles(), suppliedNames: readSuppliedNames() });
   if (problems.length > 0) throw new Error(problems.join("\n"));
 }
 

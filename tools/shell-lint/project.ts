@@ -1,5 +1,6 @@
 // Looks up names across the shell files.
 
+import type { FileUse } from "./file-uses";
 import { type Assignment, loaderPath, type Scope, type Script } from "./script";
 
 export class Project {
@@ -37,6 +38,23 @@ export class Project {
     const loaded = new Set(this.listVisible(script));
     for (const each of loaded) for (const library of this.listDirect(each)) loaded.add(library);
     return loaded;
+  }
+
+  /**
+   * Returns a script's uses of files below the variable `base`. If the script names a file through a different variable,
+   * `path` is from the assignment of that variable, and `suffix` is the text after the variable.
+   */
+  resolveFiles(script: Script, base: string): (FileUse & { suffix: string })[] {
+    // The names of global variables are in upper case.
+    const globals = this.listVisible(script).flatMap(({ files }) =>
+      files.filter((use) => use.base === base && /^[A-Z_]+$/.test(use.alias ?? "")),
+    );
+    return script.files.flatMap((use) => {
+      if (use.base === base) return { ...use, suffix: "" };
+      const local = script.files.filter((each) => each.base === base && each.function === use.function);
+      const alias = [...(use.function ? local : []), ...globals].find((each) => each.alias === use.base);
+      return alias === undefined ? [] : { ...use, path: alias.path, suffix: use.path };
+    });
   }
 
   private listDirect(script: Script): Script[] {

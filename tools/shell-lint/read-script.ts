@@ -1,7 +1,8 @@
 // Collects the functions, calls, assignments and variable reads of a shell file from its syntax tree.
 
 import { findAssignedNames, findInlineCode } from "./commands";
-import { readDeclared, readUsages } from "./header";
+import { findFileUses } from "./file-uses";
+import { readDeclared, readInputs, readUsages } from "./header";
 import { type Assignment, type Scope, type Script, toPath, type Word } from "./script";
 import { listChildren, type Node, type Parse, readLiteral } from "./syntax";
 import { convertWord, joinParts, type Part } from "./words";
@@ -33,6 +34,9 @@ export async function readScript(path: string, text: string, parse: Parse): Prom
     usages: readUsages(text, path),
     required: readDeclared(text, "requires"),
     external: readDeclared(text, "external"),
+    inputWords: readInputs(text),
+    createdFiles: readDeclared(text, "creates"),
+    files: [],
   };
   const tree = await parse(text, path);
   await new Reader(script, parse).readScope(undefined, tree);
@@ -57,6 +61,7 @@ class Reader {
     const context = node.Comments ? await this.readComments(node, outer) : outer;
     if (node.Type === "CallExpr") await this.readCall(node, context);
     else readVariables(node, context);
+    this.script.files.push(...findFileUses(node, { line: findLine(node, context), function: context.scope.name }));
     for (const child of listChildren(node)) await this.read(child, context);
     if (node.Type === "CallExpr") countShifts(node, context);
   }

@@ -1,5 +1,6 @@
 // What the linter knows about a shell file.
 
+import type { FileUse } from "./file-uses";
 import type { Part } from "./words";
 
 export interface Script {
@@ -18,6 +19,11 @@ export interface Script {
   required: string[];
   /** The names in `# lint: external`. */
   external: string[];
+  /** The words of the header's `Input` paragraph. */
+  inputWords: string[];
+  /** The names in `# lint: creates`. */
+  createdFiles: string[];
+  files: FileUse[];
 }
 
 /** A function, or the top level of a file. */

@@ -32,6 +32,8 @@ export interface Node {
   Exp?: { Op: string; Word?: Node };
   Slice?: { Offset?: Node; Length?: Node };
   Repl?: { All?: boolean; Orig?: Node; With?: Node };
+  /** The target of a redirection. */
+  Word?: Node;
   /** The file descriptor of a redirection. */
   N?: Node;
   X?: Node;

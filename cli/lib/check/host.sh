@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Checks the operating system and the disks for `kubeadm-ha check`. Sourced, never run.
-# Input: the same as for host/prepare.sh; kubeadm.yaml; etcd-directory, if the machine will run etcd; etcd-install-mode,
-# the install mode of an external etcd; approver, if the machine will approve kubelet certificates; kubelet-keys, the
-# names of the configured kubelet settings, on a control-plane node that runs workloads.
+# Input: the same as for host/prepare.sh, including selinux and looks-up; kubeadm.yaml; etcd-directory, if the machine
+# will run etcd; etcd-install-mode, the install mode of an external etcd; approver, if the machine will approve kubelet
+# certificates; kubelet-keys, the names of the configured kubelet settings, on a control-plane node that runs workloads.
 load host/preflight host/kernel host/swap host/selinux shell/host/boot shell/host/clock shell/kube/node
 load shell/software/install shell/host/tools shell/host/inotify shell/host/instance
 

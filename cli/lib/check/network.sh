@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the machine's network for `kubeadm-ha check`. Sourced, never run.
 # Input: targets, with one line "NAME ADDRESS PORT" for each port that this machine must reach. On a load balancer:
-# balancer, with the line "KIND [VIRTUAL-ADDRESS [INTERFACE]]", and the input of load-balancer.sh.
+# balancer, with the line "KIND [VIRTUAL-ADDRESS [INTERFACE]]", and the input of load-balancer.sh, such as keepalived.conf.
 # If they are configured: resolv-conf (the path in kubelet.resolvConf), and flannel-mtu.
 load cli/lib/check/host host/resolver shell/kube/node shell/kube/ranges load-balancer/keepalived load-balancer/ports
 load load-balancer/vrrp-owner shell/host/boot

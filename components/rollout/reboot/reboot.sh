@@ -15,7 +15,7 @@
 #   stop      like reboot, but leaves the restart to the cloud provider. It acts once for each input `attempt`.
 #   resume    like finish, whether or not the machine has restarted since `stop`
 #
-# Input: name, timeout (in seconds), and optionally the input of command.sh.
+# Input: name, timeout (in seconds), and optionally attempt (identifies a change to the VM) and the input of command.sh.
 # Guarantees: a working etcd member or API server is stopped only under the etcd lock, and only if etcd keeps quorum and all
 # other API servers are ready. A node that was already cordoned stays cordoned.
 set -euo pipefail

@@ -8,6 +8,7 @@ REPORT_ERROR=$STATE/renewal-error
 # report_renewal due|all: runs renewal_run, publishes its result, and returns its exit status.
 # shellcheck disable=SC2154  # load.sh sets `attempted`
 report_renewal() {
+  # lint: creates renewal.log
   local log=$INPUT/renewal.log
   attempt_logged "$log" renewal_run "$1"
   rm -f "$REPORT_ERROR"

@@ -4,6 +4,7 @@ load shell/host/apt shell/host/dnf
 
 # "apt" or "dnf"; set by packages_use.
 PACKAGES=
+# lint: creates packages.out
 PACKAGES_OUTPUT=$INPUT/packages.out
 # How long to wait for another process to release the package manager's lock, in seconds.
 PACKAGES_PATIENCE=600

@@ -11,6 +11,7 @@ DAEMONSET_ENOUGH=
 # This file exists if the failed nodes prevent the rollout from continuing.
 DAEMONSET_BLOCKED=$INPUT/daemonset-blocked
 # The prefix of one file per DaemonSet, which lists the nodes that had no ready pod before the change.
+# lint: creates broken-pods
 DAEMONSET_BROKEN=$INPUT/broken-pods
 # The prefix of a copy of that file, which stays if the wait fails.
 DAEMONSET_UNVERIFIED=$STATE/broken-pods

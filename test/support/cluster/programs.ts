@@ -15,13 +15,13 @@ export async function labBundle(): Promise<string> {
 /**
  * Extracts the control-plane binaries from a bundle's images into a subdirectory of `directory`, and returns its path.
  */
-export async function controlPlanePrograms(bundle: string, directory: string): Promise<string> {
+export async function controlPlanePrograms(bundle: string, directory: string, names = inImages): Promise<string> {
   const programs = join(directory, "programs");
   const images = join(directory, "images");
   for (const each of [programs, images]) mkdirSync(each);
   await output(["tar", "-C", images, "-xf", join(bundle, "images/kubernetes.tar")], { deadline: 120 });
   for (const { reference, files } of imagesIn(images)) {
-    const name = inImages.find((each) => reference.includes(`/${each}:`));
+    const name = names.find((each) => reference.includes(`/${each}:`));
     if (name === undefined) continue;
     for (const [, layer] of files.slice(1)) {
       const extract = ["tar", "-C", programs, "--wildcards", "--no-anchored", "--transform", "s,.*/,,", "-xf", layer];

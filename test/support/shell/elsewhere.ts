@@ -125,6 +125,16 @@ export class Elsewhere {
     return this.sandbox.run([join(this.sandbox.there, "step", script), ...args], { timeout: 60_000, env });
   }
 
+  /** Like `step`, but runs bash code instead of the script's `main`. The script may also be a library. */
+  runInside(script: string, lines: string) {
+    const sources = { ...shellSources("shell/load.sh"), ...shellSources(script) };
+    sources[script] = sources[script].replace(/^main "\$@".*$/m, "");
+    for (const [path, text] of Object.entries(sources)) this.sandbox.write(join("step", path), this.moved(text));
+    const step = join(this.sandbox.there, "step");
+    const code = `set -euo pipefail\n. ${step}/shell/load.sh\n. "$0"\n${this.moved(lines)}\n`;
+    return this.sandbox.run(["-c", code, join(step, script)], { timeout: 60_000 });
+  }
+
   private moved(text: string): string {
     return text.replace(paths, `${this.root}/`);
   }

@@ -1,3 +1,4 @@
+import { refuseUpdatePlan } from "./components/remote/update-plans";
 import { checkedClusterName } from "./stacks/program/cluster-name";
 import { readConfig } from "./stacks/program/config";
 import { withDefaults } from "./stacks/program/defaults";
@@ -11,6 +12,7 @@ import { StackCluster } from "./stacks/program/stack-cluster";
  * `directory` holds the stack configurations. A project that `kubeadm-ha init` created passes its own folder.
  */
 async function program(directory?: string): Promise<Record<string, unknown>> {
+  refuseUpdatePlan();
   const config = readConfig(directory);
   const name = await checkedClusterName(config);
   const { machines, authorities, importedKeys, giveUp, secrets } = config;

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { userError } from "../util/errors";
 import { hasProtectOption } from "../util/sdk-internals";
+import { refuseUpdatePlan } from "./update-plans";
 
 /**
  * Turns off `protect` and `retainOnDelete` in a component's resource options. The component reruns a script by
@@ -10,9 +11,10 @@ import { hasProtectOption } from "../util/sdk-internals";
  * needed to block a destroy instead, such as the CAs.
  *
  * `retainOnDelete` would drop machines from the state without removing them from the cluster. It is rejected on this
- * component, and ignored if it is inherited from a parent.
+ * component, and ignored if it is inherited from a parent. An update plan is rejected too.
  */
 export function lifecycleOptions(opts?: pulumi.ComponentResourceOptions): pulumi.ComponentResourceOptions {
+  refuseUpdatePlan();
   if (opts?.retainOnDelete)
     throw userError(
       "retainOnDelete is not supported, because machines would no longer be removed from the cluster cleanly\n" +

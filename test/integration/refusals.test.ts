@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { expectReasonOnce } from "../support/pulumi/diagnostics";
 import { type Edit, Library, libraryMachine } from "../support/pulumi/library";
 import { YesMachines } from "../support/pulumi/yes-machines";
@@ -68,4 +68,12 @@ test.each(Object.entries(cases))(
 test("an update without a preview starts with the reason, and shows it once", async () => {
   library.write(cluster({ controlPlanes: all.slice(3) }));
   expectReasonOnce(await library.project.pulumi("up", "--yes", "--skip-preview"), problems);
+});
+
+test("an update with a plan is refused before any connection", async () => {
+  await library.preview(cluster({ workerPools: [{ name: "general", machines: [all[4]] }] }), "--save-plan=plan.json");
+  machines.forget();
+  const ended = await library.project.pulumi("up", "--yes", "--skip-preview", "--plan=plan.json");
+  expectReasonOnce(ended, "update plans are not supported");
+  expect(machines.logins.size).toBe(0);
 });

@@ -5,6 +5,7 @@ import { aliasIncarnation, type MachineArgs, type SshArgs } from "../../machine-
 import { nameConflicts, reserveNames } from "../../machine-spec/names";
 import { isProtected } from "../../remote/lifecycle";
 import { withRenameCheck } from "../../remote/renames";
+import { refuseUpdatePlan } from "../../remote/update-plans";
 import { withOldType } from "../../util/aliases";
 import { refuseProblems } from "../../util/errors";
 import type { Problem } from "../../util/problems";
@@ -54,6 +55,7 @@ export class AwsMachines extends pulumi.ComponentResource implements MadeMachine
   readonly targetGroupArn?: pulumi.Output<string>;
 
   constructor(name: string, args: AwsMachinesArgs, opts?: pulumi.ComponentResourceOptions) {
+    refuseUpdatePlan();
     const component = { word: "machines", name, parent: opts?.parent, names: machineNames(name, args) };
     const problems = [...awsProblems(args, ""), ...nameConflicts(component), ...lengthProblems(name)];
     refuseProblems(problems);

@@ -4,6 +4,7 @@ import type { MachineArgs } from "../../machine-spec/machine";
 import { derived, listNames, nameConflicts, reserveNames } from "../../machine-spec/names";
 import { withRenameCheck } from "../../remote/renames";
 import { childOptions } from "../../remote/run-on";
+import { refuseUpdatePlan } from "../../remote/update-plans";
 import { deferred } from "../../util/deferred";
 import { refuseProblems } from "../../util/errors";
 import { findAddressConflicts } from "./addresses";
@@ -24,6 +25,7 @@ export class VirtualMachines extends pulumi.ComponentResource {
   readonly machines: MachineArgs[];
 
   constructor(name: string, args: VirtualMachinesArgs, opts?: pulumi.ComponentResourceOptions) {
+    refuseUpdatePlan();
     const title = `VirtualMachines "${name}"`;
     refuseProblems(argumentProblems(args), title);
     const { names, revision } = args;

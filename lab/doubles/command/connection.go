@@ -25,9 +25,9 @@ type Hop struct {
 	Host               string   `pulumi:"host"`
 	Port               *float64 `pulumi:"port,optional" default:"22"`
 	User               *string  `pulumi:"user,optional" default:"root"`
-	Password           *string  `pulumi:"password,optional"`
-	PrivateKey         *string  `pulumi:"privateKey,optional"`
-	PrivateKeyPassword *string  `pulumi:"privateKeyPassword,optional"`
+	Password           *string  `pulumi:"password,optional" provider:"secret"`
+	PrivateKey         *string  `pulumi:"privateKey,optional" provider:"secret"`
+	PrivateKeyPassword *string  `pulumi:"privateKeyPassword,optional" provider:"secret"`
 	HostKey            *string  `pulumi:"hostKey,optional"`
 	DialErrorLimit     *int     `pulumi:"dialErrorLimit,optional" default:"10"`
 	PerDialTimeout     *int     `pulumi:"perDialTimeout,optional" default:"15"`

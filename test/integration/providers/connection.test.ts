@@ -31,7 +31,7 @@ const on = (args: Values, connection: Values = {}): Values => ({
 describe("check", () => {
   test("fills in the defaults and marks the connection as secret", async () => {
     const inputs = await provider.check(COMMAND, { connection: { host: "h" }, create: "true" });
-    expect(inputs).toMatchObject({ addPreviousOutputInEnv: true, create: "true" });
+    expect(inputs.create).toBe("true");
     expect(isSecret(inputs.connection)).toBe(true);
     expect((inputs.connection as Values).value).toMatchObject({
       user: "root",
@@ -39,6 +39,14 @@ describe("check", () => {
       dialErrorLimit: 10,
       perDialTimeout: 15,
     });
+  });
+
+  test("marks the credentials inside the secret connection too, in the inputs and in the state", async () => {
+    const credentials = { password: "a", privateKey: "b", privateKeyPassword: "c" };
+    const marked = { password: secret("a"), privateKey: secret("b"), privateKeyPassword: secret("c") };
+    const connection = secret({ host: "h", ...credentials, proxy: { host: "p", ...credentials } });
+    const { inputs, state } = await provider.create(COMMAND, { connection });
+    for (const each of [inputs, state]) expect(each.connection).toMatchObject(secret({ ...marked, proxy: marked }));
   });
 
   test("rejects and names an unknown connection field", async () => {

@@ -9,6 +9,7 @@ import { Consumer } from "../pulumi/consumer";
 import type { Plan } from "../pulumi/plan";
 import { quick } from "../pulumi/quick";
 import { type YesMachine, YesMachines } from "../pulumi/yes-machines";
+import { markCredentials } from "./credential-markers";
 
 const folder = join(root, "test/fixtures/releases");
 
@@ -25,7 +26,9 @@ export const encryptedBackups = releases.filter((version) => existsSync(fixtureP
 
 /** The content of the fixture `<name>.json.br`. */
 export function readFixture<T = Any>(version: string, name: string): T {
-  return JSON.parse(brotliDecompressSync(readFileSync(fixturePath(version, `${name}.json.br`))).toString());
+  const fixture = JSON.parse(brotliDecompressSync(readFileSync(fixturePath(version, `${name}.json.br`))).toString());
+  markCredentials(fixture.state);
+  return fixture;
 }
 
 /** The lines of the fixture `<name>.txt`. */

@@ -31,7 +31,7 @@ export function teardown(
   cluster: string,
   { machines, before, caCertificate }: TeardownArgs,
   opts: pulumi.CustomResourceOptions,
-): pulumi.Resource {
+): pulumi.CustomResource {
   const name = stepName(kind, cluster);
   const keys = machines.flatMap((machine) => listingKeys(listingRoles[kind], machine));
   const listed = listing(name, opts.parent, keys);

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { clusterAddress } from "../machine-spec/machine";
 import type { Role } from "../machine-spec/order";
 import { resolveLogin } from "./login";
+import { keepIfUnknown } from "./record";
 import type { SshRoute } from "./ssh-files";
 import type { ManagedMachine } from "./takeovers";
 
@@ -97,6 +98,6 @@ export class Inventory extends pulumi.ComponentResource {
       ssh: resolveLogin(machine),
       takeovers: machine.takeovers || undefined,
     }));
-    this.registerOutputs({ cluster: pulumi.secret({ ...plain, machines: listed }) });
+    this.registerOutputs(keepIfUnknown(this, "cluster", pulumi.secret({ ...plain, machines: listed })));
   }
 }

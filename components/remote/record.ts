@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import { userError } from "../util/errors";
-import { previousOutputs, urnOf } from "../util/sdk-internals";
+import { internalsOf, previousOutputs, urnOf } from "../util/sdk-internals";
 
 /**
  * A value that a component stores in the stack's state for the next update. This resource has no inputs, so it never
@@ -36,7 +36,7 @@ export class StateRecord<T> extends pulumi.ComponentResource {
   write(value: pulumi.Input<unknown>, after: pulumi.Input<unknown>[]): void {
     // Wait until the value of the previous update has been read, so that the new value does not overwrite it first.
     const ready = pulumi.all([this.previous, ...after]);
-    this.registerOutputs({ record: pulumi.secret(ready.apply(() => value)) });
+    this.registerOutputs(keepIfUnknown(this, "record", pulumi.secret(ready.apply(() => value))));
   }
 
   /**
@@ -46,6 +46,19 @@ export class StateRecord<T> extends pulumi.ComponentResource {
   protected override registerOutputs(outputs?: pulumi.Inputs): void {
     if (outputs !== undefined) super.registerOutputs(outputs);
   }
+}
+
+/**
+ * Returns the outputs with which a component stores a secret value. With `--continue-on-error`, the outputs of a failed
+ * resource are unknown even in an update. The component then keeps the value of the previous update.
+ */
+export function keepIfUnknown(component: pulumi.Resource, key: string, value: pulumi.Output<unknown>): pulumi.Inputs {
+  if (pulumi.runtime.isDryRun()) return { [key]: value };
+  const readPrevious = async (): Promise<unknown> => {
+    const previous = (await previousOutputs(component))[key];
+    return previous === undefined ? undefined : pulumi.secret(previous);
+  };
+  return { [key]: internalsOf(value).isKnown.then((isKnown) => (isKnown ? value : readPrevious())) };
 }
 
 function unreadable(name: string, fix: string, error: z.ZodError): Error {

@@ -1,6 +1,9 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { requireCluster } from "../../cli/lib/stack/stack";
+import { StackState } from "../../cli/lib/stack-state";
 import { sizeOf, sizes } from "../support/cloud/cloud";
 import { describeLog, type Result, type Saved, Site } from "../support/cloud/site";
+import { UNKNOWN } from "../support/pulumi/provider";
 import { readFixture } from "../support/releases/releases";
 
 // Changes to running VMs, with the real Pulumi on the fake cloud. Each test starts from the same new cluster.
@@ -172,14 +175,41 @@ describe("VirtualMachines", () => {
     expect(succeeded(await site.up())).toBe(restarts(...controlPlanes));
   });
 
-  test("a VM that has not joined yet can still join after a blocked destroy", async () => {
+  // Pulumi 3.200 crashes in this destroy, because the failed update has left resources that it was replacing.
+  test.skipIf(process.env.KUBEADM_HA_LAB_PULUMI)(
+    "a VM that has not joined yet can still join after a blocked destroy",
+    async () => {
+      const site = getSite();
+      site.edit({ control: { "cp-2": 12, "cp-3": 13, "cp-4": 14 } });
+      site.cloud.edit("cp-3", {}, false);
+      expect(refused(await site.up("--continue-on-error"), /prod-cp-3-/)).toBe("cp-4 create");
+      succeeded(await site.pulumi("destroy", "--yes", "--skip-preview", "--exclude-protected"));
+      site.cloud.edit("cp-3", {}, true);
+      expect(succeeded(await site.up())).toBe("cp-4 join, cp-1 leave, cp-1 delete");
+    },
+  );
+
+  test("a failed update with --continue-on-error keeps the list of machines and the records", async () => {
     const site = getSite();
-    site.edit({ control: { "cp-2": 12, "cp-3": 13, "cp-4": 14 } });
-    site.cloud.edit("cp-3", {}, false);
-    expect(refused(await site.up("--continue-on-error"), /prod-cp-3-/)).toBe("cp-4 create");
-    succeeded(await site.pulumi("destroy", "--yes", "--skip-preview", "--exclude-protected"));
-    site.cloud.edit("cp-3", {}, true);
-    expect(succeeded(await site.up())).toBe("cp-4 join, cp-1 leave, cp-1 delete");
+    site.cloud.delete(site.cloud.find("x-1"), true);
+    site.edit({ size: sizes.unbootable });
+    refused(await site.up("--refresh"), /cp-1-ready/);
+    expect(refused(await site.up("--continue-on-error"), /cp-1-ready/)).toBe("x-1 create");
+    const state = new StackState(await site.export());
+    expect(requireCluster(state).machines).toHaveLength(6);
+    expect(JSON.stringify(state.listComponents("StateRecord"))).not.toContain(UNKNOWN);
+    site.edit({ size: "m6i.large" });
+    expect(succeeded(await site.up())).toBe("cp-1 stop, cp-1 start, cp-1 resume, x-1 join");
+  });
+
+  test("with --continue-on-error, no machine is removed if its successor fails to join", async () => {
+    const site = getSite();
+    site.edit({ pools: { ...site.settings.pools, general: { "w-2": 22, "w-3": 23 } } });
+    site.cloud.onAction = ({ action }) => expect(action).not.toBe("join");
+    const failed = await site.up("--continue-on-error");
+    site.cloud.onAction = undefined;
+    expect(refused(failed, /prod-w-3-join/)).toBe("w-3 create, w-3 join");
+    expect(succeeded(await site.up())).toBe("w-3 join, w-1 leave, w-1 delete");
   });
 
   test("components that depend on each other restart in the order of their creation", async () => {

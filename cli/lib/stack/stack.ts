@@ -76,7 +76,8 @@ export function requireCluster(state: StackState, name?: string, advice?: string
 export function listClusters(state: StackState): StoredCluster[] {
   return state.listComponents("Inventory").flatMap(({ parent, outputs }) => {
     const cluster = outputs.cluster as ListedCluster | undefined;
-    if (cluster === undefined) return [];
+    // An earlier release may have stored Pulumi's placeholder for an unknown value, which is a string.
+    if (typeof cluster !== "object") return [];
     const name = `${cluster.name}-rotation`;
     const rotation = state.listChildren(parent).find((each) => each.name === name)?.urn;
     const begun = state.findRecord(rotation, `${name}-begun`) as Edit | undefined;

@@ -8,6 +8,7 @@ import { Membership } from "../../membership/membership";
 import { teardown } from "../../membership/teardown";
 import { ClusterDns } from "../../network/dns";
 import { warnOfExpiringCas } from "../../pki/expiry";
+import { preventRemovalsIfSkipped } from "../../remote/failed-update";
 import { Maintenance } from "../../rollout/maintenance";
 import { Rollout } from "../../rollout/rollout";
 import type { Cluster } from "./check";
@@ -66,7 +67,7 @@ export function reconcileMembership(
   // After a failed update, the cluster may still contain nodes that were removed from the configuration. `pulumi
   // destroy` must also mark those nodes as being destroyed, so that they skip the drain and the etcd quorum check.
   const marked = { machines: controlPlanes, before: [membership], caCertificate: pki.caCertificate };
-  teardown("teardownUnlisted", name, marked, { ...opts, protect });
+  void preventRemovalsIfSkipped(teardown("teardownUnlisted", name, marked, { ...opts, protect }));
   return membership;
 }
 

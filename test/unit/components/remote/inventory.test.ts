@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { chooseCluster, listClusters } from "../../../../cli/lib/stack/stack";
 import { StackState } from "../../../../cli/lib/stack-state";
 import { Inventory } from "../../../../components/remote/inventory";
+import { keepSecretInResource } from "../../../../stacks/program/secret-propagation";
 
 /** The key that marks a secret in Pulumi's serialized properties. */
 const secret = "4dabf18193072939515e22adb298388d";
@@ -15,7 +16,10 @@ const machine = (name: string, address: string) => ({
   ssh: { privateKey: pulumi.secret("KEY"), hostKey: "ssh-ed25519 AAAA", user: "admin" },
 });
 
-test("stores the machines and their logins as one secret output, with no inputs for a preview to show", async () => {
+test.each([
+  ["a library", []],
+  ["the stack program with a secret setting", [keepSecretInResource([{ keys: ["machines", "user"], text: "admin" }])]],
+])("%s stores the machines as one secret output, with no inputs for a preview to show", async (_, transformations) => {
   const newResource = ({ name }: pulumi.runtime.MockResourceArgs) => ({ id: name, state: {} });
   await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, "project", "stack");
   const monitor = pulumi.runtime.getMonitor() as unknown as MockMonitor;
@@ -30,15 +34,19 @@ test("stores the machines and their logins as one secret output, with no inputs 
     sent.push(request.getOutputs()?.toJavaScript() ?? {});
     return registerResourceOutputs(request, callback);
   };
-  new Inventory("prod-inventory", {
-    name: "prod",
-    kubernetesVersion: "1.36.3",
-    kubeconfig: pulumi.secret("KUBECONFIG"),
-    machines: {
-      controlPlanes: [machine("cp-1", "192.0.2.11")],
-      loadBalancers: [machine("lb-1", "192.0.2.10")],
+  new Inventory(
+    "prod-inventory",
+    {
+      name: "prod",
+      kubernetesVersion: "1.36.3",
+      kubeconfig: pulumi.secret("KUBECONFIG"),
+      machines: {
+        controlPlanes: [machine("cp-1", "192.0.2.11")],
+        loadBalancers: [machine("lb-1", "192.0.2.10")],
+      },
     },
-  });
+    { transformations },
+  );
   await pulumi.runtime.disconnect();
 
   const [inputs, outputs] = sent;

@@ -110,6 +110,9 @@ export const commands: Command<World>[] = [
     name: "blocked-destroy",
     applies: ownVms,
     async run(world, choice) {
+      // Pulumi would corrupt the state during an unfinished replacement of a provider, as docs/vms.md warns.
+      const { resources } = (await world.site.export()).deployment;
+      if (resources.filter(({ urn }) => urn.endsWith(":fake::site")).length > 1) return;
       const flag = pick([["--exclude-protected"], []], choice);
       const { log } = await world.run((site) => site.pulumi("destroy", "--yes", "--skip-preview", ...flag));
       world.violations.push(

@@ -32,7 +32,6 @@ pulumi_download() {
 
 pulumi_get() {
   local dir=$1 installed version
-  local module=github.com/pulumi/pulumi variable=github.com/pulumi/pulumi/sdk/v3/go/common/version.Version
   if installed=$(command -v pulumi) && command -v pulumi-language-nodejs >/dev/null; then
     version=$(PULUMI_SKIP_UPDATE_CHECK=true pulumi version)
     if [[ $version == v3.* ]] && at_least "v$PULUMI" "$version"; then
@@ -41,6 +40,11 @@ pulumi_get() {
       return
     fi
   fi
+  pulumi_download_or_build "$dir"
+}
+
+pulumi_download_or_build() {
+  local dir=$1 module=github.com/pulumi/pulumi variable=github.com/pulumi/pulumi/sdk/v3/go/common/version.Version
   pulumi_download "$dir" pulumi pulumi-language-nodejs && return
   say "building pulumi $PULUMI and its Node.js language host from Go modules"
   GO_LDFLAGS="-X $variable=v$PULUMI" go_build "$dir" $module/pkg/v3 "v$PULUMI" pulumi=$module/pkg/v3/cmd/pulumi

@@ -31,7 +31,9 @@ FLANNEL=$(release flannel)
 FLANNEL_PLUGIN=$(release flannelPlugin)
 CNI_FLANNEL=0.9.1 # substitute for FLANNEL_PLUGIN: the last containernetworking/plugins release that includes flannel
 
-PULUMI=3.260.0
+PULUMI=3.281.0
+PULUMI_LOWEST=3.200.0
+PULUMI_SDK_LOWEST=3.248.0
 PULUMI_NODEJS=3.68.0 # the last SDK module that contains the Node language host; it also works with newer SDKs
 PULUMI_YAML=1.25.0   # Pulumi's YAML language host
 PULUMI_COMMAND=1.2.1

@@ -32,7 +32,7 @@ jobs:
           node-version: 24
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0; without a command, only installs Pulumi
         with:
-          pulumi-version: 3.260.0
+          pulumi-version: 3.281.0
       - run: npm ci && npm link
       - uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
         with:
@@ -71,7 +71,7 @@ jobs:
           persist-credentials: false
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0; without a command, only installs Pulumi
         with:
-          pulumi-version: 3.260.0
+          pulumi-version: 3.281.0
       - uses: aws-actions/configure-aws-credentials@8df5847569e6427dd6c4fb1cf565c83acfa8afa7 # v6.0.0
         with:
           role-to-assume: ${{ vars.AWS_TEST_ROLE }}

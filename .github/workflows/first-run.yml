@@ -48,7 +48,7 @@ jobs:
           node-version: 24
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0; without a command, only installs Pulumi
         with:
-          pulumi-version: 3.260.0
+          pulumi-version: 3.281.0
       - name: Start the machines
         timeout-minutes: 15
         run: .github/first-run-machines.sh "$IMAGE"

@@ -1,4 +1,4 @@
-# Runs the linters and unit tests, and the integration and smoke suites and the CNI examples with upstream releases.
+# Runs the linters and unit tests, and the integration suites, the smoke suite and the CNI examples with upstream releases.
 name: test
 on:
   pull_request:
@@ -27,9 +27,11 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm ci --ignore-scripts
-      - name: Use the newest Pulumi SDK; the other jobs use the oldest
-        if: matrix.node == 24
-        run: npm install --no-save --ignore-scripts @pulumi/pulumi@latest
+      - name: Use the oldest Pulumi SDK on Node 20, and the newest on Node 24
+        if: matrix.node != 22
+        run: npm install --no-save --ignore-scripts "@pulumi/pulumi@$SDK"
+        env:
+          SDK: ${{ matrix.node == 20 && '3.248.0' || 'latest' }}
       - run: npm run check
       - run: npm test
 
@@ -49,7 +51,7 @@ jobs:
       - run: sudo env "PATH=$PATH" make lab
       - name: Check that the providers, binaries and images are upstream releases, not lab substitutes
         run: sudo env "PATH=$PATH" lab/substitutes
-      - run: sudo env "PATH=$PATH" make e2e SUITE="integration smoke"
+      - run: sudo env "PATH=$PATH" make e2e SUITE="integration vm-changes key-changes lifecycle smoke"
 
   cni:
     runs-on: ubuntu-24.04

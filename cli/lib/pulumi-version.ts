@@ -5,7 +5,7 @@ import { runTool } from "./process";
  * The first version with the resource option `hideDiffs`, which keeps scripts out of previews. `pulumi state taint`
  * needs 3.192.0. `requiredPulumiVersion` in Pulumi.yaml cannot enforce this, because Pulumi reads it only from 3.219.0.
  */
-const lowestVersion = "3.200.0";
+export const lowestVersion = "3.200.0";
 
 let checked: Promise<void> | undefined;
 

@@ -25,8 +25,10 @@ function cluster(workers: number): Edit {
   return { args };
 }
 
+/** In KiB. Omits the stack traces that Pulumi stores, whose size depends on its version and on the project's path. */
 async function measureState(): Promise<number> {
-  return JSON.stringify(JSON.parse(await library.project.does("stack", "export"))).length / 1024;
+  const state = JSON.parse(await library.project.does("stack", "export"));
+  return JSON.stringify(state, (key, value) => (key === "stackTrace" ? undefined : value)).length / 1024;
 }
 
 beforeAll(async () => {
@@ -65,7 +67,7 @@ test("a failed upload to a new worker is reported, and repeated while its step w
   };
   expect(await library.up(cluster(2))).toContain("w-2 has no script archive yet");
   expect(lateMachines.uploads).toEqual(["w-2"]);
-  expect((await measureState()) - before).toBeLessThan(80);
+  expect((await measureState()) - before).toBeLessThan(76);
 });
 
 test("a new version uploads its archive for the delete commands, and passes over an unreachable worker", async () => {

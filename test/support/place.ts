@@ -8,6 +8,9 @@ import { output } from "./process";
 /** The repository root. */
 export const root = join(__dirname, "../..");
 
+/** The packages that test projects use. The suite `lowest-pulumi` has its own. */
+export const modules = process.env.KUBEADM_HA_LAB_MODULES ?? join(root, "node_modules");
+
 /** The Kubernetes version in the lab's stack configuration. */
 export const kubernetes: string = parse(readFileSync(join(root, "stacks/Pulumi.lab.yaml"), "utf8")).config[
   "kubeadm-ha:cluster"

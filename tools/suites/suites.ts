@@ -17,10 +17,10 @@ export function parseSuites(text: string): Suite[] {
     if (/^[a-z]/.test(line))
       suites.push({ name: first, files: words.map((word) => `test/${word}.test.ts`), entryPoints: [] });
     else if (suite && first === "covers") suite.entryPoints.push(...words);
-    // Only test/run needs these two properties.
-    else if (!suite || !["replaces", "weekly"].includes(first))
+    // Only test/run needs these properties.
+    else if (!suite || !["lowest", "replaces", "weekly"].includes(first))
       throw new Error(
-        `test/suites.txt:${index + 1}: found "${first}"; expected a suite, or covers, replaces or weekly below a suite`,
+        `test/suites.txt:${index + 1}: found "${first}"; expected a suite, or covers, lowest, replaces or weekly below a suite`,
       );
   }
   return suites;

@@ -5,7 +5,7 @@ runs:
   steps:
     - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0; without a command, only installs Pulumi
       with:
-        pulumi-version: 3.260.0
+        pulumi-version: 3.281.0
     - shell: bash
       run: |
         if [ -z "${PULUMI_BACKEND_URL:-}${PULUMI_ACCESS_TOKEN:-}" ]; then

@@ -110,11 +110,11 @@ const rclone: Release = ({ arch, binary }) => {
  * https://github.com/pulumi/pulumi/blob/v3.259.0/.github/workflows/sign.yml
  */
 const pulumi: Release = async (build) => {
-  const name = `pulumi-v3.260.0-linux-${build.arch === "amd64" ? "x64" : build.arch}.tar.gz`;
+  const name = `pulumi-v3.281.0-linux-${build.arch === "amd64" ? "x64" : build.arch}.tar.gz`;
   const hosts = ["nodejs", "python", "python-exec"].map((language) => `pulumi-language-${language}`);
   const content = await archive(build, "pulumi/", "bin", "pulumi", ...hosts);
-  const files = { [name]: content, "pulumi-3.260.0-checksums.txt": sumList(name, content) };
-  return onGitHub("pulumi/pulumi", "3.260.0", files);
+  const files = { [name]: content, "pulumi-3.281.0-checksums.txt": sumList(name, content) };
+  return onGitHub("pulumi/pulumi", "3.281.0", files);
 };
 
 /**

@@ -1,7 +1,7 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { labEnvironment, root } from "../place";
+import { labEnvironment, modules, root } from "../place";
 import { Consumer } from "./consumer";
 import { quick } from "./quick";
 
@@ -50,7 +50,7 @@ export class Library {
     project.copy(join(root, "test/fixtures/library"), ".");
     if (program) project.copy(join(root, "test/fixtures", program), "program.js");
     project.copy(join(root, "dist"), "dist");
-    symlinkSync(join(root, "node_modules"), join(project.directory, "node_modules"));
+    symlinkSync(modules, join(project.directory, "node_modules"));
     const runtime = { name: "nodejs", options: { typescript: false } };
     project.write("Pulumi.yaml", stringify({ name: "library", runtime, main: "program.js" }));
     project.write("package.json", "{}");

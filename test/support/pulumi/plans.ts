@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { labEnvironment, root } from "../place";
+import { labEnvironment, modules, root } from "../place";
 import type { Ended } from "../process";
 import { Consumer } from "./consumer";
 import { planText } from "./plan";
@@ -25,7 +25,7 @@ export class Plans {
   static async begin(): Promise<Plans> {
     const project = new Consumer("kubeadm-ha", { ...(await labEnvironment("golden")), ...quick });
     cpSync(join(root, "dist"), join(project.directory, "dist"), { recursive: true });
-    symlinkSync(join(root, "node_modules"), join(project.directory, "node_modules"));
+    symlinkSync(modules, join(project.directory, "node_modules"));
     const runtime = { name: "nodejs", options: { typescript: false } };
     project.write("Pulumi.yaml", stringify({ name: "kubeadm-ha", runtime, main: "dist/index.js" }));
     await project.stack("test");

@@ -17,7 +17,11 @@ const select = (file: string): string[] => findSuites(suites, users, file).map((
 
 test("every test file outside of test/unit is in exactly one suite", () => {
   const found = files.filter((file) => /^test\/(?!unit\/).*\.test\.ts$/.test(file));
-  expect(suites.flatMap((suite) => suite.files).sort()).toEqual(found.sort());
+  // `lowest-pulumi` repeats the files of other suites.
+  const listed = suites.flatMap(({ name, files }) =>
+    files.filter((file) => name !== "lowest-pulumi" || file.includes(name)),
+  );
+  expect(listed.sort()).toEqual(found.sort());
 });
 
 test("every entry point exists", () => {

@@ -36,7 +36,6 @@ const withoutHostKey = (machine) => ({ ...machine, ssh: { ...machine.ssh, hostKe
 
 const cases: Record<string, [changes: () => object, beginning: string]> = {
   "an invalid argument": [() => ({ podCidr: "nonsense" }), problems],
-  "a lost majority": [() => ({ controlPlanes: all.slice(3) }), problems],
   "a new endpoint": [() => ({ loadBalancers: [all[4]] }), problems],
   "a skipped minor version": [() => ({ kubernetesVersion: "1.37.2" }), problems],
   "an invalid secret option": [

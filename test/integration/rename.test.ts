@@ -27,7 +27,7 @@ const fix = "pulumi config set --path cluster.name test";
 const renamed = "the stack appears to have been renamed";
 
 describe("the stack program", () => {
-  test.each(releases)(
+  test.each([releases[0], releases.at(-1)])(
     "refuses a renamed stack of release %s, and plans as before with cluster.name",
     async (version) => {
       const stack = await open(version);

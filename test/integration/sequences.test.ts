@@ -6,7 +6,7 @@ import { recover } from "./sequences/recovery";
 import { World } from "./sequences/world";
 
 // The quick tier of the model-based test: sequences of edits and accidents, with the real Pulumi and fake machines. It
-// checks the invariants about keys and the state. Each update takes about 5 s of CPU time, so `make test` runs few.
+// checks the invariants about keys and the state. Each update takes about 5 s of CPU time, so the suite runs few.
 //
 //   SEEDS='1 2 3' SEQUENCE_LENGTH=30   draws other or longer sequences, instead of the default tests
 //   SEQUENCE='create:0 add-key:0'      replays the list that a failure has printed

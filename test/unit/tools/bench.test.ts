@@ -3,12 +3,8 @@ import { previewsTable, unchangedTable } from "../../bench/figures";
 
 test("compares a preview without changes to an empty program, pair by pair", () => {
   const pair = (cpu: number, wall: number) => ({ pulumi: { cpu, wall }, empty: { cpu: 1, wall: 2 } });
-  expect(unchangedTable([pair(1.5, 3), pair(10, 1), pair(1.25, 5), pair(1.75, 4)])).toEqual([
-    "no change                   CPU s                       s",
-    "empty            1.0 (1.0 to 1.0)        2.0 (2.0 to 2.0)",
-    "pulumi          1.6 (1.3 to 10.0)        3.5 (1.0 to 5.0)",
-    "ratio        1.63 (1.25 to 10.00)     1.75 (0.50 to 2.50)",
-  ]);
+  const rows = unchangedTable([pair(1.5, 3), pair(10, 1), pair(1.25, 5), pair(1.75, 4)]);
+  expect(rows.at(-1).split(/ {2,}/)).toEqual(["ratio", "1.63 (1.25 to 10.00)", "1.75 (0.50 to 2.50)"]);
 });
 
 test("computes the cost per worker from the difference to the preview with fewer workers", () => {

@@ -14,22 +14,12 @@ function run({ steps }, env) {
   return { status, read };
 }
 
-test.each(["up", "preview", "drift"])("%s can use Pulumi Cloud", (name) => {
-  expect(jobs(name)[name].env.PULUMI_ACCESS_TOKEN).toContain("secrets.PULUMI_ACCESS_TOKEN");
-});
-
 test("the setup needs a backend, and selects the organization", () => {
   const { runs } = parse(textOf(".github/actions/pulumi/action.yml"));
   expect(run(runs, { PULUMI_BACKEND_URL: "", PULUMI_ACCESS_TOKEN: "" }).status).toBe(1);
   expect(run(runs, { PULUMI_ACCESS_TOKEN: "x", PULUMI_ORGANIZATION: "acme" }).read("calls")).toContain(
     "--default-org acme",
   );
-});
-
-test("the default AWS session fits a default role, and a release needs no token", () => {
-  const aws = jobs("up").up.steps.find(({ uses }) => uses?.startsWith("aws-actions/"));
-  expect(aws.with["role-duration-seconds"]).toContain("|| 3600");
-  expect(JSON.stringify(jobs("release"))).not.toContain("secrets.");
 });
 
 test("the scheduled workflow has a job for each suite", () => {

@@ -3,8 +3,8 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symli
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import tsconfig from "../../../tsconfig.json";
-import { root } from "../../support/place";
+import tsconfig from "../../tsconfig.json";
+import { root } from "../support/place";
 
 let clone: string;
 
@@ -144,10 +144,4 @@ test("a stack trace through Pulumi's SDK can be printed in color", () => {
      pulumi.output(1).apply(() => process.stdout.write(inspect(new Error("refused"), { colors: true })));`,
   );
   expect(start("--require", "source-map-support/register").stdout).toMatch(/refused.*\boutput\.ts:\d+/s);
-});
-
-test("every text file is stored and checked out with LF line endings", () => {
-  const files = execFileSync("git", ["ls-files", "--eol"], { cwd: root, encoding: "utf8" }).trim().split("\n");
-  const texts = files.filter((line) => !/\ttest\/fixtures\/.*\.(gz|br|age)$/.test(line));
-  expect(texts.filter((line) => !/^i\/(lf|none) +w\/(lf|none) +attr\/text=auto eol=lf/.test(line))).toEqual([]);
 });

@@ -5,7 +5,7 @@
 #
 # STAGE (before-rollout or after-rollout) is only for previews.
 # Input: pki/ca.crt, listed, revision; either manifest.yaml, or url, sha256 and optionally proxy.env; optionally
-# namespace; the empty files cni, prune, wait, secret and not-recovered, each only if it applies.
+# namespace; cni, prune, wait, secret and not-recovered, which are empty files that exist only if they apply.
 # Guarantees: only Helm hooks and finished Jobs are deleted, and a download with a different checksum is not applied.
 set -euo pipefail
 

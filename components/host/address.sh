@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the addresses that this machine binds and advertises. Sourced, never run. Input: addresses, one per line.
+# Checks the addresses that this machine binds and advertises. Sourced, never run. Input: name; addresses, one per line.
 
 # address_require_local: fails if an address in $INPUT/addresses is not on a network interface of this machine. A
 # cloud's public address is usually translated by NAT, so etcd cannot bind it, and kubeadm would only report a timeout.

@@ -5,8 +5,8 @@
 #   announce-teardown.sh NAMES
 #
 # NAMES: not used by the script. It shows the machine names in previews.
-# Input: the SSH settings and the command line (file `dissolve`) for each machine, and dissolve.step, as described in
-# remote/ssh-bundle.ts; and the machine hashes that remote/listed.sh needs.
+# Input: machines, the SSH settings and the command line (file `dissolve`) for each machine, and dissolve.step, as
+# described in remote/ssh-bundle.ts; and the machine hashes that remote/listed.sh needs.
 # An unreachable machine is skipped after about 10 s. If a reachable machine cannot be marked, this script fails.
 set -euo pipefail
 

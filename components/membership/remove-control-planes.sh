@@ -6,8 +6,8 @@
 #   remove-control-planes.sh NAMES
 #
 # NAMES: the previous list, comma-separated. Not used by the script; it shows the names in previews.
-# Input: the SSH settings for each machine, and two remote scripts (see remote/ssh-bundle.ts). `admitted` prints the
-# names of the nodes that are now configured, and `leave` removes a node.
+# Input: machines, the SSH settings for each machine, and two remote scripts (see remote/ssh-bundle.ts). `admitted`
+# prints the names of the nodes that are now configured, and `leave` removes a node.
 # Guarantees:
 # - If the removal fails on a reachable node, or its bastion is unreachable, the script fails and removes no further
 #   node.

@@ -9,11 +9,16 @@ export function readDeclared(text: string, kind: "requires" | "external" | "crea
   return [...lines].flatMap(([, names]) => names.trim().split(/ +/));
 }
 
-/** Returns the words from `Input` to the end of the header, or to its guarantees. They include the input files. */
+/** What comes before an item in a list of files: punctuation, a conjunction, or the indentation of a table. */
+const itemStart = /([,;:.(`]|\b(and|or|optionally|including)|\n# ( {2}|-))\s*(#\s*)?$/;
+
+/** Returns the possible file names from `Input` to the end of the header, or to its guarantees. */
 export function readInputs(text: string): string[] {
   const header = /^(#.*\n)*/.exec(text)?.[0] ?? "";
   const paragraph = /\bInput\b.*?(?=^# Guarantees|$(?!\n))/ms.exec(header)?.[0] ?? "";
-  return (paragraph.match(/[\w./*@{},-]*[\w/*}]/g) ?? []).flatMap(expandBraces);
+  const words = [...paragraph.matchAll(/[\w./*@{},-]*[\w/*}]/g)];
+  const isItem = (index: number): boolean => itemStart.test(paragraph.slice(0, index));
+  return words.filter((word) => /[./-]/.test(word[0]) || isItem(word.index)).flatMap(([word]) => expandBraces(word));
 }
 
 /**

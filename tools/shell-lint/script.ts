@@ -19,7 +19,7 @@ export interface Script {
   required: string[];
   /** The names in `# lint: external`. */
   external: string[];
-  /** The words of the header's `Input` paragraph. */
+  /** The possible file names in the header's `Input` paragraph. */
   inputWords: string[];
   /** The names in `# lint: creates`. */
   createdFiles: string[];

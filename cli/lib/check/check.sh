@@ -3,7 +3,7 @@
 #
 #   check.sh [CHECK]      CHECK: run only this check
 #
-# Input: role, version, and the files that the loaded libraries list.
+# Input: name, role, address, version, and the files that the loaded libraries list.
 # For each check, prints the line "== CHECK STATUS" and then the check's output. The last line is "== end".
 set -euo pipefail
 

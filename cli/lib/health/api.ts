@@ -5,11 +5,11 @@ import { gunzipSync } from "node:zlib";
 import { socketAddress } from "../../../components/util/addresses";
 import { apiPort } from "../../../components/util/ports";
 import type { Client } from "../kubeconfig/client";
-import { dnsNotes } from "./dns";
 import { extensionNotes, type GetAll } from "./extensions";
 import type { ApiFacts, NodeFacts } from "./facts";
 import { findRemovedMarks } from "./node-drift";
 import { markRemoved } from "./removed-machines";
+import { systemDaemonSets, systemPodNotes } from "./system-pods";
 
 /** The timeout of one request, in milliseconds. */
 const limit = 2_500;
@@ -46,7 +46,7 @@ export async function queryApi(client: Client, controlPlanes: string[]): Promise
     const answered = state.nodes?.find(({ name }) => ready.names.includes(name))?.name;
     const facts = { endpoint, begins, expires, answered, ...state };
     if (ready.status === 200)
-      return { ...facts, milliseconds, extensions, dnsPods: await dnsNotes(getter(client), state) };
+      return { ...facts, milliseconds, extensions, systemPods: await systemPodNotes(getter(client), state) };
     return { ...facts, failure: `HTTP status ${ready.status} at /readyz`, refused: true };
   } catch (error) {
     const servers = controlPlanes.map((address) => `https://${socketAddress(address, apiPort)}`);
@@ -78,6 +78,7 @@ export const stored = [
   "/api/v1/namespaces/kube-system/configmaps/kubeadm-ha-settled",
   "/apis/apps/v1/namespaces/kube-system/deployments/coredns",
   "/apis/apps/v1/namespaces/kube-system/daemonsets/coredns-local",
+  ...systemDaemonSets.map(({ namespace, name }) => `/apis/apps/v1/namespaces/${namespace}/daemonsets/${name}`),
   ...loops.map((name) => `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`),
 ].map((path) => `${path}?resourceVersion=0`);
 
@@ -86,8 +87,9 @@ export const stored = [
  */
 export async function readState(
   getAll: GetAll,
-): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns" | "dnsIsIncomplete" | "allowlist"> & ApiRecords> {
-  const [nodes, admitted, kubeadm, managed, coredns, localDns, ...leases] = await getAll(stored);
+): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns" | "dnsIsIncomplete" | "incomplete" | "allowlist"> & ApiRecords> {
+  const [nodes, admitted, kubeadm, managed, coredns, localDns, ...rest] = await getAll(stored);
+  const leases = rest.slice(systemDaemonSets.length);
   const lacks = findRemovedMarks(managed?.data?.nodes);
   const dnsPods = (coredns?.status?.readyReplicas ?? 0) + (localDns?.status.numberReady ?? 0);
   return {
@@ -96,6 +98,7 @@ export async function readState(
     ),
     dns: coredns?.spec.replicas > 0 || localDns ? dnsPods : undefined,
     dnsIsIncomplete: coredns?.status?.unavailableReplicas > 0 || localDns?.status.numberUnavailable > 0,
+    incomplete: systemDaemonSets.filter((_, i) => rest[i]?.status.numberUnavailable > 0).map(({ name }) => name),
     leaders: Object.fromEntries(leases.flatMap((lease, i) => leaderOf(loops[i], lease))),
     admitted: admitted?.data?.nodes?.split("\n").flatMap((line: string) => line.split(" ")[0] || []),
     allowlist: admitted?.data?.nodes?.split("\n").filter(Boolean),
@@ -123,6 +126,7 @@ function parseNode({ metadata, spec, status }: Json): NodeFacts {
     address: status.addresses?.find(({ type }: Json) => type === "InternalIP")?.address ?? "",
     version: status.nodeInfo?.kubeletVersion?.replace(/^v/, "") ?? "",
     ready: ready?.status === "True",
+    ...(ready?.status === "Unknown" && { isSilent: true }),
     conditions: [
       ...(ready === undefined || ready.status === "True" ? [] : [ready.message]),
       ...conditions.filter(({ type, status }) => type !== "Ready" && status === "True").map(({ type }) => type),

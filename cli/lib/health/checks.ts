@@ -1,7 +1,9 @@
 import { docs } from "../../../components/util/manual";
+import { quorumOf } from "../../../components/util/quorum";
 import { runsBalancer } from "../roles";
 import { ending, renewNow, renewWithKubeadm } from "./certificates";
 import { etcdReport } from "./etcd";
+import { findMinority } from "./etcd-member";
 import { type Facts, isReachable, type Listed } from "./facts";
 import type { Finding, Found } from "./finding";
 import { machineFindings } from "./machine-checks";
@@ -127,9 +129,17 @@ function virtualIpFindings(facts: Facts): Finding[] {
   return [finding("degraded", holders.join(", ") || "load balancers", found)];
 }
 
+const regainQuorum = `start or reconnect the failed members with their data; if they are permanently lost, see ${docs}/recovery.md`;
+
+function minorityFindings(facts: Facts): Finding[] {
+  const { running, all = 0 } = findMinority(facts) ?? {};
+  const found = `quorum is lost: ${running} of ${all} members are running, ${quorumOf(all)} are needed`;
+  return running === undefined ? [] : [finding("broken", "etcd", ["etcd-quorum-lost", found, regainQuorum])];
+}
+
 function etcdFindings(facts: Facts): Finding[] {
   const etcd = etcdReport(facts);
-  if (etcd === undefined) return [];
+  if (etcd === undefined) return minorityFindings(facts);
   const { voters, healthy, quorum, bytes, quotaBytes = Number.POSITIVE_INFINITY } = etcd;
   const broken: Found[] = [];
   const degraded: Found[] = [];
@@ -139,7 +149,7 @@ function etcdFindings(facts: Facts): Finding[] {
     broken.push([
       "etcd-quorum-lost",
       `quorum is lost: ${healthy} of ${voters} members are healthy, ${quorum} are needed`,
-      `start or reconnect the failed members with their data; if they are permanently lost, see ${docs}/recovery.md`,
+      regainQuorum,
     ]);
   for (const alarm of etcd.errors.filter((error) => /alarm/i.test(error)))
     broken.push(

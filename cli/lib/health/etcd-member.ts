@@ -1,4 +1,6 @@
 import { docs } from "../../../components/util/manual";
+import { quorumOf } from "../../../components/util/quorum";
+import { hasMember } from "../roles";
 import { reportingMember } from "./etcd";
 import { type Facts, isReachable, type MachineFacts } from "./facts";
 import type { Found, Note } from "./finding";
@@ -16,13 +18,26 @@ export function slowMembers({ machines }: Facts): Note[] {
   });
 }
 
-export function memberFindings(facts: Facts, { etcd, etcdSeconds = 0 }: MachineFacts): Found[] {
+/** After a start, a member accepts connections, but answers no request until it has a quorum. */
+const isWaiting = ({ etcd, etcdSeconds = 0 }: MachineFacts): boolean => etcd === undefined && etcdSeconds > slowSeconds;
+
+/** Counts the members if the API is down, and too few of them run for a quorum. A silent member is then not at fault. */
+export function findMinority(facts: Facts): { running: number; all: number } | undefined {
+  const members = facts.listed.filter((each) => hasMember(facts, each)).map(({ name }) => facts.machines[name]);
+  const running = members.filter((each) => isReachable(each) && (each.etcd !== undefined || isWaiting(each))).length;
+  const isMinority = facts.api.failure !== undefined && running > 0 && running < quorumOf(members.length);
+  return isMinority && !reportingMember(facts)?.healthy ? { running, all: members.length } : undefined;
+}
+
+export function memberFindings(facts: Facts, machine: MachineFacts): Found[] {
+  const { etcd } = machine;
   const reference = reportingMember(facts);
   if (etcd?.overloaded)
     return [
       ["etcd-member-slow", "the etcd member is slow: it has a leader, but its health check timed out", checkLoad],
     ];
-  if (etcd === undefined && etcdSeconds > slowSeconds)
+  if (isWaiting(machine) && findMinority(facts)) return [];
+  if (isWaiting(machine))
     return [["etcd-member-down", "the etcd member does not respond; it runs, but is overloaded or frozen", checkLoad]];
   if (etcd === undefined)
     return [

@@ -64,8 +64,10 @@ export interface ApiFacts {
   /** The number of ready CoreDNS pods. Undefined if CoreDNS was not found or is scaled to zero. */
   dns?: number;
   dnsIsIncomplete?: boolean;
-  /** The nodes whose CoreDNS pod is not ready. */
-  dnsPods?: Note[];
+  /** The names of the `systemDaemonSets` that have unavailable pods. */
+  incomplete?: string[];
+  /** The pods of CoreDNS, kube-proxy and flannel that do not run. */
+  systemPods?: Note[];
   /** The admission webhooks and APIServices that are down. */
   extensions?: Note[];
   /** The validity period of the admin client certificate, in milliseconds since 1970. */
@@ -80,6 +82,8 @@ export interface NodeFacts {
   /** The kubelet's version, without "v". */
   version: string;
   ready: boolean;
+  /** True if the kubelet has stopped reporting. */
+  isSilent?: boolean;
   /** The reason why the Node is not Ready, if any, followed by its other true conditions, such as DiskPressure. */
   conditions: string[];
   schedulable: boolean;

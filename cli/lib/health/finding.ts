@@ -96,7 +96,7 @@ export interface Note {
   /** The name of the machine, or `API`. */
   on: string;
   /** Later versions may add values. */
-  kind: "webhook-down" | "api-service-down" | "not-checked" | "etcd-slow" | "dns-pod-down";
+  kind: "webhook-down" | "api-service-down" | "not-checked" | "etcd-slow" | "dns-pod-down" | "pod-waiting";
   /** A description of the observation. */
   found: string;
   /** What to do about it. */

@@ -86,7 +86,7 @@ export function report(facts: Facts): Report {
     time: new Date(now).toISOString(),
     state: worst ?? "whole",
     findings,
-    notes: [...(api.extensions ?? []), ...(api.dnsPods ?? []), ...slowMembers(facts)],
+    notes: [...(api.extensions ?? []), ...(api.systemPods ?? []), ...slowMembers(facts)],
     endpoint: {
       url: api.endpoint,
       ready: api.failure === undefined,

@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { dnsNotes } from "../../../../../cli/lib/health/dns";
 import { withLastErrors } from "../../../../../cli/lib/health/last-errors";
 import { findRemovedMarks } from "../../../../../cli/lib/health/node-drift";
 import { report } from "../../../../../cli/lib/health/report";
+import { systemPodNotes } from "../../../../../cli/lib/health/system-pods";
 import * as ssh from "../../../../../cli/lib/ssh/ssh";
 import { plain, screen } from "../../../../../cli/status/screen";
 import { found, listed, whole } from "../../../../support/healthy-cluster";
@@ -68,5 +68,7 @@ test("a CoreDNS pod that is not ready is named only on a Ready node", async () =
     spec: { nodeName: nodes[i].name },
     status: { conditions: [{ type: "Ready", status }] },
   }));
-  expect(await dnsNotes(async () => [{ items }], { nodes, dnsIsIncomplete: true })).toMatchObject([{ on: "cp-2" }]);
+  expect(await systemPodNotes(async () => [{ items }], { nodes, dnsIsIncomplete: true })).toMatchObject([
+    { on: "cp-2" },
+  ]);
 });

@@ -2,6 +2,7 @@
 # Backs up this machine's etcd member, or lists the backups.
 #
 #   backup.sh         takes a backup; kubeadm-ha-backup.timer runs this
+#   backup.sh first   starts that service on a new member
 #   backup.sh list    lists the backups on this machine, newest first: age, revision, size and file
 #
 # The settings are in /etc/kubeadm-ha/backup. The result is recorded in /var/lib/kubeadm-ha/last-backup, the metrics and
@@ -27,17 +28,17 @@ reason() {
   echo "${said:-the backup exited with status $attempted}"
 }
 
-main() {
+# An encrypted backup can rebuild the stack only with the settings that the update stores last. An etcd cluster without
+# Kubernetes never gets them.
+start_first() {
+  local part=settings
+  until [ ! -f "$BACKUP_SETTINGS/recipients" ] || [ "$SECONDS" -ge 300 ] ||
+    cmp -s "$BACKUP_SETTINGS/recipients" "$STATE/recovery/$part/recipients"; do sleep 1; done
+  systemctl start --no-block kubeadm-ha-backup.service
+}
+
+take_backup() {
   local log
-  # shellcheck source=/dev/null
-  . "$BACKUP_SETTINGS/settings"
-  # The proxy settings are read from $INPUT.
-  # shellcheck disable=SC2034
-  INPUT=$BACKUP_SETTINGS
-  if [ "${1:-}" = list ]; then
-    backup_list
-    return
-  fi
   mkdir -p "$STATE" /run/kubeadm-ha
   exec 9>/run/kubeadm-ha/backup.lock
   flock 9
@@ -48,6 +49,19 @@ main() {
   backup_clear
   backup_note "$([ "$attempted" = 0 ] || reason "$log")"
   return "$attempted"
+}
+
+main() {
+  # shellcheck source=/dev/null
+  . "$BACKUP_SETTINGS/settings"
+  # The proxy settings are read from $INPUT.
+  # shellcheck disable=SC2034
+  INPUT=$BACKUP_SETTINGS
+  case ${1:-} in
+    list) backup_list ;;
+    first) start_first ;;
+    *) take_backup ;;
+  esac
 }
 
 main "$@" </dev/null

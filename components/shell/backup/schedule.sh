@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
 # Sets up scheduled etcd backups on a machine that runs an etcd member: the systemd timer, its settings and the binaries
 # it needs. Sourced, never run.
-# Input: backup.sh, and snapshots/ (see backup/files.ts) unless backups are disabled.
+# Input: backup.sh, and snapshots/ (see backup/files.ts) unless backups are disabled; awaits-restore, in an empty cluster
+# that is created for a restore.
 load shell/software/bundle shell/host/packages shell/software/images shell/backup/save shell/host/unit
 load shell/backup/retention
 
 BACKUP_UNITS=/etc/systemd/system
 BACKUP_TIMER=kubeadm-ha-backup.timer
+# A transient unit.
+BACKUP_FIRST=kubeadm-ha-first-backup.service
 # The directory for the backup script and its shell libraries. It keeps their relative paths, so that `load` works.
 BACKUP_HOME=/usr/local/lib/kubeadm-ha
 BACKUP_PROGRAM=$BACKUP_HOME/snapshots/backup.sh
@@ -38,10 +41,19 @@ backup_configure() {
   for file in "$INPUT"/snapshots/kubeadm-ha-backup.*; do
     if unit_install "$file" "$BACKUP_UNITS/${file##*/}"; then changed=1; fi
   done
-  if [ "$changed" = 0 ] && systemctl is-active --quiet "$BACKUP_TIMER"; then return 0; fi
-  save_original "$BACKUP_UNITS/timers.target.wants/$BACKUP_TIMER"
-  systemctl enable --quiet "$BACKUP_TIMER"
-  systemctl restart "$BACKUP_TIMER"
+  if [ "$changed" != 0 ] || ! systemctl is-active --quiet "$BACKUP_TIMER"; then
+    save_original "$BACKUP_UNITS/timers.target.wants/$BACKUP_TIMER"
+    systemctl enable --quiet "$BACKUP_TIMER"
+    systemctl restart "$BACKUP_TIMER"
+  fi
+  backup_start_first
+}
+
+# Starts a member's first backup in the background. Otherwise, a rollout could replace every member before its timer.
+backup_start_first() {
+  [ ! -f "$BACKUP_REPORT" ] && [ ! -e "$INPUT/awaits-restore" ] && ! systemctl is-active --quiet "$BACKUP_FIRST" ||
+    return 0
+  systemd-run --quiet --collect "--unit=$BACKUP_FIRST" /bin/bash "$BACKUP_PROGRAM" first
 }
 
 # Uploads a small file, unless that has already succeeded with this destination. A failure is only a warning, because an
@@ -116,10 +128,15 @@ backup_now() {
   backup_save
 }
 
+backup_cancel_first() {
+  ! systemctl is-active --quiet "$BACKUP_FIRST" || systemctl stop "$BACKUP_FIRST"
+}
+
 # backup_remove: disables scheduled backups. Existing backups are kept.
 backup_remove() {
   [ -f "$BACKUP_UNITS/$BACKUP_TIMER" ] || return 0
   systemctl disable --quiet --now "$BACKUP_TIMER"
+  backup_cancel_first
   # shellcheck source=/dev/null
   (. "$BACKUP_SETTINGS/settings" && backup_forget)
   rm -rf "$BACKUP_UNITS"/kubeadm-ha-backup.* "$BACKUP_SETTINGS" "$BACKUP_HOME/snapshots" \

@@ -143,7 +143,7 @@ bundle_runtime() {
 BUNDLE_IMPORTED=$CONTAINERD_DATA/kubeadm-ha
 
 # bundle_missing_archives: prints "SUM FILE" for each archive with an image that containerd does not have. Call
-# bundle_use first. Imported images can disappear, because the kubelet removes unused images when the disk fills.
+# bundle_use first. An imported image can disappear if it is not pinned, or if somebody deletes it.
 bundle_missing_archives() {
   local file sum there
   there=$([ ! -d "$BUNDLE_IMPORTED" ] || ctr -n k8s.io images list -q)
@@ -174,7 +174,19 @@ bundle_import() {
     logged prepare bundle_unpack "$BUNDLE_FILES/$file" || fail "containerd could not import $file from the bundle"
     mkdir -p "${marker%/*}"
     sed -n 's/^unpacking \([^ ]*\) .*/\1/p' "$WORK/unpacked" >"$marker"
+    bundle_label_images pinned "$marker"
   done <<<"$missing"
+}
+
+# bundle_label_images pinned|"" FILE: pins or releases those images in FILE that containerd has. The kubelet's garbage
+# collection skips a pinned image.
+bundle_label_images() {
+  local image there
+  [ -s "$2" ] || return 0
+  there=$(ctr -n k8s.io images list -q)
+  while read -r image; do
+    ctr -n k8s.io images label "$image" "io.cri-containerd.pinned=$1" >/dev/null </dev/null
+  done < <(grep -xFf "$2" <<<"$there")
 }
 
 # bundle_unpack FILE: imports an archive with --local, which is twice as fast as containerd's default transfer service.

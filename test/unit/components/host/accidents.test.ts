@@ -88,7 +88,7 @@ test("an existing node keeps the name in its certificate, without a restart or d
     { openssl: "echo ' commonName = system:node:cp-1'", hostname: "echo cp-1.novalocal" },
   );
   machine.run(["shell/host/baseline"], "baseline_record kubelet");
-  for (const _ of [1, 2]) expect(machine.step("rollout/pin-name.sh", []).status).toBe(0);
+  for (const _ of [1, 2]) expect(machine.step("rollout/pin.sh", []).status).toBe(0);
   expect(machine.content(flags)).toBe('KUBELET_KUBEADM_ARGS="--hostname-override=cp-1 --node-ip=10.0.0.1"\n');
   expect(machine.run(["shell/host/baseline"], "baseline_drift").stdout).toBe("");
   expect(machine.read("calls")).not.toContain("systemctl");

@@ -8,8 +8,8 @@ export const reboot = {
   description: [
     "Reboots all machines, or the selected machines, while the cluster keeps running. For each machine, it " +
       "checks etcd's quorum, drains the node, moves the etcd leadership and the virtual IP away, reboots, waits " +
-      "until the machine is healthy, and uncordons it. It stops at the first failure. Run the same command " +
-      "again to resume.",
+      "until the machine is healthy, uncordons it, and waits until its workloads are available again. It stops at " +
+      "the first failure. Run the same command again to resume.",
     "Without --yes, it only shows the order, and what each drain would delete or wait for. A cluster's only " +
       "load balancer is rebooted only if you name it, because the API is then unreachable.",
   ],
@@ -28,7 +28,10 @@ export const reboot = {
       description:
         "how many workers reboot at the same time (default: upgrade.maxUnavailable, or 10% of the selected workers)",
     },
-    timeout: { value: "SECONDS", description: "the time limit for each drain, boot and health check", default: "600" },
+    timeout: {
+      value: "SECONDS",
+      description: "the time limit for each wait (default: upgrade.drainTimeout for the drain, otherwise 600)",
+    },
     cancel: { description: "abandon an unfinished run, and uncordon the nodes that it cordoned" },
     ...clusterFlags,
   },

@@ -1,20 +1,24 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { drainFiles } from "../../components/machine-spec/drain";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
+import { dataDeadline } from "../../components/remote/step-kinds";
 import { type ProxyOptions, proxyFiles } from "../../components/util/proxy";
 import { runsBalancer } from "../lib/roles";
-import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
+import { failures, type MachineStep, runStep } from "../lib/ssh/run-step";
 import type { Observed } from "./order";
 
 export interface Settings {
-  /** The time limit for each wait, in seconds. */
+  /** The time limit for the boot and for each health check, in seconds. */
   timeout: number;
+  /** The time limit for each wait of the drain, in seconds. */
+  drainTimeout?: number;
   command?: string;
   proxy?: ProxyOptions;
 }
 
 export function rebootStep(
   action: string,
-  { timeout, command, proxy }: Settings,
+  { timeout, drainTimeout, command, proxy }: Settings,
 ): MachineStep<"reboot", ListedMachine> {
   const verbose = action === "reboot" || action === "finish";
   return {
@@ -23,10 +27,10 @@ export function rebootStep(
     input: ({ name }) => ({
       name,
       timeout: `${timeout}`,
+      ...drainFiles(drainTimeout),
       ...(command !== undefined && { command, ...proxyFiles(proxy) }),
     }),
-    // The user's command and the etcd lock may take an hour together.
-    deadline: verbose ? timeout + 3600 : 150,
+    deadline: verbose ? timeout + dataDeadline : 150,
     verbose,
   };
 }
@@ -59,7 +63,9 @@ export async function rebootMachine(cluster: ListedCluster, machine: Observed, s
       await awaitBoot(machine, settings);
     }
     state = `has booted, but is not healthy${cordoned}`;
-    await runOrThrow([machine], rebootStep("finish", settings));
+    const [error] = failures([machine], await runStep([machine], rebootStep("finish", settings)));
+    if (error?.includes("has not recovered from the drain")) state = "has booted, and is healthy";
+    if (error !== undefined) throw new Error(error);
     return [];
   } catch (error) {
     return [`${(error as Error).message}\n${machine.name} ${state}.`];

@@ -20,11 +20,12 @@ interface RebootOptions {
 
 export async function rebootMachines(flags: Flags, names: string[]): Promise<number> {
   const batchSize = flags.batch === undefined ? undefined : parseCount("--batch", flags.batch);
-  const timeout = parseCount("--timeout", flags.timeout);
+  const timeout = flags.timeout === undefined ? undefined : parseCount("--timeout", flags.timeout);
   const state = await readStackState(flags.stack, { showSecrets: true });
   const cluster = openCluster(state, flags.cluster);
   const { install, upgrade }: RebootOptions = state.findComponent("KubeadmCluster", cluster.name)?.inputs ?? {};
-  const settings = { timeout, command: flags.command, proxy: install?.proxy };
+  const limits = { timeout: timeout ?? 600, drainTimeout: timeout ?? cluster.drainTimeout };
+  const settings = { ...limits, command: flags.command, proxy: install?.proxy };
   const balancers = cluster.machines.filter(({ role }) => role === "load-balancer");
   const selected = select(cluster, names, flags).filter((machine) => {
     const skipped = names.length === 0 && !flags.cancel && balancers.length === 1 && machine === balancers[0];

@@ -11,7 +11,7 @@ services_name() {
 services_drift() {
   local unit
   baseline_drift | sed '/ static_pods$/d'
-  for unit in $(health_services) $(cd /etc/systemd/system && ls kubeadm-ha-{approve.service,*.timer} 2>/dev/null); do
+  for unit in $(health_services) $(cd /etc/systemd/system && ls kubeadm-ha-{{approve,drain}.service,*.timer} 2>/dev/null); do
     # The approver restarts regularly, so "activating" counts as running.
     [[ $(systemctl is-enabled "$unit" 2>&1) != @(disabled|masked*) && $(systemctl is-active "$unit") == activ* ]] ||
       echo "service $unit"

@@ -5,6 +5,14 @@ import { say } from "../lib/output";
 import type { Vm } from "../lib/preview/vms";
 import { readCluster, requireNames } from "../lib/stack/stack";
 import type { replace } from "./command";
+import {
+  describeBackups,
+  describeVolumes,
+  inspectVolumes,
+  refuseDataLoss,
+  releaseDown,
+  separateReplicas,
+} from "./data";
 import { awaitHealthy, inspectMachines } from "./health";
 import { previewReplacement, type Survey, surveyVms, update } from "./updates";
 
@@ -16,13 +24,13 @@ export async function replaceMachines(flags: Flags, names: string[]): Promise<nu
     throw new Error(`no machine comes from AwsMachines or VirtualMachines; see ${docs}/nodes.md#replace-a-node`);
   const due = await markDown(select(survey, names), names, flags);
   await refuseDestruction(survey.destroyed, flags);
-  if (!flags.yes) return printOrder(survey, due);
+  const order = await reviewData(survey, due, flags);
+  if (!flags.yes) return printOrder(order, survey.hasChanges);
   // A plain update would fail on a VM that is down or cannot join.
   if (survey.hasChanges && !due.some(({ isAbsent }) => isAbsent)) {
     say("Applying the stack's pending changes.");
     update(flags.stack);
   }
-  const order = survey.order(due);
   for (const [i, batch] of order.entries()) {
     say(`[${i + 1}/${order.length}] ${joinNames(batch)}`);
     try {
@@ -74,20 +82,46 @@ async function refuseDestruction(destroyed: string[], flags: Flags): Promise<voi
     );
 }
 
+/** Returns the machines whose data is lost if the VMs `replaced` are replaced, and the machines `destroyed` are deleted. */
+function listDoomed(replaced: Vm[], destroyed: string[]): string[] {
+  return [...new Set([...replaced.filter(({ isEmpty }) => !isEmpty).map(({ name }) => name), ...destroyed])];
+}
+
+/** Lists the data that is destroyed, and refuses to destroy volumes without consent. Returns the batches. */
+async function reviewData(survey: Survey, due: Vm[], flags: Flags): Promise<Vm[][]> {
+  const doomed = listDoomed(due, survey.destroyed);
+  if (doomed.length === 0) return survey.order(due);
+  const cluster = await readCluster(flags);
+  const [volumes, backups] = await Promise.all([inspectVolumes(cluster, doomed), describeBackups(cluster, doomed)]);
+  if (flags.yes && !flags["delete-volumes"]) refuseDataLoss(volumes);
+  const needsFlag = volumes.losses.length > 0 && !flags["delete-volumes"];
+  const lines = [...describeVolumes(volumes), ...(needsFlag ? ["That needs --delete-volumes."] : []), ...backups];
+  process.stdout.write(lines.map((line) => `${line}\n`).join(""));
+  // Machines that are down need no drain, and may need each other to become healthy.
+  const split = (batch: Vm[]): Vm[][] => (batch[0].isAbsent ? [batch] : separateReplicas(batch, volumes.storage));
+  return survey.order(due).flatMap(split);
+}
+
 async function replaceBatch(batch: Vm[], names: string[], flags: Flags): Promise<void> {
   const replacement = await previewReplacement(batch, flags.stack);
   const others = replacement.destroyed.filter((machine) => !batch.some(({ name }) => name === machine));
   await refuseDestruction(others, flags);
   const named = batch.map(({ name }) => name).filter((name) => names.includes(name));
   if (!batch.every(({ isAbsent }) => isAbsent)) await awaitHealthy(flags, named);
+  // A workload may have created a volume since the command started.
+  const cluster = await readCluster(flags);
+  const doomed = listDoomed(batch, others);
+  const volumes = await inspectVolumes(cluster, doomed);
+  if (!flags["delete-volumes"]) refuseDataLoss(volumes);
+  await releaseDown(cluster, volumes, doomed);
   update(flags.stack, replacement.flags);
 }
 
-function printOrder({ order, hasChanges }: Survey, due: Vm[]): number {
+function printOrder(order: Vm[][], hasChanges: boolean): number {
   const lines = [
-    ...order(due).map((batch, i) => `${i + 1}. ${joinNames(batch)}`),
+    ...order.map((batch, i) => `${i + 1}. ${joinNames(batch)}`),
     ...(hasChanges ? ["--yes also applies the stack's pending changes, which 'kubeadm-ha plan' shows."] : []),
-    due.length === 0 ? "No machine to replace." : "Add --yes to replace the machines in this order.",
+    order.length === 0 ? "No machine to replace." : "Add --yes to replace the machines in this order.",
   ];
   process.stdout.write(`${lines.join("\n")}\n`);
   return 0;

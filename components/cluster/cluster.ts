@@ -6,7 +6,14 @@ import { checkChanges } from "./phases/check";
 import { initControlPlane, installFlannel, joinNodes, recordMembers } from "./phases/create";
 import { createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
 import { storeBackupKeys, storeSettings } from "./phases/recovery";
-import { completeRotation, configureDns, reconcileMembership, rollOutChanges, setUpMaintenance } from "./phases/update";
+import {
+  awaitWorkloads,
+  completeRotation,
+  configureDns,
+  reconcileMembership,
+  rollOutChanges,
+  setUpMaintenance,
+} from "./phases/update";
 import { type ClusterOutputs, verifyCluster } from "./phases/verify";
 import { clusterType, recordedInputs, resourceOptions } from "./registration";
 import { type ClusterSpec, validateCluster } from "./validation/cluster-spec";
@@ -81,5 +88,6 @@ export function declarePhases(
   // Finish after all changes, so that a recovery never starts from settings that were not applied.
   const changes = { membership, dns, remainingAddons, rotation };
   storeSettings(cluster, { recovery, changes });
+  awaitWorkloads(cluster, { pki, changes });
   return verifyCluster(cluster, { pki, controlPlane, flannel, joined, addons, changes });
 }

@@ -178,6 +178,11 @@ export class Guard {
     return !isOld && (await this.previous) === undefined;
   }
 
+  async hasNewGeneration(): Promise<boolean> {
+    const previous = await this.previous;
+    return previous !== undefined && previous.generation !== this.args.generation;
+  }
+
   /** An existing cluster gets only a warning, because its CIDRs cannot be changed. */
   private async checkOverlaps(): Promise<GuardResult> {
     const { problems = [], mayExist } = this.args.overlaps ?? {};

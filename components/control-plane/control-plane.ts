@@ -10,6 +10,7 @@ import type { ControlPlaneOptions } from "../kubeadm/options";
 import { controlPlanePatches, patchFiles } from "../kubeadm/patches";
 import { securityFiles } from "../kubeadm/security";
 import { withoutPortCheck, withSharedPort } from "../kubeadm/shared-port";
+import { drainFiles } from "../machine-spec/drain";
 import { clusterAddress, instanceOf } from "../machine-spec/machine";
 import { nodeOf } from "../machine-spec/node";
 import { serviceScripts, updateScripts } from "../remote/installed-scripts";
@@ -45,6 +46,8 @@ export interface ControlPlaneArgs {
   backup?: pulumi.Input<{ [path: string]: string }>;
   /** Whether a load balancer on each node also listens on the API server's port. */
   sharesPort?: boolean;
+  /** `upgrade.drainTimeout` in seconds. */
+  drainTimeout?: number;
   options: ControlPlaneOptions;
 }
 
@@ -188,18 +191,19 @@ export function removalStep({
   pki,
   options,
   etcdEndpoints,
-}: Pick<ControlPlaneArgs, "pki" | "options" | "etcdEndpoints">): BundledStep<"removeControlPlane"> {
+  drainTimeout,
+}: Pick<ControlPlaneArgs, "pki" | "options" | "etcdEndpoints" | "drainTimeout">): BundledStep<"removeControlPlane"> {
   return {
     kind: "removeControlPlane",
     args: removalArgs,
     input: pulumi.output(pki).apply(
       (files): InputFiles<"removeControlPlane"> => ({
         "pki/ca.crt": files["ca.crt"],
+        ...drainFiles(drainTimeout),
         ...(etcdEndpoints ? {} : { "etcd-data-dir": `${options.etcd?.dataDir ?? defaultDataDir}\n` }),
       }),
     ),
-    // In seconds. Long enough to drain the node, to wait for the etcd lock, and to wait for etcd quorum.
-    deadline: 1800,
+    deadline: dataDeadline,
   };
 }
 

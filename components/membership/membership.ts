@@ -8,7 +8,7 @@ import { renderDeleteStep } from "../remote/render";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { type BundledStep, sshBundle } from "../remote/ssh-bundle";
-import { type Files, stepName } from "../remote/step-kinds";
+import { dataDeadline as deadline, type Files, stepName } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
 import { fingerprint } from "../util/fingerprint";
 import { prefixPaths } from "../util/shell-words";
@@ -30,21 +30,15 @@ export interface MembershipArgs {
   allowlistRevision: pulumi.Input<string>;
 }
 
-/** Seconds that the drain of one node may take. */
-const drainLimit = 300;
-
-/**
- * The time limit in seconds for removing all nodes. It is very long because the number of nodes to remove is unknown
- * here. Each drain has its own shorter limit.
- */
-const deadline = 4 * 3600;
-
 /**
  * Reconciles the cluster's Nodes with the configuration: sets labels, taints and provider IDs, and removes the nodes
  * that are no longer configured. It runs after new nodes have joined, so that evicted pods can move there, and before
  * Pulumi deletes any machine. ARCHITECTURE.md has a diagram.
  */
 export class Membership extends pulumi.ComponentResource {
+  /** Changes each time the Nodes are reconciled. */
+  readonly revision: pulumi.Output<string>;
+
   constructor(name: string, args: MembershipArgs, opts?: pulumi.ComponentResourceOptions) {
     const { controlPlanes, pools, schedulable, stackedEtcd: voters } = args;
     const members = pools.map(({ name, labels = {}, taints = [], machines }) => ({
@@ -66,18 +60,19 @@ export class Membership extends pulumi.ComponentResource {
     // This trigger makes Pulumi reconcile the Nodes again if the user reverts the configuration after a failed update.
     // The failed update may already have removed or tainted a node.
     const listed = changeToken("nodeList", name, [...controlPlanes.map(instanceOf), nodes], { parent: this });
-    runOnAny(
+    const reconciled = runOnAny(
       "reconcileNodes",
       name,
       {
         machines: controlPlanes,
-        args: [workers.join(","), `${drainLimit}`],
+        args: [workers.join(",")],
         input: pulumi.all([files, args.leave.input]).apply(([files, leave]) => ({ ...files, ...leave })),
         deadline,
         replaceOn: [nodes, args.allowlistRevision, listed],
       },
       { parent: this, dependsOn: departed },
     );
+    this.revision = reconciled.id;
     this.registerOutputs();
   }
 }

@@ -2,10 +2,9 @@
 # Reconciles the cluster's Nodes with the configuration: sets labels, taints and provider IDs, and removes the nodes
 # that are no longer configured.
 #
-#   reconcile.sh WORKERS DRAIN
+#   reconcile.sh WORKERS
 #
 # WORKERS: the names of all configured workers, comma-separated. May be empty.
-# DRAIN: the time limit in seconds for draining one worker.
 # Input:
 # - control-planes/<name>.yaml and workers/<name>.yaml: the desired Nodes. Their annotations kubeadm-ha/taints and
 #   kubeadm-ha/labels list the taints and labels that kubeadm-ha manages.
@@ -18,8 +17,8 @@
 # - Only two kinds of nodes are removed: workers with the label kubeadm-ha/pool, and control-plane nodes that were
 #   dropped from the configuration but could not remove themselves.
 # - Only labels and taints that kubeadm-ha or kubeadm has set are removed.
-# - A node is drained before it is deleted, respecting disruption budgets. If the drain times out, the Node is kept and
-#   the error lists the remaining pods. A node that is not Ready is deleted without a drain.
+# - A node is drained before it is deleted (shell/kube/drain.sh). If a wait of the drain times out, the Node is kept. A
+#   node that is not Ready is deleted without a drain.
 # - A voting etcd member is removed only if quorum holds.
 # - If a configured control-plane node is missing from the cluster, the script fails after it has done all other work.
 set -euo pipefail
@@ -179,7 +178,7 @@ set_ids() {
   done <"$INPUT/provider-ids"
 }
 
-# remove_others WORKERS DRAIN: drains and deletes the workers that are not in WORKERS.
+# remove_others WORKERS: drains and deletes the workers that are not in WORKERS.
 remove_others() {
   local node pool ready leaving=()
   while IFS='|' read -r node _ _ _ pool _; do
@@ -195,7 +194,12 @@ remove_others() {
     ready=$(drain_readiness "$node")
     [ -z "$ready" ] || drain_mark "$node"
   done
-  for node in ${leaving[@]+"${leaving[@]}"}; do drain_and_delete "$node" "$2"; done
+  for node in ${leaving[@]+"${leaving[@]}"}; do
+    drain_leaving "$node"
+    drain_await_workloads "$node"
+    kube_retry delete node "$node" --ignore-not-found --wait=false
+    say "$node has left the cluster"
+  done
 }
 
 remove_control_planes() {
@@ -254,7 +258,7 @@ warn_missing_workers() {
 }
 
 main() {
-  local workers=$1 seconds=$2 file
+  local workers=$1 file
   kube_require_here
   poll 60 "the cluster's node allowlist" allowlist_read
   begin "reconciling the Nodes"
@@ -272,7 +276,7 @@ main() {
     KUBE_TIMEOUT=15 CAUSE=explain_webhook \
       poll 120 "the API server to accept the Node updates" kube_apply --field-manager=kubeadm-ha -f "$INPUT/apply"
   remove_control_planes
-  remove_others "$workers" "$seconds"
+  remove_others "$workers"
   warn_missing_workers "$workers"
   refuse_missing
 }

@@ -41,7 +41,7 @@ read_allowlist() {
 depart() {
   local name=$1 status=0
   begin "removing $name from the cluster"
-  (on_machine "$name" leave 2000) || status=$?
+  (on_machine "$name" leave "$DEADLINE") || status=$?
   [ "$status" != 0 ] || return 0
   ssh_is_unreachable "$status" || exit "$status"
   (cd "$INPUT/$name" && bastion_require "$name" "$status") || exit

@@ -41,23 +41,8 @@ removed_reapply() {
 # Lets shell/membership/fence.sh read the allowlist on a worker. A webhook that rejects roles must not block updates.
 removed_grant_read() {
   local error
-  error=$(removed_role | kube_apply --field-manager=kubeadm-ha -f - 2>&1) ||
+  error=$(kube_node_role "$ALLOWLIST_CONFIGMAP" | kube_apply --field-manager=kubeadm-ha -f - 2>&1) ||
     warn "workers may not notice their removal, because the Role $ALLOWLIST_CONFIGMAP was not applied: ${error:0:300}"
-}
-
-removed_role() {
-  cat <<YAML
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata: { name: $ALLOWLIST_CONFIGMAP, namespace: kube-system }
-rules: [{ apiGroups: [""], resources: [configmaps], resourceNames: [$ALLOWLIST_CONFIGMAP], verbs: [get] }]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata: { name: $ALLOWLIST_CONFIGMAP, namespace: kube-system }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: $ALLOWLIST_CONFIGMAP }
-subjects: [{ apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }]
-YAML
 }
 
 # The machines are in the expression, because a ConfigMap as a parameter would make each API server cache all

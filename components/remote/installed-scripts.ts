@@ -35,8 +35,8 @@ export function scriptFiles(scripts: string[]): Record<string, string> {
 export const serviceScripts: InstalledScript[] = ["control-plane/approver/approve.sh", "backup/backup.sh"];
 
 /**
- * Updates those `serviceScripts` that a machine has. It must not wait for other machines, because their joins may need
- * the fixed approver.
+ * Updates those `serviceScripts` that a machine has, and installs the service for drains on a control-plane node. It
+ * must not wait for other machines, because their joins may need the fixed approver.
  */
 export function updateScripts(
   kind: "updateScripts" | "updateEtcdScripts",
@@ -44,6 +44,7 @@ export function updateScripts(
   machine: ManagedMachine,
   opts: pulumi.CustomResourceOptions,
 ): Step {
-  const code = { installs: serviceScripts, also: [codeRevision(serviceScripts)] };
+  const scripts = kind === "updateScripts" ? [...serviceScripts, "shell/kube/relay.sh"] : serviceScripts;
+  const code = { installs: serviceScripts, also: [codeRevision(scripts)] };
   return runOn(kind, component, { machine, args: [], input: {}, deadline: 120, ...code }, opts);
 }

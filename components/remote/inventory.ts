@@ -42,6 +42,8 @@ export interface ListedCluster {
   copyTo?: { url: string };
   /** The cluster's `upgrade.maxUnavailable`. */
   maxUnavailable?: number;
+  /** The cluster's `upgrade.drainTimeout`, in seconds. */
+  drainTimeout?: number;
   /** The names of the workers, by pool. */
   pools?: Record<string, string[]>;
   machines: ListedMachine[];
@@ -50,7 +52,14 @@ export interface ListedCluster {
 export interface InventoryArgs
   extends Pick<
     ListedCluster,
-    "name" | "kubernetesVersion" | "colocated" | "networkLoadBalancer" | "tokenJoin" | "pools" | "maxUnavailable"
+    | "name"
+    | "kubernetesVersion"
+    | "colocated"
+    | "networkLoadBalancer"
+    | "tokenJoin"
+    | "pools"
+    | "maxUnavailable"
+    | "drainTimeout"
   > {
   /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: pulumi.Input<string>;

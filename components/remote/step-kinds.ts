@@ -148,7 +148,7 @@ export const stepKinds = {
   finishRotation: step("KeyRotation", "finish", "rotation/finish", "rotation/finish.sh", ca),
   scheduleRenewal: step("Maintenance", "<machine>-renewal", "rollout/renewal", "rollout/renewal/timer.sh", "settings"),
   protectHost: step("Maintenance", "<machine>-protect", "rollout/protect", "rollout/protect.sh"),
-  pinNames: step("Maintenance", "node-names", "rollout/pin-name", "rollout/pin-name.sh"),
+  pinNames: step("Maintenance", "node-names", "rollout/pin-name", "rollout/pin.sh"),
   recordBaseline: step("Maintenance", "<machine>-baseline", "rollout/baseline", "rollout/record-baseline.sh"),
 
   sealNodeKeys: step("Recovery", "node-keys", "recovery/seal", "recovery/node-keys.sh", "recipients", "way", ca),
@@ -160,6 +160,8 @@ export const stepKinds = {
   nodeList: resource("list", "Roster"),
   removeUnlisted: resource("depart", "Roster"),
   reconcileNodes: step("Roster", "settle", "roster/roster", "membership/reconcile.sh", "provider-ids", ca),
+  awaitWorkloads: step("KubeadmCluster", "workloads", "roster/workloads", "membership/await-workloads.sh", ca),
+  inspectStorage: script("roster/storage", "membership/storage.sh"),
   teardown: resource("dissolve", "KubeadmCluster"),
   teardownEtcd: resource("etcd-dissolve", "KubeadmCluster", "ExternalEtcd"),
   teardownUnlisted: resource("roster-dissolve", "KubeadmCluster"),

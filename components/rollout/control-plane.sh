@@ -169,6 +169,7 @@ reconcile() {
   keys_tidy
   endpoint_await "$node"
   applied_save_own
+  upgrade_await_workloads "$node"
   say "$node is up to date; restarted pods: ${pods:-none}"
 }
 
@@ -197,6 +198,7 @@ main() {
   if applied_own_is_current && keys_are_current && ! rollback_is_unverified; then
     upgrade_revert "$node"
     [ ! -e "$STATE/republish" ] || republish
+    upgrade_await_workloads "$node"
     say "$node is up to date"
     return
   fi

@@ -17,6 +17,8 @@ export interface MaintenanceArgs {
   certificates?: CertificateOptions;
   /** The directory of node-exporter's textfile collector. */
   metricsDirectory?: string;
+  /** The checksum of the bundle, if the nodes are installed from one. */
+  bundle?: pulumi.Input<string>;
 }
 
 /** Sets up certificate renewal, drift detection and the protection of the control plane. Restarts nothing. */
@@ -31,10 +33,12 @@ export class Maintenance extends pulumi.ComponentResource {
     const protection = { ...step, input: {}, also: [codeRevision([stepKinds.protectHost.script])] };
     for (const machine of [...args.machines, ...(args.loadBalancers ?? [])])
       runOn("protectHost", name, { ...protection, machine }, childOptions(this, opts));
-    // This step runs only once, because a join pins the name itself.
+    // New machines do not rerun this step, because the installation pins their images, and the join pins their names.
     const skipped =
-      "so its node name may depend on its hostname; later, run 'kubeadm-ha repair --rerun settings --yes'";
-    const names = { machines: args.nodes, args: [], input: {}, deadline: 900, replaceOn: [], skipped };
+      "so its node name and its images are not pinned; later, run 'kubeadm-ha repair --rerun settings --yes'";
+    const replaceOn = args.bundle === undefined ? [] : [args.bundle];
+    const words = args.bundle === undefined ? [] : ["bundle"];
+    const names = { machines: args.nodes, args: words, input: {}, deadline: 900, replaceOn, skipped };
     runOnEach("pinNames", name, names, childOptions(this, opts));
     this.registerOutputs();
   }

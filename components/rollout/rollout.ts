@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { identityFile } from "../kubeadm/key-sets";
+import { drainFiles } from "../machine-spec/drain";
 import { planBatches, type Role } from "../machine-spec/order";
 import { changeToken } from "../remote/change-token";
 import { serviceScripts } from "../remote/installed-scripts";
@@ -59,6 +60,10 @@ export interface RolloutArgs {
    * @default 10% of the workers, and at least 1
    */
   maxUnavailable?: number;
+  /** `upgrade.drainTimeout` in seconds. */
+  drainTimeout?: number;
+  /** If true, new members take no first backup. It would have no data, but would be the newest backup. */
+  awaitsRestore?: Promise<boolean>;
   /** Whether the record of the revisions is protected from deletion. */
   protect?: boolean;
 }
@@ -81,12 +86,22 @@ export class Rollout extends pulumi.ComponentResource {
   constructor(name: string, args: RolloutArgs, opts?: pulumi.ComponentResourceOptions) {
     const { etcd, controlPlanes, workers, encryptionKeys, maxUnavailable } = args;
     super("kubeadm-ha:index:Rollout", name, { encryptionKeys }, opts);
+    const untracked = pulumi
+      .output(args.awaitsRestore)
+      .apply((awaitsRestore) => ({ ...drainFiles(args.drainTimeout), ...(awaitsRestore && { "awaits-restore": "" }) }));
     // `also` adds the Kubernetes version to each node's triggers. The Pulumi state then shows the version of each node,
     // even if an upgrade fails halfway.
-    const node = { args: [args.namespaces.join(",")], also: [`Kubernetes ${args.kubernetesVersion}`] };
+    const node = { args: [args.namespaces.join(",")], also: [`Kubernetes ${args.kubernetesVersion}`], untracked };
     let after = raiseQuota(name, args, childOptions(this, opts));
     if (etcd && controlPlanes) after = checkUpgrade(name, { ...args, etcd, controlPlanes }, after);
-    if (etcd) after = update("updateEtcd", "etcdSettings", name, { ...etcd, role: "etcd", args: [], also: [] }, after);
+    if (etcd)
+      after = update(
+        "updateEtcd",
+        "etcdSettings",
+        name,
+        { ...etcd, role: "etcd", args: [], also: [], untracked },
+        after,
+      );
     const withPki = controlPlanes && withCertificates(controlPlanes, args.pki);
     if (controlPlanes && withPki) {
       after = readNewKey(name, controlPlanes, args, after);
@@ -130,6 +145,7 @@ function update<Kind extends StepKind>(
     maxUnavailable?: number;
     args: string[];
     also: string[];
+    untracked: pulumi.Input<Files>;
   },
   after: Options,
 ): Options {
@@ -140,6 +156,7 @@ function update<Kind extends StepKind>(
   const common = {
     deadline: dataDeadline,
     also,
+    untracked: group.untracked,
     installs: kind === "updateWorker" ? undefined : serviceScripts,
   };
   const machines = group.machines.map((each) => ({ ...each, role: group.role }));

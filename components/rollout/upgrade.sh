@@ -2,12 +2,12 @@
 # Drains and uncordons a node during a Kubernetes upgrade. A node is drained only if its kubelet gets a new minor
 # version. Sourced, never run.
 # shellcheck disable=SC2154  # load.sh sets `attempted`
-load shell/kube/node shell/kube/api shell/kube/drain shell/kube/evict shell/kube/disruption
+load shell/kube/node shell/kube/api shell/kube/drain
 
-# Seconds to wait for the drain.
-UPGRADE_DRAIN=300
 # This file is created before an upgrade drains the node, and is deleted when the node is uncordoned.
 UPGRADE_EMPTIED=$STATE/emptied
+# This file exists from that drain until the node's workloads are available again.
+UPGRADE_DISTURBED=$STATE/disturbed-workloads
 # This file exists if the current update changes the node's Kubernetes version.
 UPGRADE_HERE=$INPUT/upgrade
 
@@ -39,15 +39,23 @@ upgrade_drain() {
   [ "$running" = "$(node_version)" ] || : >"$UPGRADE_HERE"
   upgrade_is_minor "$running" || return 0
   begin "draining $1 to upgrade its kubelet from $running to $(node_version)"
-  disruption_announce "$1" warn
-  : >"$UPGRADE_EMPTIED"
-  [ "$(kube_query get node "$1" -o 'jsonpath={.spec.unschedulable}')" = true ] || drain_mark "$1"
-  drain_await_dns "$1"
-  attempt evict_node "$1" "$UPGRADE_DRAIN"
+  attempt drain_node "$1" restarts warn upgrade_cordon
   [ "$attempted" = 0 ] || {
     upgrade_uncordon "$1"
     exit 1
   }
+}
+
+upgrade_cordon() {
+  touch "$UPGRADE_EMPTIED" "$UPGRADE_DISTURBED"
+  [ "$(kube_query get node "$1" -o 'jsonpath={.spec.unschedulable}')" = true ] || drain_mark "$1"
+}
+
+# upgrade_await_workloads NODE: call this last, so that the update after a timeout only repeats the wait.
+upgrade_await_workloads() {
+  [ -f "$UPGRADE_DISTURBED" ] || return 0
+  drain_await_workloads "$1"
+  rm "$UPGRADE_DISTURBED"
 }
 
 # upgrade_uncordon NODE: uncordons the node, unless it was cordoned outside kubeadm-ha.

@@ -36,6 +36,7 @@ main() {
   [ ! -f "$NODE_ADOPTED" ] || adopted_reconcile "$node" "$(cat "$INPUT/address")" kubelet
   if applied_own_is_current && ! rollback_is_unverified; then
     upgrade_revert "$node"
+    upgrade_await_workloads "$node"
     say "$node is up to date"
     return
   fi
@@ -52,6 +53,7 @@ main() {
   software_forget_kubeadm
   fence_install
   applied_save_own
+  upgrade_await_workloads "$node"
   say "$node is up to date"
 }
 

@@ -10,7 +10,7 @@
 # the kubelet's credentials, which may evict the pods on their own node.
 #
 # Guarantees:
-# - Disruption budgets are respected. If they block an eviction for too long, this fails and the machine is not reset.
+# - If a wait of the drain (shell/kube/drain.sh) times out, this fails and the kubelet keeps running.
 # - The script does not wait for pods if the API is unreachable, the cluster is being torn down, or the Node is not
 #   Ready.
 # - A machine that now belongs to a different cluster, has a different node name, or is a control-plane node is not
@@ -19,12 +19,9 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/node shell/kube/drain shell/kube/evict shell/membership/teardown shell/reset/machine shell/kube/api
-load shell/kube/disruption
+load shell/kube/node shell/kube/drain shell/membership/teardown shell/reset/machine shell/kube/api
 
 KUBELET=/etc/kubernetes/kubelet.conf
-# Seconds to wait for the evictions.
-LIMIT=300
 
 # Seconds to wait for the Kubernetes API. It may be briefly unreachable if this update also changes the load balancer.
 PATIENCE=20
@@ -37,30 +34,13 @@ find_node() {
   done
 }
 
-# is_dead: succeeds if the Node named in $node is no longer Ready. Without a working kubelet, evicted pods never
-# terminate.
-is_dead() {
-  local ready
-  ready=$(kube get node "$node" --ignore-not-found -o 'jsonpath=is {.status.conditions[?(@.type=="Ready")].status}') ||
-    return 1
-  [[ $ready == "is "[FU]* ]]
-}
-
-# shellcheck disable=SC2034,SC2154  # these variables belong to load.sh
 move_pods() {
   local node=$1 found
   kube_use "$KUBELET"
   if ! found=$(find_node "$node"); then
     say "note: the Kubernetes API is unreachable; continuing without evicting the pods on $node"
   elif [ -n "$found" ] && ! teardown_node "$node"; then
-    begin "evicting the pods on $node"
-    disruption_announce "$node" warn
-    drain_mark "$node"
-    abort_check=is_dead
-    attempt evict_node "$node" "$LIMIT"
-    abort_check=""
-    [ "$attempted" = 0 ] || is_dead || exit "$attempted"
-    [ "$attempted" = 0 ] || say "$node is not Ready, so its pods cannot be evicted gracefully"
+    drain_leaving "$node"
   fi
 }
 

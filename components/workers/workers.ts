@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import type { ResolvedPatch } from "../kubeadm/resolved-options";
 import { type WorkerOptions, workerConfiguration, workerKubeadm, workerPatches } from "../kubeadm/worker-configuration";
+import { drainFiles } from "../machine-spec/drain";
 import { instanceOf } from "../machine-spec/machine";
 import { nodeOf, withoutRegistrationFields } from "../machine-spec/node";
 import type { WorkerPool } from "../machine-spec/worker-pool";
@@ -9,7 +10,7 @@ import { childOptions, runOn, withDependencies } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import { type Removals, removalArgs } from "../remote/run-on-delete";
 import { resolveOptions } from "../remote/secrets";
-import type { Files, InputFiles } from "../remote/step-kinds";
+import { dataDeadline, type Files, type InputFiles } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import { memoize } from "../util/memoize";
@@ -34,6 +35,8 @@ export interface WorkerArgs {
   software: pulumi.Input<InputFiles<"installNode">>;
   options: ControlPlaneOptions;
   removals: Removals;
+  /** `upgrade.drainTimeout` in seconds. */
+  drainTimeout?: number;
 }
 
 /** Joins one worker, and waits until its Node is Ready. */
@@ -58,8 +61,8 @@ export class Worker extends pulumi.ComponentResource {
       {
         machine,
         args: removalArgs(machine),
-        input: { "pki/ca.crt": caCertificate },
-        deadline: 600,
+        input: { "pki/ca.crt": caCertificate, ...drainFiles(args.drainTimeout) },
+        deadline: dataDeadline,
         insists: true,
         fix: "run 'kubeadm reset --force' on it",
       },

@@ -48,7 +48,7 @@ test("rolls back an API server that does not become healthy, and does not upgrad
 });
 
 test("a worker keeps its version and is uncordoned if a PodDisruptionBudget blocks its drain", async () => {
-  lab.configure({ cluster: { kubernetesVersion: kubernetes, apiServer: undefined } });
+  lab.configure({ cluster: { kubernetesVersion: kubernetes, apiServer: undefined, upgrade: { drainTimeout: "90s" } } });
   await lab.kubectl(["apply", "-f", "-"], { input: JSON.stringify(immovable) });
   await lab.kubectl(["rollout", "status", "--timeout=60s", "deployment/immovable"], { deadline: 70 });
   const traffic = await trafficDuring(
@@ -56,7 +56,7 @@ test("a worker keeps its version and is uncordoned if a PodDisruptionBudget bloc
     async () => {
       const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
       expect(status, output).not.toBe(0);
-      expect(output).toMatch(/error: .*the pods on worker-1 to be evicted .*get poddisruptionbudgets/);
+      expect(output).toMatch(/error: .*the pods on worker-1 to be evicted.*get poddisruptionbudgets/s);
       expect(output).toMatch(/default\/immovable-/);
     },
     { again: true },

@@ -95,6 +95,44 @@ test("VMs restart one at a time, a failed drain stops no VM, and the revert star
   await library.preview({ machines }, "--expect-no-changes");
 });
 
+/** Reports a local volume and a replica of one StatefulSet on each worker. */
+function reportStorage() {
+  const lines = ["w-1", "w-2"].flatMap((name, i) => {
+    const term = { matchExpressions: [{ key: "host", operator: "In", values: [name] }] };
+    return [
+      ["node", name, JSON.stringify({ host: name }), "", "", ""],
+      [
+        "volume",
+        `disk-${i}`,
+        JSON.stringify({ namespace: "shop", name: `db-${i}` }),
+        JSON.stringify({ nodeSelectorTerms: [term] }),
+      ],
+      ["pod", "shop", `db-${i}`, name],
+    ];
+  });
+  servers.outputs["membership/storage.sh"] = lines.map((fields) => `${fields.join("\t")}\n`).join("");
+}
+
+test("replace refuses to destroy a local volume, also if it cannot check the volumes", async () => {
+  reportStorage();
+  expect(await cli("replace", "cp-2", "w-1")).toMatch(
+    /^These volumes .*\n {2}w-1: disk-0 \(claim shop\/db-0\)\nThat needs/,
+  );
+  await expect(cli("replace", "w-1", "--yes")).rejects.toThrow(/w-1: disk-0.*--delete-volumes/s);
+  servers.failing = "membership/storage.sh";
+  await expect(cli("replace", "w-1", "--yes")).rejects.toThrow(/unknown, because no control-plane node/);
+  servers.failing = undefined;
+  expect(takeLog()).toEqual([]);
+});
+
+test("only the preview of a removal or a replacement queries the volumes, and it warns of them", async () => {
+  servers.forget();
+  await library.preview({ machines, size: "2" });
+  expect(servers.scripts).not.toContain("membership/storage.sh");
+  expect(await library.preview({ machines }, "--replace", "**:Command::w-1")).toMatch(/w-1 is replaced.*shop\/db-0/);
+  expect(await library.preview({ machines: machines.slice(0, 4) })).toMatch(/w-2 is removed.*shop\/db-1/);
+});
+
 test("a removed worker leaves before its VM is deleted", async () => {
   await library.up({ machines: machines.slice(0, 4) });
   expect(takeLog()).toEqual(["w-2 leave", "w-2 delete a 1"]);

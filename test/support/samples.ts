@@ -85,7 +85,7 @@ export const samples = (ca: string): Sample[] => [
   { kubeProxy: { mode: "iptables", conntrack: { maxPerCore: 0 } } },
   { ignorePreflightErrors: ["NumCPU", "Mem"] },
   { schedulable: true },
-  { upgrade: { maxUnavailable: 3 } },
+  { upgrade: { maxUnavailable: 3, drainTimeout: "30m" } },
   { cloudProvider: "external" },
   { certificates: { keyAlgorithm: "RSA-3072", validityDays: 30, authorityValidityDays: 700 } },
 ];

@@ -7,13 +7,15 @@ import { factLines } from "../facts/collect";
 import { say } from "../output";
 import { failures } from "../ssh/run-step";
 import { onMachine, withEach } from "../ssh/ssh";
-import { newestFirst, type StoredBackup } from "./stored";
+import { newestFirst, parseName, type StoredBackup } from "./stored";
 
 /** An upgrade and a restore take a backup even if the machine has no backup settings. */
 const listing = `DIRECTORY=/var/backups/kubeadm-ha
 [ ! -f /etc/kubeadm-ha/backup/settings ] || . /etc/kubeadm-ha/backup/settings
 DIRECTORY=\${1:-$DIRECTORY}
 [ ! -d "$DIRECTORY" ] || find "$DIRECTORY/" -maxdepth 1 -type f -printf 'file %s %p\\n'
+[ ! -f /var/lib/kubeadm-ha/copied-backups ] || sed 's/^/copied /' /var/lib/kubeadm-ha/copied-backups
+[ -z "\${WRITE_ONLY:-}" ] || ! grep -qsx error= /var/lib/kubeadm-ha/last-backup || echo uploads
 `;
 
 /** Lists the backups in a machine's own directory, or in the mounted folder `mount`. Skips unreachable machines. */
@@ -21,16 +23,21 @@ export async function machineBackups(machines: ListedMachine[], mount?: string):
   const args = mount === undefined ? [] : [mount];
   const answers = await withEach(machines, ({ ssh }) => onMachine(ssh, { text: listing, args, limit: 30 }));
   for (const error of failures(machines, answers)) say(`note: skipping the backups on ${error}`);
-  return newestFirst(
-    machines.flatMap((machine, i) =>
-      factLines(answers[i].stdout)("file").map(([bytes, path = ""]) => ({
-        name: basename(path),
-        place: machine.name,
-        bytes: Number(bytes),
-        download: (file: string) => download(machine, path, file),
-      })),
-    ),
-  );
+  return newestFirst(machines.flatMap((machine, i) => parseListing(machine, answers[i].stdout)));
+}
+
+function parseListing(machine: ListedMachine, text: string): StoredBackup[] {
+  const select = factLines(text);
+  const copied = select("copied").flat();
+  // With write-only credentials, a machine keeps no list of its copies. A restore does not copy the data that it replaces.
+  const isUploaded = (name: string): boolean => select("uploads").length > 0 && parseName(name)?.mark === undefined;
+  return select("file").map(([bytes, path = ""]) => ({
+    name: basename(path),
+    place: machine.name,
+    bytes: Number(bytes),
+    isCopied: copied.includes(basename(path)) || isUploaded(basename(path)),
+    download: (file: string) => download(machine, path, file),
+  }));
 }
 
 async function download(machine: ListedMachine, path: string, file: string): Promise<void> {

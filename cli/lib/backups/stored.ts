@@ -4,6 +4,8 @@ export interface StoredBackup {
   /** The name of the machine, or the URL of the destination. */
   place: string;
   bytes: number;
+  /** For a backup on a machine: whether the machine has copied it to `copyTo`. */
+  isCopied?: boolean;
   download(path: string): Promise<void>;
 }
 

@@ -149,6 +149,7 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   nodeList: nothing,
   removeUnlisted: { left: "leave", leavers: "ControlPlane" },
   reconcileNodes: [{ done: "leave-pool", leavers: "Worker" }, { done: "settle" }],
+  awaitWorkloads: nothing,
   teardown: nothing,
   teardownEtcd: nothing,
   teardownUnlisted: nothing,

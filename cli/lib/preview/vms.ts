@@ -18,6 +18,8 @@ export interface Vm {
   isAbsent: boolean;
   /** Whether a plain update would join the same VM again, as after an interrupted replacement. */
   rejoins: boolean;
+  /** Whether the VM has yet to join for the first time, so that it has no data. */
+  isEmpty: boolean;
 }
 
 export interface ClusterVms {
@@ -57,6 +59,7 @@ export function findVms({ steps, components }: Parts, owner: string): ClusterVms
         isOutdated: outdated.has(urn),
         isAbsent: slot.joins,
         rejoins: rejoining.has(slot.machine),
+        isEmpty: slot.joins && !rejoining.has(slot.machine),
       },
     ];
   });

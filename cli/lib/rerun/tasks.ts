@@ -32,6 +32,7 @@ export const tasks: Record<string, Task> = {
       "updateControlPlane",
       "updateWorker",
       "updateEtcd",
+      "updateScripts",
       "scheduleRenewal",
       "protectHost",
     ],
@@ -68,5 +69,6 @@ export const tasks: Record<string, Task> = {
   software: {
     description: "install the software and refresh the signing keys, on all or the named machines",
     own: ["installNode", "installEtcd"],
+    shared: ["pinNames"],
   },
 };

@@ -5,6 +5,8 @@ import { warnOfMissingIds } from "../../machine-spec/identity-warning";
 import { declareLimits } from "../../machines/vm/cluster-limits";
 import { isProtected } from "../../remote/lifecycle";
 import type { Removals } from "../../remote/run-on-delete";
+import { seconds } from "../../util/duration";
+import { checkDepartures } from "../departures";
 import { type Endpoint, resolveEndpoint } from "../endpoint";
 import { createClusterGuard, type Guard, type GuardedSpec, type StackContext } from "../guard";
 import type { ClusterPosition } from "../migrations";
@@ -19,6 +21,10 @@ export interface Cluster extends GuardedSpec, Endpoint, ClusterPosition {
   rotation: Promise<Rotation | undefined>;
   /** The image tag of a stacked etcd. An existing cluster may have an earlier tag than `release`. */
   etcdTag: Promise<string>;
+  /** `upgrade.drainTimeout` in seconds, if it is set. */
+  drainTimeout?: number;
+  /** Resolves when the volumes of the removed and replaced nodes have been checked. */
+  volumesChecked: Promise<void>;
   /** Options for the cluster's child resources. Each child waits until the checks of this phase have passed. */
   opts: pulumi.ComponentResourceOptions;
 }
@@ -33,7 +39,9 @@ export function checkChanges(
   const protect = isProtected(`KubeadmCluster "${spec.name}"`, spec.options.protect, opts);
   void warnOfMissingIds([...spec.nodes, ...spec.loadBalancers, ...spec.etcdMachines], opts);
   const { upgrade, giveUp } = spec.options;
-  declareLimits(spec.name, { maxUnavailable: upgrade?.maxUnavailable, generation: spec.generation, giveUp });
+  const drainTimeout = upgrade?.drainTimeout === undefined ? undefined : Math.ceil(seconds(upgrade.drainTimeout));
+  const { generation } = spec;
+  declareLimits(spec.name, { maxUnavailable: upgrade?.maxUnavailable, drainTimeout, generation, giveUp });
   const guarded = { ...spec, ...resolveEndpoint(spec.options), protect, stack };
   const guard = createClusterGuard(guarded, component);
   const rotation = checkRotation(guarded, guard, component);
@@ -46,6 +54,8 @@ export function checkChanges(
     removals: guard.removals,
     rotation,
     etcdTag: guard.etcdTag(),
+    drainTimeout,
+    volumesChecked: passed.then(() => checkDepartures(spec, component)),
     opts: { parent: component, dependsOn: passed },
   };
 }

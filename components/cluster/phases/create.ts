@@ -41,6 +41,7 @@ export function initControlPlane(
     etcdEndpoints: etcd?.cluster.endpoints ?? options.etcdEndpoints,
     etcdTag: cluster.etcdTag,
     sharesPort: cluster.colocated,
+    drainTimeout: cluster.drainTimeout,
     encryptionKeys: new EncryptionKeys(`${name}-pki-encryption`, { names, imported }, opts).keys,
     importedEncryption: imported,
   };
@@ -91,7 +92,9 @@ export function joinNodes(
   const { caCertificate } = pki;
   const { init, members } = controlPlane;
   const listed = { caCertificate, generation: options.generation, controlPlanes, nodes };
-  const allowlist = new NodeAllowlist(`${name}-admission`, listed, { ...opts, dependsOn: init });
+  // Joins and removals wait for the allowlist. They delete old Nodes, whose volumes must be released first.
+  const initialized = cluster.volumesChecked.then(() => [init]);
+  const allowlist = new NodeAllowlist(`${name}-admission`, listed, { ...opts, dependsOn: initialized });
   // A joining node waits for these resources through `dependsOn`, not inside its join script. Pulumi runs a limited
   // number of commands in parallel, so waiting join scripts could block the commands that they are waiting for.
   const joinable = [init, allowlist, ...flannel];
@@ -112,6 +115,7 @@ export function joinNodes(
     software: hosts.files.worker,
     options,
     removals,
+    drainTimeout: cluster.drainTimeout,
   };
   const pooled = cluster.workerPools.flatMap((pool) => pool.machines.map((machine) => ({ pool, machine })));
   const workers = pooled.map(({ pool, machine }, i) => {
@@ -192,6 +196,7 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, et
       machines: { controlPlanes, workerPools, loadBalancers, etcdMachines },
       pools,
       maxUnavailable: cluster.options.upgrade?.maxUnavailable,
+      drainTimeout: cluster.drainTimeout,
       networkLoadBalancer: controlPlanes[0].aws?.networkLoadBalancer || undefined,
       ...modes,
     },

@@ -3,16 +3,22 @@
 
 import * as pulumi from "@pulumi/pulumi";
 import { controlPlaneFiles, removalStep, settingsFiles } from "../../control-plane/control-plane";
+import { InstallMode } from "../../host/options";
 import { CertificateMode } from "../../kubeadm/certificate-options";
+import { drainFiles } from "../../machine-spec/drain";
+import { instanceOf } from "../../machine-spec/machine";
 import { Membership } from "../../membership/membership";
 import { teardown } from "../../membership/teardown";
 import { ClusterDns } from "../../network/dns";
 import { warnOfExpiringCas } from "../../pki/expiry";
 import { preventRemovalsIfSkipped } from "../../remote/failed-update";
+import { runOnAny } from "../../remote/run-on-any";
+import { dataDeadline } from "../../remote/step-kinds";
 import { Maintenance } from "../../rollout/maintenance";
 import { Rollout } from "../../rollout/rollout";
+import { fingerprint } from "../../util/fingerprint";
 import type { Cluster } from "./check";
-import type { Earlier } from "./results";
+import { type Earlier, listSteps } from "./results";
 
 /** Applies changed settings and new versions to the running machines. */
 export function rollOutChanges(
@@ -38,6 +44,8 @@ export function rollOutChanges(
       encryptionRevision: cluster.guard.encryptionRevision(),
       namespaces,
       maxUnavailable: options.upgrade?.maxUnavailable,
+      drainTimeout: cluster.drainTimeout,
+      awaitsRestore: isRebuilt(cluster),
       protect: cluster.protect,
     },
     {
@@ -50,6 +58,11 @@ export function rollOutChanges(
       ],
     },
   );
+}
+
+/** Whether this update creates an empty cluster with the keys of an earlier cluster, whose backup can be restored. */
+async function isRebuilt({ guard, options }: Cluster): Promise<boolean> {
+  return (await guard.isNew()) ? options.importedKeys !== undefined : guard.hasNewGeneration();
 }
 
 /** Sets the labels and taints of Nodes, and removes the nodes that are no longer in the configuration. */
@@ -71,14 +84,41 @@ export function reconcileMembership(
   return membership;
 }
 
+/** Waits until the workloads of the replaced nodes are available again. Their pods may need any of the changes. */
+export function awaitWorkloads(
+  { name, controlPlanes: machines, nodes, drainTimeout, opts }: Cluster,
+  { pki, changes }: Earlier<"pki" | "changes">,
+): void {
+  const input = { "pki/ca.crt": pki.caCertificate, ...drainFiles(drainTimeout) };
+  const instances = pulumi.all(nodes.map(instanceOf)).apply((all) => fingerprint(...all));
+  const step = {
+    machines,
+    args: [],
+    input,
+    deadline: dataDeadline,
+    replaceOn: [instances, changes.membership.revision],
+  };
+  runOnAny("awaitWorkloads", name, step, { ...opts, dependsOn: listSteps(changes) });
+}
+
 /** Sets up certificate renewal, drift detection and the control plane's protection, and warns if a CA expires soon. */
 export function setUpMaintenance(
-  { name, controlPlanes, nodes, etcdMachines, loadBalancers, options: { certificates, backup }, opts }: Cluster,
+  {
+    name,
+    controlPlanes,
+    nodes,
+    etcdMachines,
+    loadBalancers,
+    install,
+    options: { certificates, backup },
+    opts,
+  }: Cluster,
   { controlPlane, membership }: Earlier<"controlPlane" | "membership">,
 ): void {
   warnOfExpiringCas(controlPlane.args.pki, opts.parent);
   const machines = [...controlPlanes, ...etcdMachines];
-  const args = { machines, nodes, loadBalancers, certificates, metricsDirectory: backup?.metricsDirectory };
+  const bundle = install.mode === InstallMode.Bundle ? install.sha256 : undefined;
+  const args = { machines, nodes, loadBalancers, certificates, metricsDirectory: backup?.metricsDirectory, bundle };
   new Maintenance(`${name}-maintenance`, args, { ...opts, dependsOn: membership });
 }
 

@@ -20,6 +20,12 @@ export function optionProblems({ options }: Pick<ClusterPlan, "options">, paths:
   const { problems, check } = checks(paths.options);
   problems.push(...versionProblems(options, paths));
   electionChecks(options.leaderElection ?? {}, check);
+  const { drainTimeout = "10m" } = options.upgrade ?? {};
+  check(
+    seconds(drainTimeout) >= 1 && seconds(drainTimeout) <= 7200,
+    "upgrade.drainTimeout",
+    `"${drainTimeout}" is not a duration from 1s to 2h; examples: 90s, 30m`,
+  );
   check(
     isDnsName(options.dnsDomain ?? defaultDnsDomain),
     "dnsDomain",

@@ -101,7 +101,7 @@ export const clusterSchema = z.strictObject({
       metricsDirectory: text.optional(),
     })
     .optional(),
-  upgrade: z.strictObject({ maxUnavailable: z.int().min(1).optional() }).optional(),
+  upgrade: z.strictObject({ maxUnavailable: z.int().min(1).optional(), drainTimeout: text.optional() }).optional(),
   podCidr: text.optional(),
   serviceCidr: text.optional(),
   dnsDomain: text.optional(),

@@ -6,6 +6,8 @@ import type { StoredCluster } from "./stored";
 
 export interface ClusterLimits {
   maxUnavailable?: number;
+  /** In seconds. */
+  drainTimeout?: number;
   generation: string;
   giveUp?: string[];
 }
@@ -20,6 +22,10 @@ export function findMaxUnavailable({ name, machines, maxUnavailable }: StoredClu
   const workers = machines.filter(({ role }) => role === "worker");
   // An asynchronous program may declare the cluster too late.
   return (getDeclared().get(name) ?? { maxUnavailable }).maxUnavailable ?? defaultMaxUnavailable(workers.length);
+}
+
+export function findDrainTimeout(cluster: StoredCluster): number | undefined {
+  return (getDeclared().get(cluster.name) ?? cluster).drainTimeout;
 }
 
 /** Whether the user has declared the machine lost, or its whole cluster. */

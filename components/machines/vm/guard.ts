@@ -75,7 +75,7 @@ export class VmGuard implements Participant {
   ) {
     this.key = hookName(opts.parent);
     this.drift = new DriftCheck(args.policy, args.identity);
-    this.restart = args.identity.stored.then((stored) => new Restart(name, stored?.restarts ?? 0, opts));
+    this.restart = args.identity.stored.then((stored) => new Restart(name, stored, opts));
     this.candidate = this.findCandidate();
     this.gate = this.awaitTurn();
     // The Automation API runs several operations in one process, and tells them apart by the asynchronous context.

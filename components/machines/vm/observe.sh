@@ -10,20 +10,14 @@ set -euo pipefail
 . "$(dirname "$0")/../../shell/load.sh"
 load shell/kube/api shell/kube/pods
 
-# accepts ADDRESS PORT
-accepts() {
-  # shellcheck disable=SC2016  # arguments of the inner shell
-  timeout 3 bash -c 'true <"/dev/tcp/$0/$1"' "$1" "$2" 2>/dev/null
-}
-
 # is_up NAME ROLE ADDRESS
 is_up() {
   case $2 in
     # While the load balancer is down, no worker is Ready, but their pods still run.
-    worker) accepts "$3" 10250 ;;
-    etcd) accepts "$3" 2379 ;;
-    control-plane) accepts "$3" 6443 || accepts "$3" 2379 ;;
-    load-balancer) accepts "$3" 6443 ;;
+    worker) kube_accepts "$3" 10250 ;;
+    etcd) kube_accepts "$3" 2379 ;;
+    control-plane) kube_accepts "$3" 6443 || kube_accepts "$3" 2379 ;;
+    load-balancer) kube_accepts "$3" 6443 ;;
   esac
 }
 
@@ -35,9 +29,7 @@ main() {
   local name role address template='{{range .items}}{{.metadata.name}}{{range .status.conditions}}'
   template+='{{if eq .type "Ready"}} {{urlquery .status}}{{end}}{{end}}{{"\n"}}{{end}}'
   pods_api_ready
-  # The endpoint may be a load balancer that is down.
-  (umask 077 && sed -E "$(kube_server_at "$(pods_address)")" "$KUBE_CONFIG" >"$INPUT/own.conf")
-  kube_use "$INPUT/own.conf"
+  pods_use_own_api
   kube get nodes -o "go-template=$template" >"$INPUT/nodes"
   while read -r name role address; do
     if [ "$role" = worker ] && grep -qxF "$name True" "$INPUT/nodes"; then

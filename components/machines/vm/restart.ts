@@ -3,16 +3,20 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { drainFiles } from "../../machine-spec/drain";
 import type { MachineArgs } from "../../machine-spec/machine";
 import { storeTriggers } from "../../remote/change-token";
 import { runNow } from "../../remote/run-now";
 import { runOn, type Step } from "../../remote/run-on";
 import type { SshRoute } from "../../remote/ssh-files";
+import { dataDeadline as deadline } from "../../remote/step-kinds";
 import { anyTakeovers } from "../../remote/takeovers";
 import { knownValue } from "../../util/sdk-internals";
+import { findDrainTimeout } from "./cluster-limits";
+import type { StoredVm } from "./stored";
 
-/** The time limits in seconds: for each drain and health check, and for the whole script. */
-const [timeout, deadline] = [600, 3600];
+/** The time limit of each health check, in seconds. */
+const timeout = 600;
 /** How long an unreachable VM may take to answer, or to be seen as down, in milliseconds. */
 const patience = 120_000;
 
@@ -25,13 +29,16 @@ interface HealthCheck {
 export class Restart {
   private counter?: Promise<boolean>;
   private step?: Step;
+  /** Counts the restarts. */
+  private number: number;
 
-  /** `number` counts the earlier restarts. */
   constructor(
     private readonly name: string,
-    private number: number,
+    private readonly stored: StoredVm | undefined,
     private readonly opts: pulumi.CustomResourceOptions,
-  ) {}
+  ) {
+    this.number = stored?.restarts ?? 0;
+  }
 
   /** Stores that a restart has begun. Resolves to false if Pulumi skips that, as it does with --target. */
   begin(): Promise<boolean> {
@@ -43,7 +50,7 @@ export class Restart {
 
   /** Checks quorum, drains the machine and stops its components. It does nothing if the VM is down. */
   async drain(machine: string, route: SshRoute, isDown: () => Promise<boolean>): Promise<void> {
-    const input = { name: machine, timeout: `${timeout}`, attempt: randomUUID() };
+    const input = { name: machine, ...this.renderLimits(), attempt: randomUUID() };
     const onProgress = (line: string): void => void pulumi.log.info(line, this.opts.parent, undefined, true);
     for (const end = Date.now() + patience; ; await sleep(5000)) {
       const { outcome, errors } = await runNow("reboot", route, { args: ["stop"], input, deadline, onProgress });
@@ -65,13 +72,18 @@ export class Restart {
     const args = {
       machine: { ...machine, takeovers: anyTakeovers },
       args: ["resume"],
-      input: { timeout: `${timeout}`, attempt: wasStopped ? `${this.number}` : "" },
+      input: { ...this.renderLimits(), attempt: wasStopped ? `${this.number}` : "" },
       deadline,
       replaceOn: [`${this.number}`],
     };
     const dependsOn = this.step ?? this.storeNumber();
     const step = runOn("awaitInstance", this.name, args, { parent: this.opts.parent, dependsOn });
     return { urn: step.urn, isDone: this.hasRun(step) };
+  }
+
+  private renderLimits(): Record<"timeout", string> {
+    const cluster = this.stored?.cluster;
+    return { timeout: `${timeout}`, ...drainFiles(cluster && findDrainTimeout(cluster)) };
   }
 
   private storeNumber(): Step {

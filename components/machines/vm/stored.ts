@@ -119,7 +119,7 @@ const listStoredVms = memoize((state: StoredState): StoredVm[] => {
   });
 });
 
-function listClusters(state: StoredState): StoredCluster[] {
+export function listClusters(state: StoredState): StoredCluster[] {
   return state.listComponents("Inventory").flatMap(({ within, outputs }) => {
     const cluster = outputs.cluster as ListedCluster | undefined;
     const record = state.findRecord(within.join("$"), `${cluster?.name}`);

@@ -10,7 +10,8 @@
 #   preview   like allowed, and prints what a drain would delete or wait for
 #   enqueue   marks the machine as pending
 #   reboot    drains the machine, runs the command, stops its components gracefully, and starts the reboot
-#   finish    waits until the machine and its pod network are healthy, uncordons it, and removes the marks
+#   finish    waits until the machine and its pod network are healthy, uncordons it, waits until its workloads are
+#             available again, and removes the marks
 #   cancel    like finish, but does not wait
 #   stop      like reboot, but leaves the restart to the cloud provider. It acts once for each input `attempt`.
 #   resume    like finish, whether or not the machine has restarted since `stop`
@@ -22,7 +23,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/kube/health shell/kube/pods shell/kube/drain shell/kube/evict shell/etcd/lock shell/membership/allowlist
+load shell/kube/health shell/kube/pods shell/kube/drain shell/etcd/lock shell/membership/allowlist
 load shell/host/virtual-ip shell/host/operation shell/host/boot rollout/reboot/command rollout/reboot/network
 load shell/etcd/quorum shell/kube/api shell/kube/disruption shell/kube/expiry shell/kube/node
 load shell/etcd/client shell/kube/endpoint
@@ -92,15 +93,16 @@ await_others() {
 }
 
 drain() {
-  local cordoned
   begin "draining $NAME"
-  disruption_announce "$NAME" say
   network_record "$NAME"
+  drain_node "$NAME" restarts say cordon
+}
+
+cordon() {
+  local cordoned
   cordoned=$(kube_query get node "$NAME" -o 'jsonpath={.spec.unschedulable}')
   [ "$cordoned" = true ] || : >"$MARKS/cordoned"
   kube_retry cordon "$NAME"
-  drain_await_dns "$NAME"
-  evict_node "$NAME" "$TIMEOUT"
 }
 
 run_command() {
@@ -205,14 +207,26 @@ action_finish() {
   health_await "$NAME" "$TIMEOUT"
   network_await "$NAME" "$TIMEOUT"
   endpoint_await "$NAME"
-  action_cancel
+  return_to_service
+  [ ! -e "$MARKS/started" ] || [ ! -f "$NODE_MARKER" ] || drain_await_workloads "$NAME"
+  remove_marks
   say "$NAME is healthy"
 }
 
 action_cancel() {
+  return_to_service
+  # The record of the drain stays, so that the next operation also waits for these workloads.
+  [ ! -e "$MARKS/started" ] || [ ! -f "$NODE_MARKER" ] || drain_check evicted "$NAME" >/dev/null 2>&1 || true
+  remove_marks
+}
+
+return_to_service() {
   [ ! -e "$MARKS/started" ] || operation_claim reboot
   start_services
   [ ! -e "$MARKS/cordoned" ] || kube_retry uncordon "$NAME"
+}
+
+remove_marks() {
   operation_end reboot
   rm -rf "$MARKS" "$SAME_BOOT"
 }

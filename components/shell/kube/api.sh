@@ -1,14 +1,12 @@
 #!/usr/bin/env bash
 # Helpers for calling the Kubernetes API from this machine, and for checking that a node is ready. Sourced, never run.
+#
+# Never print an unvalidated field (owner kind, annotation, address, version, request name) without quotes in a Go
+# template. Such a field may contain a line break, and the extra line would be parsed as a separate object.
 load shell/kube/explain-webhook shell/kube/expiry shell/host/ca
 
 # kubeadm's static pods.
 KUBE_PODS=(etcd kube-apiserver kube-controller-manager kube-scheduler)
-# A Go template that prints "UID NAMESPACE NAME" per pod, with a leading dash for DaemonSet pods and static pods. Never
-# print an unvalidated field (owner kind, annotation, address, version, request name) without quotes in a template. Such
-# a field may contain a line break, and the extra line would be parsed as a separate object.
-KUBE_PODS_MOVED='{{range .items}}{{range .metadata.ownerReferences}}{{if or (eq .kind "DaemonSet") (eq .kind "Node")}}-'
-KUBE_PODS_MOVED+='{{end}}{{end}}{{with .metadata}}{{.uid}} {{.namespace}} {{.name}}{{"\n"}}{{end}}{{end}}'
 # The kubeconfig for API requests, set by kube_use.
 KUBE_CONFIG=/etc/kubernetes/admin.conf
 
@@ -56,6 +54,22 @@ kube_control_planes() {
   awk 'NF > 0 { gsub(/"/, ""); print $1, ($2 ~ /^[0-9a-fA-F:.]+$/ ? $2 : "") }' <<<"$list"
 }
 
+# kube_node_role NAME: prints a Role and its binding, which let every kubelet read the ConfigMap NAME in kube-system.
+kube_node_role() {
+  cat <<YAML
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: { name: $1, namespace: kube-system }
+rules: [{ apiGroups: [""], resources: [configmaps], resourceNames: [$1], verbs: [get] }]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: { name: $1, namespace: kube-system }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: $1 }
+subjects: [{ apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }]
+YAML
+}
+
 # kube_identity FILE: prints the client certificate and key of a kubeconfig as PEM, for curl and the kubelet.
 kube_identity() {
   sed -nE 's/^ *client-(certificate|key)-data: //p' "$1" | base64 -d
@@ -97,6 +111,12 @@ kube_ready_at() {
 kube_curl_at() {
   curl -q -fsS --max-time 5 --cacert "$PKI/ca.crt" --connect-to "kubernetes:6443:$(url_host "$1"):6443" \
     "https://kubernetes:6443$2" "${@:3}"
+}
+
+# kube_accepts ADDRESS PORT: succeeds if a component accepts connections there.
+kube_accepts() {
+  # shellcheck disable=SC2016  # arguments of the inner shell
+  timeout 3 bash -c 'true <"/dev/tcp/$0/$1"' "$1" "$2" 2>/dev/null
 }
 
 # kube_server_at ADDRESS: prints a `sed -E` expression that points a kubeconfig at the API server at ADDRESS, with the

@@ -178,7 +178,7 @@ node_clear() {
     fail "cannot clean up the incomplete installation on $(hostname)" "" "see $LOGS/reset.log on $(hostname)"
   [ -z "$NODE_ETCD_DATA" ] || rm -rf "$NODE_ETCD_DATA/member"
   cp -p "$others"/*.yaml "$MANIFESTS" 2>/dev/null || true
-  rm -rf "$NODE_MARKER" "$STATE"/{applied,backup,operation,renewing,repairing,reboot,stopped} "$others"
+  rm -rf "$NODE_MARKER" "$STATE"/{applied,backup,disturbed-workloads,operation,renewing,repairing,reboot,stopped} "$others"
   node_restore_shared
 }
 

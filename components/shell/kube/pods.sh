@@ -28,6 +28,12 @@ pods_api_ready() {
   kube_ready_at "$(pods_address)"
 }
 
+# Sends later requests to this node's own API server, because the endpoint may be a load balancer that is down.
+pods_use_own_api() {
+  (umask 077 && sed -E "$(kube_server_at "$(pods_address)")" "$KUBE_CONFIG" >"$INPUT/own.conf") &&
+    kube_use "$INPUT/own.conf"
+}
+
 pods_await_api() {
   CAUSE="cause_in kube-apiserver" PROGRESS="progress_loaded kube-apiserver" \
     poll 300 "the API server on $(hostname) to be ready" pods_api_ready
@@ -52,15 +58,19 @@ pods_stop_limit() {
 # pods_signal SIGNAL POD…: sends a signal to the main process of each pod, and waits until the processes have exited.
 # They are found by their ports, because a workload may run a process with the same name.
 pods_signal() {
-  local pod pid pids=()
+  local pod pid
+  local -A signalled=()
   for pod in "${@:2}"; do
     pid=$(ss -Hltnp "sport = :$(pods_port "$pod")" | sed -n "s/.*\"${pod:0:15}\",pid=\([0-9]*\).*/\1/p" | sort -u)
-    [ -z "$pid" ] || ! kill "-$1" "$pid" 2>/dev/null || pids+=("$pid")
+    [ -z "$pid" ] || ! kill "-$1" "$pid" 2>/dev/null || signalled[$pod]=$pid
   done
-  for pid in "${pids[@]}"; do
-    CAUSE="grep -E ^(Name|State): /proc/$pid/status" \
-      poll "$(pods_stop_limit 90)" "process $pid on $(hostname) to exit" test ! -e "/proc/$pid"
+  for pod in "${!signalled[@]}"; do
+    poll "$(pods_stop_limit 90)" "$pod on $(hostname) to stop" pods_has_exited "${signalled[$pod]}"
   done
+}
+
+pods_has_exited() {
+  [ ! -e "/proc/$1" ] || { echo "its process $1 is still running" && return 1; }
 }
 
 # Stops the static pods of a node whose kubelet is stopped. etcd stops last, because the API server needs it to finish

@@ -144,7 +144,7 @@ fence_member_is_gone() {
 fence_stop() {
   local unit
   say "$1 was removed from the cluster; stopping Kubernetes on this machine (see docs/nodes.md)"
-  for unit in kubelet.service kubeadm-ha-{approve.service,backup.timer,renew.timer}; do fence_disable "$unit"; done
+  for unit in kubelet.service kubeadm-ha-{{approve,drain}.service,{backup,renew}.timer}; do fence_disable "$unit"; done
   # An API server that shuts down gracefully removes itself from the `kubernetes` Service.
   [ ! -f "$MANIFESTS/kube-apiserver.yaml" ] || attempt pods_terminate
   poll 30 "the pod processes on $(hostname) to exit" reset_pods_kill

@@ -4,8 +4,6 @@
 load shell/etcd/client shell/etcd/lock shell/etcd/lost shell/kube/api shell/kube/node shell/kube/drain
 load shell/membership/allowlist shell/etcd/quorum
 
-# The timeout for draining a node, in seconds.
-REMOVAL_DRAIN=300
 # The minimum number of voting members that must remain after a removal. A cluster has at least three control-plane
 # nodes, so this limit prevents two of three nodes from being replaced at the same time.
 REMOVAL_VOTERS=2
@@ -23,13 +21,15 @@ removal_run() {
   removal_delete_node "$node" "${5:-}"
 }
 
-# removal_drain NODE: cordons the node, and drains it if it is Ready.
+# removal_drain NODE: cordons the node, and drains it if it is Ready. The workloads of a replaced node may need its
+# successor, so membership/await-workloads.sh waits for them instead.
 removal_drain() {
   local node=$1 found
   found=$(kube_query get node "$node" --ignore-not-found -o name)
   [ -n "$found" ] || return 0
-  drain_mark "$node"
-  drain_if_alive "$node" "$REMOVAL_DRAIN"
+  drain_leaving "$node"
+  poll 60 "the cluster's node allowlist" allowlist_read
+  allowlist_has "$node" || drain_await_workloads "$node"
 }
 
 # removal_keeps_quorum ID: succeeds if etcd keeps quorum and enough voting members without member ID. Prints the counts.

@@ -64,9 +64,10 @@ reset_own_units() {
   local unit
   # Stopping the shutdown unit must not run its script, which would wait for an etcd that may have no quorum.
   rm -rf /usr/local/lib/kubeadm-ha/shutdown
-  for unit in kubeadm-ha-{{fence,renew}.{timer,service},shutdown.service}; do
+  for unit in kubeadm-ha-{{fence,renew}.{timer,service},{drain,shutdown}.service}; do
     [ ! -f "$BACKUP_UNITS/$unit" ] || reset_software_stop "$unit"
   done
+  [ ! -f "$BACKUP_UNITS/$BACKUP_TIMER" ] || backup_cancel_first
 }
 
 # Succeeds if the machine has any files from an init or a join.

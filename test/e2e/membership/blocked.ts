@@ -36,9 +36,11 @@ export function resumesBlockedReplacements(lab: Lab): void {
   test("a PodDisruptionBudget blocks a node removal, which resumes after the budget is deleted", async () => {
     await lab.kubectl(["apply", "-f", "-"], { input: JSON.stringify(pinnedTo("cp-4")) });
     await lab.kubectl(["rollout", "status", "--timeout=120s", "deployment/pinned"], { deadline: 130 });
+    lab.configure({ cluster: { upgrade: { drainTimeout: "60s" } } });
+    await lab.up();
     list([1, 6, 7], [2, 3]);
     const output = await refused();
-    expect(output).toContain("cp-4 could not be drained");
+    expect(output).toContain("the pods on cp-4 could not be evicted");
     expect(output).toContain("default/pinned-");
     expect(await lab.on("cp-4", "ls /etc/kubernetes/manifests")).toContain("etcd.yaml");
     await lab.kubectl(["delete", "poddisruptionbudget", "pinned"]);

@@ -98,8 +98,8 @@ export const cases: Case[] = [
       "kube-system kube-proxy-a stays",
     ),
   ],
-  ["shell/kube/drain", "drain_left_on cp-1", lines(...moved)],
   ["shell/kube/evict", "evict_movable cp-1", lines(...moved)],
+  ["shell/kube/evict", "evict_movable w-1", lines("UID default trusting", "-UID kube-system kube-proxy-b TIME")],
   [
     "shell/kube/explain",
     "explain_pods default -l app=stuck",

@@ -63,7 +63,7 @@ export class ApiServer {
   async create(objects: { status?: object }[]): Promise<void> {
     const apply = (items: object[], ...flags: string[]) =>
       this.kubectl(
-        ["apply", "--server-side", "--validate=strict", ...flags, "-f", "-"],
+        ["apply", "--server-side", "--force-conflicts", "--validate=strict", ...flags, "-f", "-"],
         items.map((item) => JSON.stringify(item)).join("\n"),
       );
     await apply(objects.map(({ status, ...object }) => object));

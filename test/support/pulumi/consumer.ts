@@ -143,7 +143,7 @@ async function pack(directory: string): Promise<string> {
 export const readmeLines = codeBlock("docs/integrations.md", "TypeScript", "ts");
 
 /** The number of resources, including the stack, in the TypeScript, YAML and Python examples. */
-export const described = 82;
+export const described = 83;
 
 /** Previews the TypeScript example with machines that do not exist, and returns the change summary. */
 export async function planned(project: Consumer): Promise<unknown> {

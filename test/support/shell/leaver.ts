@@ -61,12 +61,14 @@ const note = `note() {
 const kubectl = `${note}
 words=\${*:4} by=$(sed -n 's/^ *server: //p' "$2")
 case $words in
+  "get pods "*" -o go-template={{range .items}}{{range .metadata.ownerReferences}}"*) cat $there/pods 2>/dev/null ;;
+  "create --raw "*/eviction*) : >$there/pods; words="evict $(cut -d/ -f7 <<<"$words")" ;;
   "get nodes "*) cat $there/nodes ;;
   "get node "*" -o name") ! grep -q "^$6 " $there/nodes || echo "node/$6" ;;
   "get node "*Ready*) echo True ;;
   "delete node "*) sed -i "/^$6 /d" $there/nodes ;;
 esac
-case $words in get* | *" get configmap kubeadm-ha-nodes "*) ;; *) note "$words [$by]" ;; esac`;
+case $words in get* | auth* | *" get configmap kubeadm-ha-"*) ;; *) note "$words [$by]" ;; esac`;
 
 const etcdctl = `${note}
 urls=\${1#--endpoints=}
@@ -112,6 +114,7 @@ export class Leaver {
     this.machine.note("leader", `${leader}\n`);
     this.machine.note("own", own);
     this.machine.note("serving", "");
+    this.machine.note("pods", "1 default web\n");
     this.machine.note("manifests", "etcd.yaml kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml\n");
     if (crash) this.machine.note("crash", `${crash}\n`);
     this.machine.input("pki/ca.crt", ca);

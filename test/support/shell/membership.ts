@@ -68,8 +68,13 @@ export function settle(run: Run) {
     taints === undefined ? [] : [`${name}|${taints}|${labels}\n`],
   );
   const { read, ...ended } = runStep("membership/reconcile.sh", {
-    args: [workers, "1"],
-    input: { ...files, "provider-ids": ids, ...(etcdctl === undefined ? {} : { "etcd-data-dir": "/var/lib/etcd\n" }) },
+    args: [workers],
+    input: {
+      ...files,
+      "drain-timeout": "1",
+      "provider-ids": ids,
+      ...(etcdctl === undefined ? {} : { "etcd-data-dir": "/var/lib/etcd\n" }),
+    },
     files: {
       settled: settled.join(""),
       nodes: nodes.map((line) => `${line}\n`).join(""),
@@ -92,7 +97,8 @@ case $words in
   "get node "*Ready*) echo True ;;
   "-n kube-system get configmap kubeadm-ha-nodes "*) ;;
   "-n kube-system get configmap kubeadm-ha-settled "*) cat $there/settled ;;
-  "get pods "*) echo "1 default web" ;;
+  "get pods "*"{{.uid}}"*) node=\${words#*spec.nodeName=}; [ -e "$there/evicted-\${node%%,*}" ] || echo "1 default on-\${node%%,*}" ;;
+  "create --raw "*) touch "$there/evicted-$(sed 's|.*/on-||; s|/.*||' <<<"$words")" ;;
   apply*) cat "\${@: -1}"/*.yaml >$there/applied ;;
 esac`,
     },

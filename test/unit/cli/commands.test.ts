@@ -84,7 +84,7 @@ test.each([
   ["-s a kubeconfig -o json list", "kubeconfig list", { stack: "a", output: "json" }, []],
   ["kubeconfig issue list --merge", "kubeconfig issue", { merge: true, ttl: "24h" }, ["list"]],
   ["certs --kubeconfig new.yaml renew --output text", "certs renew", { kubeconfig: "new.yaml", output: "text" }, []],
-  ["reboot a --if-needed b --command=--x", "reboot", { "if-needed": true, command: "--x", timeout: "600" }, ["a", "b"]],
+  ["reboot a --if-needed b --command=--x", "reboot", { "if-needed": true, command: "--x" }, ["a", "b"]],
   ["backup --list remote", "backup", { list: true }, ["remote"]],
   ["restore -- --odd-name", "restore", {}, ["--odd-name"]],
 ])("parses %s", async (line, command, flags, args) => {

@@ -52,6 +52,7 @@ test("every step depends on exactly the resources that it needs", () => {
     "lab-maintenance-cp-3-protect": ["lab-machines-cp-3", "lab-roster-depart", "lab-roster-settle"],
     "lab-maintenance-lb-1-protect": ["lab-machines-lb-1", "lab-roster-depart", "lab-roster-settle"],
     "lab-network-check-verify": ["lab-dns-place", ...machines, balancer, "lab-roster-depart", "lab-roster-settle"],
+    "lab-workloads": ["lab-dns-place", ...machines, "lab-roster-depart", "lab-roster-settle"],
     "lab-maintenance-cp-1-renewal": ["lab-machines-cp-1", "lab-roster-depart", "lab-roster-settle"],
     "lab-maintenance-cp-2-renewal": ["lab-machines-cp-2", "lab-roster-depart", "lab-roster-settle"],
     "lab-maintenance-cp-3-renewal": ["lab-machines-cp-3", "lab-roster-depart", "lab-roster-settle"],

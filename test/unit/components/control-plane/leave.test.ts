@@ -19,7 +19,7 @@ const drained = [
   `cordon cp-2 ${api}`,
   "-n kube-system get pods -l k8s-app=kube-dns -o jsonpath={range .items[*]}{.spec.nodeName} " +
     `{.status.conditions[?(@.type=="Ready")].status}{"\\n"}{end} ${api}`,
-  `drain cp-2 --ignore-daemonsets --delete-emptydir-data --force --timeout=20s --skip-wait-for-delete-timeout=20 ${api}`,
+  `evict web ${api}`,
 ];
 const nodeDeleted = [
   `delete node cp-2 --ignore-not-found --wait=false ${api}`,
@@ -172,7 +172,7 @@ describe("the removal of a control-plane node stops no static pod", () => {
   test("if the query for the Node's readiness fails", () => {
     const programs = { kubectl: "case $* in *Ready*) exit 1 ;; esac" };
     const { status, stderr, events, machine } = leave({ programs }, { deadline: 2 });
-    expect({ status, events }).toEqual({ status: 1, events: drained.slice(0, 2) });
+    expect({ status, events }).toEqual({ status: 1, events: [] });
     expect(stderr).toMatch(/error: waited .*'kubectl get node cp-2'/);
     expect(controlPlaneFiles(machine)).toEqual(everything);
   });

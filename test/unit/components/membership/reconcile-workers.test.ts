@@ -3,20 +3,20 @@ import { settle } from "../../../support/shell/membership";
 
 describe("workers that are no longer listed", () => {
   const marked = (name: string) => [`annotate node ${name} --overwrite kubeadm-ha/leaving=true`, `cordon ${name}`];
-  const drain = (name: string) =>
-    `drain ${name} --ignore-daemonsets --delete-emptydir-data --force --timeout=20s --skip-wait-for-delete-timeout=20`;
+  const evict = (name: string) => `create --raw /api/v1/namespaces/default/pods/on-${name}/eviction -f -`;
+  const drain = (name: string) => [...marked(name), evict(name)];
   const gone = (name: string) => `delete node ${name} --ignore-not-found --wait=false`;
 
   test("are all cordoned first, and then drained and deleted one at a time", () => {
     const { status, changed } = settle({ workers: "w-1", inPools: "w-1 w-2 w-3" });
     expect({ status, changed }).toEqual({
       status: 0,
-      changed: [...marked("w-2"), ...marked("w-3"), drain("w-2"), gone("w-2"), drain("w-3"), gone("w-3")],
+      changed: [...marked("w-2"), ...marked("w-3"), ...drain("w-2"), gone("w-2"), ...drain("w-3"), gone("w-3")],
     });
   });
 
   test("are removed even if no pool remains, and a cluster without workers is not changed", () => {
-    expect(settle({ inPools: "w-1" }).changed).toEqual([...marked("w-1"), drain("w-1"), gone("w-1")]);
+    expect(settle({ inPools: "w-1" }).changed).toEqual([...marked("w-1"), ...drain("w-1"), gone("w-1")]);
     expect(settle({}).changed).toEqual([]);
   });
 
@@ -24,14 +24,14 @@ describe("workers that are no longer listed", () => {
     const dead = 'case $words in "get node w-2 "*Ready*) echo Unknown; exit ;; esac';
     expect(settle({ inPools: "w-2", kubectl: dead })).toMatchObject({
       status: 0,
-      changed: [...marked("w-2"), gone("w-2")],
+      changed: [...marked("w-2"), ...marked("w-2"), gone("w-2")],
       stderr: expect.stringMatching(/w-2 is not Ready.*pods are lost/),
     });
     const dying =
-      "case $words in drain*) touch $there/dead; exit 1 ;; *Ready*) [ ! -e $there/dead ] || { echo Unknown; exit; } ;; esac";
+      "case $words in create*) touch $there/dead; exit 1 ;; *Ready*) [ ! -e $there/dead ] || { echo Unknown; exit; } ;; esac";
     expect(settle({ inPools: "w-2", kubectl: dying })).toMatchObject({
       status: 0,
-      changed: [...marked("w-2"), drain("w-2"), gone("w-2")],
+      changed: [...marked("w-2"), ...drain("w-2"), gone("w-2")],
       stderr: expect.stringMatching(/w-2 is no longer Ready.*pods are lost/),
     });
   });
@@ -39,12 +39,12 @@ describe("workers that are no longer listed", () => {
   test("are kept if a disruption budget blocks the drain, and the error lists the remaining pods", () => {
     const { status, stderr, changed } = settle({
       inPools: "w-2",
-      kubectl: "case $words in drain*) exit 1 ;; esac",
+      kubectl: "case $words in create*) exit 1 ;; esac",
     });
     expect(status).toBe(1);
-    expect(changed, "at most one attempt per second").toEqual([...marked("w-2"), drain("w-2"), drain("w-2")]);
-    expect(stderr).toMatch(/^error: w-2 could not be drained in 1 s.*: default\/web \n {2}expected: /m);
-    expect(stderr).toMatch(/to do: .*'kubectl get poddisruptionbudgets --all-namespaces'.*'pulumi up'.*w-2 .*cordoned/);
+    expect(changed).not.toContain(gone("w-2"));
+    expect(stderr).toMatch(/^error: waited .*pods remaining on w-2: default\/on-w-2$/m);
+    expect(stderr).toMatch(/to do: .*'kubectl get poddisruptionbudgets --all-namespaces'/);
   });
 
   test.each([
@@ -57,6 +57,6 @@ describe("workers that are no longer listed", () => {
       deadline: 2,
     });
     expect(status).toBe(1);
-    expect(changed.filter((line) => /^(drain|delete)/.test(line))).toEqual([]);
+    expect(changed.filter((line) => /^(create|delete)/.test(line))).toEqual([]);
   });
 });

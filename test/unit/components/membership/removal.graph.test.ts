@@ -91,6 +91,7 @@ describe.each([
       "network-check-verify",
       "roster-dissolve",
       "roster-settle",
+      "workloads",
     ]);
     const { inputs, deleteBeforeReplace } = named("roster-depart");
     expect(inputs).toMatchObject({ create: "true # until it is deleted", triggers: ["cp-1,cp-2,cp-3"] });

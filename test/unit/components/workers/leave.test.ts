@@ -77,8 +77,8 @@ describe("the removal of a worker", () => {
     const before = leaver.machine.files();
     const { status, stderr } = leave(leaver, { mode: "reset", deadline: 3 });
     expect(status).toBe(1);
-    expect(stderr).toMatch(/error: waited \d s .*pods on w-1 .*'kubectl get poddisruptionbudgets --all-namespaces'/);
-    expect(stderr).toMatch(/last seen: blocked by a budget\n.*remaining on w-1: default\/bare \n$/);
+    expect(stderr).toMatch(/error: waited \d s .*pods on w-1 .*'kubectl get poddisruptionbudgets --all-namespaces'/s);
+    expect(stderr).toMatch(/last seen: blocked by a budget\n.*remaining on w-1: default\/bare\n/);
     expect(leaver.machine.files()).toEqual(before);
   });
 

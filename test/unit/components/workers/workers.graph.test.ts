@@ -85,7 +85,7 @@ test("new join credentials do not rerun a worker's join, but a different machine
 test("the reconcile step reruns when a list changes, ignores command changes, and has no delete command", () => {
   const settle = named("lab-roster-settle");
   expect(settle.ignoreChanges).toEqual(["create", "stdin"]);
-  expect(settle.inputs.create).toMatch(/ worker-1,worker-2,worker-3 300 # remote\/run-on-any\.sh /);
+  expect(settle.inputs.create).toMatch(/ worker-1,worker-2,worker-3 # remote\/run-on-any\.sh /);
   expect(settle.inputs.delete).toBeUndefined();
   const fingerprint = expect.stringMatching(/^[0-9a-f]{12}$/);
   expect(settle.inputs.triggers).toEqual([fingerprint, "lab-admission-admit-id", fingerprint]);
@@ -96,11 +96,8 @@ test("the list token includes the Node fingerprint, so reverting a failed update
   expect(named("lab-roster-list").inputs.triggers).toContain(nodes);
 });
 
-test("the reconcile step has time for more than 40 drains, each with its own limit", () => {
-  const settle = named("lab-roster-settle");
-  const [, each] = / (\d+) # remote\/run-on-any\.sh /.exec(String(settle.inputs.create)) ?? [];
-  const [, total] =
-    /timeout -k 10 (\d+) bash -s -- \S+ \d+ # membership\/reconcile\.sh /.exec(String(settle.clear.stdin)) ?? [];
-  expect(each).toBe("300");
-  expect(Number(total)).toBeGreaterThan(40 * Number(each));
+test("the reconcile step has time for more than 30 drains", () => {
+  const { stdin } = named("lab-roster-settle").clear;
+  const [, total] = /timeout -k 10 (\d+) bash -s -- \S+ # membership\/reconcile\.sh /.exec(String(stdin)) ?? [];
+  expect(Number(total)).toBeGreaterThan(30 * 600);
 });

@@ -326,6 +326,7 @@ const configurations: Record<string, { cluster?: object; machines?: object; auth
     cluster: { security: { encryption: { keys: ["new", "old"] } } },
     machines: controlPlanes({}, { name: "cp-1-key" }, {}),
   },
+  "options: a drain timeout without a unit": { cluster: { upgrade: { drainTimeout: "600" } } },
   "schema: unknown keys and wrong types": {
     cluster: {
       upgrade: { maxUnavailable: 0, drain: true },

@@ -85,6 +85,9 @@ describe("backup and restore", () => {
   const reported = (name: string) => lab.on(name, "cat /var/lib/kubeadm-ha/last-backup");
 
   test("backup saves every member, copies the encrypted archives to S3, and lists the newest backups", async () => {
+    // The first backups may have run before the S3 server started.
+    await poll("the first backups", 300, () => Promise.all(lab.controlPlanes.map(reported)));
+    const first = s3.objects(lab.stack).length;
     await write("before");
     const { status, stdout, output } = await command("backup");
     expect(status, output).toBe(0);
@@ -93,7 +96,7 @@ describe("backup and restore", () => {
     expect(rows).toHaveLength(3);
     for (const row of rows)
       expect(row).toMatch(/^cp-\d +\d+s +\d+ +[\d.]+[KM] +\/var\/backups\/kubeadm-ha\/cp-\d-.*\.tar\.gz\.age$/);
-    expect(s3.objects(lab.stack)).toHaveLength(3);
+    expect(s3.objects(lab.stack)).toHaveLength(first + 3);
     for (const name of lab.controlPlanes) {
       expect(await lab.on(name, "systemctl list-timers kubeadm-ha-backup.timer --no-legend")).toContain(
         "kubeadm-ha-backup",

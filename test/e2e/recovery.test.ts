@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { poll } from "../support/process";
 import { hasVoters } from "./cluster/members";
 import { startedDuring } from "./maintenance/processes";
 import { type Project, Site } from "./recovery/site";
@@ -35,9 +36,7 @@ beforeAll(async () => {
 afterAll(() => site.end());
 
 test("write-only credentials copy backups to a server with a private CA, and status reports that", async () => {
-  expect(await project.isHealthy()).toMatch(/^recovery +no backup yet/m);
-  await project.run("kubeadm-ha backup");
-  expect(site.s3.objects("prod")).toHaveLength(3);
+  await poll("the first backups", 120, () => expect(site.s3.objects("prod")).toHaveLength(3));
   const list = "cd /etc/kubeadm-ha/backup; rclone --config rclone.conf --ca-cert ca.crt lsf copy:backups/prod";
   await expect(lab.on("cp-1", list)).rejects.toThrow("AccessDenied");
   expect(await project.isHealthy()).toMatch(/^recovery +backups are copied off the nodes and need only their age key/m);
@@ -112,7 +111,7 @@ test("the new stack restores a machine's backup from before the takeover, and ro
 
 test("with no machine left, copies can be listed and fetched, and a wrong key or a truncated file is refused", async () => {
   await site.lose(...lab.machines);
-  expect((await project.run("kubeadm-ha backup --list remote")).match(/\.age$/gm)).toHaveLength(6);
+  expect((await project.run("kubeadm-ha backup --list remote")).match(/\.age$/gm)).toHaveLength(7);
   for (const folder of [project.folder, project.backend]) rmSync(folder, { recursive: true });
   const empty = site.project();
   await empty.run(

@@ -127,10 +127,9 @@ const intendedChanges: Record<string, Record<"stack" | "library", string[]> | un
       "prod-dns-place: trigger 1",
     ],
   },
-  // The fence's script has changed.
   "0.5": {
-    stack: onEach([...controlPlanes, ...balancers], "test-maintenance-*-protect", "trigger 3"),
-    library: onEach([...controlPlanes, ...etcd], "prod-maintenance-*-protect", "trigger 3"),
+    stack: [...scripts("test", controlPlanes, []), ...onEach(balancers, "test-maintenance-*-protect", "trigger 3")],
+    library: scripts("prod", [...controlPlanes, ...etcd], []),
   },
 };
 

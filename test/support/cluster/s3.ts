@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { backupPolicy } from "../../../components/machines/aws/policies";
@@ -69,7 +69,7 @@ export class S3 {
   /** The local paths of the backup archives under `path` in the bucket, oldest first. */
   objects(path: string): string[] {
     const folder = join(this.directory, this.bucket, path);
-    return readdirSync(folder)
+    return (existsSync(folder) ? readdirSync(folder) : [])
       .filter((name) => name.includes(".tar"))
       .sort((a, b) => (a.slice(a.indexOf("-20")) < b.slice(b.indexOf("-20")) ? -1 : 1))
       .map((name) => join(folder, name));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { Lab } from "../../support/cluster/lab";
 import { labEnvironment, root } from "../../support/place";
-import { output, Running } from "../../support/process";
+import { output, pause, Running } from "../../support/process";
 import { Library } from "../../support/pulumi/library";
 
 /** A lab cluster in a user's own project, which creates its machines with VirtualMachines. */
@@ -36,6 +36,13 @@ export class VmLab extends Lab {
     this.configure({ machines: { workerPools: [{ name: "general", machines }] } });
   }
 
+  removeWorker(name: string) {
+    this.workers.splice(this.workers.indexOf(name), 1);
+    const machines = this.configured.workerPools[0].machines.filter((machine) => machine.name !== name);
+    this.configure({ machines: { workerPools: machines.length > 0 ? [{ name: "general", machines }] : [] } });
+    this.edit();
+  }
+
   edit(change = {}) {
     Object.assign(this.settings, change);
     this.library.write({ ...this.config, ...this.settings, lab: this.stack, image: this.image(this.settings.system) });
@@ -58,6 +65,17 @@ export class VmLab extends Lab {
     const { status, stdout, output } = await this.startCli(...args).ended;
     assert.equal(status, 0, output);
     return stdout;
+  }
+
+  /** Runs `kubeadm-ha reboot`. A container exits when it reboots, so this starts it again, as lab/kubeadm-ha does. */
+  async reboot(...machines: string[]) {
+    const reboot = this.startCli("reboot", "--yes", ...machines);
+    for (; !reboot.over; await pause(1000)) {
+      const filters = ["--filter=status=exited", `--filter=name=${this.stack}`];
+      const exited = (await this.engine("ps", "--all", "--quiet", ...filters)).trim();
+      if (exited !== "") await this.engine("start", ...exited.split("\n"));
+    }
+    assert.equal((await reboot.ended).status, 0, reboot.output);
   }
 
   /** The major version of Debian on each machine. */

@@ -1,39 +1,90 @@
 // Creates three control-plane nodes with a virtual IP, and two workers, on Proxmox VE. See docs/vms.md.
-import { FileLegacy, VmLegacy } from "@muhlba91/pulumi-proxmoxve";
+import * as proxmox from "@muhlba91/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
-import { type CreatedVm, KubeadmCluster, type MachineArgs, type NewVm, VirtualMachines } from "kubeadm-ha";
-
-const controlPlanes = { "cp-1": "192.0.2.11", "cp-2": "192.0.2.12", "cp-3": "192.0.2.13" };
-const workers = { "general-1": "192.0.2.21", "general-2": "192.0.2.22" };
+import { KubeadmCluster, type MachineArgs, VirtualMachines } from "kubeadm-ha";
 
 const config = new pulumi.Config();
-const [hosts, image] = [config.requireObject<string[]>("hosts"), config.require("image")];
-const disks = [{ interface: "scsi0", datastoreId: "local-lvm", importFrom: image, size: 40 }];
-const devices = { disks, networkDevices: [{ bridge: "vmbr0" }], serialDevices: [{}] };
-const hardware = { ...devices, cpu: { cores: 2, type: "x86-64-v2-AES" }, memory: { dedicated: 4096 } };
+const hosts = config.requireObject<string[]>("hosts");
+const image = config.require("image");
 
+/** `addresses` has the address of each VM, by name. */
 function createVms(group: string, addresses: Record<string, string>): MachineArgs[] {
-  const create = ({ name, userData, opts }: NewVm): CreatedVm => {
-    const address = addresses[name];
-    // The number in the name selects the host, so that a VM keeps its host if you edit the lists.
-    const nodeName = hosts[(Number(name.split("-").pop()) - 1) % hosts.length];
-    const sourceRaw = { fileName: `${group}-${name}.yaml`, data: userData };
-    const snippet = new FileLegacy(name, { nodeName, datastoreId: "local", contentType: "snippets", sourceRaw }, opts);
-    const ipConfigs = [{ ipv4: { address: `${address}/24`, gateway: "192.0.2.1" } }];
-    const initialization = { userDataFileId: snippet.id, ipConfigs };
-    return {
-      vm: new VmLegacy(name, { ...hardware, name, nodeName, initialization, stopOnDestroy: true }, opts),
-      address,
-    };
-  };
-  const names = Object.keys(addresses);
-  return new VirtualMachines(group, { names, create, revision: image, restartOn: ["cpu", "memory"] }).machines;
+  const vms = new VirtualMachines(group, {
+    names: Object.keys(addresses),
+    // After you change the image, `kubeadm-ha replace` replaces the VMs one at a time.
+    revision: image,
+    // The provider reboots a VM to apply these inputs, so each VM is drained first.
+    restartOn: ["cpu", "memory"],
+
+    create({ name, userData, opts }) {
+      // The number in the name selects the host, so that a VM keeps its host if you edit the lists.
+      const number = Number(name.split("-").pop());
+      const host = hosts[(number - 1) % hosts.length];
+
+      // The provider uploads snippets over SSH, because Proxmox has no API for them.
+      const snippet = new proxmox.FileLegacy(
+        name,
+        {
+          nodeName: host,
+          datastoreId: "local",
+          contentType: "snippets",
+          // An existing file with this name is overwritten, so each cluster needs its own group names.
+          sourceRaw: { fileName: `${group}-${name}.yaml`, data: userData },
+        },
+        opts,
+      );
+
+      const vm = new proxmox.VmLegacy(
+        name,
+        {
+          name,
+          nodeName: host,
+          operatingSystem: { type: "l26" },
+          // The default type, qemu64, lacks instructions that many container images need.
+          cpu: { cores: 2, type: "x86-64-v2-AES" },
+          memory: { dedicated: 4096 },
+          disks: [{ interface: "scsi0", datastoreId: "local-lvm", importFrom: image, size: 40 }],
+          // By default, Pulumi attaches the host's optical drive. If the host has none, the VM does not start.
+          cdrom: { fileId: "none" },
+          // Without a serial port, Debian's cloud image panics when it grows its disk.
+          serialDevices: [{ device: "socket" }],
+          networkDevices: [{ bridge: "vmbr0" }],
+          initialization: {
+            datastoreId: "local-lvm",
+            userDataFileId: snippet.id,
+            ipConfigs: [{ ipv4: { address: `${addresses[name]}/24`, gateway: "192.0.2.1" } }],
+          },
+          // The image has no guest agent, and a shutdown without it can hang. The node is drained before this.
+          stopOnDestroy: true,
+        },
+        opts,
+      );
+
+      return { vm, address: addresses[name] };
+    },
+  });
+  return vms.machines;
 }
 
-export const { kubeconfig } = new KubeadmCluster("prod", {
+const controlPlanes = createVms("prod-control", {
+  "cp-1": "192.0.2.11",
+  "cp-2": "192.0.2.12",
+  "cp-3": "192.0.2.13",
+});
+
+const workers = createVms("prod-general", {
+  "general-1": "192.0.2.21",
+  "general-2": "192.0.2.22",
+});
+
+const cluster = new KubeadmCluster("prod", {
   kubernetesVersion: "1.37.2",
-  controlPlanes: createVms("prod-control", controlPlanes),
-  workerPools: [{ name: "general", machines: createVms("prod-general", workers) }],
+  controlPlanes,
+  workerPools: [{ name: "general", machines: workers }],
+  // An unused address in the VMs' subnet, outside the range of your DHCP server.
   loadBalancer: { virtualAddress: "192.0.2.10" },
+  // A stock image has no Kubernetes, and the default mode installs nothing.
   install: { mode: "packages", containerd: "docker" },
 });
+
+export const kubeconfig = cluster.kubeconfig;

@@ -155,6 +155,12 @@ export interface MachineArgs {
    */
   dnsNames?: pulumi.Input<string>[];
   /**
+   * Additional IP addresses that a cloud controller manager adds to the Node's addresses, such as a public or floating
+   * address. The kubelet's request for a serving certificate is not approved if it contains an unlisted address.
+   * @default No additional addresses
+   */
+  extraAddresses?: pulumi.Input<string>[];
+  /**
    * Set to `true` if the machine is deleted when it leaves the cluster, as a cloud instance is. Otherwise the machine
    * is reset when it leaves, so that it can be reused.
    * @default false

@@ -22,6 +22,7 @@ const machineSchema = z.strictObject({
   region: input,
   providerId: input,
   dnsNames: z.array(input).optional(),
+  extraAddresses: z.array(input).optional(),
   disposable: z.boolean().optional(),
   aws: z
     .strictObject({

@@ -71,6 +71,11 @@ export interface StaticMachine {
    * @default No additional names
    */
   dnsNames?: string[];
+  /**
+   * Additional IP addresses that the kubelet's serving certificate may contain, such as a public or floating address.
+   * @default No additional addresses
+   */
+  extraAddresses?: string[];
 }
 
 /** The SSH settings that all static machines share. */

@@ -50,11 +50,20 @@ export class NodeAllowlist extends pulumi.ComponentResource {
 function nodeLines(machines: MachineArgs[]): pulumi.Output<string> {
   return pulumi
     .all(
-      machines.map(({ name, address, privateAddress = address, secondAddress, dnsNames = [] }) => ({
-        name,
-        addresses: [address, privateAddress, ...(secondAddress === undefined ? [] : [secondAddress])],
-        dnsNames,
-      })),
+      machines.map(
+        ({ name, address, privateAddress = address, secondAddress, extraAddresses = [], dnsNames = [] }) => ({
+          name,
+          addresses: [address, privateAddress, ...(secondAddress === undefined ? [] : [secondAddress])],
+          extraAddresses,
+          dnsNames,
+        }),
+      ),
     )
-    .apply((list) => list.map(({ name, addresses, dnsNames }) => allowlistLine(name, addresses, dnsNames)).join(""));
+    .apply((list) =>
+      list
+        .map(({ name, addresses, dnsNames, extraAddresses }) =>
+          allowlistLine(name, addresses, dnsNames, extraAddresses),
+        )
+        .join(""),
+    );
 }

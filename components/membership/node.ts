@@ -51,10 +51,16 @@ export function nodeManifest({ node, pool, labels, taints }: DesiredNode): strin
 
 /**
  * Formats one line of the ConfigMap that is used to approve kubelet serving certificates: the machine's name, its
- * addresses, and each additional DNS name as `DNS:name`.
+ * addresses, each additional DNS name as `DNS:name`, and each extra address as `IP:address`. An extra address does not
+ * identify the machine, because a floating address can move.
  */
-export function allowlistLine(name: string, addresses: string[], dnsNames: string[]): string {
+export function allowlistLine(
+  name: string,
+  addresses: string[],
+  dnsNames: string[],
+  extraAddresses: string[] = [],
+): string {
   // In a VPC without DNS hostnames, an instance's DNS name is an empty string.
   const others = dnsNames.filter((other) => other !== "").map((other) => `DNS:${other}`);
-  return `${[name, ...new Set([...addresses, ...others])].join(" ")}\n`;
+  return `${[name, ...new Set([...addresses, ...others, ...extraAddresses.map((address) => `IP:${address}`)])].join(" ")}\n`;
 }

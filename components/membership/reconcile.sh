@@ -223,7 +223,7 @@ serves() {
   local line address
   line=$(awk -v node="$1" '$1 == node { $1 = ""; print }' "$ALLOWLIST")
   for address in $line; do
-    [[ $address == DNS:* ]] || ! kube_ready_at "$address" || return 0
+    [[ $address == @(DNS|IP):* ]] || ! kube_ready_at "$address" || return 0
   done
   return 1
 }

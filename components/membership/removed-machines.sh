@@ -15,7 +15,7 @@ removed_list() {
     {
       machine = $1
       for (i = 2; i <= NF; i++) {
-        if ($i ~ /^DNS:/) continue
+        if ($i ~ /^(DNS|IP):/) continue
         if (($1, $i) in listed) next
         machine = machine " " $i
       }

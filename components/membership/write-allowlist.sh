@@ -5,8 +5,8 @@
 #   write-allowlist.sh NAMES
 #
 # NAMES: the machine names, comma-separated. Used only for previews and progress output.
-# Input: nodes (one line per machine: its name, its addresses, and other names as "DNS:name"), pki/ca.crt. Runs on any
-# control-plane node.
+# Input: nodes (one line per machine: its name, its addresses, other names as "DNS:name", and extra addresses as
+# "IP:address"), pki/ca.crt. Runs on any control-plane node.
 # Guarantees: the allowlist is replaced completely. Machines that are no longer listed are recorded under the keys
 # `former` and `removed` of the same ConfigMap, and cannot register a Node again.
 set -euo pipefail

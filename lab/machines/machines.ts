@@ -33,6 +33,8 @@ export interface LabMachine {
   providerId?: string;
   /** DNS names that are allowed in the kubelet's serving certificate, in addition to the machine's name. */
   dnsNames?: string[];
+  /** Additional IP addresses that are allowed in the kubelet's serving certificate. */
+  extraAddresses?: string[];
 }
 
 /** The arguments of {@link LabMachines}. */

@@ -104,6 +104,7 @@ function listNodes(cluster: ClusterFacts): Listed[] {
       providerId: spec.providerID,
       labels: Object.fromEntries(Object.entries(labels).filter((label) => !ofPool(label))),
       dnsNames: names.flatMap((each) => /^DNS:(.*)/.exec(each)?.[1] ?? []),
+      extraAddresses: names.flatMap((each) => /^IP:(.*)/.exec(each)?.[1] ?? []),
     };
     if (controlPlane) return [{ role: "control-plane", entry: withoutEmpty(entry) }];
     const pool: Pool = {

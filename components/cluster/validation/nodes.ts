@@ -1,6 +1,6 @@
 import { poolLabel } from "../../kubeadm/worker-configuration";
 import { machinesWithPaths } from "../../machine-spec/machine-lists";
-import { isDnsName } from "../../util/addresses";
+import { isDnsName, isIp } from "../../util/addresses";
 import { type Check, checks, type Problem } from "../../util/problems";
 import type { ClusterPlan, Paths } from "./plan";
 
@@ -17,10 +17,10 @@ const kubeletLabels = [
   "topology.kubernetes.io/zone",
 ];
 
-/** Validates each machine's labels, zone, region, provider ID and DNS names, before a kubelet rejects them. */
+/** Validates each machine's labels, zone, region, provider ID, DNS names and extra addresses, before a kubelet rejects them. */
 export function nodeProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   return machinesWithPaths(plan, paths.machines).flatMap(
-    ({ path, labels, zone, region, providerId, dnsNames = [] }) => {
+    ({ path, labels, zone, region, providerId, dnsNames = [], extraAddresses = [] }) => {
       const { problems, check } = checks(`${path}.`);
       labelChecks(labels ?? {}, check);
       for (const [key, value] of Object.entries({ zone, region }))
@@ -37,6 +37,10 @@ export function nodeProblems(plan: ClusterPlan, paths: Paths): Problem[] {
       dnsNames.forEach((name, i) => {
         const message = `"${name}" is not a lowercase DNS name; example: ip-10-0-0-11.eu-central-1.compute.internal`;
         check(name === undefined || isDnsName(name), `dnsNames[${i}]`, message);
+      });
+      extraAddresses.forEach((address, i) => {
+        const message = `"${address}" is not an IP address; example: 203.0.113.11. List a DNS name in dnsNames`;
+        check(address === undefined || isIp(address), `extraAddresses[${i}]`, message);
       });
       return problems;
     },

@@ -19,7 +19,7 @@ export KUBECONFIG=${KUBECONFIG:-/etc/kubernetes/admin.conf}
 declare -A waiting=()
 judged_by=""
 
-# One line a machine: its name, its addresses, and its other names as "DNS:name".
+# One line a machine: its name, its addresses, its other names as "DNS:name", and its extra addresses as "IP:address".
 list_nodes() {
   kubectl --request-timeout=10s --namespace kube-system get configmap "$LIST" --ignore-not-found \
     -o 'go-template={{with .data}}{{.nodes}}{{end}}'
@@ -47,7 +47,7 @@ has_valid_signature() {
 objection() {
   local user=$1 node=${1#system:node:} usages=$2 request=$3 own addresses subject wanted entry
   own=$(awk -v node="$node" '$1 == node { for (i = 2; i <= NF; i++) print $i }' <<<"$nodes")
-  addresses=$(grep -v '^DNS:' <<<"$own") || true
+  addresses=$(sed '/^DNS:/d; s/^IP://' <<<"$own")
   if [ "$user" = "$node" ] || [ -z "$addresses" ]; then
     echo "$user is not a node of this cluster"
     return
@@ -64,7 +64,7 @@ objection() {
         # Use no pipe, because grep exits at the first match, and the writer would then fail.
         # shellcheck disable=SC2086  # addresses are words
         grep -qxF -- "$(normal "${entry#IP Address:}")" <<<"$(normal $addresses)" ||
-          { echo "${entry#IP Address:} is not an address of $node" && return; }
+          { echo "${entry#IP Address:} is not an address of $node; if it should be, add it to extraAddresses" && return; }
         ;;
       DNS:*) grep -qxF -- "$entry" <<<"$own" || { echo "'$entry' is not a name of $node" && return; } ;;
       *) echo "'$entry' is not a name of $node" && return ;;

@@ -52,7 +52,7 @@ explain_serving_certificate() {
   read -r name reason < <(kube get csr --field-selector=spec.signerName=kubernetes.io/kubelet-serving \
     --sort-by=.metadata.creationTimestamp -o "go-template=$template" | tail -n 1) || true
   if [ -n "$reason" ]; then
-    echo "its request $name was refused: $reason; check the machine's addresses and dnsNames"
+    echo "its request $name was refused: $reason; check the machine's extraAddresses and dnsNames"
     return "$CAUSE_PERMANENT"
   elif [ -n "$name" ]; then
     echo "its request $name is pending; see 'journalctl -u kubeadm-ha-approve' on a control-plane node"

@@ -18,6 +18,7 @@ export const nodeFields = {
   region: text.optional(),
   providerId: text.optional(),
   dnsNames: z.array(text).optional(),
+  extraAddresses: z.array(text).optional(),
 };
 
 /** The prefixes of paths in validation messages about a stack configuration. */

@@ -97,13 +97,22 @@ describe("machines", () => {
     };
     const raw = withMachines({
       controlPlanes: [
-        { ...first, labels, zone: "zone a", region: "eu", providerId: "i-0123", dnsNames: ["CP-1"] },
+        {
+          ...first,
+          labels,
+          zone: "zone a",
+          region: "eu",
+          providerId: "i-0123",
+          dnsNames: ["CP-1"],
+          extraAddresses: ["cp-1"],
+        },
         ...others,
       ],
     });
     const path = "machines.controlPlanes[0]";
     expect(problems(raw).slice(1)).toEqual([
       problemAt(`${path}.dnsNames[0]`, '"CP-1"', "not a lowercase DNS name"),
+      problemAt(`${path}.extraAddresses[0]`, '"cp-1"', "not an IP address"),
       problemAt(`${path}.labels._a`, '"_a"', "not a valid label key"),
       problemAt(`${path}.labels.node-role.kubernetes.io/etcd`, 'kubelet may not set "node-role.kubernetes.io/etcd"'),
       problemAt(`${path}.labels.node.kubernetes.io/pool`, '"a b"', "not a valid label value"),

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 
 const script = join(__dirname, "../../../../components/control-plane/approver/approve.sh");
 const own = "ip-10-0-0-11.eu-central-1.compute.internal";
-const nodes = `cp-1 10.0.0.11 192.0.2.11 fd00::11 DNS:${own}
+const nodes = `cp-1 10.0.0.11 192.0.2.11 fd00::11 DNS:${own} IP:203.0.113.11
 cp-2 10.0.0.12 DNS:ip-10-0-0-12.eu-central-1.compute.internal
 `;
 const usages = "digital+signature,server+auth,";
@@ -95,6 +95,7 @@ describe("a kubelet's request is approved for its own", () => {
     ["name and address", "DNS:cp-1, IP:10.0.0.11"],
     ["second address", "IP:192.0.2.11"],
     ["IPv6 address in any notation", "IP:FD00:0:0:0:0:0:0:11"],
+    ["extra address", "IP:10.0.0.11, IP:203.0.113.11"],
     ["cloud DNS name", `DNS:${own}, IP:10.0.0.11`],
   ])("%s", (_, names) => expect(review(request(names))).toEqual({ approved: true, logged: "" }));
 });
@@ -160,7 +161,11 @@ describe("a kubelet's request stays pending if it has", () => {
       `DNS:${own}, DNS:*.example.com`,
       "'DNS:*.example.com' is not a name of cp-1",
     ],
-    ["another node's address", "IP:10.0.0.12", "10.0.0.12 is not an address of cp-1"],
+    [
+      "another node's address",
+      "IP:10.0.0.12",
+      "10.0.0.12 is not an address of cp-1; if it should be, add it to extraAddresses",
+    ],
     ["an IP address as a DNS name", "DNS:10.0.0.11", "'DNS:10.0.0.11' is not a name of cp-1"],
     ["an e-mail address", "email:a@example.com", "'email:a@example.com' is not a name of cp-1"],
     ["no name", "", "it asks for no name"],
@@ -216,7 +221,7 @@ describe("a pending request", () => {
     });
     expect(review(request("IP:10.0.0.11"), { list, api: changes("cp-1 10.0.0.13\\n") })).toEqual({
       approved: false,
-      logged: `${why}\ncsr-1 stays pending: 10.0.0.11 is not an address of cp-1`,
+      logged: `${why}\ncsr-1 stays pending: 10.0.0.11 is not an address of cp-1; if it should be, add it to extraAddresses`,
     });
   });
 });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { allowlistLine } from "../../../../components/membership/node";
 import { settle } from "../../../support/shell/membership";
 import { runStep } from "../../../support/shell/run-step";
 import { shell } from "../../../support/shell/shell";
@@ -44,6 +45,14 @@ test("a removed machine cannot register, but its kubelet can restart while its N
     former: "w-1\n",
     deleted: "",
   });
+});
+
+test("a floating address does not make a successor count as the old machine", () => {
+  const [before, after] = ["10.0.0.21", "10.0.0.22"].map((address) =>
+    allowlistLine("w-1", [address], [], ["203.0.113.1"]).trim(),
+  );
+  expect(after).toContain("203.0.113.1");
+  expect(write([stays, after], [stays, before]).denied).toEqual(["w-1 10.0.0.21"]);
 });
 
 test.each([

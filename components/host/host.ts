@@ -95,10 +95,11 @@ function hostInput({ machine, ...settings }: HostArgs, role: HostRole): pulumi.I
 }
 
 function preflightInput(machine: MachineArgs, requirements: HostRequirements): pulumi.Output<Record<string, string>> {
+  const { ranges, vrrpAddresses = [] } = requirements;
   return pulumi
-    .all([clusterAddress(machine), machine.secondAddress, requirements.ranges, ...(requirements.vrrpAddresses ?? [])])
-    .apply(([address, second, ranges, ...vrrpAddresses]) =>
-      preflightFiles([address, second], { ...requirements, ranges, vrrpAddresses }),
+    .all([machine.address, clusterAddress(machine), machine.secondAddress, ranges, ...vrrpAddresses])
+    .apply(([sshAddress, address, second, ranges, ...vrrpAddresses]) =>
+      preflightFiles([address, second], { ...requirements, ranges, vrrpAddresses }, sshAddress),
     );
 }
 
@@ -106,6 +107,7 @@ function preflightInput(machine: MachineArgs, requirements: HostRequirements): p
 export function preflightFiles(
   own: (string | undefined)[],
   { ports, flannelCidrs, ranges, kubeadmChecks, vrrpAddresses = [] }: HostRequirements<string | undefined>,
+  sshAddress?: string,
 ): Record<string, string> {
   // An etcd member whose address is a DNS name listens on all addresses, so there is nothing to check.
   const addresses = own.filter((address) => address !== undefined && isIp(address));
@@ -113,6 +115,7 @@ export function preflightFiles(
   return {
     ports: ports.join(" "),
     ...(addresses.length === 0 ? {} : { addresses: addresses.join("\n") }),
+    ...(sshAddress === undefined ? {} : { "ssh-address": sshAddress }),
     ...(flannelCidrs === undefined ? {} : { "flannel-cidrs": flannelCidrs }),
     ...(ranges === undefined ? {} : { ranges }),
     ...(kubeadmChecks === undefined ? {} : { "kubeadm-checks": kubeadmChecks.join("\n") }),

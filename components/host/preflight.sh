@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Read-only checks of a machine. `pulumi up` runs them before it installs anything, and `kubeadm-ha check` runs them on
 # demand. Sourced, never run.
-# Input: name. Optional: addresses, ports, flannel-cidrs, vrrp-peers, ranges, and kubeadm-checks, which names the kubeadm
+# Input: name. Optional: addresses, ssh-address, ports, flannel-cidrs, vrrp-peers, ranges, and kubeadm-checks, which names the kubeadm
 # preflight checks that apply to the machine. They are repeated here, because kubeadm is not installed yet.
 load shell/kube/node shell/host/firewall host/address shell/host/instance host/overlaps
 

@@ -18,6 +18,9 @@ CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,
   sources_check_{software,kubernetes_repository,docker_repository,registries} packages_distribution)
 # The time limit for each check, in seconds.
 LIMIT=20
+# These machines have finished booting.
+# shellcheck disable=SC2034  # for host/address.sh
+ADDRESS_WAIT=0
 
 main() {
   local check name status

@@ -78,13 +78,16 @@ function describeLayout(target: Target): Layout {
 }
 
 /** The files that the component `Host` sends. */
-function renderHostFiles({ role, address, secondAddress }: TargetMachine, layout: Layout): Files {
+function renderHostFiles({ role, address, secondAddress, ssh }: TargetMachine, layout: Layout): Files {
   const { options, prepared, colocated, controlPlanes, members } = layout;
   // A load balancer machine has no `Host`. It listens on all addresses, so a router may translate its address.
   if (role === "load-balancer") return preflightFiles([], { ports: [`${apiPort}/tcp`] });
   const addresses = [address, secondAddress];
   if (role === "etcd")
-    return { ...hostFiles(etcdHostSettings(prepared.install)), ...preflightFiles(addresses, etcdRequirements) };
+    return {
+      ...hostFiles(etcdHostSettings(prepared.install)),
+      ...preflightFiles(addresses, etcdRequirements, ssh.login.host),
+    };
   const requirements = nodeRequirements({
     stackedEtcd: members[0]?.role === "control-plane",
     colocated,
@@ -95,7 +98,7 @@ function renderHostFiles({ role, address, secondAddress }: TargetMachine, layout
   const settings = nodeHostSettings(prepared);
   return {
     ...hostFiles(settings, { looksUp: settings.looksUp, addresses }),
-    ...preflightFiles(addresses, requirements),
+    ...preflightFiles(addresses, requirements, ssh.login.host),
   };
 }
 

@@ -8,28 +8,40 @@ import { shell } from "../../../support/shell/shell";
 // test/e2e/first-run.test.ts and vm.test.ts run these checks against the real firewalls and a real kernel.
 
 describe("the addresses of a new machine", () => {
-  const ip = `case "$*" in *" to 10.0.0.5" | *global) echo "2: eth0 inet 10.0.0.5/24 scope global eth0" ;; esac`;
-  const check = (addresses: string) =>
+  /** eth1 gets 10.0.1.5 when `ip` is asked for it for the `attempts`-th time. */
+  const ip = (attempts: number) => `case "$*" in
+    *" to 10.0.0.5" | *"show scope global" | *"dev eth0"*) echo "2: eth0 inet 10.0.0.5/24 scope global eth0" ;;
+    *" to 10.0.1.5") echo >>"$there/asked"; [ "$(wc -l <"$there/asked")" -lt ${attempts} ] || echo "3: eth1 inet" ;;
+    *link*) printf '%s: <UP> link/ether 02:00:00:00:00:01\\n' "2: eth0" "3: eth1" ;;
+  esac`;
+  const check = (addresses: string, attempts = 1000) =>
     shell("address_require_local", {
       libraries: ["host/address"],
-      input: { name: "cp-1\n", addresses },
-      programs: { ip },
+      input: { name: "cp-1\n", addresses, "ssh-address": "203.0.113.5\n" },
+      programs: { ip: ip(attempts), sleep: "" },
     });
 
   test("are accepted if they are on a network interface", () => {
-    expect(check("10.0.0.5\n").status).toBe(0);
+    expect(check("10.0.0.5\n")).toMatchObject({ status: 0, stderr: "" });
   });
 
-  test.each(["203.0.113.5\n", "10.0.0.5\n2001:db8::5\n"])(
-    "are rejected if an address is not on a network interface, as with NAT: %j",
-    (addresses) => {
-      const { status, stderr } = check(addresses);
-      expect(status).toBe(1);
-      const missing = addresses.trim().split("\n").at(-1);
-      expect(stderr).toMatch(new RegExp(`no network interface of cp-1 .* ${missing};.* 10\\.0\\.0\\.5\n`));
-      expect(stderr).toContain("privateAddress");
-    },
-  );
+  test("are rejected at once if NAT translates them", () => {
+    const { status, stderr } = check("203.0.113.5\n");
+    expect(status).toBe(1);
+    expect(stderr).toMatch(/^error: no network interface of cp-1 .* 203\.0\.113\.5;.* 10\.0\.0\.5\n/);
+    expect(stderr).toContain("privateAddress");
+  });
+
+  test("may appear late", () => {
+    expect(check("10.0.1.5\n", 60)).toMatchObject({ status: 0 });
+  });
+
+  test.each(["10.0.1.5", "2001:db8::5"])("are rejected if %s stays missing, with the idle interfaces", (missing) => {
+    const { status, stderr } = check(`10.0.0.5\n${missing}\n`);
+    expect(status).toBe(1);
+    expect(stderr).toMatch(new RegExp(`no network interface of cp-1 .* ${missing};.*have no address \\(eth1\\)`, "s"));
+    expect(stderr).not.toContain("privateAddress");
+  });
 });
 
 describe("a kernel without br_netfilter", () => {

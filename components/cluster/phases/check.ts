@@ -9,6 +9,7 @@ import { seconds } from "../../util/duration";
 import { checkDepartures } from "../departures";
 import { type Endpoint, resolveEndpoint } from "../endpoint";
 import { createClusterGuard, type Guard, type GuardedSpec, type StackContext } from "../guard";
+import { warnOfUnsetInstall } from "../install-warning";
 import type { ClusterPosition } from "../migrations";
 import { checkRotation, type Rotation } from "../rotation-guard";
 import type { ClusterSpec } from "../validation/cluster-spec";
@@ -38,6 +39,7 @@ export function checkChanges(
 ): Cluster {
   const protect = isProtected(`KubeadmCluster "${spec.name}"`, spec.options.protect, opts);
   void warnOfMissingIds([...spec.nodes, ...spec.loadBalancers, ...spec.etcdMachines], opts);
+  void warnOfUnsetInstall(spec);
   const { upgrade, giveUp } = spec.options;
   const drainTimeout = upgrade?.drainTimeout === undefined ? undefined : Math.ceil(seconds(upgrade.drainTimeout));
   const { generation } = spec;

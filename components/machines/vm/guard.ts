@@ -11,6 +11,7 @@ import { deferred } from "../../util/deferred";
 import { userError } from "../../util/errors";
 import { enginePort, knownValue, urnOf } from "../../util/sdk-internals";
 import { type ChangePolicy, judgeUpdate } from "./changes";
+import { declareVm } from "./declared";
 import { DriftCheck, resolveProperties } from "./drift";
 import type { VmIdentity } from "./identity";
 import { hasStandby, isUnreachable, type Observation, observeCluster } from "./observe";
@@ -73,6 +74,7 @@ export class VmGuard implements Participant {
     private readonly args: VmGuardArgs,
     opts: pulumi.CustomResourceOptions & { parent: pulumi.Resource },
   ) {
+    declareVm(args.machine);
     this.key = hookName(opts.parent);
     this.drift = new DriftCheck(args.policy, args.identity);
     this.restart = args.identity.stored.then((stored) => new Restart(name, stored, opts));

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { afterEach, expect, test, vi } from "vitest";
-import { staticMachines, VirtualMachines } from "../../../../components";
+import { KubeadmCluster, staticMachines, VirtualMachines } from "../../../../components";
 import { warnOfMissingIds } from "../../../../components/machine-spec/identity-warning";
 import { commandAndTls, record } from "../../../support/pulumi/record";
 
@@ -41,4 +41,28 @@ test.each([
     return warnOfMissingIds([{ name: "cp-1", address: "192.0.2.11", ssh: { hostKey: "" }, ...fields }], opts);
   });
   expect(`${warn.mock.calls}`.includes("have no instanceId: cp-1")).toBe(isWarned);
+});
+
+test.each([
+  [undefined, true],
+  [{ mode: "preinstalled" }, false],
+])("a cluster on VMs with install: %j gets the warning about install: %s", async (install, isWarned) => {
+  const warn = vi.spyOn(pulumi.log, "warn").mockResolvedValue();
+  await run(() => {
+    const { machines } = new VirtualMachines("vms", {
+      names: ["cp-1", "cp-2", "cp-3"],
+      create: ({ name, index, opts }) => ({
+        vm: new pulumi.CustomResource("test:index:Vm", name, {}, opts),
+        address: `192.0.2.1${index}`,
+      }),
+    });
+    const controlPlanes = machines.map((machine) => ({ ...machine, zone: "a" }));
+    new KubeadmCluster("prod", {
+      kubernetesVersion: "1.37.2",
+      controlPlanes,
+      controlPlaneEndpoint: "192.0.2.9:6443",
+      install,
+    });
+  });
+  expect(`${warn.mock.calls}`.includes("install is not set")).toBe(isWarned);
 });

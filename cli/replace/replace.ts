@@ -3,7 +3,8 @@ import { joinNames } from "../../components/util/text";
 import type { FlagValues } from "../lib/command";
 import { say } from "../lib/output";
 import type { Vm } from "../lib/preview/vms";
-import { readCluster, requireNames } from "../lib/stack/stack";
+import { listClusters, readCluster, requireNames } from "../lib/stack/stack";
+import { readStackState } from "../lib/stack-state";
 import type { replace } from "./command";
 import {
   describeBackups,
@@ -22,7 +23,9 @@ export async function replaceMachines(flags: Flags, names: string[]): Promise<nu
   const survey = await surveyVms(flags);
   if (survey.vms.length === 0)
     throw new Error(`no machine comes from AwsMachines or VirtualMachines; see ${docs}/nodes.md#replace-a-node`);
-  const due = await markDown(select(survey, names), names, flags);
+  const selected = select(survey, names);
+  if (await precedesCluster(selected, survey, flags)) return replaceUnused(selected, flags);
+  const due = await markDown(selected, names, flags);
   await refuseDestruction(survey.destroyed, flags);
   const order = await reviewData(survey, due, flags);
   if (!flags.yes) return printOrder(order, survey.hasChanges);
@@ -59,6 +62,25 @@ function select({ vms, soleBalancer }: Survey, names: string[]): Vm[] {
     vms.map(({ name }) => name),
   );
   return vms.filter(({ name }) => names.includes(name));
+}
+
+/** If a first boot fails during the cluster's creation, there is no cluster to inspect yet. */
+async function precedesCluster(vms: Vm[], { cluster, destroyed }: Survey, { stack }: Flags): Promise<boolean> {
+  if (vms.length === 0 || destroyed.length > 0 || !vms.every(({ isUnused }) => isUnused)) return false;
+  return !listClusters(await readStackState(stack, { showSecrets: true })).some(({ name }) => name === cluster);
+}
+
+async function replaceUnused(vms: Vm[], { yes, stack }: Flags): Promise<number> {
+  if (!yes) return printOrder([vms], true);
+  const { flags } = await previewReplacement(vms, stack);
+  try {
+    update(stack, flags);
+  } catch (error) {
+    say(`error: ${(error as Error).message}\nIf the first boot of further machines has failed, replace them too.`);
+    return 1;
+  }
+  process.stdout.write(`Replaced ${joinNames(vms)}.\n`);
+  return 0;
 }
 
 /** A machine that is down counts as absent, if it was named or if its replacement was interrupted. */

@@ -12,6 +12,7 @@ import { type ClusterChoice, chooseCluster } from "../lib/stack/stack";
 import { readStackState, type StackState } from "../lib/stack-state";
 
 export interface Survey extends ClusterVms {
+  cluster: string;
   /** Whether a plain update would change anything other than the state. */
   hasChanges: boolean;
   /** The machines whose VM a plain update would delete or replace. */
@@ -24,8 +25,10 @@ export async function surveyVms({ stack, cluster }: ClusterChoice): Promise<Surv
     .filter(({ urn, before, after }) => classOf(urn) === "KubeadmCluster" && before && after)
     .map(({ urn }) => ({ urn, name: parseUrn(urn).name }));
   if (clusters.length === 0) throw new Error("the stack has no KubeadmCluster yet; 'pulumi up' creates it");
+  const { name, urn } = chooseCluster(clusters, cluster);
   return {
-    ...findVms(parts, chooseCluster(clusters, cluster).urn),
+    ...findVms(parts, urn),
+    cluster: name,
     hasChanges: [...parts.steps, ...parts.others].some(({ op }) => op !== "same" && op !== "read"),
     destroyed: listDestroyed(parts),
   };

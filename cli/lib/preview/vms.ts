@@ -20,6 +20,8 @@ export interface Vm {
   rejoins: boolean;
   /** Whether the VM has yet to join for the first time, so that it has no data. */
   isEmpty: boolean;
+  /** Whether the first step on the VM has yet to succeed, for example because cloud-init has failed. */
+  isUnused: boolean;
 }
 
 export interface ClusterVms {
@@ -47,6 +49,8 @@ export function findVms({ steps, components }: Parts, owner: string): ClusterVms
   const outdated = new Set(markers.map(({ after }) => after?.parent));
   const joins = own.filter(({ kind }) => kind === "joinControlPlane" || kind === "joinWorker");
   const rejoining = new Set(joins.filter(({ cause }) => cause === "same").map(({ machine }) => machine));
+  const firstSteps = own.filter(({ kind, op }) => kind === "installHostKey" && (op === "create" || op === "replace"));
+  const unused = new Set(firstSteps.map(({ after }) => after?.parent));
   const vms = components.flatMap((component): Vm[] => {
     const { urn, after } = component;
     const slot = mainSlots.get(`${after?.inputs.machine}`);
@@ -60,6 +64,7 @@ export function findVms({ steps, components }: Parts, owner: string): ClusterVms
         isAbsent: slot.joins,
         rejoins: rejoining.has(slot.machine),
         isEmpty: slot.joins && !rejoining.has(slot.machine),
+        isUnused: unused.has(urn),
       },
     ];
   });

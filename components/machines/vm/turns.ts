@@ -141,7 +141,8 @@ export class Turns {
   private async explainLimit(vm: Candidate, limit: number): Promise<string | undefined> {
     if (this.failed) return `${vm.name} is not replaced, because the update of ${this.failed} has failed`;
     if (this.joining.has(vm.name) || (this.cluster && isGivenUp(this.cluster, vm.name))) return undefined;
-    if (await this.isIdle(vm)) return undefined;
+    // The first boot of several VMs may have failed before the cluster was created.
+    if (vm.stored?.wasNeverReached || (await this.isIdle(vm))) return undefined;
     const allowed =
       vm.role === "worker"
         ? `${limit} running worker${limit > 1 ? "s" : ""} (maxUnavailable)`

@@ -24,7 +24,7 @@ export function hostKeyProblem(line: string): string | undefined {
  * Detects a truncated key. A valid key is a sequence of length-prefixed fields, and its first field is the key type.
  * https://www.rfc-editor.org/rfc/rfc4253#section-6.6
  */
-function isComplete(key: Buffer, kind: string): boolean {
+export function isComplete(key: Buffer, kind: string): boolean {
   const fields: string[] = [];
   let at = 0;
   while (at + 4 <= key.length) {

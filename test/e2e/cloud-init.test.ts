@@ -136,4 +136,28 @@ describe.skipIf(noDisk !== undefined)(`the etcd volume${noDisk ? `: skipped, ${n
     expect(await machine.run("ls /var/lib/etcd")).toBe("");
     expect(await machine.run("cat /var/lib/kubeadm-ha/etcd-volume/i-0aaaaaaaaaaaaaaa1/member")).toBe("one\n");
   });
+
+  test.each([
+    [
+      3,
+      "runcmd: [echo a: b]\nbootcmd: [echo a: b]\nwrite_files: [a]\nssh_authorized_keys:",
+      /cloud-init on cp-1 failed/,
+    ],
+    [4, "runcmd: [[test, a, =, a]]", /failed in the first boot: Failed loading yaml blob/],
+    [5, "## template: jinja\n#cloud-config\nfqdn: {{ a", /failed in the first boot: .*jinja/i],
+  ])(
+    "is mounted although the user's cloud-config is invalid, and the first step fails (%#)",
+    async (i, cloudInit, error) => {
+      const etcdVolume = { id: volume, ...volumeFiles };
+      const instance = `i-0aaaaaaaaaaaaaaa${i}`;
+      await machine.launch(
+        instance,
+        userData({ hostname: "cp-1", hostKey: host, authorizedKeys: [client.public], etcdVolume, cloudInit }),
+      );
+      expect(await place()).toBe(mount(instance));
+      expect(await ssh(client, "debian@127.0.0.1", "hostname")).toBe("cp-1\n");
+      const input = stepText("machines/vm/host-key.sh", { name: "cp-1\n" });
+      expect(await machine.run("bash -s -- install 2>&1 || true", { input })).toMatch(error);
+    },
+  );
 });

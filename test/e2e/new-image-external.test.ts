@@ -4,7 +4,8 @@ import { poll } from "../support/process";
 import { hasVoters } from "./cluster/members";
 import { VmLab } from "./new-image/vm-lab";
 
-// External etcd and two load balancer machines from VirtualMachines: a failed roll, and a lost machine.
+// External etcd and two load balancer machines from VirtualMachines: a failed roll, a lost machine, and
+// workers with unusual first boots.
 
 const lab = new VmLab("new-image-external");
 
@@ -46,4 +47,40 @@ test("a lost machine is replaced first, and then both load balancers", async () 
   await lab.cli("replace", "etcd-3", "--yes");
   await expectService(() => lab.cli("replace", "lb-1", "lb-2", "--yes"));
   expect(await lab.readSystems()).toEqual([12, 12, 12, 13, 13, 12, 12, 13]);
+});
+
+test("a worker that reboots once and a worker with a late private address become Ready in one update", async () => {
+  const late = lab.another("", 60).address;
+  const cloudInit = `## template: jinja
+#cloud-config
+bootcmd:
+  - echo boot >>/var/lib/boots
+runcmd:
+  - [sh, -c, 'echo "$@" >/etc/words', sh, y, 0:0, "=", Grüße, "{{ v1.instance_id }}"]
+{% if v1.instance_id == "general-1" %}
+power_state: { mode: reboot, condition: sleep 15 }
+{% else %}
+  - systemd-run sh -c 'until test ! -e /etc/ssh/ssh_host_ecdsa_key; do sleep 1; done; sleep 30; ip address add ${late}/24 dev eth0'
+{% endif %}
+`;
+  lab.addWorkers();
+  lab.edit({ cloudInit, privateAddresses: { "general-2": late } });
+  const update = lab.start("up", "--yes", "--skip-preview");
+  await lab.allowReboots(update);
+  expect(update.output).toContain(`waiting for the address ${late}`);
+  expect(await lab.on("general-1", "cat /var/lib/boots /etc/words")).toBe("boot\nboot\ny 0:0 = Grüße general-1\n");
+  expect((await lab.get("node/general-2")).status.addresses).toContainEqual({ type: "InternalIP", address: late });
+  await lab.kubectl(["wait", "node/general-1", "node/general-2", "--for=condition=Ready", "--timeout=0"]);
+});
+
+test("a reboot does not hide a failed first boot, and the advice works", async () => {
+  const machines = [...lab.configured.workerPools[0].machines, lab.another("general-3", 23)];
+  lab.workers.push("general-3");
+  lab.configure({ machines: { workerPools: [{ name: "general", machines }] } });
+  lab.edit({ cloudInit: "runcmd: [exit 1]\npower_state: { mode: reboot }" });
+  await expect(lab.allowReboots(lab.start("up", "--yes", "--skip-preview"))).rejects.toThrow(
+    /cloud-init on general-3 failed in the first boot: Running module scripts.user failed.*replace general-3 --yes/s,
+  );
+  lab.edit({ cloudInit: undefined });
+  expect(await lab.cli("replace", "general-3", "--yes")).toMatch(/^Replaced general-3\.$/m);
 });

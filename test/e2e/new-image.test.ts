@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { parse } from "yaml";
+import { readFirstKeys } from "../support/cloud-init/user-data";
 import { poll, type Running } from "../support/process";
 import { hasVoters } from "./cluster/members";
 import { VmLab } from "./new-image/vm-lab";
@@ -20,7 +20,7 @@ beforeAll(async () => {
 afterAll(() => lab.end());
 
 const readFirstKey = async (machine: string) =>
-  parse(await lab.on(machine, "cat /var/lib/cloud/seed/nocloud/user-data")).ssh_keys.ecdsa_public;
+  readFirstKeys(await lab.on(machine, "cat /var/lib/cloud/seed/nocloud/user-data")).ecdsa_public;
 
 async function expectSettled() {
   await poll("status to report a healthy cluster", 120, () => lab.cli("status"));

@@ -11,7 +11,7 @@ export const builtins = split(`
 
 /** The binaries that scripts may run. Some are optional, and the scripts test whether they are installed. */
 export const binaries = split(`
-  age apt apt-cache apt-get apt-mark awk base64 basename bash blkid cat chmod chronyc cloud-init cmp comm containerd
+  age apt apt-cache apt-get apt-mark awk base64 basename bash blkid busctl cat chmod chronyc cloud-init cmp comm containerd
   cp ctr curl cut date dd df diff dirname dnf docker dpkg dpkg-deb dpkg-query du env etcd etcdctl etcdutl fallocate
   find findmnt firewall-cmd flock getconf getenforce getent gpg grep gzip haproxy head hostname id install ip
   ip{,6}tables{,-nft,-legacy}{,-save,-restore} ipset ipvsadm join journalctl keepalived kubeadm kubectl kubelet ln ls

@@ -1,10 +1,12 @@
 // Checks what users add to the instances: security groups, IAM policies, AMIs, SSH keys and cloud-init settings.
 
+import { findAuthorizedKeyProblem, splitOptions } from "../../util/authorized-key";
 import type { Check } from "../../util/problems";
-import { findCloudInitProblem } from "../vm/user-data";
+import { findCloudInitProblems } from "../vm/cloud-config-checks";
+import { encodeBody } from "../vm/multipart";
+import { imageSource } from "./images";
 import { listedMachines } from "./names";
-import type { AwsMachinesArgs } from "./options";
-import { userData } from "./user-data";
+import { type AwsMachinesArgs, awsDefaults } from "./options";
 
 export function additionProblems(args: AwsMachinesArgs, expect: Check): void {
   const expectEach = (path: string, values: unknown[] | undefined, pattern: RegExp, what: string): void => {
@@ -28,29 +30,32 @@ export function additionProblems(args: AwsMachinesArgs, expect: Check): void {
       path,
       `"${amiId}" is not an AMI ID; example: ami-0123456789abcdef0`,
     );
-  // The value is not shown, because it may be a private key.
-  for (const [i, key] of (args.authorizedKeys ?? []).entries())
-    expect(
-      /^(ssh|ecdsa|sk)-\S+ AAAA[\w+/=]+( .*)?$/.test(key.trim()),
-      `authorizedKeys[${i}]`,
-      "is not a public SSH key; expected: the one line of a file such as ~/.ssh/id_ed25519.pub",
-    );
+  for (const [i, key] of (args.authorizedKeys ?? []).entries()) {
+    const problem = findAuthorizedKeyProblem(key) ?? findOptionProblem(key);
+    expect(problem === undefined, `authorizedKeys[${i}]`, `${problem}`);
+  }
   userDataProblems(args, expect);
+}
+
+/** The bastion also gets the key, and other options would conflict with its restrictions. */
+function findOptionProblem(key: string): string | undefined {
+  const { options } = splitOptions(key);
+  return options === undefined || /^from="[^"]*"$/.test(options)
+    ? undefined
+    : 'has an option other than from="…"; remove the option, or move the key to ssh_authorized_keys in cloudInit';
 }
 
 /** EC2 allows 16 KiB of user data, and the etcd volume's script and the generated keys take almost half of it. */
 const maxAdded = 8 * 1024;
 
-function userDataProblems({ cloudInit, authorizedKeys = [] }: AwsMachinesArgs, expect: Check): void {
-  const problem = cloudInit === undefined ? undefined : findCloudInitProblem(cloudInit);
-  expect(problem === undefined, "cloudInit", `${problem}`);
-  if (problem !== undefined) return;
-  const size = Buffer.byteLength(
-    userData({ hostname: "", hostKey: { private: "", public: "" }, authorizedKeys, cloudInit }),
-  );
+function userDataProblems({ cloudInit = "", authorizedKeys = [], image }: AwsMachinesArgs, expect: Check): void {
+  const login = { name: imageSource(image ?? awsDefaults.image, "x86_64").user, isFromImage: true };
+  for (const problem of findCloudInitProblems(cloudInit, login)) expect(false, "cloudInit", problem);
+  const size = Buffer.byteLength(encodeBody([cloudInit, ...authorizedKeys].join("\n  - ")));
   expect(
     size <= maxAdded,
-    cloudInit === undefined ? "authorizedKeys" : "cloudInit",
-    `needs ${size} bytes of user data; allowed: at most ${maxAdded} for cloudInit and authorizedKeys together`,
+    cloudInit === "" ? "authorizedKeys" : "cloudInit",
+    `needs ${size} bytes of user data; allowed: at most ${maxAdded} for cloudInit and authorizedKeys together, ` +
+      "including comments",
   );
 }

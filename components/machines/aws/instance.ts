@@ -206,6 +206,8 @@ export class AwsInstance extends pulumi.ComponentResource {
         resources: [instance],
         revision: args.revision ?? "",
         image,
+        cloudInit: args.cloudInit,
+        hasEtcdVolume: volume !== undefined,
         isOutdated: instance.ami.apply((id) => (args.amiId ?? id) !== id),
         wasCreated: () => guard.wasCreated,
         looksOutdated: async () => (await knownValue(instance.ami)) !== (await knownValue(ami)),

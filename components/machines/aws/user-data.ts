@@ -1,3 +1,4 @@
+import { splitOptions } from "../../util/authorized-key";
 import { apiPort, sshPort } from "../../util/ports";
 import { type FirstBoot, renderUserData } from "../vm/user-data";
 
@@ -8,7 +9,7 @@ interface InstanceBoot extends Omit<FirstBoot, "settings"> {
 
 const etcdVolumeScript = "/usr/local/lib/kubeadm-ha/etcd-volume.sh";
 
-/** Renders the cloud-config of an EC2 instance. */
+/** Renders the user data of an EC2 instance. */
 export function userData({ etcdVolume, ...boot }: InstanceBoot): string {
   const settings = etcdVolume && {
     write_files: [
@@ -30,8 +31,7 @@ export function userData({ etcdVolume, ...boot }: InstanceBoot): string {
  * alone would still allow commands, and forwarding to any port would expose the metadata service.
  */
 export function forwardingOnly(publicKey: string): string {
-  return (
-    `restrict,port-forwarding,permitopen="*:${sshPort}",permitopen="*:${apiPort}",command="/usr/sbin/nologin" ` +
-    `${publicKey.trim()}`
-  );
+  const { options, key } = splitOptions(publicKey);
+  const limits = `restrict,port-forwarding,permitopen="*:${sshPort}",permitopen="*:${apiPort}",command="/usr/sbin/nologin"`;
+  return `${options ? `${options},` : ""}${limits} ${key}`;
 }

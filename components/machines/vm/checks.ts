@@ -3,8 +3,10 @@ import { z } from "zod";
 import { deferredProblems } from "../../machine-spec/plain-values";
 import { checks, type Problem } from "../../util/problems";
 import { shapeProblems } from "../../util/schema-errors";
+import { cloudInitSchema, findCloudInitProblems, type Login } from "./cloud-config-checks";
 import type { CreatedVm, VirtualMachinesArgs } from "./options";
-import { findCloudInitProblem } from "./user-data";
+
+export const login: Login = { name: "kubeadm-ha", isFromImage: false };
 
 const texts = z.array(z.string());
 
@@ -19,7 +21,7 @@ const argsSchema = z.strictObject({
   updateOn: texts.optional(),
   restartOn: texts.optional(),
   createBeforeDelete: z.boolean().optional(),
-  cloudInit: z.string().optional(),
+  cloudInit: cloudInitSchema.optional(),
   proxy: z.unknown().optional(),
 });
 
@@ -30,8 +32,7 @@ export function argumentProblems(args: VirtualMachinesArgs): Problem[] {
   const { problems, check } = checks();
   for (const [i, name] of args.names.entries())
     check(args.names.indexOf(name) === i, `names[${i}]`, `"${name}" is listed twice; remove one entry`);
-  const problem = args.cloudInit === undefined ? undefined : findCloudInitProblem(args.cloudInit);
-  check(problem === undefined, "cloudInit", `${problem}`);
+  for (const problem of findCloudInitProblems(args.cloudInit ?? "", login)) check(false, "cloudInit", problem);
   return problems;
 }
 

@@ -58,6 +58,12 @@ export class FrozenInputs {
     return (await Promise.all(differences)).includes(true);
   }
 
+  async listFrozenSecrets(resource: pulumi.Resource): Promise<string[]> {
+    const frozen = Object.entries(this.resources.get(resource) ?? {}).filter(([key]) => !this.changeable.includes(key));
+    const secrets = frozen.map(async ([key, value]) => ((await pulumi.isSecret(pulumi.output(value))) ? key : []));
+    return (await Promise.all(secrets)).flat();
+  }
+
   listIgnored(existing: InputHashes, wanted: InputHashes): string[] {
     const frozen = Object.keys({ ...existing, ...wanted }).filter((key) => !this.changeable.includes(key));
     return frozen.filter((key) => existing[key] !== wanted[key]);

@@ -3,7 +3,7 @@
 #
 #   host-key.sh install|retire
 #
-#   install   adds the Ed25519 key that all later logins verify. Input: key, key.pub.
+#   install   verifies the first boot, and adds the Ed25519 key that all later logins verify. Input: key, key.pub.
 #   retire    deletes the ECDSA key of the user data
 #
 # Guarantees: the keys have different types, so sshd serves both between the actions, and each action can be repeated.
@@ -11,12 +11,14 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../../shell/load.sh"
-load shell/host/boot
+load machines/vm/first-boot
 
 KEY=/etc/ssh/ssh_host_ed25519_key
+FIRST_KEY=/etc/ssh/ssh_host_ecdsa_key
 
 action_install() {
-  boot_await
+  # Without its first key, this VM has been set up before.
+  [ ! -e "$FIRST_KEY" ] || first_boot_verify
   [[ $(sshd -T) == *"hostkey $KEY"* ]] ||
     fail "sshd on $(hostname) does not use $KEY" "an image that allows Ed25519 host keys" \
       "remove the HostKey lines from the configuration of sshd"
@@ -25,7 +27,7 @@ action_install() {
 }
 
 action_retire() {
-  rm -f /etc/ssh/ssh_host_ecdsa_key{,.pub}
+  rm -f "$FIRST_KEY"{,.pub}
 }
 
 main() {

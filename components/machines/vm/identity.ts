@@ -10,6 +10,7 @@ import { anyTakeovers } from "../../remote/takeovers";
 import { enginePort, knownValue, urnOf } from "../../util/sdk-internals";
 import { parseUrn, toRelativeUrn } from "../../util/urn";
 import type { Baseline } from "./changes";
+import { awaitFirstReboot, mayReboot } from "./first-reboot";
 import { isUnreachable } from "./observe";
 import { type VmRecord, vmRecordSchema } from "./record";
 import { readStoredVm, type StoredVm } from "./stored";
@@ -44,6 +45,9 @@ export interface DeclaredVm {
   revision: string;
   /** The operating system that a new VM gets, if the component knows it. */
   image?: string;
+  /** The user's own cloud-config. */
+  cloudInit?: string;
+  hasEtcdVolume?: boolean;
   /** A further reason for a replacement. */
   isOutdated?: pulumi.Output<boolean>;
   /** Whether this update has created the VM. This and the next two functions are called after the VM's step. */
@@ -157,6 +161,21 @@ export class VmIdentity {
     return route === undefined || (await isUnreachable(route)) ? record.firstKey : final;
   }
 
+  /** Returns `hostKey` when a new VM has had the reboot that its cloud-config requests. */
+  private async awaitBoot(
+    vm: DeclaredVm,
+    hostKey: pulumi.Input<string>,
+    record?: VmRecord,
+  ): Promise<pulumi.Input<string>> {
+    // A VM that no longer serves its first key has been set up.
+    if (hostKey !== record?.firstKey || !mayReboot(vm.cloudInit) || pulumi.runtime.isDryRun() || !enginePort())
+      return hostKey;
+    const machine = vm.reach(hostKey);
+    const route = await knownValue(resolveLogin(machine));
+    if (route !== undefined) await awaitFirstReboot(machine.name, route, this.parent);
+    return hostKey;
+  }
+
   /** Two steps are needed, because an interrupted step is repeated with the host key that it verified before. */
   private swapKey(vm: DeclaredVm, instanceId: pulumi.Output<string>, record?: VmRecord): pulumi.Output<string> {
     const { name, parent, finalKey } = this;
@@ -168,8 +187,9 @@ export class VmIdentity {
       replaceOn: [instanceId],
     });
     const input = { key: finalKey.privateKeyOpenssh, "key.pub": final };
-    const served = pulumi.output(this.findServedKey(record, vm.reach));
-    const install = runOn("installHostKey", name, { ...step("install", served), input }, { parent });
+    const served = pulumi.output(this.findServedKey(record, vm.reach).then((key) => this.awaitBoot(vm, key, record)));
+    const untracked = vm.hasEtcdVolume ? { "etcd-volume": "" } : undefined;
+    const install = runOn("installHostKey", name, { ...step("install", served), input, untracked }, { parent });
     const retire = runOn(
       "retireHostKey",
       name,

@@ -64,8 +64,8 @@ export interface VirtualMachinesArgs {
    */
   createBeforeDelete?: boolean;
   /**
-   * Additional cloud-config for new VMs, as YAML. Its lists, such as `ssh_authorized_keys`, are merged with those of
-   * kubeadm-ha.
+   * Additional cloud-config for new VMs, as YAML or as a Jinja template. cloud-init gets the text unchanged. Its lists,
+   * such as `ssh_authorized_keys`, apply in addition to those of kubeadm-ha.
    * @default No additional configuration
    */
   cloudInit?: string;

@@ -30,4 +30,8 @@ export const appliedSchema = z.object({
   port: z.number().optional(),
   privateAddress: z.string().optional(),
   inputs: z.record(z.string(), z.string()),
+  /** Whether the hashes are those of user data that contains `cloudInit` unchanged. Release 0.5 rewrote that text. */
+  hasRawCloudInit: z.boolean().optional(),
 });
+
+export type AppliedInputs = z.infer<typeof appliedSchema>;

@@ -1,5 +1,22 @@
-import { parse, stringify } from "yaml";
-import { isTree, parseYaml } from "../../util/yaml";
+import { posix } from "node:path";
+import { stringify } from "yaml";
+import { quote } from "../../util/shell-words";
+import { readCloudConfig, templateHeader } from "./cloud-config";
+import { type Part, renderMultipart } from "./multipart";
+
+interface BootFile {
+  path: string;
+  permissions?: string;
+  /** Ends with a line break. */
+  content: string;
+}
+
+/** The cloud-config of the component that creates the machine. A command is a list of words. */
+export interface BootSettings {
+  user?: Record<string, string>;
+  write_files?: BootFile[];
+  runcmd?: string[][];
+}
 
 /** The settings that cloud-init applies at a machine's first boot. */
 export interface FirstBoot {
@@ -8,34 +25,60 @@ export interface FirstBoot {
   hostKey: { private: string; public: string };
   /** Lines of authorized_keys. */
   authorizedKeys: string[];
-  /** More cloud-config of the component that creates the machine. */
-  settings?: Record<string, unknown>;
+  settings?: BootSettings;
   /** The user's own cloud-config. */
   cloudInit?: string;
 }
 
-/** The keys that the user's cloud-config must not set, because the machine's name and login depend on them. */
-const reservedKeys = ["hostname", "preserve_hostname", "ssh_deletekeys", "ssh_keys", "user"];
-/** The lists that have both the user's and our entries. */
-const extendedKeys = ["bootcmd", "runcmd", "ssh_authorized_keys", "write_files"];
-
 /**
- * Renders the machine's cloud-config. It installs a pre-generated SSH host key, so even the first connection is
+ * Renders the machine's user data. It installs a pre-generated SSH host key, so even the first connection is
  * verified. It contains no cluster secrets, because anyone who may describe the instance can read its user data.
  * https://docs.cloud-init.io/en/latest/reference/modules.html
  */
 export function renderUserData(boot: FirstBoot): string {
-  const own = buildConfig(boot);
-  if (boot.cloudInit === undefined) return `#cloud-config\n${stringify(own, { lineWidth: 0 })}`;
-  // cloud-init reads YAML 1.1, in which `yes` is a boolean and `0644` is octal.
-  const added = parse(boot.cloudInit, { version: "1.1" });
-  const config = { ...own, ...added };
-  // Our commands come last, because cloud-init reports only the exit status of the last command.
-  for (const key of extendedKeys) if (key in own && key in added) config[key] = added[key].concat(own[key]);
-  return `#cloud-config\n${stringify(config, { lineWidth: 0, version: "1.1" })}`;
+  const { cloudInit = "" } = boot;
+  const read = readCloudConfig(cloudInit);
+  const keys = "keys" in read ? Object.keys(read.keys) : undefined;
+  // cloud-init warns of a part that has only comments.
+  if (keys?.length === 0 && !templateHeader.test(cloudInit)) return renderConfig(buildConfig(boot));
+  // cloud-init skips a whole list because of one invalid entry, so our files and commands get their own parts.
+  const { bootcmd, write_files = [], runcmd, manage_etc_hosts, ...own } = buildConfig(boot);
+  const defaults = keys?.includes("manage_etc_hosts") ? {} : { manage_etc_hosts };
+  const configs = [
+    configPart("kubeadm-ha", "cloud-config", renderConfig({ ...own, ...defaults })),
+    configPart("cloudInit", templateHeader.test(cloudInit) ? "jinja2" : "cloud-config", cloudInit),
+  ];
+  // The first part wins, so an empty or invalid list cannot erase our login. A user's own merge rules could, unless
+  // there is nothing to merge with yet.
+  if (keys?.some((key) => key === "merge_how" || key === "merge_type")) configs.reverse();
+  const early = [...write_files.map(renderFile), ...bootcmd.map(renderCommand)];
+  return renderMultipart([
+    ...configs,
+    scriptPart("kubeadm-ha-boot", "cloud-boothook", early),
+    ...(runcmd ? [scriptPart("kubeadm-ha-run", "x-shellscript", runcmd.map(renderCommand))] : []),
+  ]);
 }
 
-function buildConfig(boot: FirstBoot): Record<string, unknown> {
+const renderConfig = (config: object): string => `#cloud-config\n${stringify(config, { lineWidth: 0 })}`;
+
+/** https://docs.cloud-init.io/en/latest/reference/merging.html */
+function configPart(name: string, type: string, text: string): Part {
+  const headers = ["Merge-Type: dict(no_replace,recurse_list)+list(append)"];
+  return { name, type, headers, text: text.replace(templateHeader, "") };
+}
+
+function scriptPart(name: string, type: string, lines: string[]): Part {
+  return { name, type, headers: [], text: `#!/bin/sh\n${lines.join("\n")}\n` };
+}
+
+const renderCommand = (words: string[]): string => words.map(quote).join(" ");
+
+function renderFile({ path, permissions = "0644", content }: BootFile): string {
+  const write = `cat >${path} <<'END_OF_FILE'\n${content}END_OF_FILE`;
+  return [`mkdir -p ${posix.dirname(path)}`, write, `chmod ${permissions} ${path}`].join("\n");
+}
+
+function buildConfig(boot: FirstBoot): BootSettings & { bootcmd: string[][]; [key: string]: unknown } {
   return {
     hostname: boot.hostname,
     preserve_hostname: false,
@@ -55,17 +98,3 @@ const sshAfterLogins = [
   "printf '[Unit]\\nAfter=systemd-user-sessions.service\\n' >/etc/systemd/system/ssh.service.d/kubeadm-ha.conf",
   "systemctl daemon-reload",
 ].join(" && ");
-
-export function findCloudInitProblem(text: string): string | undefined {
-  const parsed = parseYaml(text, { single: true });
-  if ("problems" in parsed) return `is not valid YAML${parsed.problems[0]}`;
-  const [config] = parsed.documents;
-  if (!isTree(config)) return "is not a cloud-config map; to run commands, list them in its key runcmd";
-  const reserved = reservedKeys.filter((key) => key in config);
-  if (reserved.length > 0) return `sets ${reserved.join(", ")}, which kubeadm-ha manages; remove these keys`;
-  const notList = extendedKeys.find((key) => key in config && !Array.isArray(config[key]));
-  if (notList !== undefined) return `${notList} is not a list; start each entry with a hyphen`;
-  if ("users" in config && ![config.users].flat().includes("default"))
-    return 'users omits the user that Pulumi logs in as; add the entry "default"';
-  return undefined;
-}

@@ -1,28 +1,25 @@
 import * as pulumi from "@pulumi/pulumi";
 import type * as tls from "@pulumi/tls";
-import type { z } from "zod";
 import type { MachineArgs } from "../../machine-spec/machine";
 import { StateRecord } from "../../remote/record";
 import { childOptions } from "../../remote/run-on";
 import { refuseProblems, userError } from "../../util/errors";
 import { enginePort, knownValue } from "../../util/sdk-internals";
 import { keepsAddress, type WantedAddresses } from "./addresses";
-import { createdProblems } from "./checks";
+import { createdProblems, login } from "./checks";
 import { readOutputs, resolveProperties } from "./drift";
-import { FrozenInputs } from "./frozen-inputs";
+import { FrozenInputs, type InputHashes } from "./frozen-inputs";
 import { type Survey, VmGuard } from "./guard";
 import { createFirstKey, dialErrorLimit, type TrackedVm, VmIdentity } from "./identity";
 import type { CreatedVm, VirtualMachinesArgs } from "./options";
-import { appliedSchema } from "./record";
+import { type AppliedInputs, appliedSchema } from "./record";
 import { listOptionReferences, listReferences } from "./schedule";
 import type { StoredVm } from "./stored";
 import { renderUserData } from "./user-data";
 
-const user = "kubeadm-ha";
-
 const settings = {
   // The default user's name depends on the image and the provider.
-  user: { name: user, sudo: "ALL=(ALL) NOPASSWD:ALL", shell: "/bin/bash" },
+  user: { name: login.name, sudo: "ALL=(ALL) NOPASSWD:ALL", shell: "/bin/bash" },
   // Proxmox derives cloud-init's instance ID from the VM's settings. A new ID would bring the first host key back.
   write_files: [{ path: "/etc/cloud/cloud.cfg.d/99-kubeadm-ha.cfg", content: "manual_cache_clean: true\n" }],
 };
@@ -47,7 +44,7 @@ export class VirtualMachine extends pulumi.ComponentResource {
   readonly provides: Set<object>;
   /** What those resources wait for. */
   readonly references: object[] = [];
-  private readonly applied: StateRecord<z.infer<typeof appliedSchema>>;
+  private readonly applied: StateRecord<AppliedInputs>;
   private readonly inputs: FrozenInputs;
   private readonly identity: VmIdentity;
   private readonly created: CreatedVm;
@@ -91,7 +88,7 @@ export class VirtualMachine extends pulumi.ComponentResource {
     });
     const reach = (hostKey: pulumi.Input<string>): MachineArgs => this.reach({ ...this.created, address }, hostKey);
     this.tracked = this.identity.track({
-      ...{ resource: vm, resources, revision, reach },
+      ...{ resource: vm, resources, revision, reach, cloudInit: args.cloudInit },
       wasCreated: () => guard.wasCreated,
       looksOutdated: async () => this.inputs.differsFrom(vm, await readOutputs(vm)),
       hashOutputs: (isNew) => guard.drift.advance(vm, isNew, guard.frozen),
@@ -126,10 +123,10 @@ export class VirtualMachine extends pulumi.ComponentResource {
       .secret({
         private: firstKey.privateKeyOpenssh,
         public: firstKey.publicKeyOpenssh,
-        login: clientKey.publicKeyOpenssh,
+        client: clientKey.publicKeyOpenssh,
       })
-      .apply(({ login, ...hostKey }) =>
-        renderUserData({ hostname: names[index], hostKey, authorizedKeys: [login], settings, cloudInit }),
+      .apply(({ client, ...hostKey }) =>
+        renderUserData({ hostname: names[index], hostKey, authorizedKeys: [client], settings, cloudInit }),
       );
   }
 
@@ -159,7 +156,7 @@ export class VirtualMachine extends pulumi.ComponentResource {
 
   private reach({ address, port }: Pick<CreatedVm, "address" | "port">, hostKey: pulumi.Input<string>): MachineArgs {
     const { names, index, clientKey, proxy } = this.args;
-    const ssh = { user, port, privateKey: clientKey.privateKeyOpenssh, hostKey, proxy, dialErrorLimit };
+    const ssh = { user: login.name, port, privateKey: clientKey.privateKeyOpenssh, hostKey, proxy, dialErrorLimit };
     return { name: names[index], address, ssh };
   }
 
@@ -205,15 +202,26 @@ export class VirtualMachine extends pulumi.ComponentResource {
       );
   }
 
+  /**
+   * Release 0.5 rendered `cloudInit` differently, which is no reason to replace a VM. The user data may be encoded or
+   * nested in any input, but that input is a secret.
+   */
+  private async rehashUserData(previous: AppliedInputs, wanted: InputHashes): Promise<InputHashes> {
+    if (previous.hasRawCloudInit || this.args.cloudInit === undefined) return {};
+    const secrets = await this.inputs.listFrozenSecrets(this.created.vm);
+    return Object.fromEntries(secrets.map((key) => [key, wanted[key]]));
+  }
+
   /** Returns the names of the frozen inputs that differ from the inputs with which the VM was created. */
   private async recordInputs(address: pulumi.Output<string>, instanceId: pulumi.Output<string>): Promise<string[]> {
     const { vm, port, privateAddress = address } = this.created;
     const [previous, wanted] = await Promise.all([this.applied.previous, this.inputs.hash(vm)]);
-    const existing = previous?.instanceId === (await knownValue(instanceId)) && previous ? previous.inputs : wanted;
+    const isSameVm = previous !== undefined && previous.instanceId === (await knownValue(instanceId));
+    const existing = isSameVm ? { ...previous.inputs, ...(await this.rehashUserData(previous, wanted)) } : wanted;
     const ignored = this.inputs.listIgnored(existing, wanted);
     const kept = [...ignored, ...this.guard.frozen].map((key) => [key, existing[key]]);
     const inputs = { ...wanted, ...Object.fromEntries(kept) };
-    this.applied.write(pulumi.output({ instanceId, address, port, privateAddress, inputs }), []);
+    this.applied.write(pulumi.output({ instanceId, address, port, privateAddress, inputs, hasRawCloudInit: true }), []);
     return (await this.tracked.isOutdated) ? [] : ignored;
   }
 }

@@ -1,18 +1,32 @@
 #!/usr/bin/env bash
 # Waits for cloud-init to finish, and detects whether the machine is a container. Sourced, never run.
 
+# boot_await [FIX]: FIX is the advice if cloud-init has failed.
 boot_await() {
-  local status=0
-  command -v cloud-init >/dev/null || return 0
-  # If its unit is disabled or masked, cloud-init reports "not run" forever.
-  case $(systemctl is-enabled cloud-final.service 2>/dev/null) in disabled | masked) return 0 ;; esac
+  local status=0 fix="see /var/log/cloud-init-output.log on that machine, and recreate it with corrected user data; \
+or complete the failed step by hand and then reboot, which only clears the status"
+  boot_has_cloud_init || return 0
   begin "waiting for cloud-init"
   poll 600 "cloud-init to finish" boot_cloud_init_ended
   # `cloud-init status` exits with 2 if cloud-init finished with recoverable errors.
   cloud-init status >/dev/null || status=$?
   [ "$status" = 0 ] || [ "$status" = 2 ] ||
-    fail "cloud-init on $(hostname) failed: $(boot_cloud_init_error)" "the cloud-init status 'done'" \
-      "see /var/log/cloud-init-output.log on that machine, fix the cause, then reboot to clear the error"
+    fail "cloud-init on $(hostname) failed: $(boot_cloud_init_error)" "the cloud-init status 'done'" "${1:-$fix}"
+  [ -e "$STATE/member" ] || [ -e "$STATE/etcd" ] || [ -e "$STATE/load-balancer" ] || ! boot_reboot_is_pending ||
+    fail "$(hostname) is about to reboot or shut down, which would interrupt its setup" "" \
+      "run 'pulumi up' again after the reboot"
+}
+
+boot_has_cloud_init() {
+  # If its unit is disabled or masked, cloud-init reports "not run" forever.
+  command -v cloud-init >/dev/null && [[ $(systemctl is-enabled cloud-final.service 2>/dev/null) != @(disabled|masked) ]]
+}
+
+# A shutdown is scheduled, has begun, or waits for a process such as unattended-upgrades.
+boot_reboot_is_pending() {
+  [ -e /run/systemd/shutdown/scheduled ] || [ "$(systemctl is-system-running 2>/dev/null)" = stopping ] ||
+    [ "$(busctl --auto-start=no get-property org.freedesktop.login1 /org/freedesktop/login1 \
+      org.freedesktop.login1.Manager PreparingForShutdown 2>/dev/null)" = "b true" ]
 }
 
 # cloud-init can report an error while it is still running. Only result.json shows that it has finished.

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { buildCloudImages, cloudImage } from "../../support/cloud-init/image";
 import { Lab } from "../../support/cluster/lab";
 import { labEnvironment, root } from "../../support/place";
 import { output, pause, Running } from "../../support/process";
@@ -8,21 +9,19 @@ import { Library } from "../../support/pulumi/library";
 /** A lab cluster in a user's own project, which creates its machines with VirtualMachines. */
 export class VmLab extends Lab {
   private library?: Library;
-  private settings = { system: "debian-12", revision: 0, size: 1, sizes: {}, cloudInit: undefined };
+  private settings = {
+    system: "debian-12",
+    revision: 0,
+    size: 1,
+    sizes: {},
+    cloudInit: undefined,
+    privateAddresses: {},
+  };
 
   override async begin() {
     await super.begin();
     this.library = await Library.begin("vms/containers.js");
-    const env = await labEnvironment(this.stack);
-    for (const system of ["debian-12", "debian-13"]) {
-      const flags = ["--network=host", `--build-arg=BASE=${this.facts.images[system]}`, `--tag=${this.image(system)}`];
-      const files = [`--file=${join(__dirname, "Containerfile")}`, join(root, "lab/aws/instance")];
-      await output([this.facts.engine, "build", ...flags, ...files], { env, deadline: 600 });
-    }
-  }
-
-  private image(system: string) {
-    return `localhost/kubeadm-ha-cloud-image:${system}`;
+    await buildCloudImages(this.facts, await labEnvironment(this.stack));
   }
 
   override down() {
@@ -45,7 +44,7 @@ export class VmLab extends Lab {
 
   edit(change = {}) {
     Object.assign(this.settings, change);
-    this.library.write({ ...this.config, ...this.settings, lab: this.stack, image: this.image(this.settings.system) });
+    this.library.write({ ...this.config, ...this.settings, lab: this.stack, image: cloudImage(this.settings.system) });
   }
 
   override container(machine: string) {
@@ -67,15 +66,18 @@ export class VmLab extends Lab {
     return stdout;
   }
 
-  /** Runs `kubeadm-ha reboot`. A container exits when it reboots, so this starts it again, as lab/kubeadm-ha does. */
-  async reboot(...machines: string[]) {
-    const reboot = this.startCli("reboot", "--yes", ...machines);
-    for (; !reboot.over; await pause(1000)) {
+  reboot(...machines: string[]) {
+    return this.allowReboots(this.startCli("reboot", "--yes", ...machines));
+  }
+
+  /** Waits for a command, which must succeed. A container exits when it reboots, so this starts it again. */
+  async allowReboots(command: Running) {
+    for (; !command.over; await pause(1000)) {
       const filters = ["--filter=status=exited", `--filter=name=${this.stack}`];
       const exited = (await this.engine("ps", "--all", "--quiet", ...filters)).trim();
       if (exited !== "") await this.engine("start", ...exited.split("\n"));
     }
-    assert.equal((await reboot.ended).status, 0, reboot.output);
+    assert.equal((await command.ended).status, 0, command.output);
   }
 
   /** The major version of Debian on each machine. */

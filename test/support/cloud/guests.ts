@@ -1,6 +1,6 @@
 // A model of what the scripts do on the VMs of the fake cloud, including their quorum checks.
 
-import { parse } from "yaml";
+import { readFirstKeys } from "../cloud-init/user-data";
 import type { ReceivedStep, YesMachines } from "../pulumi/yes-machines";
 import { type Cloud, isHealthy, isServing, isVoter, type Vm } from "./cloud";
 
@@ -8,7 +8,7 @@ import { type Cloud, isHealthy, isServing, isVoter, type Vm } from "./cloud";
 export function connectGuests(cloud: Cloud, servers: YesMachines, port?: number) {
   servers.readHostKeys = (id) => {
     const { properties, isRetired, finalKey } = cloud.find(id);
-    return [!isRetired && parse(`${properties.userData}`).ssh_keys.ecdsa_private, finalKey].filter(Boolean);
+    return [!isRetired && readFirstKeys(`${properties.userData}`).ecdsa_private, finalKey].filter(Boolean);
   };
   servers.onStep = (step) => {
     const vm = cloud.find(step.machine);
@@ -40,8 +40,10 @@ function leave(cloud: Cloud, vm: Vm): void {
 }
 
 const scripts: Record<string, (cloud: Cloud, vm: Vm, step: ReceivedStep) => unknown> = {
-  "machines/vm/host-key.sh": (_, vm, { input }) =>
-    Object.assign(vm, input.key ? { finalKey: `${input.key}\n` } : { isRetired: true }),
+  "machines/vm/host-key.sh": (_, vm, { input }) => {
+    if (`${vm.properties.userData}`.includes("exit 42")) throw new Error(`cloud-init on ${vm.name} failed`);
+    Object.assign(vm, input.key ? { finalKey: `${input.key}\n` } : { isRetired: true });
+  },
   "control-plane/join.sh": join,
   "workers/join.sh": join,
   "control-plane/leave.sh": leave,

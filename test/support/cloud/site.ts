@@ -33,6 +33,7 @@ export interface Settings {
   /** Is appended to the names of the workers' resources. */
   suffix?: string;
   generation?: string;
+  cloudInit?: string;
 }
 
 export const defaults: Settings = {

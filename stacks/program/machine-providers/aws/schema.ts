@@ -2,6 +2,8 @@ import { z } from "zod";
 import { poolSchema } from "../../../../components/machine-spec/schema";
 import { AwsNat, AwsProtocol, AwsScheme } from "../../../../components/machines/aws/network-options";
 import { AwsImage, type AwsMachine } from "../../../../components/machines/aws/options";
+import { cloudInitSchema } from "../../../../components/machines/vm/cloud-config-checks";
+import { isDnsName } from "../../../../components/util/addresses";
 import { lists } from "../lists";
 import { proxySchema } from "../ssh";
 
@@ -45,6 +47,13 @@ const awsPool = poolSchema(awsMachine)
     ({ count, machines }) => (count === undefined) !== (machines === undefined),
     "must have either count or machines",
   )
+  // The user has not written the machines' names, so their errors belong to the pool's name.
+  .refine(({ name, count }) => !count || (isDnsName(`${name}-${count}`) && `${name}-${count}`.length <= 63), {
+    path: ["name"],
+    error: ({ input }) =>
+      `"${(input as { name: string }).name}" cannot start the names of the pool's machines; expected: lowercase ` +
+      "letters, digits and hyphens, and at most 63 characters with the machine's number",
+  })
   .transform(({ count: length = 0, ...pool }) => ({
     ...pool,
     machines: pool.machines ?? Array.from({ length }, (_, i): AwsMachine => ({ name: `${pool.name}-${i + 1}` })),
@@ -66,7 +75,7 @@ export const awsSchema = z.strictObject({
   image: z.enum(AwsImage).optional(),
   amiId: text.optional(),
   revision: text.optional(),
-  cloudInit: text.optional(),
+  cloudInit: cloudInitSchema.optional(),
   authorizedKeys: texts,
   extraSecurityGroupIds: textsByRole,
   managedPolicyArns: textsByRole,

@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { architectureOf } from "../../../../../components/machine-spec/architecture";
 import { isLargeEnough, isNitro } from "../../../../../components/machines/aws/images";
@@ -5,6 +7,8 @@ import { balancerName, securityGroupName } from "../../../../../components/machi
 import { place, subnetCidrs, zoneOf } from "../../../../../components/machines/aws/placement";
 import { forwardingOnly, userData } from "../../../../../components/machines/aws/user-data";
 import { overlap, parseCidr } from "../../../../../components/util/addresses";
+import { root } from "../../../../support/place";
+import { newSshKey } from "../../../../support/ssh-key";
 
 const zones = ["r-1a", "r-1b", "r-1c"];
 const named = (count: number) => Array.from({ length: count }, (_, i) => ({ name: `cp-${i + 1}` }));
@@ -93,4 +97,22 @@ test("renders the user data of an etcd machine and of a bastion", () => {
     }),
   ).toMatchSnapshot();
   expect(userData({ ...boot, authorizedKeys: [forwardingOnly("ssh-ed25519 CLIENT\n")] })).toMatchSnapshot();
+});
+
+test("the bastion keeps a key's source addresses", () => {
+  expect(forwardingOnly('from="192.0.2.0/24"\tssh-ed25519 AAAA')).toMatch(
+    /^from="192.0.2.0\/24",restrict,\S+ ssh-ed25519 AAAA$/,
+  );
+});
+
+test("the largest cloudInit fits into EC2's user data", () => {
+  const read = (name) => readFileSync(join(root, "components/machines/aws", name), "utf8");
+  const data = userData({
+    hostname: "x".repeat(63),
+    hostKey: newSshKey("", "ecdsa"),
+    authorizedKeys: [newSshKey().public],
+    cloudInit: `a: ${"x".repeat(8189)}`,
+    etcdVolume: { id: "vol-0123456789abcdef0", script: read("etcd-volume.sh"), unit: read("etcd-volume@.service") },
+  });
+  expect(Buffer.byteLength(data)).toBeLessThanOrEqual(16384);
 });

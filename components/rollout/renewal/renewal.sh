@@ -28,8 +28,10 @@ renewal_any() {
 # renewal_run due|all: renews all certificates of the node. With `due`, it does so only if one of them needs it.
 renewal_run() {
   [ -n "$(renewal_files)" ] && [ -f "$NODE_MARKER" ] || return 0
-  [ "$1" = all ] || rollback_is_unverified || renewal_any expiry_is_near || renewal_is_invalid || return 0
+  [ "$1" = all ] || renewal_is_due || return 0
   operation_lock renewal
+  # The renewal that held the lock may have done the work.
+  [ "$1" = all ] || renewal_is_due || return 0
   renewal_is_urgent || operation_require renewal
   renewal_refuse_invalid_ca
   renewal_mend
@@ -38,6 +40,10 @@ renewal_run() {
   rollback_drop
   systemctl try-restart "$APPROVER" 2>/dev/null || true
   say "renewed the certificates on $(hostname)"
+}
+
+renewal_is_due() {
+  rollback_is_unverified || renewal_any expiry_is_near || renewal_is_invalid
 }
 
 renewal_is_invalid() {

@@ -79,6 +79,12 @@ test.each([true, false])("a resumed renewal uses its copy only if the certificat
   expect([machine.read("renewed-from"), installed(machine)]).toEqual([damaged ? copy : old, renewed]);
 });
 
+test("the timer does not repeat a renewal that has finished while it waited for the lock", async () => {
+  const { machine, old } = await node(360, { flock: `rm -rf $there/root${state}/renewing` });
+  await place(machine, 100, `${state}/renewing${machine.root}`);
+  expect([timer(machine).status, installed(machine)]).toEqual([0, old]);
+});
+
 test.each([10, -1])("with %i days left, a renewal overtakes a rollout, whose rollback cannot undo it", async (days) => {
   const { machine, renewed } = await node(days);
   const copies = `${state}/backup${machine.root}`;

@@ -18,11 +18,15 @@ replace $name --yes'; a reboot does not repeat the failed step"
 # `cloud-init status` omits the errors of an earlier boot, and a cloud-config that was ignored because it is unreadable.
 # The log may begin with the boot in which the image was built.
 first_boot_find_error() {
-  local instance
+  local instance pattern='Running module .* failed$'
   instance=$(readlink /var/lib/cloud/instance) && [ -f /var/log/cloud-init.log ] || return 0
-  awk -v instance="$instance" '
+  # cloud-config.txt lists the parts that were merged. A provider's vendor data can cause the same warnings.
+  if grep -qs filename=cloudInit "$instance/user-data.txt" && ! grep -qsx '# cloudInit' "$instance/cloud-config.txt"; then
+    pattern+='|Failed loading yaml blob|Ignoring jinja template|Failed calling handler'
+  fi
+  awk -v instance="$instance" -v pattern="WARNING.: ($pattern)" '
     index($0, instance) { is_own = 1 }
-    is_own && /\[WARNING\]: (Running module .* failed$|Failed loading yaml blob|Ignoring jinja template|Failed calling handler)/ {
+    is_own && $0 ~ pattern {
       sub(/.*\[WARNING\]: /, ""); sub(/ \(<module .*>\)/, ""); print substr($0, 1, 300); exit
     }' /var/log/cloud-init.log
 }

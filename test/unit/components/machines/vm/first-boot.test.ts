@@ -19,6 +19,7 @@ function booted({ log = "", ...programs }: Record<string, string> = {}): Elsewhe
   });
   machine.link("/var/lib/cloud/instance", "/var/lib/cloud/instances/i-2");
   machine.write("/var/log/cloud-init.log", `${failure}Creating ${machine.root}/var/lib/cloud/instances/i-2\n${log}`);
+  machine.write("/var/lib/cloud/instances/i-2/user-data.txt", "Content-Disposition: attachment; filename=cloudInit\n");
   machine.write("/run/cloud-init/result.json", '{ "v1": { "errors": [] } }');
   machine.write("/etc/ssh/ssh_host_ecdsa_key", "first");
   for (const name of ["name", "key", "key.pub"]) machine.input(name, "cp-1\n");
@@ -43,6 +44,12 @@ describe("the first step on a VM", () => {
     expect(status).toBe(1);
     expect(stderr).toMatch(new RegExp(found));
     expect(stderr).toMatch(advice);
+  });
+
+  test("ignores unreadable vendor data", () => {
+    const machine = booted({ log: "util.py[WARNING]: Failed loading yaml blob\n" });
+    machine.write("/var/lib/cloud/instances/i-2/cloud-config.txt", "# from 2 files\n# kubeadm-ha\n# cloudInit\n");
+    expect(install(machine)).toMatchObject({ status: 0 });
   });
 
   test("requires etcd's volume to be mounted", () => {

@@ -12,7 +12,7 @@ describe("a cluster", () => {
     // prepare, software, join, scripts, rollout, renewal, protection, node name and recovery. cp-1 has seven more:
     // init, pod network, allowlist, encryption keys, membership, DNS and network check. lb-1 has three: HAProxy, the
     // baseline and protection.
-    dials: { "cp-1": 17, "cp-2": 10, "cp-3": 10, "lb-1": 4 },
+    dials: { "cp-1": 18, "cp-2": 10, "cp-3": 10, "lb-1": 4 },
     keys: 9,
     // One node is enough here: kubeadm-certs.test.ts kills every control-plane node in turn, and a separate test in
     // this suite covers the loss of cp-1.

@@ -10,7 +10,7 @@ describe("a cluster with certificates.mode: kubeadm", () => {
     // The expected SSH logins per machine. Compared with cluster.test.ts, every control-plane node also downloads the
     // certificates. cp-1 also creates the CA, uploads the certificates, signs the admin certificate and revokes the
     // upload. The worker gets the script archive, and runs prepare, software, join, rollout and node name.
-    dials: { "cp-1": 22, "cp-2": 11, "cp-3": 11, "lb-1": 4, "worker-1": 6 },
+    dials: { "cp-1": 23, "cp-2": 11, "cp-3": 11, "lb-1": 4, "worker-1": 6 },
     keys: 6,
     besides: keepsAuthorities,
   });

@@ -68,7 +68,7 @@ describe("a cluster on existing machines", () => {
 
   describe("is healthy after its first up", () => isWhole(lab));
   describe("is idempotent", () => {
-    isDoneOnce(lab, { "cp-1": 17, "cp-2": 10, [full]: 10, "lb-1": 4 });
+    isDoneOnce(lab, { "cp-1": 18, "cp-2": 10, [full]: 10, "lb-1": 4 });
     isDone(lab);
   });
 

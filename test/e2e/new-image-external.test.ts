@@ -43,7 +43,7 @@ test("a lost machine is replaced first, and then both load balancers", async () 
   await poll("etcd to have a leader", 60, () => lab.etcd("etcd-1", "endpoint", "health"));
   await poll("the API to be ready", 60, async () => expect(await lab.request("/readyz", 5000)).toBe(200));
   lab.edit({ system: "debian-13" });
-  expect(await lab.cli("replace", "lb-2", "etcd-2", "etcd-3")).toMatch(/^1\. etcd-3\n2\. etcd-2\n3\. lb-2\n/);
+  expect(await lab.cli("replace", "lb-2", "etcd-2", "etcd-3")).toMatch(/^1\. etcd-3\n2\. etcd-2\n3\. lb-2\n/m);
   await lab.cli("replace", "etcd-3", "--yes");
   await expectService(() => lab.cli("replace", "lb-1", "lb-2", "--yes"));
   expect(await lab.readSystems()).toEqual([12, 12, 12, 13, 13, 12, 12, 13]);

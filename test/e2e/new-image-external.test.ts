@@ -64,7 +64,7 @@ power_state: { mode: reboot, condition: sleep 15 }
 {% endif %}
 `;
   lab.addWorkers();
-  lab.edit({ cloudInit, privateAddresses: { "general-2": late } });
+  lab.edit({ system: "debian-13", cloudInit, privateAddresses: { "general-2": late } });
   const update = lab.start("up", "--yes", "--skip-preview");
   await lab.allowReboots(update);
   expect(update.output).toContain(`waiting for the address ${late}`);

@@ -81,6 +81,7 @@ test("a reboot does not hide a failed first boot, and the advice works", async (
   await expect(lab.allowReboots(lab.start("up", "--yes", "--skip-preview"))).rejects.toThrow(
     /cloud-init on general-3 failed in the first boot: Running module scripts.user failed.*replace general-3 --yes/s,
   );
-  lab.edit({ cloudInit: undefined });
+  // The revision gives the successor its own container and address.
+  lab.edit({ revision: 1, cloudInit: undefined });
   expect(await lab.cli("replace", "general-3", "--yes")).toMatch(/^Replaced general-3\.$/m);
 });

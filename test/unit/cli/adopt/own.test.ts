@@ -133,7 +133,7 @@ test("the machines of an unfinished update are listed, but not a worker that joi
       node("token", "10.0.0.4", {}),
     ],
     documents: {
-      allowlist: { data: { nodes: "cp-1 10.0.0.1\nw 192.0.2.3 10.0.0.3\n" } },
+      allowlist: { data: { nodes: "cp-1 10.0.0.1\nw 192.0.2.3 10.0.0.3 IP:203.0.113.3\n" } },
       "managed-labels": { data: { nodes: "w|gpu=:NoSchedule|disk,kubeadm-ha/pool,node-role.kubernetes.io/worker\n" } },
     },
   };
@@ -145,7 +145,15 @@ test("the machines of an unfinished update are listed, but not a worker that joi
         name: "gpu",
         labels: { "node-role.kubernetes.io/worker": "" },
         taints: [{ key: "gpu", effect: "NoSchedule" }],
-        machines: [{ name: "w", address: "192.0.2.3", privateAddress: "10.0.0.3", labels: { disk: "ssd" } }],
+        machines: [
+          {
+            name: "w",
+            address: "192.0.2.3",
+            privateAddress: "10.0.0.3",
+            labels: { disk: "ssd" },
+            extraAddresses: ["203.0.113.3"],
+          },
+        ],
       },
     ],
   });

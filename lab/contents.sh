@@ -5,7 +5,8 @@
 contents_of() {
   sed -n "s/^$1 //p" "$CONTENTS" | sed "s/{kubernetes}/$KUBERNETES/g; s/{arch}/$ARCH/g; s/{etcd}/$ETCD/g
     s/{etcdImage}/$ETCD_IMAGE/g; s/{pause}/$PAUSE/g; s/{coredns}/$COREDNS/g; s/{flannel}/$FLANNEL/g
-    s/{flannelPlugin}/$FLANNEL_PLUGIN/g; s/{registry}/$REGISTRY/g; s|{corednsRegistry}|$REGISTRY/coredns|g" |
+    s/{flannelPlugin}/$FLANNEL_PLUGIN/g; s/{kubeRouter}/$KUBE_ROUTER/g
+    s/{registry}/$REGISTRY/g; s|{corednsRegistry}|$REGISTRY/coredns|g" |
     awk '{ gsub(/[{]version[}]/, $2); print }'
 }
 

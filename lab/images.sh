@@ -1,11 +1,12 @@
 # shellcheck shell=bash
-# Provides the control plane's and flannel's container images as archives for `ctr images import`. Sourced.
+# Provides the container images of the control plane and the pod network as archives for `ctr images import`. Sourced.
 # The images are pulled if the registries are reachable. Otherwise this script assembles each image from one static
-# binary. kube-proxy and flannel also get a layer with the packet filter tools. The images are minimal because importing
-# them is the slowest part of preparing a machine.
+# binary. kube-proxy, flannel and kube-router also get a layer with the packet filter tools. The images are minimal
+# because importing them is the slowest part of preparing a machine.
 
 REGISTRY=registry.k8s.io
 FLANNEL_IMAGE=ghcr.io/flannel-io/flannel:v$FLANNEL
+KUBE_ROUTER_IMAGE=docker.io/cloudnativelabs/kube-router:v$KUBE_ROUTER
 COREDNS_BUILD=coredns-$COREDNS-$(key "$LAB/coredns")
 
 images_can_be_pulled() { registry $REGISTRY && registry ghcr.io; }
@@ -16,16 +17,18 @@ images_start_binaries() {
   job_start make_once "$CACHE/bin/$COREDNS_BUILD" coredns_get
   job_start make_once "$CACHE/bin/flannel-$FLANNEL" flannel_get
   job_start make_once "$CACHE/bin/flannel-plugin-$CNI_FLANNEL" flannel_plugin_get
+  job_start make_once "$CACHE/bin/kube-router-$KUBE_ROUTER" kube_router_get
   job_start make_once "$CACHE/bin/pause-$(key "$LAB/pause")" pause_get
 }
 
-# images_make BUNDLE: creates images/kubernetes.tar, images/flannel.tar, and cni/flannel. The CNI plugin is included
+# images_make BUNDLE: creates images/{kubernetes,flannel,kube-router}.tar and cni/flannel. The CNI plugin is included
 # here because upstream ships it in an image.
 images_make() {
   local dir=$1/images name plugin path images
   read -r plugin path _ < <(contents_of extract)
-  mapfile -t images < <(contents_of image | grep -vxF "$FLANNEL_IMAGE")
+  mapfile -t images < <(contents_of image | grep -vxF -e "$FLANNEL_IMAGE" -e "$KUBE_ROUTER_IMAGE")
   if images_can_be_pulled && images_pull "$dir/flannel.tar" "$FLANNEL_IMAGE" &&
+    images_pull "$dir/kube-router.tar" "$KUBE_ROUTER_IMAGE" &&
     images_pull "$dir/kubernetes.tar" "${images[@]}" &&
     "$ENGINE" run --rm --network none "$plugin" cat "/$path" >"$1/cni/flannel" 2>>"$LOG"; then
     chmod 755 "$1/cni/flannel"
@@ -38,7 +41,7 @@ images_make() {
   apt_install zstd
   local work bin=$CACHE/bin servers=$CACHE/bin/kubernetes-images-$KUBERNETES
   work=$(mktemp -d "$CACHE/tmp/XXXXXX")
-  mkdir "$work"/{kubernetes,flannel}
+  mkdir "$work"/{kubernetes,flannel,kube-router}
   packet_filter_layer >"$work/packet-filter.tar"
   flannel_layer >"$work/flannel-tools.tar"
   for name in kube-apiserver kube-controller-manager kube-scheduler; do
@@ -51,8 +54,10 @@ images_make() {
   image "$work/kubernetes" "$REGISTRY/pause:$PAUSE" /pause "$bin/pause-$(key "$LAB/pause")/pause"
   image "$work/flannel" "$FLANNEL_IMAGE" /opt/bin/flanneld "$bin/flannel-$FLANNEL/flanneld" \
     "$work"/{packet-filter,flannel-tools}.tar
-  archive "$work/kubernetes" "$dir/kubernetes.tar"
-  archive "$work/flannel" "$dir/flannel.tar"
+  # Upstream's image also has BusyBox and the iptables wrapper.
+  image "$work/kube-router" "$KUBE_ROUTER_IMAGE" /usr/local/bin/kube-router "$bin/kube-router-$KUBE_ROUTER/kube-router" \
+    "$work"/{packet-filter,flannel-tools}.tar
+  for name in kubernetes flannel kube-router; do archive "$work/$name" "$dir/$name.tar"; done
 }
 
 # images_pull ARCHIVE IMAGE...: pulls the images and saves them in ARCHIVE. Fails if any image cannot be pulled.
@@ -153,6 +158,13 @@ flannel_get() {
 flannel_plugin_get() {
   local module=github.com/containernetworking/plugins
   go_build "$1" $module "v$CNI_FLANNEL" flannel=$module/plugins/meta/flannel
+}
+
+kube_router_get() {
+  local module=github.com/cloudnativelabs/kube-router/v2
+  say "building kube-router $KUBE_ROUTER"
+  GO_DIRECTIVE=1.27.0 GO_LDFLAGS="-X $module/pkg/version.Version=v$KUBE_ROUTER" \
+    go_build "$1" $module "v$KUBE_ROUTER" kube-router=$module/cmd/kube-router
 }
 
 pause_get() {

@@ -29,6 +29,7 @@ CONTAINERD=$(awk '$1 == "release" && $2 == "containerd" { print $3 }' "$CONTENTS
 CNI_PLUGINS=$(awk '$1 == "release" && $2 == "cni" { print $3 }' "$CONTENTS")
 FLANNEL=$(release flannel)
 FLANNEL_PLUGIN=$(release flannelPlugin)
+KUBE_ROUTER=$(release kubeRouter)
 CNI_FLANNEL=0.9.1 # substitute for FLANNEL_PLUGIN: the last containernetworking/plugins release that includes flannel
 
 PULUMI=3.281.0

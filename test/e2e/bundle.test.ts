@@ -33,9 +33,9 @@ async function publish(): Promise<string[]> {
   await upstream.publishReleases({ arch: "amd64", binary: (file) => readFileSync(join(path, file)) });
   const { manifests, blob } = await readImages(join(upstream.folder, "images"), path);
   const push = (image, { text }) => upstream.push(image, text, (digest) => readFileSync(blob(digest)));
+  const hosts = { "flannel-io": "ghcr.io", cloudnativelabs: "docker.io" };
   for (const [name, manifest] of manifests)
-    if (!name.includes("@"))
-      await push(`${name.startsWith("flannel") ? "ghcr.io" : "registry.k8s.io"}/${name}`, manifest);
+    if (!name.includes("@")) await push(`${hosts[name.split("/")[0]] ?? "registry.k8s.io"}/${name}`, manifest);
   const shell = manifests.get(flannelImage.replace("ghcr.io/", ""));
   await push("docker.io/library/short:1", shell);
   return ["short:1", `ghcr.io/team/pinned:1@${await push("ghcr.io/team/pinned:1", shell)}`];

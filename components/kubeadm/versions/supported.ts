@@ -17,6 +17,11 @@ export interface Release {
   flannel: string;
   /** The image that installs flannel's CNI plugin, unless the machine got the plugin from an air-gapped bundle. */
   flannelPlugin: string;
+  /**
+   * The image that enforces NetworkPolicy. Versions before 2.12.1 rewrite the whole filter table, which damages the
+   * rules of a host with a newer iptables: https://github.com/cloudnativelabs/kube-router/issues/1370
+   */
+  kubeRouter: string;
 }
 
 /**
@@ -53,6 +58,7 @@ export function releaseOf(kubernetesVersion: string, allowUntested = false): Rel
       etcd: row.etcd,
       flannel: `ghcr.io/flannel-io/flannel:v${row.flannel}`,
       flannelPlugin: `ghcr.io/flannel-io/flannel-cni-plugin:v${row.flannelPlugin}`,
+      kubeRouter: `docker.io/cloudnativelabs/kube-router:v${row.kubeRouter}`,
     }
   );
 }

@@ -87,7 +87,7 @@ export async function readImages(root: string, bundle: string): Promise<Images> 
     });
   };
 
-  for (const archive of ["kubernetes.tar", "flannel.tar"]) {
+  for (const archive of ["kubernetes.tar", "flannel.tar", "kube-router.tar"]) {
     const dir = join(root, archive);
     mkdirSync(dir);
     await output(["tar", "-C", dir, "-xf", join(bundle, "images", archive)], { deadline: 300 });

@@ -162,7 +162,7 @@ export function installBy(proxy: string, fingerprint: string, subnet: string): R
     containerdRepository: "http://packages.test/docker",
     containerdKeyFingerprint: fingerprint,
     proxy: { http: proxy, noProxy: [subnet] },
-    registryMirrors: { "registry.k8s.io": proxy, "ghcr.io": proxy },
+    registryMirrors: { "registry.k8s.io": proxy, "ghcr.io": proxy, "docker.io": proxy },
     // Required on a machine without CAP_SYS_RESOURCE, and harmless on other machines.
     restrictOomScoreAdj: true,
     swapInContainers: true,

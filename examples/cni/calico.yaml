@@ -1,4 +1,5 @@
-# Calico with VXLAN. Add these keys to kubeadm-ha:cluster, or pass this file to `kubeadm-ha init --settings`.
+# Calico with VXLAN, for IPv4 only. Add these keys to kubeadm-ha:cluster, or pass this file to
+# `kubeadm-ha init --settings`.
 # Allow UDP 4789 between all nodes. Calico reads podCidr from the kubeadm-config ConfigMap.
 kubeProxy: { mode: iptables }
 addons:

@@ -7,6 +7,10 @@ k8sServicePort: 6443
 ipam: { mode: kubernetes }
 # Send a pod's DNS queries to CoreDNS on its own node. By default, Cilium ignores a Service's trafficDistribution.
 loadBalancer: { serviceTopology: true }
+# Restart the pods when a value changes. By default, only the ConfigMap changes, and the running pods ignore it.
+rollOutCiliumPods: true
+operator: { rollOutPods: true }
+envoy: { rollOutPods: true }
 # Create Hubble's certificates in the cluster. By default, Helm would write new private keys into each rendered file.
 hubble: { tls: { auto: { method: cronJob } } }
 # The Job that creates those certificates must also run if all nodes are tainted.

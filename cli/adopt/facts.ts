@@ -58,6 +58,8 @@ interface ClusterDocuments {
   /** The name of Flannel's DaemonSet. */
   flannel?: string;
   "flannel-config"?: { Backend?: { MTU?: number } };
+  /** Set if the cluster enforces NetworkPolicy beside flannel. */
+  "policy-engine"?: string;
   /** The name of the DaemonSet that runs CoreDNS on every node. */
   dns?: string;
 }

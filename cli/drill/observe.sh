@@ -21,7 +21,7 @@ start_pod() {
   cat >"${MANIFEST%/*}/.drill" <<POD
 apiVersion: v1
 kind: Pod
-metadata: {name: $1, namespace: kube-system}
+metadata: {name: $1, namespace: kube-system, labels: {app: kubeadm-ha-drill}}
 spec:
   tolerations: [{operator: Exists}]
   containers: [{name: pause, image: "$image", args: [$1]}]

@@ -26,6 +26,16 @@ const interval = 200;
 /** Failures that are at most this many milliseconds apart are one disruption. Only a share of its probes may fail. */
 const quiet = 3_000;
 
+/** The labels of the pod, as in observe.sh. */
+const labels = { app: "kubeadm-ha-drill" };
+const policies = "/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies";
+
+/** Allows the pod's probes, which a default-deny policy in kube-system would block. */
+const policy = {
+  metadata: { name: "kubeadm-ha-drill", labels },
+  spec: { podSelector: { matchLabels: labels }, policyTypes: ["Egress"], egress: [{}] },
+};
+
 /**
  * Starts probes in a pod on a node other than `victim`, for at most `seconds`. Returns a function that stops them, and
  * that returns their results or the reason why the pod could not run.
@@ -39,12 +49,17 @@ export async function observe(
     .flatMap((role) => cluster.machines.filter((each) => each.role === role && each !== victim))
     .slice(0, 1);
   const path = "/api/v1/namespaces/kube-system/services?fieldSelector=metadata.name=kube-dns";
-  const { items } = await once(createClient(cluster.kubeconfig), { path });
+  const client = createClient(cluster.kubeconfig);
+  const { items } = await once(client, { path });
+  // The policy may exist after an interrupted drill. If it is needed but rejected, the start of the probes fails.
+  await once(client, { method: "POST", path: policies, body: policy }).catch(() => {});
   const localDns = items[0]?.spec.trafficDistribution === "PreferSameNode";
   const step = { kind: "observeFromPod", deadline: 120 } as const;
   const [failure] = failures(nodes, await runStep(nodes, { ...step, args: ["start", `${seconds}`] }));
   return async () => {
     const [output] = await runOrThrow(nodes, { ...step, args: ["stop"] });
+    // The API may still be down. A policy that stays selects no pod.
+    await once(client, { method: "DELETE", path: `${policies}/${policy.metadata.name}` }).catch(() => {});
     return failure ?? { node: nodes[0].name, localDns, ...parseProbes(output, Date.now()) };
   };
 }

@@ -81,8 +81,7 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   upgrade?: UpgradeOptions;
   /**
-   * The CNI plugin to install for the pod network. flannel does not enforce NetworkPolicy. Omit this option if one of
-   * the `addons` is the CNI.
+   * The CNI plugin to install for the pod network. Omit this option if one of the `addons` is the CNI.
    * @default Cni.Flannel
    */
   cni?: Cni;
@@ -92,6 +91,12 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    * @default The MTU of each node's interface.
    */
   flannelMtu?: number;
+  /**
+   * Whether kube-router enforces NetworkPolicy beside the built-in flannel. If false, the API accepts policies, but
+   * they have no effect. You can change this later; enabling it activates every existing policy.
+   * @default false
+   */
+  networkPolicy?: boolean;
   /**
    * Whether CoreDNS runs on every node, and pods query the instance on their own node. DNS then keeps working when
    * another node fails. If false, kubeadm's two replicas serve all nodes. The default is true, except in an adopted

@@ -4,15 +4,16 @@
 #   apply.sh NAME POD_CIDR
 #
 # NAME is the name of the network plugin, for previews and messages. POD_CIDR is the pod CIDR in the manifest.
-# Input: manifest.yaml; endpoint and image, which are the values in the manifest; pki/ca.crt; software/ and proxy.env
-# (see shell/software/install.sh).
+# Input: manifest.yaml; endpoint and image, which are the values in the manifest; policy-image, if the manifest includes
+# kube-router; pki/ca.crt; software/ and proxy.env (see shell/software/install.sh).
 # Guarantees: applying the same manifest again changes nothing. The script fails if the pod CIDR or the endpoint differs
 # from the value that the cluster was created with. It does not wait for the network's pods; each node's join does.
+# If the manifest does not include kube-router, an installed kube-router is removed with its rules.
 set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/kube/applied-config shell/software/bundle shell/kube/api
+load shell/kube/applied-config shell/software/bundle shell/kube/api network/policy
 
 # local_images: lists the images that are on the nodes without a pull from a registry.
 local_images() {
@@ -22,20 +23,32 @@ local_images() {
   esac
 }
 
-# use_local_image: if the nodes have a flannel image, but not the default version, puts their version into the manifest.
-# Air-gapped nodes could not pull the default version.
+# local_versions IMAGE: lists the local images that differ from IMAGE at most in their version, oldest first.
+local_versions() {
+  local_images | { grep -xE "${1%:*}:v[0-9.]+" || true; } | sort -V
+}
+
+# use_local_image NAME IMAGE: if the nodes have this image, but not in the default version, puts their version into the
+# manifest. Air-gapped nodes could not pull the default version.
 use_local_image() {
-  local wanted found fix
-  wanted=$(cat "$INPUT/image")
-  [ "$(cat "$INPUT/software/way")" != bundle ] || bundle_use
-  found=$(local_images | { grep -xE "${wanted%:*}:v[0-9.]+" || true; } | sort -V)
+  local wanted=$2 found fix
+  found=$(local_versions "$wanted")
   if [ -z "$found" ] || grep -qxF "$wanted" <<<"$found"; then return; fi
   found=${found##*$'\n'}
   sed -i "s|image: $wanted\$|image: $found|" "$INPUT/manifest.yaml"
   fix="add that image to the bundle"
   [ "$(cat "$INPUT/software/way")" = bundle ] ||
     fix="load that image on every node and run 'kubeadm-ha repair --rerun network --yes'"
-  warn "using flannel ${found##*:}, because the nodes have that image. To use the default image $wanted, $fix"
+  warn "using $1 ${found##*:}, because the nodes have that image. To use the default image $wanted, $fix"
+}
+
+# prepare_policy IMAGE
+prepare_policy() {
+  [ "$(cat "$INPUT/software/way")" != bundle ] || [ -n "$(local_versions "$1")" ] ||
+    fail "networkPolicy is true, but the bundle has no kube-router image" "$1" \
+      "create a new bundle with 'kubeadm-ha bundle' (docs/air-gapped.md), or remove networkPolicy; nothing was applied"
+  policy_refuse_other_engine
+  use_local_image kube-router "$1"
 }
 
 main() {
@@ -44,8 +57,11 @@ main() {
   poll 300 "the API server to return the cluster's kubeadm configuration" applied_read
   applied_refuse_other podSubnet "$2"
   applied_refuse_other controlPlaneEndpoint "$(cat "$INPUT/endpoint")"
-  use_local_image
+  [ "$(cat "$INPUT/software/way")" != bundle ] || bundle_use
+  use_local_image flannel "$(cat "$INPUT/image")"
+  [ ! -f "$INPUT/policy-image" ] || prepare_policy "$(cat "$INPUT/policy-image")"
   poll 300 "the API server to accept the $1 manifest" kube_apply -f "$INPUT/manifest.yaml"
+  [ -f "$INPUT/policy-image" ] || policy_remove
 }
 
 main "$@" </dev/null

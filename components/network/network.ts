@@ -5,10 +5,11 @@ import type { ManagedMachine } from "../remote/takeovers";
 import { withOldType } from "../util/aliases";
 import { fingerprint } from "../util/fingerprint";
 import { flannelManifest } from "./flannel/flannel";
+import { type KubeRouterValues, kubeRouterManifest } from "./kube-router";
 
 /**
- * The pod network (CNI plugin) to install. `flannel` installs flannel with the VXLAN backend. flannel does not enforce
- * NetworkPolicy. `none` installs nothing, and the nodes stay NotReady until you install a CNI plugin.
+ * The pod network (CNI plugin) to install. `flannel` installs flannel with the VXLAN backend. `none` installs nothing,
+ * and the nodes stay NotReady until you install a CNI plugin.
  */
 export const Cni = { Flannel: "flannel", None: "none" } as const;
 export type Cni = (typeof Cni)[keyof typeof Cni];
@@ -32,6 +33,8 @@ export interface NetworkArgs {
    * The image with flannel's CNI plugin. Used only if `install.mode` is `packages`, because no package has the plugin.
    */
   pluginImage: string;
+  /** Set if kube-router enforces NetworkPolicy. */
+  policyEngine?: Pick<KubeRouterValues, "image" | "serviceCidr">;
   /** The needed fields of `InstallOptions`. They are repeated here because this folder must not import that module. */
   install: { mode: string; sha256?: string };
   /** The result of `softwareFiles` in host/software-files.ts. */
@@ -51,22 +54,33 @@ export interface NetworkArgs {
 export const namespacesByCni: Record<Cni, string[]> = { flannel: ["kube-system", "kube-flannel"], none: [] };
 
 /**
- * The input files that apply.sh needs to find the flannel image in an offline bundle. The other software files are left
+ * The input files that apply.sh needs to find the images in an offline bundle. The other software files are left
  * out, because they may contain registry passwords.
  */
 const neededSoftwareFiles = ["software/way", "software/bundle.env", "proxy.env"];
 
-/** Installs the pod network: flannel with the VXLAN backend. */
+/** Installs the pod network: flannel with the VXLAN backend. Also installs or removes kube-router. */
 export class Network extends pulumi.ComponentResource {
   /** Changes whenever the manifest is applied again. */
   readonly revision: pulumi.Output<string>;
 
   constructor(name: string, args: NetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { podCidr, image, install } = args;
+    const { podCidr, image, install, policyEngine, mtu } = args;
     super("kubeadm-ha:index:Network", name, { podCidr, image }, withOldType(opts, "kubeadm-ha:network:Network"));
     const pluginImage = install.mode === "packages" ? args.pluginImage : undefined;
     const render = (endpoint: string, revision?: string): string =>
-      flannelManifest({ podCidr, image, pluginImage, endpoint, revision, mtu: args.mtu });
+      [
+        flannelManifest({
+          podCidr,
+          image,
+          pluginImage,
+          endpoint,
+          revision,
+          mtu,
+          networkPolicy: policyEngine !== undefined,
+        }),
+        ...(policyEngine ? [kubeRouterManifest({ ...policyEngine, podCidr, endpoint })] : []),
+      ].join("---\n");
     // An offline bundle contains the flannel image. So a new bundle applies the manifest again, after every node has
     // imported the bundle.
     const bundle = install.mode === "bundle" ? [install.sha256 ?? ""] : [];
@@ -83,6 +97,7 @@ export class Network extends pulumi.ComponentResource {
             ...Object.fromEntries(Object.entries(software).filter(([path]) => neededSoftwareFiles.includes(path))),
             endpoint: `${endpoint}\n`,
             image,
+            ...(policyEngine && { "policy-image": policyEngine.image }),
             "manifest.yaml": render(endpoint, revision),
             "pki/ca.crt": ca,
           })),

@@ -9,6 +9,8 @@ PROBE_SELECTOR=app=kubeadm-ha-network-check
 PROBE_PORT=8080
 # The answer on this port fills several packets, even with jumbo frames.
 PROBE_LARGE_PORT=8081
+# The test pods listen on this port, but their NetworkPolicy does not allow it.
+PROBE_DENIED_PORT=8082
 # A file with one line "NODE SIDE" per test pod. The pods alternate between the sides 1 and 2. Port SIDE of the test
 # Service leads to the pods of that side, so a pod can always choose a different node.
 PROBE_SIDES=$INPUT/sides
@@ -51,6 +53,7 @@ spec:
         - -c
         - |
           command -v nc && command -v nslookup || exit $PROBE_NO_TOOLS
+          while true; do nc -l -p $PROBE_DENIED_PORT -e echo $1 || sleep 1; done &
           while true; do nc -l -p $PROBE_LARGE_PORT -e printf '%20000s\n%s\n' . $1 || sleep 1; done &
           while true; do nc -l -p $PROBE_PORT -e echo $1 || sleep 1; done
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
@@ -80,8 +83,27 @@ spec:
 SERVICE
 }
 
+# Allows the traffic of the test pods, which a default-deny policy in their namespace would block.
+probe_create_policy() {
+  kube_apply -f - >/dev/null <<POLICY
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: kubeadm-ha-network-check, namespace: $PROBE_NAMESPACE, labels: {${PROBE_SELECTOR/=/: }}}
+spec:
+  podSelector: {matchLabels: {${PROBE_SELECTOR/=/: }}}
+  policyTypes: [Ingress, Egress]
+  ingress: [{ports: [{port: $PROBE_PORT}, {port: $PROBE_LARGE_PORT}]}]
+  egress: [{}]
+POLICY
+}
+
+# probe_other_policies NAMESPACE [FILTER]: prints the names of the user's policies that match the JSONPath FILTER.
+probe_other_policies() {
+  kube_query -n "$1" get networkpolicies --selector "${PROBE_SELECTOR/=/!=}" -o "jsonpath={.items[${2:-*}].metadata.name}"
+}
+
 probe_delete_all() {
-  kube -n "$PROBE_NAMESPACE" delete pods,services --selector "$PROBE_SELECTOR" --wait=false >/dev/null
+  kube -n "$PROBE_NAMESPACE" delete pods,services,networkpolicies --selector "$PROBE_SELECTOR" --wait=false >/dev/null
 }
 
 # probe_list: prints one line per test pod: "NODE PHASE EXIT_CODE ADDRESS…". EXIT_CODE is "-" if the container has not

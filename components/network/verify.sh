@@ -2,9 +2,10 @@
 # Verifies that pods reach pods on other nodes and cluster DNS, or reports what the cluster still needs.
 #
 #   verify.sh flannel|none
-#   verify.sh addon IMAGE     if an add-on is the CNI; IMAGE is for the test pods
+#   verify.sh flannel kube-router   also verifies that a NetworkPolicy denies a connection to each node
+#   verify.sh addon IMAGE           if an add-on is the CNI; IMAGE is for the test pods
 #
-# Input: nodes (their names, one per line), dns-domain, pki/ca.crt. Run on any control-plane node.
+# Input: nodes (their names, one per line), pod-cidr, dns-domain, pki/ca.crt. Run on any control-plane node.
 # The nodes form a ring: a pod on each node receives full-size packets from the pod on the next node. It also queries
 # cluster DNS, and connects to a different node through a Service.
 # Guarantees: the test pods are deleted afterwards. A node that is not Ready is skipped with a warning.
@@ -26,6 +27,10 @@ RESULTS=$INPUT/results
 # Seconds for which a failed check is repeated. Routes and Service rules reach a new node within seconds, but a node
 # that has just failed stays Ready for 50 s.
 PATIENCE=75
+# "kube-router" if kubeadm-ha enforces NetworkPolicy.
+ENGINE=""
+# Set when failed checks were only reported as a warning.
+EXCUSED=""
 # The parts of error messages that depend on the CNI.
 POD_FIX="inspect the flannel pod of that node: kubectl -n kube-flannel get pods -o wide"
 IMAGE_PROBLEM="the flannel image has no nc or nslookup; use upstream's image"
@@ -64,7 +69,7 @@ list_probes() {
 
 # start_probes: starts a test pod on each Ready node. Warns and returns 1 if an admission policy rejects the pods.
 start_probes() {
-  local error pending end=$((SECONDS + 60))
+  local error refusal pending end=$((SECONDS + 60))
   if error=$(explain_rejected_pods "$PROBE_NAMESPACE"); then
     warn "the pod network was not verified, because $error"
     return 1
@@ -72,6 +77,7 @@ start_probes() {
   # An interrupted run may have left test pods behind.
   poll 120 "the API server to delete the pods of an earlier network check" probe_delete_all
   trap 'probe_delete_all || true' EXIT
+  if refusal=$(probe_create_policy 2>&1); then refusal=""; else ENGINE=""; fi
   # shellcheck disable=SC2046  # one argument per node
   until error=$(probe_create $(names '$2 == "True"' "$NODES") 2>&1); do
     if [[ $error =~ ([^[:cntrl:]]*([Ff]orbidden|denied|$EXPLAIN_WEBHOOK)[^[:cntrl:]]*) ]]; then
@@ -81,6 +87,7 @@ start_probes() {
     [ "$SECONDS" -lt "$end" ] || fail "cannot create the pods that verify the network: $error"
     sleep 1
   done
+  [ -z "$refusal" ] || warn "the NetworkPolicy of the test pods was not created: $(tail -n 1 <<<"$refusal")"
   # One watch is cheaper than polling. The loop handles the pods that fail or start slowly.
   kube_await_ready -n "$PROBE_NAMESPACE" pods --selector "$PROBE_SELECTOR" --timeout=8s >/dev/null || true
   end=$((SECONDS + 180))
@@ -104,11 +111,21 @@ start_check() {
   { ! "${@:2}" >"$result.failed" || mv "$result.failed" "$result.passed"; } &
 }
 
-start_traffic_checks() {
+# A CNI that is configured only for IPv4 still starts the pods of a dual-stack cluster.
+require_addresses() {
+  local cidrs node addresses
+  IFS=, read -ra cidrs <"$INPUT/pod-cidr"
+  read -r node _ _ addresses < <(awk -v count="${#cidrs[@]}" '$2 == "Running" && NF - 3 < count' "$PROBES") || return 0
+  fail "a pod on $node has only the address $addresses" "one address for each pod CIDR: ${cidrs[*]}" \
+    "enable both IP families in the CNI's configuration (docs/networking.md#the-pod-network), then run 'pulumi up'"
+}
+
+# start_ring_checks CHECK
+start_ring_checks() {
   local from to address addresses
   # Form a ring: each running test pod connects to the next pod, and the last pod connects to the first.
   while read -r from to _ _ addresses; do
-    for address in $addresses; do start_check "$from-$address" check_traffic "$from" "$to" "$address"; done
+    for address in $addresses; do start_check "$from-$1-$address" "$1" "$from" "$to" "$address"; done
   done < <(awk '$2 == "Running" { node[++n] = $1; line[n] = $0 }
     END { for (i = 1; n > 1 && i <= n; i++) print node[i], line[i % n + 1] }' "$PROBES")
 }
@@ -127,24 +144,61 @@ start_service_checks() {
   )
 }
 
-# await_checks COMMAND…: repeats the checks that COMMAND starts until all have passed. Fails after PATIENCE seconds.
-await_checks() {
-  local failed end="" problems
+# repeat_checks COMMAND…: repeats the checks that COMMAND starts, until all have passed or for PATIENCE seconds.
+repeat_checks() {
+  local end=""
   mkdir -p "$RESULTS"
   while true; do
     "$@"
     wait
-    failed=("$RESULTS"/*.failed)
-    [ -e "${failed[0]}" ] || return 0
+    has_failures || return 0
     end=${end:-$((SECONDS + PATIENCE))}
-    [ "$SECONDS" -lt "$end" ] || break
-    rm "${failed[@]}"
+    [ "$SECONDS" -lt "$end" ] || return 0
+    rm "$RESULTS"/*.failed
     sleep 1
     read_probes
   done
+}
+
+has_failures() {
+  compgen -G "$RESULTS/*.failed" >/dev/null
+}
+
+# report_failures [EXPECTED]: fails if a check has failed.
+report_failures() {
+  local failed=("$RESULTS"/*.failed) problems
+  has_failures || return 0
   problems=$(head -qn 1 "${failed[@]:0:3}" | paste -sd';' | sed 's/;a pod/; a pod/g')
   [ "${#failed[@]}" -le 3 ] || problems+="; $((${#failed[@]} - 3)) more checks failed"
-  fail "$problems" "pods that reach each other and cluster DNS" "$(sed -n 2p "${failed[0]}"); then run 'pulumi up'"
+  fail "$problems" "${1:-pods that reach each other and cluster DNS}" \
+    "$(sed -n 2p "${failed[0]}"); then run 'pulumi up'"
+}
+
+# excuse_failures SUBJECT EFFECT NAMESPACE [FILTER]: turns failed checks into a warning, if the user's policies in
+# NAMESPACE can explain them.
+excuse_failures() {
+  local policies
+  policies=$(probe_other_policies "${@:3}")
+  [ -n "$policies" ] || return 0
+  warn "$1 was not verified: $(head -qn 1 "$RESULTS"/*.failed | sed -n 1p). These NetworkPolicies in $3 may $2: \
+$policies"
+  rm "$RESULTS"/*.failed
+  EXCUSED=yes
+}
+
+verify_denial() {
+  begin "verifying that a NetworkPolicy denies a connection"
+  repeat_checks start_ring_checks check_denied
+  ! has_failures || excuse_failures "the enforcement of NetworkPolicy" "allow it" "$PROBE_NAMESPACE" '?(@.spec.ingress)'
+  report_failures "that kube-router enforces NetworkPolicy on every node"
+}
+
+# verify_dns CNI SERVER ADDRESS: only a CNI add-on can deny the queries. With kube-router, a policy allows them.
+verify_dns() {
+  begin "verifying cluster DNS"
+  repeat_checks start_dns_checks "$2" "$3"
+  if [ "$1" = addon ] && has_failures; then excuse_failures "cluster DNS" "deny the query" kube-system; fi
+  report_failures
 }
 
 # service_address NAMESPACE NAME: prints the cluster IP of a Service, or nothing if the Service does not exist.
@@ -155,6 +209,9 @@ service_address() {
 verify_network() {
   local service server api skipped verified="pod traffic and cluster DNS work"
   begin "verifying pod traffic between nodes"
+  [ -z "$ENGINE" ] ||
+    CAUSE="explain_pods kube-flannel -l k8s-app=kube-router" \
+      addons_await 600 "kube-router to run on every node" kube-flannel kube-router
   [ "$1" != flannel ] ||
     CAUSE="explain_pods kube-flannel" addons_await 600 "flannel to run on every node" kube-flannel flannel
   read_nodes
@@ -163,24 +220,28 @@ verify_network() {
     warn "the pod network was not verified, because $IMAGE_PROBLEM"
     return
   fi
+  require_addresses
   service=$(probe_create_service 2>"$INPUT/error") ||
     warn "Services were not verified, because the test Service was not created: $(tail -n 1 "$INPUT/error")"
-  await_checks start_traffic_checks
+  repeat_checks start_ring_checks check_traffic
+  report_failures
+  [ -z "$ENGINE" ] || verify_denial
 
   server=$(service_address kube-system kube-dns)
   api=$(service_address default kubernetes)
   [ -n "$server" ] || warn "cluster DNS was not verified, because there is no Service kube-dns in kube-system"
   # kubeadm's CoreDNS replicas do not tolerate the taint of an uninitialized node.
   if [ -n "$server" ] && [ -n "$(names '$3 != "uninitialized"' "$NODES")" ]; then
-    begin "verifying cluster DNS"
-    await_checks start_dns_checks "$server" "$api"
+    verify_dns "$1" "$server" "$api"
+    [ "$1" != addon ] || [ -z "$EXCUSED" ] || verified="pod traffic works"
   else
     verified="pod traffic works"
   fi
 
   if [ -n "$service" ]; then
     begin "verifying a Service"
-    await_checks start_service_checks "$service"
+    repeat_checks start_service_checks "$service"
+    report_failures
     [ "$1" != flannel ] || check_host "$service"
   fi
 
@@ -188,6 +249,7 @@ verify_network() {
     "$PROBES" "$INPUT/nodes" | paste -sd' ')
   [ -z "$skipped" ] || warn "the pod network was not verified on nodes that are not Ready or rejected the pod: $skipped"
   report "$verified on $(grep -c ' Running ' "$PROBES") nodes"
+  [ -z "$ENGINE" ] || [ -n "$EXCUSED" ] || report "NetworkPolicy is enforced"
 }
 
 report_missing_cni() {
@@ -212,6 +274,7 @@ kubeconfig. Until it has initialized them, these nodes run no ordinary pods, inc
 main() {
   kube_require_here
   [ "$1" != addon ] || use_addon "$2"
+  [ "$1" != flannel ] || ENGINE=${2:-}
   if [ "$1" != none ]; then verify_network "$1"; else read_nodes && report_missing_cni; fi
   report_missing_cloud_controller
 }

@@ -13,6 +13,9 @@ export interface NetworkCheckArgs {
   /** All nodes, including the control-plane nodes. */
   nodes: ManagedMachine[];
   cni: Cni;
+  /** Whether kube-router enforces NetworkPolicy. */
+  networkPolicy?: boolean;
+  podCidr: string;
   /** The image of the test pods. Set only if an add-on provides the pod network. */
   image?: string;
   dnsDomain: string;
@@ -29,7 +32,8 @@ export class NetworkCheck extends pulumi.ComponentResource {
   constructor(name: string, args: NetworkCheckArgs, opts?: pulumi.ComponentResourceOptions) {
     super("kubeadm-ha:index:NetworkCheck", name, {}, opts);
     const { nodes, image } = args;
-    const network = image === undefined ? [args.cni] : ["addon", image];
+    const builtIn = args.networkPolicy ? [args.cni, "kube-router"] : [args.cni];
+    const network = image === undefined ? builtIn : ["addon", image];
     const names = nodes.map((node) => `${node.name}\n`).join("");
     const checked = pulumi.all([...nodes.map(instanceOf), ...args.repeatOn]);
     const verify = runOnAny(
@@ -38,7 +42,12 @@ export class NetworkCheck extends pulumi.ComponentResource {
       {
         machines: args.controlPlanes,
         args: network,
-        input: { nodes: names, "dns-domain": `${args.dnsDomain}\n`, "pki/ca.crt": args.caCertificate },
+        input: {
+          nodes: names,
+          "pod-cidr": `${args.podCidr}\n`,
+          "dns-domain": `${args.dnsDomain}\n`,
+          "pki/ca.crt": args.caCertificate,
+        },
         deadline: 1800,
         replaceOn: [checked.apply((values) => fingerprint(...network, names, ...values))],
       },

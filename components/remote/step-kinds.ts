@@ -124,7 +124,16 @@ export const stepKinds = {
   ),
   dnsSettings: resource("settings", "ClusterDns"),
   placeDns: step("ClusterDns", "place", "network/dns", "network/dns.sh", ca),
-  verifyNetwork: step("NetworkCheck", "verify", "network/verify", "network/verify.sh", "nodes", "dns-domain", ca),
+  verifyNetwork: step(
+    "NetworkCheck",
+    "verify",
+    "network/verify",
+    "network/verify.sh",
+    "nodes",
+    "pod-cidr",
+    "dns-domain",
+    ca,
+  ),
 
   addonList: resource("list", "Addons"),
   applyAddon: step("Addons", "<addon>-apply", "addons/apply", "addons/apply.sh", "listed", "revision", ca),

@@ -14,7 +14,7 @@ load shell/kube/trust shell/kube/api
 # The number of names in each list.
 SHOWN=40
 # These pods reread their tokens.
-OWN_PODS='^(kube-system/(kube-proxy|coredns)|kube-flannel/flannel)-'
+OWN_PODS='^(kube-system/(kube-proxy|coredns)|kube-flannel/(flannel|kube-router))-'
 
 # Writes "NAME CREATED VERSION" for each Node.
 read_nodes() {

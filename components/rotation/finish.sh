@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Completes a phase of a rotation after it has reached every machine: publishes the CAs, and restarts kube-proxy,
-# flannel and CoreDNS if the trusted CAs have changed.
+# the pod network and CoreDNS if the trusted CAs have changed.
 #
 #   finish.sh PHASE
 #
@@ -16,7 +16,8 @@ WORKLOADS=()
 
 find_workloads() {
   local each ready
-  for each in kube-system\ {daemonset/{kube-proxy,"$DNS_DAEMONSET"},deployment/coredns} "kube-flannel daemonset/flannel"; do
+  for each in kube-system\ {daemonset/{kube-proxy,"$DNS_DAEMONSET"},deployment/coredns} \
+    kube-flannel\ daemonset/{flannel,kube-router}; do
     ready=$(kube_query get "${each#* }" -n "${each% *}" --ignore-not-found \
       -o 'jsonpath={.status.numberReady}{.status.readyReplicas}')
     [ "${ready:-0}" = 0 ] || WORKLOADS+=("$each")

@@ -94,6 +94,7 @@ export const samples = (ca: string): Sample[] => [
 export const elsewhere: Record<string, string> = {
   takeovers: "the steps compare it with a file on the machines",
   flannelMtu: "the pod network",
+  networkPolicy: "the pod network",
   dnsOnEveryNode: "the DNS script",
   allowUntestedKubernetesVersion: "validation",
   loadBalancer: "HAProxy, NGINX and keepalived",

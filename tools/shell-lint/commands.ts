@@ -16,7 +16,7 @@ export const binaries = split(`
   find findmnt firewall-cmd flock getconf getenforce getent gpg grep gzip haproxy head hostname id install ip
   ip{,6}tables{,-nft,-legacy}{,-save,-restore} ipset ipvsadm join journalctl keepalived kubeadm kubectl kubelet ln ls
   mkdir mkfs.ext4 mktemp modinfo modprobe mount mountpoint mv nft nginx nproc nsenter numfmt od openssl paste perl
-  pgrep pkill podman ps python3 rclone readlink rm rmdir rpm runc sed semanage setenforce setpriv setsebool sha256sum
+  pgrep pkill podman ps python3 rclone readlink rm rmdir rpm runc sed semanage setenforce setpriv setsebool sh sha256sum
   sleep socat sort ss ssh ssh-add ssh-keygen sshd stat swapoff sync sysctl systemctl systemd-analyze
   systemd-detect-virt systemd-escape systemd-notify systemd-run tac tail tar tc timedatectl timeout touch tr ufw
   umount uname useradd wc xargs yum`);

@@ -69,6 +69,7 @@ export function kubernetesOptions(
     patches: readPatches(files, local !== undefined),
     cni: documents.flannel ? undefined : "none",
     flannelMtu: documents.flannel ? documents["flannel-config"]?.Backend?.MTU : undefined,
+    networkPolicy: documents.flannel && documents["policy-engine"] ? true : undefined,
     dnsOnEveryNode: documents.dns !== undefined,
   };
 }

@@ -39,7 +39,11 @@ export function prepareInput(target: Target): (machine: TargetMachine) => InputF
   const layout = describeLayout(target);
   const { options, prepared, caCertificate = "" } = layout;
   const { release, install, imageRepository } = prepared;
-  const images = [sandboxImage(release, imageRepository), ...(cniOf(options) === Cni.None ? [] : [release.flannel])];
+  const images = [
+    sandboxImage(release, imageRepository),
+    ...(cniOf(options) === Cni.None ? [] : [release.flannel]),
+    ...(options.networkPolicy ? [release.kubeRouter] : []),
+  ];
   const common = {
     // A load balancer of this cluster may hold the virtual IP, even if it is no longer listed.
     "ca.crt": caCertificate,

@@ -83,6 +83,7 @@ collect_cluster() {
   print_document aggregation configmap extension-apiserver-authentication -o 'jsonpath={.data}'
   print_document flannel daemonset flannel -n kube-flannel -o name
   print_document flannel-config configmap flannel -n kube-flannel -o 'jsonpath={.data.net-conf\.json}'
+  print_document policy-engine configmap flannel -n kube-flannel -o 'jsonpath={.data.network-policy}'
   print_document dns daemonset coredns-local -o name
 }
 

@@ -1,10 +1,9 @@
 import { quote } from "../../../components/util/shell-words";
 import type { Reached } from "../ssh/run-step";
 import { onMachine } from "../ssh/ssh";
-import { parseObject, readState, stored } from "./api";
+import { parseObject, readDetails, readState, stored } from "./api";
 import { extensionNotes, type GetAll } from "./extensions";
 import type { ApiFacts } from "./facts";
-import { systemPodNotes } from "./system-pods";
 
 /** The timeout in seconds for all requests together, including the SSH connection. */
 const limit = 10;
@@ -24,8 +23,8 @@ export async function queryApiOverSsh(controlPlanes: Reached[]): Promise<Omit<Ap
       const answers = await request(paths);
       return paths.map((_, i) => answers[i] && parseObject(answers[i]));
     };
-    const [extensions, systemPods] = await Promise.all([extensionNotes(getAll), systemPodNotes(getAll, state)]);
-    return { by: name, milliseconds: Math.round(ready.seconds * 1000), ...state, extensions, systemPods };
+    const [extensions, details] = await Promise.all([extensionNotes(getAll), readDetails(getAll, state)]);
+    return { by: name, milliseconds: Math.round(ready.seconds * 1000), ...state, extensions, ...details };
   });
   return Promise.any(attempts).catch(() => undefined);
 }

@@ -2,14 +2,16 @@ import { X509Certificate } from "node:crypto";
 import https from "node:https";
 import type { TLSSocket } from "node:tls";
 import { gunzipSync } from "node:zlib";
+import { policyKey } from "../../../components/network/manifest-parts";
 import { socketAddress } from "../../../components/util/addresses";
 import { apiPort } from "../../../components/util/ports";
 import type { Client } from "../kubeconfig/client";
 import { extensionNotes, type GetAll } from "./extensions";
 import type { ApiFacts, NodeFacts } from "./facts";
+import { inspectPolicies } from "./network-policy";
 import { findRemovedMarks } from "./node-drift";
 import { markRemoved } from "./removed-machines";
-import { systemDaemonSets, systemPodNotes } from "./system-pods";
+import { policyEngine, systemDaemonSets, systemPodNotes } from "./system-pods";
 
 /** The timeout of one request, in milliseconds. */
 const limit = 2_500;
@@ -46,7 +48,7 @@ export async function queryApi(client: Client, controlPlanes: string[]): Promise
     const answered = state.nodes?.find(({ name }) => ready.names.includes(name))?.name;
     const facts = { endpoint, begins, expires, answered, ...state };
     if (ready.status === 200)
-      return { ...facts, milliseconds, extensions, systemPods: await systemPodNotes(getter(client), state) };
+      return { ...facts, milliseconds, extensions, ...(await readDetails(getter(client), state)) };
     return { ...facts, failure: `HTTP status ${ready.status} at /readyz`, refused: true };
   } catch (error) {
     const servers = controlPlanes.map((address) => `https://${socketAddress(address, apiPort)}`);
@@ -78,17 +80,18 @@ export const stored = [
   "/api/v1/namespaces/kube-system/configmaps/kubeadm-ha-settled",
   "/apis/apps/v1/namespaces/kube-system/deployments/coredns",
   "/apis/apps/v1/namespaces/kube-system/daemonsets/coredns-local",
+  "/api/v1/namespaces/kube-flannel/configmaps/flannel",
   ...systemDaemonSets.map(({ namespace, name }) => `/apis/apps/v1/namespaces/${namespace}/daemonsets/${name}`),
   ...loops.map((name) => `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`),
 ].map((path) => `${path}?resourceVersion=0`);
 
+type State = Pick<ApiFacts, "leaders" | "nodes" | "dns" | "dnsIsIncomplete" | "incomplete" | "allowlist" | "flannel">;
+
 /**
  * Requests every API path in `stored`, and extracts the Nodes, the leaders, the CoreDNS state and the ConfigMap data.
  */
-export async function readState(
-  getAll: GetAll,
-): Promise<Pick<ApiFacts, "leaders" | "nodes" | "dns" | "dnsIsIncomplete" | "incomplete" | "allowlist"> & ApiRecords> {
-  const [nodes, admitted, kubeadm, managed, coredns, localDns, ...rest] = await getAll(stored);
+export async function readState(getAll: GetAll): Promise<State & ApiRecords> {
+  const [nodes, admitted, kubeadm, managed, coredns, localDns, flannel, ...rest] = await getAll(stored);
   const leases = rest.slice(systemDaemonSets.length);
   const lacks = findRemovedMarks(managed?.data?.nodes);
   const dnsPods = (coredns?.status?.readyReplicas ?? 0) + (localDns?.status.numberReady ?? 0);
@@ -99,11 +102,21 @@ export async function readState(
     dns: coredns?.spec.replicas > 0 || localDns ? dnsPods : undefined,
     dnsIsIncomplete: coredns?.status?.unavailableReplicas > 0 || localDns?.status.numberUnavailable > 0,
     incomplete: systemDaemonSets.filter((_, i) => rest[i]?.status.numberUnavailable > 0).map(({ name }) => name),
+    flannel: flannel && {
+      networkPolicy: flannel.data?.[policyKey] !== undefined,
+      readyEngines: rest[systemDaemonSets.indexOf(policyEngine)]?.status.numberReady ?? 0,
+    },
     leaders: Object.fromEntries(leases.flatMap((lease, i) => leaderOf(loops[i], lease))),
     admitted: admitted?.data?.nodes?.split("\n").flatMap((line: string) => line.split(" ")[0] || []),
     allowlist: admitted?.data?.nodes?.split("\n").filter(Boolean),
     configuration: kubeadm?.data?.ClusterConfiguration,
   };
+}
+
+/** Makes the requests that depend on the state. */
+export async function readDetails(getAll: GetAll, state: State): Promise<Pick<ApiFacts, "systemPods" | "policies">> {
+  const [systemPods, policies] = await Promise.all([systemPodNotes(getAll, state), inspectPolicies(getAll, state)]);
+  return { systemPods, policies };
 }
 
 /**

@@ -66,13 +66,23 @@ export interface ApiFacts {
   dnsIsIncomplete?: boolean;
   /** The names of the `systemDaemonSets` that have unavailable pods. */
   incomplete?: string[];
-  /** The pods of CoreDNS, kube-proxy and flannel that do not run. */
+  /** The pods of CoreDNS, kube-proxy, flannel and kube-router that do not run. */
   systemPods?: Note[];
+  /** Undefined with a different CNI. `readyEngines` is the number of ready kube-router pods. */
+  flannel?: { networkPolicy: boolean; readyEngines: number };
+  policies?: PolicyFacts;
   /** The admission webhooks and APIServices that are down. */
   extensions?: Note[];
   /** The validity period of the admin client certificate, in milliseconds since 1970. */
   begins?: number;
   expires?: number;
+}
+
+export interface PolicyFacts {
+  /** A NetworkPolicy that nothing enforces, as `namespace/name`. */
+  unenforced?: string;
+  /** The nodes that need a ready kube-router pod, but have none. */
+  withoutEngine?: string[];
 }
 
 export interface NodeFacts {

@@ -85,6 +85,7 @@ export type FindingKind =
   | "node-disk-pressure"
   | "node-condition"
   | "node-cordoned"
+  | "policy-engine-down"
   | "removed-machine-running"
   | "node-unlisted";
 
@@ -96,7 +97,14 @@ export interface Note {
   /** The name of the machine, or `API`. */
   on: string;
   /** Later versions may add values. */
-  kind: "webhook-down" | "api-service-down" | "not-checked" | "etcd-slow" | "dns-pod-down" | "pod-waiting";
+  kind:
+    | "webhook-down"
+    | "api-service-down"
+    | "not-checked"
+    | "etcd-slow"
+    | "dns-pod-down"
+    | "pod-waiting"
+    | "policy-not-enforced";
   /** A description of the observation. */
   found: string;
   /** What to do about it. */

@@ -1,15 +1,14 @@
 import { type Facts, isReachable, type Listed } from "./facts";
 import type { Found } from "./finding";
 import { explainsNode } from "./machine-checks";
+import { policyFindings } from "./network-policy";
 import { describeNodeDrift } from "./node-drift";
 import { sharedNodeFindings } from "./removed-machines";
 
 /** Compares the Node object of a machine with what the stack expects. */
-export function nodeFindings(
-  { api: { nodes }, machines, kubernetesVersion, stackless }: Facts,
-  listed: Listed,
-): Found[] {
+export function nodeFindings({ api, machines, kubernetesVersion, stackless }: Facts, listed: Listed): Found[] {
   const { name, role } = listed;
+  const { nodes } = api;
   if (nodes === undefined || (role !== "control-plane" && role !== "worker")) return [];
   const node = nodes.find((each) => each.name === name);
   const machine = machines[name];
@@ -40,6 +39,7 @@ export function nodeFindings(
     const kind = conditions === "DiskPressure" ? "node-disk-pressure" : "node-condition";
     found.push([kind, `the Node reports ${conditions}`, describe]);
   }
+  if (node.ready && !explained) found.push(...policyFindings(api, name));
   if (!node.schedulable)
     found.push([
       "node-cordoned",

@@ -6,6 +6,7 @@ import { type EtcdReport, etcdReport } from "./etcd";
 import { slowMembers } from "./etcd-member";
 import { type Facts, isReachable, type Listed, type MachineFacts } from "./facts";
 import type { Finding, Note } from "./finding";
+import { policyNotes } from "./network-policy";
 import { type RecoveryReport, recoveryReport } from "./recovery";
 import { virtualAddress } from "./virtual-address";
 
@@ -86,7 +87,7 @@ export function report(facts: Facts): Report {
     time: new Date(now).toISOString(),
     state: worst ?? "whole",
     findings,
-    notes: [...(api.extensions ?? []), ...(api.systemPods ?? []), ...slowMembers(facts)],
+    notes: [...(api.extensions ?? []), ...(api.systemPods ?? []), ...policyNotes(api), ...slowMembers(facts)],
     endpoint: {
       url: api.endpoint,
       ready: api.failure === undefined,

@@ -5,13 +5,16 @@ import type { GetAll } from "./extensions";
 import type { ApiFacts } from "./facts";
 import type { Note } from "./finding";
 
+export const policyEngine = { namespace: "kube-flannel", name: "kube-router", selector: "k8s-app=kube-router" };
+
 /** The DaemonSets whose pods are listed if some are unavailable. */
 export const systemDaemonSets = [
   { namespace: "kube-system", name: "kube-proxy", selector: "k8s-app=kube-proxy" },
   { namespace: "kube-flannel", name: "flannel", selector: "app=flannel" },
+  policyEngine,
 ];
 
-const podsPath = (namespace: string, selector: string): string =>
+export const podsPath = (namespace: string, selector: string): string =>
   `/api/v1/namespaces/${namespace}/pods?resourceVersion=0&labelSelector=${encodeURIComponent(selector)}`;
 
 /** Lists the pods of a workload only if some are unavailable, because a large cluster has many. */
@@ -78,7 +81,7 @@ function findWaiting({ spec, status }: Json): { reason: string; fix?: string } |
   };
 }
 
-function isUnready({ metadata, status }: Json): boolean {
+export function isUnready({ metadata, status }: Json): boolean {
   const isReady = status.conditions?.some(({ type, status }: Json) => type === "Ready" && status === "True");
   return !isReady && metadata.deletionTimestamp === undefined;
 }

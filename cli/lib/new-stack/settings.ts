@@ -5,6 +5,7 @@ import ipaddr from "ipaddr.js";
 import { listSiteHosts } from "../../../components/cluster/validation/site-hosts";
 import { ContainerdSource, InstallMode } from "../../../components/host/options";
 import { clusterRanges, parseRanges } from "../../../components/kubeadm/ranges";
+import { Cni, cniOf } from "../../../components/network/network";
 import type { SshLogin } from "../../../components/remote/ssh-files";
 import { type Cidr, contains, familyOf, isDnsLabel, overlap } from "../../../components/util/addresses";
 import { sshPort } from "../../../components/util/ports";
@@ -76,6 +77,7 @@ export function chooseConfig(machines: Machines, given: Settings): StackConfig {
       : freeCidrs(all, given)),
     schedulable: workers.length === 0 || undefined,
     backup: {},
+    networkPolicy: cniOf(given) === Cni.Flannel || undefined,
     ...given,
     ...protectionSettings(all, given, etcd.length > 0),
     install: { mode, containerd, containerdVersion, ...given.install },

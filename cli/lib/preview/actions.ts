@@ -94,7 +94,7 @@ const all = {
   reload: { says: "Reload the load balancer; connections stay open" },
   "balance-anew": { says: "Replace the load balancer", clients: balancerStops },
   init: { says: "Create the cluster with kubeadm init", begins: "ControlPlane" },
-  network: { says: "Install or update the pod network" },
+  network: { says: "Install or update the pod network, and apply networkPolicy" },
   share: { says: "Distribute certificates to joining nodes" },
   join: { says: "Join as a control-plane node", member: "joins" },
   "join-pool": { says: "Join as a worker node" },

@@ -46,7 +46,7 @@ export const tasks: Record<string, Task> = {
     ],
   },
   network: {
-    description: "apply flannel, and check the pod network",
+    description: "apply flannel and networkPolicy, and check the pod network",
     shared: ["applyNetwork", "verifyNetwork"],
   },
   nodes: {

@@ -7,6 +7,7 @@ import {
   KubeadmCertificates,
   RevokeCredentials,
 } from "../../control-plane/kubeadm-certificates/kubeadm-certificates";
+import { clusterRanges } from "../../kubeadm/ranges";
 import { identity } from "../../kubeadm/security";
 import { LoadBalancerKind } from "../../load-balancer/options";
 import { NodeAllowlist } from "../../membership/allowlist";
@@ -63,18 +64,20 @@ export function initControlPlane(
   return { args, members, init };
 }
 
-/** Installs flannel, unless the user installs a different CNI. */
+/** Installs flannel and its NetworkPolicy engine, unless the user installs a different CNI. */
 export function installFlannel(
   cluster: Cluster,
   { hosts, pki, controlPlane }: Earlier<"hosts" | "pki" | "controlPlane">,
 ): Network[] {
   if (cluster.cni !== Cni.Flannel) return [];
-  const { controlPlanes: machines, endpoint, podCidr, install, release } = cluster;
+  const { controlPlanes: machines, endpoint, podCidr, install, release, options } = cluster;
+  const policyEngine = { image: release.kubeRouter, serviceCidr: clusterRanges(options).serviceCidr };
   const args = {
     ...{ machines, endpoint, podCidr, install },
     caCertificate: pki.caCertificate,
-    generation: cluster.options.generation,
-    mtu: cluster.options.flannelMtu,
+    generation: options.generation,
+    mtu: options.flannelMtu,
+    policyEngine: options.networkPolicy ? policyEngine : undefined,
     image: release.flannel,
     pluginImage: release.flannelPlugin,
     softwareFiles: hosts.files.worker,

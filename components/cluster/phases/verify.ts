@@ -19,18 +19,32 @@ export interface ClusterOutputs {
 
 /** Checks pod traffic, cluster DNS and the connection to the API server. */
 export function verifyCluster(
-  { name, options, release, controlPlanes, nodes, endpoint, cni, dnsDomain, generation, component, opts }: Cluster,
+  {
+    name,
+    options,
+    release,
+    controlPlanes,
+    nodes,
+    endpoint,
+    cni,
+    podCidr,
+    dnsDomain,
+    generation,
+    component,
+    opts,
+  }: Cluster,
   earlier: Earlier<"pki" | "controlPlane" | "flannel" | "joined" | "addons" | "changes">,
 ): ClusterOutputs {
   const { pki, controlPlane, flannel, joined, addons, changes } = earlier;
-  const { kubeconfigEndpoint } = options;
+  const { kubeconfigEndpoint, networkPolicy } = options;
   const network = addons?.network ? [addons.network] : flannel;
   const addon = options.addons?.find((each) => each.cni);
   const image = addon && (addon.checkImage ?? release.flannel);
   const exported = exportedKubeconfig(joined.kubeconfig, kubeconfigEndpoint);
   const repeatOn = [...network.map(({ revision }) => revision), kubeconfigEndpoint ?? "", generation];
   if (options.kubeProxy?.enabled === false) repeatOn.push("no kube-proxy");
-  const args = { controlPlanes, nodes, cni, image, dnsDomain, caCertificate: pki.caCertificate, repeatOn };
+  const { caCertificate } = pki;
+  const args = { controlPlanes, nodes, cni, networkPolicy, image, podCidr, dnsDomain, caCertificate, repeatOn };
   const check = new NetworkCheck(`${name}-network-check`, args, { ...opts, dependsOn: listSteps(changes) });
   return {
     endpoint,

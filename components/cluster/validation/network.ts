@@ -42,7 +42,13 @@ export function networkProblems(plan: ClusterPlan, paths: Paths): Problem[] {
     const message = `"${text}" contains the addresses of ${listed}; choose a CIDR that contains no machine's address`;
     check(inside.length === 0, name, message);
   }
-  const { flannelMtu } = plan.options;
+  const { flannelMtu, networkPolicy } = plan.options;
+  check(
+    !networkPolicy || cniOf(plan.options) === Cni.Flannel,
+    "networkPolicy",
+    "true applies only to the built-in flannel, because kube-router would conflict with the rules of a different CNI; " +
+      "remove it, and use that CNI's own NetworkPolicy support",
+  );
   if (flannelMtu !== undefined) {
     check(cniOf(plan.options) === Cni.Flannel, "flannelMtu", "applies only to the built-in flannel; remove it");
     const message = `${flannelMtu} is too low for IPv6 pods, which need 1280 bytes; allowed: at least 1330`;

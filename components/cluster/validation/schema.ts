@@ -136,6 +136,7 @@ export const clusterSchema = z.strictObject({
   cloudProvider: z.enum(CloudProvider).optional(),
   cni: z.enum(Cni).optional(),
   flannelMtu: z.int().min(1000).max(65535).optional(),
+  networkPolicy: z.boolean().optional(),
   dnsOnEveryNode: z.boolean().optional(),
   addons: z
     .array(

@@ -1,7 +1,7 @@
-import { stringify } from "yaml";
 import { familiesOf, parseRanges } from "../../kubeadm/ranges";
 import { type Family, rangeFamily } from "../../util/addresses";
 import { fingerprint } from "../../util/fingerprint";
+import { apiEnvironment, healthCheck, namespace, onLinux, policyKey, renderObjects } from "../manifest-parts";
 
 export interface FlannelValues {
   /** The pod CIDR. A dual-stack cluster has two, separated by a comma, in either order. */
@@ -16,9 +16,10 @@ export interface FlannelValues {
   pluginImage?: string;
   /** Recorded on the DaemonSet, so that `kubeadm-ha restore` can detect a different version. It restarts no pod. */
   revision?: string;
+  /** Whether kube-router enforces NetworkPolicy. */
+  networkPolicy?: boolean;
 }
 
-const namespace = "kube-flannel";
 /**
  * Pod Security labels for flannel's namespace. The upstream manifest sets only `enforce`, but without the other two,
  * the cluster's defaults would audit and warn about every flannel pod.
@@ -27,10 +28,6 @@ const podSecurity = Object.fromEntries(
   ["enforce", "audit", "warn"].map((mode) => [`pod-security.kubernetes.io/${mode}`, "privileged"]),
 );
 const labels = { app: "flannel", "k8s-app": "flannel" };
-
-const onLinux = {
-  nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/os", operator: "In", values: ["linux"] }] }],
-};
 
 const cniConfig = {
   name: "cbr0",
@@ -53,6 +50,19 @@ const configurePlugin = `{ until test -f /run/flannel/subnet.env &&
 do sleep 0.2; done; } &`;
 
 /**
+ * Shell code that delays flanneld on a new or rebooted node until kube-router works. No pod gets a network before
+ * flanneld has written its subnet file, so no pod starts on a node without a policy engine. The wait also ends if the
+ * key leaves the ConfigMap, because a failed node can keep this version of the pod on other nodes after kube-router's
+ * removal.
+ */
+const awaitPolicyEngine = `test -f /run/flannel/subnet.env || {
+  echo "waiting for kube-router on this node"
+  while test -f /etc/kube-flannel/${policyKey} &&
+    ! wget -qO /dev/null http://${healthCheck.host}:${healthCheck.port}${healthCheck.path} 2>/dev/null
+  do sleep 0.2; done
+}`;
+
+/**
  * Renders the manifest of flannel with the VXLAN backend. It follows Documentation/kube-flannel.yml of
  * flannel-io/flannel, and comments explain each difference. Object names and labels differ from upstream only to stay
  * compatible with existing clusters.
@@ -62,6 +72,7 @@ export function flannelManifest(values: FlannelValues): string {
   const config = {
     "cni-conf.json": JSON.stringify(cniConfig),
     "net-conf.json": JSON.stringify({ ...renderNetworks(values.podCidr), Backend: { Type: "vxlan", MTU: values.mtu } }),
+    ...(values.networkPolicy && { [policyKey]: "kube-router" }),
   };
   const objects = [
     {
@@ -100,7 +111,7 @@ export function flannelManifest(values: FlannelValues): string {
       spec: daemonSet(values, fingerprint(JSON.stringify(config))),
     },
   ];
-  return objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n");
+  return renderObjects(objects);
 }
 
 /** The pod CIDRs in the format of flannel's net-conf.json. flannel enables IPv4 unless it is explicitly disabled. */
@@ -130,9 +141,9 @@ function flanneld(podCidr: string): { line: string; name: string; fieldPath: str
   };
 }
 
-function daemonSet({ podCidr, image, endpoint, pluginImage }: FlannelValues, config: string): object {
-  const [, host, port] = /^\[?(.*?)\]?:(\d+)$/.exec(endpoint) ?? [];
+function daemonSet({ podCidr, image, endpoint, pluginImage, networkPolicy }: FlannelValues, config: string): object {
   const { line, ...addresses } = flanneld(podCidr);
+  const script = [...(networkPolicy ? [awaitPolicyEngine] : []), configurePlugin, line].join("\n");
   const env = (name: string, fieldPath: string) => ({ name, valueFrom: { fieldRef: { fieldPath } } });
   const mounts = {
     run: { name: "run", mountPath: "/run/flannel" },
@@ -153,7 +164,7 @@ function daemonSet({ podCidr, image, endpoint, pluginImage }: FlannelValues, con
       // This annotation is not in the upstream manifest. It is a hash of the ConfigMap, so a change restarts the pods.
       metadata: { labels, annotations: { "kubeadm-ha/config": config } },
       spec: {
-        affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: onLinux } },
+        affinity: onLinux,
         hostNetwork: true,
         priorityClassName: "system-node-critical",
         serviceAccountName: "flannel",
@@ -166,14 +177,12 @@ function daemonSet({ podCidr, image, endpoint, pluginImage }: FlannelValues, con
           {
             name: "flannel",
             image,
-            command: ["sh", "-euc", `${configurePlugin}\n${line}`],
+            command: ["sh", "-euc", script],
             env: [
               env(addresses.name, addresses.fieldPath),
               env("POD_NAME", "metadata.name"),
               env("POD_NAMESPACE", "metadata.namespace"),
-              // Use the API endpoint directly. With the `kubernetes` Service, flanneld crashes until kube-proxy runs.
-              { name: "KUBERNETES_SERVICE_HOST", value: host },
-              { name: "KUBERNETES_SERVICE_PORT", value: port },
+              ...apiEnvironment(endpoint),
               { name: "EVENT_QUEUE_DEPTH", value: "5000" },
               { name: "CONT_WHEN_CACHE_NOT_READY", value: "false" },
             ],

@@ -142,10 +142,12 @@ kube_node_ready() {
 }
 
 # kube_system_pods NODE NAMESPACE: prints "pod/NAME PHASE READY" for the pods that make the node work: the static pods,
-# kube-proxy and flannel. The user's pods in these namespaces may be broken, and other nodes serve DNS.
+# kube-proxy, flannel and kube-router. The user's pods in these namespaces may be broken, and other nodes serve DNS.
 kube_system_pods() {
   local own ready='{.status.conditions[?(@.type=="Ready")].status}'
   printf -v own "%s-$1|" "${KUBE_PODS[@]}"
+  # A kube-router in a different namespace belongs to the user.
+  [ "$2" != kube-flannel ] || own+='kube-router-[a-z0-9]+|'
   kube get pods --namespace "$2" --field-selector "spec.nodeName=$1" \
     -o 'jsonpath={range .items[*]}pod/{.metadata.name} {.status.phase} '"$ready"'{"\n"}{end}' |
     awk -v own="^pod/($own(kube-proxy|flannel)-[a-z0-9]+)$" '$1 ~ own'

@@ -4,7 +4,7 @@ load shell/kube/node shell/reset/cni shell/reset/software
 
 # Patterns that match the cluster's iptables rules. The first matches chains and IP sets. The second matches the comment
 # of a rule in a shared chain: Calico's own, or the name of a pod network, which the portmap plugin adds.
-RESET_NETWORK_CHAINS='^((KUBE|FLANNEL)-|(OLD_)?CILIUM_|cilium_|cali[-46])'
+RESET_NETWORK_CHAINS='^((inet6:)?KUBE-|FLANNEL-|(OLD_)?CILIUM_|cilium_|cali[-46])'
 RESET_NETWORK_NAMES='cbr0|cilium|k8s-pod-network'
 RESET_NETWORK_NOTE="--comment \"cali:|name: .\"($RESET_NETWORK_NAMES).\""
 # A machine may have used either iptables backend, with IPv4 or IPv6.
@@ -101,10 +101,14 @@ reset_network_ipvs() {
   timeout 10 ip link delete kube-ipvs0 2>/dev/null || true
 }
 
+# Most machines have no ipset binary, but kube-router's image does.
 reset_network_sets() {
-  local name
-  command -v ipset >/dev/null || return 0
-  for name in $(timeout 10 ipset list -n 2>/dev/null | grep -E "$RESET_NETWORK_CHAINS" || true); do
-    timeout 10 ipset destroy "$name" 2>/dev/null || true
-  done
+  # shellcheck disable=SC2016  # expanded by the inner shell
+  local image destroy=(sh -c 'for name in $(ipset list -n | grep -E "$0"); do ipset destroy "$name"; done')
+  if command -v ipset >/dev/null; then
+    timeout 60 "${destroy[@]}" "$RESET_NETWORK_CHAINS" 2>/dev/null || true
+  elif image=$(timeout 10 ctr --connect-timeout 2s -n k8s.io images list -q 2>/dev/null | grep -m 1 /kube-router:); then
+    timeout 60 ctr -n k8s.io run --rm --null-io --net-host --cap-add CAP_NET_ADMIN "$image" kubeadm-ha-reset \
+      "${destroy[@]}" "$RESET_NETWORK_CHAINS" 2>/dev/null || true
+  fi
 }

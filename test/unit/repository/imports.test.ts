@@ -88,7 +88,9 @@ test("the entry points list their exports by name, so that no export becomes pub
 
 test("renderers load nothing from Pulumi", () => {
   const renderers = sources.filter(
-    (file) => file.startsWith("components/kubeadm/") || imports.get(file)?.includes("yaml"),
+    (file) =>
+      file.startsWith("components/kubeadm/") ||
+      ["yaml", "components/network/manifest-parts.ts"].some((name) => imports.get(file)?.includes(name)),
   );
   expect(renderers).toContain("components/network/flannel/flannel.ts");
   expect(

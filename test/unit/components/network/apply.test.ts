@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { parse } from "yaml";
 import { initConfiguration } from "../../../../components/kubeadm/configuration";
 import { runStep } from "../../../support/shell/run-step";
 
@@ -9,22 +10,32 @@ const record = `0123\n${kubeadm.split("---\n")[1]}`;
 const image = "ghcr.io/flannel-io/flannel:v0.28.11";
 const manifest = `image: ${image}\n`;
 
+/** The arguments of each `kubectl delete` in the last run. */
+let deleted: string[];
+
 /** Runs network/apply.sh against a fake cluster that was created with the pod CIDR 10.244.0.0/16 and `endpoint`. */
-function apply(podCidr: string, at: string, { curl = "exit 0", way = "packages", images = "" } = {}) {
+function apply(
+  podCidr: string,
+  at: string,
+  { curl = "exit 0", way = "packages", images = "", input = {}, faults = "" } = {},
+) {
   const { read, ...result } = runStep("network/apply.sh", {
     args: ["flannel", podCidr],
-    input: { endpoint: `${at}\n`, image, "manifest.yaml": manifest, "software/way": way },
-    files: { record },
+    input: { endpoint: `${at}\n`, image, "manifest.yaml": manifest, "software/way": way, ...input },
+    files: { record, faults },
     programs: {
       curl,
       ctr: `printf "%s\\n" ${images}`,
-      kubectl: `case "\${*:4}" in
+      kubectl: `echo "\${*:4}" >>$there/calls; . $there/faults
+case "\${*:4}" in
+  "get "*kube-router* | "delete "*) ;;
   "-n kube-system get configmap kubeadm-config "*) cat $there/record ;;
   "apply --server-side --force-conflicts --validate=false -f "*) cat "\${@: -1}" >$there/applied ;;
   *) echo "unexpected: $*" >&2; exit 1 ;;
 esac`,
     },
   });
+  deleted = read("calls").match(/(?<=^delete ).*/gm) ?? [];
   return { ...result, applied: read("applied") };
 }
 
@@ -73,5 +84,43 @@ describe("the manifest of the pod network", () => {
     const { applied, stdout } = apply("10.244.0.0/16", endpoint, { way, images: names });
     expect(applied).toBe(`image: ghcr.io/flannel-io/flannel:${expected}\n`);
     expect(stdout.includes("warning: ")).toBe(applied !== manifest);
+  });
+});
+
+describe("kube-router", () => {
+  const engine = "docker.io/cloudnativelabs/kube-router:v2.12.1";
+  const input = { "policy-image": engine, "manifest.yaml": `image: ${engine}\n` };
+  const when = (pattern: string, answer: string) => `case "$*" in ${pattern}) echo '${answer}'; exit ;; esac\n`;
+  const installed = when("*daemonset/kube-router*containers*", engine);
+  const rolledOut = when("*daemonset/kube-router*metadata.uid*", "uid|RollingUpdate|1|1|3|3|3");
+  const run = (options) => apply("10.244.0.0/16", endpoint, options);
+
+  test("is refused beside the user's own kube-router", () => {
+    const { status, stderr, applied } = run({ input, faults: when("*daemonsets*", "kube-system/kube-router") });
+    expect({ status, applied }).toEqual({ status: 1, applied: "" });
+    expect(stderr).toMatch(/networkPolicy is true.* kube-system\/kube-router\n/);
+  });
+
+  test("uses the version that preinstalled nodes have", () => {
+    const older = engine.replace("2.12.1", "2.12.0");
+    expect(run({ input, way: "preinstalled", images: older }).applied).toBe(`image: ${older}\n`);
+  });
+
+  test("is not removed while the manifest includes it", () => {
+    expect(run({ input, faults: installed }).status).toBe(0);
+    expect(deleted).toEqual([]);
+  });
+
+  test("deletes its rules with its own image, and its DaemonSet is deleted last", () => {
+    const { status, stderr, applied } = run({ faults: installed + rolledOut + when("*get*numberAvailable*", "3 3 3") });
+    expect(status, stderr).toBe(0);
+    expect(parse(applied).spec.template.spec.initContainers).toMatchObject([{ image: engine }]);
+    expect(deleted.at(-1)).toContain("daemonset/kube-router");
+  });
+
+  test("keeps its DaemonSet, with a warning, if a node has not deleted its rules", () => {
+    const { status, stdout } = run({ faults: installed + rolledOut + when("*get*numberAvailable*", "3 2 2") });
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/warning: .*--rerun network/)]);
+    expect(deleted.join()).not.toContain("daemonset");
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { parseAllDocuments } from "yaml";
 import { runStep } from "../../../support/shell/run-step";
 
 const addresses = { "cp-1": "10.244.0.2", "cp-2": "10.244.1.2", "w-1": "10.244.2.2" };
@@ -13,11 +14,12 @@ const kubectl = `echo "$*" >>$there/calls
 case "$*" in
   *"get nodes -o go-template"*) cat $there/nodes ;;
   *"get pods --selector"*) cat $there/probes ;;
-  *"get daemonset/flannel"*) echo 'uid|RollingUpdate|1|1|3|3|3' ;;
+  *"get daemonset/"*) echo 'uid|RollingUpdate|1|1|3|3|3' ;;
   *"get daemonset flannel"*) echo -n flannel:running ;;
   *" apply "*clusterIP*) cat >/dev/null; echo -n 10.96.7.7 ;;
   *" nc 10.96.7.7 "*) echo cp-2; echo exit 0 ;;
-  *" apply "*) cat >$there/applied ;;
+  *" apply "*) cat >>$there/applied ;;
+  *" nc "*" 8082") echo exit 1 ;;
   *"get service kube-dns"*) echo -n 10.96.0.10 ;;
   *"get service kubernetes"*) echo -n 10.96.0.1 ;;
   *"k8s-app=kube-dns"*) echo -n cp-1 cp-2 ;;
@@ -29,10 +31,17 @@ esac`;
 /** Opens no connection from the host. Faults can read the time limit from $LIMIT. */
 const timeout = '[[ $* == */dev/tcp/* ]] || LIMIT=$1 exec /usr/bin/timeout "$@"; . $there/faults';
 
-function verify({ cni = "flannel", nodes = ready, probes = running, faults = "", names = Object.keys(addresses) }) {
+function verify({
+  cni = "flannel",
+  nodes = ready,
+  probes = running,
+  faults = "",
+  names = Object.keys(addresses),
+  podCidr = "10.244.0.0/16",
+}) {
   const { status, stdout, stderr, read } = runStep("network/verify.sh", {
-    args: [cni],
-    input: { nodes: names.join("\n"), "dns-domain": "corp.test" },
+    args: cni.split(" "),
+    input: { nodes: names.join("\n"), "pod-cidr": `${podCidr}\n`, "dns-domain": "corp.test" },
     files: { nodes, probes, faults },
     programs: { kubectl, timeout },
     deadline: 1800,
@@ -199,4 +208,61 @@ test.each(["*dryRun*", '*" apply "*'])("a webhook that is down causes only a war
     faults: when(call, "echo noise; echo 'failed calling webhook policy' >&2; false"),
   });
   expect([status, reports]).toEqual([0, expect.stringMatching(/^warning: .*not verified.*webhook policy\n$/)]);
+});
+
+test("a pod with one address fails the check of a dual-stack cluster", () => {
+  const podCidr = "10.244.0.0/16,fd00:10:244::/56";
+  const probes = running.replaceAll(/^cp-(\d).*/gm, "$& fd00:10:244:$1::2");
+  const { status, stderr } = verify({ podCidr, probes });
+  expect(status).toBe(1);
+  expect(stderr).toMatch(/w-1 has only the address 10.244.2.2\n.*fd00:10:244::\/56/);
+});
+
+describe("with NetworkPolicy", () => {
+  const enforcing = "flannel kube-router";
+  const accepts = when('*" nc 10.244.2.2 8082"', "echo w-1; echo exit 0");
+  const noDns = when("*nslookup*", "echo exit 1");
+  const hasPolicy = when('*"get networkpolicies"*', "echo -n theirs");
+
+  test("a policy allows the test pods before they start, in their namespace", () => {
+    const [policy, pod] = parseAllDocuments(verify({ cni: "addon busybox" }).applied).map((each) => each.toJS());
+    expect(policy.metadata.namespace).toBe(pod.metadata.namespace);
+    expect(policy.spec).toEqual({
+      podSelector: { matchLabels: pod.metadata.labels },
+      policyTypes: ["Ingress", "Egress"],
+      ingress: [{ ports: [{ port: 8080 }, { port: 8081 }] }],
+      egress: [{}],
+    });
+  });
+
+  test("every node must deny a connection", () => {
+    const { status, reports, calls } = verify({ cni: enforcing });
+    expect([status, reports]).toEqual([0, expect.stringContaining("NetworkPolicy is enforced")]);
+    expect(calls.flatMap((call) => /nc (\S+) 8082/.exec(call)?.[1] ?? []).sort()).toEqual(Object.values(addresses));
+  });
+
+  test("a node that accepts the connection fails the check", () => {
+    const { status, stderr } = verify({ cni: enforcing, faults: accepts });
+    expect(status).toBe(1);
+    expect(stderr).toMatch(/error: a pod on w-1 accepted .*\n.*\n.*kube-router on w-1/);
+  });
+
+  test.each([
+    [
+      "allow the denied connection",
+      enforcing,
+      accepts,
+      /^warning: .*NetworkPolicy was not verified.* theirs\n.*DNS work/,
+    ],
+    ["deny DNS", "addon busybox", noDns, /^warning: cluster DNS was not verified.* theirs\npod traffic works/],
+  ])("a policy of the user that may %s causes only a warning", (_, cni, fault, warning) => {
+    const { status, reports, stderr } = verify({ cni, faults: `${fault}; ${hasPolicy}` });
+    expect(status, stderr).toBe(0);
+    expect(reports).toMatch(warning);
+    expect(reports).not.toContain("is enforced");
+  });
+
+  test.each(["flannel", enforcing])("with %s, the user's policies do not excuse a DNS failure", (cni) => {
+    expect(verify({ cni, faults: `${noDns}; ${hasPolicy}` }).status).toBe(1);
+  });
 });

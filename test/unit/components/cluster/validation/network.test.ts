@@ -59,6 +59,16 @@ test.each([
 });
 
 test.each([
+  { cni: "none" },
+  { addons: [{ name: "cni", cni: true, manifest: "apiVersion: v1\nkind: Namespace\nmetadata: {name: a}" }] },
+])("refuses networkPolicy with %j", (options) => {
+  const config = pods("10.244.0.0/16", {});
+  expect(only({ ...config, cluster: { ...config.cluster, ...options, networkPolicy: true } })).toMatch(
+    problem("cluster.networkPolicy", "true", "built-in flannel", "remove"),
+  );
+});
+
+test.each([
   [{ install: { registryMirrors: { "ghcr.io": "https://10.100.0.5" } } }, 1],
   [{ install: { registries: [{ host: "10.244.0.5:5000" }] } }, 1],
   [{ etcdEndpoints: ["https://[fd00::5]:2379"], serviceCidr: "fd00::/112" }, 1],

@@ -50,13 +50,13 @@ kubernetes_get() {
   kubernetes_build "$1" "${binaries[@]}"
 }
 
-# kubernetes_build DIR BINARY...: builds from the Go module. Its go.mod refers to libraries in ./staging, which the
-# module does not contain, so this build uses their published versions.
+# kubernetes_build DIR BINARY...: builds from the Go module. BINARY is a name in cmd/, or NAME=PACKAGE. The module's
+# go.mod refers to libraries in ./staging, which it does not contain, so this build uses their published versions.
 kubernetes_build() {
   local version=k8s.io/component-base/version staging targets
   staging=$(cd / && plain_go list -m -f '{{.GoMod}}' "k8s.io/kubernetes@v$KUBERNETES_MODULE" 2>>"$LOG") ||
     die "cannot download the Go module k8s.io/kubernetes v$KUBERNETES_MODULE; see $LOG"
-  mapfile -t targets < <(printf '%s\n' "${@:2}" | sed 's#.*#&=k8s.io/kubernetes/cmd/&#')
+  mapfile -t targets < <(printf '%s\n' "${@:2}" | sed '/=/!s#.*#&=k8s.io/kubernetes/cmd/&#')
   GO_REPLACE=$(awk -v version="v0.${KUBERNETES_MODULE#1.}" \
     '$2 == "=>" && $3 ~ /^\.\/staging\// { print "replace", $1, "=>", $1, version }' "$staging") \
   GO_DIRECTIVE=$(sed -n 's/^go //p' "$staging") \

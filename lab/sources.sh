@@ -80,8 +80,9 @@ go_compile() {
 
 # go_build DIR MODULE VERSION NAME=PACKAGE...: builds static binaries into DIR. Optional variables: GO_LDFLAGS,
 # GO_DIRECTIVE (the oldest usable toolchain, which Go downloads if necessary),
-# GO_REPLACE (lines for go.mod) and GO_MAIN (a source file that becomes the package "."). The build uses a
-# temporary module that requires only MODULE, so Go selects exactly the dependency versions of that release.
+# GO_REPLACE (lines for go.mod), GO_MAIN (a source file that becomes the package ".") and GO_TEST (a package whose test
+# binary is also built). The build uses a temporary module that requires only MODULE, so Go selects exactly the
+# dependency versions of that release.
 go_build() {
   local dir=$1 work target package names=("${@:4}") packages=("${@:4}")
   names=("${names[@]%%=*}") packages=("${packages[@]#*=}")
@@ -105,6 +106,8 @@ go_build() {
     package=$(plain_go -C "$work" list "${target#*=}" | sed -E 's#/v[0-9]+$##')
     mv "$work/out/${package##*/}" "$dir/${target%%=*}"
   done
+  [[ -z ${GO_TEST:-} ]] ||
+    go_compile -C "$work" test -c -mod=mod -vet=off -trimpath -ldflags "-s -w ${GO_LDFLAGS:-}" -o "$dir/" "$GO_TEST"
   printf '%s\n' "${names[@]}" >>"$dir/.built"
   say "built ${names[*]} after $SECONDS s"
 }

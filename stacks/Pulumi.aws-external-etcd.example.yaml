@@ -44,6 +44,8 @@ config:
     tags: { team: platform }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    # Enforce NetworkPolicy with kube-router.
+    networkPolicy: true
     cloudProvider: external # install examples/aws-cloud-controller after the cluster is created
     install:
       mode: packages

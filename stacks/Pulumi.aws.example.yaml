@@ -24,6 +24,8 @@ config:
           - { name: general-2 }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    # Enforce NetworkPolicy with kube-router.
+    networkPolicy: true
     install:
       mode: packages
       containerd: docker # installs containerd 2, which Kubernetes 1.38 requires; see docs/hosts.md

@@ -23,4 +23,5 @@ config:
           - { name: general-2 }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    networkPolicy: true
     protect: false

@@ -17,6 +17,7 @@ config:
           - { name: worker-1, address: 10.89.45.31, secondAddress: "fd00:10:89:45::31" }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    networkPolicy: true
     podCidr: 10.244.0.0/16,fd00:10:244::/56
     serviceCidr: 10.96.0.0/12,fd00:10:96::/112
     loadBalancer: { kind: nginx }

@@ -21,6 +21,7 @@ config:
           - { name: worker-1, address: 10.89.41.31 }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    networkPolicy: true
     loadBalancer: { virtualAddress: 10.89.41.10 }
     # Back up each etcd member every six hours. `make backup` takes a backup on demand.
     backup: {}

@@ -18,6 +18,7 @@ config:
           - { name: worker-1, address: "fd00:10:89:44::31" }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    networkPolicy: true
     podCidr: fd00:10:244::/56
     serviceCidr: fd00:10:96::/112
     loadBalancer: { virtualAddress: "fd00:10:89:44::10" }

@@ -17,6 +17,7 @@ config:
           - { name: worker-1, address: 10.89.42.21 }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    networkPolicy: true
     certificates:
       mode: kubeadm
     # Back up each etcd member every six hours. `make backup` takes a backup on demand.

@@ -12,6 +12,7 @@ config:
       - { name: lb-1, address: 10.89.43.10 }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    networkPolicy: true
     loadBalancer: { kind: nginx }
     # Back up each etcd member every six hours. `make backup` takes a backup on demand.
     backup: {}

@@ -10,6 +10,7 @@ config:
       - { name: cp-3, address: 10.89.46.13 }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    networkPolicy: true
     loadBalancer: { virtualAddress: 10.89.46.10 }
     schedulable: true
     # Back up each etcd member every six hours. `make backup` takes a backup on demand.

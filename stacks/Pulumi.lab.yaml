@@ -11,6 +11,8 @@ config:
       - { name: lb-1, address: 10.89.40.10 }
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    # Enforce NetworkPolicy with kube-router.
+    networkPolicy: true
     # Back up each etcd member every six hours. `make backup` takes a backup on demand.
     backup: {}
     # Allow the lab cluster to be destroyed.

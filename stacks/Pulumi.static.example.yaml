@@ -26,6 +26,8 @@ config:
         hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ5hOtsjYRVwPUqgjF5of6uwDVl0p00YS2245p80VWbl
   kubeadm-ha:cluster:
     kubernetesVersion: 1.37.2
+    # Enforce NetworkPolicy with kube-router.
+    networkPolicy: true
     extraSans: [api.example.com]
     install:
       mode: packages # uses apt or dnf; see docs/hosts.md for the modes bundle and preinstalled

@@ -22,6 +22,7 @@ const machinesNamed = (names: string[]) => aws.machines.filter((machine) => name
 
 const cluster = new KubeadmCluster(name, {
   kubernetesVersion: config.require("kubernetesVersion"),
+  networkPolicy: true,
   controlPlanes: machinesNamed(controlPlanes),
   workerPools: [{ name: "general", machines: machinesNamed(workers) }],
   controlPlaneEndpoint: aws.endpoint,

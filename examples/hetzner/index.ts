@@ -77,6 +77,7 @@ const cluster = new KubeadmCluster(
   "prod",
   {
     kubernetesVersion: "1.37.2",
+    networkPolicy: true,
     controlPlanes,
     workerPools: [{ name: "general", machines: workers }],
     // The nodes use the load balancer's private address, and your kubeconfig uses its public address.

@@ -79,6 +79,7 @@ const workers = createVms("prod-general", {
 
 const cluster = new KubeadmCluster("prod", {
   kubernetesVersion: "1.37.2",
+  networkPolicy: true,
   controlPlanes,
   workerPools: [{ name: "general", machines: workers }],
   // An unused address in the VMs' subnet, outside the range of your DHCP server.

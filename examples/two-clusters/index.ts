@@ -10,6 +10,7 @@ function cluster(name: string): KubeadmCluster {
   const lists = config.requireObject<{ controlPlanes: StaticMachine[]; loadBalancers: StaticMachine[] }>(name);
   return new KubeadmCluster(name, {
     kubernetesVersion: config.require("kubernetesVersion"),
+    networkPolicy: true,
     controlPlanes: staticMachines(lists.controlPlanes, ssh),
     loadBalancers: staticMachines(lists.loadBalancers, ssh),
     install: { mode: InstallMode.Packages, containerd: ContainerdSource.Docker },

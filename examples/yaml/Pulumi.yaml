@@ -25,6 +25,7 @@ resources:
     type: kubeadm-ha:index:KubeadmCluster
     properties:
       kubernetesVersion: 1.37.2
+      networkPolicy: true
       controlPlanes:
         - { name: cp-1, address: 192.0.2.11, ssh: { privateKey: "${sshPrivateKey}", hostKey: "${cp-1}" } }
         - { name: cp-2, address: 192.0.2.12, ssh: { privateKey: "${sshPrivateKey}", hostKey: "${cp-2}" } }

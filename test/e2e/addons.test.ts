@@ -48,7 +48,8 @@ beforeAll(async () => {
     { name: "services", manifest: serviceProxy(lab, endpoint, before), prune: true },
     { name: "flannel", file: relative(join(root, "stacks"), file), cni: true },
   ];
-  lab.configure({ cluster: { kubernetesVersion: `v${before}`, kubeProxy: { enabled: false }, schedulable: true } });
+  const ownNetwork = { networkPolicy: undefined, kubeProxy: { enabled: false } };
+  lab.configure({ cluster: { kubernetesVersion: `v${before}`, ...ownNetwork, schedulable: true } });
 }, 3_600_000);
 afterAll(async () => {
   server.close();

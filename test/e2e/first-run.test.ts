@@ -52,7 +52,9 @@ function editFirst(change: object): void {
 }
 
 const flannelImages = async () =>
-  (await lab.get("pods", "-n", "kube-flannel")).items.map(({ spec }: Any) => spec.containers[0].image);
+  (await lab.get("pods", "-n", "kube-flannel", "-l", "app=flannel")).items.map(
+    ({ spec }: Any) => spec.containers[0].image,
+  );
 
 beforeAll(async () => {
   await lab.begin();

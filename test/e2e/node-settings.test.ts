@@ -85,7 +85,7 @@ test("a rollout changes the CPU manager, keeps eviction defaults, and reports an
 
 test("a second CNI is refused while flannel runs", async () => {
   const undo = lab.configure({
-    cluster: { addons: [{ name: "other", cni: true, manifest: yaml(configMap("other")) }] },
+    cluster: { networkPolicy: undefined, addons: [{ name: "other", cni: true, manifest: yaml(configMap("other")) }] },
   });
   expect((await lab.pulumi("up", "--yes", "--skip-preview")).output).toContain("the cluster already runs flannel");
   undo();

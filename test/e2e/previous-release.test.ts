@@ -51,7 +51,7 @@ describe.each([
     const hosts = { "cp-1": 11, "cp-2": 12, "cp-3": 13, ...(dedicated ? { "lb-1": 9 } : {}) };
     await site.begin(Object.keys(hosts));
     const loadBalancers = (await site.create(hosts)).slice(3);
-    const { loadBalancer, ...settings } = lab.config.cluster;
+    const { loadBalancer, networkPolicy, ...settings } = lab.config.cluster;
     bundle = await oldBundle(lab.facts, oldEtcd);
     writeFileSync(join(site.home, "settings.yaml"), stringify({ ...settings, install: bundle.install }));
     project = site.project();

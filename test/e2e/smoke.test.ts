@@ -65,7 +65,7 @@ describe("pod traffic and DNS", () => {
   carriesPods(lab, () => pods);
 
   test("flannel started once on every node, although its iptables is a wrapper that rewrites links", async () => {
-    const { items } = await lab.get("pods", "-n", "kube-flannel");
+    const { items } = await lab.get("pods", "-n", "kube-flannel", "-l", "app=flannel");
     expect(items.map(({ status }) => status.containerStatuses[0].restartCount)).toEqual([0, 0, 0, 0]);
     const inFlannel = ["-n", "kube-flannel", "exec", "daemonset/flannel", "--", "sh", "-c"];
     const links = await lab.kubectl([

@@ -22,6 +22,7 @@ export function isWhole(lab: Lab): void {
   test("every system pod is ready, and CoreDNS runs on every node", async () => {
     // Poll, because `pulumi up` does not wait for every CoreDNS pod.
     const each = (apps: string[], machines: string[]) => apps.flatMap((app) => machines.map(() => app));
+    const engine = lab.config.cluster.networkPolicy ? ["kube-router"] : [];
     await poll("all pods to be ready", 60, async () => {
       const items = (
         await Promise.all([lab.get("pods", "-n=kube-system"), lab.get("pods", "-n=kube-flannel")])
@@ -37,7 +38,7 @@ export function isWhole(lab: Lab): void {
         [
           ...each(["kube-apiserver", "kube-controller-manager", "kube-scheduler"], lab.controlPlanes),
           ...each(["etcd"], lab.etcdMachines.length > 0 ? [] : lab.controlPlanes),
-          ...each(["kube-proxy", "flannel", "kube-dns"], [...lab.controlPlanes, ...lab.workers]),
+          ...each(["kube-proxy", "flannel", "kube-dns", ...engine], [...lab.controlPlanes, ...lab.workers]),
         ].sort(),
       );
     });

@@ -44,13 +44,14 @@ export async function provideMachines(
       }),
     });
   const client = newSshKey(passphrase);
-  const provided = async ({ name, address, image = "debian-12" }: Any) => {
+  const provided = async ({ name, address, secondAddress, image = "debian-12" }: Any) => {
     const host = newSshKey();
     const input = { host_key: host.private, authorized_keys: client.public };
-    await make(["machine", name, address, images[image], dirname(bundle.path)], input);
+    const addresses = secondAddress ? `${address},${secondAddress}` : address;
+    await make(["machine", name, addresses, images[image], dirname(bundle.path)], input);
     if (administered.includes(name)) await lab.on(name, handOver);
     const user = administered.includes(name) ? { user: admin } : {};
-    return { name, address, hostKey: host.public, ...user };
+    return { name, address, ...(secondAddress && { secondAddress }), hostKey: host.public, ...user };
   };
   await make(["network", subnet], {});
   lab.configure({

@@ -39,16 +39,19 @@ $OFFLOAD_FIX"
   return 1
 }
 
-# check_denied FROM TO ADDRESS: succeeds if the test pod on node FROM cannot use the denied port of the pod on node TO.
+# check_denied FROM TO ADDRESS…: succeeds if the test pod on node FROM cannot use the denied port of the pod on node TO.
+# The addresses are tried in turn, because nc refuses a second connection while it serves the first.
 check_denied() {
-  local output
-  output=$(probe_run "$1" nc "$3" "$PROBE_DENIED_PORT")
-  check_exec "$1" "$output" || return 1
-  grep -qxF -- "$2" <<<"$output" || return 0
-  echo "a pod on $2 accepted a connection to $3 that its NetworkPolicy denies"
-  echo "read the log of kube-router on $2, and check that the kernel has the modules ip_set and xt_set \
+  local address output
+  for address in "${@:3}"; do
+    output=$(probe_run "$1" nc "$address" "$PROBE_DENIED_PORT")
+    check_exec "$1" "$output" || return 1
+    grep -qxF -- "$2" <<<"$output" || continue
+    echo "a pod on $2 accepted a connection to $address that its NetworkPolicy denies"
+    echo "read the log of kube-router on $2, and check that the kernel has the modules ip_set and xt_set \
 (docs/network-policy.md#troubleshooting)"
-  return 1
+    return 1
+  done
 }
 
 # check_service NODE ADDRESS SIDE: succeeds if the test pod on NODE reaches a pod of that side through the Service.

@@ -83,17 +83,23 @@ spec:
 SERVICE
 }
 
-# Allows the traffic of the test pods, which a default-deny policy in their namespace would block.
-probe_create_policy() {
-  kube_apply -f - >/dev/null <<POLICY
+# Allows the traffic of the test pods, which a default-deny policy in their namespace would block. In one policy,
+# kube-router would let the egress rule override the ingress rule (docs/network-policy.md#limits).
+probe_create_policies() {
+  {
+    probe_policy ingress Ingress "{ports: [{port: $PROBE_PORT}, {port: $PROBE_LARGE_PORT}]}"
+    probe_policy egress Egress "{}"
+  } | kube_apply -f - >/dev/null
+}
+
+# probe_policy FIELD TYPE RULE
+probe_policy() {
+  cat <<POLICY
+---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: {name: kubeadm-ha-network-check, namespace: $PROBE_NAMESPACE, labels: {${PROBE_SELECTOR/=/: }}}
-spec:
-  podSelector: {matchLabels: {${PROBE_SELECTOR/=/: }}}
-  policyTypes: [Ingress, Egress]
-  ingress: [{ports: [{port: $PROBE_PORT}, {port: $PROBE_LARGE_PORT}]}]
-  egress: [{}]
+metadata: {name: kubeadm-ha-network-check-$1, namespace: $PROBE_NAMESPACE, labels: {${PROBE_SELECTOR/=/: }}}
+spec: {podSelector: {matchLabels: {${PROBE_SELECTOR/=/: }}}, policyTypes: [$2], $1: [$3]}
 POLICY
 }
 

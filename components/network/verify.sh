@@ -77,7 +77,7 @@ start_probes() {
   # An interrupted run may have left test pods behind.
   poll 120 "the API server to delete the pods of an earlier network check" probe_delete_all
   trap 'probe_delete_all || true' EXIT
-  if refusal=$(probe_create_policy 2>&1); then refusal=""; else ENGINE=""; fi
+  if refusal=$(probe_create_policies 2>&1); then refusal=""; else ENGINE=""; fi
   # shellcheck disable=SC2046  # one argument per node
   until error=$(probe_create $(names '$2 == "True"' "$NODES") 2>&1); do
     if [[ $error =~ ([^[:cntrl:]]*([Ff]orbidden|denied|$EXPLAIN_WEBHOOK)[^[:cntrl:]]*) ]]; then
@@ -87,7 +87,7 @@ start_probes() {
     [ "$SECONDS" -lt "$end" ] || fail "cannot create the pods that verify the network: $error"
     sleep 1
   done
-  [ -z "$refusal" ] || warn "the NetworkPolicy of the test pods was not created: $(tail -n 1 <<<"$refusal")"
+  [ -z "$refusal" ] || warn "the policies of the test pods were not created: $(tail -n 1 <<<"$refusal")"
   # One watch is cheaper than polling. The loop handles the pods that fail or start slowly.
   kube_await_ready -n "$PROBE_NAMESPACE" pods --selector "$PROBE_SELECTOR" --timeout=8s >/dev/null || true
   end=$((SECONDS + 180))
@@ -120,14 +120,22 @@ require_addresses() {
     "enable both IP families in the CNI's configuration (docs/networking.md#the-pod-network), then run 'pulumi up'"
 }
 
-# start_ring_checks CHECK
-start_ring_checks() {
+# Prints "FROM TO ADDRESS…" for a ring: each running test pod connects to the next pod, and the last pod to the first.
+list_ring() {
+  awk '$2 == "Running" { node[++n] = $1; $2 = $3 = ""; target[n] = $0 }
+    END { for (i = 1; n > 1 && i <= n; i++) print node[i], target[i % n + 1] }' "$PROBES"
+}
+
+start_traffic_checks() {
   local from to address addresses
-  # Form a ring: each running test pod connects to the next pod, and the last pod connects to the first.
-  while read -r from to _ _ addresses; do
-    for address in $addresses; do start_check "$from-$1-$address" "$1" "$from" "$to" "$address"; done
-  done < <(awk '$2 == "Running" { node[++n] = $1; line[n] = $0 }
-    END { for (i = 1; n > 1 && i <= n; i++) print node[i], line[i % n + 1] }' "$PROBES")
+  while read -r from to addresses; do
+    for address in $addresses; do start_check "$from-$address" check_traffic "$from" "$to" "$address"; done
+  done < <(list_ring)
+}
+
+start_denial_checks() {
+  local link
+  while read -ra link; do start_check "${link[1]}-denies" check_denied "${link[@]}"; done < <(list_ring)
 }
 
 start_dns_checks() {
@@ -188,7 +196,7 @@ $policies"
 
 verify_denial() {
   begin "verifying that a NetworkPolicy denies a connection"
-  repeat_checks start_ring_checks check_denied
+  repeat_checks start_denial_checks
   ! has_failures || excuse_failures "the enforcement of NetworkPolicy" "allow it" "$PROBE_NAMESPACE" '?(@.spec.ingress)'
   report_failures "that kube-router enforces NetworkPolicy on every node"
 }
@@ -223,7 +231,7 @@ verify_network() {
   require_addresses
   service=$(probe_create_service 2>"$INPUT/error") ||
     warn "Services were not verified, because the test Service was not created: $(tail -n 1 "$INPUT/error")"
-  repeat_checks start_ring_checks check_traffic
+  repeat_checks start_traffic_checks
   report_failures
   [ -z "$ENGINE" ] || verify_denial
 

@@ -8,10 +8,14 @@ import { poll } from "../support/process";
 import { restart } from "./cluster/failure";
 import { startedDuring } from "./maintenance/processes";
 import {
+  apply,
   awaitPods,
+  connect,
   deployApplication,
   findPod,
   inShop,
+  only,
+  policy,
   readGap,
   startIsolatedPod,
   tryConnections,
@@ -92,6 +96,22 @@ test("enabling it under traffic fails no allowed connection and restarts no comp
   for (const node of lab.controlPlanes) await lab.on(node, `mkdir /srv/tools; ${copy}`);
   expect(await listRules("cp-1")).toEqual(expect.arrayContaining([expect.stringMatching(/^inet6:KUBE-SRC/)]));
   await downloadBackup(lab, await succeeds(lab, "backup"), backup);
+});
+
+// If this test fails with a new version of kube-router, remove the limit from docs/network-policy.md.
+test("a policy with both types allows a connection between its pods if either direction allows it", async () => {
+  await Promise.all([startIsolatedPod(lab, "from", "cp-2"), startIsolatedPod(lab, "to", "cp-3")]);
+  const { addresses } = await findPod(lab, "to", "cp-3");
+  const becomes = (outcome: string) =>
+    poll(`the connection to be ${outcome}`, 30, async () =>
+      expect(await connect(lab, "from", "cp-2", addresses)).toBe(outcome),
+    );
+  const outbound = { podSelector: only("from", "to"), egress: [{}] };
+  await apply(lab, policy("pair", { ...outbound, policyTypes: ["Ingress", "Egress"] }));
+  await becomes("allowed");
+  await apply(lab, policy("pair", { ...outbound, policyTypes: ["Egress"] }));
+  await becomes("denied");
+  await lab.kubectl([inShop, "delete", "networkpolicy/pair", "pod/from", "pod/to"]);
 });
 
 test("a new pod is protected shortly after it starts", async () => {

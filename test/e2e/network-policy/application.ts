@@ -28,14 +28,14 @@ const useDatabase = `until cat </dev/tcp/$DB_SERVICE_HOST/8080; do sleep 0.2; do
   echo connected
   while sleep 0.2; do cat </dev/tcp/db/8080 >/dev/null || echo "connection failed"; done`;
 
-const policy = (name: string, spec: object, within = namespace) => ({
+export const policy = (name: string, spec: object, within = namespace) => ({
   apiVersion: "networking.k8s.io/v1",
   kind: "NetworkPolicy",
   metadata: { name, namespace: within },
   spec,
 });
-const only = (...values: string[]) => ({ matchExpressions: [{ key: "app", operator: "In", values }] });
-const apply = (lab: Lab, ...objects: object[]) => lab.kubectl(["apply", "-f", "-"], { input: yaml(...objects) });
+export const only = (...values: string[]) => ({ matchExpressions: [{ key: "app", operator: "In", values }] });
+export const apply = (lab: Lab, ...objects: object[]) => lab.kubectl(["apply", "-f", "-"], { input: yaml(...objects) });
 
 /** The workloads are DaemonSets, so their pods start as early as possible after a reboot. */
 export async function deployApplication(lab: Lab): Promise<void> {
@@ -75,7 +75,7 @@ export async function findPod(lab: Lab, app: string, node: string) {
 }
 
 /** Returns the outcomes of the connections from a pod to these addresses, without duplicates. */
-async function connect(lab: Lab, app: string, node: string, addresses: string[]): Promise<string> {
+export async function connect(lab: Lab, app: string, node: string, addresses: string[]): Promise<string> {
   const script =
     "for to; do timeout 5 bash -c ': </dev/tcp/$0/8080' $to 2>/dev/null && echo allowed || echo denied; done";
   const { name } = await findPod(lab, app, node);
@@ -100,7 +100,12 @@ export async function tryConnections(lab: Lab): Promise<Record<string, string>> 
 
 /** Starts a pod that may open no connection. */
 export async function startIsolatedPod(lab: Lab, name: string, node: string): Promise<void> {
-  await apply(lab, { apiVersion: "v1", kind: "Pod", metadata: { name, namespace }, spec: pod(measureGap, node) });
+  await apply(lab, {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name, namespace, labels: { app: name } },
+    spec: pod(measureGap, node),
+  });
   await lab.kubectl([inShop, "wait", `pod/${name}`, "--for=condition=Ready", "--timeout=50s"]);
 }
 

@@ -224,15 +224,15 @@ describe("with NetworkPolicy", () => {
   const noDns = when("*nslookup*", "echo exit 1");
   const hasPolicy = when('*"get networkpolicies"*', "echo -n theirs");
 
-  test("a policy allows the test pods before they start, in their namespace", () => {
-    const [policy, pod] = parseAllDocuments(verify({ cni: "addon busybox" }).applied).map((each) => each.toJS());
-    expect(policy.metadata.namespace).toBe(pod.metadata.namespace);
-    expect(policy.spec).toEqual({
-      podSelector: { matchLabels: pod.metadata.labels },
-      policyTypes: ["Ingress", "Egress"],
-      ingress: [{ ports: [{ port: 8080 }, { port: 8081 }] }],
-      egress: [{}],
-    });
+  test("policies allow the test pods before they start, in their namespace", () => {
+    const objects = parseAllDocuments(verify({ cni: "addon busybox" }).applied).map((each) => each.toJS());
+    const { namespace, labels: matchLabels } = objects[2].metadata;
+    const podSelector = { matchLabels };
+    const ports = [{ port: 8080 }, { port: 8081 }];
+    expect(objects.slice(0, 2)).toMatchObject([
+      { metadata: { namespace }, spec: { podSelector, policyTypes: ["Ingress"], ingress: [{ ports }] } },
+      { metadata: { namespace }, spec: { podSelector, policyTypes: ["Egress"], egress: [{}] } },
+    ]);
   });
 
   test("every node must deny a connection", () => {

@@ -34,6 +34,8 @@ spec:
       tolerations: [{operator: Exists}]
       hostNetwork: true
       priorityClassName: system-node-critical
+      # If this were omitted, the API would keep the account of kube-router, which is deleted.
+      serviceAccountName: default
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 1
       volumes: [{name: xtables-lock, hostPath: {path: /run/xtables.lock, type: FileOrCreate}}]

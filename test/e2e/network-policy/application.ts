@@ -18,9 +18,9 @@ function pod(script: string, node?: string) {
 }
 
 /** Logs for how long after its start the pod could open a connection that its policy denies. */
-const measureGap = `start=\${EPOCHREALTIME/./}
-  while timeout 1 bash -c ': </dev/tcp/$KUBERNETES_SERVICE_HOST/443'; do sleep 0.05; done 2>/dev/null
-  echo "protected after $(((\${EPOCHREALTIME/./} - start) / 1000)) ms"`;
+const measureGap = `start=\${EPOCHREALTIME/./}; last=$start
+  while timeout 1 bash -c ': </dev/tcp/$KUBERNETES_SERVICE_HOST/443' 2>/dev/null; do last=\${EPOCHREALTIME/./}; sleep 0.05; done
+  echo "protected after $(((last - start) / 1000)) ms"`;
 
 /** Opens a new connection five times a second, and keeps one session open. Logs each failure of either. */
 const useDatabase = `until cat </dev/tcp/$DB_SERVICE_HOST/8080; do sleep 0.2; done >/dev/null 2>&1

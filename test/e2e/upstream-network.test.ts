@@ -28,6 +28,8 @@ beforeAll(
     await lab.up();
     for (const node of lab.controlPlanes) {
       await lab.on(node, "nft -f -", { input: isolate(lab.gateway) });
+      // Pods inherit the node's search domain, for which CoreDNS would now wait in vain.
+      await lab.on(node, 'kept=$(grep -v ^search /etc/resolv.conf); echo "$kept" >/etc/resolv.conf');
       await lab.engine("cp", join(tests, "images.tar"), `${lab.container(node)}:/var/tmp/images.tar`);
       await lab.on(node, "ctr -n k8s.io images import --local /var/tmp/images.tar", { deadline: 120 });
     }

@@ -12,6 +12,8 @@ main() {
   cp /etc/{passwd,group,nsswitch.conf,protocols,services} etc
   for name in busybox "${tools[@]}"; do cp "$(command -v "$name")" usr/bin; done
   for name in "${tools[@]}"; do ldd "usr/bin/$name"; done | grep -oE '/[^ ]+' | sort -u | xargs cp --parents -t .
+  # The shell of Debian's BusyBox would run its own nc instead.
+  ln -s bash usr/bin/sh
   for name in $(busybox --list); do [[ -e usr/bin/$name ]] || ln -s busybox "usr/bin/$name"; done
   # For `agnhost porter`. The tests do not verify this certificate.
   openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout localhost.key -out localhost.crt

@@ -10,10 +10,10 @@ RESULTS=$INPUT/results
 # that has just failed stays Ready for 50 s.
 PATIENCE=75
 # Set when failed checks were only reported as a warning.
-EXCUSED=""
+RESULTS_EXCUSED=""
 
-# start_check NAME COMMAND…: runs a check in the background, unless it has already passed. At most eight run at a time.
-start_check() {
+# results_start NAME COMMAND…: runs a check in the background, unless it has already passed. At most eight run at once.
+results_start() {
   local result=$RESULTS/$1
   [ ! -e "$result.passed" ] || return 0
   while [ "$(jobs -pr | wc -l)" -ge 8 ]; do wait -n || true; done
@@ -22,14 +22,14 @@ start_check() {
   { ! "${@:2}" >"$result.failed" || mv "$result.failed" "$result.passed"; } &
 }
 
-# repeat_checks COMMAND…: repeats the checks that COMMAND starts, until all have passed or for PATIENCE seconds.
-repeat_checks() {
+# results_await COMMAND…: repeats the checks that COMMAND starts, until all have passed or for PATIENCE seconds.
+results_await() {
   local end=""
   mkdir -p "$RESULTS"
   while true; do
     "$@"
     wait
-    has_failures || return 0
+    results_have_failures || return 0
     end=${end:-$((SECONDS + PATIENCE))}
     [ "$SECONDS" -lt "$end" ] || return 0
     rm "$RESULTS"/*.failed
@@ -38,28 +38,29 @@ repeat_checks() {
   done
 }
 
-has_failures() {
+results_have_failures() {
   compgen -G "$RESULTS/*.failed" >/dev/null
 }
 
-# report_failures [EXPECTED]: fails if a check has failed.
-report_failures() {
+# results_report [EXPECTED]: fails if a check has failed.
+results_report() {
   local failed=("$RESULTS"/*.failed) problems
-  has_failures || return 0
+  results_have_failures || return 0
   problems=$(head -qn 1 "${failed[@]:0:3}" | paste -sd';' | sed 's/;a pod/; a pod/g')
   [ "${#failed[@]}" -le 3 ] || problems+="; $((${#failed[@]} - 3)) more checks failed"
   fail "$problems" "${1:-pods that reach each other and cluster DNS}" \
     "$(sed -n 2p "${failed[0]}"); then run 'pulumi up'"
 }
 
-# excuse_failures SUBJECT EFFECT NAMESPACE [FILTER]: turns failed checks into a warning, if the user's policies in
+# results_excuse SUBJECT EFFECT NAMESPACE [FILTER]: turns failed checks into a warning, if the user's policies in
 # NAMESPACE can explain them.
-excuse_failures() {
+results_excuse() {
   local policies
   policies=$(probe_other_policies "${@:3}")
   [ -n "$policies" ] || return 0
   warn "$1 was not verified: $(head -qn 1 "$RESULTS"/*.failed | sed -n 1p). These NetworkPolicies in $3 may $2: \
 $policies"
   rm "$RESULTS"/*.failed
-  EXCUSED=yes
+  # shellcheck disable=SC2034  # read by verify.sh
+  RESULTS_EXCUSED=yes
 }

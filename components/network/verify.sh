@@ -112,24 +112,24 @@ list_ring() {
 start_traffic_checks() {
   local from to address addresses
   while read -r from to addresses; do
-    for address in $addresses; do start_check "$from-$address" check_traffic "$from" "$to" "$address"; done
+    for address in $addresses; do results_start "$from-$address" check_traffic "$from" "$to" "$address"; done
   done < <(list_ring)
 }
 
 start_denial_checks() {
   local link
-  while read -ra link; do start_check "${link[1]}-denies" check_denied "${link[@]}"; done < <(list_ring)
+  while read -ra link; do results_start "${link[1]}-denies" check_denied "${link[@]}"; done < <(list_ring)
 }
 
 start_dns_checks() {
   local node
-  for node in $(names '$2 == "Running"' "$PROBES"); do start_check "$node-dns" check_dns "$node" "$@"; done
+  for node in $(names '$2 == "Running"' "$PROBES"); do results_start "$node-dns" check_dns "$node" "$@"; done
 }
 
 # start_service_checks ADDRESS
 start_service_checks() {
   local node side
-  while read -r node side; do start_check "$node-service" check_service "$node" "$1" "$side"; done < <(
+  while read -r node side; do results_start "$node-service" check_service "$node" "$1" "$side"; done < <(
     awk 'NR == FNR { side[$1] = $2; next } $2 == "Running" { nodes[$1]; served[side[$1]] }
       END { for (node in nodes) if ((3 - side[node]) in served) print node, 3 - side[node] }' "$PROBE_SIDES" "$PROBES"
   )
@@ -137,17 +137,18 @@ start_service_checks() {
 
 verify_denial() {
   begin "verifying that a NetworkPolicy denies a connection"
-  repeat_checks start_denial_checks
-  ! has_failures || excuse_failures "the enforcement of NetworkPolicy" "allow it" "$PROBE_NAMESPACE" '?(@.spec.ingress)'
-  report_failures "that kube-router enforces NetworkPolicy on every node"
+  results_await start_denial_checks
+  ! results_have_failures ||
+    results_excuse "the enforcement of NetworkPolicy" "allow it" "$PROBE_NAMESPACE" '?(@.spec.ingress)'
+  results_report "that kube-router enforces NetworkPolicy on every node"
 }
 
 # verify_dns CNI SERVER ADDRESS: only a CNI add-on can deny the queries. With kube-router, a policy allows them.
 verify_dns() {
   begin "verifying cluster DNS"
-  repeat_checks start_dns_checks "$2" "$3"
-  if [ "$1" = addon ] && has_failures; then excuse_failures "cluster DNS" "deny the query" kube-system; fi
-  report_failures
+  results_await start_dns_checks "$2" "$3"
+  if [ "$1" = addon ] && results_have_failures; then results_excuse "cluster DNS" "deny the query" kube-system; fi
+  results_report
 }
 
 # service_address NAMESPACE NAME: prints the cluster IP of a Service, or nothing if the Service does not exist.
@@ -172,8 +173,8 @@ verify_network() {
   require_addresses
   service=$(probe_create_service 2>"$INPUT/error") ||
     warn "Services were not verified, because the test Service was not created: $(tail -n 1 "$INPUT/error")"
-  repeat_checks start_traffic_checks
-  report_failures
+  results_await start_traffic_checks
+  results_report
   [ -z "$ENGINE" ] || verify_denial
 
   server=$(service_address kube-system kube-dns)
@@ -182,15 +183,15 @@ verify_network() {
   # kubeadm's CoreDNS replicas do not tolerate the taint of an uninitialized node.
   if [ -n "$server" ] && [ -n "$(names '$3 != "uninitialized"' "$NODES")" ]; then
     verify_dns "$1" "$server" "$api"
-    [ "$1" != addon ] || [ -z "$EXCUSED" ] || verified="pod traffic works"
+    [ "$1" != addon ] || [ -z "$RESULTS_EXCUSED" ] || verified="pod traffic works"
   else
     verified="pod traffic works"
   fi
 
   if [ -n "$service" ]; then
     begin "verifying a Service"
-    repeat_checks start_service_checks "$service"
-    report_failures
+    results_await start_service_checks "$service"
+    results_report
     [ "$1" != flannel ] || check_host "$service"
   fi
 
@@ -198,7 +199,7 @@ verify_network() {
     "$PROBES" "$INPUT/nodes" | paste -sd' ')
   [ -z "$skipped" ] || warn "the pod network was not verified on nodes that are not Ready or rejected the pod: $skipped"
   report "$verified on $(grep -c ' Running ' "$PROBES") nodes"
-  [ -z "$ENGINE" ] || [ -n "$EXCUSED" ] || report "NetworkPolicy is enforced"
+  [ -z "$ENGINE" ] || [ -n "$RESULTS_EXCUSED" ] || report "NetworkPolicy is enforced"
 }
 
 report_missing_cni() {

@@ -14,6 +14,9 @@ test("CoreDNS restarts only after kube-proxy is ready again, so that the Service
   const { status, stderr, read } = runStep("rotation/finish.sh", run);
   expect(status, stderr).toBe(0);
   expect(read("state/calls").match(/.+/g)).toEqual(
-    ["kube-proxy", "coredns-local", "flannel"].flatMap((name) => [`restart daemonset/${name}`, `ready ${name}`]),
+    ["kube-proxy", "coredns-local", "flannel", "kube-router"].flatMap((name) => [
+      `restart daemonset/${name}`,
+      `ready ${name}`,
+    ]),
   );
 });

@@ -149,7 +149,7 @@ workloads_begin() {
   [ -z "$blockers" ] || { echo "${blockers//$'\n'/; }" && return 1; }
   items=$(workloads_items "$1") || return 1
   [ -n "$items" ] || return 0
-  ! awk '{ print $1 }' "$INPUT/disturbed" | grep -qxF -- "$1" || began=$(workloads_entry "$1" | cut -d' ' -f3)
+  ! grep -qxF -- "$1" <(awk '{ print $1 }' "$INPUT/disturbed") || began=$(workloads_entry "$1" | cut -d' ' -f3)
   # Delete the entries of abandoned operations whose workloads have recovered.
   data=$(awk -v node="$1" 'FILENAME == ARGV[1] { open[$1]; next }
     FNR > 1 && $1 != node && !($1 in open) { printf "\"%s\":null,", $1 }' "$INPUT/disturbed" "$WORKLOADS_RECORD")

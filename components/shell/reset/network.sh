@@ -103,12 +103,14 @@ reset_network_ipvs() {
 
 # Most machines have no ipset binary, but kube-router's image does.
 reset_network_sets() {
+  local images image runner=()
   # shellcheck disable=SC2016  # expanded by the inner shell
-  local image destroy=(sh -c 'for name in $(ipset list -n | grep -E "$0"); do ipset destroy "$name"; done')
-  if command -v ipset >/dev/null; then
-    timeout 60 "${destroy[@]}" "$RESET_NETWORK_CHAINS" 2>/dev/null || true
-  elif image=$(timeout 10 ctr --connect-timeout 2s -n k8s.io images list -q 2>/dev/null | grep -m 1 /kube-router:); then
-    timeout 60 ctr -n k8s.io run --rm --null-io --net-host --cap-add CAP_NET_ADMIN "$image" kubeadm-ha-reset \
-      "${destroy[@]}" "$RESET_NETWORK_CHAINS" 2>/dev/null || true
+  local destroy='for name in $(ipset list -n | grep -E "$0"); do ipset destroy "$name" || left=1; done; [ -z "$left" ]'
+  if ! command -v ipset >/dev/null; then
+    images=$(timeout 10 ctr --connect-timeout 2s -n k8s.io images list -q 2>/dev/null) || return 0
+    image=$(grep -m 1 /kube-router: <<<"$images") || return 0
+    runner=(ctr -n k8s.io run --rm --null-io --net-host --cap-add CAP_NET_ADMIN "$image" kubeadm-ha-reset)
   fi
+  timeout 60 "${runner[@]}" sh -c "$destroy" "$RESET_NETWORK_CHAINS" 2>/dev/null ||
+    say "note: some IP sets of the pod network remain on $(hostname) until the next reboot"
 }

@@ -123,3 +123,25 @@ test("detaches Cilium's tc programs and deletes its pinned objects, and keeps th
   expect(machine.read("calls").match(/^tc filter delete.*/gm)).toEqual(["tc filter delete dev eth0 ingress pref 1"]);
   expect(machine.below("sys/fs/bpf")).toEqual(["tc", "tc/globals", "tc/globals/other"]);
 });
+
+/** A machine without ipset. ctr lists kube-router's image before more images than a pipe holds. */
+function resetSets(run: string) {
+  const list = "echo docker.io/cloudnativelabs/kube-router:v2; seq -f example.com/app:%g 20000";
+  const machine = new Elsewhere({ ctr: `if [[ $* == *"images list"* ]]; then ${list}; else ${run}; fi` });
+  const { status, stdout, stderr } = machine.run(
+    ["shell/reset/machine"],
+    'command() { [ "$*" != "-v ipset" ] && builtin command "$@"; }; reset_network_sets',
+  );
+  expect(status, stderr).toBe(0);
+  return { calls: machine.read("calls"), printed: stdout + stderr };
+}
+
+test("deletes the IP sets with kube-router's image, even if the machine has many other images", () => {
+  const { calls, printed } = resetSets("true");
+  expect(calls).toMatch(/^ctr .* run .*kube-router:v2 kubeadm-ha-reset .*ipset destroy/m);
+  expect(printed).not.toContain("IP sets");
+});
+
+test("continues with a note if it cannot delete the IP sets", () => {
+  expect(resetSets("false").printed).toContain("IP sets");
+});

@@ -81,7 +81,7 @@ images_pull() {
 
 # image LAYOUT REFERENCE ENTRYPOINT BINARY [LAYER...]: adds an image to an OCI image layout. The image contains the
 # LAYERs, and BINARY at the path ENTRYPOINT. Layers are compressed with zstd, which reduces them to a quarter of the
-# size and makes the import 25 % faster.
+# size and makes the import 25 % faster. IMAGE_CMD, if set, is the entrypoint's default argument.
 image() {
   local layout=$1 reference=$2 entrypoint=$3 work layer diff_ids=() layers=() config type=application/vnd.oci.image
   work=$(mktemp -d "$CACHE/tmp/XXXXXX")
@@ -92,8 +92,8 @@ image() {
     diff_ids+=("\"sha256:$(sha256sum "$layer" | cut -d' ' -f1)\"")
     layers+=("$(zstd -q -c "$layer" | blob "$layout" $type.layer.v1.tar+zstd)")
   done
-  config=$(printf '{"architecture":"%s","os":"linux","config":{"Env":["PATH=%s"],"Entrypoint":["%s"]},%s[%s]}}' \
-    "$ARCH" /opt/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$entrypoint" \
+  config=$(printf '{"architecture":"%s","os":"linux","config":{"Env":["PATH=%s"],"Entrypoint":["%s"]%s},%s[%s]}}' \
+    "$ARCH" /opt/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$entrypoint" "${IMAGE_CMD:+,\"Cmd\":[\"$IMAGE_CMD\"]}" \
     '"rootfs":{"type":"layers","diff_ids":' "$(joined "${diff_ids[@]}")" | blob "$layout" $type.config.v1+json)
   printf '{"schemaVersion":2,"mediaType":"%s.manifest.v1+json","config":%s,"layers":[%s]}' $type "$config" \
     "$(joined "${layers[@]}")" |

@@ -76,7 +76,10 @@ afterAll(() => lab.end().finally(() => rmSync(scratch, { recursive: true })));
 test("without networkPolicy, policies have no effect, and status notes that", async () => {
   await expectEnforced(false);
   await isHealthy(lab);
-  expect((await status()).notes).toMatchObject([{ kind: "policy-not-enforced" }]);
+  // A CoreDNS pod that started before kube-proxy has its own note until its next attempt to reach the API.
+  await poll("status to have only this note", 90, async () =>
+    expect((await status()).notes).toMatchObject([{ kind: "policy-not-enforced" }]),
+  );
 });
 
 test("enabling it under traffic fails no allowed connection and restarts no component", async () => {

@@ -40,6 +40,8 @@ test("write-only credentials copy backups to a server with a private CA, and sta
   const list = "cd /etc/kubeadm-ha/backup; rclone --config rclone.conf --ca-cert ca.crt lsf copy:backups/prod";
   await expect(lab.on("cp-1", list)).rejects.toThrow("AccessDenied");
   expect(await project.isHealthy()).toMatch(/^recovery +backups are copied off the nodes and need only their age key/m);
+  // The first backups may be older than the Secret that later tests restore.
+  await project.run("kubeadm-ha backup");
 });
 
 test("the copy of the settings has no secret", async () => {
@@ -111,7 +113,7 @@ test("the new stack restores a machine's backup from before the takeover, and ro
 
 test("with no machine left, copies can be listed and fetched, and a wrong key or a truncated file is refused", async () => {
   await site.lose(...lab.machines);
-  expect((await project.run("kubeadm-ha backup --list remote")).match(/\.age$/gm)).toHaveLength(7);
+  expect((await project.run("kubeadm-ha backup --list remote")).match(/\.age$/gm)).toHaveLength(10);
   for (const folder of [project.folder, project.backend]) rmSync(folder, { recursive: true });
   const empty = site.project();
   await empty.run(

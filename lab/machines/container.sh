@@ -126,9 +126,11 @@ resolvers() {
 # The container's start command. On cgroup v1, podman mounts the host's entire name=systemd hierarchy into the
 # container, so unmount it. Otherwise each kubelet would see the pods of the other machines, and remove their cgroups as
 # orphans. Cilium and Calico need shared mounts, which systemd sets up only outside containers. systemd 256 and
-# 257 start on cgroup v1 only if they are forced to.
+# 257 start on cgroup v1 only if they are forced to. Until kube-proxy has its rules, requests to a Service would leave
+# the lab by the default route, so a separate routing table keeps the default Service CIDR on the lab's network.
 init='! mountpoint -q /sys/fs/cgroup/systemd || umount -R /sys/fs/cgroup/systemd
 mount --make-rshared /
+! command -v ip >/dev/null || { ip route add default dev eth0 table 96 && ip rule add to 10.96.0.0/12 table 96; }
 [ ! -f /sys/fs/cgroup/cgroup.controllers ] || exec /sbin/init
 exec /sbin/init systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1'
 

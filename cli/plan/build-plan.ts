@@ -131,18 +131,21 @@ function hidesVoters(events: Event[], slots: Slot[]): boolean {
 }
 
 /**
- * Returns the paths of the cluster inputs that change, and of the labels and taints that change in existing worker
- * pools.
+ * Returns the paths of the cluster inputs that change, and of the settings that change in existing worker pools.
  */
 function changedSettings(cluster: Component | undefined, components: Component[]): string[] {
   if (!cluster?.before || !cluster.after) return [];
   const roster = components.find(({ urn }) => classOf(urn) === "Roster");
   const [before, after] = [roster?.before, roster?.after].map((state) => (state?.inputs.pools ?? []) as Pool[]);
-  const pools = after.flatMap(({ name, labels, taints }) => {
-    const former = before.find((pool) => pool.name === name);
-    return former
-      ? differing({ labels: former.labels, taints: former.taints }, { labels, taints }, `pool ${name}`)
-      : [];
+  const settingsOf = ({ labels, taints, kubelet = {}, extraPackages }: Pool) => ({
+    labels,
+    taints,
+    kubelet,
+    extraPackages,
+  });
+  const pools = after.flatMap((pool) => {
+    const former = before.find(({ name }) => name === pool.name);
+    return former ? differing(settingsOf(former), settingsOf(pool), `pool ${pool.name}`) : [];
   });
   return [...differing(cluster.before.inputs, cluster.after.inputs), ...pools];
 }
@@ -152,6 +155,8 @@ interface Pool {
   name: string;
   labels?: unknown;
   taints?: unknown;
+  kubelet?: unknown;
+  extraPackages?: unknown;
 }
 
 const versionKey = "kubernetesVersion";

@@ -22,7 +22,7 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    */
   loadBalancers?: MachineArgs[];
   /**
-   * The worker nodes, grouped into pools that share labels and taints. If you remove a machine from a pool, its node is
+   * The worker nodes, grouped into pools that share their settings. If you remove a machine from a pool, its node is
    * drained and its Node object is deleted.
    * @default The cluster has no workers.
    */

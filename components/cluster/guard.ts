@@ -30,11 +30,8 @@ import { versionPattern } from "../util/versions";
 import { type EncryptionGuardArgs, type EncryptionReview, reviewEncryption } from "./encryption-guard";
 import { endpointPath } from "./endpoint";
 import type { ClusterSpec } from "./validation/cluster-spec";
-import { componentConfigWarnings } from "./validation/component-configs";
-import { removedGateWarnings } from "./validation/flag-names";
 import { argumentPaths, type Paths } from "./validation/plan";
 import { siteHostProblems } from "./validation/site-hosts";
-import { versionWarnings } from "./validation/version";
 
 const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optional() });
 
@@ -269,8 +266,6 @@ export interface GuardedSpec extends ClusterSpec {
 export function createClusterGuard(spec: GuardedSpec, parent: pulumi.Resource): Guard {
   const { name, options: args, controlPlanes, etcdMachines, generation, validated, endpoint, protect, stack } = spec;
   const paths = stack?.paths ?? argumentPaths;
-  const warnings = [versionWarnings, removedGateWarnings, componentConfigWarnings].flatMap((list) => list(args, paths));
-  for (const { path, message } of warnings) pulumi.log.warn(`${path}: ${message}`, parent);
   const guardArgs: GuardArgs = {
     title: stack ? undefined : `KubeadmCluster "${name}"`,
     generation,

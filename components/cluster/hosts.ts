@@ -6,9 +6,11 @@ import { EtcdSoftware, etcdInstallArgs, Software } from "../host/software";
 import { type SoftwareValues, softwareFiles } from "../host/software-files";
 import type { ControlPlaneOptions } from "../kubeadm/options";
 import { patchesKubelet } from "../kubeadm/patches";
+import { mergeKubelet } from "../kubeadm/pool-kubelet";
 import type { ResolvedPatch } from "../kubeadm/resolved-options";
 import { type Release, sandboxImage } from "../kubeadm/versions/supported";
 import { plainValues } from "../machine-spec/plain-values";
+import type { PoolSettings } from "../machine-spec/worker-pool";
 import type { InputFiles } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
 import { etcdRequirements } from "./requirements";
@@ -52,6 +54,17 @@ export function nodeSoftwareFiles(
     sandboxImage: sandboxImage(release, imageRepository),
     ...node,
   });
+}
+
+/** Adds the settings of a worker pool to the cluster's. */
+export function withPoolSettings<Text>(args: PrepareArgs<Text>, pool: PoolSettings = {}): PrepareArgs<Text> {
+  const { install } = args;
+  const extraPackages = pool.extraPackages && [...(install.extraPackages ?? []), ...pool.extraPackages];
+  return {
+    ...args,
+    install: extraPackages ? { ...install, extraPackages } : install,
+    kubelet: mergeKubelet(args.kubelet, pool.kubelet),
+  };
 }
 
 /** The resources that prepare one machine. */
@@ -116,6 +129,7 @@ export function nodeHostSettings<Text>({
     selinuxPermissive,
     keepSwap,
     protectKernelDefaults,
+    extraPackages: install.extraPackages,
     ...hostOptions(install),
   };
 }

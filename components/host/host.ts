@@ -41,6 +41,8 @@ export interface HostSettings<Text = pulumi.Input<string>> {
    * not checked.
    */
   selinuxPermissive?: boolean;
+  /** The distribution packages that the user has requested. */
+  extraPackages?: string[];
   /** The DNS name of the API endpoint. The machine must be able to resolve it. */
   looksUp?: Text;
   /** If unset, the machine's firewall, addresses and resources are not checked. */
@@ -79,7 +81,8 @@ export class Host extends pulumi.ComponentResource {
         args: [role, installMode],
         input: hostInput(args, role),
         untracked: args.requirements && preflightInput(machine, args.requirements),
-        deadline: 900,
+        // A package may compile a kernel module.
+        deadline: args.extraPackages?.length ? 3600 : 900,
       },
       childOptions(this, opts),
     );
@@ -132,6 +135,7 @@ export function hostFiles(
   { looksUp, addresses = [] }: { looksUp?: string; addresses?: (string | undefined)[] } = {},
 ): Record<string, string> {
   const { proxy, timeSync = true, swapInContainers, keepSwap, protectKernelDefaults, selinuxPermissive } = settings;
+  const packages = [...new Set(settings.extraPackages)].sort();
   return {
     ...proxyFiles(proxy),
     ...(timeSync ? {} : { "no-time-sync": "" }),
@@ -139,6 +143,7 @@ export function hostFiles(
     ...(keepSwap ? { "keep-swap": "" } : {}),
     ...(protectKernelDefaults ? { "protect-kernel-defaults": "" } : {}),
     ...(selinuxPermissive === undefined ? {} : { selinux: selinuxPermissive ? "permit" : "refuse" }),
+    ...(packages.length === 0 ? {} : { "extra-packages": packages.join("\n") }),
     ...(looksUp === undefined ? {} : { "looks-up": `${looksUp}\n` }),
     ...(addresses.some((address) => address?.includes(":")) ? { ipv6: "" } : {}),
   };

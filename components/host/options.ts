@@ -143,6 +143,12 @@ export interface InstallOptions {
    */
   registries?: RegistryOptions[];
   /**
+   * Additional packages of the Linux distribution for all nodes, such as `open-iscsi` or `nfs-common`. Missing packages
+   * are installed from the machine's repositories, and no package is ever removed. Mode `preinstalled` only checks them.
+   * @default No additional packages
+   */
+  extraPackages?: string[];
+  /**
    * Whether to wait until each machine's clock is synchronized, and to reject a machine that has no time
    * synchronization service. Containers use the clock of their host, and are not checked.
    * @default true

@@ -5,10 +5,11 @@
 #   prepare.sh node|etcd MODE
 #
 # MODE is the install mode. With `packages` and `archive`, a missing time synchronization service is installed. With
-# `preinstalled`, swap and the system tools are only checked.
+# `preinstalled`, swap, the system tools and the extra packages are only checked.
 # Input, each only if configured: proxy.env; no-time-sync; keep-swap; swap-in-containers; selinux (`refuse` fails if
 # SELinux is enforcing, `permit` sets it to permissive); looks-up (a DNS name that the machine must resolve); ipv6 (the
-# node has an IPv6 address); protect-kernel-defaults. preflight.sh lists the input for the checks of a new machine.
+# node has an IPv6 address); protect-kernel-defaults; extra-packages. preflight.sh lists the input for the checks of a
+# new machine.
 # Guarantees: settings that are already correct are not changed. The script does not depend on the Kubernetes version,
 # and restarts no Kubernetes component. Its last action writes the machine's instance ID to disk. If this host replaces
 # its own earlier configuration entry, the script that later removes the old entry sees the new ID and leaves the host
@@ -19,6 +20,7 @@ set -euo pipefail
 . "$(dirname "$0")/../shell/load.sh"
 load shell/host/boot shell/host/clock shell/host/instance shell/host/packages host/preflight host/swap
 load host/kernel host/selinux host/resolver shell/host/baseline shell/host/tools shell/host/inotify shell/kube/node
+load host/extra-packages
 
 main() {
   local role=$1 mode=$2 check
@@ -37,6 +39,7 @@ main() {
     *) clock_await "" ;;
   esac
   [ -e "$NODE_MARKER" ] || [ -e "$STATE/etcd" ] || tools_ensure "$role" "$mode"
+  extra_packages_ensure "$mode"
   [ "$role" != node ] || kernel_settings "$mode"
   [ "$role" != node ] || inotify_raise
   baseline_record kernel

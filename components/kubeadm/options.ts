@@ -197,6 +197,7 @@ export interface ControlPlaneOptions {
    * KubeletConfiguration fields (kubelet.config.k8s.io/v1beta1) for all nodes, for example `{ "maxPods": 200 }`. Each
    * top-level field replaces the value that kubeadm-ha would set. `featureGates` adds to the cluster's gates, and
    * `evictionHard` adds to the kubelet's default thresholds. With `failSwapOn: false`, the nodes keep their swap.
+   * A worker pool can override these fields.
    * @default No overrides.
    */
   // biome-ignore lint/suspicious/noExplicitAny: free-form, and component packages have no `unknown`

@@ -6,6 +6,7 @@ import { kubeletConfiguration, networking } from "./cluster-configuration";
 import { discoveryKubeconfig, documents, joined, nodeRegistration, timeouts } from "./configuration";
 import type { ControlPlaneOptions } from "./options";
 import { patchesDirectory, patchFiles } from "./patches";
+import { poolPatchFile } from "./pool-kubelet";
 import type { ResolvedInputs } from "./resolved-options";
 
 /** The Node label that holds the name of a worker's pool. */
@@ -19,7 +20,12 @@ export interface WorkerNode {
 }
 
 /** The cluster options, with the Pulumi inputs in `patches` resolved to plain values. */
-export type WorkerOptions = ControlPlaneOptions & Pick<ResolvedInputs, "patches">;
+export type WorkerOptions = ControlPlaneOptions & WorkerPatches;
+
+interface WorkerPatches extends Pick<ResolvedInputs, "patches"> {
+  /** The kubelet settings of the worker's pool, from `renderPoolPatch`. */
+  poolPatch?: string;
+}
 
 /**
  * The configuration file for `kubeadm join` on a worker. The Node registers with its taints, so no pod can be scheduled
@@ -31,7 +37,7 @@ export function workerConfiguration(worker: WorkerNode, options: WorkerOptions):
     kind: "JoinConfiguration",
     discovery: { file: { kubeConfigPath: discoveryKubeconfig } },
     nodeRegistration: { ...nodeRegistration(labelled(worker), options), taints: worker.taints },
-    patches: options.patches?.length ? { directory: patchesDirectory } : undefined,
+    patches: patchesSection(options),
     timeouts,
   });
 }
@@ -46,7 +52,7 @@ export function workerKubeadm(node: Node | undefined, endpoint: string, options:
     kind: "InitConfiguration",
     localAPIEndpoint: { advertiseAddress: node.address, bindPort: apiPort },
     nodeRegistration: { ...nodeRegistration(node, options), taints: [] },
-    patches: options.patches?.length ? { directory: patchesDirectory } : undefined,
+    patches: patchesSection(options),
   };
   const cluster = {
     apiVersion: "kubeadm.k8s.io/v1beta4",
@@ -63,8 +69,15 @@ export function workerKubeadm(node: Node | undefined, endpoint: string, options:
 const kubeletPart = memoize((options: ControlPlaneOptions) => documents(kubeletConfiguration(options)));
 
 /** The patch files for a worker. Only `kubeletconfiguration` patches apply to workers. */
-export function workerPatches({ patches = [] }: Pick<ResolvedInputs, "patches">): Record<string, string> {
-  return patchFiles(patches.filter(({ target }) => target === "kubeletconfiguration"));
+export function workerPatches({ patches = [], poolPatch }: WorkerPatches): Record<string, string> {
+  return {
+    ...(poolPatch !== undefined && { [poolPatchFile]: poolPatch }),
+    ...patchFiles(patches.filter(({ target }) => target === "kubeletconfiguration")),
+  };
+}
+
+function patchesSection({ patches, poolPatch }: WorkerPatches): object | undefined {
+  return patches?.length || poolPatch !== undefined ? { directory: patchesDirectory } : undefined;
 }
 
 function labelled({ node, pool }: WorkerNode): Node {

@@ -16,7 +16,7 @@ export interface MachineLists<Machine> {
    */
   etcd: Machine[];
   /**
-   * The worker nodes, grouped into pools that share labels and taints.
+   * The worker nodes, grouped into pools that share their settings.
    * @default No workers
    */
   workerPools: (Omit<WorkerPool, "machines"> & { machines: Machine[] })[];

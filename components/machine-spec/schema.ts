@@ -49,6 +49,8 @@ export const poolSchema = <Machine extends z.ZodType>(machine: Machine) =>
     name: text,
     labels: z.record(text, text).optional(),
     taints: z.array(z.strictObject({ key: text, value: text.optional(), effect: z.enum(TaintEffect) })).optional(),
+    kubelet: z.record(text, z.any()).optional(),
+    extraPackages: z.array(text).optional(),
     machines: z.array(machine),
   });
 

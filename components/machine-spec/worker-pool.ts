@@ -21,7 +21,7 @@ export interface Taint {
   effect: TaintEffect;
 }
 
-/** A group of worker nodes with the same labels and taints. */
+/** A group of worker nodes with the same labels, taints, kubelet settings and packages. */
 export interface WorkerPool {
   /** The pool's name. Its Nodes get it as the value of the `kubeadm-ha/pool` label. */
   name: string;
@@ -36,6 +36,21 @@ export interface WorkerPool {
    * @default No taints
    */
   taints?: Taint[];
+  /**
+   * KubeletConfiguration fields for the pool's nodes, which override the cluster's `kubelet`. Maps are merged key by
+   * key, and lists are replaced. A change restarts only the kubelets of this pool.
+   * @default The cluster's settings
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: free-form, and component packages have no `unknown`
+  kubelet?: { [field: string]: any };
+  /**
+   * Distribution packages for the pool's nodes, in addition to `install.extraPackages`.
+   * @default No additional packages
+   */
+  extraPackages?: string[];
   /** The machines in the pool. */
   machines: MachineArgs[];
 }
+
+/** The settings in which a pool's machines differ from the other nodes. */
+export type PoolSettings = Pick<WorkerPool, "kubelet" | "extraPackages">;

@@ -41,10 +41,13 @@ export class Membership extends pulumi.ComponentResource {
 
   constructor(name: string, args: MembershipArgs, opts?: pulumi.ComponentResourceOptions) {
     const { controlPlanes, pools, schedulable, stackedEtcd: voters } = args;
-    const members = pools.map(({ name, labels = {}, taints = [], machines }) => ({
+    const members = pools.map(({ name, labels = {}, taints = [], kubelet, extraPackages, machines }) => ({
       name,
       labels,
       taints,
+      // Only the CLI reads these two inputs.
+      ...(kubelet && { kubelet }),
+      ...(extraPackages && { extraPackages }),
       machines: machines.map((machine) => machine.name),
     }));
     super(

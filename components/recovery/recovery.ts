@@ -50,7 +50,8 @@ export class Recovery extends pulumi.ComponentResource {
       const masked: SavedSettings = JSON.parse(complete);
       // The machines know each other's addresses anyway, and a recovery cannot start without them.
       for (const keys of saved.secrets)
-        if (keys[0] === "cluster" || keys[0] === "aws") replaceAt(masked.config, keys, notRecovered);
+        if (keys[0] === "cluster" || keys[0] === "aws" || keys[3] === "kubelet")
+          replaceAt(masked.config, keys, notRecovered);
       if (saved.secrets.length > 0) registerGuessableSecret(complete);
       return {
         plain: { "settings.json": JSON.stringify(masked, undefined, 2) },

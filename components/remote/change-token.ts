@@ -25,6 +25,7 @@ export function storeTriggers(
   component: string,
   triggers: pulumi.Input<string>[],
   opts: pulumi.CustomResourceOptions,
+  machine?: string,
 ): local.Command {
-  return new local.Command(stepName(kind, component), { triggers }, opts);
+  return new local.Command(stepName(kind, component, machine), { triggers }, opts);
 }

@@ -149,6 +149,7 @@ export const stepKinds = {
   etcdSettings: resource("etcd-settings", "Rollout"),
   controlPlaneSettings: resource("control-plane-settings", "Rollout"),
   workerSettings: resource("worker-settings", "Rollout"),
+  poolSettings: resource("<machine>-pool_settings", "Rollout"),
   updateEtcd: step("Rollout", "<machine>", "rollout/etcd", "rollout/etcd.sh", ...member, "etcd-software"),
   updateControlPlane: step("Rollout", "<machine>", "rollout/control-plane", "rollout/control-plane.sh", ...node),
   updateWorker: step("Rollout", "<machine>", "rollout/worker", "rollout/worker.sh", ...node),

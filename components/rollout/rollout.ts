@@ -12,6 +12,7 @@ import { dataDeadline, type Files, type InputName, type ResourceKind, type StepK
 import type { ManagedMachine } from "../remote/takeovers";
 import { secretFingerprint } from "../util/fingerprint";
 import { pkiFiles, prefixPaths } from "../util/shell-words";
+import { trackPoolSettings } from "./pool-settings";
 import { computeRevision, identifyInput } from "./revision";
 
 type PemFiles = pulumi.Input<Files>;
@@ -24,6 +25,8 @@ type Options = pulumi.CustomResourceOptions;
 interface RolloutMachine<Name extends string> {
   machine: ManagedMachine;
   files: pulumi.OutputInstance<Files<Name>>;
+  /** The kubelet settings of a worker's pool. They are also in `files`. */
+  poolPatch?: string;
 }
 
 /** The machines of one role: etcd members, control-plane nodes or workers. */
@@ -152,18 +155,19 @@ function update<Kind extends StepKind>(
   if (group.machines.length === 0) return after;
   const { parent } = after;
   const text = pulumi.output(group.shared).apply((files) => secretFingerprint(Object.entries(files).flat().join("\n")));
-  const also = [changeToken(settingsKind, name, [pulumi.unsecret(text)], { parent }), ...group.also];
+  const token = changeToken(settingsKind, name, [pulumi.unsecret(text)], { parent });
+  const tokenOf = kind === "updateWorker" ? trackPoolSettings(name, token, parent) : () => token;
   const common = {
     deadline: dataDeadline,
-    also,
     untracked: group.untracked,
     installs: kind === "updateWorker" ? undefined : serviceScripts,
   };
   const machines = group.machines.map((each) => ({ ...each, role: group.role }));
   return planBatches(machines, group.maxUnavailable).reduce((previous: Options, batch): Options => {
-    const steps = batch.map(({ machine, files: input }) =>
-      runOn(kind, name, { machine, args: [machine.name, ...group.args], input, ...common }, previous),
-    );
+    const steps = batch.map(({ machine, files: input, poolPatch }) => {
+      const also = [tokenOf(machine.name, poolPatch), ...group.also];
+      return runOn(kind, name, { machine, args: [machine.name, ...group.args], input, also, ...common }, previous);
+    });
     return { parent, dependsOn: steps };
   }, after);
 }

@@ -19,6 +19,8 @@ import { prefixPaths } from "../util/shell-words";
 export interface WorkerArgs {
   machine: ManagedMachine;
   pool: WorkerPool;
+  /** The pool's kubelet settings, from `renderPoolPatch`. */
+  poolPatch?: string;
   /** The control-plane nodes. If this worker replaces a machine, one of them deletes the old machine's Node. */
   controlPlanes: ManagedMachine[];
   /** A short-lived kubeconfig with which the kubelet requests its certificate. A secret. */
@@ -98,7 +100,7 @@ export class Worker extends pulumi.ComponentResource {
             ...files,
             "join.yaml": workerConfiguration(
               { node, pool: pool.name, taints: pool.taints ?? [] },
-              withPatches(options, patches),
+              withPatches(options, patches, args.poolPatch),
             ),
             "discovery.conf": discovery,
           })),
@@ -117,16 +119,16 @@ type WorkerSettings = Pick<WorkerArgs, "endpoint" | "caCertificate" | "software"
 
 /** The input files for the scripts on a worker. */
 function workerFiles(
-  { options, ...args }: WorkerSettings,
+  { options, poolPatch, ...args }: WorkerArgs,
   machine: ManagedMachine,
 ): pulumi.Output<InputFiles<"updateWorker">> {
   const later = [args.endpoint, args.caCertificate, args.software, resolvePatches(options)] as const;
   return pulumi.all([nodeOf(withoutRegistrationFields(machine)), ...later]).apply(
     ([node, endpoint, caCertificate, software, patches]): InputFiles<"updateWorker"> => ({
       address: `${node.address}\n`,
-      "kubeadm.yaml": workerKubeadm(node, endpoint, withPatches(options, patches)),
+      "kubeadm.yaml": workerKubeadm(node, endpoint, withPatches(options, patches, poolPatch)),
       "pki/ca.crt": caCertificate,
-      ...prefixPaths("patches", workerPatches({ patches })),
+      ...prefixPaths("patches", workerPatches({ patches, poolPatch })),
       ...software,
     }),
   );
@@ -149,6 +151,7 @@ const resolvePatches = memoize(({ patches }: ControlPlaneOptions) => resolveOpti
  * Returns `options` with the resolved patches. If there are no patches, returns `options` itself instead of a copy,
  * because the rendered kubelet configuration is cached by object identity.
  */
-function withPatches(options: ControlPlaneOptions, patches?: ResolvedPatch[]): WorkerOptions {
-  return options.patches === undefined ? (options as WorkerOptions) : { ...options, patches };
+function withPatches(options: ControlPlaneOptions, patches?: ResolvedPatch[], poolPatch?: string): WorkerOptions {
+  const isPatched = options.patches !== undefined || poolPatch !== undefined;
+  return isPatched ? { ...options, patches, poolPatch } : (options as WorkerOptions);
 }

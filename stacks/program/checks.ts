@@ -44,8 +44,8 @@ export function semanticProblems(config: Config, reported: string[] = []): Probl
 }
 
 /** Reports the placeholders that a recovery has left. An add-on can do without its manifest. */
-function unrecoveredProblems({ cluster }: Config): Problem[] {
-  return leavesOf({ cluster })
+function unrecoveredProblems({ machines, cluster }: Config): Problem[] {
+  return leavesOf({ machines, cluster })
     .filter(({ keys, value }) => value === notRecovered && !isManifest(keys))
     .map(({ keys }) => ({
       path: pathText(keys),

@@ -2,9 +2,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { newAuthority } from "../support/authority";
-import { isHealthy } from "../support/cluster/command";
+import { command, isHealthy, succeeds } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
 import { configMap, yaml } from "./addons/manifests";
+import { startedDuring } from "./maintenance/processes";
 import { provideMachines } from "./static-up/machines";
 
 // Settings and files that users bring to their own machines.
@@ -21,12 +22,33 @@ const kubeletOf = async (node: string) =>
   JSON.parse(await lab.kubectl(["get", "--raw", `/api/v1/nodes/${node}/proxy/configz`])).kubeletconfig;
 let created: string;
 
+/** Changes the pool `storage`, which has worker-1. */
+function editPool(change: object): () => void {
+  const [storage, general] = lab.configured.workerPools;
+  return lab.configure({ machines: { workerPools: [{ ...storage, ...change }, general] } });
+}
+
+async function nodesWith(program: string): Promise<string[]> {
+  const nodes = [...lab.machines].sort();
+  const found = await Promise.all(nodes.map((node) => lab.on(node, `command -v ${program} || true`)));
+  return nodes.filter((_, i) => found[i] !== "");
+}
+
 beforeAll(async () => {
   await lab.begin();
-  await provideMachines(lab, []);
+  const provide = await provideMachines(lab, []);
+  const worker = (number: number) =>
+    provide({ name: `worker-${number}`, address: lab.gateway.replace(/1$/, `2${number}`) });
+  const kubelet = { maxPods: 42, systemReserved: { memory: "100Mi" } };
+  const workerPools = [
+    { name: "storage", kubelet, extraPackages: ["lsscsi"], machines: [await worker(1)] },
+    { name: "general", machines: [await worker(2)] },
+  ];
+  lab.workers.push("worker-1", "worker-2");
   await dropIn("cp-1", gpu);
   await dropIn("cp-2", "not TOML");
   lab.configure({
+    machines: { workerPools },
     authorities: { cluster: await newAuthority({ days: 3650 }) },
     cluster: {
       apiServer: { extraArgs: { "enable-admission-plugins": "DenyServiceExternalIPs" } },
@@ -52,6 +74,46 @@ test("kube-proxy serves metrics on every address, and an unused setting causes a
     "nftables",
   );
   expect(created).toContain("cluster.kubeProxy.ipvs: has no effect");
+});
+
+test("a worker joins with the kubelet settings and the packages of its pool", async () => {
+  expect(await kubeletOf("worker-1")).toMatchObject({ maxPods: 42, systemReserved: { memory: "100Mi" } });
+  expect(created).not.toContain("changes to apply on worker-1");
+  for (const node of ["worker-2", "cp-1"]) expect((await kubeletOf(node)).maxPods).toBe(110);
+  expect(await nodesWith("lsscsi")).toEqual(["worker-1"]);
+});
+
+test("a pool's new kubelet settings restart only its kubelets", async () => {
+  editPool({ kubelet: { maxPods: 43, evictionHard: { "memory.available": "50Mi" } } });
+  expect(await startedDuring(lab, () => lab.up())).toEqual(["worker-1 kubelet"]);
+  const { maxPods, evictionHard, systemReserved } = await kubeletOf("worker-1");
+  expect([maxPods, systemReserved]).toEqual([43, undefined]);
+  expect(evictionHard).toMatchObject({ ...(await kubeletOf("worker-2")).evictionHard, "memory.available": "50Mi" });
+  await isHealthy(lab);
+});
+
+test("repair restores a pool's kubelet settings after a manual edit", async () => {
+  await lab.on("worker-1", "sed -i 's/^maxPods: 43/maxPods: 110/' /var/lib/kubelet/config.yaml");
+  expect((await command(lab, "repair")).output).toMatch(/worker-1.*\/var\/lib\/kubelet\/config.yaml/s);
+  await succeeds(lab, "repair", "--yes");
+  expect((await kubeletOf("worker-1")).maxPods).toBe(43);
+});
+
+test("running nodes get a package without a restart, after check and the update have named a wrong name", async () => {
+  // apt would read this name as a regular expression that matches the package libacl1-dev.
+  const undo = editPool({ extraPackages: ["libacl1.dev"] });
+  expect((await command(lab, "check")).output).toMatch(/worker-1, and not available .*: libacl1\.dev/);
+  expect((await lab.pulumi("up", "--yes", "--skip-preview")).output).toContain(
+    "cannot install libacl1.dev on worker-1",
+  );
+  expect(await lab.on("worker-1", "dpkg --get-selections")).not.toContain("libacl1-dev");
+  undo();
+  // No package has the name awk, but mawk provides it.
+  lab.configure({
+    cluster: { install: { ...(lab.config.cluster.install as object), extraPackages: ["tree", "awk"] } },
+  });
+  expect(await startedDuring(lab, () => lab.up())).toEqual([]);
+  expect(await nodesWith("tree")).toEqual([...lab.controlPlanes, ...lab.workers]);
 });
 
 test("a CA with Windows line endings changes nothing", async () => {
@@ -80,7 +142,18 @@ test("a rollout changes the CPU manager, keeps eviction defaults, and reports an
     cpuManagerPolicy: "static",
     evictionHard: { ...evictionHard, "memory.available": "100Mi", "nodefs.inodesFree": "5%" },
   });
+  expect(await kubeletOf("worker-1")).toMatchObject({
+    maxPods: 43,
+    cpuManagerPolicy: "static",
+    evictionHard: { ...evictionHard, "memory.available": "50Mi" },
+  });
   await isHealthy(lab);
+});
+
+test("a pool without its own settings returns to the cluster's", async () => {
+  editPool({ kubelet: undefined });
+  expect(await startedDuring(lab, () => lab.up())).toEqual(["worker-1 kubelet"]);
+  expect((await kubeletOf("worker-1")).maxPods).toBe(110);
 });
 
 test("a second CNI is refused while flannel runs", async () => {

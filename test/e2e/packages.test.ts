@@ -158,6 +158,15 @@ describe("Nodes with an external cloud provider", () => {
   isWhole(lab);
 });
 
+test("a new worker gets its pool's packages through the proxy, and joins with its pool's kubelet settings", async () => {
+  const pool = { name: "storage", kubelet: { maxPods: 42 }, extraPackages: ["lsscsi"] };
+  lab.configure({ machines: { workerPools: [{ ...pool, machines: [lab.another("worker-1", 21)] }] } });
+  await lab.up();
+  expect(mirror.requests.filter((line) => /debian\.org.*\/lsscsi_/.test(line))).toHaveLength(1);
+  await lab.on("worker-1", "command -v lsscsi");
+  expect((await lab.get("node/worker-1")).status.capacity.pods).toBe("42");
+});
+
 // These tests reuse the load balancer's machine as a spare machine.
 describe("installing etcd from its release archive", () =>
   installsEtcd(lab, "lb-1", root, () => ({ mirror, proxy: address })));

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { parse } from "yaml";
 import { poll } from "../support/process";
 import { hasVoters } from "./cluster/members";
 import { startedDuring } from "./maintenance/processes";
@@ -23,14 +24,20 @@ const addons = [
   },
 ];
 
+const pool = { name: "storage", kubelet: { maxPods: 42 }, extraPackages: ["lsscsi"] };
+const poolsOf = ({ file }: Project) => parse(readFileSync(file, "utf8")).config["kubeadm-ha:machines"].workerPools;
+
 beforeAll(async () => {
-  await site.begin(["cp-1", "cp-2", "cp-3", "cp-4", "new-1", "new-2", "new-3"]);
+  await site.begin(["cp-1", "cp-2", "cp-3", "cp-4", "new-1", "new-2", "new-3", "worker-1", "worker-2"]);
   await site.create({ "cp-1": 11, "cp-2": 12, "cp-3": 13 });
   project = site.project();
   creation = await site.createCluster(project, "--virtual-ip 192.0.2.10", {
     addons,
     apiServer: { extraArgs: { "event-ttl": "2h" } },
   });
+  const machines = await site.create({ "worker-1": 31 });
+  project.edit((config) => Object.assign(config.machines, { workerPools: [{ ...pool, machines }] }));
+  await project.run("pulumi up");
   token = (await lab.kubectl(["create", "token", "default", "--duration=3h"])).trim();
 });
 afterAll(() => site.end());
@@ -69,6 +76,7 @@ test("three commands take over the cluster after its project and state are delet
   const [, key] = /secret: (\S+)/.exec(await lab.on("cp-1", "cat /etc/kubernetes/security/encryption.yaml"));
   for (const secret of ["PRIVATE KEY", key, site.copyTo.secretAccessKey])
     expect(stored.includes(secret), secret).toBe(false);
+  expect(poolsOf(project)).toMatchObject([pool]);
   await lab.get("secret/login", "configmap/chart");
   expect(await lab.kubectl(["get", "configmap", "hook", "--ignore-not-found"])).toBe("");
 });
@@ -79,6 +87,9 @@ test("a cluster without a copy of its settings is taken over, and the previous s
   const taken = await site.takeOver();
   project = taken.project;
   expect(taken.printed).toContain("cluster.install was not recovered");
+  expect(poolsOf(project)).toMatchObject([{ name: pool.name, kubelet: pool.kubelet }]);
+  expect(taken.printed).toContain("extraPackages");
+  project.edit(({ machines }) => Object.assign(machines.workerPools[0], pool));
   const { install, ignorePreflightErrors } = lab.config.cluster;
   project.edit(({ cluster }) => Object.assign(cluster, { install, ignorePreflightErrors, addons, protect: false }));
   old.edit(({ cluster }) => Object.assign(cluster.apiServer.extraArgs, { "event-ttl": "3h" }));
@@ -125,8 +136,10 @@ test("with no machine left, copies can be listed and fetched, and a wrong key or
 });
 
 test("four commands restore the cluster on new machines, and old credentials work", async () => {
-  await site.create({ "new-1": 21, "new-2": 22, "new-3": 23 });
-  project = await site.rebuild(creation);
+  await site.create({ "new-1": 21, "new-2": 22, "new-3": 23, "worker-2": 32 });
+  project = await site.rebuild(creation, "--workers admin@192.0.2.32");
+  expect((await lab.get("node/worker-2")).status.capacity.pods).toBe("42");
+  await lab.on("worker-2", "command -v lsscsi");
   const client = { cert: undefined, key: undefined, headers: { authorization: `Bearer ${token}` } };
   expect(await lab.request("/api", 5_000, client)).toBe(200);
   expect(readFileSync(project.file, "utf8")).not.toMatch(/hunter22|not recovered/);

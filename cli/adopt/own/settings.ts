@@ -67,9 +67,9 @@ function runningOptions(found: Survey, node: NodeFacts): RunningOptions {
 function withoutCopy(running: RunningOptions, warn: Warn): RunningOptions {
   warn(
     "the nodes have no copy of the settings, so the stack has what the machines run with. If you had set them, add " +
-      "ignorePreflightErrors, kubeconfigEndpoint, upgrade, loadBalancer.interface, protect, and the keys timeSync, " +
-      "selinuxPermissive, swapInContainers and etcdArchive of install. Move labels that belong to a pool from " +
-      "its machines to the pool, and encrypt secret values with 'pulumi config set --secret'",
+      "ignorePreflightErrors, kubeconfigEndpoint, upgrade, loadBalancer.interface, protect, extraPackages, and the " +
+      "keys timeSync, selinuxPermissive, swapInContainers and etcdArchive of install. Move labels that belong to a " +
+      "pool from its machines to the pool, and encrypt secret values with 'pulumi config set --secret'",
   );
   if (running.controlPlaneEndpoint !== undefined)
     warn(

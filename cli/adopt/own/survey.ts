@@ -1,5 +1,7 @@
 // Finds and reads all machines of a cluster that kubeadm-ha created, starting at one control-plane node.
 
+import { parse } from "yaml";
+import { poolPatchFile } from "../../../components/kubeadm/pool-kubelet";
 import { hostKeyProblems, loginFieldProblems } from "../../../components/machine-spec/checks";
 import type { SavedSettings } from "../../../components/recovery/format";
 import type { SshLogin, SshRoute } from "../../../components/remote/ssh-files";
@@ -77,7 +79,7 @@ export async function survey(contacts: Contact[], flags: LoginFlags): Promise<Su
     const all = await withEach(routed, (machine) => readMachine(machine, files));
     const machines = withEtcdIf(all, (each) => each.absent === undefined);
     refuseMachines(machines.flatMap(({ absent = "" }) => (isKeyError(absent) ? [absent] : [])));
-    return { machines, files, copy, cluster };
+    return { machines: withPoolKubelets(machines, copy), files, copy, cluster };
   };
   const first = await from(files[copyFile]);
   const [newest] = newestFirst([files, ...first.machines.map((machine) => machine.files)]);
@@ -143,6 +145,19 @@ async function readMachine(machine: Listed & { ssh: SshRoute }, own: Texts): Pro
   return belongs
     ? { ...named, files }
     : { ...named, files: {}, absent: absent ?? "the machine is not part of this cluster" };
+}
+
+/** A pool that the copy lacks gets the kubelet settings that one of its workers runs with. */
+function withPoolKubelets(machines: Surveyed[], copy?: SavedSettings): Surveyed[] {
+  const saved = new Set(copy?.config.machines.workerPools?.map(({ name }: { name: string }) => name));
+  const path = `patches/${poolPatchFile}`;
+  const patches = new Map(machines.flatMap(({ pool, files }) => (path in files ? [[pool?.name, files[path]]] : [])));
+  return machines.map((machine) => {
+    const { pool } = machine;
+    const patch = patches.get(pool?.name);
+    if (pool === undefined || patch === undefined || saved.has(pool.name)) return machine;
+    return { ...machine, pool: { ...pool, kubelet: parse(patch, { version: "1.1" }) } };
+  });
 }
 
 async function readFiles(ssh: SshRoute): Promise<Pick<Surveyed, "files" | "absent">> {

@@ -15,7 +15,7 @@ CHECKS=(host_{identity,role,system,tools,kernel,modules,swap,selinux,clock,disk,
   host_{sysctl,docker}
   "${PREFLIGHT_CHECKS[@]/#/preflight_}"
   network_{cidrs,cni,dhcp,dns,resolver,mtu,reachability,balancer,virtual_ip,keepalived}
-  sources_check_{software,kubernetes_repository,docker_repository,registries} packages_distribution)
+  sources_check_{software,kubernetes_repository,docker_repository,registries} packages_{distribution,extra})
 # The time limit for each check, in seconds.
 LIMIT=20
 # These machines have finished booting.

@@ -5,6 +5,7 @@ import {
   nodeHostSettings,
   nodeSoftwareFiles,
   type PrepareArgs,
+  withPoolSettings,
 } from "../../../components/cluster/hosts";
 import { etcdRequirements, nodeRequirements, renderRanges } from "../../../components/cluster/requirements";
 import { isColocated } from "../../../components/cluster/validation/plan";
@@ -82,7 +83,7 @@ function describeLayout(target: Target): Layout {
 }
 
 /** The files that the component `Host` sends. */
-function renderHostFiles({ role, address, secondAddress, ssh }: TargetMachine, layout: Layout): Files {
+function renderHostFiles({ role, address, secondAddress, ssh, pool }: TargetMachine, layout: Layout): Files {
   const { options, prepared, colocated, controlPlanes, members } = layout;
   // A load balancer machine has no `Host`. It listens on all addresses, so a router may translate its address.
   if (role === "load-balancer") return preflightFiles([], { ports: [`${apiPort}/tcp`] });
@@ -99,7 +100,7 @@ function renderHostFiles({ role, address, secondAddress, ssh }: TargetMachine, l
     ranges: renderRanges(options, layout.caCertificate === undefined),
     options,
   })[role === "worker" ? "worker" : "controlPlane"];
-  const settings = nodeHostSettings(prepared);
+  const settings = nodeHostSettings(withPoolSettings(prepared, pool));
   return {
     ...hostFiles(settings, { looksUp: settings.looksUp, addresses }),
     ...preflightFiles(addresses, requirements, ssh.login.host),
@@ -124,13 +125,14 @@ function renderBalancerFiles(machine: TargetMachine, layout: Layout): Files {
 /** The files that only check.sh reads. */
 function renderOwnFiles(machine: TargetMachine, { machines, members, options, prepared }: Layout): Files<"targets"> {
   const { role } = machine;
+  const { resolvConf } = withPoolSettings(prepared, machine.pool).kubelet ?? {};
   return {
     ...(members.includes(machine) && { "etcd-directory": options.etcd?.dataDir ?? defaultDataDir }),
     ...(role === "etcd" && { "etcd-install-mode": etcdHostSettings(prepared.install).installMode }),
     ...(role === "control-plane" && options.security?.kubeletServingCertificates !== false && { approver: "" }),
     ...(role === "control-plane" &&
       options.schedulable && { "kubelet-keys": Object.keys(options.kubelet ?? {}).join("\n") }),
-    ...(options.kubelet?.resolvConf !== undefined && { "resolv-conf": `${options.kubelet.resolvConf}` }),
+    ...(resolvConf !== undefined && { "resolv-conf": `${resolvConf}` }),
     ...(options.flannelMtu !== undefined && { "flannel-mtu": `${options.flannelMtu}` }),
     targets: machines
       .filter((other) => other !== machine)

@@ -1,22 +1,33 @@
 #!/usr/bin/env bash
-# Checks for `kubeadm-ha check` that a machine has the distribution packages that a bundle lacks, or can install them.
+# Checks for `kubeadm-ha check` that a machine has the distribution packages that it needs, or can install them.
 # Sourced, never run. Input: balancer, on a load balancer.
-load cli/lib/check/host shell/host/tools shell/software/install
+load cli/lib/check/host host/extra-packages shell/host/tools shell/software/install
 
 packages_distribution() {
-  local missing status=0
   [ "$INSTALL_MODE" = bundle ] || return 0
-  missing=$(packages_missing | xargs)
+  packages_require "$(packages_missing | xargs)" "these packages, because a bundle does not contain them"
+}
+
+packages_extra() {
+  local missing
+  missing=$(extra_packages_missing)
+  [[ -z $missing || $INSTALL_MODE != preinstalled ]] || extra_packages_refuse "$missing"
+  packages_require "$missing" "all packages in extraPackages"
+}
+
+# packages_require PACKAGES EXPECTED: fails if the machine's repositories do not offer these missing packages.
+packages_require() {
+  local missing=$1 status=0
   [ -n "$missing" ] || return 0
   use_work
   # shellcheck disable=SC2086  # package names
   packages_are_offered $missing >/dev/null 2>&1 || status=$?
   if [ "$status" = 124 ]; then
     host_advise "not installed on $(hostname): $missing; its repositories did not respond in time" \
-      "these packages, because a bundle does not contain them" "if the machine is air-gapped, install them"
+      "$2" "if the machine is air-gapped, install them"
   elif [ "$status" != 0 ]; then
     fail "not installed on $(hostname), and not available from its repositories: $missing" \
-      "these packages, because a bundle does not contain them" "install them, or configure a repository that has them"
+      "$2" "install them, or configure a repository that has them"
   fi
 }
 

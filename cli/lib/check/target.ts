@@ -1,4 +1,5 @@
 import { clusterAddress } from "../../../components/machine-spec/machine";
+import type { PoolSettings } from "../../../components/machine-spec/worker-pool";
 import { type ListedMachine, listWithRoles } from "../../../components/remote/inventory";
 import { routeOf } from "../../../components/remote/login";
 import { checkConfig } from "../../../stacks/program/config";
@@ -13,6 +14,8 @@ import { readStackState, type StackState } from "../stack-state";
 
 export interface TargetMachine extends ListedMachine {
   secondAddress?: string;
+  /** Set only for a worker. */
+  pool?: PoolSettings;
 }
 
 /** The machines to check, and the settings of their cluster. */
@@ -58,7 +61,19 @@ export function targetOfConfig(config: Config): Target {
     const { name, secondAddress } = machine;
     return { name, role, secondAddress, address: clusterAddress(machine), ssh: routeOf(machine) } as TargetMachine;
   });
-  return { machines, options: { ...config.cluster, importedKeys: config.importedKeys }, mask: (text) => text };
+  const pools = config.machines.workerPools.map((pool) => ({
+    ...pool,
+    machines: pool.machines.map(({ name }) => name),
+  }));
+  const options = { ...config.cluster, importedKeys: config.importedKeys };
+  return { machines: withPools(machines, pools), options, mask: (text) => text };
+}
+
+type NamedPool = PoolSettings & { machines: string[] };
+
+function withPools(machines: TargetMachine[], pools: NamedPool[]): TargetMachine[] {
+  const byWorker = new Map(pools.flatMap((pool) => pool.machines.map((name) => [name, pool])));
+  return machines.map((machine) => ({ ...machine, pool: byWorker.get(machine.name) }));
 }
 
 /** Reads a cluster from a state that was exported with `--show-secrets`. */
@@ -70,5 +85,11 @@ function targetOfState(state: StackState, { cluster }: ClusterChoice): Target {
   if (component === undefined) throw new Error(`the state has no settings for the cluster ${name}; run 'pulumi up'`);
   const options = component.inputs as Target["options"];
   const secrets = component.secretInputs.flatMap(([key, value]) => secretTexts("cluster", { [key]: value }, undefined));
-  return { machines, options, caCertificate: readCa(kubeconfig), mask: (message) => withoutTexts(message, secrets) };
+  const pools = (state.findComponent("Roster", `${name}-roster`)?.inputs.pools ?? []) as NamedPool[];
+  return {
+    machines: withPools(machines, pools),
+    options,
+    caCertificate: readCa(kubeconfig),
+    mask: (message) => withoutTexts(message, secrets),
+  };
 }

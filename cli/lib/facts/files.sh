@@ -17,7 +17,7 @@ files() (
 )
 
 collect_control_plane() {
-  files /etc/kubernetes 'pki/*.crt' pki/etcd/identity.pem pki/apiserver-etcd-client.key 'security/*.yaml' 'patches/*'
+  files /etc/kubernetes 'pki/*.crt' pki/etcd/identity.pem pki/apiserver-etcd-client.key 'security/*.yaml'
   # In the certificate mode `kubeadm`, these keys never leave the nodes.
   [ -e "$STATE/authority" ] || [ -e "$STATE/downloaded" ] || files /etc/kubernetes pki/{ca,front-proxy-ca,etcd/ca,sa}.key
   files /etc/containerd config.toml 'certs.d/*/*'
@@ -28,7 +28,7 @@ collect_control_plane() {
 
 main() {
   files "$STATE" takeovers member etcd load-balancer authority downloaded bundle mirrors 'recovery/*/*'
-  files /etc/kubernetes pki/{,etcd/}ca.crt
+  files /etc/kubernetes pki/{,etcd/}ca.crt 'patches/*'
   files /etc/kubeadm-ha renewal 'backup/*'
   files /etc/systemd/system etcd.service kubeadm-ha-backup.timer '*.service.d/kubeadm-ha*.conf'
   files /etc/keepalived keepalived.conf

@@ -10,7 +10,13 @@ const hooks: Step["kind"][] = [
   "removeBalancer",
   "releaseVirtualIp",
 ];
-const settings: Step["kind"][] = ["balancerSettings", "etcdSettings", "controlPlaneSettings", "workerSettings"];
+const settings: Step["kind"][] = [
+  "balancerSettings",
+  "etcdSettings",
+  "controlPlaneSettings",
+  "workerSettings",
+  "poolSettings",
+];
 
 /**
  * Compares the old and new `triggers` of each resource that Pulumi replaces, and adds the results to the resource.

@@ -129,6 +129,7 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   etcdSettings: nothing,
   controlPlaneSettings: nothing,
   workerSettings: nothing,
+  poolSettings: nothing,
   updateEtcd: { done: rolledOut },
   updateControlPlane: { done: rolledOut },
   updateWorker: { done: rolledOut },

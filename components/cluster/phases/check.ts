@@ -13,6 +13,8 @@ import { warnOfUnsetInstall } from "../install-warning";
 import type { ClusterPosition } from "../migrations";
 import { checkRotation, type Rotation } from "../rotation-guard";
 import type { ClusterSpec } from "../validation/cluster-spec";
+import { argumentPaths } from "../validation/plan";
+import { warnOfSettings } from "../warnings";
 
 /** The validated settings and the shared objects that every later phase receives. */
 export interface Cluster extends GuardedSpec, Endpoint, ClusterPosition {
@@ -45,6 +47,7 @@ export function checkChanges(
   const { generation } = spec;
   declareLimits(spec.name, { maxUnavailable: upgrade?.maxUnavailable, drainTimeout, generation, giveUp });
   const guarded = { ...spec, ...resolveEndpoint(spec.options), protect, stack };
+  void warnOfSettings(spec, stack?.paths ?? argumentPaths, component);
   const guard = createClusterGuard(guarded, component);
   const rotation = checkRotation(guarded, guard, component);
   const passed = rotation.then((found) => found?.checks ?? []);

@@ -7,6 +7,7 @@ import {
   KubeadmCertificates,
   RevokeCredentials,
 } from "../../control-plane/kubeadm-certificates/kubeadm-certificates";
+import { renderPoolPatch } from "../../kubeadm/pool-kubelet";
 import { clusterRanges } from "../../kubeadm/ranges";
 import { identity } from "../../kubeadm/security";
 import { LoadBalancerKind } from "../../load-balancer/options";
@@ -120,17 +121,20 @@ export function joinNodes(
     removals,
     drainTimeout: cluster.drainTimeout,
   };
-  const pooled = cluster.workerPools.flatMap((pool) => pool.machines.map((machine) => ({ pool, machine })));
-  const workers = pooled.map(({ pool, machine }, i) => {
+  const pooled = cluster.workerPools.flatMap((pool) => {
+    const poolPatch = renderPoolPatch(options.kubelet, pool.kubelet);
+    return pool.machines.map((machine) => ({ pool, poolPatch, machine }));
+  });
+  const workers = pooled.map(({ pool, poolPatch, machine }, i) => {
     const dependsOn = [...joinable, hosts.workers[i].software, ...(shared ? [shared.uploaded] : []), ...servers];
-    const args = { ...common, machine, pool, discovery: createDiscovery(machine.name) };
+    const args = { ...common, machine, pool, poolPatch, discovery: createDiscovery(machine.name) };
     return new Worker(`${name}-${machine.name}`, args, { ...opts, dependsOn });
   });
   const all = [...members, ...workers];
   if (shared)
     new RevokeCredentials(`${name}-credentials`, { machines: controlPlanes, shared }, { ...opts, dependsOn: all });
 
-  const machines = cluster.workers.map((machine, i) => ({ machine, files: workers[i].files }));
+  const machines = pooled.map(({ machine, poolPatch }, i) => ({ machine, poolPatch, files: workers[i].files }));
   return {
     controlPlanes: joined,
     workers: { machines, shared: sharedWorkerFiles(common) },

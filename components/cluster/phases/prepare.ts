@@ -11,7 +11,7 @@ import { RotatablePki } from "../../pki/pki";
 import { knownValue } from "../../util/sdk-internals";
 import { backupFiles } from "../backup";
 import { type EtcdOnMachines, etcdOnMachines } from "../etcd";
-import { nodeSoftware, prepareNodes } from "../hosts";
+import { nodeSoftware, prepareNodes, withPoolSettings } from "../hosts";
 import { etcdCaAliases, oldEtcdPkiUrns } from "../migrations";
 import { nodeRequirements, renderRanges } from "../requirements";
 import { recordRotation } from "../rotation-guard";
@@ -33,7 +33,9 @@ export function prepareHosts(cluster: Cluster): Hosts {
   return {
     files,
     controlPlanes: prepareNodes(name, cluster.controlPlanes, files.controlPlane, args, opts, needs.controlPlane),
-    workers: prepareNodes(name, cluster.workers, files.worker, args, opts, needs.worker),
+    workers: cluster.workerPools.flatMap((pool) =>
+      prepareNodes(name, pool.machines, files.worker, withPoolSettings(args, pool), opts, needs.worker),
+    ),
   };
 }
 

@@ -19,6 +19,7 @@ import { nodeProblems } from "./nodes";
 import { optionProblems } from "./options";
 import type { ClusterPlan, Paths } from "./plan";
 import { podProblems } from "./pods";
+import { poolKubeletProblems } from "./pool-kubelet";
 import { nameProblems } from "./resource-names";
 import { securityProblems } from "./security";
 import { workerProblems } from "./workers";
@@ -47,12 +48,22 @@ const checks = [
   awsFitProblems,
 ];
 
+/** The checks that read `kubelet`, apart from `unknownNameProblems`. */
+const kubeletChecks = [componentConfigProblems, kubeletBindProblems, securityProblems];
+
 /**
  * Runs all checks of the cluster's argument values and returns the errors, without side effects. The caller must first
  * validate the argument types against the schema.
  */
 export function validate(plan: ClusterPlan, paths: Paths): Problem[] {
-  const problems = checks.flatMap((check) => check(plan, paths));
+  return [
+    ...runChecks(checks, plan, paths),
+    ...poolKubeletProblems(plan, paths, (options) => runChecks(kubeletChecks, { ...plan, options }, paths)),
+  ];
+}
+
+function runChecks(selected: typeof checks, plan: ClusterPlan, paths: Paths): Problem[] {
+  const problems = selected.flatMap((check) => check(plan, paths));
   // Report an unknown flag, feature gate or field only if no other check has reported an error for the same option.
   const isReported = (at: string) => problems.some(({ path }) => at === path || at.startsWith(`${path}.`));
   return [...problems, ...unknownNameProblems(plan, paths).filter(({ path }) => !isReported(path))];

@@ -109,7 +109,8 @@ const inputs = [
   /^(authorities|importedKeys\.keySets\[\d+\])\.\w+\.(certificate|privateKey)$/,
   /^importedKeys\.(serviceAccount|encryption\[\d+\]\.secret|etcdClient\.\w+)$/,
   // The fields of each machine are validated separately.
-  /^(controlPlanes|loadBalancers|etcdMachines|workerPools)\[/,
+  /^(controlPlanes|loadBalancers|etcdMachines)\[/,
+  /^workerPools\[\d+\](?!\.(kubelet|extraPackages))/,
 ];
 
 const optionsSchema = clusterSchema.extend({

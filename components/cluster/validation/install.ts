@@ -55,7 +55,27 @@ export function installProblems({ etcd, options: { install } }: InstallPlan, pat
         "packages or bundle",
     );
   registryChecks(install, check);
+  extraPackageChecks(install.extraPackages, check);
   return [...problems, ...proxyProblems(install.proxy, `${paths.options}install.proxy`)];
+}
+
+/** These packages would replace or restart the node's software outside of a rollout. */
+const nodePackages = ["containerd", "containerd.io", "docker-ce", "docker.io", "kubeadm", "kubelet", "moby-engine"];
+
+export function extraPackageChecks(packages: string[] | undefined, check: Check): void {
+  packages?.forEach((name, i) => {
+    // apt would remove a package whose name is followed by a hyphen, and dnf would install a file.
+    check(
+      /^[A-Za-z0-9][\w.+-]*[\w+]$/.test(name) && !/\.(deb|rpm)$/.test(name),
+      `extraPackages[${i}]`,
+      `"${name}" is not a package name; expected: one name without a version, such as open-iscsi`,
+    );
+    check(
+      !nodePackages.includes(name),
+      `extraPackages[${i}]`,
+      `"${name}" would install a container runtime or Kubernetes beside the node's own; remove it`,
+    );
+  });
 }
 
 function bundleChecks({ source = "", sha256 = "" }: PlainValues<InstallOptions>, check: Check): void {

@@ -72,6 +72,7 @@ export const clusterSchema = z.strictObject({
           }),
         )
         .optional(),
+      extraPackages: z.array(text).optional(),
       timeSync: z.boolean().optional(),
       selinuxPermissive: z.boolean().optional(),
       etcdArchive: text.optional(),

@@ -1,10 +1,11 @@
 import { poolLabel } from "../../kubeadm/worker-configuration";
 import { isDnsLabel } from "../../util/addresses";
 import { checks, type Problem } from "../../util/problems";
+import { extraPackageChecks } from "./install";
 import { isLabelKey, isLabelValue, labelKeyRule, labelValueRule } from "./nodes";
 import type { ClusterPlan, Paths } from "./plan";
 
-/** Validates the names, labels and taints of worker pools. */
+/** Validates the names, labels, taints and packages of worker pools. */
 export function workerProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   const { problems, check } = checks();
   const key = (text: string, path: string) =>
@@ -30,6 +31,7 @@ export function workerProblems(plan: ClusterPlan, paths: Paths): Problem[] {
       value(text, label);
       check(name !== poolLabel, label, "is set automatically to the pool's name; remove it");
     }
+    extraPackageChecks(pool.extraPackages, (ok, at, message) => check(ok, `${path}.${at}`, message));
     const seen = new Map<string, number>();
     pool.taints?.forEach((taint, j) => {
       const at = `${path}.taints[${j}]`;

@@ -43,6 +43,17 @@ apt_install() {
     fail "cannot install $* on $(hostname)" "" "see $LOGS/packages.log on that machine"
 }
 
+# Without Pattern-Only, apt would read an unknown name with a dot as a regular expression, and install all matches.
+apt_add() {
+  apt_update_all
+  apt_run install --no-install-recommends --no-remove -o APT::Cmd::Pattern-Only=true "$@"
+}
+
+apt_has() {
+  dpkg-query -W -f '${db:Status-Status} ${Package} ${Provides}\n' | sed -n 's/([^)]*)//g; s/^installed //p' |
+    tr -s ', ' '\n' | grep -xF -- "$1" >/dev/null
+}
+
 apt_install_clock() {
   apt_install systemd-timesyncd
   systemctl enable --quiet --now systemd-timesyncd

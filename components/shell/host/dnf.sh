@@ -25,6 +25,14 @@ dnf_install() {
   dnf_run install "$@" || fail "cannot install $* on $(hostname)" "" "see $LOGS/packages.log on that machine"
 }
 
+dnf_add() {
+  dnf_run install "$@"
+}
+
+dnf_has() {
+  rpm -q --quiet --whatprovides "$1"
+}
+
 dnf_install_clock() {
   dnf_install chrony
   systemctl enable --quiet --now chronyd

@@ -27,6 +27,19 @@ packages_install() {
   "${PACKAGES}_install" "$@"
 }
 
+# packages_add PACKAGE…: like packages_install, for names that a user has chosen. Returns an error instead of exiting,
+# also if a different package would have to be removed.
+packages_add() {
+  [ -n "$PACKAGES" ] || packages_use "install $* manually"
+  begin "installing $*"
+  "${PACKAGES}_add" "$@"
+}
+
+# packages_has NAME: succeeds if an installed package has this name, or provides it.
+packages_has() {
+  "${PACKAGES}_has" "$1"
+}
+
 # packages_install_clock: installs and starts a time synchronization service.
 packages_install_clock() {
   [ -n "$PACKAGES" ] || packages_use "install a time synchronization service manually"

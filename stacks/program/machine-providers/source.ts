@@ -52,10 +52,12 @@ export function byRole<Machine, Result>(lists: MachineLists<Machine>, convert: (
     controlPlanes: convert(lists.controlPlanes),
     loadBalancers: convert(lists.loadBalancers),
     etcdMachines: convert(lists.etcd),
-    workerPools: lists.workerPools.map(({ name, labels, taints, machines }) => ({
+    workerPools: lists.workerPools.map(({ name, labels, taints, kubelet, extraPackages, machines }) => ({
       name,
       ...(labels && { labels }),
       ...(taints && { taints }),
+      ...(kubelet && { kubelet }),
+      ...(extraPackages && { extraPackages }),
       machines: convert(machines),
     })),
   };

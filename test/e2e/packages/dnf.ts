@@ -95,6 +95,21 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
     expect(await expiredCopies()).toBe("0\n");
   });
 
+  test("an extra package is installed, unless the mode only checks it", async () => {
+    const prepare = (mode: string, name: string) => {
+      const input = stepText("host/prepare.sh", { name: machine, "no-time-sync": "", "extra-packages": name });
+      // The spare machine is a load balancer, which may not get a second role.
+      const hidden =
+        "mv /var/lib/kubeadm-ha{,.kept}; trap 'rm -rf /var/lib/kubeadm-ha; mv /var/lib/kubeadm-ha{.kept,}' EXIT";
+      return lab.on(machine, `${hidden}; bash -s -- etcd ${mode} 2>&1 || true`, { input, deadline: 120 });
+    };
+    const name = "iscsi-initiator-utils";
+    expect(await prepare("preinstalled", name)).toContain(`error: not installed on ${machine}: ${name}`);
+    expect(await prepare("packages", "open-iscsi")).toContain("error: cannot install open-iscsi");
+    expect(await prepare("packages", name)).toContain(`installing ${name}`);
+    expect(await prepare("preinstalled", name)).toContain("is prepared");
+  });
+
   test("a second run needs no repository, because the packages are already installed", async () => {
     await lab.on(machine, "mv /srv /srv.gone");
     const { done, output } = await runInstall(fingerprint);

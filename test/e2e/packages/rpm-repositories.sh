@@ -32,7 +32,7 @@ case "$*" in
   *" mount "*) mkdir -p "$last/usr/local/bin" && cp /bin/true "$last/usr/local/bin/etcdctl" ;;
   *unmount*) rm -rf "$last/usr" ;;
 esac'
-  for name in kubelet kubectl crictl bridge containerd-shim-runc-v2 runc; do
+  for name in kubelet kubectl crictl iscsiadm bridge containerd-shim-runc-v2 runc; do
     program "$name" 'exec sleep infinity'
   done
   for name in kubelet containerd; do
@@ -74,6 +74,7 @@ main() {
   done
   package cri-tools 1.36.0-150500.1.1 "$KUBERNETES" /usr/bin/crictl
   package kubernetes-cni 1.8.0-150500.1.1 "$KUBERNETES" /opt/cni/bin/bridge
+  package iscsi-initiator-utils 6.2.1-1.el9 "$DOCKER" /usr/sbin/iscsiadm
   for each in 2.1.0-1.el9 2.2.2-1.el9 3.0.0-1.el9; do
     package containerd.io "$each" "$DOCKER" /usr/bin/{containerd,containerd-shim-runc-v2,ctr,runc} \
       $UNITS/containerd.service

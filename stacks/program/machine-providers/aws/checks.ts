@@ -9,7 +9,7 @@ import type { AwsConfig } from "./schema";
 /** Converts the `machines` configuration into arguments of AwsMachines. The caller adds arguments from other keys. */
 export function awsArgs(cluster: string, aws: AwsConfig): AwsMachinesArgs {
   const { source, ssh, workerPools, ...args } = aws;
-  const workers = workerPools.flatMap(({ name, labels, taints, machines, ...shared }) =>
+  const workers = workerPools.flatMap(({ name, labels, taints, kubelet, extraPackages, machines, ...shared }) =>
     machines.map((machine) => ({ ...shared, ...machine })),
   );
   return { ...args, cluster, workers };

@@ -20,7 +20,10 @@ const configs = {
       controlPlanes: controlPlanes(),
       loadBalancers: [machine("lb-1", 8), machine("lb-2", 9, { port: 2222 })],
       etcd: [machine("etcd-1", 21), machine("etcd-2", 22), machine("etcd-3", 23)],
-      workerPools: [{ name: "general", machines: [machine("w-1", 31, { user: "ubuntu" })] }],
+      workerPools: [
+        { name: "general", machines: [machine("w-1", 31, { user: "ubuntu" })] },
+        { name: "storage", kubelet: { failSwapOn: true }, extraPackages: ["lvm2"], machines: [machine("w-2", 32)] },
+      ],
     },
     cluster: {
       ...cluster,
@@ -32,6 +35,7 @@ const configs = {
       install: {
         mode: "packages",
         timeSync: false,
+        extraPackages: ["nfs-common"],
         proxy: { https: "http://proxy.example.com:3128" },
         registryMirrors: { "ghcr.io": "https://mirror.example.com" },
         etcdArchive: "https://example.com/etcd.tar.gz",

@@ -3,10 +3,13 @@ import { expect, test } from "vitest";
 import { KubeadmCluster, staticMachines } from "../../../../components";
 import { savedSettings } from "../../../../components/cluster/saved-settings";
 import { checkImportedKeys } from "../../../../components/cluster/validation/imported-keys";
+import { Recovery } from "../../../../components/recovery/recovery";
+import { withTakeovers } from "../../../../components/remote/takeovers";
 import { checkConfig } from "../../../../stacks/program/config";
 import { newAuthority } from "../../../support/authority";
 import { sshKey, staticConfig } from "../../../support/fixtures";
 import { recordProgram, resolved } from "../../../support/pulumi/graph";
+import { unpacked } from "../../../support/shell/unpacked";
 
 const secret = btoa("sixteen byte key");
 const base = () => ({
@@ -74,4 +77,36 @@ test("a value that was not recovered stops the preview, unless it is a manifest"
   const check = (more) => () => checkConfig({ ...staticConfig, cluster: { ...staticConfig.cluster, ...more } });
   expect(check({ extraSans: ["<not recovered>"] })).toThrow(/1 problem.*--secret --path 'cluster.extraSans\[0\]'/s);
   expect(check({ addons: [{ name: "a", manifest: "<not recovered>" }] })).not.toThrow();
+});
+
+test("a pool's kubelet settings must be plain values", async () => {
+  const workerPools = [{ name: "gpu", kubelet: { maxPods: pulumi.output(1) }, machines: [] }];
+  const program = () => new KubeadmCluster("prod", { ...base(), workerPools });
+  await expect(recordProgram(program, { config: {} })).rejects.toThrow("workerPools[0].kubelet.maxPods: ");
+});
+
+test("a secret in a pool's kubelet settings is not in the copy, and stops the preview of a recovered stack", async () => {
+  const withHeader = (value: string) => ({
+    ...staticConfig,
+    machines: {
+      ...staticConfig.machines,
+      workerPools: [{ name: "gpu", kubelet: { staticPodURLHeader: { token: [value] } }, machines: [] }],
+    },
+  });
+  const args = { ...base(), workerPools: withHeader("hunter22").machines.workerPools };
+  const program = () => {
+    const machines = { controlPlanes: withTakeovers(args.controlPlanes, 0), etcdMachines: [], generation: "1" };
+    const recovery = new Recovery("prod", { ...machines, sealing: pulumi.output({ recipients: "", way: "" }) }, {});
+    recovery.storeSettings(
+      savedSettings(args, (text) => text === "hunter22"),
+      [],
+    );
+  };
+  const graph = await recordProgram(program, { config: {} });
+  const copy = unpacked(`${graph.find(({ name }) => name === "prod-settings").clear.stdin}`);
+  expect(copy).toContain("staticPodURLHeader");
+  expect(copy).not.toContain("hunter22");
+  expect(() => checkConfig(withHeader("<not recovered>"))).toThrow(
+    "--secret --path 'machines.workerPools[0].kubelet.staticPodURLHeader.token[0]'",
+  );
 });

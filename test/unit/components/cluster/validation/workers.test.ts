@@ -36,3 +36,54 @@ test("reports every invalid name, label and taint of the worker pools", () => {
     problem("machines.workerPools[0].taints[0].effect", '"Never"', "NoSchedule, PreferNoSchedule, NoExecute"),
   );
 });
+
+const pool = (settings: object) => ({ name: "gpu", machines: [], ...settings });
+const withKubelets = (cluster: object, own: object) => ({
+  ...withPools([{ name: "general", machines: [] }, pool({ kubelet: own })]),
+  cluster: { ...labConfig.cluster, kubelet: cluster },
+});
+
+test.each([
+  ["maxPod", { maxPod: 10 }, "did you mean maxPods"],
+  ["maxPods", { maxPods: "many" }, '"many"'],
+  ["featureGates.Unknown", { featureGates: { Unknown: true } }, "not a feature gate"],
+  ["serverTLSBootstrap", { serverTLSBootstrap: false }, "security.kubeletServingCertificates"],
+  ["address", { address: "10.89.40.21" }, "0.0.0.0"],
+])("a pool's kubelet.%s is validated like the cluster's", (field, kubelet, keyword) => {
+  expect(problems(withKubelets({}, kubelet))).toEqual(
+    report([problem(`machines.workerPools[1].kubelet.${field}`, keyword)]),
+  );
+});
+
+test("a pool's kubelet settings are validated together with the cluster's", () => {
+  const reserved = { kubeReserved: { cpu: "1" } };
+  expect(problems(withKubelets(reserved, { cpuManagerPolicy: "static" }))).toEqual([]);
+  expect(problems(withKubelets({ imageGCLowThresholdPercent: 70 }, { imageGCHighThresholdPercent: 60 }))).toEqual(
+    report([problem("machines.workerPools[1].kubelet.imageGCLowThresholdPercent", "70", "60")]),
+  );
+  expect(problems(withKubelets({ maxPod: 1 }, reserved))).toEqual(report([problem("cluster.kubelet.maxPod")]));
+});
+
+test("a package must have a plain name, and may not replace the node's software", () => {
+  const refused = [
+    "nfs-common=1:2.6",
+    "curl-",
+    "-y",
+    "a b",
+    "lib*",
+    "driver.rpm",
+    "/usr/bin/x",
+    "kubelet",
+    "docker.io",
+  ];
+  for (const name of refused) {
+    const install = { mode: "packages", extraPackages: ["g++", "perl-Net-DNS", name] };
+    const config = { ...withPools([pool({ extraPackages: [name] })]), cluster: { ...labConfig.cluster, install } };
+    expect(problems(config)).toEqual(
+      report([
+        problem("cluster.install.extraPackages[2]", `"${name}"`),
+        problem("machines.workerPools[0].extraPackages[0]", `"${name}"`),
+      ]),
+    );
+  }
+});

@@ -161,6 +161,13 @@ const pulumiYaml: Release = async (build) => {
 const registries: Release = () =>
   new Map(["registry.k8s.io", "ghcr.io", "registry-1.docker.io"].map((host) => [`${host}/v2/`, "{}"]));
 
+/** The targets dist and checksum: https://github.com/helm/helm/blob/0052fe64/Makefile */
+const helm: Release = async (build) => {
+  const name = `helm-v4.2.0-linux-${build.arch}.tar.gz`;
+  const content = await archive(build, `linux-${build.arch}/`, "helm", "helm");
+  return inFolder("get.helm.sh", { [name]: content, [`${name}.sha256sum`]: sumLine(name, content) });
+};
+
 async function filesOf(releases: Release[], build: Build): Promise<Files> {
   return new Map((await Promise.all(releases.map((release) => release(build)))).flatMap((files) => [...files]));
 }
@@ -173,7 +180,7 @@ export function bundleReleases(build: Build): Promise<Files> {
 /** The files that the lab and the test support scripts download. */
 export function labReleases(build: Build): Promise<Files> {
   const tools = [pulumi, pulumiCommand, bridgedProvider("tls", "5.6.1"), bridgedProvider("aws", "7.48.0"), pulumiYaml];
-  return filesOf([kubernetesRelease, etcd, containerd, cni, ...tools, registries], build);
+  return filesOf([kubernetesRelease, etcd, containerd, cni, ...tools, helm, registries], build);
 }
 
 /** The images that the workflow `first-run` boots. They are single files, which follow no release script here. */

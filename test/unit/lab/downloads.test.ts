@@ -11,7 +11,13 @@ import { run } from "../../support/process";
 
 // The lab's scripts as they run with internet access: from an empty cache, with the real curl and tar.
 
-const scripts = ["lab/setup", "lab/yaml-host", "lab/aws/install-provider", "test/support/pulumi/python-host.sh"];
+const scripts = [
+  "lab/setup",
+  "lab/yaml-host",
+  "lab/aws/install-provider",
+  "lab/platform/setup",
+  "test/support/pulumi/python-host.sh",
+];
 let home: LabHome;
 let server: FileServer;
 
@@ -73,7 +79,15 @@ test.each([
     "resource-tls",
     "resource-aws",
   ];
-  const binaries = ["pulumi", ...tools.map((name) => `pulumi-${name}`), "kubelet", "etcdutl", "containerd", "bridge"];
+  const binaries = [
+    "pulumi",
+    ...tools.map((name) => `pulumi-${name}`),
+    "kubelet",
+    "etcdutl",
+    "containerd",
+    "bridge",
+    "helm",
+  ];
   for (const name of binaries) {
     expect(readFileSync(files.get(name), "utf8")).toMatch(new RegExp(`^the binary \\w+/${name}$`));
     const { mode, uid } = statSync(files.get(name));

@@ -15,6 +15,10 @@ const notServed = [
   "kubernetes-sigs.github.io/aws-ebs-csi-driver",
   // test/cni-example downloads the real file.
   "raw.githubusercontent.com/projectcalico/calico/v3.32.1/manifests/calico-vxlan.yaml",
+  // The suite `platform` downloads the real files.
+  "raw.githubusercontent.com/metallb/metallb/v0.16.1/config/manifests/metallb-native.yaml",
+  "raw.githubusercontent.com/rancher/local-path-provisioner/v0.0.37/deploy/local-path-storage.yaml",
+  "github.com/kubernetes-sigs/gateway-api/releases/download/v1.5.1/standard-install.yaml",
 ];
 
 const notDownloads = [
@@ -70,7 +74,7 @@ test("test/support/bundle/releases.ts has every URL that the product, the script
 });
 
 test.each([
-  "curl -fsSL https://get.helm.sh/helm.tar.gz",
+  "curl -fsSL https://get.helm.sh/other.tar.gz",
   'download "$1" "https://github.com/etcd-io/etcd/releases/download/v$ETCD/SHA512SUMS"',
   'download "$1" "https://$module/releases/download/$version/checksums.txt"',
 ])("reports the URL in: %s", (line) => {

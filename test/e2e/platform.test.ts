@@ -3,7 +3,7 @@ import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { command, isHealthy, succeeds } from "../support/cluster/command";
 import { Lab } from "../support/cluster/lab";
-import { poll } from "../support/process";
+import { output, poll } from "../support/process";
 import { Page } from "./platform/page";
 
 // Follows examples/platform/README.md. Traefik runs on the control-plane nodes, and the application on the worker.
@@ -54,8 +54,8 @@ afterAll(() => lab.end().finally(() => page.end()));
 
 test("the preview warns of an address range that is in use", async () => {
   page.paste(`${network}10-${network}11`);
-  const { output } = await lab.pulumi("preview");
-  expect(output).toMatch(/cluster\.addons\[2\]: .* IPAddressPool default overlaps with the API's virtual IP, cp-1\./);
+  const { output: printed } = await lab.pulumi("preview");
+  expect(printed).toMatch(/cluster\.addons\[2\]: .* IPAddressPool default overlaps with the API's virtual IP, cp-1\./);
 });
 
 test("one update installs the four products, and the next update changes nothing", async () => {
@@ -96,8 +96,8 @@ test("the data survives a restart of the pod", async () => {
 
 test("the preview of the worker's removal names the volume", async () => {
   const undo = lab.configure({ machines: { workerPools: [] } });
-  const { output } = await lab.pulumi("preview").finally(undo);
-  expect(output).toContain("default/hello");
+  const { output: printed } = await lab.pulumi("preview").finally(undo);
+  expect(printed).toContain("default/hello");
 });
 
 test("a different node takes over the address of a node that loses power", async () => {
@@ -138,9 +138,13 @@ test("the application answers again after the restore of a backup", async () => 
   await succeeds(lab, "backup");
   await lab.kubectl(["delete", "deployment/hello", "httproute/hello"]);
   await lab.kubectl(["delete", "--namespace=metallb-system", "l2advertisement/default"]);
-  await poll("the application to stop", 60, () => expect(request()).rejects.toThrow());
+  await poll("the application to stop", 60, async () => expect(await request().catch(String)).not.toBe(greeting));
   await succeeds(lab, "restore", "cp-1", "--yes");
   await answers(240);
+  await lab.get("--namespace=metallb-system", "l2advertisement/default");
+  // The client may still have the node's MAC address from before the restore.
+  await output(["ip", "neighbour", "flush", "to", `${network}200`]);
+  await answers(60);
   await hasMetrics();
   await isHealthy(lab, 240);
   await lab.up("--expect-no-changes");

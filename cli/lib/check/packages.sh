@@ -57,7 +57,7 @@ packages_are_offered() {
   if tools_has apt-get; then
     mkdir "$WORK/partial"
     proxied timeout -k 1 13 apt-get "${options[@]}" -o Acquire::Languages=none update || [ $? != 124 ] || return 124
-    apt-get "${options[@]}" --simulate --no-install-recommends install "$@"
+    apt-get "${options[@]}" --simulate --no-install-recommends -o APT::Cmd::Pattern-Only=true install "$@"
   else
     found=$(proxied timeout -k 1 15 dnf -q --setopt={cachedir,logdir}="$WORK" repoquery "$@") || return
     for package; do grep -q "^$package-[0-9]" <<<"$found" || return 1; done

@@ -36,13 +36,12 @@ async function nodesWith(program: string): Promise<string[]> {
 
 beforeAll(async () => {
   await lab.begin();
+  const workers = [lab.another("worker-1", 21), lab.another("worker-2", 22)];
   const provide = await provideMachines(lab, []);
-  const worker = (number: number) =>
-    provide({ name: `worker-${number}`, address: lab.gateway.replace(/1$/, `2${number}`) });
   const kubelet = { maxPods: 42, systemReserved: { memory: "100Mi" } };
   const workerPools = [
-    { name: "storage", kubelet, extraPackages: ["lsscsi"], machines: [await worker(1)] },
-    { name: "general", machines: [await worker(2)] },
+    { name: "storage", kubelet, extraPackages: ["lsscsi"], machines: [await provide(workers[0])] },
+    { name: "general", machines: [await provide(workers[1])] },
   ];
   lab.workers.push("worker-1", "worker-2");
   await dropIn("cp-1", gpu);

@@ -97,7 +97,8 @@ export function installsByDnf(lab: Lab, machine: string, proxy: () => string): v
 
   test("an extra package is installed, unless the mode only checks it", async () => {
     const prepare = (mode: string, name: string) => {
-      const input = stepText("host/prepare.sh", { name: machine, "no-time-sync": "", "extra-packages": name });
+      const files = { name: machine, "instance-id": "a machine", "no-time-sync": "", "extra-packages": name };
+      const input = stepText("host/prepare.sh", files);
       // The spare machine is a load balancer, which may not get a second role.
       const hidden =
         "mv /var/lib/kubeadm-ha{,.kept}; trap 'rm -rf /var/lib/kubeadm-ha; mv /var/lib/kubeadm-ha{.kept,}' EXIT";

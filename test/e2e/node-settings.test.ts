@@ -111,6 +111,7 @@ test("running nodes get a package without a restart, after check and the update 
   lab.configure({
     cluster: { install: { ...(lab.config.cluster.install as object), extraPackages: ["tree", "awk"] } },
   });
+  expect((await command(lab, "check")).output).not.toContain("not installed");
   expect(await startedDuring(lab, () => lab.up())).toEqual([]);
   expect(await nodesWith("tree")).toEqual([...lab.controlPlanes, ...lab.workers]);
 });

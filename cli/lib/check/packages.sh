@@ -53,7 +53,8 @@ packages_missing() {
 # packages_are_offered PACKAGE…: downloads the package lists to a temporary folder, because the machine's own lists
 # may name packages in a repository that is unreachable. Returns 124 after a timeout.
 packages_are_offered() {
-  local found package options=(-qq -o "Dir::State::lists=$WORK" -o Dir::Cache::{pkg,srcpkg}cache= -o Acquire::Retries=0)
+  local found package options=(-qq -o "Dir::State::lists=$WORK" -o Acquire::Retries=0)
+  options+=(-o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=)
   if tools_has apt-get; then
     mkdir "$WORK/partial"
     proxied timeout -k 1 13 apt-get "${options[@]}" -o Acquire::Languages=none update || [ $? != 124 ] || return 124

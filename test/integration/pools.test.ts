@@ -63,7 +63,7 @@ const settings = { kubelet: { maxPods: 42 }, extraPackages: ["open-iscsi"] };
 
 test("the plan names a pool's new settings, and only the workers of that pool", async () => {
   const [plan] = buildPlan(readPreview(await plans.preview(config(settings)))).clusters;
-  expect(plan.configured).toEqual(["pool gpu.extraPackages", "pool gpu.kubelet.maxPods"]);
+  expect(plan.configured).toEqual(["pool gpu.kubelet.maxPods", "pool gpu.extraPackages"]);
   expect(plan.events.map(({ action, machines }) => `${action} ${machines}`)).toEqual([
     "prepare gpu-1,gpu-2",
     "rollout-pool gpu-1,gpu-2",

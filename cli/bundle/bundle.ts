@@ -84,8 +84,9 @@ function refuseUsed(directory: string): void {
     );
 }
 
-function instructions(directory: string, sha256: string, { balancerPackages }: Requirements): string {
-  const balancers = balancerPackages.length > 0 ? `#   load balancers: ${balancerPackages.join(" ")}\n` : "";
+function instructions(directory: string, sha256: string, { balancerPackages, nodeLocal }: Requirements): string {
+  const where = nodeLocal ? "API proxy on every node" : "load balancers";
+  const balancers = balancerPackages.length > 0 ? `#   ${where}: ${balancerPackages.join(" ")}\n` : "";
   return `# Copy the directory to every machine, or serve it over HTTP and set source to its URL.
 # Add these keys to kubeadm-ha:cluster:
 install:

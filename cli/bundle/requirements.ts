@@ -18,6 +18,8 @@ export interface Requirements {
   images: string[];
   /** The Debian packages of the load balancers. */
   balancerPackages: string[];
+  /** Whether every node needs those packages. */
+  nodeLocal?: boolean;
 }
 
 type Addon = NonNullable<Config["cluster"]["addons"]>[number];
@@ -37,14 +39,15 @@ export async function readStackRequirements(stack: string | undefined, cache: st
     kubernetesVersion,
     imageRepository,
     addons = [],
-    loadBalancer: { kind, virtualAddress } = {},
+    loadBalancer: { kind, virtualAddress, nodeLocal } = {},
   } = schema.parse(own);
   const images: string[] = [];
   for (const addon of addons) images.push(...(await listImages(addon, cache)));
   const hasMachines = isTree(machines) && Array.isArray(machines.loadBalancers) && machines.loadBalancers.length > 0;
   const hasVirtualAddress = virtualAddress !== undefined;
-  const balancerPackages = hasVirtualAddress || hasMachines ? listBalancerPackages(kind, hasVirtualAddress) : [];
-  return { kubernetesVersion, imageRepository, images, balancerPackages };
+  const balancerPackages =
+    hasVirtualAddress || hasMachines || nodeLocal ? listBalancerPackages(kind, hasVirtualAddress) : [];
+  return { kubernetesVersion, imageRepository, images, balancerPackages, ...(nodeLocal && { nodeLocal }) };
 }
 
 async function listImages(

@@ -22,7 +22,7 @@ set -euo pipefail
 UNIT=kubeadm-ha-drill
 COPY=/run/kubeadm-ha/drill.sh
 # All systemd services that a cluster machine may run.
-SERVICES=(kubelet kubeadm-ha-shutdown containerd etcd haproxy nginx keepalived)
+SERVICES=(kubelet kubeadm-ha-shutdown containerd etcd haproxy nginx keepalived kubeadm-ha-api-proxy)
 # The services that this script stopped, and the file that it created to fill the disk. set_right reverts both.
 stopped=() ballast=""
 

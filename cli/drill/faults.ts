@@ -102,7 +102,7 @@ export function adjustLimits(fault: Fault, cluster: Pick<ListedCluster, "network
 /** The state of a healthy cluster just before a fault. */
 export interface Target {
   report: Pick<Report, "etcd" | "virtualAddress">;
-  cluster: Pick<ListedCluster, "machines" | "etcdEndpoints" | "colocated">;
+  cluster: Pick<ListedCluster, "machines" | "etcdEndpoints" | "colocated" | "nodeLocal">;
 }
 
 const isLeader = ({ report }: Target, { name }: ListedMachine) => name === report.etcd?.leader;
@@ -149,6 +149,7 @@ export interface Aim {
 /** Selects the machine and the script arguments for a fault, or returns the reason for skipping the fault. */
 export function aim(fault: Fault, target: Target, seconds: number): Aim | string {
   const machine = selectors[fault.to](target);
+  if (fault.to === "balancer" && target.cluster.nodeLocal) return "every node has its own proxy";
   if (machine === undefined) return skipReasons[fault.to] ?? "the cluster has no suitable machine";
   const peers = target.cluster.machines.filter((each) => each !== machine && each.role !== "worker");
   const what = {

@@ -1,7 +1,7 @@
 // Measures what a pod on a healthy node sees during a fault.
 
-import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
-import { createClient } from "../lib/kubeconfig/client";
+import type { ListedMachine } from "../../components/remote/inventory";
+import type { Client } from "../lib/kubeconfig/client";
 import { failures, runOrThrow, runStep } from "../lib/ssh/run-step";
 import { once } from "./traffic";
 
@@ -37,19 +37,16 @@ const policy = {
 };
 
 /**
- * Starts probes in a pod on a node other than `victim`, for at most `seconds`. Returns a function that stops them, and
+ * Starts probes in a pod on `witness`, for at most `seconds`. Returns a function that stops them, and
  * that returns their results or the reason why the pod could not run.
  */
 export async function observe(
-  cluster: ListedCluster,
-  victim: ListedMachine,
+  client: Client,
+  witness: ListedMachine,
   seconds: number,
 ): Promise<() => Promise<PodView | string>> {
-  const nodes = ["worker", "control-plane"]
-    .flatMap((role) => cluster.machines.filter((each) => each.role === role && each !== victim))
-    .slice(0, 1);
+  const nodes = [witness];
   const path = "/api/v1/namespaces/kube-system/services?fieldSelector=metadata.name=kube-dns";
-  const client = createClient(cluster.kubeconfig);
   const { items } = await once(client, { path });
   // The policy may exist after an interrupted drill. If it is needed but rejected, the start of the probes fails.
   await once(client, { method: "POST", path: policies, body: policy }).catch(() => {});
@@ -60,7 +57,7 @@ export async function observe(
     const [output] = await runOrThrow(nodes, { ...step, args: ["stop"] });
     // The API may still be down. A policy that stays selects no pod.
     await once(client, { method: "DELETE", path: `${policies}/${policy.metadata.name}` }).catch(() => {});
-    return failure ?? { node: nodes[0].name, localDns, ...parseProbes(output, Date.now()) };
+    return failure ?? { node: witness.name, localDns, ...parseProbes(output, Date.now()) };
   };
 }
 

@@ -13,6 +13,7 @@ import { onMachine, withEach } from "../lib/ssh/ssh";
 import { type Aim, adjustLimits, aim, type Fault } from "./faults";
 import { observe, type PodView } from "./observe";
 import { type Traffic, trafficDuring } from "./traffic";
+import { selectWitness, withEndpoint } from "./witness";
 
 /** A fault that was injected, and its measurements. */
 export interface Tried extends Traffic {
@@ -56,7 +57,7 @@ export interface Plan {
 export async function runDrill({ faults, seconds, tell, ...plan }: Plan): Promise<Run[]> {
   const cluster = await selectEndpoint(plan.cluster);
   let now = await waitUntilHealthy(cluster, 60);
-  if (now.endpoint.by !== undefined)
+  if (now.endpoint.by !== undefined && !cluster.nodeLocal)
     throw new Error(
       `a drill needs direct access to the API, but ${now.endpoint.url} is unreachable from this machine; ` +
         "open a tunnel to the endpoint, and set cluster.kubeconfigEndpoint to its local address",
@@ -83,8 +84,9 @@ export async function runDrill({ faults, seconds, tell, ...plan }: Plan): Promis
 
 /** Falls back to the address in exported kubeconfigs, such as a tunnel to an internal load balancer. */
 async function selectEndpoint(cluster: ListedCluster): Promise<ListedCluster> {
-  const { kubeconfig, kubeconfigEndpoint } = cluster;
-  if (!kubeconfigEndpoint || (await queryApi(createClient(kubeconfig), [])).failure === undefined) return cluster;
+  const { kubeconfig, kubeconfigEndpoint, nodeLocal } = cluster;
+  if (nodeLocal || !kubeconfigEndpoint || (await queryApi(createClient(kubeconfig), [])).failure === undefined)
+    return cluster;
   return { ...cluster, kubeconfig: withServer(kubeconfig, normalizeEndpoint(kubeconfigEndpoint)) };
 }
 
@@ -110,9 +112,8 @@ async function injectFault(
     );
     if (failure !== undefined) throw new Error(`cannot prepare the fault "${fault.what}": ${failure}`);
   }
-  const client = createClient(cluster.kubeconfig);
-  const stopObserving = await observe(cluster, machine, seconds + 180);
-  const { outcome, ...traffic } = await trafficDuring<Outcome>(client, async () => {
+  const witness = selectWitness(cluster, machine);
+  const inject = async (): Promise<Outcome> => {
     await pause(1_000);
     const answers = await runStep([machine], { kind: "injectFault", args, deadline: 60 });
     const begun = Date.now();
@@ -125,15 +126,19 @@ async function injectFault(
     const over = Date.now();
     await pause(recoveryTime);
     return { begun, over, holders: await holders };
-  }).catch(async (error: unknown) => {
-    await stopObserving();
-    throw error;
+  };
+  const { outcome, ...measured } = await withEndpoint(cluster, witness, async (client) => {
+    const stopObserving = await observe(client, witness, seconds + 180);
+    const traffic = await trafficDuring(client, inject).catch(async (error: unknown) => {
+      await stopObserving();
+      throw error;
+    });
+    return { ...traffic, pod: await stopObserving() };
   });
-  const pod = await stopObserving();
   if ("leftOut" in outcome) return { fault, leftOut: outcome.leftOut };
   // Check the cluster's health only after the test requests have stopped. The check adds load to every machine and
   // would distort the measurements.
-  return { fault, machine: machine.name, ...traffic, ...outcome, pod, after: await waitUntilHealthy(cluster, 300) };
+  return { fault, machine: machine.name, ...measured, ...outcome, after: await waitUntilHealthy(cluster, 300) };
 }
 
 async function findHolders(cluster: ListedCluster, address: string): Promise<string[]> {

@@ -31,6 +31,7 @@ export const init = {
     stack: { ...clusterFlags.stack, description: "the name of the new stack", default: "prod" },
   },
   examples: [
+    "kubeadm-ha init --ssh admin@192.0.2.11,198.51.100.12,203.0.113.13",
     "kubeadm-ha init --ssh admin@192.0.2.11,192.0.2.12,192.0.2.13 --virtual-ip 192.0.2.10",
     "kubeadm-ha init --ssh cp-1,cp-2,cp-3 --backup s3://backups/prod --backup-key backup.key",
   ],

@@ -121,6 +121,7 @@ function refuseUnrestorable(old: Settings, given: Settings): void {
 }
 
 function endpointOf({ cluster, machines }: SavedSettings["config"]): string {
+  if (cluster.loadBalancer?.nodeLocal) return cluster.kubeconfigEndpoint ?? machines.controlPlanes[0].address;
   const [{ address, privateAddress = address } = {} as Json] = machines.loadBalancers ?? [];
   return cluster.controlPlaneEndpoint ?? cluster.endpointName ?? cluster.loadBalancer?.virtualAddress ?? privateAddress;
 }

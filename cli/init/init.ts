@@ -11,6 +11,7 @@ import { targetOfNewStack } from "../lib/new-stack/target";
 import { columns } from "../lib/output";
 import { recoverAwsStack } from "./aws-backup";
 import { withEncryptedBackups } from "./backup-key";
+import { explainEndpoint } from "./endpoint";
 import { openBackup, placeKeys, recoveredConfig } from "./from-backup";
 
 /** Runs `kubeadm-ha init`, and returns its exit status. */
@@ -39,6 +40,7 @@ export async function createStack(flags: Flags): Promise<number> {
   process.stdout.write(`${columns([["NAME", "ROLE", "ADDRESS", "SYSTEM"], ...rows]).join("\n")}\n\n`);
   const report = await checkMachines(target);
   process.stdout.write(reportText(report));
+  process.stdout.write(explainEndpoint(machines, settings));
 
   await saveStack(stack, async () => backup && placeKeys(backup, target));
   if (flags["backup-key"] !== undefined && exists(flags["backup-key"])) ignoreInGit(flags["backup-key"]);

@@ -1,4 +1,4 @@
-import { parseCluster, kubeconfig as render, withServer } from "../../components/kubeadm/kubeconfig";
+import { parseCluster, kubeconfig as render, withNodeServers, withServer } from "../../components/kubeadm/kubeconfig";
 import type { ListedCluster } from "../../components/remote/inventory";
 import { normalizeEndpoint, socketAddress } from "../../components/util/addresses";
 import { docs } from "../../components/util/manual";
@@ -57,17 +57,21 @@ interface Destination {
 }
 
 function destination(
-  { name, kubeconfigEndpoint }: ListedCluster,
+  { name, kubeconfigEndpoint, nodeLocal, machines }: ListedCluster,
   flags: FlagValues<typeof kubeconfig.flags>,
   user: string,
   own: string,
 ): Destination {
   const { merge, file = merge ? userKubeconfig() : own } = flags;
   const context = `${user}@${name}`;
+  const nodes = machines
+    .filter(({ role }) => role === "control-plane")
+    .map(({ name, ssh }) => ({ name, host: ssh.login.host }));
   return {
     file,
     description: merge ? `${file}, as the context ${context}` : file,
-    content(internal) {
+    content(text) {
+      const internal = nodeLocal ? withNodeServers(text, nodes) : text;
       const exported = kubeconfigEndpoint ? withServer(internal, normalizeEndpoint(kubeconfigEndpoint)) : internal;
       return merge ? merging(file, exported, context) : replacing(file, exported);
     },

@@ -1,3 +1,4 @@
+import { nodeLocalEndpoint } from "../../components/util/ports";
 import { classOf, parseUrn } from "../../components/util/urn";
 import { actions } from "../lib/preview/actions";
 import { type Event, orderEvents } from "../lib/preview/events";
@@ -103,8 +104,8 @@ const userManaged: Drawn = { name: "user-managed" };
 const kinds: Record<string, string> = { haproxy: "HAProxy", nginx: "NGINX" };
 
 /**
- * Describes the load balancers in front of the API servers: HAProxy or NGINX machines of this stack, an AWS NLB, or a
- * load balancer that the user manages.
+ * Describes the load balancers in front of the API servers: HAProxy or NGINX machines of this stack, the nodes' own
+ * proxies, an AWS NLB, or a load balancer that the user manages.
  */
 function describeEndpoint(
   cluster: Component,
@@ -112,6 +113,12 @@ function describeEndpoint(
   slots: Slot[],
   events: Event[],
 ): DrawnCluster["front"] {
+  const proxies = parts.find(({ urn }) => classOf(urn) === "ApiProxies");
+  if (proxies) {
+    const changes = events.some(({ action }) => action === "update-proxies" || action === "reload-proxy");
+    const members = [{ name: "on every node", mark: opMark(proxies) ?? (changes ? ("changed" as const) : undefined) }];
+    return { what: kinds.haproxy, address: nodeLocalEndpoint, members };
+  }
   const { endpointName, controlPlaneEndpoint } = inputsOf(cluster);
   const own = parts.filter(({ urn }) => classOf(urn) === "LoadBalancer");
   const [aws] = parts.filter(({ urn }) => classOf(urn) === "AwsBalancer");

@@ -73,6 +73,7 @@ services_load() {
     services_changed "/etc/$service/" || { [ "$service" = haproxy ] && services_changed '^backend '; } || continue
     systemctl reload-or-restart "$service"
   done
+  ! services_changed 'api-proxy[/.]' || systemctl reload-or-restart kubeadm-ha-api-proxy
   ! services_changed '/containerd(\.service|/config\.toml)' || systemctl restart containerd
   ! services_changed '/kubelet(\.service|/)' || kubelet_restart
   ! services_changed /etcd.service || systemctl restart --no-block etcd
@@ -87,7 +88,7 @@ services_etcd_has_restarted() {
 }
 
 services_log() {
-  journalctl -o cat -n 50 -u containerd -u kubelet -u etcd -u haproxy -u nginx -u keepalived |
+  journalctl -o cat -n 50 -u containerd -u kubelet -u etcd -u haproxy -u nginx -u keepalived -u kubeadm-ha-api-proxy |
     grep -iE 'err|fail|invalid' | tail -n 3 | cut -c1-300
 }
 

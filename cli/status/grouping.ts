@@ -43,6 +43,7 @@ const controlPlaneNode: Scope = (machine) => machine?.role === "control-plane";
 const loadBalancer: Scope = (machine) => machine?.role === "load-balancer";
 /** After a boot, a control-plane node can hold the virtual IP only when its API server has become ready. */
 const ifColocated: Scope = (_machine, _effect, { machines }) => !machines.some(({ role }) => role === "load-balancer");
+const ownProxy: Scope = (machine, effect, { endpoint }) => endpoint.nodeLocal === true && machine?.name === effect.on;
 const etcdMachine: Scope = (machine) => machine?.etcd !== undefined;
 /**
  * Matches an etcd machine only if no etcd member responds. In that case, `etcd-quorum-lost` is not reported, so the
@@ -82,6 +83,11 @@ const rules: { effects: FindingKind[]; causes: FindingKind[]; scope: Scope }[] =
     effects: ["node-not-ready"],
     causes: ["ca-expired", "kubelet-certificate-expired", "certificate-not-yet-valid", "disk-full", "hostname-changed"],
     scope: sameMachine,
+  },
+  {
+    effects: ["node-not-ready", "helper-service-down"],
+    causes: ["load-balancer-down", "load-balancer-misconfigured"],
+    scope: ownProxy,
   },
   { effects: ["etcd-quorum-lost"], causes: ["machine-down", "etcd-member-down", ...expired], scope: etcdMachine },
   {

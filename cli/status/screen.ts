@@ -124,6 +124,22 @@ function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
+function balancersLine(machines: Report["machines"]): string {
+  return machines
+    .flatMap(({ name, backends }) =>
+      backends ? [`${name} reports ${backends.up} of ${backends.all} API servers up`] : [],
+    )
+    .join(", ");
+}
+
+/** Counts the nodes with the same result, because a cluster may have hundreds of nodes. */
+function proxiesLine(machines: Report["machines"]): string {
+  const results = machines.flatMap(({ backends }) => (backends ? [`${backends.up} of ${backends.all}`] : []));
+  return [...new Set(results)]
+    .map((result) => `${result} API servers up on ${count(results.filter((each) => each === result).length, "node")}`)
+    .join(", ");
+}
+
 function summary({
   endpoint,
   leaders,
@@ -137,12 +153,11 @@ function summary({
   const relayed = relay === undefined ? "" : `, checked from ${relay} because this computer cannot reach it`;
   const source = answered === undefined ? relayed : `, served by ${answered}`;
   const loops = Object.entries(leaders).map(([loop, machine]) => `${loop} on ${machine}`);
-  const balancers = report.machines.flatMap(({ name, backends }) =>
-    backends === undefined ? [] : [`${name} reports ${backends.up} of ${backends.all} API servers up`],
-  );
   const rows: [string, string | undefined][] = [
     ["endpoint", ready ? `${url} is ready (${milliseconds} ms${source})` : `${url} is not ready`],
-    ["load balancers", balancers.join(", ")],
+    endpoint.nodeLocal
+      ? ["node proxies", proxiesLine(report.machines)]
+      : ["load balancers", balancersLine(report.machines)],
     [
       "virtual IP",
       virtualAddress &&

@@ -18,7 +18,8 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
   /**
    * The machines that run the load balancer for the API servers: one machine, or two that share the virtual IP
    * `loadBalancer.virtualAddress`. Cannot be combined with `controlPlaneEndpoint`.
-   * @default With a virtual IP, the control-plane nodes run the load balancers. Otherwise set `controlPlaneEndpoint`.
+   * @default With a virtual IP, the control-plane nodes run the load balancers. Otherwise set `loadBalancer.nodeLocal`
+   * or `controlPlaneEndpoint`.
    */
   loadBalancers?: MachineArgs[];
   /**
@@ -62,7 +63,7 @@ export interface KubeadmClusterArgs extends ControlPlaneOptions {
    * different address than the nodes do, such as a cloud's public address. Changing it does not affect the
    * nodes, but a Kubernetes provider that uses the kubeconfig replaces its resources unless it has a
    * `clusterIdentifier` (see docs/certificates.md).
-   * @default The endpoint that the nodes use.
+   * @default The endpoint that the nodes use. With `loadBalancer.nodeLocal`, the first control-plane node.
    */
   kubeconfigEndpoint?: pulumi.Input<string>;
   /**

@@ -4,7 +4,7 @@ import type { StackContext } from "./guard";
 import { applyNetworkAddons, applyRemainingAddons } from "./phases/addons";
 import { checkChanges } from "./phases/check";
 import { initControlPlane, installFlannel, joinNodes, recordMembers } from "./phases/create";
-import { createEtcd, createLoadBalancers, createPki, prepareHosts } from "./phases/prepare";
+import { createEtcd, createLoadBalancers, createPki, prepareHosts, startApiProxies } from "./phases/prepare";
 import { storeBackupKeys, storeSettings } from "./phases/recovery";
 import {
   awaitWorkloads,
@@ -20,7 +20,7 @@ import { type ClusterSpec, validateCluster } from "./validation/cluster-spec";
 
 /** Creates and operates a highly available Kubernetes cluster with kubeadm on existing machines. */
 export class KubeadmCluster extends pulumi.ComponentResource {
-  /** The address of the Kubernetes API, as `host:port`. */
+  /** The address of the Kubernetes API, as `host:port`. With `loadBalancer.nodeLocal`, it works only on the nodes. */
   readonly endpoint: pulumi.Output<string>;
   /**
    * The PEM-encoded certificate of the cluster CA, followed by its issuers if it is an intermediate CA. Clients use it
@@ -66,11 +66,12 @@ export function declarePhases(
   const pki = createPki(cluster, { hosts }); // in kubeadm mode, the first control-plane node creates the CAs
   const etcd = createEtcd(cluster, { pki });
   const balancers = createLoadBalancers(cluster, { hosts, pki }); // kubeadm reaches its own API server through them
+  const proxies = startApiProxies(cluster, { hosts, pki }); // or through the proxy on its own node
 
   // Create the cluster. New nodes join before unlisted nodes leave, so that the cluster keeps its capacity.
-  const controlPlane = initControlPlane(cluster, { hosts, pki, etcd, balancers });
+  const controlPlane = initControlPlane(cluster, { hosts, pki, etcd, balancers, proxies });
   const flannel = installFlannel(cluster, { hosts, pki, controlPlane }); // a join waits until its node is Ready
-  const joined = joinNodes(cluster, { hosts, pki, etcd, controlPlane, flannel });
+  const joined = joinNodes(cluster, { hosts, pki, etcd, proxies, controlPlane, flannel });
   recordMembers(cluster, { etcd, joined }); // the next update is checked against the members that have joined
 
   // Update the running nodes, and then remove the nodes that are no longer listed.

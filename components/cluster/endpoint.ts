@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { endpointAt } from "../load-balancer/load-balancer";
 import { clusterAddress } from "../machine-spec/machine";
 import { normalizeEndpoint, socketAddress } from "../util/addresses";
-import { apiPort } from "../util/ports";
+import { apiPort, nodeLocalEndpoint } from "../util/ports";
 import type { KubeadmClusterArgs } from "./args";
 import type { Paths } from "./validation/plan";
 
@@ -20,6 +20,7 @@ export function endpointPath(
   paths: Paths,
 ): string {
   if (controlPlaneEndpoint !== undefined) return `${paths.options}controlPlaneEndpoint`;
+  if (loadBalancer?.nodeLocal) return `${paths.options}loadBalancer.nodeLocal`;
   if (endpointName !== undefined) return `${paths.options}endpointName`;
   if (loadBalancer?.virtualAddress !== undefined) return `${paths.options}loadBalancer.virtualAddress`;
   return `${paths.machines}loadBalancers`;
@@ -34,6 +35,7 @@ export function resolveEndpoint({
 }: KubeadmClusterArgs): Endpoint {
   if (controlPlaneEndpoint !== undefined)
     return { endpoint: pulumi.output(controlPlaneEndpoint).apply(normalizeEndpoint), alsoAt: [] };
+  if (loadBalancer?.nodeLocal) return { endpoint: pulumi.output(nodeLocalEndpoint), alsoAt: [] };
   const [first] = loadBalancers;
   const { virtualAddress } = loadBalancer ?? {};
   const second = loadBalancers.flatMap(({ secondAddress }) => (secondAddress === undefined ? [] : [secondAddress]));

@@ -1,7 +1,35 @@
 import { connect } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
-import { parseCluster, withServer } from "../kubeadm/kubeconfig";
+import { parseCluster, withNodeServers, withServer } from "../kubeadm/kubeconfig";
+import type { MachineArgs } from "../machine-spec/machine";
+import type { Members } from "../membership/members";
 import { normalizeEndpoint } from "../util/addresses";
+import { knownValue } from "../util/sdk-internals";
+
+/**
+ * Points the kubeconfig of a cluster with node-local proxies at the control-plane nodes. It uses their SSH addresses,
+ * because a client is more likely to reach those than their private addresses.
+ */
+export function forOutsideClients(kubeconfig: pulumi.Output<string>, nodes: MachineArgs[]): pulumi.Output<string> {
+  const hosts = pulumi.output(nodes.map(({ name, address }) => ({ name, host: address })));
+  return pulumi.all([kubeconfig, hosts]).apply(([text, hosts]) => withNodeServers(text, hosts));
+}
+
+/** Warns if that kubeconfig gets a new server, because a Kubernetes provider takes it for a different cluster. */
+export async function warnOfNewServer(
+  previous: Promise<Members | undefined>,
+  [first]: MachineArgs[],
+  cluster: pulumi.Resource,
+): Promise<void> {
+  const before = (await previous)?.controlPlanes[0]?.address;
+  if (before === undefined || before === (await knownValue(first.address))) return;
+  await pulumi.log.warn(
+    `the exported kubeconfig gets a new server: the first control-plane node, ${first.name}. Export it again. A ` +
+      "Kubernetes provider that uses it replaces all of its resources, unless it has a clusterIdentifier. To keep " +
+      "one server, set kubeconfigEndpoint to a DNS name with the addresses of all control-plane nodes.",
+    cluster,
+  );
+}
 
 /** Returns the administrator's kubeconfig, with `kubeconfigEndpoint` as its server if that option is set. */
 export function exportedKubeconfig(

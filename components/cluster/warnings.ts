@@ -37,7 +37,7 @@ async function readManifest({ name, file, manifest }: Addon): Promise<string | u
 /** Omits the addresses that a preview does not know yet. */
 async function listUsedAddresses({ options, nodes, loadBalancers, etcdMachines }: ClusterSpec): Promise<UsedAddress[]> {
   const all = [
-    { owner: "the API's virtual IP", address: options.loadBalancer?.virtualAddress?.split("/")[0] },
+    { owner: "the API's virtual IP", address: options.loadBalancer?.virtualAddress },
     {
       owner: "the API endpoint",
       address: socketHost(normalizeEndpoint((await known(options.controlPlaneEndpoint)) ?? "")),

@@ -1,4 +1,6 @@
 import { parse, stringify } from "yaml";
+import { socketAddress } from "../util/addresses";
+import { apiPort } from "../util/ports";
 
 /** The contents of a kubeconfig with one cluster and one user. Certificates and keys are in PEM format. */
 export interface KubeconfigValues {
@@ -56,6 +58,33 @@ export function kubeconfig(values: KubeconfigValues): string {
 export function withServer(text: string, endpoint: string): string {
   const config = parse(text);
   Object.assign(config.clusters[0].cluster, { server: `https://${endpoint}`, "tls-server-name": "kubernetes" });
+  return stringify(config, { version: "1.1", lineWidth: 0 });
+}
+
+/**
+ * Returns the kubeconfig with the first of the control-plane `nodes` as its server. Each node also gets its own cluster
+ * and context, whose names end in `/NODE`.
+ */
+export function withNodeServers(text: string, nodes: { name: string; host: string }[]): string {
+  const config = parse(text);
+  const [{ name, cluster }] = config.clusters;
+  const [context] = config.contexts;
+  const at = (host: string): object => ({
+    ...cluster,
+    server: `https://${socketAddress(host, apiPort)}`,
+    "tls-server-name": "kubernetes",
+  });
+  config.clusters = [
+    { name, cluster: at(nodes[0].host) },
+    ...nodes.map((node) => ({ name: `${name}/${node.name}`, cluster: at(node.host) })),
+  ];
+  config.contexts = [
+    context,
+    ...nodes.map((node) => ({
+      name: `${context.name}/${node.name}`,
+      context: { ...context.context, cluster: `${name}/${node.name}` },
+    })),
+  ];
   return stringify(config, { version: "1.1", lineWidth: 0 });
 }
 

@@ -1,10 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { ApiServerArgs, MachineArgs } from "../machine-spec/machine";
 import type { ProxyOptions } from "../util/proxy";
-import type { LoadBalancerOptions } from "./options";
+import type { SharedBalancerOptions } from "./options";
 
 /** The arguments of {@link LoadBalancers}. */
-export interface LoadBalancersArgs extends LoadBalancerOptions {
+export interface LoadBalancersArgs extends SharedBalancerOptions {
   /** The machines that run the load balancers: one machine, or two that share `virtualAddress`. */
   machines: MachineArgs[];
   /**

@@ -1,5 +1,5 @@
 import { socketAddress } from "../util/addresses";
-import { apiPort, checkPort, statsPort } from "../util/ports";
+import { apiPort, checkPort, nodeLocalEndpoint, statsPort } from "../util/ports";
 import type { Backend } from "./backend";
 
 /**
@@ -30,19 +30,7 @@ defaults
   option tcplog
   option dontlognull
   load-server-state-from-file global
-  # A machine that is gone refuses nothing. The client gets the next API server then, and has an answer within a second.
-  timeout connect 700ms
-  # An API server asks etcd for 2 s, twice, before it says that it is not ready. That counts, and not a slow answer:
-  # to be down cuts connections.
-  timeout check 5s
-  # Until both sides have spoken; from then on the tunnel's: a quiet 'kubectl logs -f' or watch lives for a day.
-  timeout client 30s
-  timeout server 30s
-  timeout tunnel 24h
-  # A peer that vanished without a word is noticed by keepalives instead.
-  option clitcpka
-  option srvtcpka
-
+${timeouts}
 frontend kubernetes-api
   bind ${bind}
   default_backend control-planes
@@ -54,7 +42,60 @@ frontend check
   default_backend control-planes
 
 backend control-planes
-  balance roundrobin
+${balancing("/etc/haproxy/kubernetes-ca.crt", "inter 1s downinter 500ms")}${backends.map(({ name, address }) => `  server ${name} ${socketAddress(address, apiPort)}\n`).join("")}
+frontend stats
+  mode http
+  bind 127.0.0.1:${statsPort}
+  timeout client 10s
+  stats enable
+  stats uri /
+`;
+}
+
+/**
+ * The proxy on one node, without the section with the API servers, which shell/kube/backends.sh writes. Every node
+ * checks every API server, so the checks are less frequent than those of a load balancer until one of them fails.
+ */
+export function nodeLocalConfig(): string {
+  return `global
+  log /dev/log local0
+  user haproxy
+  group haproxy
+  stats socket /run/kubeadm-ha-api-proxy/admin.sock mode 600 level admin expose-fd listeners
+  # An API server counts as up until its first check.
+  max-spread-checks 10ms
+  # After a reload, the old process checks no API server, and may be connected to a removed one.
+  hard-stop-after 30s
+
+defaults
+  mode tcp
+  log global
+  option tcplog
+  option dontlognull
+  option dontlog-normal
+${timeouts}${balancing("/etc/kubeadm-ha/api-proxy/ca.crt", "inter 3s fastinter 1s downinter 1s")}
+frontend kubernetes-api
+  bind ${nodeLocalEndpoint}
+  default_backend control-planes
+`;
+}
+
+const timeouts = `  # A machine that is gone refuses nothing. The client gets the next API server then, and has an answer within a second.
+  timeout connect 700ms
+  # An API server asks etcd for 2 s, twice, before it says that it is not ready. That counts, and not a slow answer:
+  # to be down cuts connections.
+  timeout check 5s
+  # Until both sides have spoken; from then on the tunnel's: a quiet 'kubectl logs -f' or watch lives for a day.
+  timeout client 30s
+  timeout server 30s
+  timeout tunnel 24h
+  # A peer that vanished without a word is noticed by keepalives instead.
+  option clitcpka
+  option srvtcpka
+`;
+
+function balancing(caFile: string, intervals: string): string {
+  return `  balance roundrobin
   option httpchk
   http-check send meth GET uri /readyz ver HTTP/1.1 hdr Host kubernetes
   # One that ends in order serves what it has begun, and gets nothing new.
@@ -66,16 +107,9 @@ backend control-planes
   option redispatch 1
   # Three in a row: an API server repeats for a second what it last heard of etcd, so that two would cut all connections
   # to all of them whenever etcd takes 3 s. Where a client got no connection either, one is enough.
-  default-server check check-ssl verify required ca-file /etc/haproxy/kubernetes-ca.crt check-sni kubernetes \
-verifyhost kubernetes inter 1s downinter 500ms fall 3 rise 1 observe layer4 error-limit 1 \
+  default-server check check-ssl verify required ca-file ${caFile} check-sni kubernetes \
+verifyhost kubernetes ${intervals} fall 3 rise 1 observe layer4 error-limit 1 \
 on-error sudden-death on-marked-down shutdown-sessions
-${backends.map(({ name, address }) => `  server ${name} ${socketAddress(address, apiPort)}\n`).join("")}
-frontend stats
-  mode http
-  bind 127.0.0.1:${statsPort}
-  timeout client 10s
-  stats enable
-  stats uri /
 `;
 }
 

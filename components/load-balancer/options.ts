@@ -3,7 +3,18 @@ export const LoadBalancerKind = { HaProxy: "haproxy", Nginx: "nginx" } as const;
 export type LoadBalancerKind = (typeof LoadBalancerKind)[keyof typeof LoadBalancerKind];
 
 /** Options for the load balancers in front of the API servers. */
-export interface LoadBalancerOptions {
+export interface LoadBalancerOptions extends SharedBalancerOptions {
+  /**
+   * Whether every node runs its own HAProxy on `127.0.0.1:7445`, which is then the cluster's endpoint. The nodes need
+   * no shared address and may be in different subnets. Clients outside the cluster connect to one control-plane node,
+   * and get no fast failover (see docs/networking.md). This cannot be changed after the cluster is created.
+   * @default false
+   */
+  nodeLocal?: boolean;
+}
+
+/** Options for load balancers that all nodes and clients share. */
+export interface SharedBalancerOptions {
   /**
    * The load balancer software. HAProxy checks `/readyz` on every API server, and stops using a server that is not
    * ready. NGINX has only passive health checks: it tries the next API server if a connection fails, but does not

@@ -32,3 +32,12 @@ ports_refuse_used() {
       "a load balancer that serves only the Kubernetes API" \
       "use a different machine, or remove those listeners from $1 and reload it; then run 'pulumi up' again"
 }
+
+# Fails if the port of the node's API proxy is in use. A different HAProxy would share the port without an error.
+ports_refuse_node_local() {
+  local holder
+  ! systemctl is-active --quiet kubeadm-ha-api-proxy || return 0
+  holder=$(ss -Hltnp 'sport = :7445' | sed -n '1s/.*(("\([^"]*\)".*/\1/p')
+  [ -z "$holder" ] || fail "port 7445 on $(hostname) is already in use by $holder" "a free port for the API proxy" \
+    "stop $holder, or use a different machine; then run 'pulumi up' again"
+}

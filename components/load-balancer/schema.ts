@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { LoadBalancerKind } from "./options";
 
-/** Validates the types of {@link LoadBalancerOptions}. */
+/** Validates the types of the options of shared load balancers. */
 export const loadBalancerSchema = z.strictObject({
   kind: z.enum(LoadBalancerKind).optional(),
   virtualAddress: z.string().optional(),

@@ -15,6 +15,8 @@ export interface NodeAllowlistArgs {
   caCertificate: pulumi.Input<string>;
   /** Changing this cluster option creates a new, empty cluster, so the allowlist ConfigMap must be written again. */
   generation?: string;
+  /** The list of API servers that the proxies on the nodes follow. Unset without `loadBalancer.nodeLocal`. */
+  apiServers?: pulumi.Output<string>;
 }
 
 /**
@@ -26,18 +28,19 @@ export class NodeAllowlist extends pulumi.ComponentResource {
   readonly revision: pulumi.Output<string>;
 
   constructor(name: string, args: NodeAllowlistArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { controlPlanes, nodes, caCertificate, generation } = args;
+    const { controlPlanes, nodes, caCertificate, generation, apiServers } = args;
     super("kubeadm-ha:index:Admission", name, { nodes: nodes.map((machine) => machine.name) }, opts);
     const lines = nodeLines(nodes);
+    const content = pulumi.all(apiServers ? [lines, apiServers] : [lines]);
     const written = runOnAny(
       "writeAllowlist",
       name,
       {
         machines: controlPlanes,
         args: [nodes.map((machine) => machine.name).join(",")],
-        input: { nodes: lines, "pki/ca.crt": caCertificate },
+        input: { nodes: lines, "pki/ca.crt": caCertificate, ...(apiServers && { "control-planes": apiServers }) },
         deadline: 200,
-        replaceOn: [lines.apply((text) => fingerprint(text)), ...(generation === undefined ? [] : [generation])],
+        replaceOn: [content.apply((texts) => fingerprint(...texts)), ...(generation === undefined ? [] : [generation])],
       },
       childOptions(this, opts),
     );

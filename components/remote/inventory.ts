@@ -24,7 +24,7 @@ export interface ListedCluster {
   name: string;
   /** The configured version. The nodes may still run an older version. */
   kubernetesVersion: string;
-  /** An administrator's kubeconfig that uses the cluster's endpoint. */
+  /** An administrator's kubeconfig that uses the cluster's endpoint, or with `nodeLocal` the control-plane nodes. */
   kubeconfig: string;
   /** The address in exported kubeconfigs, if it is not the endpoint. */
   kubeconfigEndpoint?: string;
@@ -32,6 +32,8 @@ export interface ListedCluster {
   etcdEndpoints?: string[];
   /** Set if the load balancers run on the control-plane nodes. */
   colocated?: boolean;
+  /** Set if every node has its own proxy to the API servers. */
+  nodeLocal?: boolean;
   /** Set if the endpoint is an AWS Network Load Balancer. */
   networkLoadBalancer?: boolean;
   /** Set if workers that are not in `machines` may join the cluster. */
@@ -55,13 +57,13 @@ export interface InventoryArgs
     | "name"
     | "kubernetesVersion"
     | "colocated"
+    | "nodeLocal"
     | "networkLoadBalancer"
     | "tokenJoin"
     | "pools"
     | "maxUnavailable"
     | "drainTimeout"
   > {
-  /** An administrator's kubeconfig that uses the cluster's endpoint. */
   kubeconfig: pulumi.Input<string>;
   kubeconfigEndpoint?: pulumi.Input<string>;
   /** The client URLs of an existing etcd that this cluster does not manage. */

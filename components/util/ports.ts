@@ -25,3 +25,6 @@ export const statsPort = 8404;
 
 /** The loopback port on which keepalived checks the load balancer. It forwards to the API servers without logging. */
 export const checkPort = 8405;
+
+/** The cluster's endpoint with `loadBalancer.nodeLocal`. The proxy on each node listens there. */
+export const nodeLocalEndpoint = "127.0.0.1:7445";

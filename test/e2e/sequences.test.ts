@@ -1,5 +1,5 @@
-import { afterAll, beforeAll, test } from "vitest";
-import { type Command, Pairs, runDrawn, runListed, type System } from "../support/sequences/sequence";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type Command, Pairs, pick, runDrawn, runListed, type System } from "../support/sequences/sequence";
 import { accidents } from "./sequences/accidents";
 import { backupCommands } from "./sequences/backups";
 import { disasters } from "./sequences/disasters";
@@ -7,11 +7,12 @@ import { hostAccidents } from "./sequences/host-accidents";
 import { checkInvariants } from "./sequences/invariants";
 import { operations } from "./sequences/operations";
 import { recover } from "./sequences/recovery";
-import { World } from "./sequences/world";
+import { initFlags, type Topology, World } from "./sequences/world";
 
 // Runs operations and accidents in sequence on one cluster, and compares the results with a model.
 //   SEEDS="1 2 3"          draw 15 commands from each seed, instead of running the fixed cases
 //   SEQUENCE="backup …"    replay a list of commands
+//   TOPOLOGY=node-local    the kind of endpoint; by default the first seed draws it, and other runs use virtual-ip
 
 const cases = {
   "host accidents: a new hostname is harmless, and faults of DNS and sysctls are named":
@@ -30,7 +31,8 @@ const cases = {
 
 const world = new World();
 const pairs = new Pairs();
-const { SEEDS, SEQUENCE } = process.env;
+const { SEEDS, SEQUENCE, TOPOLOGY } = process.env;
+const topology = (TOPOLOGY ?? pick(Object.keys(initFlags), Number.parseInt(SEEDS ?? "0", 10))) as Topology;
 
 async function logged(title: string, work: () => Promise<void>): Promise<void> {
   const started = Date.now();
@@ -49,7 +51,11 @@ const system: System<World> = {
   recovery: { every: 5, run: () => logged("the recovery", () => recover(world)) },
 };
 
-beforeAll(() => world.begin());
+beforeAll(() => {
+  expect(Object.keys(initFlags)).toContain(topology);
+  console.log(`TOPOLOGY=${topology}`);
+  return world.begin(topology);
+});
 afterAll(() => world.site.end());
 
 if (SEQUENCE) test("the listed commands", () => runListed(system, world, SEQUENCE), 7_200_000);

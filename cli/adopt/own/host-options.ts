@@ -7,7 +7,7 @@ import { hostOf } from "../../../components/kubeadm/cluster-configuration";
 import { defaultVirtualRouterId } from "../../../components/load-balancer/keepalived";
 import type { LoadBalancerOptions } from "../../../components/load-balancer/options";
 import { isIp } from "../../../components/util/addresses";
-import { sshPort } from "../../../components/util/ports";
+import { nodeLocalEndpoint, sshPort } from "../../../components/util/ports";
 import { type ProxyOptions, proxyUnit } from "../../../components/util/proxy";
 import type { Texts } from "../../lib/backups/archive";
 import { withoutEmpty } from "../../lib/json";
@@ -65,6 +65,8 @@ export function balancerOptions(
   machines: Surveyed[],
   { controlPlaneEndpoint = "", extraSans = [] }: EndpointOptions,
 ): EndpointOptions {
+  if (controlPlaneEndpoint === nodeLocalEndpoint)
+    return { controlPlaneEndpoint: undefined, loadBalancer: { nodeLocal: true } };
   const runs = (service: string): Surveyed | undefined =>
     machines.find(({ files }) => `${service}.service.d/kubeadm-ha.conf` in files);
   const balancer = runs("haproxy") ?? runs("nginx");

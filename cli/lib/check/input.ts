@@ -132,6 +132,7 @@ function renderOwnFiles(machine: TargetMachine, { machines, members, options, pr
     ...(role === "control-plane" && options.security?.kubeletServingCertificates !== false && { approver: "" }),
     ...(role === "control-plane" &&
       options.schedulable && { "kubelet-keys": Object.keys(options.kubelet ?? {}).join("\n") }),
+    ...(options.loadBalancer?.nodeLocal && role !== "etcd" && { "node-local": "" }),
     ...(resolvConf !== undefined && { "resolv-conf": `${resolvConf}` }),
     ...(options.flannelMtu !== undefined && { "flannel-mtu": `${options.flannelMtu}` }),
     targets: machines

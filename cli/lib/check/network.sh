@@ -2,7 +2,7 @@
 # Checks the machine's network for `kubeadm-ha check`. Sourced, never run.
 # Input: targets, with one line "NAME ADDRESS PORT" for each port that this machine must reach. On a load balancer:
 # balancer, with the line "KIND [VIRTUAL-ADDRESS [INTERFACE]]", and the input of load-balancer.sh, such as keepalived.conf.
-# If they are configured: resolv-conf (the path in kubelet.resolvConf), and flannel-mtu.
+# If they are configured: resolv-conf (the path in kubelet.resolvConf), flannel-mtu, and node-local.
 load cli/lib/check/host host/resolver shell/kube/node shell/kube/ranges load-balancer/keepalived load-balancer/ports
 load load-balancer/vrrp-owner shell/host/boot
 
@@ -78,6 +78,7 @@ network_reachability() {
 
 network_balancer() {
   local kind
+  [ ! -f "$INPUT/node-local" ] || ports_refuse_node_local
   [ -f "$INPUT/balancer" ] || return 0
   read -r kind _ <"$INPUT/balancer"
   ports_refuse_taken "$kind"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks for `kubeadm-ha check` that a machine has the distribution packages that it needs, or can install them.
-# Sourced, never run. Input: balancer, on a load balancer.
+# Sourced, never run. Input: balancer, on a load balancer; node-local, on a node that runs its own proxy.
 load cli/lib/check/host host/extra-packages shell/host/tools shell/software/install
 
 packages_distribution() {
@@ -39,6 +39,7 @@ packages_missing() {
     [[ " ${TOOLS_REQUIRED[*]} " != *" $tool "* ]] || tools+=("$tool")
   done
   tools_packages "${tools[@]}"
+  [ ! -f "$INPUT/node-local" ] || for tool in haproxy socat; do tools_has "$tool" || echo "$tool"; done
   [ -f "$INPUT/balancer" ] || return 0
   read -r kind address _ <"$INPUT/balancer" || true
   tools_has "$kind" || echo "$kind"

@@ -116,10 +116,16 @@ collect_certificates() {
     /^-----BEGIN CERTIFICATE-----/ { on = 1 }' "${files[@]}"
 }
 
-# Prints "backend NAME STATUS CHECK" for each HAProxy backend.
+# Prints "backend NAME STATUS CHECK" for each HAProxy backend. For a node's own proxy, also prints
+# "proxy-server NAME ADDRESS:PORT" for each entry of its list.
 collect_load_balancer() {
-  if [ -S /run/haproxy/admin.sock ]; then
-    echo "show stat" | in_time socat -t 2 - /run/haproxy/admin.sock | awk -F, '
+  local socket=/run/haproxy/admin.sock list=/etc/kubeadm-ha/api-proxy/servers.cfg
+  if [ -f "$list" ]; then
+    socket=/run/kubeadm-ha-api-proxy/admin.sock
+    awk '$1 == "server" { print "proxy-server", $2, $3 }' "$list"
+  fi
+  if [ -S "$socket" ]; then
+    echo "show stat" | in_time socat -t 2 - "$socket" | awk -F, '
       /^# / { for (i = 1; i <= NF; i++) at[$i] = i }
       $1 == "control-planes" && $2 != "BACKEND" { print "backend", $2, $(at["status"]), $(at["check_status"]) }'
   fi

@@ -58,6 +58,16 @@ export async function queryApi(client: Client, controlPlanes: string[]): Promise
   }
 }
 
+/** Returns a client for the first of the API servers at `hosts` that reports that it is ready, or else `client`. */
+export function selectReadyServer(client: Client, hosts: string[]): Promise<Client> {
+  const attempts = hosts.map(async (host) => {
+    const own = { ...client, server: `https://${socketAddress(host, apiPort)}` };
+    if ((await ask(own, "/readyz")).status !== 200) throw new Error(`${host} is not ready`);
+    return own;
+  });
+  return Promise.any(attempts).catch(() => client);
+}
+
 function getter(client: Client): GetAll {
   return (paths) => Promise.all(paths.map(async (path) => parseObject(await ask(client, path))));
 }

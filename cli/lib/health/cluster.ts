@@ -1,13 +1,13 @@
 import { createClient } from "../kubeconfig/client";
 import type { StoredCluster } from "../stack/stack";
-import { queryApi } from "./api";
+import { queryApi, selectReadyServer } from "./api";
 import { queryApiOverSsh } from "./api-over-ssh";
 import type { ApiFacts, Facts } from "./facts";
 import { collectFacts } from "./machines";
 
 /** Collects the facts about a stack's cluster from its API and its machines, which get `limit` seconds each. */
 export async function collectClusterFacts(cluster: StoredCluster, limit?: number): Promise<Facts> {
-  const { name, kubernetesVersion, machines, etcdEndpoints, colocated, tokenJoin } = cluster;
+  const { name, kubernetesVersion, machines, etcdEndpoints, colocated, nodeLocal, tokenJoin } = cluster;
   const inspection = collectFacts(machines, limit);
   const [api, found] = await Promise.all([collectApiFacts(cluster, inspection), inspection]);
   const listed = machines.map(({ name, role, address }) => ({ name, role, address }));
@@ -17,6 +17,7 @@ export async function collectClusterFacts(cluster: StoredCluster, limit?: number
     listed,
     etcdEndpoints,
     colocated,
+    nodeLocal,
     tokenJoin,
     rotation: cluster.rotation,
     revisions: cluster.revisions,
@@ -28,12 +29,14 @@ export async function collectClusterFacts(cluster: StoredCluster, limit?: number
 
 /** Queries the API directly, or else over SSH. That waits for the other `logins`, because a bastion limits them. */
 export async function collectApiFacts(
-  { kubeconfig, machines }: StoredCluster,
+  { kubeconfig, machines, nodeLocal }: StoredCluster,
   logins?: Promise<unknown>,
 ): Promise<ApiFacts> {
   const controlPlanes = machines.filter(({ role }) => role === "control-plane");
   const addresses = controlPlanes.map(({ address }) => address);
-  const direct = await queryApi(createClient(kubeconfig), addresses);
+  const client = createClient(kubeconfig);
+  const hosts = controlPlanes.map(({ ssh }) => ssh.login.host);
+  const direct = await queryApi(nodeLocal ? await selectReadyServer(client, hosts) : client, addresses);
   const { endpoint, begins, expires, failure, refused } = direct;
   const expired = expires !== undefined && expires < Date.now();
   await logins;

@@ -8,7 +8,7 @@ import type { Note } from "./finding";
 export type Listed = Pick<ListedMachine, "name" | "role" | "address">;
 
 /** The observed and the expected state of a cluster. Values that could not be determined are omitted. */
-export interface Facts extends Pick<ListedCluster, "colocated" | "tokenJoin"> {
+export interface Facts extends Pick<ListedCluster, "colocated" | "nodeLocal" | "tokenJoin"> {
   name: string;
   /** The expected Kubernetes version: from the stack, or from the kubeadm-config ConfigMap if there is no stack. */
   kubernetesVersion?: string;
@@ -129,6 +129,8 @@ export interface MachineFacts {
   /** The timers of kubeadm-ha that are active but have no next run. */
   idleTimers?: string[];
   backends: { name: string; status: string; check: string }[];
+  /** The API servers in the list of the node's own proxy, each as `NAME ADDRESS:PORT`. */
+  proxyServers?: string[];
   virtualAddress?: {
     address: string;
     here: boolean;

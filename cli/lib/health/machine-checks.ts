@@ -1,10 +1,11 @@
 import { docs } from "../../../components/util/manual";
 import { versionIn } from "../../../components/util/versions";
 import { hasMember, runsBalancer } from "../roles";
+import { balancerFindings, proxyFindings, proxyService } from "./backends";
 import { certificateFindings } from "./certificates";
 import { describeDrift, duplicateFix, overrideFix } from "./drift";
 import { memberFindings } from "./etcd-member";
-import { type Facts, isReachable, type Listed, type MachineFacts } from "./facts";
+import type { Facts, Listed, MachineFacts } from "./facts";
 import type { Found } from "./finding";
 import { isRestoring, operationFindings } from "./operations";
 
@@ -45,7 +46,8 @@ export function machineFindings(facts: Facts, listed: Listed, machine: MachineFa
     // Never advise starting an etcd member that a restore has stopped.
     ...(isRestoring(machine) ? [] : units(facts, listed, machine)),
     ...components,
-    ...(runsBalancer(facts, listed) ? backends(facts, machine) : []),
+    ...(runsBalancer(facts, listed) ? balancerFindings(facts, machine) : []),
+    ...(facts.nodeLocal && isNode ? proxyFindings(facts, machine) : []),
     ...host(machine),
     ...operationFindings(facts, machine),
     ...drift(machine),
@@ -80,12 +82,16 @@ function units(facts: Facts, { role }: Listed, machine: MachineFacts): Found[] {
     const { name, loaded, active, enabled } = unit;
     const enable = `'systemctl enable --now ${name}'`;
     const journal = `'journalctl -u ${name}'`;
-    // The cluster does not depend on the kubeadm-ha-* units, so their failure is never the root cause of another
+    // The cluster does not depend on the other kubeadm-ha-* units, so their failure is never the root cause of another
     // problem.
-    const isHelper = name.startsWith("kubeadm-ha");
+    const isHelper = name.startsWith("kubeadm-ha") && name !== proxyService;
     // The load balancer on a control-plane node is not a cause of that node's other problems either.
     const isBalancer = role === "control-plane" && ["haproxy", "keepalived"].includes(name);
-    const ownKind = isHelper ? "helper-service-down" : isBalancer ? "load-balancer-down" : undefined;
+    const ownKind = isHelper
+      ? "helper-service-down"
+      : isBalancer || name === proxyService
+        ? "load-balancer-down"
+        : undefined;
     const stopped = ownKind ?? "service-stopped";
     const failed = ownKind ?? "service-failed";
     // A failed backup is reported separately, with the error that the backup recorded.
@@ -162,33 +168,6 @@ function controlPlane(facts: Facts, listed: Listed, machine: MachineFacts): Foun
       "version-mismatch",
       `the node runs ${mismatches.join(", ")}, but the configured version is ${kubernetesVersion}`,
       "check whether the node was upgraded manually",
-    ]);
-  return found;
-}
-
-/** Checks that a load balancer has exactly the control-plane nodes as backends, and marks the ready nodes as up. */
-function backends({ listed, machines }: Facts, { backends }: MachineFacts): Found[] {
-  const controlPlanes = listed.filter(({ role }) => role === "control-plane").map(({ name }) => name);
-  const isReady = (name: string) => {
-    const machine = machines[name];
-    return isReachable(machine) && machine.apiServer?.status === 200;
-  };
-  const down = backends.filter(({ name, status }) => status !== "UP" && isReady(name));
-  const known = backends.map(({ name }) => name);
-  const missing = known.length === 0 ? [] : controlPlanes.filter((name) => !known.includes(name));
-  const extra = known.filter((name) => !controlPlanes.includes(name));
-  const found = down.map(
-    ({ name, status, check }): Found => [
-      "backend-down",
-      `the load balancer marks ${name} as ${status.toLowerCase()} (${check}), although that API server is ready`,
-      `check that the load balancer can reach ${name} on port 6443`,
-    ],
-  );
-  if (missing.length + extra.length > 0)
-    found.push([
-      "load-balancer-misconfigured",
-      `the backends are ${known.join(", ")}, but the control-plane nodes are ${controlPlanes.join(", ")}`,
-      repair,
     ]);
   return found;
 }

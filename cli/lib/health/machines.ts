@@ -56,6 +56,7 @@ export function parseMachineFacts(text: string): MachineFacts {
     duplicates: of("duplicate").map((words) => words.join(" ")),
     idleTimers: of("idle-timer").map(([name]) => name),
     backends: of("backend").map(([name, status, check = ""]) => ({ name, status, check })),
+    proxyServers: of("proxy-server").map((words) => words.join(" ")),
     virtualAddress: virtual && {
       address: virtual[0],
       here: virtual[1] === "here",

@@ -39,6 +39,8 @@ export interface Report {
     by?: string;
     /** The reason why the endpoint is not ready. */
     failure?: string;
+    /** Set if every node has its own proxy. `url` is then the API server that this computer has queried. */
+    nodeLocal?: boolean;
   };
   /** The nodes that hold the leader leases of `controller-manager` and `scheduler`. */
   leaders: Record<string, string>;
@@ -70,7 +72,7 @@ export interface MachineReport {
   kubernetesVersion?: string;
   apiServer?: "ready" | "not ready" | "no answer";
   etcd?: "leader" | "follower" | "learner" | "slow" | "not healthy" | "no answer";
-  /** For a load balancer: the number of API servers that it marks as up, and the number of its backends. */
+  /** For a load balancer or a node's proxy: the number of API servers that it marks as up, and the number of its backends. */
   backends?: { up: number; all: number };
 }
 
@@ -95,6 +97,7 @@ export function report(facts: Facts): Report {
       answered: api.answered,
       by: api.by,
       failure: api.failure,
+      ...(facts.nodeLocal && { nodeLocal: true }),
     },
     leaders: api.leaders,
     etcd: etcdReport(facts),

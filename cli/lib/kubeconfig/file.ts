@@ -35,40 +35,69 @@ export function existingConfig(file: string): Kubeconfig | undefined {
   }
 }
 
+/** Whether `entry` is `name` itself, or the entry for one of its control-plane nodes (`withNodeServers`). */
+function belongsTo(entry: string, name: string): boolean {
+  return `${entry}/`.startsWith(`${name}/`);
+}
+
+/** One server in common is enough, because a control-plane node may have been replaced. */
+function sharesServer(first: Kubeconfig["clusters"] = [], second: Kubeconfig["clusters"] = []): boolean {
+  return first.some((one) => second.some((other) => one.cluster?.server === other.cluster?.server));
+}
+
 /** Returns `text`, unless it would replace anything other than the same user of the same server. */
 export function replacing(file: string, text: string): string {
-  const summary = ({ clusters, users }: Kubeconfig): string =>
-    `${clusters?.map(({ cluster }) => cluster?.server)} ${users?.map(({ name }) => name)}`;
   const existing = existingConfig(file);
-  if (existing === undefined || summary(existing) === summary(parseKubeconfig(text))) return text;
+  if (existing === undefined) return text;
+  const { clusters = [], users } = existing;
+  const own = parseKubeconfig(text);
+  const isOneCluster = clusters.every(({ name }) => belongsTo(name, clusters[0].name));
+  const isSameUser = `${users?.map(({ name }) => name)}` === `${own.users?.map(({ name }) => name)}`;
+  if (isOneCluster && isSameUser && sharesServer(clusters, own.clusters)) return text;
   throw new Error(
     `${file} is not a kubeconfig for only this server and user; delete it, name a different --file, or add --merge`,
   );
 }
 
-/** Returns the content of `file` with the cluster, user and context of `text`, which are all named `name`. */
+/**
+ * Returns the content of `file` with the cluster, user and context of `text`, which are all named `name`. The entries
+ * for single control-plane nodes are named `name/NODE`.
+ */
 export function merging(file: string, text: string, name: string): string {
   const { existing, document } = readForMerge(file);
   const { clusters = [], users = [], contexts = [] } = parseKubeconfig(text);
   const context = existing.contexts?.find((each) => each.name === name)?.context;
+  const forNodes = existing.clusters?.filter((each) => each.name !== name && belongsTo(each.name, name)) ?? [];
   const other = existing.clusters?.find(
-    (each) => [name, context?.cluster].includes(each.name) && each.cluster?.server !== clusters[0].cluster?.server,
+    (each) =>
+      [name, context?.cluster].includes(each.name) &&
+      !sharesServer([each, ...(each.name === name ? forNodes : [])], clusters),
   );
   if (other)
     throw new Error(
       `${file} already has "${name}" for the server ${other.cluster?.server}; delete that context and its cluster, or name a different --file`,
     );
+  const names = clusters.map((each) => name + each.name.slice(clusters[0].name.length));
   const entries = {
-    clusters: { cluster: { ...proxyOf(existing, name), ...clusters[0].cluster } },
-    users: users[0],
-    contexts: { context: { ...context, ...contexts[0].context, cluster: name, user: name } },
+    clusters: names.map((own, i) => ({ cluster: { ...proxyOf(existing, name), ...clusters[i].cluster }, name: own })),
+    users: [{ ...users[0], name }],
+    contexts: names.map((own) => ({
+      context: { ...context, ...contexts[0].context, cluster: own, user: name },
+      name: own,
+    })),
   };
+  const removed = clusters.length > 1 ? forNodes.map((each) => each.name).filter((each) => !names.includes(each)) : [];
   for (const list of ["clusters", "users", "contexts"] as const) {
-    const present = existing[list] ?? [];
-    if (present.length === 0 || !isSeq(document.get(list))) document.set(list, document.createNode(present));
-    const index = present.findIndex((each) => each.name === name);
-    document.setIn([list, index < 0 ? present.length : index], document.createNode({ ...entries[list], name }));
+    if (!existing[list]?.length || !isSeq(document.get(list)))
+      document.set(list, document.createNode(existing[list] ?? []));
+    const present = (existing[list] ?? []).map((each) => each.name);
+    for (const entry of entries[list]) {
+      if (!present.includes(entry.name)) present.push(entry.name);
+      document.setIn([list, present.indexOf(entry.name)], document.createNode(entry));
+    }
+    for (const [i, each] of [...present.entries()].reverse()) if (removed.includes(each)) document.deleteIn([list, i]);
   }
+  if (removed.includes(existing["current-context"] ?? "")) document.set("current-context", name);
   if (!existing["current-context"]) document.set("current-context", name);
   const merged = document.toString({ lineWidth: 0, indentSeq: false });
   // kubectl parses a file that starts with a brace as JSON.

@@ -31,7 +31,11 @@ export const machineFlags = {
       "the 3, 5 or 7 control-plane nodes, separated by commas, each as [USER@]HOST[:PORT]. USER@ also applies to the " +
       "hosts after it (default: User in ~/.ssh/config, or root). The user needs passwordless sudo",
   },
-  "virtual-ip": { value: "ADDRESS", description: "an unused address in their subnet, which becomes the API endpoint" },
+  "virtual-ip": {
+    value: "ADDRESS",
+    description:
+      "an unused address in their subnet, which becomes the API endpoint (default: every node runs its own proxy to the API servers)",
+  },
   workers: { ...hosts, description: "the worker nodes (default: none, so workloads run on the control-plane nodes)" },
   "load-balancers": { ...hosts, description: "one or two load balancer machines (default: the control-plane nodes)" },
   etcd: { ...hosts, description: "the 3, 5 or 7 machines of an external etcd (default: the control-plane nodes)" },

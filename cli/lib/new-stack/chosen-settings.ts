@@ -27,26 +27,28 @@ export type Settings = Partial<Config["cluster"]>;
 export function readChosenSettings(flags: SettingFlags, recovered: Settings = {}): Settings {
   const { "virtual-ip": address } = flags;
   const settings = mergeSettings(flags, recovered);
-  if (
-    address === undefined &&
-    (settings.controlPlaneEndpoint ?? settings.loadBalancer?.virtualAddress ?? flags["load-balancers"]) !== undefined
-  )
-    return settings;
-  if (address === undefined || !isIp(address))
+  const { controlPlaneEndpoint, loadBalancer } = settings;
+  if (address === undefined) {
+    const hasEndpoint = (controlPlaneEndpoint ?? loadBalancer?.virtualAddress ?? flags["load-balancers"]) !== undefined;
+    return hasEndpoint ? settings : { ...settings, loadBalancer: { nodeLocal: true, ...loadBalancer } };
+  }
+  if (!isIp(address))
     throw new Error(
-      `--virtual-ip ${address === undefined ? "is missing" : `"${address}" is not an IP address`}; expected: an ` +
-        "unused address in the subnet of the control-plane nodes, such as 192.0.2.10",
+      `--virtual-ip "${address}" is not an IP address; expected: an unused address in the subnet of the ` +
+        "control-plane nodes, such as 192.0.2.10",
     );
-  return { ...settings, loadBalancer: { ...settings.loadBalancer, virtualAddress: plainHost(address) } };
+  return { ...settings, loadBalancer: { ...loadBalancer, virtualAddress: plainHost(address) } };
 }
 
 /** Like `readChosenSettings`, for machines that provide the endpoint themselves. */
 export function mergeSettings(flags: SettingFlags, recovered: Settings): Settings {
   const { "virtual-ip": address, "kubernetes-version": version } = flags;
+  const hasNewEndpoint = (address ?? flags["load-balancers"]) !== undefined;
   return {
     kubernetesVersion: defaultVersion,
     ...recovered,
-    ...(recovered.controlPlaneEndpoint && (address ?? flags["load-balancers"]) && { controlPlaneEndpoint: undefined }),
+    ...(hasNewEndpoint && recovered.controlPlaneEndpoint && { controlPlaneEndpoint: undefined }),
+    ...(hasNewEndpoint && recovered.loadBalancer?.nodeLocal && { loadBalancer: undefined }),
     ...(flags.settings === undefined ? {} : readSettings(flags.settings)),
     ...(version !== undefined && { kubernetesVersion: version.replace(/^v/, "") }),
   };

@@ -90,7 +90,7 @@ export function unless<Value>(value: Value, usual: Value): Value | undefined {
   return value === usual ? undefined : value;
 }
 
-function parseNetworks(texts: string[]): Cidr[] {
+export function parseNetworks(texts: string[]): Cidr[] {
   return texts.filter((text) => ipaddr.isValidCIDR(text)).map((text) => ipaddr.parseCIDR(text));
 }
 

@@ -96,6 +96,9 @@ const steps: Record<ResourceKind, CatalogEntry | CatalogEntry[]> = {
   configureBalancer: { done: "balance", replaced: balancedAgain },
   removeBalancer: balancerHook,
   releaseVirtualIp: balancerHook,
+  apiServerList: nothing,
+  startApiProxy: { done: (step, slot) => (step.op === "create" || slot?.joins ? "start-proxy" : "reload-proxy") },
+  updateApiProxies: { again: "update-proxies" },
 
   initEtcd: init("start-etcd"),
   joinEtcd: join("join-etcd"),

@@ -25,6 +25,7 @@ export const tasks: Record<string, Task> = {
       "installNode",
       "installEtcd",
       "configureBalancer",
+      "startApiProxy",
       "downloadCertificates",
       "joinControlPlane",
       "joinWorker",
@@ -50,8 +51,8 @@ export const tasks: Record<string, Task> = {
     shared: ["applyNetwork", "verifyNetwork"],
   },
   nodes: {
-    description: "write the node allowlist, and make the Nodes match the stack and the machines",
-    shared: ["writeAllowlist", "revokeCredentials", "reconcileNodes"],
+    description: "write the node allowlist and the proxies' lists, and make the Nodes match the stack and the machines",
+    shared: ["writeAllowlist", "updateApiProxies", "revokeCredentials", "reconcileNodes"],
   },
   recovery: {
     description: "store the settings for a recovery on the machines",

@@ -43,6 +43,8 @@ export interface MachineScript {
   sink?: Writable;
   /** Called with each line of standard error as soon as it arrives. */
   progress?: (line: string) => void;
+  /** A port to forward while the script runs, as for `ssh -L`. */
+  forward?: string;
 }
 
 /** The maximum number of parallel connections. Each connection needs a local process. */
@@ -87,11 +89,11 @@ const preamble = `echo '${outputMarker}'; export PATH=${searchPath} LC_ALL=C`;
  */
 export function onMachine(
   login: SshRoute | OwnLogin,
-  { text, args = [], limit, content, sink, progress }: MachineScript,
+  { text, args = [], limit, content, sink, progress, forward }: MachineScript,
 ): Promise<CommandResult> {
   const { user } = "login" in login ? login.login : login;
   const command = `${asRoot(user)}timeout -k 1 ${limit} bash -s`;
-  const connect = ["-o", `ConnectTimeout=${connectLimit}`];
+  const connect = ["-o", `ConnectTimeout=${connectLimit}`, ...(forward ? ["-L", forward] : [])];
   return new Promise((resolve) => {
     const child =
       "login" in login

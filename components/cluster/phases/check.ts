@@ -10,6 +10,7 @@ import { checkDepartures } from "../departures";
 import { type Endpoint, resolveEndpoint } from "../endpoint";
 import { createClusterGuard, type Guard, type GuardedSpec, type StackContext } from "../guard";
 import { warnOfUnsetInstall } from "../install-warning";
+import { warnOfNewServer } from "../kubeconfig";
 import type { ClusterPosition } from "../migrations";
 import { checkRotation, type Rotation } from "../rotation-guard";
 import type { ClusterSpec } from "../validation/cluster-spec";
@@ -49,6 +50,8 @@ export function checkChanges(
   const guarded = { ...spec, ...resolveEndpoint(spec.options), protect, stack };
   void warnOfSettings(spec, stack?.paths ?? argumentPaths, component);
   const guard = createClusterGuard(guarded, component);
+  if (spec.options.loadBalancer?.nodeLocal && spec.options.kubeconfigEndpoint === undefined)
+    void warnOfNewServer(guard.previous, spec.controlPlanes, component);
   const rotation = checkRotation(guarded, guard, component);
   const passed = rotation.then((found) => found?.checks ?? []);
   return {

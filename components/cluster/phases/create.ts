@@ -20,6 +20,7 @@ import { Inventory } from "../../remote/inventory";
 import { sharedWorkerFiles, Worker } from "../../workers/workers";
 import { backupFiles } from "../backup";
 import type { EtcdOnMachines } from "../etcd";
+import { forOutsideClients } from "../kubeconfig";
 import { retireWorkerPools } from "../migrations";
 import type { Cluster } from "./check";
 import type { Earlier, Results } from "./results";
@@ -30,7 +31,7 @@ import type { Earlier, Results } from "./results";
  */
 export function initControlPlane(
   cluster: Cluster,
-  { hosts, pki, etcd, balancers }: Earlier<"hosts" | "pki" | "etcd" | "balancers">,
+  { hosts, pki, etcd, balancers, proxies }: Earlier<"hosts" | "pki" | "etcd" | "balancers" | "proxies">,
 ): Results["controlPlane"] {
   const { name, options, controlPlanes: machines, endpoint, alsoAt, namespaces, generation, removals, opts } = cluster;
   const names = cluster.encryptionKeys.filter((key) => key !== identity);
@@ -60,7 +61,8 @@ export function initControlPlane(
   const marker = teardown("teardown", name, marked, { ...opts, protect: cluster.protect });
   // `kubeadm init` waits only until the first control-plane node has its software. The other nodes install their
   // software in parallel.
-  const dependsOn = [hosts.controlPlanes[0].software, ...loadBalancers, ...(etcd ? [etcd.cluster] : []), marker];
+  const prepared = proxies?.startedOn(machines[0]) ?? hosts.controlPlanes[0].software;
+  const dependsOn = [prepared, ...loadBalancers, ...(etcd ? [etcd.cluster] : []), marker];
   const init = new Init(name, { ...args, machines, namespaces, generation }, { ...opts, dependsOn });
   return { args, members, init };
 }
@@ -90,23 +92,26 @@ export function installFlannel(
 /** Joins all control-plane nodes and workers. Nodes that have already joined are not changed. */
 export function joinNodes(
   cluster: Cluster,
-  { hosts, pki, etcd, controlPlane, flannel }: Earlier<"hosts" | "pki" | "etcd" | "controlPlane" | "flannel">,
+  earlier: Earlier<"hosts" | "pki" | "etcd" | "proxies" | "controlPlane" | "flannel">,
 ): Results["joined"] {
+  const { hosts, pki, etcd, proxies, controlPlane, flannel } = earlier;
   const { name, options, controlPlanes, nodes, endpoint, namespaces, removals, opts } = cluster;
   const { caCertificate } = pki;
   const { init, members } = controlPlane;
-  const listed = { caCertificate, generation: options.generation, controlPlanes, nodes };
+  const listed = { caCertificate, generation: options.generation, controlPlanes, nodes, apiServers: proxies?.list };
   // Joins and removals wait for the allowlist. They delete old Nodes, whose volumes must be released first.
   const initialized = cluster.volumesChecked.then(() => [init]);
   const allowlist = new NodeAllowlist(`${name}-admission`, listed, { ...opts, dependsOn: initialized });
   // A joining node waits for these resources through `dependsOn`, not inside its join script. Pulumi runs a limited
   // number of commands in parallel, so waiting join scripts could block the commands that they are waiting for.
   const joinable = [init, allowlist, ...flannel];
-  const { kubeconfig, createDiscovery, shared } = joinCredentials(cluster, { hosts, pki, controlPlane });
+  const prepared = controlPlanes.map((machine, i) => proxies?.startedOn(machine) ?? hosts.controlPlanes[i].software);
+  const { createDiscovery, shared, ...credentials } = joinCredentials(cluster, prepared, { pki, controlPlane });
+  const kubeconfig = proxies ? forOutsideClients(credentials.kubeconfig, controlPlanes) : credentials.kubeconfig;
   recordInventory(cluster, kubeconfig, etcd);
 
   const joined = members.map((member, i) =>
-    member.join([...joinable, hosts.controlPlanes[i].software, ...(shared ? [shared.downloads[i]] : [])]),
+    member.join([...joinable, prepared[i], ...(shared ? [shared.downloads[i]] : [])]),
   );
   // With NGINX, workers wait for all control-plane nodes. NGINX may send a request to an API server that is not ready
   // yet, and kubeadm does not retry some requests.
@@ -126,7 +131,8 @@ export function joinNodes(
     return pool.machines.map((machine) => ({ pool, poolPatch, machine }));
   });
   const workers = pooled.map(({ pool, poolPatch, machine }, i) => {
-    const dependsOn = [...joinable, hosts.workers[i].software, ...(shared ? [shared.uploaded] : []), ...servers];
+    const ready = proxies?.startedOn(machine) ?? hosts.workers[i].software;
+    const dependsOn = [...joinable, ready, ...(shared ? [shared.uploaded] : []), ...servers];
     const args = { ...common, machine, pool, poolPatch, discovery: createDiscovery(machine.name) };
     return new Worker(`${name}-${machine.name}`, args, { ...opts, dependsOn });
   });
@@ -138,7 +144,7 @@ export function joinNodes(
   return {
     controlPlanes: joined,
     workers: { machines, shared: sharedWorkerFiles(common) },
-    nodes: all,
+    nodes: proxies ? [...all, proxies.updateLists(all)] : all,
     allowlist,
     kubeconfig,
   };
@@ -164,13 +170,14 @@ interface Credentials {
 
 function joinCredentials(
   { name, options, controlPlanes: machines, workers, endpoint, generation, protect, opts }: Cluster,
-  { hosts, pki: { signer, caCertificate }, controlPlane }: Earlier<"hosts" | "pki" | "controlPlane">,
+  hosts: pulumi.Resource[],
+  { pki: { signer, caCertificate }, controlPlane }: Earlier<"pki" | "controlPlane">,
 ): Credentials {
   if (signer)
     return { kubeconfig: signer.kubeconfig, createDiscovery: discovery(signer, { clusterName: name, endpoint }) };
   const args = {
     ...{ machines, workers, endpoint, options, generation, caCertificate, protect, clusterName: name },
-    hosts: hosts.controlPlanes.map(({ software }) => software),
+    hosts,
     etcdEndpoints: controlPlane.args.etcdEndpoints,
   };
   const shared = new KubeadmCertificates(`${name}-sharing`, args, { ...opts, dependsOn: controlPlane.init });
@@ -205,6 +212,7 @@ function recordInventory(cluster: Cluster, kubeconfig: pulumi.Output<string>, et
       maxUnavailable: cluster.options.upgrade?.maxUnavailable,
       drainTimeout: cluster.drainTimeout,
       networkLoadBalancer: controlPlanes[0].aws?.networkLoadBalancer || undefined,
+      nodeLocal: cluster.options.loadBalancer?.nodeLocal || undefined,
       ...modes,
     },
     { ...cluster.opts, protect: cluster.protect },

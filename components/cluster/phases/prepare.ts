@@ -5,6 +5,7 @@ import { ClusterCa } from "../../control-plane/kubeadm-certificates/cluster-ca";
 import { CertificateMode, type CertificateOptions } from "../../kubeadm/certificate-options";
 import { identityFile } from "../../kubeadm/key-sets";
 import { type Balancers, createBalancers, createColocatedBalancers } from "../../load-balancer/load-balancer";
+import { ApiProxies } from "../../load-balancer/node-local/node-local";
 import { clusterAddress } from "../../machine-spec/machine";
 import { customCa } from "../../pki/authority";
 import { RotatablePki } from "../../pki/pki";
@@ -111,4 +112,14 @@ export function createLoadBalancers(cluster: Cluster, { hosts, pki }: Earlier<"h
   if (!cluster.colocated) return createBalancers(name, { ...args, machines, controlPlanes, ownerStack }, opts);
   const prepared = hosts.controlPlanes.map(({ software }) => software);
   return createColocatedBalancers(name, { ...args, machines: controlPlanes, prepared }, opts);
+}
+
+/** Starts a proxy to the API servers on every node, if `loadBalancer.nodeLocal` is set. */
+export function startApiProxies(cluster: Cluster, { hosts, pki }: Earlier<"hosts" | "pki">): ApiProxies | undefined {
+  const { name, options, controlPlanes, nodes, install, opts } = cluster;
+  if (!options.loadBalancer?.nodeLocal) return undefined;
+  const prepared = [...hosts.controlPlanes, ...hosts.workers].map(({ software }) => software);
+  const { caCertificate, trusted } = pki;
+  const args = { controlPlanes, nodes, prepared, caCertificate, trusted, proxy: install.proxy };
+  return new ApiProxies(`${name}-proxies`, args, opts);
 }

@@ -5,6 +5,7 @@ import type { Addons } from "../../addons/addons";
 import type { ControlPlane, ControlPlaneArgs, Init } from "../../control-plane/control-plane";
 import type { Software } from "../../host/software";
 import type { Balancers } from "../../load-balancer/load-balancer";
+import type { ApiProxies } from "../../load-balancer/node-local/node-local";
 import type { NodeAllowlist } from "../../membership/allowlist";
 import type { Membership } from "../../membership/membership";
 import type { ClusterDns } from "../../network/dns";
@@ -24,6 +25,8 @@ export interface Results {
   /** Undefined unless the cluster has `etcdMachines`. */
   etcd: EtcdOnMachines | undefined;
   balancers: Balancers;
+  /** Undefined unless `loadBalancer.nodeLocal` is set. */
+  proxies: ApiProxies | undefined;
   controlPlane: {
     /** The configuration that all control-plane nodes share. */
     args: ControlPlaneArgs;
@@ -36,7 +39,7 @@ export interface Results {
     /** Each Output resolves when its node has joined. */
     controlPlanes: pulumi.Output<string>[];
     workers: RolloutRole<InputName<"updateWorker">>;
-    /** The resources of all nodes, for use in `dependsOn`. */
+    /** The resources of all nodes, and the step that updates their proxies, for use in `dependsOn`. */
     nodes: pulumi.Resource[];
     allowlist: NodeAllowlist;
     /** The administrator's kubeconfig. It is a secret. */

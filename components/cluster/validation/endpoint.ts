@@ -16,10 +16,13 @@ import {
 } from "../../util/addresses";
 import { apiPort } from "../../util/ports";
 import { checks, type Problem } from "../../util/problems";
+import { nodeLocalProblems } from "./node-local";
 import { type ClusterPlan, defaultDnsDomain, isColocated, type Paths } from "./plan";
 
 /** Validates the API endpoint: either the managed load balancers or the user's own `controlPlaneEndpoint`. */
 export function endpointProblems(plan: ClusterPlan, paths: Paths): Problem[] {
+  if (plan.options.loadBalancer?.nodeLocal)
+    return [...nodeLocalProblems(plan, paths), ...kubeconfigEndpointProblems(plan, paths)];
   return [
     ...countProblems(plan, paths),
     ...ownEndpointProblems(plan, paths),
@@ -43,8 +46,9 @@ function countProblems(plan: ClusterPlan, paths: Paths): Problem[] {
   if (count === 1 || count === 2) return sharingProblems(balancerPlan(plan, paths), `${paths.options}loadBalancer.`);
   if (isColocated(plan)) return colocatedProblems(plan, paths);
   const allowed =
-    `1, or 2 with ${paths.options}loadBalancer.virtualAddress, or 0 with either that virtual IP (the control-plane ` +
-    "nodes then run the load balancers) or controlPlaneEndpoint set to the address of your own load balancer";
+    `1, or 2 with ${paths.options}loadBalancer.virtualAddress, or 0 with one of: that virtual IP (the control-plane ` +
+    `nodes then run the load balancers), ${paths.options}loadBalancer.nodeLocal: true (every node runs a proxy), or ` +
+    "controlPlaneEndpoint set to the address of your own load balancer";
   return [{ path, message: `${found}; allowed: ${allowed}` }];
 }
 

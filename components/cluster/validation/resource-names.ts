@@ -36,6 +36,10 @@ export function clusterNames(cluster: string, plan: ClusterPlan, paths: Paths): 
     ...of("EtcdCertificates", machines({ etcd }), "-etcd-pki"),
     ...of("LoadBalancer", machines({ loadBalancers }), ""),
     ...where(
+      options.loadBalancer?.nodeLocal === true,
+      of("ApiProxies", machines({ controlPlanes, workerPools }), "-proxies"),
+    ),
+    ...where(
       options.loadBalancer?.virtualAddress !== undefined,
       of("VirtualAddress", machines({ loadBalancers }), "-virtual-address"),
     ),

@@ -39,7 +39,7 @@ export const deferredOptions = [
 export const clusterSchema = z.strictObject({
   kubernetesVersion: text,
   allowUntestedKubernetesVersion: z.boolean().optional(),
-  loadBalancer: loadBalancerSchema.optional(),
+  loadBalancer: loadBalancerSchema.extend({ nodeLocal: z.boolean().optional() }).optional(),
   etcdEndpoints: z.array(text).optional(),
   controlPlaneEndpoint: text.optional(),
   endpointName: text.optional(),

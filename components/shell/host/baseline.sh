@@ -30,6 +30,8 @@ baseline_files() {
       done
       printf '%s\n' /etc/keepalived/{members,members.sh,neighbour.sh} "$units/kubeadm-ha-vrrp-members.service"
       echo /etc/sysctl.d/90-kubeadm-ha-virtual-ip.conf
+      # The list of API servers is omitted, because it also changes between updates.
+      printf '%s\n' /etc/kubeadm-ha/api-proxy/{haproxy.cfg,ca.crt} "$units/kubeadm-ha-api-proxy.service"
       ;;
   esac
 }

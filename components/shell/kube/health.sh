@@ -7,6 +7,7 @@ health_services() {
   local service
   [ ! -f "$NODE_MARKER" ] || printf '%s\n' containerd kubelet
   [ ! -f "$STATE/etcd" ] || echo etcd
+  [ ! -f /etc/systemd/system/kubeadm-ha-api-proxy.service ] || echo kubeadm-ha-api-proxy
   for service in haproxy nginx keepalived; do
     [ ! -f "/etc/systemd/system/$service.service.d/kubeadm-ha.conf" ] || echo "$service"
   done

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Stops Kubernetes on a node that was removed from the cluster while it was unreachable. Sourced, never run.
-# kubeadm-ha-fence.timer runs fence_check on every node.
+# kubeadm-ha-fence.timer runs fence_check on every node. It also keeps the node's API proxy up to date, if there is one.
 #
 # Guarantees: no data is deleted, and a join reverts the stop. A worker also starts again if a newer allowlist lists
 # it. A node is stopped only if all of these are true:
@@ -10,7 +10,7 @@
 # If a request fails, the node keeps running.
 # lint: external RUNTIME_DIRECTORY  # set by systemd
 load shell/host/unit shell/kube/api shell/kube/node shell/kube/pods shell/etcd/client shell/reset/pods
-load shell/membership/allowlist
+load shell/membership/allowlist shell/kube/backends
 
 FENCE_HOME=/usr/local/lib/kubeadm-ha/fence
 FENCE_UNITS=/etc/systemd/system
@@ -82,6 +82,7 @@ fence_check() {
   # The kubelet of a control-plane node uses the local API server, whose etcd member may have been removed.
   [ -f "$KUBE_CONFIG" ] || kube_use /etc/kubernetes/kubelet.conf
   allowlist=$(kube_curl "$path?resourceVersion=0&pretty=false" -f 2>/dev/null) || return 0
+  [ ! -f "$BACKENDS_FILE" ] || attempt fence_update_proxy "$allowlist"
   version=$(fence_field resourceVersion <<<"$allowlist")
   listed=$(cat "$FENCE_STOPPED" 2>/dev/null || cat "$FENCE_LISTED" 2>/dev/null) || true
   [[ $version =~ ^[0-9]+$ && $listed =~ ^[0-9]*$ ]] && [ "$version" -gt "${listed:-0}" ] || return 0
@@ -93,6 +94,12 @@ fence_check() {
     fence_node_is_gone "$node" && fence_member_is_gone; then
     fence_stop "$node" "$version"
   fi
+}
+
+# fence_update_proxy ALLOWLIST
+fence_update_proxy() {
+  fence_field control-planes <<<"$1" | awk NF >"$INPUT/control-planes"
+  backends_follow "$INPUT/control-planes" "$(fence_field control-planes-time <<<"$1")"
 }
 
 # fence_field KEY: prints the lines of a string in the compact JSON on standard input.

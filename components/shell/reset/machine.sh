@@ -34,6 +34,7 @@ reset_node() {
     reset_kubelet
     reset_configuration
   fi
+  [ ! -f "$BACKUP_UNITS/kubeadm-ha-api-proxy.service" ] || reset_software_stop kubeadm-ha-api-proxy
   reset_host
   reset_software
   reset_state

@@ -144,14 +144,14 @@ export class Site {
   }
 
   /** Creates a cluster whose encrypted backups go to the bucket. Returns the seconds that its commands took. */
-  async createCluster(project: Project, flags: string, settings: object): Promise<number> {
+  async createCluster(project: Project, flags: string, settings: object, hosts = [11, 12, 13]): Promise<number> {
     const { loadBalancer, ...options } = this.lab.config.cluster;
     const { secretAccessKey, ...copyTo } = await this.s3.startPrivate(`${this.network}1`);
     this.copyTo = { ...copyTo, secretAccessKey };
     writeFileSync(join(this.home, "s3.crt"), copyTo.caCertificate);
     writeFileSync(join(this.home, "settings.yaml"), stringify({ ...options, ...settings }));
     const started = Date.now();
-    const ssh = "--ssh admin@192.0.2.11,192.0.2.12,192.0.2.13";
+    const ssh = `--ssh admin@${hosts.map((host) => `192.0.2.${host}`)}`;
     await project.run(
       this.local(`kubeadm-ha init ${ssh} ${flags} --settings ~/settings.yaml --backup-key ~/backup.key`),
     );
@@ -203,6 +203,8 @@ export class Site {
     const started = Date.now();
     await project.run(commands.join("\n"));
     const seconds = (Date.now() - started) / 1000;
+    // Without a shared address, the first project's kubeconfig leads to the old machines.
+    if (readFileSync(project.file, "utf8").includes("nodeLocal")) await this.trust(project);
     console.log(`creation ${creation} s, recovery ${seconds} s, ratio ${(seconds / creation).toFixed(2)}`);
     await this.hasItsSecret();
     await project.isHealthy();

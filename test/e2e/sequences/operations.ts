@@ -54,7 +54,10 @@ async function issue(world: World): Promise<void> {
     world.intact,
   );
   if (status !== 0) return;
-  await poll("the new kubeconfig to work", 30, () => world.lab.kubectl([`--kubeconfig=${file}`, "get", "pods"]));
+  const context = world.cluster.loadBalancer.nodeLocal ? [`--context=${name}@prod/${world.working[0]}`] : [];
+  await poll("the new kubeconfig to work", 30, () =>
+    world.lab.kubectl([`--kubeconfig=${file}`, ...context, "get", "pods"]),
+  );
   world.credentials.push({ name, file, revoked: false });
 }
 

@@ -10,6 +10,10 @@ import { Writes } from "./writes";
 /** What keeps a machine from working. Only a replacement ends `rolled-back`. */
 export type Fault = "link-down" | "partitioned" | "off" | "manifest-moved" | "rolled-back";
 
+/** The flags of `kubeadm-ha init` for each kind of endpoint. */
+export const initFlags = { "virtual-ip": "--virtual-ip 192.0.2.10", "node-local": "" };
+export type Topology = keyof typeof initFlags;
+
 export interface Backup {
   name: string;
   writes: Set<string>;
@@ -47,13 +51,13 @@ export class World {
   snapshot?: string;
   private counter = 3;
 
-  async begin(): Promise<void> {
+  async begin(topology: Topology): Promise<void> {
     const numbers = Array.from({ length: 200 }, (_, i) => i + 1);
     await this.site.begin(numbers.flatMap((number) => [`cp-${number}`, `worker-${number}`]));
     for (const machine of await this.site.create({ "cp-1": 11, "cp-2": 12, "cp-3": 13 }))
       this.machines.set(machine.name, machine);
     this.project = this.site.project();
-    await this.site.createCluster(this.project, "--virtual-ip 192.0.2.10", {});
+    await this.site.createCluster(this.project, initFlags[topology], {});
     this.project.edit(({ cluster }) => Object.assign(cluster.backup, { keep: 100 }));
     await this.update();
   }

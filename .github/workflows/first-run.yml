@@ -62,7 +62,7 @@ jobs:
             settings=(--settings "$RUNNER_TEMP/settings.yaml")
           fi
           mkdir ../prod && cd ../prod
-          kubeadm-ha init --ssh admin@192.0.2.11,192.0.2.12,192.0.2.13 --virtual-ip 192.0.2.10 "${settings[@]}"
+          kubeadm-ha init --ssh admin@192.0.2.11,192.0.2.12,192.0.2.13 "${settings[@]}"
       - run: npm install && pulumi up --yes
         working-directory: ../prod
         timeout-minutes: 30

@@ -45,7 +45,7 @@ async function replace(old: string, name: string, host: number, prepare?: () => 
   project.edit(({ machines: { controlPlanes } }) => {
     controlPlanes[controlPlanes.findIndex((each) => each.name === old)] = machine;
   });
-  const plan = await project.run("kubeadm-ha plan");
+  const plan = await project.run("pulumi preview --json --show-sames | kubeadm-ha plan");
   const output = await project.run("pulumi up --skip-preview");
   await site.trust(project);
   await lab.on(old, "test ! -e /etc/kubeadm-ha/api-proxy && ! pgrep -f api-prox[y]/ && test ! -e /var/lib/kubeadm-ha");

@@ -107,10 +107,10 @@ export function followsReadme(name: string, { login, prepare }: Variant): void {
 
   test("repair undoes drift", async () => {
     await lab.on("cp-1", "systemctl disable --now kubelet; echo 0 >/proc/sys/net/ipv4/ip_forward");
-    await lab.on("cp-3", "sed -i '/server cp-1 /d' /etc/haproxy/haproxy.cfg");
+    await lab.on("cp-3", "sed -i '/retries 3/d' /etc/kubeadm-ha/api-proxy/haproxy.cfg");
     await cli("repair --yes");
     expect(await lab.on("cp-1", "systemctl is-active kubelet; cat /proc/sys/net/ipv4/ip_forward")).toBe("active\n1\n");
-    expect(await lab.on("cp-3", "cat /etc/haproxy/haproxy.cfg")).toContain("server cp-1 ");
+    expect(await lab.on("cp-3", "cat /etc/kubeadm-ha/api-proxy/haproxy.cfg")).toContain("retries 3");
   });
 
   test("reboot updates a machine through the proxy, and restarts it", async () => {
@@ -134,6 +134,7 @@ export function followsReadme(name: string, { login, prepare }: Variant): void {
     for (const key of ["address", "hostKey"])
       await user.run(`pulumi config set --plaintext --path 'machines.controlPlanes[0].${key}' '${machine[key]}'`);
     await user.run("pulumi config set --path cluster.protect false; pulumi up");
+    lab.trust(await user.run("kubeadm-ha kubeconfig >&2; cat kubeconfig.yaml"));
     expect((await lab.get("node", "cp-1")).status.addresses[0].address).toBe(machine.address);
     await servesLogs();
     await isHealthy();

@@ -58,8 +58,8 @@ describe("flags", () => {
     expect(readChosenSettings({ ...flags, "kubernetes-version": "v1.36.3" }).kubernetesVersion).toBe("1.36.3");
   });
 
-  test("the virtual IP is required, unless the settings have an endpoint", () => {
-    expect(() => settings("")).toThrow("--virtual-ip is missing");
+  test("without a virtual IP, every node gets a proxy, unless the settings have an endpoint", () => {
+    expect(settings("").loadBalancer).toEqual({ nodeLocal: true });
     expect(() => settings("", "192.0.2.10/24")).toThrow('"192.0.2.10/24" is not an IP address');
     expect(settings("controlPlaneEndpoint: api.example.com:6443").loadBalancer).toBeUndefined();
   });

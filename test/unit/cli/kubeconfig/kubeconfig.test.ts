@@ -7,7 +7,7 @@ import { createClient } from "../../../../cli/lib/kubeconfig/client";
 import { newCredential } from "../../../../cli/lib/kubeconfig/credential";
 import { merging, replacing, writePrivate } from "../../../../cli/lib/kubeconfig/file";
 import { revokedWarnings } from "../../../../cli/restore/revoked";
-import { kubeconfig } from "../../../../components/kubeadm/kubeconfig";
+import { kubeconfig, withNodeServers } from "../../../../components/kubeadm/kubeconfig";
 import { runCli } from "../../../support/cli";
 
 const own = (more = {}) =>
@@ -99,3 +99,27 @@ test.each([
 ])("the merge says why it refuses %j", (text, reason) =>
   expect(() => merging(fileWith(text), own(), "ci@prod")).toThrow(reason),
 );
+
+const perNode = (...hosts: number[]) =>
+  withNodeServers(
+    own(),
+    hosts.map((host) => ({ name: `cp-${host}`, host: `192.0.2.${host}` })),
+  );
+
+test("a merge has a context for each control-plane node, and drops that of a removed node", () => {
+  const first = merging(fileWith(other), perNode(1, 2, 3), "ci@prod");
+  const selected = first.replace(/^current-context: .*/m, "current-context: ci@prod/cp-1");
+  expect(createClient(selected)).toMatchObject({ server: "https://192.0.2.1:6443", tls: { servername: "kubernetes" } });
+  const second = merging(fileWith(selected), perNode(4, 2, 3), "ci@prod");
+  const own = ["ci@prod", "ci@prod/cp-2", "ci@prod/cp-3", "ci@prod/cp-4"];
+  expect(parse(second).contexts.map(({ name }) => name)).toEqual(["ops@prod", ...own]);
+  expect(parse(second).clusters.map(({ name }) => name)).toEqual(["prod", ...own]);
+  expect(createClient(second).server).toBe("https://192.0.2.4:6443");
+});
+
+test("a kubeconfig of control-plane nodes is replaced only while one of them remains", () => {
+  expect(replacing(fileWith(perNode(1, 2, 3)), perNode(4, 5, 3))).toBe(perNode(4, 5, 3));
+  expect(() => replacing(fileWith(perNode(1, 2, 3)), perNode(4, 5, 6))).toThrow("only this server");
+  const merged = fileWith(merging(fileWith(""), perNode(1, 2, 3), "ci@prod"));
+  expect(() => merging(merged, perNode(4, 5, 6), "ci@prod")).toThrow("already has");
+});

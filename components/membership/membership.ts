@@ -7,6 +7,7 @@ import { localStep } from "../remote/local-step";
 import { renderDeleteStep } from "../remote/render";
 import { childOptions } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
+import { hideConfigSecrets } from "../remote/secrets";
 import { type BundledStep, sshBundle } from "../remote/ssh-bundle";
 import { dataDeadline as deadline, type Files, stepName } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
@@ -46,8 +47,7 @@ export class Membership extends pulumi.ComponentResource {
       labels,
       taints,
       // Only the CLI reads these two inputs.
-      ...(kubelet && { kubelet }),
-      ...(extraPackages && { extraPackages }),
+      ...hideConfigSecrets({ ...(kubelet && { kubelet }), ...(extraPackages && { extraPackages }) }),
       machines: machines.map((machine) => machine.name),
     }));
     super(

@@ -84,8 +84,11 @@ function targetOfState(state: StackState, { cluster }: ClusterChoice): Target {
   const component = state.findComponent("KubeadmCluster", name);
   if (component === undefined) throw new Error(`the state has no settings for the cluster ${name}; run 'pulumi up'`);
   const options = component.inputs as Target["options"];
-  const secrets = component.secretInputs.flatMap(([key, value]) => secretTexts("cluster", { [key]: value }, undefined));
-  const pools = (state.findComponent("Roster", `${name}-roster`)?.inputs.pools ?? []) as NamedPool[];
+  const roster = state.findComponent("Roster", `${name}-roster`);
+  const secrets = [...component.secretInputs, ...(roster?.secretInputs ?? [])].flatMap(([key, value]) =>
+    secretTexts("cluster", { [key]: value }, undefined),
+  );
+  const pools = (roster?.inputs.pools ?? []) as NamedPool[];
   return {
     machines: withPools(machines, pools),
     options,

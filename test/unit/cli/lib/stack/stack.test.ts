@@ -1,7 +1,9 @@
 import { rmSync } from "node:fs";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { targetOfStack } from "../../../../../cli/lib/check/target";
 import * as ssh from "../../../../../cli/lib/ssh/ssh";
 import { readCluster } from "../../../../../cli/lib/stack/stack";
+import { secretSignature } from "../../../../../components/util/secret-signature";
 import { runCli } from "../../../../support/cli";
 import { readFixture } from "../../../../support/releases/releases";
 import { Sandbox } from "../../../../support/shell/sandbox";
@@ -41,6 +43,17 @@ describe.each(["check", "status", "reboot", "backup", "certs"])("%s", (command) 
 test("check names the flag for machines that are not in the state yet", async () => {
   selectStack();
   await expect(runCli("check")).rejects.toThrow("--ssh");
+});
+
+test("check masks the secrets in a pool's settings", async () => {
+  const secret = { [secretSignature]: "", plaintext: '"/etc/hidden.conf"' };
+  const pools = [{ machines: [], kubelet: { resolvConf: secret } }];
+  selectStack([
+    resource("KubeadmCluster", "blue"),
+    resource("Inventory", "blue-inventory", { cluster: { name: "blue", machines: [] } }),
+    { ...resource("Roster", "blue-roster"), inputs: { pools } },
+  ]);
+  expect((await targetOfStack({})).mask("/etc/hidden.conf has a loop")).toBe("[secret] has a loop");
 });
 
 test("a partly created cluster next to a complete cluster is not reported as unknown", async () => {

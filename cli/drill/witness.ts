@@ -47,7 +47,8 @@ export async function withEndpoint<Result>(
   try {
     await once(tunnelled, { path: "/version" }).catch(({ message }: Error) => {
       throw new Error(
-        `cannot reach the proxy on ${witness.name} through an SSH tunnel (${message}); check that its sshd allows TCP forwarding`,
+        `cannot reach the proxy on ${witness.name} through an SSH tunnel (${message}); ` +
+          "check that its sshd allows TCP forwarding",
       );
     });
     return await use(tunnelled);

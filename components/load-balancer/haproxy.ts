@@ -16,6 +16,7 @@ import type { Backend } from "./backend";
  */
 export function haproxyConfig(backends: Backend[], onlyAddress?: string): string {
   const bind = onlyAddress === undefined ? `:::${apiPort} v4v6` : socketAddress(onlyAddress, apiPort);
+  const servers = backends.map(({ name, address }) => `  server ${name} ${socketAddress(address, apiPort)}\n`);
   return `global
   log /dev/log local0
   user haproxy
@@ -42,7 +43,7 @@ frontend check
   default_backend control-planes
 
 backend control-planes
-${balancing("/etc/haproxy/kubernetes-ca.crt", "inter 1s downinter 500ms")}${backends.map(({ name, address }) => `  server ${name} ${socketAddress(address, apiPort)}\n`).join("")}
+${balancing("/etc/haproxy/kubernetes-ca.crt", "inter 1s downinter 500ms")}${servers.join("")}
 frontend stats
   mode http
   bind 127.0.0.1:${statsPort}
@@ -80,7 +81,8 @@ frontend kubernetes-api
 `;
 }
 
-const timeouts = `  # A machine that is gone refuses nothing. The client gets the next API server then, and has an answer within a second.
+const timeouts = `\
+  # A machine that is gone refuses nothing. The client gets the next API server then, and has an answer within a second.
   timeout connect 700ms
   # An API server asks etcd for 2 s, twice, before it says that it is not ready. That counts, and not a slow answer:
   # to be down cuts connections.

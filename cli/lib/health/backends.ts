@@ -28,7 +28,8 @@ export function proxyFindings(facts: Facts, machine: MachineFacts): Found[] {
   return [
     [
       "load-balancer-misconfigured",
-      `the proxy's list of API servers is outdated: it has ${known.join(", ") || "no entry"}; expected: ${wanted.join(", ")}`,
+      `the proxy's list of API servers is outdated: it has ${known.join(", ") || "no entry"}; ` +
+        `expected: ${wanted.join(", ")}`,
       "wait a minute, in which a node that reaches the API updates its list; otherwise run " +
         "'kubeadm-ha repair --rerun nodes --yes'",
     ],

@@ -72,7 +72,7 @@ export interface MachineReport {
   kubernetesVersion?: string;
   apiServer?: "ready" | "not ready" | "no answer";
   etcd?: "leader" | "follower" | "learner" | "slow" | "not healthy" | "no answer";
-  /** For a load balancer or a node's proxy: the number of API servers that it marks as up, and the number of its backends. */
+  /** For a load balancer or a node's proxy: the number of API servers that it marks as up, and of all its backends. */
   backends?: { up: number; all: number };
 }
 

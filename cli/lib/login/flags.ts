@@ -33,8 +33,7 @@ export const machineFlags = {
   },
   "virtual-ip": {
     value: "ADDRESS",
-    description:
-      "an unused address in their subnet, which becomes the API endpoint (default: every node runs its own proxy to the API servers)",
+    description: "an unused address in their subnet, which becomes the API endpoint (default: a proxy on every node)",
   },
   workers: { ...hosts, description: "the worker nodes (default: none, so workloads run on the control-plane nodes)" },
   "load-balancers": { ...hosts, description: "one or two load balancer machines (default: the control-plane nodes)" },

@@ -61,7 +61,8 @@ backends_follow() {
 backends_share_ready_server() {
   local address
   while read -r _ address; do
-    if grep -qF -- " $(url_host "$address"):6443" "$BACKENDS_FILE" && kube_ready_at "$address" 2>/dev/null; then return; fi
+    grep -qF -- " $(url_host "$address"):6443" "$BACKENDS_FILE" || continue
+    ! kube_ready_at "$address" 2>/dev/null || return 0
   done <"$1"
   return 1
 }

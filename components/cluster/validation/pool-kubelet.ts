@@ -14,9 +14,10 @@ export function poolKubeletProblems<Options extends Pick<ControlPlaneOptions, "k
   find: (options: Options) => Problem[],
 ): Problem[] {
   const identify = ({ path, message }: Problem): string => `${path}: ${message}`;
+  if (workerPools.every((pool) => pool.kubelet === undefined)) return [];
+  const shared = new Set(find(options).map(identify));
   return workerPools.flatMap((pool, i) => {
     if (pool.kubelet === undefined) return [];
-    const shared = new Set(find(options).map(identify));
     return find({ ...options, kubelet: mergeKubelet(options.kubelet, pool.kubelet) })
       .filter((problem) => !shared.has(identify(problem)))
       .map(({ path, message }) => ({

@@ -1,10 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { expect, onTestFinished, test } from "vitest";
-import { KubeadmCluster } from "../../../../components";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { hostKey, sshKey } from "../../../support/fixtures";
 import { recordProgram } from "../../../support/pulumi/graph";
 
 test("a pool's settings from a secret configuration key are secrets in a library's state", async () => {
+  // The stack program, which other test files run in this process, turns the library's own marking off.
+  vi.resetModules();
+  onTestFinished(() => void vi.resetModules());
+  const { KubeadmCluster } = await import("../../../../components");
   const settings = { kubelet: { resolvConf: "/etc/hidden.conf" }, extraPackages: ["hidden-agent"] };
   const machine = (host: number) => ({
     name: `node-${host}`,

@@ -4,20 +4,24 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { folder, startTerraformProvider } from "./terraform";
 
-type Schemas = Record<string, { block: object }>;
+type Schema = { block: object };
+type Schemas = { key: string; value: Schema }[];
 
 async function main(): Promise<void> {
   const call = await startTerraformProvider();
-  const all = await call<{ provider: Schemas[string] } & Record<`${"resource" | "dataSource"}Schemas`, Schemas>>(
+  const all = await call<{ provider: Schema } & Record<`${"resource" | "dataSource"}Schemas`, Schemas>>(
     "GetSchema",
     {},
   );
-  const kinds = { provider: { aws: all.provider }, resource: all.resourceSchemas, data: all.dataSourceSchemas };
+  const kinds = {
+    provider: [{ key: "aws", value: all.provider }],
+    resource: all.resourceSchemas,
+    data: all.dataSourceSchemas,
+  };
   const readable = (key: string, value: Uint8Array): unknown => (key === "type" ? `${Buffer.from(value)}` : value);
   for (const [kind, schemas] of Object.entries(kinds)) {
     mkdirSync(join(folder, kind));
-    for (const [type, { block }] of Object.entries(schemas))
-      writeFileSync(join(folder, kind, type), JSON.stringify(block, readable));
+    for (const { key, value } of schemas) writeFileSync(join(folder, kind, key), JSON.stringify(value.block, readable));
   }
   process.exit(0);
 }

@@ -5,10 +5,9 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
-import * as grpc from "@grpc/grpc-js";
-import { loadSync } from "@grpc/proto-loader";
+import { createClient } from "./reflection";
 
-/** The folder with the Terraform provider, its protocol and its schemas. */
+/** The folder with the Terraform provider and its schemas. */
 export const folder = `${process.env.KUBEADM_HA_AWS_PROVIDER}`;
 
 export type Call = <Response>(method: string, request: object) => Promise<Response>;
@@ -25,10 +24,7 @@ export async function startTerraformProvider(): Promise<Call> {
   const args = ["--pdeathsig", "KILL", join(folder, "terraform-provider-aws")];
   const child = spawn("setpriv", args, { env, stdio: ["ignore", "pipe", "ignore"] });
   const [handshake] = await once(createInterface(child.stdout), "line", { signal: AbortSignal.timeout(120_000) });
-  const protocol = loadSync(join(folder, "tfplugin5.proto"), { longs: Number, enums: String, defaults: true });
-  const Client = grpc.makeClientConstructor(protocol["tfplugin5.Provider"] as grpc.ServiceDefinition, "Provider");
-  const options = { "grpc.max_receive_message_length": -1 };
-  const client = new Client(`unix:${handshake.split("|")[3]}`, grpc.credentials.createInsecure(), options);
+  const client = await createClient(`unix:${handshake.split("|")[3]}`, "tfplugin5.Provider");
   return async (method, request) => {
     const response = await promisify(client[method]).call(client, request);
     const diagnostics: Record<"severity" | "summary" | "detail", string>[] = response.diagnostics;

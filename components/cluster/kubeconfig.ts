@@ -22,7 +22,8 @@ export async function warnOfNewServer(
   cluster: pulumi.Resource,
 ): Promise<void> {
   const before = (await previous)?.controlPlanes[0]?.address;
-  if (before === undefined || before === (await knownValue(first.address))) return;
+  // If the address fails to resolve, the resource that needs it reports the error.
+  if (before === undefined || before === (await knownValue(first.address).catch(() => before))) return;
   await pulumi.log.warn(
     `the exported kubeconfig gets a new server: the first control-plane node, ${first.name}. Export it again. A ` +
       "Kubernetes provider that uses it replaces all of its resources, unless it has a clusterIdentifier. To keep " +

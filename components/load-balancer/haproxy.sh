@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Installs and configures HAProxy on this machine. Sourced, never run.
-load load-balancer/service shell/host/packages
+load load-balancer/service shell/host/packages shell/host/reload
 
 # Installs HAProxy if it is missing, and validates the new configuration.
 haproxy_prepare() {
   if ! { command -v haproxy && command -v socat; } >/dev/null; then packages_install haproxy socat; fi
   service_allow haproxy_connect_any "HAProxy from connecting to port 6443"
-  service_configure haproxy "$INPUT/ca.crt" /etc/haproxy/kubernetes-ca.crt
+  reload_configure haproxy "$INPUT/ca.crt" /etc/haproxy/kubernetes-ca.crt
   logged load-balancer haproxy -c -f "$INPUT/haproxy.cfg" ||
     fail "HAProxy $(haproxy -v | awk '{ print $3; exit }') rejects the configuration; nothing was changed" \
       "HAProxy 2.2 or later" "use a newer release of the operating system, or set cluster.loadBalancer.kind: nginx"
@@ -28,7 +28,7 @@ haproxy_refuse_other_ca() {
 }
 
 haproxy_run() {
-  service_configure haproxy "$INPUT/haproxy.cfg" /etc/haproxy/haproxy.cfg
+  reload_configure haproxy "$INPUT/haproxy.cfg" /etc/haproxy/haproxy.cfg
   write_if_changed "$INPUT/down-state" /etc/haproxy/down-state || true
   # Every HAProxy start resets its server state file to "all backends down", because the old state may be out of date.
   cat >"$INPUT/haproxy.service.conf" <<'UNIT'

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs and configures keepalived, which manages the virtual IP on this machine. Sourced, never run.
 load load-balancer/service load-balancer/vrrp-owner load-balancer/members-service shell/host/virtual-ip
-load shell/host/packages
+load shell/host/packages shell/host/reload
 
 # The addresses of the running peers that this update removes.
 keepalived_former=()
@@ -30,7 +30,7 @@ keepalived_run() {
   fi
   logged load-balancer keepalived_accepts "$INPUT/keepalived.whole" ||
     fail "$(keepalived --version 2>&1 | head -n 1) rejects the configuration; nothing was changed"
-  service_configure keepalived "$INPUT/keepalived.whole" /etc/keepalived/keepalived.conf 0600
+  reload_configure keepalived "$INPUT/keepalived.whole" /etc/keepalived/keepalived.conf 0600
   # Wait for the machine's own address at boot: keepalived looks for it only once, and never works if it appears later.
   cat >"$INPUT/keepalived.service.conf" <<UNIT
 [Unit]
@@ -83,7 +83,7 @@ keepalived_be_equal() {
   grep -qx '  priority 101' "$config" || return 0
   while ! virtual_ip_is_here "$1" && keepalived_former_may_hold "$@" && [ "$SECONDS" -lt "$end" ]; do sleep 0.2; done
   sed -i 's/^  priority 101$/  priority 100/' "$config"
-  service_configure keepalived "$config" /etc/keepalived/keepalived.conf 0600
+  reload_configure keepalived "$config" /etc/keepalived/keepalived.conf 0600
   service_run keepalived
 }
 

@@ -14,7 +14,7 @@ set -euo pipefail
 
 # shellcheck source=components/shell/load.sh
 . "$(dirname "$0")/../shell/load.sh"
-load shell/host/original-files load-balancer/service load-balancer/members-service
+load shell/host/original-files load-balancer/service load-balancer/members-service shell/host/reload
 
 # still_owner NAME [VIRTUAL-ADDRESS]: succeeds if the file $SERVICE_OWNER still describes the load balancer that is
 # being removed. In kubeadm-ha 0.1, that file contained only the name.
@@ -37,7 +37,7 @@ put_back() {
     /var/lib/haproxy/server-state
   original_restore /etc/haproxy /etc/nginx /etc/keepalived "$SERVICE_SYSCTL" "$MEMBERS_UNIT"
   for service in "${SERVICE_ALL[@]}"; do
-    rm -f "$(service_not_loaded "$service")"
+    rm -f "$(reload_marker "$service")"
     original_restore "$(dirname "$(service_drop_in "$service")")" "$ORIGINAL_WANTED/$service.service"
   done
 }

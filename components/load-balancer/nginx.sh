@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs and configures NGINX on this machine. Sourced, never run.
-load load-balancer/service shell/host/packages shell/host/selinux-mode
+load load-balancer/service shell/host/packages shell/host/selinux-mode shell/host/reload
 
 # Installs NGINX and its stream module if they are missing, validates the new configuration, and allows its ports in
 # SELinux.
@@ -33,7 +33,7 @@ nginx_allow_ports() {
 }
 
 nginx_run() {
-  service_configure nginx "$INPUT/nginx.conf" /etc/nginx/nginx.conf
+  reload_configure nginx "$INPUT/nginx.conf" /etc/nginx/nginx.conf
   cat >"$INPUT/nginx.service.conf" <<'UNIT'
 [Unit]
 StartLimitIntervalSec=0

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Manages the systemd services of the load balancer, which come from distribution packages. Sourced, never run.
 load shell/host/packages shell/host/original-files shell/host/selinux-mode shell/host/priority shell/host/unit
+load shell/host/reload
 
 # A file that identifies the Pulumi component that owns this load balancer. It has four lines: the machine's name, its
 # instance ID, the virtual IP (or an empty line), and the URN of the component.
@@ -24,21 +25,6 @@ service_drop_in() {
   echo "/etc/systemd/system/$1.service.d/kubeadm-ha.conf"
 }
 
-# Prints the path of a file that exists while the service has not yet loaded its changed configuration. If the script is
-# interrupted before the reload, the next run finds this file and reloads the service.
-service_not_loaded() {
-  echo "$STATE/$1.not-loaded"
-}
-
-# service_configure SERVICE SOURCE TARGET [MODE]: writes a configuration file, and marks the service for a reload if the
-# content changes.
-service_configure() {
-  local service=$1
-  shift
-  cmp -s "$1" "$2" || { mkdir -p "$STATE" && touch "$(service_not_loaded "$service")"; }
-  write_if_changed "$@" || true
-}
-
 # service_allow BOOLEAN WHAT: enables an SELinux boolean that lets a service connect to more ports. WHAT completes the
 # error message "SELinux on HOST prevents …".
 service_allow() {
@@ -56,12 +42,12 @@ service_run() {
   if ! systemctl is-active --quiet "$service"; then
     logged load-balancer systemctl start "$service" ||
       fail "$service did not start on $(hostname)" "" "check 'journalctl -u $service' on that machine"
-  elif [ -e "$(service_not_loaded "$service")" ]; then
+  elif [ -e "$(reload_marker "$service")" ]; then
     "${2:-true}"
     logged load-balancer systemctl reload "$service" ||
       fail "$service did not reload on $(hostname)" "" "check 'journalctl -u $service' on that machine"
   fi
-  rm -f "$(service_not_loaded "$service")"
+  rm -f "$(reload_marker "$service")"
 }
 
 # service_disable SERVICE: stops and disables the service, if kubeadm-ha manages it.

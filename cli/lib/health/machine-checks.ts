@@ -86,12 +86,8 @@ function units(facts: Facts, { role }: Listed, machine: MachineFacts): Found[] {
     // problem.
     const isHelper = name.startsWith("kubeadm-ha") && name !== proxyService;
     // The load balancer on a control-plane node is not a cause of that node's other problems either.
-    const isBalancer = role === "control-plane" && ["haproxy", "keepalived"].includes(name);
-    const ownKind = isHelper
-      ? "helper-service-down"
-      : isBalancer || name === proxyService
-        ? "load-balancer-down"
-        : undefined;
+    const isBalancer = name === proxyService || (role === "control-plane" && ["haproxy", "keepalived"].includes(name));
+    const ownKind = isHelper ? "helper-service-down" : isBalancer ? "load-balancer-down" : undefined;
     const stopped = ownKind ?? "service-stopped";
     const failed = ownKind ?? "service-failed";
     // A failed backup is reported separately, with the error that the backup recorded.

@@ -1,15 +1,13 @@
 #!/usr/bin/env bash
 # Maintains the list of API servers that this node's proxy uses (loadBalancer.nodeLocal). Sourced, never run.
 # A list has one line "NAME ADDRESS" for each configured control-plane node.
-load shell/kube/api
+load shell/kube/api shell/host/reload
 
 BACKENDS_SERVICE=kubeadm-ha-api-proxy
 BACKENDS_HOME=/etc/kubeadm-ha/api-proxy
 BACKENDS_FILE=$BACKENDS_HOME/servers.cfg
 # The Unix time at which the installed list was current.
 BACKENDS_TIME=$STATE/backends-time
-# Exists until the proxy has loaded a changed file, so that the next run completes an interrupted change.
-BACKENDS_CHANGED=$STATE/backends-changed
 
 # Makes this process wait for any other change to the proxy. The lock is released when the process exits.
 backends_lock() {
@@ -29,20 +27,19 @@ backends_render() {
 
 # backends_place SOURCE NAME: installs one of the proxy's files.
 backends_place() {
-  cmp -s "$1" "$BACKENDS_HOME/$2" || : >"$BACKENDS_CHANGED"
-  write_if_changed "$1" "$BACKENDS_HOME/$2" || true
+  reload_configure "$BACKENDS_SERVICE" "$1" "$BACKENDS_HOME/$2"
 }
 
 # backends_apply LIST TIME: makes the proxy use LIST, and starts the proxy if it is stopped. Call backends_lock first.
 backends_apply() {
   backends_render "$1" >"$INPUT/servers.cfg"
   backends_place "$INPUT/servers.cfg" servers.cfg
-  if [ -e "$BACKENDS_CHANGED" ] || ! systemctl is-active --quiet "$BACKENDS_SERVICE"; then
+  if [ -e "$(reload_marker "$BACKENDS_SERVICE")" ] || ! systemctl is-active --quiet "$BACKENDS_SERVICE"; then
     logged load-balancer systemctl reload-or-restart "$BACKENDS_SERVICE" ||
       fail "$BACKENDS_SERVICE did not load its configuration on $(hostname)" "" \
         "check 'journalctl -u $BACKENDS_SERVICE' on that machine"
   fi
-  rm -f "$BACKENDS_CHANGED"
+  rm -f "$(reload_marker "$BACKENDS_SERVICE")"
   echo "$2" >"$BACKENDS_TIME"
 }
 

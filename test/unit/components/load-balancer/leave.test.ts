@@ -24,8 +24,8 @@ function machine(lines: string) {
 }
 
 const haproxy = `write_if_changed "$INPUT/owner" "$SERVICE_OWNER"; original_save_enabled haproxy
-  service_configure haproxy "$INPUT/ca.crt" /etc/haproxy/kubernetes-ca.crt
-  service_configure haproxy "$INPUT/haproxy.cfg" /etc/haproxy/haproxy.cfg
+  reload_configure haproxy "$INPUT/ca.crt" /etc/haproxy/kubernetes-ca.crt
+  reload_configure haproxy "$INPUT/haproxy.cfg" /etc/haproxy/haproxy.cfg
   write_if_changed "$INPUT/haproxy.service.conf" "$(service_drop_in haproxy)"
   mkdir -p /var/lib/haproxy; echo x >/var/lib/haproxy/server-state
   mkdir -p /etc/keepalived; write_if_changed "$INPUT/keepalived.conf" /etc/keepalived/keepalived.conf 0600`;

@@ -28,10 +28,21 @@ current_database() {
 # Prints the member's revision, or nothing if it is unknown. etcdutl would wait for the file lock of a running etcd.
 current_revision() {
   local status
-  status=$(etcd_ctl --command-timeout=3s endpoint status --write-out=json 2>/dev/null) ||
+  if status=$(etcd_ctl --command-timeout=3s endpoint status --write-out=json 2>/dev/null) ||
     status=$([ -f "$(current_database)" ] && flock -n -s "$(current_database)" \
-      timeout 120 etcdutl snapshot status "$(current_database)" --write-out=json 2>/dev/null) || return 0
-  [[ ! $status =~ \"revision\":([0-9]+) ]] || echo "${BASH_REMATCH[1]}"
+      timeout 120 etcdutl snapshot status "$(current_database)" --write-out=json 2>/dev/null); then
+    [[ ! $status =~ \"revision\":([0-9]+) ]] || echo "${BASH_REMATCH[1]}"
+  else
+    current_revision_in_metrics
+  fi
+}
+
+# A member that has started without a quorum answers no client, but serves its metrics.
+current_revision_in_metrics() {
+  local urls
+  urls=$(pods_etcd_flag listen-metrics-urls)
+  [ -z "$urls" ] || curl -q -fsS --noproxy '*' --max-time 3 "${urls%%,*}/metrics" 2>/dev/null |
+    awk '$1 == "etcd_debugging_mvcc_current_revision" { printf "%.0f\n", $2 }' || true
 }
 
 # Prints the directory of the archives, or its nearest parent that exists.

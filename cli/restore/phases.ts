@@ -25,6 +25,7 @@ export const phases = [
   "start-controllers",
   "verify",
   "list-addons",
+  "revision",
   "check-undo",
   "undo",
   "clean-up",

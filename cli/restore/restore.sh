@@ -32,6 +32,7 @@
 #
 # Other phases:
 #
+#   restore.sh revision           print the etcd revision of this member, if it can be read
 #   restore.sh check-undo ROLE COMPONENT…
 #                                 fail if the restore can no longer be undone; print "stopped" if a restore was started
 #   restore.sh undo               return to the state before the restore, if no API server has served the restored data
@@ -340,6 +341,10 @@ phase_list_addons() {
     -o 'jsonpath=flannel {.metadata.annotations.kubeadm-ha/revision}{"\n"}'
 }
 
+phase_revision() {
+  current_revision
+}
+
 phase_check_undo() {
   [ ! -e "$SERVED" ] ||
     fail "the restore cannot be undone, because the API server on $(hostname) has served the restored data" "" \
@@ -388,7 +393,7 @@ phase_clean_up() {
 }
 
 main() {
-  [ "$1" = inspect ] || (umask 077 && mkdir -p "$RESTORE")
+  [[ $1 == inspect || $1 == revision ]] || (umask 077 && mkdir -p "$RESTORE")
   PATH+=:$RESTORE/bin
   "phase_${1//-/_}" "${@:2}"
 }

@@ -1,24 +1,22 @@
 import { randomUUID } from "node:crypto";
 import { statSync } from "node:fs";
 import type { ListedCluster, ListedMachine } from "../../components/remote/inventory";
-import { dataDeadline } from "../../components/remote/step-kinds";
 import { docs } from "../../components/util/manual";
 import { joinNames } from "../../components/util/text";
 import { decryptedPath } from "../lib/backups/decrypt";
 import { localBackup } from "../lib/backups/locate";
 import type { FlagValues } from "../lib/command";
-import { type EtcdFacts, isReachable } from "../lib/health/facts";
-import { collectFacts } from "../lib/health/machines";
 import { say } from "../lib/output";
 import { requireEtcdMachines } from "../lib/roles";
-import { failures, runOrThrow } from "../lib/ssh/run-step";
+import { failures } from "../lib/ssh/run-step";
 import { type ClusterChoice, readCluster } from "../lib/stack/stack";
 import type { restore } from "./command";
 import { compareWithBackup, saveCurrentData, undoAdvice } from "./current-data";
-import { findLostMachines, initialCluster, requireSurvivor } from "./members";
+import { findLostMachines, initialCluster } from "./members";
 import { affectedMachines, phase, rollBackMachines, succeed, tryPhase, undo } from "./phases";
 import { reapply } from "./reapply";
 import { revokedWarnings } from "./revoked";
+import { recoverFromSurvivor } from "./survivor";
 import { upload } from "./upload";
 
 type Flags = FlagValues<typeof restore.flags>;
@@ -29,46 +27,10 @@ export async function runRestore(flags: Flags, [file]: string[]): Promise<number
     throw new Error("expected exactly one of: a backup, --survivor or --undo; see 'kubeadm-ha restore --help'");
   const cluster = await readCluster(flags);
   const members = requireEtcdMachines(cluster);
-  if (flags.survivor !== undefined) return survive(members, flags.survivor);
+  if (flags.survivor !== undefined) return recoverFromSurvivor(members, flags.survivor, flags.yes);
   if (flags.undo) return undo(cluster.machines, members);
   const path = decryptedPath(await localBackup(file, cluster), flags["backup-key"] ?? flags.identity);
   return restoreBackup(cluster, path, flags);
-}
-
-async function survive(members: ListedMachine[], name: string): Promise<number> {
-  const survivor = members.filter((machine) => machine.name === name);
-  if (survivor.length === 0)
-    throw new Error(`"${name}" does not run an etcd member; expected one of: ${joinNames(members)}`);
-  await requireSurvivor(survivor[0], members);
-  await requireLostQuorum(members, name);
-  say(`restarting etcd with ${name} as its only member`);
-  await runOrThrow(survivor, { kind: "survive", deadline: dataDeadline, verbose: true });
-  say(`etcd is recovered; now replace the other machines with 'pulumi up' (see ${docs}/recovery.md)`);
-  return 0;
-}
-
-/** Fails if etcd still has quorum. The other members may have newer data, which the recovery would discard. */
-async function requireLostQuorum(members: ListedMachine[], survivor: string): Promise<void> {
-  const found = await collectFacts(members);
-  const etcdOf = ({ name }: ListedMachine): EtcdFacts | undefined => {
-    const facts = found[name];
-    return isReachable(facts) ? facts.etcd : undefined;
-  };
-  // After an interrupted recovery, the survivor can already be the only member, and therefore its own leader.
-  const checked = members.filter((machine) => machine.name !== survivor || etcdOf(machine)?.members.length !== 1);
-  const healthy = checked.filter((machine) => etcdOf(machine)?.healthy);
-  if (healthy.length > 0)
-    throw new Error(
-      `etcd still has quorum (healthy members: ${joinNames(healthy)}); replace the lost machines with 'pulumi up' ` +
-        "instead; nothing was changed",
-    );
-  // An overloaded member fails its health check even with quorum. A leader without quorum steps down within seconds.
-  const withLeader = checked.filter((machine) => (etcdOf(machine)?.leader ?? "0") !== "0");
-  if (withLeader.length > 0)
-    throw new Error(
-      `etcd still has a leader according to ${joinNames(withLeader)}, so it may only be overloaded; run ` +
-        "'kubeadm-ha status', and power off any machine that is permanently broken; nothing was changed",
-    );
 }
 
 /**

@@ -93,6 +93,14 @@ test("recovery from one survivor requires a lost quorum, and removed members exi
   await mustRun(hasLeader);
   await mustRun("pkill -9 -f 'name=etcd-[23] '");
   expect((await on(hasLeader)).status).toBe(1);
+  const revision = await mustRun(step("restore.sh revision"));
+  expect(revision).toMatch(/^[1-9]\d*\n$/);
+  await mustRun("systemctl stop etcd");
+  expect(await mustRun(step("restore.sh revision"))).toBe(revision);
+  // After a restart without a quorum, the member answers no client.
+  await mustRun("systemctl start --no-block etcd");
+  await poll("etcd's metrics", 60, () => mustRun("curl -fsS http://127.0.0.1:2381/metrics >/dev/null"));
+  expect(await mustRun(step("restore.sh revision"))).toBe(revision);
   await mustRun(step("survive.sh"));
   expect(await mustRun(`${etcd} get late --print-value-only`)).toBe("1\n");
   await mustRun("for n in 2 3; do setsid bash /t/etcd.sh member $n >/dev/null 2>&1 </dev/null & done");

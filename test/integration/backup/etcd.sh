@@ -23,7 +23,7 @@ begin() {
   sign server
   sign healthcheck-client
   printf '  --%s \\\n' name=etcd-1 data-dir=/var/lib/etcd-1 quota-backend-bytes=16777216 \
-    initial-advertise-peer-urls=https://127.0.0.1:2380 >/etc/systemd/system/etcd.service
+    listen-metrics-urls=http://127.0.0.1:2381 initial-advertise-peer-urls=https://127.0.0.1:2380 >/etc/systemd/system/etcd.service
   # systemd is not running, so a stand-in for systemctl starts and stops etcd-1.
   cat >/usr/local/bin/systemctl <<'STAND_IN'
 #!/bin/bash
@@ -52,6 +52,7 @@ member() {
   exec etcd --name="etcd-$1" --data-dir="/var/lib/etcd-$1" --quota-backend-bytes=16777216 \
     --listen-client-urls="$own:2379" --advertise-client-urls="$own:2379" --listen-peer-urls="$own:2380" \
     --initial-advertise-peer-urls="$own:2380" --client-cert-auth --peer-client-cert-auth \
+    --listen-metrics-urls="http://127.0.0.$1:2381" \
     --initial-cluster=etcd-1=https://127.0.0.1:2380,etcd-2=https://127.0.0.2:2380,etcd-3=https://127.0.0.3:2380 \
     --cert-file=$PKI/server.crt --key-file=$PKI/server.key --trusted-ca-file=$PKI/ca.crt \
     --peer-cert-file=$PKI/server.crt --peer-key-file=$PKI/server.key --peer-trusted-ca-file=$PKI/ca.crt \

@@ -1,4 +1,6 @@
-import { expect, test } from "vitest";
+import { isDeepStrictEqual } from "node:util";
+import { describe, expect, test, vi } from "vitest";
+import * as prompt from "../../../../cli/lib/prompt";
 import { manifests, RestorableCluster, unit } from "../../../support/shell/restorable-cluster";
 
 const filesOf = ({ machines }: RestorableCluster) => Object.values(machines).map((machine) => machine.files());
@@ -100,6 +102,37 @@ test("--survivor recovers if another member runs without a leader", async () => 
   const { status, output } = await cluster.restore("--survivor", "cp-1");
   expect(status, output).toBe(0);
   expect(output).toContain("is now the only etcd member");
+});
+
+describe("--survivor without --yes", () => {
+  async function recover(terminal: boolean, answer: boolean, ...flags: string[]) {
+    const cluster = new RestorableCluster();
+    cluster.setData("cp-2", 620, "newer", "alone");
+    cluster.unreachable = ["cp-3"];
+    vi.spyOn(prompt, "isTerminal").mockReturnValue(terminal);
+    const confirm = vi.spyOn(prompt, "confirm");
+    let questions = 0;
+    confirm.mockImplementation(async () => ++questions > 0 && answer);
+    const before = filesOf(cluster);
+    const result = await cluster.restore("--survivor", "cp-1", ...flags);
+    return { ...result, questions, isChanged: !isDeepStrictEqual(filesOf(cluster), before) };
+  }
+
+  test("shows the revisions, and changes nothing if the user declines", async () => {
+    const { output, ...result } = await recover(true, false);
+    expect(result, output).toEqual({ status: 2, questions: 1, isChanged: false });
+    expect(output).toMatch(/cp-1 +500\ncp-2 +620\ncp-3 +unreachable\nwarning: cp-1 has older data than cp-2/);
+  });
+
+  test.each([
+    ["the user agrees", true, [], 1],
+    ["there is no terminal", false, [], 0],
+    ["--yes is added", true, ["--yes"], 0],
+  ])("recovers if %s", async (_, terminal, flags, questions) => {
+    const { output, ...result } = await recover(terminal, questions > 0, ...flags);
+    expect(result, output).toMatchObject({ status: 0, questions });
+    expect(output).toContain("is now the only etcd member");
+  });
 });
 
 test("--undo is refused if a stopped manifest was moved away", { timeout: 180_000 }, async () => {

@@ -32,6 +32,7 @@ import { refuseProblems } from "../util/errors";
 import type { Problem } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
 import { backupFiles, withoutSecretOptions } from "./backup";
+import { announceDisruptions } from "./disruptions";
 import { etcdOnMachines } from "./etcd";
 import { Guard } from "./guard";
 import { backupProblems } from "./validation/backup";
@@ -142,7 +143,11 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     const validated = checkDeferredOptions(title, options, findProblems);
     const protect = isProtected(title, options.protect, opts);
     const guard = new Guard(`${name}-etcd`, { ...wanted, title, paths, validated, protect }, this);
-    const parent = pulumi.mergeOptions(childOptions(this, opts), { dependsOn: guard.passed });
+    const passed = guard.passed.then(async (resources) => {
+      await announceDisruptions({ name, controlPlanes: [], etcdMachines: machines }, this);
+      return resources;
+    });
+    const parent = pulumi.mergeOptions(childOptions(this, opts), { dependsOn: passed });
     const { cluster, certificates, members, rollout } = etcdOnMachines(
       name,
       {

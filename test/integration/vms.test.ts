@@ -62,6 +62,13 @@ test("a preview refuses to replace two control-plane nodes", async () => {
   await expect(library.preview({ machines }, ...flags)).rejects.toThrow("keeps 1 of the 3 current control-plane nodes");
 });
 
+test("a preview names the machine whose VM is replaced", async () => {
+  const printed = await library.preview({ machines }, "--replace", "**:Command::w-2");
+  expect([...new Set(printed.match(/\S+ will be .*/g))]).toEqual([
+    "w-2 will be drained and deleted, because a new machine replaces it",
+  ]);
+});
+
 test("a new revision is planned in order, and an update alone replaces nothing", async () => {
   const printed = await library.up({ machines, image: "b", revision: "b" });
   expect(printed).toContain(`run 'kubeadm-ha replace': ${names.join(", ")}`);

@@ -7,6 +7,7 @@ import { isProtected } from "../../remote/lifecycle";
 import type { Removals } from "../../remote/run-on-delete";
 import { seconds } from "../../util/duration";
 import { checkDepartures } from "../departures";
+import { announceDisruptions } from "../disruptions";
 import { type Endpoint, resolveEndpoint } from "../endpoint";
 import { createClusterGuard, type Guard, type GuardedSpec, type StackContext } from "../guard";
 import { warnOfUnsetInstall } from "../install-warning";
@@ -54,6 +55,10 @@ export function checkChanges(
     void warnOfNewServer(guard.previous, spec.controlPlanes, component);
   const rotation = checkRotation(guarded, guard, component);
   const passed = rotation.then((found) => found?.checks ?? []);
+  const { name, controlPlanes, workerPools, loadBalancers, etcdMachines } = spec;
+  const { kubernetesVersion } = spec.options;
+  const machines = { name, kubernetesVersion, controlPlanes, workerPools, loadBalancers, etcdMachines };
+  const announced = passed.then(() => announceDisruptions(machines, component));
   return {
     ...guarded,
     component,
@@ -63,7 +68,7 @@ export function checkChanges(
     rotation,
     etcdTag: guard.etcdTag(),
     drainTimeout,
-    volumesChecked: passed.then(() => checkDepartures(spec, component)),
+    volumesChecked: announced.then(() => checkDepartures(spec, component)),
     opts: { parent: component, dependsOn: passed },
   };
 }

@@ -228,7 +228,7 @@ export class VmGuard implements Participant {
     const { machine } = this.args;
     const restart = await this.restart;
     void restart.begin();
-    if (pulumi.runtime.isDryRun()) return;
+    if (pulumi.runtime.isDryRun()) return this.announceStop();
     const route = await this.findRoute();
     if (route === undefined)
       throw new Error(`the state has no address of ${machine}; run 'pulumi up' without this change first`);
@@ -236,6 +236,12 @@ export class VmGuard implements Participant {
     if (cluster && !(await hasStandby(cluster, machine)) && !(await this.isDownNow()))
       throw new Error(`no other load balancer is ready to take over from ${machine}; run 'kubeadm-ha status'`);
     await restart.drain(machine, route, () => this.isDownNow());
+  }
+
+  private async announceStop(): Promise<void> {
+    const role = (await this.candidate)?.role;
+    const drained = role === "control-plane" || role === "worker" ? "drained, " : "";
+    await pulumi.log.warn(`${this.args.machine} will be ${drained}stopped and started, because its VM changes`);
   }
 
   private async conclude(isDone?: Promise<boolean>): Promise<Outcome> {

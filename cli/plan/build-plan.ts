@@ -109,7 +109,9 @@ function clusterPlan(owner: string, parts: Parts, preview: Preview): ClusterPlan
     ...(kind === "KubeadmCluster" && { api: predictApi({ steps, events, slots, etcd, understood, complete }) }),
     drained: listDrained(events, slots),
     ...(version && { version }),
-    configured: changedSettings(component, components).filter((path) => !version || path !== versionKey),
+    configured: [...changedSettings(component, components), ...changedLabels(components, events, slots)].filter(
+      (path) => !version || path !== versionKey,
+    ),
     events: events.map((event, i) => ({ ...event, etcd: etcd[i] })),
     unknown,
     ...(replacements.length > 0 && { replacements }),
@@ -148,6 +150,19 @@ function changedSettings(cluster: Component | undefined, components: Component[]
     return former ? differing(settingsOf(former), settingsOf(pool), `pool ${pool.name}`) : [];
   });
   return [...differing(cluster.before.inputs, cluster.after.inputs), ...pools];
+}
+
+/** Returns the paths of the changed labels of machines that stay. A state of release 0.5 lacks the old labels. */
+function changedLabels(components: Component[], events: Event[], slots: Slot[]): string[] {
+  const roster = components.find(({ urn }) => classOf(urn) === "Roster");
+  if (!roster?.before || !roster.after || !events.some(({ action }) => action === "settle")) return [];
+  const [before, after] = [roster.before, roster.after].map(
+    ({ inputs }) => ({ ...(inputs.labels as object) }) as Record<string, unknown>,
+  );
+  const moving = slots.filter((slot) => slot.before !== slot.after).map(({ machine }) => machine);
+  return Object.keys({ ...before, ...after })
+    .filter((machine) => !moving.includes(machine))
+    .flatMap((machine) => differing(before[machine], after[machine], `machine ${machine}.labels`));
 }
 
 /** A worker pool, as it appears in the inputs of the component that reconciles Node labels and taints. */

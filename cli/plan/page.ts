@@ -126,11 +126,16 @@ function buildRows(events: ClusterPlan["events"]): string[][] {
     ["", "action", "machines", ...(counted ? voterColumns : [])],
     ...events.map(({ action, machines, files, addons, etcd }, i) => [
       `${i + 1}`,
-      `${actions[action].says}${namesText(": ", addons)}${namesText(". Changed files: ", files)}`,
+      `${actions[action].says}${namesText(": ", addons)}${namesText(". Changed files: ", withoutHashes(files))}`,
       machinesText(machines),
       ...(etcd ? formatVoters(etcd) : []),
     ]),
   ];
+}
+
+/** A file whose name has a hash of its content appears twice, under its old name and under its new name. */
+function withoutHashes(files: string[]): string[] {
+  return [...new Set(files.map((file) => file.replace(/-[0-9a-f]{12}(?=\.\w+$)/, "")))];
 }
 
 function namesText(prefix: string, names: string[] = []): string {

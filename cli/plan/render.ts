@@ -1,5 +1,5 @@
-import { columns } from "../lib/output";
 import type { Block } from "./page";
+import { wrapTable, wrapText } from "./wrap";
 
 /** Formats the output of `kubeadm-ha plan` as GitHub Flavored Markdown. */
 export function markdown(page: Block[]): string {
@@ -14,16 +14,18 @@ function renderMarkdown(block: Block): string {
   return [lines[0], `|${"---|".repeat(block.rows[0].length)}`, ...lines.slice(1)].join("\n");
 }
 
-/** Formats the output of `kubeadm-ha plan` as plain text for a terminal. */
-export function table(page: Block[]): string {
-  return `${page.map(renderPlain).join("\n\n")}\n`;
+/** Formats the output of `kubeadm-ha plan` as plain text, for a terminal with `width` columns. */
+export function table(page: Block[], width = Number.POSITIVE_INFINITY): string {
+  return `${page.map((block) => renderPlain(block, width).join("\n")).join("\n\n")}\n`;
 }
 
-function renderPlain(block: Block): string {
-  if ("heading" in block) return block.heading.replaceAll("`", "").toUpperCase();
-  if ("bold" in block) return `! ${block.bold.replaceAll("`", "")}`;
-  if ("text" in block) return block.text.replaceAll("`", "");
-  return columns(block.rows.map((row) => row.map((cell) => cell.replaceAll("`", ""))))
-    .map((line) => line.trimEnd())
-    .join("\n");
+const plain = (text: string): string => text.replaceAll("`", "");
+
+function renderPlain(block: Block, width: number): string[] {
+  if ("heading" in block) return wrapText(plain(block.heading).toUpperCase(), width);
+  if ("bold" in block) return wrapText(plain(block.bold), width - 2).map((line) => `! ${line}`);
+  if ("text" in block) return wrapText(plain(block.text), width);
+  const rows = block.rows.map((row) => row.map(plain));
+  // The column after the row's number has the longest texts.
+  return wrapTable(rows, width, 1);
 }

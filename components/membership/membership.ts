@@ -50,12 +50,16 @@ export class Membership extends pulumi.ComponentResource {
       ...hideConfigSecrets({ ...(kubelet && { kubelet }), ...(extraPackages && { extraPackages }) }),
       machines: machines.map((machine) => machine.name),
     }));
-    super(
-      "kubeadm-ha:index:Roster",
-      name,
-      { controlPlanes: controlPlanes.map((machine) => machine.name), pools: members, ...(voters ? {} : { voters }) },
-      opts,
-    );
+    const labeled = [...controlPlanes, ...pools.flatMap(({ machines }) => machines)].filter(({ labels }) => labels);
+    const labels = hideConfigSecrets(Object.fromEntries(labeled.map((machine) => [machine.name, machine.labels])));
+    const inputs = {
+      controlPlanes: controlPlanes.map((machine) => machine.name),
+      pools: members,
+      ...(!voters && { voters }),
+      // Only `kubeadm-ha plan` reads this input.
+      ...(labeled.length > 0 && { labels }),
+    };
+    super("kubeadm-ha:index:Roster", name, inputs, opts);
     const workers = members.flatMap(({ machines }) => machines);
     const files = nodeFiles(controlPlanes, pools, schedulable);
     const departed = removeControlPlanes(name, args, childOptions(this, opts));

@@ -43,6 +43,8 @@ export interface RunOnArgs<Kind extends StepKind> {
   replaceOn?: pulumi.Input<string>[];
   /** Values to add to the Command's default `triggers`. The script runs again when one of them changes. */
   also?: pulumi.Input<string>[];
+  /** Text for the comment in the command line. A preview shows its old and new value, but a change reruns nothing. */
+  comment?: Promise<string>;
 }
 
 /**
@@ -64,14 +66,17 @@ export function runOn<Kind extends StepKind>(
   const { id, script } = stepKinds[kind];
   const sources = shellSources(script);
   const { user = "root" } = args.machine.ssh;
-  const line = (user: string): string =>
-    commandLine(user, args.deadline, [script, ...args.args], sourcesFingerprint(sources));
+  const line = (user: string, comment = ""): string =>
+    commandLine(user, args.deadline, [script, ...args.args], `${sourcesFingerprint(sources)} ${comment}`.trim());
   const tracked: StepInput<never> = args.input;
   const instanceId = instanceOf(args.machine);
   const name = stepName(kind, component, args.machine.name);
   const inputs: remote.CommandArgs = {
     connection: buildConnection(args.machine),
-    create: typeof user === "string" ? line(user) : pulumi.output(user).apply(line),
+    create:
+      typeof user === "string" && args.comment === undefined
+        ? line(user)
+        : pulumi.all([user, args.comment]).apply((parts) => line(...parts)),
     // Calling `secret` before `apply`, instead of after it, saves one Output per Command in a large stack.
     stdin: pulumi.secret([tracked, args.untracked, instanceId] as const).apply(([files, untracked, instanceId]) => {
       const { deadline, installs } = args;

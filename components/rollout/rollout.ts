@@ -11,8 +11,10 @@ import { runOnAny } from "../remote/run-on-any";
 import { dataDeadline, type Files, type InputName, type ResourceKind, type StepKind } from "../remote/step-kinds";
 import type { ManagedMachine } from "../remote/takeovers";
 import { secretFingerprint } from "../util/fingerprint";
+import { knownValue } from "../util/sdk-internals";
 import { pkiFiles, prefixPaths } from "../util/shell-words";
 import { trackPoolSettings } from "./pool-settings";
+import { renderRestartHashes } from "./restart-hashes";
 import { computeRevision, identifyInput } from "./revision";
 
 type PemFiles = pulumi.Input<Files>;
@@ -166,10 +168,17 @@ function update<Kind extends StepKind>(
   return planBatches(machines, group.maxUnavailable).reduce((previous: Options, batch): Options => {
     const steps = batch.map(({ machine, files: input, poolPatch }) => {
       const also = [tokenOf(machine.name, poolPatch), ...group.also];
-      return runOn(kind, name, { machine, args: [machine.name, ...group.args], input, also, ...common }, previous);
+      const comment = kind === "updateControlPlane" ? describeSettings(input) : undefined;
+      const args = [machine.name, ...group.args];
+      return runOn(kind, name, { machine, args, input, also, comment, ...common }, previous);
     });
     return { parent, dependsOn: steps };
   }, after);
+}
+
+async function describeSettings(files: pulumi.OutputInstance<Files>): Promise<string> {
+  const text = await knownValue(files.apply((all) => all["kubeadm.yaml"]));
+  return text === undefined ? "" : renderRestartHashes(text);
 }
 
 /**

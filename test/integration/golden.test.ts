@@ -43,13 +43,14 @@ function config({
   workers = ["general-1", "general-2"],
   etcd = [] as string[],
   labels = {},
+  firstLabels = undefined,
   cluster = {},
   sshPrivateKey = key.private,
 }) {
   return {
     machines: {
       source: "static",
-      controlPlanes: list(...controlPlanes),
+      controlPlanes: list(...controlPlanes).map((each, i) => (i === 0 ? { ...each, labels: firstLabels } : each)),
       loadBalancers: list("lb-1", "lb-2"),
       etcd: list(...etcd),
       workerPools: workers.length > 0 ? [{ name: "general", labels, machines: list(...workers) }] : [],
@@ -59,9 +60,25 @@ function config({
   };
 }
 
+const removed = (name: string) => `${name} will be drained and reset, because it is no longer in the configuration`;
+const nodes = ["cp-1", "cp-2", "cp-3", "general-1", "general-2"];
+
+/** The lines of Pulumi's own preview that name a disrupted machine. */
+const announcements = {
+  "replace-the-first-by-name": [removed("cp-1")],
+  "replace-the-first-in-place": ["cp-1 will be drained and reset, because a new machine replaces it"],
+  "worker-pool-gone": [removed("general-1"), removed("general-2")],
+  "5-to-3": [removed("cp-2"), removed("cp-4")],
+  upgrade: nodes.map((name) => `${name} will be drained for the upgrade to Kubernetes 1.37.2`),
+  "etcd-machine": ["etcd-2 will be removed from etcd and reset, because it is no longer in the configuration"],
+};
+
 /** Previews a configuration, and compares the result with the golden files `<name>.txt` and `<name>.md`. */
 async function expectGolden(plans: Plans, name: string, config: object): Promise<void> {
   const preview = await plans.preview(config);
+  const { diagnostics = [] } = JSON.parse(preview);
+  const announced = diagnostics.flatMap(({ message }) => /\S+ will be .*/.exec(message)?.[0] ?? []);
+  expect(announced).toEqual(announcements[name] ?? []);
   const golden = join(__dirname, "../fixtures/golden", name);
   await expect(planText(JSON.parse(preview))).toMatchFileSnapshot(`${golden}.txt`);
   await expect(markdown(buildPage(buildPlan(readPreview(preview))))).toMatchFileSnapshot(`${golden}.md`);
@@ -99,9 +116,33 @@ describe("with stacked etcd", () => {
     ["a new API server flag", "api-server-flag", { cluster: { apiServer: { extraArgs: { "event-ttl": "2h" } } } }],
     ["a Kubernetes upgrade", "upgrade", { cluster: { kubernetesVersion: "1.37.2" } }],
     ["a new worker label", "label", { labels: { disk: "ssd" } }],
+    ["a new label on a control-plane node", "control-plane-label", { firstLabels: { disk: "ssd" } }],
+    ["a new kubelet setting", "kubelet-setting", { cluster: { kubelet: { maxPods: 42 } } }],
     ["a new SSH key", "ssh-key", { sshPrivateKey: otherKey.private }],
   ])("plans %s", async (_, name, changes) => {
     await expectGolden(plans, name, config(changes));
+  });
+
+  test("a patch upgrade drains no node, and a removed load balancer is named", async () => {
+    const changed = config({ cluster: { kubernetesVersion: "1.36.8" } });
+    changed.machines.loadBalancers.pop();
+    expect((await plans.warnings(changed)).filter((line) => line.includes(" will be "))).toEqual([
+      expect.stringContaining("lb-2 will be taken out of service and reset"),
+    ]);
+  });
+
+  test("after a failed update, the preview still names a removed node, and a kubelet setting may restart pods", async () => {
+    machines.onStep = ({ script }) => {
+      if (script === "rollout/control-plane.sh") throw new Error("interrupted");
+    };
+    const workers = ["general-1"];
+    const failing = config({ workers, cluster: { apiServer: { extraArgs: { "event-ttl": "2h" } } } });
+    await expect(plans.up(failing)).rejects.toThrow("interrupted");
+    machines.onStep = () => {};
+    const preview = await plans.preview(config({ workers, cluster: { kubelet: { maxPods: 42 } } }));
+    expect(preview).toContain(removed("general-2"));
+    expect(buildPlan(readPreview(preview)).clusters[0].events[0].action).toBe("rollout");
+    await plans.up(config({}));
   });
 
   const five = { controlPlanes: ["cp-1", "cp-2", "cp-3", "cp-4", "cp-5"], sshPrivateKey: otherKey.private };

@@ -116,6 +116,8 @@ const all = {
     member: "restarts",
     clients: apiServerStops,
   },
+  "rollout-kubelet": { says: "Restart the kubelet of control-plane nodes one at a time; pods keep running" },
+  configure: { says: "Update the configuration on the machine; nothing restarts" },
   "rollout-pool": { says: "Update worker nodes in batches; pods keep running" },
   upgrade: {
     says:

@@ -1,3 +1,4 @@
+import { predictRestarts } from "./restarts";
 import { joinRoles } from "./slots";
 import type { Cause, Step } from "./step";
 import { compareTrigger, compareTriggers, position, triggerOf } from "./triggers";
@@ -28,13 +29,21 @@ export function withCauses(steps: Step[]): Step[] {
     const { machine } = step;
     if (machine !== undefined) byMachine.set(machine, [...(byMachine.get(machine) ?? []), step]);
   }
-  const settingsResources = steps.filter(({ kind, op }) => settings.includes(kind) && op === "replace");
+  const trackers = steps.filter(({ kind }) => settings.includes(kind));
+  const settingsResources = trackers.filter(({ op }) => op === "replace");
   const causeOf = (step: Step): Cause =>
     identityPosition(step) === undefined
       ? overall(compareTriggers(step))
       : machineCause(step, byMachine.get(step.machine ?? "") ?? []);
   return steps.map((step) =>
-    step.op === "replace" ? { ...step, cause: causeOf(step), settings: settingsCause(step, settingsResources) } : step,
+    step.op === "replace"
+      ? {
+          ...step,
+          cause: causeOf(step),
+          settings: settingsCause(step, settingsResources),
+          restarts: predictRestarts(step, trackers),
+        }
+      : step,
   );
 }
 

@@ -5,6 +5,8 @@ import { decoded } from "../../../components/util/text";
 
 /** The Pulumi state of a resource before or after the update. Has only the fields that `kubeadm-ha plan` needs. */
 export interface State {
+  /** Absent for a component, and for a resource that does not exist yet. */
+  id?: string;
   /** The URN of the parent. Empty for the stack resource. */
   parent: string;
   /** The URNs of the resources that this resource depends on. */
@@ -40,6 +42,7 @@ export interface Preview {
 
 // Pulumi is written in Go, so an empty value can be null or absent in its JSON.
 const state = z.object({
+  id: z.string().nullish(),
   parent: z.string().nullish(),
   dependencies: z.array(z.string()).nullish(),
   inputs: z.record(z.string(), z.unknown()).nullish(),
@@ -128,8 +131,11 @@ type ParsedState = z.infer<typeof state> | null | undefined;
 type Operation = { op: string; urn: string; detailedDiff?: z.infer<typeof detailedDiff> };
 
 function resource({ op, urn, detailedDiff }: Operation, before: ParsedState, after: ParsedState): Resource {
-  const withDefaults = (part: ParsedState) =>
-    part ? { parent: part.parent ?? "", dependencies: part.dependencies ?? [], inputs: part.inputs ?? {} } : undefined;
+  const withDefaults = (part: ParsedState): State | undefined => {
+    if (!part) return undefined;
+    const { id, parent, dependencies, inputs } = part;
+    return { ...(id && { id }), parent: parent ?? "", dependencies: dependencies ?? [], inputs: inputs ?? {} };
+  };
   return { urn, op, before: withDefaults(before), after: withDefaults(after), diff: Object.keys(detailedDiff ?? {}) };
 }
 

@@ -1,12 +1,10 @@
 import { stripVTControlCharacters } from "node:util";
-import { say } from "../output";
 import { PulumiError, pulumi, stackFlag, updateProgram } from "../pulumi";
 import { type Preview, readErrors, readPreview } from "./preview";
 
 /** Runs `pulumi preview`. Throws with Pulumi's errors if the preview fails. */
 export async function runPreview(stack?: string, flags: string[] = []): Promise<Preview> {
   const args = ["preview", "--json", "--show-sames", ...stackFlag(stack)];
-  say(`running 'pulumi ${args.join(" ")}'`);
   try {
     return readPreview(await pulumi([...args, ...flags], { program: updateProgram() }));
   } catch (error) {

@@ -259,9 +259,11 @@ function endedBalancer(_step: Step, slot?: Slot): ActionName | undefined {
  * Chooses the action for a Command that updates a node or an etcd member. Without `--show-sames`, the preview omits the
  * machine's role, so the role is inferred from the name of the Command's script.
  */
-function rolledOut({ after, settings }: Step, slot?: Slot): ActionName | "unknown" {
+function rolledOut({ after, settings, restarts }: Step, slot?: Slot): ActionName | "unknown" {
   if (slot?.joins) return "look";
   if (settings === "same") return "rerun";
+  if (restarts === "kubelet") return "rollout-kubelet";
+  if (restarts === "nothing") return "configure";
   const byScript = ({ script }: Script): boolean => `${after?.inputs.create}`.includes(script);
   return rollouts.find((each) => (slot ? each.role === slot.role : byScript(each)))?.action ?? "unknown";
 }

@@ -13,6 +13,9 @@ import type { Comparison } from "./values";
  */
 export type Cause = Comparison | "unrecorded";
 
+/** What the update of a machine restarts. `pods` stands for anything, including the API server and etcd. */
+export type Restarts = "pods" | "kubelet" | "nothing";
+
 type Inputs = Record<string, unknown>;
 
 /** A child resource of a kubeadm-ha component in a Pulumi preview, such as the Command that joins one node. */
@@ -40,4 +43,6 @@ export interface Step extends Resource {
   cause?: Cause;
   /** For a replaced remote Command: whether its script arguments or input files change. */
   settings?: Comparison;
+  /** For a replaced Command that updates a control-plane node or an etcd member. */
+  restarts?: Restarts;
 }

@@ -4,9 +4,10 @@ import { type Comparison, compare, isHidden, isObject, isSecret } from "./values
 
 /**
  * The indexes of the script arguments, the machine's instance ID and the input file hashes in the `triggers` of a
- * remote Command. They must match the order in components/remote/run-on.ts.
+ * remote Command. They must match the order in components/remote/run-on.ts. A step of a rollout also has the change
+ * token of its shared settings.
  */
-export const position = { args: 0, machine: 1, files: 2 };
+export const position = { args: 0, machine: 1, files: 2, settings: 3 };
 
 /** Returns one element of a Command's `triggers`, or a placeholder such as `[secret]` if the whole array is hidden. */
 export function triggerOf(state: State | undefined, index: number): unknown {

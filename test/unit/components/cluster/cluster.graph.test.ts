@@ -86,7 +86,9 @@ test("marks each step's connection, stdin and output as secret, but not its comm
   for (const { name, inputs, secretOutputs } of steps()) {
     expect(inputs.connection, name).toBe("[secret]");
     expect(inputs.stdin, name).toBe("[secret]");
-    expect(inputs.create, name).toMatch(/^timeout -k 10 \d+ bash -s -- [\w./:, -]* # [a-z/-]+\.sh [0-9a-f]{12}$/);
+    expect(inputs.create, name).toMatch(
+      /^timeout -k 10 \d+ bash -s -- [\w./:, -]* # [a-z/-]+\.sh [0-9a-f]{12}( \w+=[0-9a-f]{12})*$/,
+    );
     expect(secretOutputs, name).toEqual(expect.arrayContaining(["stdout", "stderr"]));
   }
   for (const machine of ["cp-1", "cp-2", "cp-3", "lb-1"]) {

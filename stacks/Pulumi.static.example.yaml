@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=schema.json
 # A cluster on existing machines. Copy this file to stacks/Pulumi.<stack>.yaml, edit the values, then run:
 #   pulumi stack init <stack>
-#   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
+#   pulumi config set --secret sshPrivateKey < ~/.ssh/cluster-key
 #   pulumi preview
 config:
   kubeadm-ha:machines:

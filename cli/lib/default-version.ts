@@ -1,2 +1,4 @@
+import { testedVersions } from "../../components/kubeadm/versions/supported";
+
 /** The Kubernetes version of a new stack, unless a flag or the settings file chooses a version. */
-export const defaultVersion = "1.37.2";
+export const defaultVersion = testedVersions[testedVersions.length - 1];

@@ -1,13 +1,17 @@
 import type { z } from "zod";
 import type { Problem } from "./problems";
+import { findSimilar } from "./spelling";
 
 /** A schema violation. `keys` is its path as a list of property keys. */
 export type SchemaError = Problem & { keys: PropertyKey[] };
 
 /** Converts a zod issue to errors. An object with several unknown keys gives one error for each key. */
 export function schemaErrors(issue: z.core.$ZodIssue): SchemaError[] {
-  const names = issue.code === "unrecognized_keys" ? issue.keys.map((key) => [...issue.path, key]) : [issue.path];
-  return names.map((keys) => ({ keys, path: pathText(keys), message: issue.message }));
+  const toError = (keys: PropertyKey[], message: string): SchemaError => ({ keys, path: pathText(keys), message });
+  if (issue.code !== "unrecognized_keys") return [toError(issue.path, issue.message)];
+  // `explain` writes one line for each key.
+  const lines = issue.message.split("\n");
+  return issue.keys.map((key, i) => toError([...issue.path, key], lines[i] ?? issue.message));
 }
 
 /**
@@ -46,7 +50,7 @@ export function explain(issue: z.core.$ZodRawIssue): string {
     hidden || typeof input === "object" || /PRIVATE KEY/.test(`${input}`) ? "" : `${JSON.stringify(input)} `;
   switch (issue.code) {
     case "unrecognized_keys":
-      return `unknown key; allowed keys: ${Object.keys((issue.inst as z.ZodObject).def.shape).join(", ")}`;
+      return issue.keys.map((key) => explainKey(key, Object.keys((issue.inst as z.ZodObject).def.shape))).join("\n");
     case "invalid_type":
       if (issue.input === undefined) return `missing; expected: ${expected}`;
       if (input === null) return `is empty; expected: ${expected}; set a value or remove the key`;
@@ -70,6 +74,11 @@ export function explain(issue: z.core.$ZodRawIssue): string {
     default:
       return `${shown}is not allowed: ${issue.message ?? issue.code}`;
   }
+}
+
+function explainKey(key: string, allowed: string[]): string {
+  const similar = findSimilar(key, allowed);
+  return `unknown key; ${similar === undefined ? `allowed keys: ${allowed.join(", ")}` : `did you mean ${similar}?`}`;
 }
 
 /** Formats property keys as a path, such as `machines.controlPlanes[0].name`. */

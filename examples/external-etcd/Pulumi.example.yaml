@@ -1,5 +1,5 @@
 # Copy this file to Pulumi.<stack>.yaml, edit the values, then run:
-#   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
+#   pulumi config set --secret sshPrivateKey < ~/.ssh/cluster-key
 config:
   external-etcd:machines:
     # To get hostKey, run 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine.

@@ -1,5 +1,5 @@
 # Copy this file to Pulumi.<stack>.yaml, edit the values, then run:
-#   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
+#   pulumi config set --secret sshPrivateKey < ~/.ssh/cluster-key
 config:
   kubeadm-hosts:kubernetesVersion: 1.37.2
   kubeadm-hosts:user: admin # a user other than root needs passwordless sudo

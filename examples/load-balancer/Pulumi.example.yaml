@@ -1,5 +1,5 @@
 # Copy this file to Pulumi.<stack>.yaml, edit the values, then run:
-#   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
+#   pulumi config set --secret sshPrivateKey < ~/.ssh/cluster-key
 #   pulumi config set caCertificate < ca.crt    # /etc/kubernetes/pki/ca.crt from any control-plane node
 config:
   load-balancer:machines:

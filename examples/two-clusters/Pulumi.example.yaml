@@ -1,5 +1,5 @@
 # Copy this file to Pulumi.<stack>.yaml, edit the values, then run:
-#   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
+#   pulumi config set --secret sshPrivateKey < ~/.ssh/cluster-key
 config:
   two-clusters:kubernetesVersion: 1.37.2
   two-clusters:blue:

@@ -2,7 +2,7 @@
 # kubeadm-ha is not published on npm. Build its tarball as described in docs/integrations.md, then run in this folder:
 #   npm install /path/to/kubeadm-ha-<version>.tgz
 #   pulumi stack init prod
-#   pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519
+#   pulumi config set --secret sshPrivateKey < ~/.ssh/cluster-key
 #   pulumi up
 name: kubeadm-ha-yaml
 runtime: yaml

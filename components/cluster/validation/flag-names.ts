@@ -7,6 +7,7 @@ import {
   valueProblem,
 } from "../../kubeadm/versions/flag-catalog";
 import type { Problem } from "../../util/problems";
+import { findSimilar } from "../../util/spelling";
 import { minorOf } from "../../util/versions";
 import type { ClusterPlan, Paths } from "./plan";
 
@@ -115,18 +116,7 @@ function gateProblem({ known, hint }: NameCheck, gate: string, on: unknown, vers
     : `is locked to ${lockedTo} in Kubernetes ${version}; remove it`;
 }
 
-/** Suggests a known name that differs only in case or by one character. */
 function suggestion(name: string, names: string[]): string {
-  const close =
-    names.find((other) => other.toLowerCase() === name.toLowerCase()) ?? names.find((other) => isClose(name, other));
+  const close = findSimilar(name, names);
   return close === undefined ? "" : `; did you mean ${close}?`;
-}
-
-/** Whether two strings differ by at most one inserted, deleted or changed character. */
-function isClose(a: string, b: string): boolean {
-  let start = 0;
-  while (start < a.length && a[start] === b[start]) start++;
-  let end = 0;
-  while (end < Math.min(a.length, b.length) - start && a[a.length - 1 - end] === b[b.length - 1 - end]) end++;
-  return Math.max(a.length, b.length) - start - end <= 1;
 }

@@ -50,7 +50,7 @@ function consistencyProblems(aws: AwsConfig, { cluster, providers, ...keys }: Ar
   );
   if (aws.ssh && sshPrivateKey === undefined && sshProxyPrivateKey === undefined) {
     const setKey =
-      "set the key that machines.ssh.proxy accepts: pulumi config set --secret sshProxyPrivateKey < ~/.ssh/id_ed25519";
+      "set the key that machines.ssh.proxy accepts: pulumi config set --secret sshProxyPrivateKey < ~/.ssh/cluster-key";
     problems.push(...omittedKeyProblems("sshProxyPrivateKey", setKey));
   }
   for (const [key, value] of Object.entries(sshKeys(keys)))

@@ -77,8 +77,8 @@ function createMachines(name: string, args: AwsMachinesArgs): Created {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "MODULE_NOT_FOUND") throw error;
     throw userError(
-      "machines.source is aws, but @pulumi/aws is not installed\n  expected: the version listed in package.json\n" +
-        "  to do: run 'npm ci' without --omit=dev",
+      "machines.source is aws, but @pulumi/aws is not installed\n  expected: version 7.48 or later\n" +
+        "  to do: run 'npm install @pulumi/aws@7' in the project; in a clone of kubeadm-ha, run 'npm ci' without --omit=dev",
     );
   }
   return new module.AwsMachines(name, args);

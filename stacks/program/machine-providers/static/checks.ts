@@ -21,7 +21,8 @@ export function staticChecks(machines: StaticConfig, keys: AroundMachines): Prob
     ...keyProblems(keys),
   ];
   if (sshPrivateKey === undefined) {
-    const setKey = "set the key that the machines accept: pulumi config set --secret sshPrivateKey < ~/.ssh/id_ed25519";
+    const setKey =
+      "set the key that the machines accept: pulumi config set --secret sshPrivateKey < ~/.ssh/cluster-key";
     problems.push(...omittedKeyProblems("sshPrivateKey", setKey));
   }
   if (sshProxyPrivateKey !== undefined && !proxy)

@@ -1,9 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { KubeadmCluster, KubeadmHosts } from "../../../../components";
+import { versionProblems } from "../../../../components/cluster/validation/version";
 import releases from "../../../../components/kubeadm/versions/releases.json";
 import { releaseOf } from "../../../../components/kubeadm/versions/supported";
 import { checkConfig } from "../../../../stacks/program/config";
+import { textOf } from "../../../support/docs";
 import { hostKey, sshKey, staticConfig } from "../../../support/fixtures";
 import { recordProgram } from "../../../support/pulumi/graph";
 
@@ -31,12 +33,9 @@ test("the next minor version needs the opt-in, and the error names the key", () 
   expect(check(untested)).not.toThrow();
 });
 
-test.each(["1.38.0", "2.37.0", "1.34.0", "1.37.0-rc.1", "1.37"])(
-  "the opt-in does not allow %s",
-  (kubernetesVersion) => {
-    expect(check({ ...untested, kubernetesVersion })).toThrow(/not a supported .*only .*next minor/);
-  },
-);
+test.each(["1.38.0", "2.37.0", "1.34.0", "1.37.0-rc.1"])("the opt-in does not allow %s", (kubernetesVersion) => {
+  expect(check({ ...untested, kubernetesVersion })).toThrow(/not a supported .*only .*next minor/);
+});
 
 test("the opt-in does not change the images of a supported version", () => {
   expect(releaseOf("1.36.3", true)).toEqual(releaseOf("1.36.3"));
@@ -58,3 +57,13 @@ test.each([
   expect(input.includes("sandbox = 'registry.k8s.io/pause:kubeadm-default'")).toBe(true);
   expect(warn.mock.calls.filter(([text]) => /not been tested .*1\.37\.2/.test(text))).toHaveLength(1);
 });
+
+test.each(["1.35", "1.36", "1.37"])(
+  "the version %s gets a tested patch version as a suggestion",
+  (kubernetesVersion) => {
+    const [, tested] = new RegExp(`did you mean (${kubernetesVersion}\\.\\d+)\\?`).exec(
+      versionProblems({ kubernetesVersion }, { options: "" })[0].message,
+    );
+    expect(textOf("docs/upgrades.md")).toMatch(new RegExp(`^\\| ${kubernetesVersion} .* ${tested}`, "m"));
+  },
+);

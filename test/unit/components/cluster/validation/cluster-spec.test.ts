@@ -55,7 +55,7 @@ test("rejects a custom CA with an unknown name or without a private key", () => 
   const authorities = (given: object) => () =>
     release(args({ authorities: given as KubeadmClusterArgs["authorities"] }));
   expect(authorities({ frontproxy: {} })).toThrow(
-    problem("authorities.frontproxy", "unknown key", "cluster, etcd, frontProxy"),
+    problem("authorities.frontproxy", "unknown key", "did you mean frontProxy"),
   );
   expect(authorities({ cluster: { certificate: "PEM" } })).toThrow(
     problem("authorities.cluster.privateKey", "missing", "PEM"),

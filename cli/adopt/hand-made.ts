@@ -5,8 +5,9 @@ import { collect } from "../lib/facts/collect";
 import type { Connected } from "../lib/login/connect";
 import { exists, newStackPath } from "../lib/new-stack/config";
 import { renderEncryption } from "../lib/new-stack/encryption";
-import { printNextSteps, saveStack, sshKeysOf } from "../lib/new-stack/new-stack";
+import { printNextSteps, saveStack } from "../lib/new-stack/new-stack";
 import { proxyConfig } from "../lib/new-stack/settings";
+import { approveKeys } from "../lib/new-stack/stored-keys";
 import { say } from "../lib/output";
 import { failures, runStep } from "../lib/ssh/run-step";
 import type { OwnLogin } from "../lib/ssh/ssh";
@@ -42,15 +43,16 @@ export async function adoptHandMade(
   const { config, warnings } = written;
   // Scripts for earlier releases create the stack themselves, so do that only where those releases failed.
   const connected = exists("stacks") && config.importedKeys === undefined ? undefined : await connect();
+  const keys = connected && (await approveKeys(connected, login.identity));
   const errors = await mark(machines, login, written);
   if (errors.length > 0) {
     say(`some machines could not be adopted; fix the errors and run the command again:\n- ${errors.join("\n- ")}`);
     return 1;
   }
   for (const warning of warnings) say(`warning: ${warning}`);
-  if (connected) {
+  if (connected && keys) {
     config.machines = { ...config.machines, ssh: { ...ssh, proxy: proxyConfig(connected.proxy) } };
-    await saveStack({ name: stack, config, warnings, sshKeys: sshKeysOf(connected) });
+    await saveStack({ name: stack, config, warnings, ...keys });
     printNextSteps("Review the stack configuration", ["pulumi up"]);
     return 0;
   }
@@ -58,7 +60,7 @@ export async function adoptHandMade(
   writeFileSync(file, written.text, { flag: "wx" });
   printNextSteps(`Wrote ${file} with the ${machines.length} machines of the cluster. Review it`, [
     `pulumi stack init ${stack}`,
-    `pulumi config set --secret sshPrivateKey <${login.identity ?? "~/.ssh/id_ed25519"}`,
+    `pulumi config set --secret sshPrivateKey <${login.identity ?? "KEY_FILE"}`,
     "pulumi up",
   ]);
   return 0;

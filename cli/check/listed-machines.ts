@@ -6,8 +6,8 @@ import { connect } from "../lib/login/connect";
 import { byRole, resolveDestinations } from "../lib/login/destinations";
 import type { MachineFlags } from "../lib/login/flags";
 import { readChosenSettings } from "../lib/new-stack/chosen-settings";
-import { sshKeysOf } from "../lib/new-stack/new-stack";
 import { machinesConfig } from "../lib/new-stack/settings";
+import { sshKeysOf } from "../lib/new-stack/stored-keys";
 import { targetOfNewStack } from "../lib/new-stack/target";
 import { say } from "../lib/output";
 

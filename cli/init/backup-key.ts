@@ -1,11 +1,11 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { docs } from "../../components/util/manual";
-import { explainAgeError, isRecipient, prepareKeyFile } from "../lib/backups/key-file";
+import { isRecipient, prepareKeyFile } from "../lib/backups/key-file";
 import { ignoreInGit } from "../lib/git-ignore";
 import type { Flags, Settings } from "../lib/new-stack/chosen-settings";
 import { exists } from "../lib/new-stack/config";
 import { say } from "../lib/output";
-import { runTool } from "../lib/process";
 import { confirm, isTerminal } from "../lib/prompt";
 import { homeDirectory } from "../lib/ssh/config";
 
@@ -27,12 +27,35 @@ export async function withEncryptedBackups(
 /** Creates the key file if it does not exist. */
 async function readRecipients(file: string): Promise<string[]> {
   const readable = prepareKeyFile(file);
+  const { generateX25519Identity, identityToRecipient } = await import("age-encryption");
   if (!exists(file)) {
-    await ageKeygen(file, "-o", file);
+    const identity = await generateX25519Identity();
+    const text = `# public key: ${await identityToRecipient(identity)}\n${identity}\n`;
+    accessKeyFile(file, () => writeFileSync(file, text, { flag: "wx", mode: 0o600 }));
     say(`Wrote the backup key to ${file}. Keep a copy elsewhere: with a backup, it gives full access to the cluster.`);
     ignoreInGit(file);
   }
-  return (await ageKeygen(file, "-y", readable)).split("\n");
+  const lines = accessKeyFile(file, () => readFileSync(readable, "utf8")).split("\n");
+  const identities = lines.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("#"));
+  if (identities.length === 0) throw unusableKey(file, "the file has no key");
+  // The library's errors quote the key.
+  return Promise.all(identities.map((identity) => identityToRecipient(identity))).catch(() => {
+    throw unusableKey(file, "the file has a line that is not a valid age private key");
+  });
+}
+
+function accessKeyFile<Result>(file: string, access: () => Result): Result {
+  try {
+    return access();
+  } catch (error) {
+    throw unusableKey(file, (error as Error).message);
+  }
+}
+
+function unusableKey(file: string, reason: string): Error {
+  return new Error(
+    `--backup-key ${file} cannot be used: ${reason}; expected: a key from age-keygen, or a new file in an existing folder`,
+  );
 }
 
 async function offer(stack: string): Promise<string | undefined> {
@@ -42,13 +65,4 @@ async function offer(stack: string): Promise<string | undefined> {
   if (isTerminal()) return (await confirm(`${benefit}\nEncrypt backups with the age key ${file}?`)) ? file : undefined;
   say(`${benefit} To set that up, pass --backup-key FILE, or see ${docs}/backup.md.`);
   return undefined;
-}
-
-async function ageKeygen(file: string, ...args: string[]): Promise<string> {
-  const { status, stdout, stderr } = await runTool("age-keygen", args);
-  if (status !== 0)
-    throw new Error(
-      `--backup-key ${file} cannot be used: ${explainAgeError(stderr)}; expected: a key from age-keygen, or a new file in an existing folder`,
-    );
-  return `${stdout}`.trim();
 }

@@ -5,17 +5,25 @@ import { machineFlags } from "../lib/login/flags";
 
 export const init = {
   name: "init",
-  summary: "create a stack for a new cluster on existing machines",
+  summary: "create a stack for a new cluster, on existing machines or on AWS",
   description: [
     "Inspects your machines over SSH, and creates a Pulumi stack for a new cluster on them. In a clone of " +
       "kubeadm-ha, the command writes stacks/Pulumi.STACK.yaml. In a folder without a Pulumi project, it also " +
       "writes the project. It runs 'kubeadm-ha check', changes no machine and overwrites no file. It adds rules " +
       "for files with secrets to .gitignore. Run 'pulumi login' first.",
-    "A HOST can be a name from ~/.ssh/config. A key file is stored as a Pulumi secret. With an SSH agent, no " +
-      "key is stored. The keys in --settings override the detected settings.",
+    "A HOST can be a name from ~/.ssh/config. If the SSH agent can log in, no key is stored. Otherwise, the key " +
+      "file is stored as a Pulumi secret, which everyone who can decrypt the stack can read. Unless you pass " +
+      "--identity, the command asks first, or warns if it has no terminal. The keys in --settings override the " +
+      "detected settings.",
   ],
   flags: {
     ...machineFlags,
+    aws: {
+      value: "REGION",
+      description:
+        "instead of using --ssh, let the stack create its machines in this AWS region. The command asks from which " +
+        "addresses the API may be reached, and reads the answer from standard input",
+    },
     "backup-key": {
       value: "FILE",
       description:
@@ -33,6 +41,7 @@ export const init = {
   examples: [
     "kubeadm-ha init --ssh admin@192.0.2.11,198.51.100.12,203.0.113.13",
     "kubeadm-ha init --ssh admin@192.0.2.11,192.0.2.12,192.0.2.13 --virtual-ip 192.0.2.10",
+    "kubeadm-ha init --aws eu-central-1",
     "kubeadm-ha init --ssh cp-1,cp-2,cp-3 --backup s3://backups/prod --backup-key backup.key",
   ],
   exitStatus:

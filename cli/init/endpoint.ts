@@ -7,6 +7,7 @@ import { type Machines, parseNetworks } from "../lib/new-stack/settings";
 const proxies = `Every node will reach the API through its own proxy, which fails over between the control-plane nodes.
 Clients outside the cluster, such as kubectl, connect to one control-plane node and get no fast failover.
 For them, set cluster.kubeconfigEndpoint to a DNS name with the addresses of all control-plane nodes.
+If you have a load balancer, such as that of a cloud, replace cluster.loadBalancer with controlPlaneEndpoint.
 The endpoint cannot be changed after the cluster is created; see ${docs}/networking.md.
 `;
 

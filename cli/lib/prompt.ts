@@ -9,6 +9,16 @@ export async function confirm(question: string): Promise<boolean> {
   return /^y(es)?$/i.test((await readLine(`${question} [yes/no] `, true)).trim());
 }
 
+/** Asks for a line of text. Without a terminal, it reads standard input, and returns "" if that is empty. */
+export async function askLine(question: string): Promise<string> {
+  if (isTerminal()) return readLine(question, true);
+  process.stderr.write(`${question.trimEnd()}\n`);
+  const lines = createInterface({ input: process.stdin });
+  const { value = "" } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  return value;
+}
+
 /** Reads a line from the terminal without showing it. */
 export async function askSecret(prompt: string): Promise<string> {
   const answer = readLine("", false);

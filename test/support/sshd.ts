@@ -15,6 +15,7 @@ export class Sshd {
   /** Additional host keys, by key type. */
   readonly otherHostKeys: Record<string, { private: string; public: string }>;
   private readonly userKey = newSshKey();
+  private readonly authorized: Buffer[] = [];
   private readonly open = new Set<Connection>();
 
   /** The connection count, the commands run and the port-forwarding destinations since the server started. */
@@ -30,8 +31,7 @@ export class Sshd {
   private constructor(types: string[]) {
     this.otherHostKeys = Object.fromEntries(types.map((type) => [type, newSshKey("", type)]));
     const hostKeys = [this.hostKey, ...Object.values(this.otherHostKeys)].map((key) => key.private);
-    const user = ssh2.utils.parseKey(this.userKey.public);
-    if (user instanceof Error) throw user;
+    this.authorize(this.userKey.public);
     const protocol = new ssh2.Server({ hostKeys }, (client) => {
       this.connections++;
       this.open.add(client);
@@ -39,7 +39,10 @@ export class Sshd {
       // Some tests drop the connection on purpose, so this is not a server error.
       client.on("error", () => client.end());
       client.on("authentication", (ctx) => {
-        const known = ctx.method === "publickey" && ctx.username === "root" && ctx.key.data.equals(user.getPublicSSH());
+        const known =
+          ctx.method === "publickey" &&
+          ctx.username === "root" &&
+          this.authorized.some((key) => ctx.key.data.equals(key));
         if (known) ctx.accept();
         else ctx.reject(["publickey"]);
       });
@@ -69,6 +72,13 @@ export class Sshd {
     const sshd = new Sshd(otherHostKeyTypes);
     await new Promise<void>((resolve) => sshd.server.listen(0, host, resolve));
     return sshd;
+  }
+
+  /** Accepts one more key, given as a public or a private key. */
+  authorize(text: string): void {
+    const key = ssh2.utils.parseKey(text);
+    if (key instanceof Error) throw key;
+    this.authorized.push(key.getPublicSSH());
   }
 
   async stop(): Promise<void> {

@@ -10,8 +10,9 @@ import type { Connected } from "../../lib/login/connect";
 import type { Flags } from "../../lib/new-stack/chosen-settings";
 import { ownEncryption } from "../../lib/new-stack/encryption";
 import { isSameCertificate, withKeys } from "../../lib/new-stack/keys";
-import { printNextSteps, saveStack, sshKeysOf } from "../../lib/new-stack/new-stack";
+import { printNextSteps, saveStack } from "../../lib/new-stack/new-stack";
 import { proxyConfig } from "../../lib/new-stack/settings";
+import { approveKeys } from "../../lib/new-stack/stored-keys";
 import { configProblems } from "../../lib/new-stack/validate";
 import { say } from "../../lib/output";
 import { runOrThrow } from "../../lib/ssh/run-step";
@@ -64,7 +65,8 @@ export async function takeOver(connected: Connected<Contact>, flags: Flags): Pro
     .filter(({ absent }) => !absent)
     .map((each) => ({ ...each, name: displayName(each), takeovers }));
   const mode = cluster.certificates?.mode === CertificateMode.Kubeadm && { "kubeadm-mode": "" };
-  await saveStack({ name: flags.stack, config, secrets, warnings, sshKeys: sshKeysOf(connected) }, () =>
+  const sshKeys = await approveKeys(connected, flags.identity);
+  await saveStack({ name: flags.stack, config, secrets, warnings, ...sshKeys }, () =>
     runOrThrow(present, { kind: "takeOver", input: ({ role }) => ({ role, ...mode }), deadline: 60 }),
   );
   say(`Took over ${present.length} machines. They now refuse the previous stack.`);

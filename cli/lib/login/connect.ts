@@ -4,6 +4,7 @@ import { agentFix } from "../../../components/machine-spec/ssh-agent";
 import type { SshLogin, SshRoute } from "../../../components/remote/ssh-files";
 import { joinNames } from "../../../components/util/text";
 import { loginProblem } from "../check/problems";
+import { say } from "../output";
 import type { Destination } from "../ssh/config";
 import { isBastionError, isKeyError } from "../ssh/errors";
 import { offeredHostKey } from "../ssh/ssh";
@@ -29,7 +30,13 @@ export interface Connected<Result = Inspected> {
   inspected: Result[];
   key: SshKey;
   proxy?: SshLogin;
+  /** The paths of the keys in `key` and `proxy`. Empty with the SSH agent. */
+  keyFiles: string[];
 }
+
+type Jump = ChosenKey & { proxy: SshLogin };
+
+class RejectedKeys extends Error {}
 
 /** Logs in to all machines and inspects them. Throws one error that lists every machine that cannot be used. */
 export function connect(destinations: Destinations, flags: LoginFlags): Promise<Connected> {
@@ -50,34 +57,48 @@ export async function connectWith<Result extends object>(
     throw new Error(
       [`found no usable SSH key; name a key file with --identity, or ${agentFix}`, ...candidates.skipped].join("\n- "),
     );
-  const jump = bastion && (await connectBastion(bastion, machines, identity, flags));
-  const routes = await trustedRoutes(machines, flags, jump?.proxy);
-  let results: (Result | string)[] = [];
-  const { name, key } = await chooseKey(jump ? behindBastion(candidates, jump) : candidates, async (key) => {
-    results = await read(routes.map(({ login, proxy }) => ({ login: { ...login, ...key }, proxy })));
-    return results.filter((result) => typeof result === "string");
+  const gateway = bastion && (await trustBastion(bastion, machines, identity, flags));
+  const first = gateway && (await connectBastion(gateway.login, gateway.candidates, machines[0]));
+  const routes = await trustedRoutes(machines, flags, first?.proxy);
+  const logIn = async (jump?: Jump): Promise<Connected<Result>> => {
+    let results: (Result | string)[] = [];
+    const { name, key } = await chooseKey(jump ? behindBastion(candidates, jump) : candidates, async (key) => {
+      results = await read(routes.map(({ login }) => ({ login: { ...login, ...key }, proxy: jump?.proxy })));
+      return results.filter((result) => typeof result === "string");
+    });
+    say(`Logged in with ${name}${jump && jump.name !== name ? `, and to the bastion with ${jump.name}` : ""}.`);
+    const keyFiles = [...new Set([name, jump?.name ?? name])].filter((each) => each !== agentCandidate.name);
+    return { inspected: results as Result[], key, proxy: jump?.proxy, keyFiles };
+  };
+  return logIn(first).catch(async (error) => {
+    if (!(error instanceof RejectedKeys) || !gateway || first?.name !== agentCandidate.name) throw error;
+    // Only the bastion accepts the agent. The machines can use a key file if the bastion accepts a file too.
+    const usable = gateway.candidates.usable.filter((each) => each !== agentCandidate);
+    const second = await connectBastion(gateway.login, { usable, skipped: [] }, machines[0]).catch(() => undefined);
+    if (second === undefined) throw error;
+    return logIn(second);
   });
-  process.stderr.write(
-    `Logged in with ${name}${jump && jump.name !== name ? `, and to the bastion with ${jump.name}` : ""}.\n`,
-  );
-  return { inspected: results as Result[], key, proxy: jump?.proxy };
 }
 
-async function connectBastion(
+/** Returns the bastion's login with a trusted host key, and the keys to try. */
+async function trustBastion(
   bastion: Destination,
   machines: Destination[],
   identity: Candidate[],
   flags: LoginFlags,
-): Promise<ChosenKey & { proxy: SshLogin }> {
+): Promise<{ login: SshLogin; candidates: Candidates }> {
   const [{ login }] = await trustedRoutes([bastion], flags).catch((error: Error) => {
     throw new Error(`cannot connect to the bastion: ${error.message}`);
   });
   const found = findCandidates([bastion, ...machines], flags);
   const configured = found.usable.filter(({ name }) => bastion.identityFiles?.includes(name));
-  const candidates = identity.length > 0 ? { usable: [...identity, ...configured], skipped: [] } : found;
+  return { login, candidates: identity.length > 0 ? { usable: [...identity, ...configured], skipped: [] } : found };
+}
+
+async function connectBastion(login: SshLogin, candidates: Candidates, machine: Destination): Promise<Jump> {
   const chosen = await chooseKey(candidates, async (key) => {
     // A bastion may forbid commands, so test the login by forwarding a connection.
-    const { stderr } = await offeredHostKey({ login: { ...machines[0], hostKey: "" }, proxy: { ...login, ...key } });
+    const { stderr } = await offeredHostKey({ login: { ...machine, hostKey: "" }, proxy: { ...login, ...key } });
     if (isBastionError(stderr))
       return [`${stderr.replace(/\.$/, "")}; ${loginProblem({ stderr, proxied: false }).fix}`];
     return /passphrase/.test(stderr) ? [stderr.trim()] : [];
@@ -119,5 +140,5 @@ async function chooseKey(
     `Tried ${joinNames(usable)}. If the machines need different keys, load all of them into an SSH agent.`,
     ...skipped.map((reason) => `Note: ${reason}`),
   ];
-  throw new Error(lines.join("\n"));
+  throw new RejectedKeys(lines.join("\n"));
 }

@@ -11,8 +11,8 @@ export const loginFlags = {
   identity: {
     value: "FILE",
     description:
-      "the SSH private key (default: the first that works of IdentityFile in ~/.ssh/config; id_ed25519, id_ecdsa " +
-      "and id_rsa in ~/.ssh; and the SSH agent)",
+      "the SSH private key, which a new stack stores encrypted; use a key for this cluster alone (default: the SSH " +
+      "agent, or else a key file from ~/.ssh/config or ~/.ssh)",
   },
   "passphrase-file": { value: "FILE", description: "the passphrase of an encrypted key (default: prompt for it)" },
   "known-hosts": {

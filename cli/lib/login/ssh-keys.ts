@@ -34,7 +34,7 @@ export function identityCandidate(identity: string, passphraseFile?: string): Ca
   return fileCandidate("--identity", identity, readPassphrase(passphraseFile));
 }
 
-/** Returns the key files that need no prompt, then the agent, and then the key files that need a prompt. */
+/** Returns the agent, whose keys no stack stores, then the key files that need no prompt, and then the other files. */
 export function findCandidates(destinations: Destination[], flags: Pick<LoginFlags, "passphrase-file">): Candidates {
   const passphrase = readPassphrase(flags["passphrase-file"]);
   const paths = new Set([
@@ -57,7 +57,7 @@ export function findCandidates(destinations: Destination[], flags: Pick<LoginFla
     skipped.push(`Pulumi does not read IdentityAgent; to use that agent, set SSH_AUTH_SOCK to ${identityAgent}`);
   const agent = failure === undefined ? [agentCandidate] : [];
   return {
-    usable: [...files.filter(({ prompts }) => !prompts), ...agent, ...files.filter(({ prompts }) => prompts)],
+    usable: [...agent, ...files.filter(({ prompts }) => !prompts), ...files.filter(({ prompts }) => prompts)],
     skipped,
   };
 }

@@ -12,6 +12,7 @@ import type { MachineFlags } from "../login/flags";
 
 export interface Flags extends MachineFlags {
   stack: string;
+  aws?: string;
   backup?: string;
   "backup-key"?: string;
 }

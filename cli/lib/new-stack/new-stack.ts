@@ -6,19 +6,17 @@ import { isManifest } from "../../../components/recovery/format";
 import { isDnsLabel } from "../../../components/util/addresses";
 import { notRecovered } from "../../../components/util/problems";
 import { type Keys, leavesOf, propertyPath, replaceAt, valueAt } from "../../../components/util/tree";
-import type { SshKeys } from "../../../stacks/program/machine-providers/ssh";
 import type { Json } from "../json";
-import type { Connected } from "../login/connect";
 import { say } from "../output";
 import { pulumi } from "../pulumi";
 import { requirePulumiVersion } from "../pulumi-version";
 import { exists, newStackPath, renderStackConfig, type StackConfig } from "./config";
 import { completeGitignore, missingProjectFiles } from "./project";
+import { reportStoredKeys, type StoredKeys } from "./stored-keys";
 
-export interface NewStack {
+export interface NewStack extends StoredKeys {
   name: string;
   config: StackConfig;
-  sshKeys: SshKeys;
   /** The paths of the secrets in `config`, other than the keys in `authorities` and `importedKeys`. */
   secrets?: Keys[];
   /** They are repeated as comments in the configuration. */
@@ -47,21 +45,13 @@ async function requireLogin(): Promise<void> {
   });
 }
 
-export function sshKeysOf({ key, proxy }: Pick<Connected, "key" | "proxy">): SshKeys {
-  const proxyKey = proxy?.privateKey === key.privateKey ? undefined : proxy;
-  return {
-    sshPrivateKey: key.privateKey,
-    sshPrivateKeyPassphrase: key.privateKeyPassphrase,
-    sshProxyPrivateKey: proxyKey?.privateKey,
-    sshProxyPrivateKeyPassphrase: proxyKey?.privateKeyPassphrase,
-  };
-}
-
 /** Creates the stack, and then calls `finish`. A failure removes the stack and the files, so the command can be repeated. */
 export async function saveStack(stack: NewStack, finish?: () => Promise<unknown>): Promise<void> {
   const { name } = stack;
+  const newStackFile = newStackPath(name);
   const { texts, secrets } = renderStack(stack);
-  const project = Object.entries(missingProjectFiles()).map(([file, content]) => [file, content()] as const);
+  const missing = missingProjectFiles({ aws: "aws:region" in stack.config });
+  const project = Object.entries(missing).map(([file, content]) => [file, content()] as const);
   const files = [...project, ...Object.entries(texts)];
   const written: string[] = [];
   let created = false;
@@ -85,6 +75,7 @@ export async function saveStack(stack: NewStack, finish?: () => Promise<unknown>
     throw new Error(`cannot create the stack ${name}; nothing was written: ${(error as Error).message}`);
   }
   process.stdout.write(`Wrote ${files.map(([file]) => file).join(", ")}.\n`);
+  reportStoredKeys(stack, newStackFile);
   completeGitignore();
 }
 

@@ -30,7 +30,7 @@ const root = join(__dirname, "../../../..");
  * Returns the files that the current folder lacks to be such a project. Each content is computed on demand. Throws if
  * the folder has a different project, or if a file would be overwritten.
  */
-export function missingProjectFiles(): Record<string, () => string | Buffer> {
+export function missingProjectFiles({ aws = false } = {}): Record<string, () => string | Buffer> {
   if (exists("Pulumi.yaml")) {
     const { name, stackConfigDir } = parse(readFileSync("Pulumi.yaml", "utf8")) ?? {};
     if (name === project.name && stackConfigDir === project.stackConfigDir) return {};
@@ -40,7 +40,7 @@ export function missingProjectFiles(): Record<string, () => string | Buffer> {
   const files = {
     "Pulumi.yaml": () => stringify(project),
     "index.js": () => program,
-    ...(installed ? {} : { "package.json": manifest, [tarball]: pack }),
+    ...(installed ? {} : { "package.json": () => manifest(aws), [tarball]: pack }),
   };
   const taken = [...Object.keys(files), "Pulumi.yml"].filter(exists);
   if (taken.length > 0)
@@ -57,10 +57,15 @@ export function completeGitignore(): void {
   addIgnoreRules(".", ["node_modules/", ...secretRules, ...(exists(tarball) ? [`!/${tarball}`] : [])]);
 }
 
-function manifest(): string {
+function manifest(aws: boolean): string {
   // Use the installed SDK version, because a newer version may require a newer Node.
   const { version } = JSON.parse(readFileSync(require.resolve("@pulumi/pulumi/package.json"), "utf8"));
-  const dependencies = { "@pulumi/pulumi": version, "kubeadm-ha": `file:${tarball}` };
+  const { devDependencies: tested } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const dependencies = {
+    ...(aws && { "@pulumi/aws": tested["@pulumi/aws"] }),
+    "@pulumi/pulumi": version,
+    "kubeadm-ha": `file:${tarball}`,
+  };
   return `${JSON.stringify({ name: "cluster", private: true, main: "index.js", dependencies }, undefined, 2)}\n`;
 }
 

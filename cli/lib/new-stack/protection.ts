@@ -3,8 +3,10 @@
 import type { Inspected } from "../login/inspect";
 import type { Settings } from "./chosen-settings";
 
+export type Size = Pick<Inspected, "cpus" | "memory">;
+
 /** Returns the user's `kubelet` and `patches`, with reservations and shutdown periods unless the user has set any. */
-export function protectionSettings(machines: Inspected[], given: Settings, externalEtcd = false): Settings {
+export function protectionSettings(machines: Size[], given: Settings, externalEtcd = false): Settings {
   const sets = (pattern: RegExp): boolean => Object.keys(given.kubelet ?? {}).some((key) => pattern.test(key));
   const addsShutdown = !sets(/^shutdownGracePeriod/);
   return {
@@ -26,7 +28,7 @@ const etcdStopsLast = {
 };
 
 /** All nodes share one kubelet configuration, so the smallest machine decides. */
-function reservations(machines: Inspected[]): Record<string, { cpu: string; memory: string }> {
+function reservations(machines: Size[]): Record<string, { cpu: string; memory: string }> {
   const smallest = (key: "cpus" | "memory"): number => Math.min(...machines.map((machine) => machine[key]));
   const cpu = `${Math.min(50 + 10 * smallest("cpus"), 500)}m`;
   const memory = Math.min(Math.max(Math.round(smallest("memory") / 20), 128), 1024);

@@ -12,7 +12,7 @@ import { sshPort } from "../../../components/util/ports";
 import type { Inspected } from "../login/inspect";
 import type { Settings } from "./chosen-settings";
 import { type StackConfig, staticMachinesConfig } from "./config";
-import { protectionSettings } from "./protection";
+import { protectionSettings, type Size } from "./protection";
 
 /** containerd's long-term support version. Without a version, each new node would get Docker's latest package. */
 const containerdLts = "2.3";
@@ -67,23 +67,38 @@ export function proxyConfig(bastion?: SshLogin): object | undefined {
 export function chooseConfig(machines: Machines, given: Settings): StackConfig {
   const { controlPlanes, workers, etcd = [] } = machines;
   const all = [...controlPlanes, ...workers];
-  const { mode = InstallMode.Packages } = given.install ?? {};
-  const { containerd = mode === InstallMode.Packages ? containerdSource(all) : undefined } = given.install ?? {};
-  const containerdVersion = containerd === ContainerdSource.Docker ? containerdLts : undefined;
   const cluster: Settings = {
     kubernetesVersion: given.kubernetesVersion,
     ...(familyOf(clusterAddress(all[0], given.loadBalancer?.virtualAddress)) === "IPv6"
       ? uniqueLocalCidrs()
       : freeCidrs(all, given)),
     schedulable: workers.length === 0 || undefined,
-    backup: {},
-    networkPolicy: cniOf(given) === Cni.Flannel || undefined,
-    ...given,
-    ...protectionSettings(all, given, etcd.length > 0),
-    install: { mode, containerd, containerdVersion, ...given.install },
+    ...chooseSharedSettings(given, { sizes: all, containerd: containerdSource(all), externalEtcd: etcd.length > 0 }),
     kubeProxy: all.every(supportsNftables) ? given.kubeProxy : { mode: "iptables", ...given.kubeProxy },
   };
   return { machines: machinesConfig(machines, given), cluster };
+}
+
+interface Nodes {
+  sizes: Size[];
+  /** The source of containerd that suits all nodes, if they install packages. */
+  containerd?: ContainerdSource;
+  externalEtcd?: boolean;
+}
+
+/** Adds the settings that every new cluster gets, whether its machines exist or not. */
+export function chooseSharedSettings(given: Settings, nodes: Nodes): Settings {
+  const { mode = InstallMode.Packages } = given.install ?? {};
+  const { containerd = mode === InstallMode.Packages ? nodes.containerd : undefined } = given.install ?? {};
+  const containerdVersion = containerd === ContainerdSource.Docker ? containerdLts : undefined;
+  return {
+    kubernetesVersion: given.kubernetesVersion,
+    backup: {},
+    networkPolicy: cniOf(given) === Cni.Flannel || undefined,
+    ...given,
+    ...protectionSettings(nodes.sizes, given, nodes.externalEtcd),
+    install: { mode, containerd, containerdVersion, ...given.install },
+  };
 }
 
 export function unless<Value>(value: Value, usual: Value): Value | undefined {

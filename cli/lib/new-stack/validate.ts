@@ -8,7 +8,7 @@ import type { StackConfig } from "./config";
 
 /** Returns the errors that a preview would report. */
 export function configProblems(given: StackConfig, secrets?: Keys[]): string[] {
-  const config = JSON.parse(JSON.stringify(given));
+  const config = JSON.parse(JSON.stringify({ ...given, "aws:region": undefined }));
   const { data } = configSchema.safeParse(config);
   const problems = data
     ? semanticProblems({ ...data, providers: {} }, ["sshPrivateKey"])

@@ -55,7 +55,7 @@ async function takeOverWith(workerTrust: string): Promise<string> {
   const key = { privateKey: sshKey };
   const ssh = { login: { host: controlPlanes[0].address, port: 22, user: "root", hostKey, ...key } };
   const inspected = [{ ssh, facts: nodeFacts("node cp-1\nend\n") }];
-  expect(await takeOver({ inspected, key }, { stack: "prod" })).toBe(0);
+  expect(await takeOver({ inspected, key, keyFiles: [] }, { stack: "prod" })).toBe(0);
   return project.read("stacks/Pulumi.prod.yaml");
 }
 

@@ -1,48 +1,72 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { afterEach, expect, test, vi } from "vitest";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { withEncryptedBackups } from "../../../../cli/init/backup-key";
 import { prepareKeyFile } from "../../../../cli/lib/backups/key-file";
 import * as output from "../../../../cli/lib/output";
-import * as tool from "../../../../cli/lib/process";
 import * as prompt from "../../../../cli/lib/prompt";
 import { Sandbox } from "../../../support/shell/sandbox";
 
 // `vi.mock` would not reach a module that an earlier test file has loaded in this worker.
-afterEach(() => vi.restoreAllMocks());
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+});
 
-test.each([
-  { terminal: true, answer: true, recipients: ["age1example"] },
-  { terminal: true, answer: false },
-  { terminal: false, answer: true },
-])("init creates a backup key only if the user accepts the offer: %j", async ({ terminal, answer, recipients }) => {
-  const runTool = vi
-    .spyOn(tool, "runTool")
-    .mockResolvedValue({ status: 0, stdout: Buffer.from("age1example\n"), stderr: "" });
+let home: Sandbox;
+beforeEach(() => {
+  home = new Sandbox({});
+  vi.stubEnv("HOME", home.there);
+  vi.stubEnv("PATH", home.there);
   vi.spyOn(output, "say").mockReturnValue();
+});
+
+const useKey = (value) => withEncryptedBackups({}, { stack: "prod", "backup-key": value });
+
+function offer(terminal: boolean, answer: boolean) {
   vi.spyOn(prompt, "isTerminal").mockReturnValue(terminal);
   vi.spyOn(prompt, "confirm").mockResolvedValue(answer);
-  expect((await withEncryptedBackups({}, { stack: "offer" })).backup?.recipients).toEqual(recipients);
-  expect(runTool.mock.calls.map(([, [flag]]) => flag)).toEqual(recipients ? ["-o", "-y"] : []);
+  return withEncryptedBackups({}, { stack: "prod" });
+}
+
+test("an accepted offer creates a private key file without age, and a second run uses that file", async () => {
+  const file = `${home.there}/kubeadm-ha-prod-backup.key`;
+  const { backup } = await offer(true, true);
+  expect(backup.recipients).toEqual([expect.stringMatching(/^age1\w{58}$/)]);
+  expect(readFileSync(file, "utf8")).toMatch(
+    new RegExp(`^# public key: ${backup.recipients}\nAGE-SECRET-KEY-1\\w{58}\n$`),
+  );
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  expect((await useKey(file)).backup).toEqual(backup);
+});
+
+test.each([
+  [true, false],
+  [false, true],
+])("no key is created with a terminal: %s, and the answer: %s", async (terminal, answer) => {
+  expect(await offer(terminal, answer)).toEqual({});
+  expect(readdirSync(home.there)).toEqual([]);
 });
 
 const secret = `AGE-SECRET-KEY-1${"Q".repeat(58)}`;
-function useKey(value, stderr = "") {
-  vi.spyOn(output, "say").mockReturnValue();
-  vi.spyOn(tool, "runTool").mockResolvedValue({ status: 1, stdout: Buffer.from(""), stderr });
-  return withEncryptedBackups({}, { stack: "prod", "backup-key": value });
-}
 
-test("a public key becomes the recipient, and no key is created", async () => {
+test("a public key becomes the recipient", async () => {
   const recipient = `age1${"q".repeat(58)}`;
   expect((await useKey(recipient)).backup?.recipients).toEqual([recipient]);
-  expect(tool.runTool).not.toHaveBeenCalled();
 });
 
 test("a private key in place of a path is refused, and not shown", () =>
   expect(useKey(secret)).rejects.toThrow(/^--backup-key is a key, not a path[^Q]*$/));
 
-test("the error of age is shown without the key", () =>
-  expect(useKey("age1.key", `unknown type "key: ${secret}"`)).rejects.toThrow('unknown type "key: [secret]"'));
+test.each([
+  [secret, /^(?!.*QQQQQQQQ).*not a valid age private key/],
+  ["# nothing", /the file has no key/],
+])("an invalid key file is refused, and not shown (%#)", async (text, message) => {
+  home.write("key", text);
+  await expect(useKey(`${home.there}/key`)).rejects.toThrow(message);
+});
+
+test("a key in a missing folder is refused", () =>
+  expect(useKey(`${home.there}/no/key`)).rejects.toThrow(/--backup-key .*ENOENT.*in an existing folder/));
 
 test.each(["utf8", "utf16le"] as const)("a key with a BOM and spaces, in %s, is normalized", (encoding) => {
   const file = `${new Sandbox({}).there}/key`;

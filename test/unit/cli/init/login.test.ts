@@ -97,11 +97,30 @@ describe("the key", () => {
   const logIn = (jump?: object) =>
     connect({ controlPlanes: [machine.login], workers: [], bastion: jump && { ...bastion.login, ...jump } }, {});
 
-  test("is the first default file that works, even if the agent works too", async () => {
+  test("is in the agent, even if a default file works too", async () => {
+    write("id_ed25519", machine.privateKey);
+    vi.stubEnv("SSH_AUTH_SOCK", await startAgent(machine.privateKey));
+    expect(await logIn()).toMatchObject({ key: {}, keyFiles: [] });
+    expect((await logIn()).key.privateKey).toBeUndefined();
+  });
+
+  test("is the first default file that works, if the agent's keys are rejected or too many", async () => {
     write("id_ed25519", bastion.privateKey);
     write("id_rsa", machine.privateKey);
-    vi.stubEnv("SSH_AUTH_SOCK", await startAgent(machine.privateKey));
-    expect((await logIn()).key).toEqual({ privateKey: machine.privateKey });
+    for (const count of [1, 8]) {
+      vi.stubEnv("SSH_AUTH_SOCK", await startAgent(...Array.from({ length: count }, () => newSshKey().private)));
+      const keyFiles = [`${home.there}/.ssh/id_rsa`];
+      expect(await logIn()).toMatchObject({ key: { privateKey: machine.privateKey }, keyFiles });
+    }
+  });
+
+  test("comes from files if only the bastion accepts the agent", async () => {
+    write("id_ed25519", bastion.privateKey);
+    write("id_rsa", machine.privateKey);
+    vi.stubEnv("SSH_AUTH_SOCK", await startAgent(bastion.privateKey));
+    const { key, proxy, keyFiles } = await logIn({});
+    expect([key.privateKey, proxy?.privateKey]).toEqual([machine.privateKey, bastion.privateKey]);
+    expect(keyFiles).toEqual(["id_rsa", "id_ed25519"].map((name) => `${home.there}/.ssh/${name}`));
   });
 
   test("is in the agent if no file works", async () => {

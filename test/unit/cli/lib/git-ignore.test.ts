@@ -37,8 +37,6 @@ function ignored(files: string[]): string[] {
 beforeEach(() => {
   sandbox = new Sandbox({
     pulumi: '[ "$*" != "stack init --stack broken" ]',
-    "age-keygen":
-      'if [ "$1" = -o ]; then echo secret >"$2"; else echo age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p; fi',
     rclone: `case "$*" in *lsjson*) echo '[{"Name": "${archive}", "Size": 1}]' ;; *copyto*) echo data >"\${@: -1}" ;; esac`,
   });
   mkdirSync(`${sandbox.there}/project`);

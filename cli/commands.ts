@@ -1,9 +1,9 @@
 // The list of all commands.
 
 import { adopt } from "./adopt/command";
-import { backup } from "./backup/command";
+import { backup, backupList } from "./backup/command";
 import { bundle } from "./bundle/command";
-import { certs, certsRenew } from "./certs/command";
+import { certs, certsList, certsRenew } from "./certs/command";
 import { check } from "./check/command";
 import { completion } from "./completion/command";
 import { defrag } from "./defrag/command";
@@ -11,7 +11,7 @@ import { drill } from "./drill/command";
 import { help } from "./help/command";
 import { init } from "./init/command";
 import { kubeconfig, kubeconfigIssue, kubeconfigList, kubeconfigRevoke } from "./kubeconfig/command";
-import { bind, type Command } from "./lib/command";
+import { bind, type Command, debugFlag } from "./lib/command";
 import { clusterFlags, outputFlags } from "./lib/flags";
 import { runCommand } from "./lib/parser";
 import { picture } from "./picture/command";
@@ -38,11 +38,14 @@ const commands: Command[] = [
   bind(status, async () => (await import("./status/status.js")).showStatus),
   bind(repair, async () => (await import("./repair/repair.js")).repairMachines),
   bind(certs, async () => (await import("./certs/certs.js")).showCertificates, [
+    bind(certsList, async () => (await import("./certs/certs.js")).showCertificates),
     bind(certsRenew, async () => (await import("./certs/certs.js")).renewCertificates),
   ]),
   bind(reboot, async () => (await import("./reboot/reboot.js")).rebootMachines),
   bind(replace, async () => (await import("./replace/replace.js")).replaceMachines),
-  bind(backup, async () => (await import("./backup/backup.js")).runBackup),
+  bind(backup, async () => (await import("./backup/backup.js")).runBackup, [
+    bind(backupList, async () => (await import("./backup/backup.js")).listBackups),
+  ]),
   bind(restore, async () => (await import("./restore/restore.js")).runRestore),
   bind(defrag, async () => (await import("./defrag/defrag.js")).defragment),
   bind(drill, async () => (await import("./drill/drill.js")).drillCluster),
@@ -58,9 +61,11 @@ export const kubeadmHa: Command = {
   description: [
     "Creates the Pulumi stack for a highly available Kubernetes cluster, and operates the cluster. Run " +
       "'kubeadm-ha help COMMAND' for the details of a command.",
+    "Pulumi itself creates, changes and upgrades the cluster: edit the stack configuration, and run 'pulumi up'. " +
+      "'pulumi destroy' deletes the cluster.",
     "The following flags can precede any command that has them.",
   ],
-  flags: { ...clusterFlags, ...outputFlags, output: { ...outputFlags.output, choices: undefined } },
+  flags: { ...clusterFlags, ...outputFlags, output: { ...outputFlags.output, choices: undefined }, debug: debugFlag },
   exitStatus: "0 on success, 2 on an error. Some commands also use 1.",
   subcommands: commands,
 };

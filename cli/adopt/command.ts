@@ -5,6 +5,7 @@ import { loginFlags, machineFlags } from "../lib/login/flags";
 
 export const adopt = {
   name: "adopt",
+  isDisruptive: true,
   summary: "take over a running cluster, also after the loss of its Pulumi state",
   description: [
     "Lets a new stack manage a running cluster. The cluster was created either with kubeadm " +

@@ -6,6 +6,7 @@ import { backupsAt, download, findBackup, isUrl } from "../lib/backups/locate";
 import { type StoredBackup, timeOf } from "../lib/backups/stored";
 import type { FlagValues } from "../lib/command";
 import { standalone } from "../lib/facts/collect";
+import { isJson } from "../lib/flags";
 import { ignoreInGit } from "../lib/git-ignore";
 import { columns } from "../lib/output";
 import { requireEtcdMachines } from "../lib/roles";
@@ -13,6 +14,7 @@ import { failures, showProgress } from "../lib/ssh/run-step";
 import { type CommandResult, onMachine } from "../lib/ssh/ssh";
 import { readCluster } from "../lib/stack/stack";
 import type { backup } from "./command";
+import { printBackupsAsJson } from "./json";
 
 type Flags = FlagValues<typeof backup.flags>;
 
@@ -28,9 +30,15 @@ systemctl reset-failed kubeadm-ha-backup 2>/dev/null || true
 ${program} list
 `;
 
+export function listBackups(flags: Flags, args: string[]): Promise<number> {
+  return runBackup({ ...flags, list: true }, args);
+}
+
 export async function runBackup(flags: Flags, [place]: string[]): Promise<number> {
   if ((flags.list ? flags.fetch : place) !== undefined)
     throw new Error("expected no argument, --list with at most one place, or --fetch; see 'kubeadm-ha backup --help'");
+  if (isJson(flags) && !flags.list) throw new Error("only the list of backups is available as JSON; add --list");
+  if (isJson(flags)) return printBackupsAsJson(flags, place);
   const wanted = flags.fetch ?? place;
   if (wanted !== undefined) {
     const cluster = isUrl(wanted) ? undefined : await readCluster(flags);

@@ -1,6 +1,6 @@
 import { docs } from "../../components/util/manual";
 import type { Declaration } from "../lib/command";
-import { clusterFlags } from "../lib/flags";
+import { clusterFlags, outputFlags } from "../lib/flags";
 
 export const backup = {
   name: "backup",
@@ -13,7 +13,7 @@ export const backup = {
   argument: {
     syntax: "[PLACE]",
     description:
-      "with --list: 'remote' for the copies in cluster.backup.copyTo, or an s3:// or sftp:// URL, which needs " +
+      "the place to list: 'remote' for the copies in cluster.backup.copyTo, or an s3:// or sftp:// URL, which needs " +
       `no stack (see ${docs}/backup.md)`,
   },
   flags: {
@@ -22,8 +22,19 @@ export const backup = {
       value: "BACKUP",
       description: "download a backup to the current directory; see 'kubeadm-ha restore --help' for BACKUP",
     },
+    ...outputFlags,
+    output: { ...outputFlags.output, description: "the output format of --list" },
     ...clusterFlags,
   },
   examples: ["kubeadm-ha backup", "kubeadm-ha backup --list remote", "kubeadm-ha backup --fetch latest"],
   exitStatus: "0 if the command succeeded on every machine, 1 if it failed on any machine, 2 on any other error.",
+} as const satisfies Declaration;
+
+export const backupList = {
+  name: "list",
+  summary: "the same as 'kubeadm-ha backup --list'",
+  description: ["Lists the backups on the machines or in PLACE, newest first."],
+  argument: backup.argument,
+  flags: { ...outputFlags, ...clusterFlags },
+  exitStatus: backup.exitStatus,
 } as const satisfies Declaration;

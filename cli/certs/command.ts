@@ -9,6 +9,8 @@ export const certs = {
   exitStatus: "0 on success, 1 if a machine is unreachable or a listed certificate is not valid, 2 on an error.",
 } as const satisfies Declaration;
 
+export const certsList = { ...certs, name: "list", summary: "the same as 'kubeadm-ha certs'" } as const;
+
 export const certsRenew = {
   name: "renew",
   summary: "renew the certificates, also after they have expired",

@@ -3,6 +3,7 @@ import { clusterFlags } from "../lib/flags";
 
 export const defrag = {
   name: "defrag",
+  isDisruptive: true,
   summary: "defragment etcd, and recover from a full etcd database",
   description: [
     "Defragments the etcd database to release unused disk space, one member at a time and the leader last. If " +

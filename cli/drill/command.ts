@@ -5,6 +5,7 @@ import { faults } from "./faults";
 
 export const drill = {
   name: "drill",
+  isDisruptive: true,
   summary: "inject faults to test failover, and report the effect on API clients and pods",
   description: [
     "Tests failover by injecting faults into a cluster's machines and processes, one at a time. During each " +

@@ -1,5 +1,7 @@
 // The declaration of a command. The parser, the help, the reference page and shell completion are generated from it.
 
+import { enableDebugging } from "./output";
+
 export interface Flag {
   description: string;
   /** The placeholder for the flag's value, such as `FILE`. A flag without it takes no value. */
@@ -16,6 +18,8 @@ export interface Flag {
 
 export interface Declaration {
   name: string;
+  /** Whether the command can stop services or destroy data. It is never suggested for a mistyped command. */
+  isDisruptive?: boolean;
   /** One line for the list of commands. */
   summary: string;
   /** Paragraphs, each without line breaks. */
@@ -53,6 +57,9 @@ export interface Command extends Declaration {
   subcommands: Command[];
 }
 
+/** Every command accepts this flag, but only the main help lists it. */
+export const debugFlag: Flag = { description: "log every process that the command starts, and the stack of an error" };
+
 /** Connects a declaration to its code. The code is loaded only if the command runs, which keeps the start fast. */
 export function bind<Declared extends Declaration>(
   declaration: Declared,
@@ -61,8 +68,12 @@ export function bind<Declared extends Declaration>(
 ): Command {
   return {
     ...declaration,
+    flags: { ...declaration.flags, debug: { ...debugFlag, hidden: true } },
     subcommands,
-    run: async (flags, args) => (await load())(flags as FlagValues<Declared["flags"]>, args),
+    run: async (flags, args) => {
+      if ("debug" in flags) enableDebugging();
+      return (await load())(flags as FlagValues<Declared["flags"]>, args);
+    },
   };
 }
 

@@ -24,6 +24,28 @@ export function say(text: string): void {
   process.stderr.write(`${text}\n`);
 }
 
+export type Progress = (step: string) => void;
+
+/** Returns a function that prints the next step, with the minutes and seconds since this call. */
+export function startProgress(): Progress {
+  const start = Date.now();
+  return (step) => {
+    const seconds = Math.floor((Date.now() - start) / 1000);
+    say(`${step} (${Math.floor(seconds / 60)}m${`${seconds % 60}`.padStart(2, "0")}s elapsed)`);
+  };
+}
+
+let isDebugging = false;
+
+export function enableDebugging(): void {
+  isDebugging = true;
+}
+
+/** Prints a line only with --debug. */
+export function debug(text: string): void {
+  if (isDebugging) say(`debug: ${process.uptime().toFixed(2)} s: ${text}`);
+}
+
 /** Calls `report` every 10 s until `work` has finished. */
 export function withProgress<T>(work: Promise<T>, report: () => void): Promise<T> {
   const timer = setInterval(report, 10_000);

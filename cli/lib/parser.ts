@@ -3,6 +3,7 @@
 import { Command as Commander, CommanderError, Help, InvalidArgumentError, Option } from "commander";
 import { type Command, describeFlag, type Flag, formatFlag, listCommands } from "./command";
 import { columns } from "./output";
+import { explainUnknownCommand } from "./suggestions";
 
 /** Runs the command that `args` selects, and returns its exit status. Throws if the arguments are invalid. */
 export async function runCommand(root: Command, args: string[]): Promise<number> {
@@ -22,7 +23,7 @@ export async function runCommand(root: Command, args: string[]): Promise<number>
 
 function createParser(command: Command, parents: string[], args: string[], done: (status: number) => void): Commander {
   const words = [...parents, command.name];
-  const parser = new Commander(command.name)
+  const parser: Commander = new Commander(command.name)
     .summary(command.summary)
     .description(command.description.join("\n\n"))
     .enablePositionalOptions()
@@ -32,6 +33,7 @@ function createParser(command: Command, parents: string[], args: string[], done:
     .configureOutput({ writeErr: () => {} })
     .addHelpText("after", ({ error }) => (error ? "" : formatEpilog(command)))
     .exitOverride((error) => {
+      if (error.code === "commander.unknownCommand") throw refuseCommand(command, parser.args[0], error);
       if (error.exitCode !== 0) throw new Error(`${explain(error)}; see '${words.join(" ")} --help'`);
       throw error;
     });
@@ -45,7 +47,7 @@ function createParser(command: Command, parents: string[], args: string[], done:
   for (const each of command.subcommands) parser.addCommand(createParser(each, words, args, done));
   const { run } = command;
   if (run)
-    parser.allowExcessArguments(command.subcommands.length > 0).action(async () => {
+    parser.allowExcessArguments(command.subcommands.length > 0 && !command.argument).action(async () => {
       const values = checkArguments(command, parser);
       done(await run(collectFlags(command, parser), values));
     });
@@ -61,6 +63,11 @@ function createOption(name: string, flag: Flag, args: string[]): Option {
       throw new InvalidArgumentError(`If this is the value, write --${name}=${value}`);
     return flag.repeatable ? [...previous, value] : value;
   });
+}
+
+function refuseCommand(root: Command, word: string, { message }: CommanderError): Error {
+  const [, similar = ""] = /\(Did you mean (?:one of )?(.*)\?\)$/.exec(message) ?? [];
+  return new Error(explainUnknownCommand(root, word, similar.split(", ")));
 }
 
 function explain({ code, message }: CommanderError): string {
@@ -96,7 +103,7 @@ function collectFlags({ flags }: Command, parser: Commander): object {
 
 function checkArguments({ argument, subcommands }: Command, { args }: Commander): string[] {
   const actions = subcommands.map(({ name }) => name);
-  if (actions.length > 0 && args.length > 0)
+  if (actions.length > 0 && !argument && args.length > 0)
     throw new Error(`unknown action "${args[0]}"; expected: ${actions.join(", ")}, or no action`);
   for (const value of args) requireChoice("the argument", value, argument?.choices);
   return args;

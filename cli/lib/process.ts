@@ -2,6 +2,7 @@
 
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
 import { withoutSecrets } from "../../components/util/problems";
+import { debug } from "./output";
 
 export interface ToolOptions {
   /** The text for standard input. */
@@ -24,7 +25,6 @@ const fromPackage = (name: string): string =>
 
 const installers: Record<string, string> = {
   age: fromPackage("age"),
-  "age-keygen": fromPackage("age"),
   pulumi: "the instructions at https://www.pulumi.com/docs/install/",
   skopeo: fromPackage("skopeo"),
 };
@@ -38,13 +38,20 @@ function toResult<Output>(status: number | null, stdout: Output, errors: string)
   return { status, stdout, stderr, error: stderr.replace(/^.*\n/s, "") };
 }
 
+/** Logs the start of a process, and returns a function that logs its end. Secrets are never passed as arguments. */
+function trace(name: string, args: string[]): (status: number | null) => void {
+  const line = withoutSecrets([name, ...args.map((arg) => (arg.length > 80 ? "…" : arg))].join(" "));
+  debug(`started: ${line}`);
+  return (status) => debug(`${status === null ? "stopped" : `exited with status ${status}`}: ${line}`);
+}
+
 /** Starts a process whose streams and errors the caller handles. */
 export function startProcess(
   name: string,
   args: string[],
   { env = process.env, cwd }: Omit<ToolOptions, "input"> = {},
 ): ChildProcessWithoutNullStreams {
-  return spawn(name, args, { env, cwd });
+  return spawn(name, args, { env, cwd }).once("exit", trace(name, args));
 }
 
 /** Runs an installed binary. Throws only if it cannot be started. */
@@ -67,12 +74,17 @@ export function runToolSync(
   { limit, ...options }: ToolOptions & { limit?: number } = {},
 ): ToolResult<string> {
   const timeout = limit === undefined ? undefined : limit * 1000;
+  const traceEnd = trace(name, args);
   const { pid, status, stdout, stderr, error } = spawnSync(name, args, { ...options, timeout, encoding: "utf8" });
+  traceEnd(status);
   if (!pid) throw notFound(name);
   return toResult(status, stdout, error?.message ?? stderr);
 }
 
 /** Runs a binary with the streams of this process, and returns whether it succeeded. */
 export function runInTerminal(name: string, args: string[]): boolean {
-  return spawnSync(name, args, { stdio: "inherit" }).status === 0;
+  const traceEnd = trace(name, args);
+  const { status } = spawnSync(name, args, { stdio: "inherit" });
+  traceEnd(status);
+  return status === 0;
 }

@@ -1,5 +1,6 @@
 import { runInTerminal, runTool } from "./process";
 import { askSecret, isTerminal } from "./prompt";
+import { findProject } from "./pulumi-project";
 import { requirePulumiVersion } from "./pulumi-version";
 
 interface PulumiOptions {
@@ -53,8 +54,19 @@ export async function pulumi(args: string[], { input = "", program = "pulumi" }:
 async function run(program: string, args: string[], input: string): Promise<string> {
   const { status, stdout, stderr } = await runTool(program, args, { input });
   if (status === 0) return `${stdout}`;
+  if (isOutsideProject(args, stderr))
+    throw new Error(
+      `${process.cwd()} is not in a Pulumi project; change to your cluster's project, or create one with ` +
+        "'kubeadm-ha init'. Without a project, you can run 'kubeadm-ha status --kubeconfig FILE'",
+    );
   const message = `'pulumi ${args.join(" ")}' exited with status ${status}: ${stderr.replace(/^error: /, "")}`;
   throw new PulumiError(message, `${stdout}`);
+}
+
+/** Pulumi's own advice, `pulumi new`, would create an unrelated project. Its error depends on the backend. */
+function isOutsideProject(args: string[], stderr: string): boolean {
+  const lacksProject = /project file found|no stack selected|no current project|PULUMI_ACCESS_TOKEN/.test(stderr);
+  return lacksProject && args[0] !== "whoami" && findProject(process.cwd()) === undefined;
 }
 
 /** Returns the arguments that select a stack. Without them, Pulumi uses the current stack. */

@@ -4,6 +4,7 @@ import { clusterFlags } from "../lib/flags";
 
 export const reboot = {
   name: "reboot",
+  isDisruptive: true,
   summary: "reboot the machines one after another, with drains and quorum checks",
   description: [
     "Reboots all machines, or the selected machines, while the cluster keeps running. For each machine, it " +
@@ -22,7 +23,7 @@ export const reboot = {
       value: "TEXT",
       description: "a shell command to run as root before each reboot, such as a package upgrade",
     },
-    yes: { description: "perform the reboots" },
+    yes: { short: "y", description: "perform the reboots" },
     batch: {
       value: "COUNT",
       description:

@@ -1,9 +1,10 @@
 import type { Declaration } from "../lib/command";
-import { clusterFlags } from "../lib/flags";
+import { clusterFlags, outputFlags } from "../lib/flags";
 import { tasks } from "../lib/rerun/tasks";
 
 export const repair = {
   name: "repair",
+  isDisruptive: true,
   summary: "find and undo manual changes on the machines",
   description: [
     "Compares the machines with what the stack last applied: static pod manifests, service configuration, " +
@@ -16,10 +17,12 @@ export const repair = {
   ],
   argument: { syntax: "[MACHINE...]", description: "the machines (default: all)" },
   flags: {
-    yes: { description: "perform the repair" },
+    yes: { short: "y", description: "perform the repair" },
     accept: { description: "instead of restoring files, record the current files as correct" },
     rejoin: { value: "NODE", description: "join a node again after 'kubeadm reset'" },
     rerun: { value: "TASK", choices: Object.keys(tasks), description: "repeat a task that Pulumi has completed" },
+    ...outputFlags,
+    output: { ...outputFlags.output, description: "the format of the comparison, which then repairs nothing" },
     ...clusterFlags,
   },
   lists: { Tasks: Object.fromEntries(Object.entries(tasks).map(([name, { description }]) => [name, description])) },

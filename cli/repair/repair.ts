@@ -1,32 +1,23 @@
 import type { ListedMachine } from "../../components/remote/inventory";
 import type { FlagValues } from "../lib/command";
+import { isJson } from "../lib/flags";
 import { collectApiFacts } from "../lib/health/cluster";
-import { type Drift, describeDrift, driftIn, duplicateFix, overrideFix, overridesIn } from "../lib/health/drift";
+import { type Drift, driftIn, duplicateFix, overrideFix, overridesIn } from "../lib/health/drift";
 import { printable, say } from "../lib/output";
 import { failures, type MachineStep, runOrThrow, runStep } from "../lib/ssh/run-step";
 import { describeOutdated, parseRevision } from "../lib/stack/revision";
 import { readCluster, type StoredCluster, selectMachines } from "../lib/stack/stack";
 import type { repair } from "./command";
 import { findNodeDrift, type NodeDrift, repairNodes } from "./nodes";
+import { type Inspection, report, reportAsJson } from "./report";
 import { rerunTask } from "./rerun-task";
 
 type Flags = FlagValues<typeof repair.flags>;
 
-interface Inspection {
-  machine: ListedMachine;
-  drift: Drift[];
-  /** The other lines that `repair.sh show` printed, such as `reset`. */
-  states: string[];
-  /** Why the machine cannot be repaired now. */
-  skipped?: string;
-  /** How the baseline itself differs from the stack, and the remedy. */
-  outdated?: string;
-  /** The files that would undo the repair of a kernel setting, and the remedy. */
-  overrides: string[];
-  node?: NodeDrift;
-}
-
 export async function repairMachines(flags: Flags, names: string[]): Promise<number> {
+  const change = (["yes", "accept", "rejoin", "rerun"] as const).find((flag) => flags[flag] !== undefined);
+  if (isJson(flags) && change !== undefined)
+    throw new Error(`--${change} cannot be combined with JSON output, which only reports drift; remove one of them`);
   if (flags.rerun !== undefined) {
     if (flags.accept || flags.rejoin !== undefined)
       throw new Error("--rerun cannot be combined with --accept or --rejoin");
@@ -37,6 +28,7 @@ export async function repairMachines(flags: Flags, names: string[]): Promise<num
   const cluster = await readCluster(flags);
   const machines = selectMachines(cluster, flags.rejoin === undefined ? names : [flags.rejoin]);
   const found = await inspect(machines, cluster);
+  if (isJson(flags)) return reportAsJson(found);
   if (flags.rejoin !== undefined) {
     if (!found[0].states.includes("reset"))
       throw new Error(`cannot rejoin ${flags.rejoin}: ${found[0].skipped ?? "it is not a node that was reset"}`);
@@ -109,22 +101,4 @@ async function inspect(machines: ListedMachine[], cluster: StoredCluster): Promi
       skipped: failure?.replace(`${machine.name}: `, "") ?? reset ?? blockers[i] ?? restore ?? duplicate,
     };
   });
-}
-
-/** Prints the differences, and returns the exit status. */
-function report(found: Inspection[]): number {
-  const lines = found.flatMap(({ machine: { name }, drift, skipped, outdated, overrides, node }) =>
-    skipped === undefined
-      ? [...drift.map(describeDrift), ...overrides, outdated, node?.found]
-          .filter(Boolean)
-          .map((text) => `${name}: ${text}`)
-      : [`${name} was skipped: ${skipped}`],
-  );
-  const unrecorded = found.filter(({ states }) => states.includes("unrecorded")).map(({ machine }) => machine.name);
-  if (unrecorded.length > 0)
-    say(
-      `note: some machines have no baseline; to record their files, run 'kubeadm-ha repair --accept --yes ${unrecorded.join(" ")}'`,
-    );
-  process.stdout.write(`${lines.join("\n") || "No drift was found."}\n`);
-  return lines.length > 0 ? 1 : 0;
 }

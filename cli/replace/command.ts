@@ -3,6 +3,7 @@ import { clusterFlags } from "../lib/flags";
 
 export const replace = {
   name: "replace",
+  isDisruptive: true,
   summary: "replace the VMs that have an old image or revision, one after another",
   description: [
     "Applies the stack's pending changes, unless they destroy a running VM. It then runs one 'pulumi up' for each " +
@@ -16,7 +17,7 @@ export const replace = {
   ],
   argument: { syntax: "[MACHINE...]", description: "the machines (default: all outdated machines)" },
   flags: {
-    yes: { description: "perform the replacements, which delete the machines' disks" },
+    yes: { short: "y", description: "perform the replacements, which delete the machines' disks" },
     "delete-volumes": {
       description: "also replace machines with PersistentVolumes that no other node can use, and destroy their data",
     },

@@ -90,5 +90,5 @@ export async function describeBackups(cluster: ListedCluster, doomed: string[]):
     return own.length === 0 ? [] : `  ${name}: ${own[0].name}${older}`;
   });
   const heading = "These backups exist only on their machine, and are deleted with it:";
-  return lines.length === 0 ? [] : [heading, ...lines, "To keep one, run 'kubeadm-ha backup --download NAME' first."];
+  return lines.length === 0 ? [] : [heading, ...lines, "To keep one, run 'kubeadm-ha backup --fetch NAME' first."];
 }

@@ -1,7 +1,7 @@
 import { docs } from "../../components/util/manual";
 import { joinNames } from "../../components/util/text";
 import type { FlagValues } from "../lib/command";
-import { say } from "../lib/output";
+import { type Progress, say, startProgress } from "../lib/output";
 import type { Vm } from "../lib/preview/vms";
 import { listClusters, readCluster, requireNames } from "../lib/stack/stack";
 import { readStackState } from "../lib/stack-state";
@@ -20,6 +20,8 @@ import { previewReplacement, type Survey, surveyVms, update } from "./updates";
 type Flags = FlagValues<typeof replace.flags>;
 
 export async function replaceMachines(flags: Flags, names: string[]): Promise<number> {
+  const progress = startProgress();
+  progress("looking for machines to replace");
   const survey = await surveyVms(flags);
   if (survey.vms.length === 0)
     throw new Error(`no machine comes from AwsMachines or VirtualMachines; see ${docs}/nodes.md#replace-a-node`);
@@ -31,14 +33,16 @@ export async function replaceMachines(flags: Flags, names: string[]): Promise<nu
   if (!flags.yes) return printOrder(order, survey.hasChanges);
   // A plain update would fail on a VM that is down or cannot join.
   if (survey.hasChanges && !due.some(({ isAbsent }) => isAbsent)) {
-    say("Applying the stack's pending changes.");
+    progress("applying the stack's pending changes");
     update(flags.stack);
   }
   for (const [i, batch] of order.entries()) {
-    say(`[${i + 1}/${order.length}] ${joinNames(batch)}`);
+    const step = (text: string): void => progress(`[${i + 1}/${order.length}] ${joinNames(batch)}: ${text}`);
     try {
-      await replaceBatch(batch, names, flags);
-      if (i === order.length - 1) await awaitHealthy(flags);
+      await replaceBatch(batch, names, flags, step);
+      if (i < order.length - 1) continue;
+      step("waiting until the cluster is healthy");
+      await awaitHealthy(flags);
     } catch (error) {
       say(`error: ${(error as Error).message}\nNot started: ${joinNames(order.slice(i + 1).flat()) || "none"}.`);
       say(`Fix the problem, and run the command again${names.length > 0 ? " with the remaining machines" : ""}.`);
@@ -124,7 +128,8 @@ async function reviewData(survey: Survey, due: Vm[], flags: Flags): Promise<Vm[]
   return survey.order(due).flatMap(split);
 }
 
-async function replaceBatch(batch: Vm[], names: string[], flags: Flags): Promise<void> {
+async function replaceBatch(batch: Vm[], names: string[], flags: Flags, step: Progress): Promise<void> {
+  step("checking that the replacement is safe");
   const replacement = await previewReplacement(batch, flags.stack);
   const others = replacement.destroyed.filter((machine) => !batch.some(({ name }) => name === machine));
   await refuseDestruction(others, flags);
@@ -136,6 +141,7 @@ async function replaceBatch(batch: Vm[], names: string[], flags: Flags): Promise
   const volumes = await inspectVolumes(cluster, doomed);
   if (!flags["delete-volumes"]) refuseDataLoss(volumes);
   await releaseDown(cluster, volumes, doomed);
+  step("replacing");
   update(flags.stack, replacement.flags);
 }
 

@@ -3,16 +3,20 @@ import { clusterFlags } from "../lib/flags";
 
 export const restore = {
   name: "restore",
+  isDisruptive: true,
   summary: "restore the cluster from a backup, or recover etcd from one surviving member",
   description: [
-    "Restores every etcd member from a backup. All changes made after the backup are lost. Without --yes, the " +
-      "command only validates the backup on the machines and changes nothing. The API is unavailable during the " +
+    "Restores every etcd member from BACKUP. All changes made after the backup are lost. Without --yes, the " +
+      "command only validates BACKUP on the machines and changes nothing. The API is unavailable during the " +
       "restore, but pods keep running. To resume an interrupted restore, run the same command again. If the " +
       "backup has a different version of flannel or an add-on, the command then applies it again " +
       "with 'pulumi up'.",
     "The command first saves the current data as a backup, and prints the command that restores that backup. " +
       "It needs every control-plane node and etcd member, except for lost machines that the stack configuration " +
       "lists in giveUp.",
+    "--survivor and --undo have no dry run. --survivor prints the revision of each member. On a terminal, it then " +
+      "asks for confirmation, unless you pass --yes. Without a terminal, it continues even without --yes. --undo " +
+      "never asks.",
   ],
   argument: {
     syntax: "[BACKUP]",
@@ -24,7 +28,7 @@ export const restore = {
   flags: {
     "backup-key": { value: "FILE", description: "the age private key that decrypts BACKUP" },
     identity: { value: "FILE", description: "deprecated: use --backup-key" },
-    yes: { description: "perform the restore" },
+    yes: { short: "y", description: "restore BACKUP, or skip the question of --survivor" },
     survivor: {
       value: "MACHINE",
       description:

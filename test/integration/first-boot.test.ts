@@ -32,9 +32,10 @@ describe.each([
     site.edit({ cloudInit: broken, pools: { general: { "w-1": 21, "w-2": 22 } } });
     expect((await site.up()).output).toContain("cloud-init on w-2 failed");
     site.edit({ cloudInit: working });
-    expect(succeeded(await site.cli("replace", "w-2", "--yes"))).toMatch(
-      /^(w-2 (create|delete), ){2}w-2 join|w-2 join, w-2 delete$/,
-    );
+    const replaced = await site.cli("replace", "w-2", "--yes");
+    expect(replaced.output).toMatch(/^\[1\/1\] w-2: replacing \(\d+m\d\ds elapsed\)$/m);
+    expect(replaced.output).not.toContain("--show-sames");
+    expect(succeeded(replaced)).toMatch(/^(w-2 (create|delete), ){2}w-2 join|w-2 join, w-2 delete$/);
     succeeded(await site.pulumi("preview", "--expect-no-changes", "--diff"));
   });
 });

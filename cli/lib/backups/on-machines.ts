@@ -20,10 +20,27 @@ DIRECTORY=\${1:-$DIRECTORY}
 
 /** Lists the backups in a machine's own directory, or in the mounted folder `mount`. Skips unreachable machines. */
 export async function machineBackups(machines: ListedMachine[], mount?: string): Promise<StoredBackup[]> {
+  const { backups, unreachable } = await queryMachines(machines, mount);
+  for (const { machine, reason } of unreachable) say(`note: skipping the backups on ${machine}: ${reason}`);
+  return backups;
+}
+
+/** Like `machineBackups`, and returns the machines that were skipped. */
+export async function queryMachines(
+  machines: ListedMachine[],
+  mount?: string,
+): Promise<{ backups: StoredBackup[]; unreachable: { machine: string; reason: string }[] }> {
   const args = mount === undefined ? [] : [mount];
   const answers = await withEach(machines, ({ ssh }) => onMachine(ssh, { text: listing, args, limit: 30 }));
-  for (const error of failures(machines, answers)) say(`note: skipping the backups on ${error}`);
-  return newestFirst(machines.flatMap((machine, i) => parseListing(machine, answers[i].stdout)));
+  return {
+    backups: newestFirst(machines.flatMap((machine, i) => parseListing(machine, answers[i].stdout))),
+    unreachable: machines.flatMap((machine, i) =>
+      failures([machine], [answers[i]]).map((error) => ({
+        machine: machine.name,
+        reason: error.replace(`${machine.name}: `, ""),
+      })),
+    ),
+  };
 }
 
 function parseListing(machine: ListedMachine, text: string): StoredBackup[] {

@@ -55,6 +55,10 @@ describe("help", () => {
     expect([await printedBy(...words, "-h"), await printedBy(...words, "--help")]).toEqual([text, text]);
   });
 
+  test("the main help names Pulumi's commands", async () => {
+    expect((await printedBy("--help")).replaceAll("\n", " ")).toMatch(/'pulumi up'.*'pulumi destroy'/);
+  });
+
   test("--help wins over the other arguments, so that nothing runs", async () => {
     expect(await printedBy("restore", "latest", "--yes", "--help")).toContain("Usage: kubeadm-ha restore");
   });
@@ -86,6 +90,11 @@ test.each([
   ["certs --kubeconfig new.yaml renew --output text", "certs renew", { kubeconfig: "new.yaml", output: "text" }, []],
   ["reboot a --if-needed b --command=--x", "reboot", { "if-needed": true, command: "--x" }, ["a", "b"]],
   ["backup --list remote", "backup", { list: true }, ["remote"]],
+  ["backup list remote --json", "backup list", { json: true }, ["remote"]],
+  ["certs list -s a", "certs list", { stack: "a" }, []],
+  ["reboot -y", "reboot", { yes: true }, []],
+  ["status --debug", "status", { debug: true }, []],
+  ["--debug kubeconfig list", "kubeconfig list", { debug: true }, []],
   ["restore -- --odd-name", "restore", {}, ["--odd-name"]],
 ])("parses %s", async (line, command, flags, args) => {
   expect(await parse(line)).toEqual({ command, flags, args });
@@ -103,8 +112,17 @@ test.each([
   ["status --json -o text", /--json cannot be combined with --output text/],
   ["certs renew -o json", /--output "json"/],
   ["certs --kubeconfig new.yaml", /--kubeconfig does not apply/],
-  ["certs renw", /"renw"; expected: renew/],
+  ["certs renw", /"renw"; expected: list, renew/],
   ["kubeconfig --file --merge", /--file=--merge/],
+  ["backup --json", /add --list/],
+  ["backup --list a b", /too many arguments/],
+  ["repair --json -y", /--yes cannot be combined with JSON/],
+  ...["destroy", "reset", "delete"].map((verb) => [verb, /^(?!.*did you mean).*run 'pulumi destroy'/]),
+  ...["up", "apply --yes", "--stack prod upgrade"].map((verb) => [verb, /^(?!.*did you mean).*run 'pulumi up'/]),
+  ...["restor", "restart", "rebot", "replac", "repar", "dril", "defra"].map((word) => [
+    word,
+    /^unknown command '\w+'; see/,
+  ]),
   ["defrag cp-1", /too many arguments/],
   ["completion csh", /"csh".*bash, zsh, fish/],
 ])("refuses %s", async (line, message) => {
@@ -114,11 +132,15 @@ test.each([
 test("every command with JSON output accepts -o json and --json", async () => {
   const names = commands.filter(({ command }) => command.flags.output?.choices?.includes("json"));
   expect(names.map(({ words }) => words.join(" ")).sort()).toEqual([
+    "backup",
+    "backup list",
     "certs",
+    "certs list",
     "check",
     "drill",
     "kubeconfig list",
     "plan",
+    "repair",
     "status",
   ]);
   for (const { words } of names) {

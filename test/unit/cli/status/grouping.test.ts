@@ -4,6 +4,7 @@ import type { Finding } from "../../../../cli/lib/health/finding";
 import { report } from "../../../../cli/lib/health/report";
 import { groupFindings } from "../../../../cli/status/grouping";
 import { plain, screen } from "../../../../cli/status/screen";
+import { textOf } from "../../../support/docs";
 import { controlPlanes, day, found, kill, listed, now, type Whole } from "../../../support/healthy-cluster";
 
 type Change = (cluster: Whole) => void;
@@ -126,7 +127,10 @@ test("two machines that are down explain the lost quorum, although their Nodes s
       ["API api-down", "etcd etcd-quorum-lost"],
     ],
   ]);
-  expect(screen(reportOf(loseQuorum, change), plain)).toMatchSnapshot();
+  const text = screen(reportOf(loseQuorum, change), plain);
+  expect(text).toMatchSnapshot();
+  const [, example] = /^\$ kubeadm-ha status\n(.*?)```/ms.exec(textOf("docs/recovery.md"));
+  for (const part of example.split("…\n")) expect(text).toContain(part);
 });
 
 test("a lost quorum is the root cause if no etcd machine has a fault", () => {

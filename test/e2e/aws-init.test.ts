@@ -63,11 +63,14 @@ test("the backups are encrypted, and their list and the drift are available as J
 });
 
 test("a preview names each instance that a new type stops", async () => {
-  const revert = project.edit(({ machines }) => Object.assign(machines.workerPools[0], { instanceType: "m6i.xlarge" }));
+  const instanceTypes = { worker: "m6i.xlarge", bastion: "t3.small" };
+  const revert = project.edit(({ machines }) => Object.assign(machines, { instanceTypes }));
   const printed = await inAws("pulumi preview").finally(revert);
-  expect([...new Set(printed.match(/\S+ will be .*/g))]).toEqual(
-    ["general-1", "general-2"].map((name) => `${name} will be drained, stopped and started, because its VM changes`),
-  );
+  expect([...new Set(printed.match(/\S+ will be [^,]*(, stopped and started)?/g))].sort()).toEqual([
+    "bastion will be stopped",
+    "general-1 will be drained, stopped and started",
+    "general-2 will be drained, stopped and started",
+  ]);
 });
 
 test("no other address reaches the API", async () => {

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type * as tls from "@pulumi/tls";
 import type { SshProxyArgs } from "../../machine-spec/machine";
 import { withOldType } from "../../util/aliases";
+import { readStoredState } from "../../util/stored-state";
 import { AwsInstance, type AwsInstanceArgs } from "./instance";
 import { forwardingOnly } from "./user-data";
 
@@ -25,6 +26,7 @@ export class AwsBastion extends pulumi.ComponentResource {
       { zone: args.zone, instanceType: args.instanceType },
       withOldType(opts, "kubeadm-ha:machines:AwsBastion"),
     );
+    if (pulumi.runtime.isDryRun()) void announceRestart(name, args, this);
     const instance = new AwsInstance(
       name,
       {
@@ -47,4 +49,12 @@ export class AwsBastion extends pulumi.ComponentResource {
     };
     this.registerOutputs();
   }
+}
+
+/** The bastion has no VmGuard, which announces the restarts of the other instances. */
+async function announceRestart(name: string, args: AwsBastionArgs, component: pulumi.Resource): Promise<void> {
+  const instances = (await readStoredState()).select(/:AwsBastion\$.*:Instance$/);
+  const before = instances.find((each) => each.name === name)?.outputs.instanceType;
+  if (before !== undefined && before !== args.instanceType)
+    await pulumi.log.warn("bastion will be stopped, because its instance type changes; SSH sessions end", component);
 }

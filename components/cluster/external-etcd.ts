@@ -23,6 +23,7 @@ import { customCa } from "../pki/authority";
 import { customCaProblems, signingProblems } from "../pki/checks";
 import { customCaSchema } from "../pki/schema";
 import { agentProblems } from "../remote/agent";
+import { announceDisruptions } from "../remote/disruptions";
 import { isProtected, lifecycleOptions } from "../remote/lifecycle";
 import { withRenameCheck } from "../remote/renames";
 import { childOptions } from "../remote/run-on";
@@ -32,7 +33,6 @@ import { refuseProblems } from "../util/errors";
 import type { Problem } from "../util/problems";
 import { shapeProblems } from "../util/schema-errors";
 import { backupFiles, withoutSecretOptions } from "./backup";
-import { announceDisruptions } from "./disruptions";
 import { etcdOnMachines } from "./etcd";
 import { Guard } from "./guard";
 import { backupProblems } from "./validation/backup";
@@ -144,7 +144,7 @@ export class ExternalEtcd extends pulumi.ComponentResource {
     const protect = isProtected(title, options.protect, opts);
     const guard = new Guard(`${name}-etcd`, { ...wanted, title, paths, validated, protect }, this);
     const passed = guard.passed.then(async (resources) => {
-      await announceDisruptions({ name, controlPlanes: [], etcdMachines: machines }, this);
+      await announceDisruptions({ name, etcdMachines: machines }, this);
       return resources;
     });
     const parent = pulumi.mergeOptions(childOptions(this, opts), { dependsOn: passed });

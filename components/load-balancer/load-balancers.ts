@@ -15,6 +15,7 @@ import {
 import { deferredProblems, plainValues } from "../machine-spec/plain-values";
 import { machineShapeProblems } from "../machine-spec/schema";
 import { agentProblems } from "../remote/agent";
+import { announceDisruptions } from "../remote/disruptions";
 import { lifecycleOptions } from "../remote/lifecycle";
 import { StateRecord } from "../remote/record";
 import { childOptions } from "../remote/run-on";
@@ -62,6 +63,7 @@ export class LoadBalancers extends pulumi.ComponentResource {
       ownOpts,
     );
     void warnOfMissingIds(machines, opts);
+    void announceDisruptions({ name, loadBalancers: machines }, this);
     // The presence of this record in the Pulumi state also shows that the state has no delete commands from an earlier
     // version of kubeadm-ha.
     const record = new StateRecord(`${name}-balancers`, z.object({ hasProtection: z.boolean().optional() }), this);

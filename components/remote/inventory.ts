@@ -73,7 +73,7 @@ export interface InventoryArgs
   machines: MachinesByArgument<ManagedMachine>;
 }
 
-interface MachinesByArgument<Machine> {
+export interface MachinesByArgument<Machine> {
   controlPlanes: Machine[];
   workerPools?: { machines: Machine[] }[];
   loadBalancers?: Machine[];

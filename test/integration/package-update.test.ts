@@ -13,7 +13,7 @@ test("the installation of the library uses the same command as an update", () =>
   expect(textOf("docs/integrations.md")).toContain(command);
 });
 
-test.each(["init", "library"] as const)("a teammate's clone of an %s project gets each update", async (layout) => {
+test.each(["init", "library"] as const)("a teammate's clone of the %s project gets each update", async (layout) => {
   const project = new Project(layout);
   const scratch = mkdtempSync(join(tmpdir(), "update-"));
   onTestFinished(() => {

@@ -3,11 +3,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { warnOfMissingIds } from "../../machine-spec/identity-warning";
 import { declareLimits } from "../../machines/vm/cluster-limits";
+import { listVmNames } from "../../machines/vm/stored";
+import { announceDisruptions, type DisruptionArgs } from "../../remote/disruptions";
 import { isProtected } from "../../remote/lifecycle";
 import type { Removals } from "../../remote/run-on-delete";
 import { seconds } from "../../util/duration";
 import { checkDepartures } from "../departures";
-import { announceDisruptions } from "../disruptions";
 import { type Endpoint, resolveEndpoint } from "../endpoint";
 import { createClusterGuard, type Guard, type GuardedSpec, type StackContext } from "../guard";
 import { warnOfUnsetInstall } from "../install-warning";
@@ -55,10 +56,7 @@ export function checkChanges(
     void warnOfNewServer(guard.previous, spec.controlPlanes, component);
   const rotation = checkRotation(guarded, guard, component);
   const passed = rotation.then((found) => found?.checks ?? []);
-  const { name, controlPlanes, workerPools, loadBalancers, etcdMachines } = spec;
-  const { kubernetesVersion } = spec.options;
-  const machines = { name, kubernetesVersion, controlPlanes, workerPools, loadBalancers, etcdMachines };
-  const announced = passed.then(() => announceDisruptions(machines, component));
+  const announced = passed.then(() => announceDisruptions(toDisruptionArgs(spec), component));
   return {
     ...guarded,
     component,
@@ -71,4 +69,11 @@ export function checkChanges(
     volumesChecked: announced.then(() => checkDepartures(spec, component)),
     opts: { parent: component, dependsOn: passed },
   };
+}
+
+function toDisruptionArgs(spec: ClusterSpec): DisruptionArgs {
+  const { name, controlPlanes, workerPools, loadBalancers, etcdMachines } = spec;
+  const { kubernetesVersion } = spec.options;
+  const listVms = (): Promise<string[]> => listVmNames(name);
+  return { name, kubernetesVersion, controlPlanes, workerPools, loadBalancers, etcdMachines, listVms };
 }

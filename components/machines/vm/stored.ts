@@ -92,6 +92,11 @@ export async function readStoredVms(): Promise<StoredVm[]> {
   return listStoredVms(await readStoredState());
 }
 
+/** Returns the names of a cluster's machines that are VMs of this stack. */
+export async function listVmNames(cluster: string): Promise<string[]> {
+  return (await readStoredVms()).flatMap((vm) => (vm.cluster?.name === cluster && vm.listed?.name) || []);
+}
+
 /** Returns what the state has of the component that stands for one VM. */
 export async function readStoredVm(component: pulumi.Resource, hasRecord: boolean): Promise<StoredVm | undefined> {
   const [{ qualifiedType, name }, all] = await Promise.all([urnOf(component).then(parseUrn), readStoredVms()]);

@@ -3,14 +3,19 @@
 import * as pulumi from "@pulumi/pulumi";
 import { instanceOf, type MachineArgs } from "../machine-spec/machine";
 import type { Role } from "../machine-spec/order";
-import { readStoredVms } from "../machines/vm/stored";
-import { listWithRoles } from "../remote/inventory";
-import { type ResourceKind, stepKinds, stepName } from "../remote/step-kinds";
 import { knownValue } from "../util/sdk-internals";
 import { readStoredState, type StoredResource, type StoredState } from "../util/stored-state";
 import { versionIn, versionStep } from "../util/versions";
+import { listWithRoles, type MachinesByArgument } from "./inventory";
+import { type ResourceKind, stepKinds, stepName } from "./step-kinds";
 
-type Machines = Parameters<typeof listWithRoles<MachineArgs>>[0];
+export interface DisruptionArgs extends Partial<MachinesByArgument<MachineArgs>> {
+  /** The name of the component. */
+  name: string;
+  kubernetesVersion?: string;
+  /** Returns the machines whose VM Pulumi deletes when they are removed. */
+  listVms?(): Promise<string[]>;
+}
 
 /** A step in the state that removes a machine when Pulumi deletes the step. */
 interface StoredRemoval {
@@ -36,21 +41,21 @@ const firstActions: Record<Role, string> = {
 };
 
 /**
- * Logs one warning for each such machine of a cluster or an external etcd. The machines come from the stored steps,
+ * Logs one warning for each such machine of a component. The machines come from the stored steps,
  * because a failed update has already changed the other records. A VM's restart is logged by its VmGuard.
  */
 export async function announceDisruptions(
-  { name, kubernetesVersion, ...machines }: Machines & { name: string; kubernetesVersion?: string },
+  { name, kubernetesVersion, listVms, ...lists }: DisruptionArgs,
   component: pulumi.Resource,
 ): Promise<void> {
   if (!pulumi.runtime.isDryRun()) return;
-  const [state, vms] = await Promise.all([readStoredState(), readStoredVms()]);
-  const configured = new Map(listWithRoles(machines).map(({ role, machine }) => [machine.name, { role, machine }]));
-  const vmNames = new Set(vms.filter(({ cluster }) => cluster?.name === name).map(({ listed }) => listed?.name));
+  const [state, vms = []] = await Promise.all([readStoredState(), listVms?.()]);
+  const machines = listWithRoles({ controlPlanes: [], ...lists });
+  const configured = new Map(machines.map(({ role, machine }) => [machine.name, { role, machine }]));
   const versions = readVersions(state, name);
   const describe = async (stored: StoredRemoval): Promise<string | undefined> => {
     const current = configured.get(stored.machine);
-    const isVm = vmNames.has(stored.machine);
+    const isVm = vms.includes(stored.machine);
     const removal = `${stored.machine} will be ${firstActions[stored.role]} and ${isVm ? "deleted" : "reset"}`;
     if (current === undefined) return `${removal}, because it is no longer in the configuration`;
     if (current.role !== stored.role) return `${removal}, because its role changes`;

@@ -65,28 +65,12 @@ export function replacing(file: string, text: string): string {
  */
 export function merging(file: string, text: string, name: string): string {
   const { existing, document } = readForMerge(file);
-  const { clusters = [], users = [], contexts = [] } = parseKubeconfig(text);
-  const context = existing.contexts?.find((each) => each.name === name)?.context;
-  const forNodes = existing.clusters?.filter((each) => each.name !== name && belongsTo(each.name, name)) ?? [];
-  const other = existing.clusters?.find(
-    (each) =>
-      [name, context?.cluster].includes(each.name) &&
-      !sharesServer([each, ...(each.name === name ? forNodes : [])], clusters),
-  );
-  if (other)
-    throw new Error(
-      `${file} already has "${name}" for the server ${other.cluster?.server}; delete that context and its cluster, or name a different --file`,
-    );
-  const names = clusters.map((each) => name + each.name.slice(clusters[0].name.length));
-  const entries = {
-    clusters: names.map((own, i) => ({ cluster: { ...proxyOf(existing, name), ...clusters[i].cluster }, name: own })),
-    users: [{ ...users[0], name }],
-    contexts: names.map((own) => ({
-      context: { ...context, ...contexts[0].context, cluster: own, user: name },
-      name: own,
-    })),
-  };
-  const removed = clusters.length > 1 ? forNodes.map((each) => each.name).filter((each) => !names.includes(each)) : [];
+  const added = parseKubeconfig(text);
+  refuseOtherServer(file, existing, added, name);
+  const entries = renameEntries(existing, added, name);
+  const names = entries.clusters.map((each) => each.name);
+  const former = listNodeEntries(existing, name).map((each) => each.name);
+  const removed = names.length > 1 ? former.filter((each) => !names.includes(each)) : [];
   for (const list of ["clusters", "users", "contexts"] as const) {
     if (!existing[list]?.length || !isSeq(document.get(list)))
       document.set(list, document.createNode(existing[list] ?? []));
@@ -97,11 +81,46 @@ export function merging(file: string, text: string, name: string): string {
     }
     for (const [i, each] of [...present.entries()].reverse()) if (removed.includes(each)) document.deleteIn([list, i]);
   }
-  if (removed.includes(existing["current-context"] ?? "")) document.set("current-context", name);
-  if (!existing["current-context"]) document.set("current-context", name);
+  const current = existing["current-context"];
+  if (!current || removed.includes(current)) document.set("current-context", name);
   const merged = document.toString({ lineWidth: 0, indentSeq: false });
   // kubectl parses a file that starts with a brace as JSON.
   return merged.startsWith("{") ? `${JSON.stringify(document, undefined, 2)}\n` : merged;
+}
+
+function listNodeEntries({ clusters = [] }: Kubeconfig, name: string): NonNullable<Kubeconfig["clusters"]> {
+  return clusters.filter((each) => each.name !== name && belongsTo(each.name, name));
+}
+
+function refuseOtherServer(file: string, existing: Kubeconfig, added: Kubeconfig, name: string): void {
+  const context = existing.contexts?.find((each) => each.name === name)?.context;
+  const other = existing.clusters?.find(
+    (each) =>
+      [name, context?.cluster].includes(each.name) &&
+      !sharesServer([each, ...(each.name === name ? listNodeEntries(existing, name) : [])], added.clusters),
+  );
+  if (other)
+    throw new Error(
+      `${file} already has "${name}" for the server ${other.cluster?.server}; delete that context and its cluster, or name a different --file`,
+    );
+}
+
+/** Gives the entries of `added` their names. They keep the proxy and the context's other settings from `existing`. */
+function renameEntries(
+  existing: Kubeconfig,
+  { clusters = [], users = [], contexts = [] }: Kubeconfig,
+  name: string,
+): Record<"clusters" | "users" | "contexts", { name: string }[]> {
+  const context = existing.contexts?.find((each) => each.name === name)?.context;
+  const names = clusters.map((each) => name + each.name.slice(clusters[0].name.length));
+  return {
+    clusters: names.map((own, i) => ({ cluster: { ...proxyOf(existing, name), ...clusters[i].cluster }, name: own })),
+    users: [{ ...users[0], name }],
+    contexts: names.map((own) => ({
+      context: { ...context, ...contexts[0].context, cluster: own, user: name },
+      name: own,
+    })),
+  };
 }
 
 function readForMerge(file: string): { existing: Kubeconfig; document: Document } {

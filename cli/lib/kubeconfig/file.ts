@@ -88,8 +88,8 @@ export function merging(file: string, text: string, name: string): string {
   return merged.startsWith("{") ? `${JSON.stringify(document, undefined, 2)}\n` : merged;
 }
 
-function listNodeEntries({ clusters = [] }: Kubeconfig, name: string): NonNullable<Kubeconfig["clusters"]> {
-  return clusters.filter((each) => each.name !== name && belongsTo(each.name, name));
+function listNodeEntries({ clusters }: Kubeconfig, name: string): NonNullable<Kubeconfig["clusters"]> {
+  return clusters?.filter((each) => each.name !== name && belongsTo(each.name, name)) ?? [];
 }
 
 function refuseOtherServer(file: string, existing: Kubeconfig, added: Kubeconfig, name: string): void {

@@ -42,6 +42,7 @@ describe("the package, installed in a user's project", () => {
       "CHANGELOG.md",
       "LICENSE",
       "README.md",
+      "SECURITY.md",
       "dist/index.js",
       "package.json",
       "stacks/Pulumi.aws-external-etcd.example.yaml",

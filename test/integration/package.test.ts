@@ -80,6 +80,13 @@ describe("the package, installed in a user's project", () => {
     ).toEqual([]);
   });
 
+  test("an AWS stack without @pulumi/aws gets advice that works in this project", async () => {
+    const source = JSON.stringify(join(project.package, "dist/stacks/program/machine-providers/aws/source.js"));
+    const create = `require(${source}).awsSource.machines("prod", { workerPools: [] }, { cluster: {} })`;
+    const message = await project.run([process.execPath, "-p", `try { ${create} } catch (error) { error.message }`]);
+    expect(message).toContain("run 'npm install @pulumi/aws@7'");
+  });
+
   test("supports require and import, loads AWS only through kubeadm-ha/aws, and hides internal modules", async () => {
     const node = (...args: string[]) => project.run([process.execPath, ...args]);
     const loaded = 'Object.keys(require.cache).filter((file) => file.includes("@pulumi/aws")).length';

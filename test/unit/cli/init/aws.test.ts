@@ -1,36 +1,22 @@
-import { mkdirSync, readdirSync } from "node:fs";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { readdirSync } from "node:fs";
+import { beforeEach, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import * as prompt from "../../../../cli/lib/prompt";
 import { awsDefaults } from "../../../../components/machines/aws/options";
 import { runCli } from "../../../support/cli";
 import { problems } from "../../../support/problems";
+import { enterProject } from "../../../support/project-folder";
 import { Sandbox } from "../../../support/shell/sandbox";
 
 // e2e/aws-init.test.ts creates the project and its cluster.
 
-const start = process.cwd();
 let home: Sandbox;
-let printed: string;
+let printed: () => string;
 
 beforeEach(() => {
   home = new Sandbox({ pulumi: "" });
-  home.write("project/Pulumi.yaml", "{ name: kubeadm-ha, stackConfigDir: stacks }");
   home.write("project/package.json", "{}");
-  mkdirSync(`${home.there}/project/node_modules`);
-  process.chdir(`${home.there}/project`);
-  vi.stubEnv("PATH", `${home.there}/bin:${process.env.PATH}`);
-  printed = "";
-  for (const stream of [process.stdout, process.stderr])
-    vi.spyOn(stream, "write").mockImplementation((text) => {
-      printed += text;
-      return true;
-    });
-});
-afterEach(() => {
-  process.chdir(start);
-  vi.unstubAllEnvs();
-  vi.restoreAllMocks();
+  printed = enterProject(home);
 });
 
 async function init(answer: string, region = "eu-central-1", ...flags: string[]) {
@@ -60,7 +46,7 @@ test("writes a valid stack whose API and bastion only the given addresses can re
     install: { mode: "packages", containerd: "docker" },
   });
   expect(problems({ machines, cluster })).toEqual([]);
-  expect(printed).toMatch(/npm install @pulumi\/aws@7\n {2}pulumi up\n {2}kubeadm-ha kubeconfig\n$/);
+  expect(printed()).toMatch(/npm install @pulumi\/aws@7\n {2}pulumi up\n {2}kubeadm-ha kubeconfig\n$/);
 });
 
 test("the reservations are for the default instance types", async () => {
@@ -75,7 +61,7 @@ test("skips a zone that the region lacks", async () => {
 
 test("warns if the user opens the API to the whole internet", async () => {
   expect((await init("0.0.0.0/0")).machines.apiCidrs).toEqual(["0.0.0.0/0"]);
-  expect(printed).toContain("warning: 0.0.0.0/0 opens the API");
+  expect(printed()).toContain("warning: 0.0.0.0/0 opens the API");
 });
 
 test.each([

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { withEncryptedBackups } from "../../../../cli/init/backup-key";
 import { prepareKeyFile } from "../../../../cli/lib/backups/key-file";
@@ -49,9 +49,11 @@ test.each([
 
 const secret = `AGE-SECRET-KEY-1${"Q".repeat(58)}`;
 
-test("a public key becomes the recipient", async () => {
+test("a public key becomes the recipient, and no key is created", async () => {
   const recipient = `age1${"q".repeat(58)}`;
   expect((await useKey(recipient)).backup?.recipients).toEqual([recipient]);
+  expect(readdirSync(home.there)).toEqual([]);
+  expect(existsSync(recipient)).toBe(false);
 });
 
 test("a private key in place of a path is refused, and not shown", () =>

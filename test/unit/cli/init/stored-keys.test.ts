@@ -1,15 +1,15 @@
-import { mkdirSync, readdirSync } from "node:fs";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { readdirSync } from "node:fs";
+import { beforeEach, expect, test, vi } from "vitest";
 import * as prompt from "../../../../cli/lib/prompt";
 import { hostList, startCannedMachines } from "../../../support/canned-machines";
 import { runCli } from "../../../support/cli";
+import { enterProject } from "../../../support/project-folder";
 import { Sandbox } from "../../../support/shell/sandbox";
 import type { Sshd } from "../../../support/sshd";
 
-const start = process.cwd();
 let home: Sandbox;
 let machines: Sshd[];
-let printed: string;
+let printed: () => string;
 let personalKey: string;
 
 beforeEach(async () => {
@@ -19,21 +19,7 @@ beforeEach(async () => {
   for (const machine of machines) machine.authorize(machines[0].privateKey);
   personalKey = `${home.there}/.ssh/id_ed25519`;
   home.write(".ssh/id_ed25519", machines[0].privateKey, 0o600);
-  home.write("project/Pulumi.yaml", "{ name: kubeadm-ha, stackConfigDir: stacks }");
-  mkdirSync(`${home.there}/project/node_modules`);
-  process.chdir(`${home.there}/project`);
-  vi.stubEnv("PATH", `${home.there}/bin:${process.env.PATH}`);
-  printed = "";
-  for (const stream of [process.stdout, process.stderr])
-    vi.spyOn(stream, "write").mockImplementation((text) => {
-      printed += text;
-      return true;
-    });
-});
-afterEach(() => {
-  process.chdir(start);
-  vi.unstubAllEnvs();
-  vi.restoreAllMocks();
+  printed = enterProject(home);
 });
 
 /** `answer` is the reply to every question. Without it, there is no terminal. */
@@ -45,14 +31,14 @@ function init(answer?: boolean, ...flags: string[]) {
 
 function expectStored(): void {
   expect(home.read("secrets")).toContain(machines[0].privateKey);
-  expect(printed).toContain(`Stored the private key ${personalKey} in stacks/Pulumi.prod.yaml`);
-  expect(printed).toContain("use a key that opens only this cluster");
+  expect(printed()).toContain(`Stored the private key ${personalKey} in stacks/Pulumi.prod.yaml`);
+  expect(printed()).toContain("use a key that opens only this cluster");
 }
 
 test("no key is stored if the agent works, although the key is also in ~/.ssh", async () => {
   expect(await init(true)).toBe(0);
   expect(home.read("secrets")).toBe("");
-  expect(printed).not.toContain("private key");
+  expect(printed()).not.toContain("private key");
   expect(prompt.confirm).not.toHaveBeenCalled();
 });
 
@@ -73,6 +59,6 @@ test("without an agent, the key is stored after a question", async () => {
 test("without an agent and a terminal, the key is stored with a warning", async () => {
   vi.stubEnv("SSH_AUTH_SOCK", undefined);
   expect(await init()).toBe(0);
-  expect(printed).toContain(`warning: the stack will contain the private key ${personalKey}`);
+  expect(printed()).toContain(`warning: the stack will contain the private key ${personalKey}`);
   expectStored();
 });

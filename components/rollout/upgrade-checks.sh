@@ -100,8 +100,9 @@ upgrade_refuse_expiring() {
   local file fix
   for file in "$PKI"/*.crt "$PKI"/etcd/*.crt; do
     if [ ! -f "$file" ] || [[ $file = */apiserver-etcd-client.crt ]]; then continue; fi
-    fix="run 'kubeadm certs renew all' on that machine, then 'pulumi up'"
-    [[ $file != *ca.crt ]] || fix="kubeadm cannot renew a CA certificate; see docs/certificates.md"
+    fix="run 'kubeadm-ha certs renew', then run 'pulumi up' again"
+    [[ ! $file =~ ca(-chain|-signer)?\.crt$ ]] ||
+      fix="a CA certificate cannot be renewed; see docs/certificates.md#rotate-the-cas"
     read_x509 -noout -checkend 172800 -in "$file" >/dev/null ||
       fail "$file on $(hostname) expires within two days" "certificates that stay valid during the upgrade" "$fix"
   done

@@ -54,12 +54,10 @@ kubernetes_get() {
 # go.mod refers to libraries in ./staging, which it does not contain, so this build uses their published versions.
 kubernetes_build() {
   local version=k8s.io/component-base/version staging targets
-  staging=$(cd / && plain_go list -m -f '{{.GoMod}}' "k8s.io/kubernetes@v$KUBERNETES_MODULE" 2>>"$LOG") ||
-    die "cannot download the Go module k8s.io/kubernetes v$KUBERNETES_MODULE; see $LOG"
+  staging=$(go_module_file k8s.io/kubernetes "v$KUBERNETES_MODULE")
   mapfile -t targets < <(printf '%s\n' "${@:2}" | sed '/=/!s#.*#&=k8s.io/kubernetes/cmd/&#')
   GO_REPLACE=$(awk -v version="v0.${KUBERNETES_MODULE#1.}" \
     '$2 == "=>" && $3 ~ /^\.\/staging\// { print "replace", $1, "=>", $1, version }' "$staging") \
-  GO_DIRECTIVE=$(sed -n 's/^go //p' "$staging") \
   GO_LDFLAGS="-X $version.gitVersion=v$KUBERNETES -X $version.gitTreeState=clean" \
     go_build "$1" k8s.io/kubernetes "v$KUBERNETES_MODULE" "${targets[@]}"
 }

@@ -163,7 +163,7 @@ flannel_plugin_get() {
 kube_router_get() {
   local module=github.com/cloudnativelabs/kube-router/v2
   say "building kube-router $KUBE_ROUTER"
-  GO_DIRECTIVE=1.27.0 GO_LDFLAGS="-X $module/pkg/version.Version=v$KUBE_ROUTER" \
+  GO_LDFLAGS="-X $module/pkg/version.Version=v$KUBE_ROUTER" \
     go_build "$1" $module "v$KUBE_ROUTER" kube-router=$module/cmd/kube-router
 }
 

@@ -78,21 +78,31 @@ go_compile() {
   } 8>"$CACHE/compile.lock"
 }
 
+# go_module_file MODULE VERSION: prints the path of the module's go.mod.
+go_module_file() {
+  (cd / && plain_go list -m -f '{{.GoMod}}' "$1@$2" 2>>"$LOG") || die "cannot download the Go module $1 $2; see $LOG"
+}
+
+# go_toolchain GO_MOD: prints the oldest toolchain that can build the module, and that knows the `tool` directive. The
+# version has three parts, because Go 1.21 and 1.22 download a toolchain with exactly this name.
+go_toolchain() {
+  { echo 1.24.0 && sed -nE 's/^go ([0-9]+\.[0-9]+)$/\1.0/p; s/^go //p' "$1"; } | sort -V | tail -n 1
+}
+
 # go_build DIR MODULE VERSION NAME=PACKAGE...: builds static binaries into DIR. Optional variables: GO_LDFLAGS,
-# GO_DIRECTIVE (the oldest usable toolchain, which Go downloads if necessary),
 # GO_REPLACE (lines for go.mod), GO_MAIN (a source file that becomes the package ".") and GO_TEST (a package whose test
 # binary is also built). The build uses a temporary module that requires only MODULE, so Go selects exactly the
 # dependency versions of that release.
 go_build() {
-  local dir=$1 work target package names=("${@:4}") packages=("${@:4}")
+  local dir=$1 work module_file target package names=("${@:4}") packages=("${@:4}")
   names=("${names[@]%%=*}") packages=("${packages[@]#*=}")
   go_suits ||
     die "Go is ${GO_FOUND:-not installed}, but the lab must build binaries that it cannot download:" \
       "install Go $GO_MINIMUM or later (go.dev/dl)"
+  module_file=$(go_module_file "$2" "$3")
   work=$(mktemp -d "$CACHE/tmp/XXXXXX")
   {
-    # Include the patch version, because Go 1.21 and 1.22 look for a toolchain with exactly this name.
-    printf 'module build\n\ngo %s\n\nrequire %s %s\n' "${GO_DIRECTIVE:-1.24.0}" "$2" "$3"
+    printf 'module build\n\ngo %s\n\nrequire %s %s\n' "$(go_toolchain "$module_file")" "$2" "$3"
     [[ -n ${GO_MAIN:-} ]] || printf 'tool %s\n' "${packages[@]}"
     printf '%s\n' "${GO_REPLACE:-}"
   } >"$work/go.mod"

@@ -5,7 +5,8 @@ import { z } from "zod";
 import { InstallMode } from "../host/options";
 import { CertificateMode } from "../kubeadm/certificate-options";
 import { initialKeySet, keySetNames } from "../kubeadm/key-sets";
-import { selectEtcdTag } from "../kubeadm/versions/etcd-tag";
+import { type KeptImages, selectImages } from "../kubeadm/versions/kept-images";
+import type { Release } from "../kubeadm/versions/supported";
 import {
   checkColocation,
   checkEndpoint,
@@ -42,6 +43,7 @@ const endpointSchema = z.object({ address: z.string(), secret: z.boolean().optio
 const recordSchema = membersSchema.extend({
   version: z.string().regex(versionPattern).optional(),
   etcdTag: z.string().optional(),
+  networkImages: z.object({ flannel: z.string(), flannelPlugin: z.string(), kubeRouter: z.string() }).optional(),
   endpoint: endpointSchema.optional(),
   colocated: z.boolean().optional(),
   addons: z.boolean().optional(),
@@ -85,8 +87,8 @@ export interface GuardArgs {
    * then still install the version that the cluster runs before an upgrade.
    */
   version?: { path: string; value: string; anyAvailable: boolean };
-  /** The etcd image tag of the desired Kubernetes version in the version table. */
-  etcdTag?: string;
+  /** The row of the desired Kubernetes version in the version table. */
+  release?: Release;
   /** The cluster's endpoint, as `host:port`. */
   endpoint?: { path: string; value: pulumi.Output<string> };
   /** Whether the load balancers run on the control-plane nodes. */
@@ -161,11 +163,10 @@ export class Guard {
     return review ? keysRevision(review.history) : "";
   }
 
-  /** The image tag of a stacked etcd in this update. Empty for kubeadm's default. */
-  async etcdTag(): Promise<string> {
-    const { generation, version, etcdTag = "" } = this.args;
-    const wanted = { generation, version: version?.value ?? "" };
-    return selectEtcdTag((await this.previous) ?? ((await this.isNew()) ? undefined : wanted), { ...wanted, etcdTag });
+  /** The images in this update, for a row of the version table. An empty etcd tag selects kubeadm's default. */
+  async images(release: Release): Promise<KeptImages> {
+    const wanted = { generation: this.args.generation, version: this.args.version?.value ?? "" };
+    return selectImages((await this.previous) ?? ((await this.isNew()) ? undefined : wanted), wanted, release);
   }
 
   /** Whether no update of this stack has created the cluster yet. */
@@ -238,14 +239,14 @@ export class Guard {
   }
 
   private async resolved(): Promise<ClusterRecord> {
-    const { generation, controlPlanes, etcd, version, endpoint } = this.args;
+    const { generation, controlPlanes, etcd, version, release, endpoint } = this.args;
     const address = endpoint && (await knownValue(endpoint.value));
     return {
       generation,
       controlPlanes: await resolvedMembers(controlPlanes),
       etcd: await resolvedMembers(etcd),
       version: version?.value,
-      ...(version && { etcdTag: await this.etcdTag() }),
+      ...(release && (await this.images(release))),
       ...(this.args.colocated?.value && { colocated: true }),
       ...((this.args.hasAddons || (await this.hadAddons())) && { addons: true }),
       ...((await this.usesKeySets()) && { keySets: true }),
@@ -279,7 +280,7 @@ export function createClusterGuard(spec: GuardedSpec, parent: pulumi.Resource): 
       value: args.kubernetesVersion,
       anyAvailable: spec.install.mode === InstallMode.Packages,
     },
-    etcdTag: spec.release.etcd,
+    release: spec.release,
     endpoint: { path: endpointPath(args, paths), value: endpoint },
     colocated: { path: `${paths.machines}loadBalancers`, value: spec.colocated },
     etcdKeyIsLost: spec.etcdKeyIsLost,

@@ -36,6 +36,7 @@ use_local_image() {
   if [ -z "$found" ] || grep -qxF "$wanted" <<<"$found"; then return; fi
   found=${found##*$'\n'}
   sed -i "s|image: $wanted\$|image: $found|" "$INPUT/manifest.yaml"
+  is_older "$found" "$wanted" || return 0
   fix="add that image to the bundle"
   [ "$(cat "$INPUT/software/way")" = bundle ] ||
     fix="load that image on every node and run 'kubeadm-ha repair --rerun network --yes'"

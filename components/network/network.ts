@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { NetworkImages } from "../kubeadm/versions/kept-images";
 import { childOptions, withDependencies } from "../remote/run-on";
 import { runOnAny } from "../remote/run-on-any";
 import type { ManagedMachine } from "../remote/takeovers";
@@ -27,14 +28,10 @@ export interface NetworkArgs {
   podCidr: string;
   /** The MTU of the network between the nodes. */
   mtu?: number;
-  /** The flannel image, with its tag. */
-  image: string;
-  /**
-   * The image with flannel's CNI plugin. Used only if `install.mode` is `packages`, because no package has the plugin.
-   */
-  pluginImage: string;
+  /** The image of flannel's CNI plugin is used only if `install.mode` is `packages`, because no package has it. */
+  images: Promise<NetworkImages>;
   /** Set if kube-router enforces NetworkPolicy. */
-  policyEngine?: Pick<KubeRouterValues, "image" | "serviceCidr">;
+  policyEngine?: Pick<KubeRouterValues, "serviceCidr">;
   /** The needed fields of `InstallOptions`. They are repeated here because this folder must not import that module. */
   install: { mode: string; sha256?: string };
   /** The result of `softwareFiles` in host/software-files.ts. */
@@ -65,26 +62,15 @@ export class Network extends pulumi.ComponentResource {
   readonly revision: pulumi.Output<string>;
 
   constructor(name: string, args: NetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { podCidr, image, install, policyEngine, mtu } = args;
-    super("kubeadm-ha:index:Network", name, { podCidr, image }, withOldType(opts, "kubeadm-ha:network:Network"));
-    const pluginImage = install.mode === "packages" ? args.pluginImage : undefined;
-    const render = (endpoint: string, revision?: string): string =>
-      [
-        flannelManifest({
-          podCidr,
-          image,
-          pluginImage,
-          endpoint,
-          revision,
-          mtu,
-          networkPolicy: policyEngine !== undefined,
-        }),
-        ...(policyEngine ? [kubeRouterManifest({ ...policyEngine, podCidr, endpoint })] : []),
-      ].join("---\n");
+    const { podCidr, images, install, policyEngine } = args;
+    const inputs = { podCidr, image: images.then(({ flannel }) => flannel) };
+    super("kubeadm-ha:index:Network", name, inputs, withOldType(opts, "kubeadm-ha:network:Network"));
     // An offline bundle contains the flannel image. So a new bundle applies the manifest again, after every node has
     // imported the bundle.
     const bundle = install.mode === "bundle" ? [install.sha256 ?? ""] : [];
-    this.revision = pulumi.output(args.endpoint).apply((endpoint) => fingerprint(render(endpoint), podCidr, ...bundle));
+    this.revision = pulumi
+      .all([args.endpoint, images])
+      .apply(([endpoint, images]) => fingerprint(renderManifest(args, endpoint, images), podCidr, ...bundle));
     runOnAny(
       "applyNetwork",
       name,
@@ -92,13 +78,13 @@ export class Network extends pulumi.ComponentResource {
         machines: args.machines,
         args: ["flannel", podCidr],
         input: pulumi
-          .all([args.softwareFiles, args.endpoint, this.revision, args.caCertificate])
-          .apply(([software, endpoint, revision, ca]) => ({
+          .all([args.softwareFiles, args.endpoint, this.revision, args.caCertificate, images])
+          .apply(([software, endpoint, revision, ca, images]) => ({
             ...Object.fromEntries(Object.entries(software).filter(([path]) => neededSoftwareFiles.includes(path))),
             endpoint: `${endpoint}\n`,
-            image,
-            ...(policyEngine && { "policy-image": policyEngine.image }),
-            "manifest.yaml": render(endpoint, revision),
+            image: images.flannel,
+            ...(policyEngine && { "policy-image": images.kubeRouter }),
+            "manifest.yaml": renderManifest(args, endpoint, images, revision),
             "pki/ca.crt": ca,
           })),
         deadline: 400,
@@ -108,4 +94,18 @@ export class Network extends pulumi.ComponentResource {
     );
     this.registerOutputs();
   }
+}
+
+function renderManifest(
+  { podCidr, install, policyEngine, mtu }: NetworkArgs,
+  endpoint: string,
+  images: NetworkImages,
+  revision?: string,
+): string {
+  const pluginImage = install.mode === "packages" ? images.flannelPlugin : undefined;
+  const networkPolicy = policyEngine !== undefined;
+  return [
+    flannelManifest({ podCidr, image: images.flannel, pluginImage, endpoint, revision, mtu, networkPolicy }),
+    ...(policyEngine ? [kubeRouterManifest({ ...policyEngine, image: images.kubeRouter, podCidr, endpoint })] : []),
+  ].join("---\n");
 }

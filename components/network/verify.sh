@@ -3,9 +3,10 @@
 #
 #   verify.sh flannel|none
 #   verify.sh flannel kube-router   also verifies that a NetworkPolicy denies a connection to each node
-#   verify.sh addon IMAGE           if an add-on is the CNI; IMAGE is for the test pods
+#   verify.sh addon                 if an add-on is the CNI
 #
-# Input: nodes (their names, one per line), pod-cidr, dns-domain, pki/ca.crt. Run on any control-plane node.
+# Input: nodes (their names, one per line), pod-cidr, dns-domain, pki/ca.crt; with an add-on, the test pods' image.
+# Run on any control-plane node.
 # The nodes form a ring: a pod on each node receives full-size packets from the pod on the next node. It also queries
 # cluster DNS, and connects to a different node through a Service.
 # Guarantees: the test pods are deleted afterwards. A node that is not Ready is skipped with a warning.
@@ -27,6 +28,14 @@ ENGINE=""
 # The parts of error messages that depend on the CNI.
 POD_FIX="inspect the flannel pod of that node: kubectl -n kube-flannel get pods -o wide"
 IMAGE_PROBLEM="the flannel image has no nc or nslookup; use upstream's image"
+
+# select_image IMAGE: prints IMAGE, or the version of flannel that this node has instead. A bundle of a different
+# release has a different version, and air-gapped nodes could not pull the default.
+select_image() {
+  local found
+  found=$(ctr -n k8s.io images list -q 2>/dev/null | grep -xE "${1%:*}:v[0-9.]+" | sort -V) || true
+  if [[ $1 != */flannel:* || -z $found ]] || grep -qxF "$1" <<<"$found"; then echo "$1"; else echo "${found##*$'\n'}"; fi
+}
 
 # shellcheck disable=SC2034  # read by check.sh
 use_addon() {
@@ -223,7 +232,7 @@ kubeconfig. Until it has initialized them, these nodes run no ordinary pods, inc
 
 main() {
   kube_require_here
-  [ "$1" != addon ] || use_addon "$2"
+  [ "$1" != addon ] || use_addon "$(select_image "$(cat "$INPUT/image")")"
   [ "$1" != flannel ] || ENGINE=${2:-}
   if [ "$1" != none ]; then verify_network "$1"; else read_nodes && report_missing_cni; fi
   report_missing_cloud_controller

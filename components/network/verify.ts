@@ -17,7 +17,7 @@ export interface NetworkCheckArgs {
   networkPolicy?: boolean;
   podCidr: string;
   /** The image of the test pods. Set only if an add-on provides the pod network. */
-  image?: string;
+  image?: pulumi.Input<string>;
   dnsDomain: string;
   caCertificate: pulumi.Input<string>;
   /** The check runs again if one of these values changes, or if the nodes change. */
@@ -33,9 +33,15 @@ export class NetworkCheck extends pulumi.ComponentResource {
     super("kubeadm-ha:index:NetworkCheck", name, {}, opts);
     const { nodes, image } = args;
     const builtIn = args.networkPolicy ? [args.cni, "kube-router"] : [args.cni];
-    const network = image === undefined ? builtIn : ["addon", image];
+    const network = image === undefined ? builtIn : ["addon"];
     const names = nodes.map((node) => `${node.name}\n`).join("");
-    const checked = pulumi.all([...nodes.map(instanceOf), ...args.repeatOn]);
+    const checked = [
+      ...network,
+      ...(image === undefined ? [] : [image]),
+      names,
+      ...nodes.map(instanceOf),
+      ...args.repeatOn,
+    ];
     const verify = runOnAny(
       "verifyNetwork",
       name,
@@ -44,12 +50,13 @@ export class NetworkCheck extends pulumi.ComponentResource {
         args: network,
         input: {
           nodes: names,
+          ...(image !== undefined && { image }),
           "pod-cidr": `${args.podCidr}\n`,
           "dns-domain": `${args.dnsDomain}\n`,
           "pki/ca.crt": args.caCertificate,
         },
         deadline: 1800,
-        replaceOn: [checked.apply((values) => fingerprint(...network, names, ...values))],
+        replaceOn: [pulumi.all(checked).apply((values) => fingerprint(...values))],
       },
       childOptions(this, opts),
     );

@@ -1,6 +1,7 @@
 // The first phase. It compares the arguments with the last update, and modifies no machine.
 
 import type * as pulumi from "@pulumi/pulumi";
+import type { NetworkImages } from "../../kubeadm/versions/kept-images";
 import { warnOfMissingIds } from "../../machine-spec/identity-warning";
 import { declareLimits } from "../../machines/vm/cluster-limits";
 import { listVmNames } from "../../machines/vm/stored";
@@ -27,6 +28,8 @@ export interface Cluster extends GuardedSpec, Endpoint, ClusterPosition {
   rotation: Promise<Rotation | undefined>;
   /** The image tag of a stacked etcd. An existing cluster may have an earlier tag than `release`. */
   etcdTag: Promise<string>;
+  /** An existing cluster may have earlier images than `release`. */
+  networkImages: Promise<NetworkImages>;
   /** `upgrade.drainTimeout` in seconds, if it is set. */
   drainTimeout?: number;
   /** Resolves when the volumes of the removed and replaced nodes have been checked. */
@@ -57,6 +60,7 @@ export function checkChanges(
   const rotation = checkRotation(guarded, guard, component);
   const passed = rotation.then((found) => found?.checks ?? []);
   const announced = passed.then(() => announceDisruptions(toDisruptionArgs(spec), component));
+  const images = guard.images(spec.release);
   return {
     ...guarded,
     component,
@@ -64,7 +68,8 @@ export function checkChanges(
     guard,
     removals: guard.removals,
     rotation,
-    etcdTag: guard.etcdTag(),
+    etcdTag: images.then(({ etcdTag }) => etcdTag),
+    networkImages: images.then(({ networkImages }) => networkImages),
     drainTimeout,
     volumesChecked: announced.then(() => checkDepartures(spec, component)),
     opts: { parent: component, dependsOn: passed },

@@ -73,16 +73,14 @@ export function installFlannel(
   { hosts, pki, controlPlane }: Earlier<"hosts" | "pki" | "controlPlane">,
 ): Network[] {
   if (cluster.cni !== Cni.Flannel) return [];
-  const { controlPlanes: machines, endpoint, podCidr, install, release, options } = cluster;
-  const policyEngine = { image: release.kubeRouter, serviceCidr: clusterRanges(options).serviceCidr };
+  const { controlPlanes: machines, endpoint, podCidr, install, networkImages: images, options } = cluster;
+  const policyEngine = { serviceCidr: clusterRanges(options).serviceCidr };
   const args = {
-    ...{ machines, endpoint, podCidr, install },
+    ...{ machines, endpoint, podCidr, install, images },
     caCertificate: pki.caCertificate,
     generation: options.generation,
     mtu: options.flannelMtu,
     policyEngine: options.networkPolicy ? policyEngine : undefined,
-    image: release.flannel,
-    pluginImage: release.flannelPlugin,
     softwareFiles: hosts.files.worker,
     software: [...hosts.controlPlanes, ...hosts.workers].map(({ software }) => software),
   };

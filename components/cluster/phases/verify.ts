@@ -22,7 +22,7 @@ export function verifyCluster(
   {
     name,
     options,
-    release,
+    networkImages,
     controlPlanes,
     nodes,
     endpoint,
@@ -39,7 +39,7 @@ export function verifyCluster(
   const { kubeconfigEndpoint, networkPolicy } = options;
   const network = addons?.network ? [addons.network] : flannel;
   const addon = options.addons?.find((each) => each.cni);
-  const image = addon && (addon.checkImage ?? release.flannel);
+  const image = addon && (addon.checkImage ?? networkImages.then(({ flannel }) => flannel));
   const exported = exportedKubeconfig(joined.kubeconfig, kubeconfigEndpoint);
   const repeatOn = [...network.map(({ revision }) => revision), kubeconfigEndpoint ?? "", generation];
   if (options.kubeProxy?.enabled === false) repeatOn.push("no kube-proxy");

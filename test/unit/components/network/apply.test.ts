@@ -77,13 +77,14 @@ describe("the manifest of the pod network", () => {
     ["preinstalled", ["v0.26.7", "v0.9.1"], "v0.26.7"],
     ["preinstalled", ["v0.26.7", "v0.28.11", "v0.29.0"], "v0.28.11"],
     ["preinstalled", [], "v0.28.11"],
+    ["preinstalled", ["v0.29.0"], "v0.29.0"],
     ["packages", ["v0.26.7"], "v0.28.11"],
   ])("in mode %s, on nodes with the flannel images %j, uses %s", (way, tags, expected) => {
     const images = [...tags.map((tag) => `flannel:${tag}`), "flannel-cni-plugin:v1.6.2"];
     const names = images.map((name) => `ghcr.io/flannel-io/${name}`).join(" ");
     const { applied, stdout } = apply("10.244.0.0/16", endpoint, { way, images: names });
     expect(applied).toBe(`image: ghcr.io/flannel-io/flannel:${expected}\n`);
-    expect(stdout.includes("warning: ")).toBe(applied !== manifest);
+    expect(stdout.includes("warning: ")).toBe(expected === "v0.26.7");
   });
 });
 

@@ -38,12 +38,14 @@ function verify({
   faults = "",
   names = Object.keys(addresses),
   podCidr = "10.244.0.0/16",
+  image = "busybox",
+  local = [] as string[],
 }) {
   const { status, stdout, stderr, read } = runStep("network/verify.sh", {
     args: cni.split(" "),
-    input: { nodes: names.join("\n"), "pod-cidr": `${podCidr}\n`, "dns-domain": "corp.test" },
+    input: { nodes: names.join("\n"), "pod-cidr": `${podCidr}\n`, "dns-domain": "corp.test", image },
     files: { nodes, probes, faults },
-    programs: { kubectl, timeout },
+    programs: { kubectl, timeout, ctr: `printf '%s\\n' ${local.join(" ")}` },
     deadline: 1800,
     // The fake `sleep` returns immediately and advances bash's clock by 40 s.
     prelude: "sleep() { SECONDS=$((SECONDS + 40)); }",
@@ -69,6 +71,17 @@ test("each node's pod connects to the next node's pod and queries DNS, with the 
   expect(calls.filter((call) => call.includes("nslookup"))).toHaveLength(3);
   expect(applied.match(/image: .*/g)).toEqual(Array(3).fill("image: flannel:running"));
   expect(calls.at(-1)).toContain("delete pods");
+});
+
+test.each([
+  ["a.test/flannel:v0.29.0", ["a.test/flannel:v0.9.1", "a.test/flannel:v0.28.11"], "a.test/flannel:v0.28.11"],
+  ["a.test/flannel:v0.29.0", ["a.test/flannel:v0.29.0", "a.test/flannel:v0.30.0"], "a.test/flannel:v0.29.0"],
+  ["a.test/flannel:v0.29.0", [], "a.test/flannel:v0.29.0"],
+  ["a.test/busybox:v2.0", ["a.test/busybox:v1.0"], "a.test/busybox:v2.0"],
+])("with a CNI add-on, the image %s and the local images %j give test pods with %s", (image, local, expected) => {
+  expect(verify({ cni: "addon", image, local }).applied.match(/image: .*/g)).toEqual(
+    Array(3).fill(`image: ${expected}`),
+  );
 });
 
 describe("a failure names the nodes and the likely cause, and removes the pods", () => {
@@ -225,7 +238,7 @@ describe("with NetworkPolicy", () => {
   const hasPolicy = when('*"get networkpolicies"*', "echo -n theirs");
 
   test("policies allow the test pods before they start, in their namespace", () => {
-    const objects = parseAllDocuments(verify({ cni: "addon busybox" }).applied).map((each) => each.toJS());
+    const objects = parseAllDocuments(verify({ cni: "addon" }).applied).map((each) => each.toJS());
     const { namespace, labels: matchLabels } = objects[2].metadata;
     const podSelector = { matchLabels };
     const ports = [{ port: 8080 }, { port: 8081 }];
@@ -254,7 +267,7 @@ describe("with NetworkPolicy", () => {
       accepts,
       /^warning: .*NetworkPolicy was not verified.* theirs\n.*DNS work/,
     ],
-    ["deny DNS", "addon busybox", noDns, /^warning: cluster DNS was not verified.* theirs\npod traffic works/],
+    ["deny DNS", "addon", noDns, /^warning: cluster DNS was not verified.* theirs\npod traffic works/],
   ])("a policy of the user that may %s causes only a warning", (_, cni, fault, warning) => {
     const { status, reports, stderr } = verify({ cni, faults: `${fault}; ${hasPolicy}` });
     expect(status, stderr).toBe(0);

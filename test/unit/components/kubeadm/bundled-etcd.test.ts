@@ -1,24 +1,5 @@
 import { expect, test } from "vitest";
-import { selectEtcdTag } from "../../../../components/kubeadm/versions/etcd-tag";
-import { releaseOf } from "../../../../components/kubeadm/versions/supported";
 import { shell } from "../../../support/shell/shell";
-
-// test/integration/releases.test.ts checks that the stacks of earlier releases keep their tag.
-
-const wanted = { generation: "1", version: "1.37.3", etcdTag: releaseOf("1.37.3")?.etcd ?? "" };
-const same = { generation: "1", version: "1.37.3" };
-
-test.each([
-  ["a new cluster", "3.7.3-0", undefined],
-  ["a new generation", "3.7.3-0", { ...same, generation: "0", etcdTag: "3.7.0-0" }],
-  ["a minor upgrade", "3.7.3-0", { ...same, version: "1.36.8" }],
-  ["a patch upgrade", "3.7.3-0", { ...same, version: "1.37.2", etcdTag: "3.7.0-0" }],
-  ["a cluster of release 0.4", "3.7.0-0", same],
-  ["a cluster with a recorded tag", "3.7.1-0", { ...same, etcdTag: "3.7.1-0" }],
-  ["a cluster that was created while its version was untested", "", { ...same, etcdTag: "" }],
-])("%s gets the etcd tag '%s'", (_, tag, previous) => {
-  expect(selectEtcdTag(previous, wanted)).toBe(tag);
-});
 
 /** Runs `bundled_etcd_use` on a node that has imported a bundle with these etcd tags. */
 function withBundle(configured: string, tags: string[], way = "bundle") {

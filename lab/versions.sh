@@ -17,7 +17,7 @@ release() {
 # Use $KUBERNETES if it is set, otherwise the stack's version. Fall back to a default if neither file lists
 # that minor version.
 KUBERNETES=${KUBERNETES:-$(stack_kubernetes)}
-[[ -n $(release pause) ]] || KUBERNETES=1.37.2
+[[ -n $(release pause) ]] || KUBERNETES=1.37.3
 # The version of the Go module. Some Go proxies serve only the release candidate of 1.38.0. Its build reports 1.38.0,
 # because kubeadm-ha refuses pre-releases.
 KUBERNETES_MODULE=${KUBERNETES/%1.38.0/1.38.0-rc.0}
@@ -40,4 +40,4 @@ PULUMI_YAML=1.25.0   # Pulumi's YAML language host
 PULUMI_COMMAND=1.2.1
 PULUMI_TLS=5.6.1
 
-SHFMT=3.14.1
+SHFMT=3.15.0

@@ -43,7 +43,7 @@ config:
           - { name: general-3 }
     tags: { team: platform }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     # Enforce NetworkPolicy with kube-router.
     networkPolicy: true
     cloudProvider: external # install examples/aws-cloud-controller after the cluster is created

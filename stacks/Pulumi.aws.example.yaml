@@ -23,7 +23,7 @@ config:
           - { name: general-1 }
           - { name: general-2 }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     # Enforce NetworkPolicy with kube-router.
     networkPolicy: true
     install:

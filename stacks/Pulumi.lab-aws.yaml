@@ -22,6 +22,6 @@ config:
           - { name: general-1 }
           - { name: general-2 }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     networkPolicy: true
     protect: false

@@ -16,7 +16,7 @@ config:
         machines:
           - { name: worker-1, address: 10.89.45.31, secondAddress: "fd00:10:89:45::31" }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     networkPolicy: true
     podCidr: 10.244.0.0/16,fd00:10:244::/56
     serviceCidr: 10.96.0.0/12,fd00:10:96::/112

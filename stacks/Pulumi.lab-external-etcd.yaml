@@ -20,7 +20,7 @@ config:
         machines:
           - { name: worker-1, address: 10.89.41.31 }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     networkPolicy: true
     loadBalancer: { virtualAddress: 10.89.41.10 }
     # Back up each etcd member every six hours. `make backup` takes a backup on demand.

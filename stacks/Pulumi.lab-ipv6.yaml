@@ -17,7 +17,7 @@ config:
         machines:
           - { name: worker-1, address: "fd00:10:89:44::31" }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     networkPolicy: true
     podCidr: fd00:10:244::/56
     serviceCidr: fd00:10:96::/112

@@ -16,7 +16,7 @@ config:
         machines:
           - { name: worker-1, address: 10.89.42.21 }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     networkPolicy: true
     certificates:
       mode: kubeadm

@@ -11,7 +11,7 @@ config:
     loadBalancers:
       - { name: lb-1, address: 10.89.43.10 }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     networkPolicy: true
     loadBalancer: { kind: nginx }
     # Back up each etcd member every six hours. `make backup` takes a backup on demand.

@@ -9,7 +9,7 @@ config:
       - { name: cp-2, address: 10.89.46.12 }
       - { name: cp-3, address: 10.89.46.13 }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     networkPolicy: true
     loadBalancer: { virtualAddress: 10.89.46.10 }
     schedulable: true

@@ -10,7 +10,7 @@ config:
     loadBalancers:
       - { name: lb-1, address: 10.89.40.10 }
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     # Enforce NetworkPolicy with kube-router.
     networkPolicy: true
     # Back up each etcd member every six hours. `make backup` takes a backup on demand.

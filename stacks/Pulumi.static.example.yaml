@@ -25,7 +25,7 @@ config:
         address: 192.0.2.10
         hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ5hOtsjYRVwPUqgjF5of6uwDVl0p00YS2245p80VWbl
   kubeadm-ha:cluster:
-    kubernetesVersion: 1.37.2
+    kubernetesVersion: 1.37.3
     # Enforce NetworkPolicy with kube-router.
     networkPolicy: true
     extraSans: [api.example.com]

@@ -76,7 +76,7 @@ const workers = createServers("prod-general", {
 const cluster = new KubeadmCluster(
   "prod",
   {
-    kubernetesVersion: "1.37.2",
+    kubernetesVersion: "1.37.3",
     networkPolicy: true,
     controlPlanes,
     workerPools: [{ name: "general", machines: workers }],

@@ -78,7 +78,7 @@ const workers = createVms("prod-general", {
 });
 
 const cluster = new KubeadmCluster("prod", {
-  kubernetesVersion: "1.37.2",
+  kubernetesVersion: "1.37.3",
   networkPolicy: true,
   controlPlanes,
   workerPools: [{ name: "general", machines: workers }],

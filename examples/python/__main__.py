@@ -23,7 +23,7 @@ def machines(key: str) -> list[kubeadm_ha.MachineArgs]:
 
 cluster = kubeadm_ha.KubeadmCluster(
     pulumi.get_stack(),
-    kubernetes_version="1.37.2",
+    kubernetes_version="1.37.3",
     network_policy=True,
     control_planes=machines("controlPlanes"),
     load_balancers=machines("loadBalancers"),

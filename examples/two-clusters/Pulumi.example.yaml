@@ -1,7 +1,7 @@
 # Copy this file to Pulumi.<stack>.yaml, edit the values, then run:
 #   pulumi config set --secret sshPrivateKey < ~/.ssh/cluster-key
 config:
-  two-clusters:kubernetesVersion: 1.37.2
+  two-clusters:kubernetesVersion: 1.37.3
   two-clusters:blue:
     controlPlanes:
       # To get hostKey, run 'cat /etc/ssh/ssh_host_ed25519_key.pub' on the machine.

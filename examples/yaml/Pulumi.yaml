@@ -24,7 +24,7 @@ resources:
   prod:
     type: kubeadm-ha:index:KubeadmCluster
     properties:
-      kubernetesVersion: 1.37.2
+      kubernetesVersion: 1.37.3
       networkPolicy: true
       controlPlanes:
         - { name: cp-1, address: 192.0.2.11, ssh: { privateKey: "${sshPrivateKey}", hostKey: "${cp-1}" } }

@@ -18,7 +18,7 @@ const upstream = new Upstream();
 const { server } = upstream;
 const { images, extracts } = listContents(kubernetes, "amd64");
 const kubelet = `dl.k8s.io/release/v${kubernetes}/bin/linux/amd64/kubelet`;
-const age = "github.com/FiloSottile/age/releases/download/v1.3.1/age-v1.3.1-linux-amd64.tar.gz";
+const age = "github.com/FiloSottile/age/releases/download/v1.3.2/age-v1.3.2-linux-amd64.tar.gz";
 let parent: string;
 
 const build = (...args) => upstream.bundle([join(parent, "bundle"), "--kubernetes-version", kubernetes, ...args]);

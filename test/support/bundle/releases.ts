@@ -64,9 +64,9 @@ export async function etcd(build: Build, version: string = versions[minor].etcd.
 
 /** The target static-release of https://github.com/containerd/containerd/blob/v2.3.0/Makefile */
 const containerd: Release = async (build) => {
-  const name = `containerd-static-2.3.7-linux-${build.arch}.tar.gz`;
+  const name = `containerd-static-2.3.9-linux-${build.arch}.tar.gz`;
   const content = await archive(build, "bin/", "bin", "containerd", "containerd-shim-runc-v2", "ctr");
-  return onGitHub("containerd/containerd", "2.3.7", { [name]: content, [`${name}.sha256sum`]: sumLine(name, content) });
+  return onGitHub("containerd/containerd", "2.3.9", { [name]: content, [`${name}.sha256sum`]: sumLine(name, content) });
 };
 
 /**
@@ -74,34 +74,34 @@ const containerd: Release = async (build) => {
  * https://github.com/containernetworking/plugins/blob/v1.9.1/.github/workflows/release.yaml
  */
 const cni: Release = async (build) => {
-  const name = `cni-plugins-linux-${build.arch}-v1.9.1.tgz`;
+  const name = `cni-plugins-linux-${build.arch}-v1.10.0.tgz`;
   const content = await archive(build, "./", "cni", "bridge", "host-local", "loopback", "portmap");
   const files = { [name]: content, [`${name}.sha256`]: sumLine(name, content) };
-  return onGitHub("containernetworking/plugins", "1.9.1", files);
+  return onGitHub("containernetworking/plugins", "1.10.0", files);
 };
 
 /** release_build.sh and release_sign.sh in https://github.com/opencontainers/runc/tree/main/script */
 const runc: Release = ({ arch, binary }) =>
-  onGitHub("opencontainers/runc", "1.5.2", {
+  onGitHub("opencontainers/runc", "1.5.4", {
     [`runc.${arch}`]: binary("bin/runc"),
     "runc.sha256sum": clearsigned(sumList(`runc.${arch}`, binary("bin/runc"))),
   });
 
 /** There is no checksum file. https://github.com/FiloSottile/age/blob/v1.3.1/.github/workflows/build.yml */
 const age: Release = async (build) =>
-  onGitHub("FiloSottile/age", "1.3.1", {
-    [`age-v1.3.1-linux-${build.arch}.tar.gz`]: await archive(build, "age/", "bin", "age"),
+  onGitHub("FiloSottile/age", "1.3.2", {
+    [`age-v1.3.2-linux-${build.arch}.tar.gz`]: await archive(build, "age/", "bin", "age"),
   });
 
 /**
- * https://github.com/rclone/rclone/blob/v1.72.1/bin/cross-compile.go
- * The targets sign_upload and upload of https://github.com/rclone/rclone/blob/v1.72.1/Makefile
+ * https://github.com/rclone/rclone/blob/v1.75.0/bin/cross-compile.go
+ * The targets sign_upload and upload of https://github.com/rclone/rclone/blob/v1.75.0/Makefile
  */
 const rclone: Release = ({ arch, binary }) => {
-  const folder = `rclone-v1.72.1-linux-${arch}`;
+  const folder = `rclone-v1.76.1-linux-${arch}`;
   const content = Buffer.from(zipSync({ [`${folder}/rclone`]: binary("bin/rclone") }, { level: 1 }));
   const sums = clearsigned(sumList(`${folder}.zip`, content));
-  return inFolder("downloads.rclone.org/v1.72.1", { [`${folder}.zip`]: content, SHA256SUMS: sums });
+  return inFolder("downloads.rclone.org/v1.76.1", { [`${folder}.zip`]: content, SHA256SUMS: sums });
 };
 
 /**

@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
@@ -13,6 +13,7 @@ import type { Any } from "../support/model";
 import { labEnvironment, root } from "../support/place";
 import { run } from "../support/process";
 import type { Plan } from "../support/pulumi/plan";
+import { runCommandCases } from "../support/releases/command-results";
 import { machineNames, stepIds } from "../support/releases/machine-names";
 import { publicNames } from "../support/releases/public-names";
 import {
@@ -205,6 +206,17 @@ describe.each(releases)("release %s", (version) => {
     test("its sample programs compile, and a preview removes and replaces no machine, key or CA", async () => {
       expectSameTriggers(await expectHarmlessPreview(await open(version, "library")), version, "library");
     });
+});
+
+test("the commands keep the exit codes and JSON fields of every release from 0.5 on", async () => {
+  const recorded = releases.filter((version) => existsSync(fixturePath(version, "command-results.txt")));
+  expect(recorded).toEqual(releases.filter((version) => !/^0\.[1-4]$/.test(version)));
+  const facts = new Set(recorded.flatMap((version) => readList(version, "command-results")));
+  const frozen = [...facts].map((fact) => ({ fact, name: fact.split(": ")[0] }));
+  for (const [name, now] of await runCommandCases(root, [...new Set(frozen.map(({ name }) => name))])) {
+    const lost = frozen.filter((each) => each.name === name && !now.facts.includes(each.fact)).map(({ fact }) => fact);
+    expect.soft(lost, `${now.facts[0]}\n${now.output}`).toEqual([]);
+  }
 });
 
 test.each(encryptedBackups)(

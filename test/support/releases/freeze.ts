@@ -8,6 +8,8 @@ import { defaults, type Result, Site } from "../cloud/site";
 import type { Any } from "../model";
 import { type YesMachine, YesMachines } from "../pulumi/yes-machines";
 import { newSshKey } from "../ssh-key";
+import { commandCases } from "./command-cases";
+import { runCommandCases } from "./command-results";
 import { machineNames, stepIds } from "./machine-names";
 import { publicNames } from "./public-names";
 import { fixturePath, type ProgramKind, ReleaseProject, releases, type StackFixture } from "./releases";
@@ -127,10 +129,28 @@ async function freezeCloud(name: "vms" | "aws", port: number): Promise<void> {
   }
 }
 
+/** Records the exit codes and JSON fields. Fails if no case ends with an exit code that the release documents. */
+async function freezeCommands(): Promise<void> {
+  const exists = ({ since = "0.5" }): boolean => since.localeCompare(version, "en", { numeric: true }) <= 0;
+  const names = Object.keys(commandCases).filter((name) => exists(commandCases[name]));
+  const results = await runCommandCases(checkout, names);
+  const reference = readFileSync(join(checkout, "docs/reference/commands.md"), "utf8");
+  const sections = [...reference.matchAll(/^## (.+)[\s\S]*?^Exit status: (.*)/gm)];
+  const commandOf = (name: string): string | undefined =>
+    sections.map(([, command]) => command).findLast((each) => `${commandCases[name].line} `.startsWith(`${each} `));
+  const seen = names.map((name) => `${commandOf(name)} ${results.get(name).status}`);
+  const documented = sections.flatMap(([, command, text]) => text.match(/\b\d\b/g).map((code) => `${command} ${code}`));
+  const missing = documented.filter((each) => !seen.includes(each));
+  if (missing.length > 0) throw new Error(`command-cases.ts has no case for these exit codes: ${missing.join(", ")}`);
+  write("command-results.txt", `${names.flatMap((name) => results.get(name).facts).join("\n")}\n`);
+}
+
 async function main(): Promise<void> {
   if (process.argv[3] === "--backup-keys") return freezeBackupKeys();
+  if (process.argv[4] === "--commands") return freezeCommands();
   const port = 22_000 + 10 * releases.indexOf(version);
   if (process.argv[3] === "--cloud") return freezeCloud("vms", port + 3).then(() => freezeCloud("aws", port + 4));
+  await freezeCommands();
   write("names.txt", `${(await publicNames(checkout)).join("\n")}\n`);
   write("machine-names.txt", `${machineNames(checkout).join("\n")}\n`);
   write("step-ids.txt", `${stepIds().join("\n")}\n`);

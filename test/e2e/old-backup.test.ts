@@ -1,17 +1,12 @@
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
-import { stringify } from "yaml";
-import { releaseOf } from "../../components/kubeadm/versions/supported";
-import { labInstall, labOptions } from "../../lab/machines/facts";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Any, Lab } from "../support/cluster/lab";
-import { oldBundle, oldEtcd } from "../support/cluster/old-bundle";
-import { kubernetes, root } from "../support/place";
+import { root } from "../support/place";
 import { type Ended, output, run } from "../support/process";
-import { encryptedBackups, fixturePath, hasFixture, readFixture, releases } from "../support/releases/releases";
-import { hasVoters } from "./cluster/members";
-import { type Project, Site } from "./recovery/site";
+import { fixturePath, hasFixture, readFixture, releases } from "../support/releases/releases";
+import { hasFrozenData, runsPods } from "./previous-release/frozen-backup";
 import { provideVersions } from "./upgrade/versions";
 
 // Follows "Recover from the loss of all machines" in docs/recovery.md. It uses the CAs and keys from an earlier release's
@@ -22,26 +17,6 @@ interface BackupKeys {
   stack: string;
   kubernetesVersion: string;
   resources: Any[];
-}
-
-async function hasFrozenData(lab: Lab, version: string): Promise<void> {
-  await hasVoters(lab, lab.controlPlanes);
-  expect((await lab.get("configmap", "frozen")).data).toEqual({ release: version });
-  expect((await lab.get("secret", "frozen")).data).toEqual({ release: Buffer.from(version).toString("base64") });
-}
-
-async function runsPods(lab: Lab): Promise<void> {
-  onTestFailed(async () => {
-    console.error(await lab.kubectl(["get", "pods,endpointslices", "--all-namespaces", "--output=wide"]));
-    console.error(await lab.kubectl(["describe", "pods", "--namespace=kube-system", "--selector=k8s-app=kube-dns"]));
-  }, 120_000);
-  await lab.kubectl(["create", "deployment", "restored", "--image=registry.k8s.io/pause:3.10.2", "--replicas=3"]);
-  for (const workload of [
-    ["--namespace=kube-flannel", "daemonset/flannel"],
-    ["--namespace=kube-system", "daemonset/coredns-local"],
-    ["deployment/restored"],
-  ])
-    await lab.kubectl(["rollout", "status", "--timeout=300s", ...workload], { deadline: 320 });
 }
 
 describe.each(releases.filter((version) => hasFixture(version, "backup-keys")))("a backup of release %s", (version) => {
@@ -112,62 +87,4 @@ describe.each(releases.filter((version) => hasFixture(version, "backup-keys")))(
     await runsPods(lab);
     await lab.up("--expect-no-changes");
   });
-});
-
-// Follows "From a backup" in docs/recovery.md, with only the archive, its age key and a bundle of that time.
-describe.each(encryptedBackups)("an encrypted backup of release %s", (version) => {
-  const site = new Site("old-backup");
-  const { lab } = site;
-  const archive = fixturePath(version, "backup.tar.gz.age");
-  const key = join(site.home, "backup.key");
-  const hasOldEtcd = version === "0.4";
-  const { etcd } = releaseOf(kubernetes);
-  let bundle: Awaited<ReturnType<typeof oldBundle>> | undefined;
-  let project: Project;
-
-  beforeAll(async () => {
-    const hosts = { "new-1": 21, "new-2": 22, "new-3": 23 };
-    await site.begin(Object.keys(hosts));
-    await site.create(hosts);
-    // Restored pods connect to the old cluster's endpoint at first. That traffic must not leave these machines.
-    for (const name of lab.controlPlanes) await lab.on(name, "ip route add unreachable 10.89.0.0/16");
-    if (hasOldEtcd) bundle = await oldBundle(lab.facts, oldEtcd);
-    const install = bundle?.install ?? labInstall(lab.facts);
-    writeFileSync(join(site.home, "settings.yaml"), stringify({ install, ...labOptions(lab.facts) }));
-    // `init` would add a key in this repository to its .gitignore.
-    copyFileSync(fixturePath(version, "backup-identity.txt"), key);
-    project = site.project();
-  });
-  afterAll(() => site.end().finally(() => bundle && rmSync(bundle.path, { recursive: true })));
-
-  test("creates a cluster with its keys and settings, and with the bundle's etcd", async () => {
-    const machines = site.local("--ssh admin@192.0.2.21,192.0.2.22,192.0.2.23 --virtual-ip 192.0.2.10");
-    await project.run(`kubeadm-ha init --backup ${archive} --backup-key ${key} ${machines} --settings ~/settings.yaml`);
-    const printed = await project.run("npm install; pulumi up");
-    expect(printed.includes("using etcd 3.7.0-0, because the bundle"), printed).toBe(hasOldEtcd);
-    await site.trust(project);
-    expect((await lab.get("secret", "sealed")).data).toEqual({ release: btoa(version) });
-    const image = hasOldEtcd ? oldEtcd : `registry.k8s.io/etcd:${etcd}`;
-    for (const name of lab.controlPlanes)
-      expect(await lab.on(name, "cat /etc/kubernetes/manifests/etcd.yaml")).toContain(`image: ${image}\n`);
-  });
-
-  test("is restored with its ConfigMap and its encrypted Secret, and the cluster works", async () => {
-    await project.run(`kubeadm-ha restore ${archive} --backup-key ${key} --yes`);
-    await hasFrozenData(lab, version);
-    await runsPods(lab);
-    await project.isHealthy();
-    await project.run("pulumi preview --expect-no-changes");
-  });
-
-  if (hasOldEtcd)
-    test("a new bundle updates etcd", async () => {
-      project.edit(({ cluster }) => Object.assign(cluster, { install: labInstall(lab.facts) }));
-      await project.run("pulumi up");
-      for (const name of lab.controlPlanes)
-        expect(await lab.on(name, "cat /etc/kubernetes/manifests/etcd.yaml")).toContain(`/etcd:${etcd}\n`);
-      const { data } = await lab.get("configmap", "kubeadm-config", "--namespace=kube-system");
-      expect(data.ClusterConfiguration).toContain(`imageTag: ${etcd}\n`);
-      await hasVoters(lab, lab.controlPlanes);
-    });
 });

@@ -16,6 +16,8 @@ export class VmLab extends Lab {
     sizes: {},
     cloudInit: undefined,
     privateAddresses: {},
+    /** The folder whose dist/ has the components and the command. The project has a copy of the current build. */
+    checkout: ".",
   };
 
   override async begin() {
@@ -56,7 +58,7 @@ export class VmLab extends Lab {
   }
 
   startCli(...args: string[]) {
-    return this.startInProject([process.execPath, "dist/cli/main.js", ...args]);
+    return this.startInProject([process.execPath, `${this.settings.checkout}/dist/cli/main.js`, ...args]);
   }
 
   /** Runs `kubeadm-ha`, which must succeed, and returns its standard output. */

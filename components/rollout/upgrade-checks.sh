@@ -115,9 +115,9 @@ upgrade_warn_apis() {
   kube get --raw /metrics 2>/dev/null |
     sed -nE '/^apiserver_requested_deprecated_apis\{.*\} 1$/s/[a-z_]+="([^"]*)"/\1/gp' | tr '{},' '\n;;' |
     sed -n '/;/p' | while IFS=';' read -r group release resource _ version _; do
-    [ -z "$release" ] || [ "$(upgrade_minor "$release")" -gt "$(upgrade_minor "$1")" ] ||
-      say "note: clients still request $resource from ${group:-core}/$version, which was removed in Kubernetes $release"
-  done || true
+      [ -z "$release" ] || [ "$(upgrade_minor "$release")" -gt "$(upgrade_minor "$1")" ] ||
+        say "note: clients still request $resource from ${group:-core}/$version, which was removed in Kubernetes $release"
+    done || true
 }
 
 # upgrade_run_kubeadm_plan VERSION: runs kubeadm's own upgrade checks, which include running a test Job and checking the

@@ -42,9 +42,9 @@ main() {
   # streaming JSON format has them.
   env -u PULUMI_ENABLE_STREAMING_JSON_PREVIEW "${preview[@]}" --json --show-sames \
     >"$directory/preview.json" 2>"$directory/errors.txt" || {
-    status=$?
-    cat "$directory/errors.txt" >>"$directory/diagnostics.txt"
-  }
+      status=$?
+      cat "$directory/errors.txt" >>"$directory/diagnostics.txt"
+    }
   [ ! -s "$directory/preview.json" ] ||
     "$@" plan --output markdown "$directory/preview.json" >"$directory/plan.md" 2>>"$directory/diagnostics.txt" ||
     status=$?

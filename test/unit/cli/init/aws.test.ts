@@ -75,7 +75,7 @@ test.each([
   ["203.0.113.1", ["us-gov-west-1"], "unsupported AWS partition"],
   ["203.0.113.1", ["eu-west-1", "--ssh=a,b,c"], "--ssh cannot be combined with --aws"],
   ["203.0.113.1", ["eu-west-1", "--backup=a"], "--backup cannot be combined with --aws"],
-  ["203.0.113.1", ["eu-west-1", "--kubernetes-version=1.37"], "did you mean 1.37.2?"],
+  ["203.0.113.1", ["eu-west-1", "--kubernetes-version=1.37"], "did you mean 1.37.3?"],
 ])("refuses the answer %j with the arguments %j, and writes nothing", async (answer, args, message) => {
   await expect(init(answer, ...args)).rejects.toThrow(message);
   expect(readdirSync(".")).toEqual(["Pulumi.yaml", "node_modules", "package.json"]);

@@ -203,3 +203,17 @@ test("warns if clients still request an API that the new version removes", () =>
   const { stderr } = bash("upgrade_warn_apis 1.37.2", { programs: { kubectl } });
   expect(stderr).toMatch(/^note: .* old from policy\/v1beta1.*removed .*1\.37\n$/);
 });
+
+test.each([
+  ["apiserver.crt", "kubeadm-ha certs renew"],
+  ["etcd/ca.crt", "#rotate-the-cas"],
+  ["ca-chain.crt", "#rotate-the-cas"],
+])("an upgrade is refused if %s expires within two days, and the fix is %s", (file, fix) => {
+  const { status, stderr } = bash(
+    `PKI=$INPUT/expiring && mkdir -p "$PKI/etcd"
+     openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=test -days 1 -out "$PKI/${file}" 2>/dev/null
+     upgrade_refuse_expiring`,
+  );
+  expect(status).toBe(1);
+  expect(stderr).toMatch(new RegExp(`/${file} on .* expires[^]*to do: .*${fix}`));
+});

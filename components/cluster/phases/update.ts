@@ -14,10 +14,12 @@ import { warnOfExpiringCas } from "../../pki/expiry";
 import { preventRemovalsIfSkipped } from "../../remote/failed-update";
 import { runOnAny } from "../../remote/run-on-any";
 import { dataDeadline } from "../../remote/step-kinds";
-import { Maintenance } from "../../rollout/maintenance";
+import type { ManagedMachine } from "../../remote/takeovers";
+import { Maintenance, type MaintenanceArgs } from "../../rollout/maintenance";
 import { Rollout } from "../../rollout/rollout";
 import { fingerprint } from "../../util/fingerprint";
 import type { Cluster } from "./check";
+import { afterChanges } from "./order";
 import { type Earlier, listSteps } from "./results";
 
 /** Applies changed settings and new versions to the running machines. */
@@ -103,23 +105,24 @@ export function awaitWorkloads(
 
 /** Sets up certificate renewal, drift detection and the control plane's protection, and warns if a CA expires soon. */
 export function setUpMaintenance(
-  {
-    name,
-    controlPlanes,
-    nodes,
-    etcdMachines,
-    loadBalancers,
-    install,
-    options: { certificates, backup },
-    opts,
-  }: Cluster,
+  cluster: Cluster,
   { controlPlane, membership }: Earlier<"controlPlane" | "membership">,
 ): void {
+  const { name, controlPlanes, nodes, etcdMachines, loadBalancers, install, options, opts } = cluster;
   warnOfExpiringCas(controlPlane.args.pki, opts.parent);
-  const machines = [...controlPlanes, ...etcdMachines];
-  const bundle = install.mode === InstallMode.Bundle ? install.sha256 : undefined;
-  const args = { machines, nodes, loadBalancers, certificates, metricsDirectory: backup?.metricsDirectory, bundle };
-  new Maintenance(`${name}-maintenance`, args, { ...opts, dependsOn: membership });
+  // The load balancers and an external etcd are complete before `kubeadm init` starts.
+  const findSetUp = (machine: ManagedMachine): pulumi.Resource =>
+    controlPlane.members[controlPlanes.indexOf(machine)] ?? controlPlane.init;
+  const args: MaintenanceArgs = {
+    machines: [...controlPlanes, ...etcdMachines],
+    nodes,
+    loadBalancers,
+    certificates: options.certificates,
+    metricsDirectory: options.backup?.metricsDirectory,
+    bundle: install.mode === InstallMode.Bundle ? install.sha256 : undefined,
+    after: (machine) => (machine ? afterChanges(cluster, membership, [findSetUp(machine)]) : membership),
+  };
+  new Maintenance(`${name}-maintenance`, args, opts);
 }
 
 /**
@@ -127,13 +130,14 @@ export function setUpMaintenance(
  * starts while its node joins, and kubeadm's replicas never start.
  */
 export function configureDns(
-  { name, options, controlPlanes, generation, guard, opts }: Cluster,
+  cluster: Cluster,
   { pki: { caCertificate }, controlPlane, membership }: Earlier<"pki" | "controlPlane" | "membership">,
 ): ClusterDns {
+  const { name, options, controlPlanes, generation, opts } = cluster;
   const mayBeAdopted = options.certificates?.mode === CertificateMode.Kubeadm;
   const { dnsOnEveryNode: onEveryNode = mayBeAdopted ? undefined : true } = options;
   const args = { controlPlanes, onEveryNode, caCertificate, generation };
-  const dependsOn = guard.isNew().then((isNew) => [isNew && !mayBeAdopted ? controlPlane.init : membership]);
+  const dependsOn = afterChanges(cluster, membership, [controlPlane.init]);
   return new ClusterDns(`${name}-dns`, args, { ...opts, dependsOn });
 }
 

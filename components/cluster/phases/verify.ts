@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { NetworkCheck } from "../../network/verify";
 import { exportedKubeconfig, warnIfUnreachable } from "../kubeconfig";
 import type { Cluster } from "./check";
+import { afterChanges } from "./order";
 import { type Earlier, listSteps } from "./results";
 
 export interface ClusterOutputs {
@@ -19,22 +20,10 @@ export interface ClusterOutputs {
 
 /** Checks pod traffic, cluster DNS and the connection to the API server. */
 export function verifyCluster(
-  {
-    name,
-    options,
-    networkImages,
-    controlPlanes,
-    nodes,
-    endpoint,
-    cni,
-    podCidr,
-    dnsDomain,
-    generation,
-    component,
-    opts,
-  }: Cluster,
+  cluster: Cluster,
   earlier: Earlier<"pki" | "controlPlane" | "flannel" | "joined" | "addons" | "changes">,
 ): ClusterOutputs {
+  const { name, options, networkImages, controlPlanes, nodes, endpoint, cni, podCidr, dnsDomain, generation } = cluster;
   const { pki, controlPlane, flannel, joined, addons, changes } = earlier;
   const { kubeconfigEndpoint, networkPolicy } = options;
   const network = addons?.network ? [addons.network] : flannel;
@@ -45,13 +34,19 @@ export function verifyCluster(
   if (options.kubeProxy?.enabled === false) repeatOn.push("no kube-proxy");
   const { caCertificate } = pki;
   const args = { controlPlanes, nodes, cni, networkPolicy, image, podCidr, dnsDomain, caCertificate, repeatOn };
-  const check = new NetworkCheck(`${name}-network-check`, args, { ...opts, dependsOn: listSteps(changes) });
+  const dependsOn = listSteps(changes).then((steps) =>
+    afterChanges(cluster, changes.membership, [
+      ...joined.nodes,
+      ...steps.filter((step) => step !== changes.membership),
+    ]),
+  );
+  const check = new NetworkCheck(`${name}-network-check`, args, { ...cluster.opts, dependsOn });
   return {
     endpoint,
     caCertificate: pki.trusted,
     // Resources that use the kubeconfig wait for every control-plane node. The value stays unknown until the cluster
     // exists, because otherwise a Kubernetes provider would try to connect during a preview.
     kubeconfig: pulumi.all([exported, controlPlane.init.init.id, ...joined.controlPlanes]).apply(([text]) => text),
-    checked: warnIfUnreachable(exported, check.ran, component),
+    checked: warnIfUnreachable(exported, check.ran, cluster.component),
   };
 }

@@ -47,16 +47,19 @@ test("every step depends on exactly the resources that it needs", () => {
     "lab-network-flannel": ["lab-cp-1-stage", "lab-cp-2-stage", "lab-cp-3-stage", "lab-init", ...machines, balancer],
     "lab-dns-place": ["lab-init", ...machines],
     "lab-maintenance-node-names": [...machines, "lab-roster-depart", "lab-roster-settle"],
-    "lab-maintenance-cp-1-protect": ["lab-machines-cp-1", "lab-roster-depart", "lab-roster-settle"],
-    "lab-maintenance-cp-2-protect": ["lab-machines-cp-2", "lab-roster-depart", "lab-roster-settle"],
-    "lab-maintenance-cp-3-protect": ["lab-machines-cp-3", "lab-roster-depart", "lab-roster-settle"],
-    "lab-maintenance-lb-1-protect": ["lab-machines-lb-1", "lab-roster-depart", "lab-roster-settle"],
-    "lab-network-check-verify": ["lab-dns-place", ...machines, balancer, "lab-roster-depart", "lab-roster-settle"],
+    // step-order.test.ts has the order of these steps in an existing cluster.
+    ...Object.fromEntries(
+      ["cp-1", "cp-2", "cp-3"].flatMap((node) =>
+        ["protect", "renewal"].map((step) => [
+          `lab-maintenance-${node}-${step}`,
+          [...joined.filter((name) => name.includes(node)), `lab-machines-${node}`],
+        ]),
+      ),
+    ),
+    "lab-maintenance-lb-1-protect": ["lab-init", "lab-machines-lb-1"],
+    "lab-maintenance-lb-1-baseline": ["lab-init", "lab-machines-lb-1"],
+    "lab-network-check-verify": [...joined, "lab-dns-place", ...machines, balancer],
     "lab-workloads": ["lab-dns-place", ...machines, "lab-roster-depart", "lab-roster-settle"],
-    "lab-maintenance-cp-1-renewal": ["lab-machines-cp-1", "lab-roster-depart", "lab-roster-settle"],
-    "lab-maintenance-cp-2-renewal": ["lab-machines-cp-2", "lab-roster-depart", "lab-roster-settle"],
-    "lab-maintenance-cp-3-renewal": ["lab-machines-cp-3", "lab-roster-depart", "lab-roster-settle"],
-    "lab-maintenance-lb-1-baseline": ["lab-machines-lb-1", "lab-roster-depart", "lab-roster-settle"],
     "lab-admission-admit": ["lab-init", ...machines],
     // When a machine is replaced, the old machine is removed after the new one is prepared and before it joins.
     "lab-cp-1-leave": ["lab-cp-1-prepare", "lab-machines-cp-1"],

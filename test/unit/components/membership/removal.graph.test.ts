@@ -57,8 +57,12 @@ describe.each([
       const first = controlPlanes.includes(name) ? [`${name}-prepare`] : [];
       expect(needs(`${name}-leave`), name).toEqual([...first, ...machine(name)]);
       expect(needs(`${name}-join`), name).toContain(`${name}-leave`);
-      const teardown = controlPlanes.includes(name) ? ["dissolve"] : [];
-      expect(neededBy(`${name}-leave`), name).toEqual([`${name}-join`, ...teardown, "rollout-cp-1"].sort());
+      const own = controlPlanes.includes(name)
+        ? ["dissolve", `maintenance-${name}-protect`, `maintenance-${name}-renewal`]
+        : [];
+      expect(neededBy(`${name}-leave`), name).toEqual(
+        [`${name}-join`, ...own, "network-check-verify", "rollout-cp-1"].sort(),
+      );
     }
   });
 
@@ -88,7 +92,6 @@ describe.each([
     expect(needs("rollout-worker-1")).toContain("rollout-cp-3");
     // On destroy, Pulumi deletes `roster-dissolve` first. That disables the etcd quorum checks for node removal.
     expect(neededBy("roster-depart").filter((name) => !name.startsWith("maintenance-"))).toEqual([
-      "network-check-verify",
       "roster-dissolve",
       "roster-settle",
       "workloads",

@@ -2,8 +2,8 @@
  * Writes the input files for both methods of the benchmark. Usage: `files.ts DIRECTORY PREFIX KUBERNETES-VERSION`.
  *
  * PREFIX is the first three octets of the machines' addresses. DIRECTORY must contain the SSH keys `client` and
- * `host.pub`. The script adds `hand/`, which by-hand.sh copies to the machines, and the stack configuration
- * `stack.yaml`.
+ * `host.pub`. The script adds `hand/`, which by-hand.sh copies to the machines, and the stack configurations
+ * `stack.yaml`, `stack-with-policy.yaml` and `stack-with-worker.yaml`.
  */
 import { randomBytes } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -67,29 +67,35 @@ backend control-planes
 ${controlPlanes.map(({ name, address }) => `  server ${name} ${address}:6443\n`).join("")}`;
 
 const hostKey = readFileSync(join(directory, "host.pub"), "utf8").trim();
-const stack = {
-  config: {
-    "kubeadm-ha:machines": {
-      source: "static",
-      controlPlanes: controlPlanes.map((machine) => ({ ...machine, hostKey })),
-      loadBalancers: [{ name: "lb-1", address: `${prefix}.10`, hostKey }],
+const renderStack = (machines = {}, cluster = {}): string =>
+  stringify({
+    config: {
+      "kubeadm-ha:machines": {
+        source: "static",
+        controlPlanes: controlPlanes.map((machine) => ({ ...machine, hostKey })),
+        loadBalancers: [{ name: "lb-1", address: `${prefix}.10`, hostKey }],
+        ...machines,
+      },
+      "kubeadm-ha:sshPrivateKey": readFileSync(join(directory, "client"), "utf8"),
+      "kubeadm-ha:cluster": {
+        kubernetesVersion: version,
+        install: labInstall(facts),
+        protect: false,
+        ...labOptions(facts),
+        ...cluster,
+      },
     },
-    "kubeadm-ha:sshPrivateKey": readFileSync(join(directory, "client"), "utf8"),
-    "kubeadm-ha:cluster": {
-      kubernetesVersion: version,
-      install: labInstall(facts),
-      protect: false,
-      ...labOptions(facts),
-    },
-  },
-};
+  });
+const workerPools = [{ name: "general", machines: [{ name: "w-1", address: `${prefix}.14`, hostKey }] }];
 
 const files: Record<string, string> = {
   "hand/kubeadm.yaml": kubeadm.map((document) => stringify(document)).join("---\n"),
   "hand/flannel.yaml": flannelManifest({ podCidr: podSubnet, image: release.flannel, endpoint }),
   "hand/config.toml": containerdConfig({ sandboxImage: release.pause, restrictOomScoreAdj: !facts.capSysResource }),
   "hand/haproxy.cfg": haproxy,
-  "stack.yaml": stringify(stack),
+  "stack.yaml": renderStack(),
+  "stack-with-policy.yaml": renderStack({}, { networkPolicy: true }),
+  "stack-with-worker.yaml": renderStack({ workerPools }),
 };
 mkdirSync(join(directory, "hand"));
 cpSync(join(__dirname, "../../components/host/units"), join(directory, "hand"), { recursive: true });

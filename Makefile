@@ -56,7 +56,7 @@ suites: $(MODULES) ## List the suites that `make e2e SINCE=commit` would run, an
 test-all: $(MODULES) ## Run each non-weekly suite that has not passed at this commit or since SINCE=commit (hours)
 	@test/run --all
 
-bench: lab $(MODULES) ## Compare creation and upgrades with plain kubeadm, and time previews, large stacks and a full cluster
+bench: lab $(MODULES) ## Compare creation and upgrades with plain kubeadm, and time latency, previews, large stacks and a full cluster
 	@test/bench/run
 
 # Runs `npm ci` in parallel with the lab's setup.

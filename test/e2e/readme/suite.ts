@@ -20,8 +20,11 @@ interface Variant {
   prepare?(lab: Lab, machine: string, proxy: string): Promise<void>;
 }
 
-/** The README's commands, from `npm ci` to `kubectl get nodes`. */
-const readmeCommands = textOf("README.md").split(/^```.*\n/m)[1];
+/** The README's commands, from `npm ci` to `kubectl get nodes`, and its excerpt from `status`. */
+const [, readmeCommands, , readmeStatus] = textOf("README.md").split(/^```.*\n/m);
+
+/** Returns the lines of a status, without the etcd roles, which differ between runs. */
+const listLines = (status: string) => status.replaceAll(/leader {2}|follower/g, "").split("\n");
 
 /**
  * Runs the README's commands against three minimal Debian 13 machines, and then operates the cluster. Only the addresses
@@ -79,7 +82,8 @@ export function followsReadme(name: string, { login, prepare }: Variant): void {
     expect(printed.match(/^cp-\d +Ready /gm)).toHaveLength(3);
     lab.trust(await user.run("cat kubeconfig.yaml"));
     await servesLogs();
-    await isHealthy();
+    const shown = listLines(readmeStatus).filter((line) => !/^(\$|…)/.test(line));
+    expect(listLines(await isHealthy())).toEqual(expect.arrayContaining(shown));
   });
 
   test("the state has the SSH key only if it came from a file", async () => {

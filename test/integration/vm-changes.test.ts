@@ -270,11 +270,11 @@ describe("VirtualMachines", () => {
   });
 });
 
-describe("a stack of release 0.5", () => {
-  async function open(name: string, edit = (_deployment) => {}): Promise<Site> {
-    const saved = readFixture<Saved>("0.5", name);
+describe("a stack of an earlier release", () => {
+  async function open(version: string, name: string, edit = (_deployment) => {}): Promise<Site> {
+    const saved = readFixture<Saved>(version, name);
     edit(saved.state.deployment);
-    const site = await Site.open(saved, "releases/0.5/cloud.js");
+    const site = await Site.open(saved, `releases/${version}/cloud.js`);
     onTestFinished(() => site.end());
     return site;
   }
@@ -284,20 +284,23 @@ describe("a stack of release 0.5", () => {
   };
 
   test.each([
-    ["with VirtualMachines", "vms"],
-    ["with AwsMachines", "aws"],
-    ["that a blocked destroy has damaged", "vms-after-destroy"],
-    ["on AWS that has lost its records", "aws", dropRecords],
-  ])("%s is updated without a restart", async (_, name, edit) => {
-    const site = await open(name, edit);
+    ["0.5", "with VirtualMachines", "vms"],
+    ["0.5", "with AwsMachines", "aws"],
+    ["0.5", "that a blocked destroy has damaged", "vms-after-destroy"],
+    ["0.5", "on AWS that has lost its records", "aws", dropRecords],
+    ["0.6", "with VirtualMachines", "vms"],
+    ["0.6", "with AwsMachines", "aws"],
+    ["0.6", "after a blocked destroy", "vms-after-destroy"],
+  ])("%s %s is updated without a restart", async (version, _, name, edit) => {
+    const site = await open(version, name, edit);
     expect(succeeded(await site.pulumi("up", "--yes"))).toBe("");
     await expectSettled(site);
     expect((await site.cli("replace")).stdout).toBe("No machine to replace.\n");
     expect((await site.pulumi("stack", "export")).stdout).not.toContain("PRIVATE KEY");
   });
 
-  test("without its records still drains its VMs, and finds those with an old image", async () => {
-    const site = await open("vms-after-destroy");
+  test("0.5 without its records still drains its VMs, and finds those with an old image", async () => {
+    const site = await open("0.5", "vms-after-destroy");
     site.edit({ workerSize: larger, revision: "b" });
     expect(succeeded(await site.up())).toBe(restarts(...workers));
     expect((await site.cli("replace")).stdout).toMatch(/^1\. cp-1\n.*\n6\. x-1\n/s);

@@ -76,6 +76,7 @@ const program = {
   extraSans: ["api.example.com"],
   apiServer: { extraArgs: { "event-ttl": "2h" }, extraEnvs: { GOGC: "50" } },
 };
+const nodeLocalProgram = { kubernetesVersion: "1.37.3", loadBalancer: { nodeLocal: true } };
 const copiedBackup = {
   keep: 7,
   recipients: [`age1${"q".repeat(58)}`],
@@ -105,16 +106,21 @@ describe("the stored states", () => {
     ["0.3", { security: { tokenJoin: true } }],
     ["0.4", { security: { tokenJoin: true }, backup: copiedBackup }],
     ["0.5", { security: { tokenJoin: true }, backup: copiedBackup }],
+    ["0.6", { ...nodeLocalProgram, backup: copiedBackup }],
   ])("the options of the sample program of %s are read back", (version, added) => {
     expect(recover(storedMachines(readFixture(version, "library")))).toEqual({ ...program, ...added, ...explicit });
   });
 
-  test.each(["0.4", "0.5"])("the secrets in the saved settings of %s are filled from the files in use", (version) => {
+  test.each([
+    ["0.4", {}],
+    ["0.5", {}],
+    ["0.6", nodeLocalProgram],
+  ])("the secrets in the saved settings of %s are filled from the files in use", (version, changed) => {
     const fixture = readFixture(version, "library");
     const text = stepInputs(fixture, "recovery-settings")["plain/settings.json"];
     expect(text).not.toContain("not-a-real");
     const cluster = recover(storedMachines(fixture), parseSettings(text, "settings.json"));
-    expect(cluster).toMatchObject({ ...program, backup: copiedBackup, upgrade: { maxUnavailable: 1 } });
+    expect(cluster).toMatchObject({ ...program, ...changed, backup: copiedBackup, upgrade: { maxUnavailable: 1 } });
   });
 
   test.each(versions)("the worker pool of %s is read from its ConfigMaps", (version) => {
@@ -129,11 +135,12 @@ describe("the stored states", () => {
         "managed-labels": { data: { nodes: `worker-1|${taints}|${labels}\n` } },
       },
     };
+    const added = /^0\.[2-5]$/.test(version) ? {} : { extraAddresses: ["203.0.113.7"] };
     expect(machineLists(listMachines(undefined, cluster)).workerPools).toEqual([
       {
         name: "general",
         taints: [{ key: "dedicated", value: "batch", effect: "NoSchedule" }],
-        machines: [{ name: "worker-1", address: "127.0.1.205", privateAddress: "10.0.0.205" }],
+        machines: [{ name: "worker-1", address: "127.0.1.205", privateAddress: "10.0.0.205", ...added }],
       },
     ]);
   });
@@ -143,7 +150,7 @@ describe("the files in test/fixtures/adopt", () => {
   const read = (name: string) => parse(readFileSync(join(root, `test/fixtures/adopt/${name}.yaml`), "utf8"));
   const options = read("options");
 
-  test.each(["0.2", "0.3", "0.4", "0.5"])("the options of a hardened cluster of %s are read back", (version) => {
+  test.each(["0.2", "0.3", "0.4", "0.5", "0.6"])("the options of a hardened cluster of %s are read back", (version) => {
     const { "etcd.service": unit, "keepalived.conf": vrrp, ...inputs } = read(version).hardened;
     const machines = [
       machine("control-plane", "cp-1", "10.0.0.1", inputs),
@@ -153,7 +160,7 @@ describe("the files in test/fixtures/adopt", () => {
     expect(recover(machines)).toEqual({ ...explicit, ...options.hardened });
   });
 
-  test.each(["0.3", "0.4", "0.5"])("the options of an unhardened cluster of %s are read back", (version) => {
+  test.each(["0.3", "0.4", "0.5", "0.6"])("the options of an unhardened cluster of %s are read back", (version) => {
     const machines = [machine("control-plane", "cp-1", "10.0.0.1", read(version).unhardened)];
     expect(recover(machines)).toEqual({ ...explicit, ...options.unhardened });
   });

@@ -33,7 +33,7 @@ baseline_revision`,
   return parseRevision(stdout);
 }
 
-describe.each(["0.3", "0.4", "0.5"])("the state of release %s", (version) => {
+describe.each(["0.3", "0.4", "0.5", "0.6"])("the state of release %s", (version) => {
   const { state } = readFixture(version, "stack");
   test.each(["cp-2", "worker-1"])("expects what %s reports after its rollout", (name) => {
     const found = reportAfter(JSON.parse(named(state, name).inputs.stdin.plaintext));

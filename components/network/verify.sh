@@ -5,7 +5,7 @@
 #   verify.sh flannel kube-router   also verifies that a NetworkPolicy denies a connection to each node
 #   verify.sh addon                 if an add-on is the CNI
 #
-# Input: nodes (their names, one per line), pod-cidr, dns-domain, pki/ca.crt; with an add-on, the test pods' image.
+# Input: nodes (their names, one per line), pod-cidr, dns-domain, pki/ca.crt, image (only with an add-on).
 # Run on any control-plane node.
 # The nodes form a ring: a pod on each node receives full-size packets from the pod on the next node. It also queries
 # cluster DNS, and connects to a different node through a Service.

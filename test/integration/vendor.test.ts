@@ -159,6 +159,17 @@ describe("the manifests and configuration files that kubeadm writes", () => {
     return running.output;
   }
 
+  /** Gives an API server the test's etcd and a free port, because other tests listen on port 6443 at the same time. */
+  async function moveToLoopback(flags: string[]): Promise<string[]> {
+    const port = await freePort();
+    return flags.map((flag) =>
+      flag
+        .replace(/^(--etcd-servers=).*/, `$1${clients}`)
+        .replace(/^--advertise-address=.*/, "--bind-address=127.0.0.1")
+        .replace(/^(--secure-port=).*/, `$1${port}`),
+    );
+  }
+
   // The default options are not listed here, because other test suites already run clusters with the defaults.
   const variants = (): [string, ResolvedOptions][] => [
     ["all options", all[all.length - 1]],
@@ -174,13 +185,7 @@ describe("the manifests and configuration files that kubeadm writes", () => {
   test.each([0, 1])("are accepted by the control plane, etcd, kubelet and kube-proxy (variant %i)", async (i) => {
     const [name, options] = variants()[i];
     const { directory, flags } = await written(options, `variant-${i}`);
-    const port = await freePort();
-    const apiServer = flags("kube-apiserver").map((flag) =>
-      flag
-        .replace(/^(--etcd-servers=).*/, `$1${clients}`)
-        .replace(/^--advertise-address=.*/, "--bind-address=127.0.0.1")
-        .replace(/^(--secure-port=).*/, `$1${port}`),
-    );
+    const apiServer = await moveToLoopback(flags("kube-apiserver"));
     // The API server logs this line after it has read its configuration files and initialized its admission plugins.
     const loaded = /Loaded \d+ mutating admission controller/;
     expect(await until(loaded, [join(programs, "kube-apiserver"), ...apiServer]), name).toMatch(loaded);
@@ -212,7 +217,7 @@ describe("the manifests and configuration files that kubeadm writes", () => {
   test("are rejected by the API server if the OIDC issuer URL is invalid", async () => {
     const broken = { security: { oidc: { issuerUrl: "https://me:pw@login.example.com", clientId: "" } } };
     const { flags } = await written(merged(all[0], broken) as ResolvedOptions, "broken");
-    const apiServer = flags("kube-apiserver").filter((flag) => !flag.startsWith("--advertise-address="));
+    const apiServer = await moveToLoopback(flags("kube-apiserver"));
     const printed = await until(/must not contain a username/, [join(programs, "kube-apiserver"), ...apiServer]);
     expect(printed).toMatch(/URL must not contain a username or password/);
   });

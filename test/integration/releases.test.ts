@@ -56,8 +56,8 @@ async function expectHarmlessPreview(stack: FrozenStack): Promise<Plan> {
   const kept = plan.steps.filter(({ op, oldState }) => ["same", "update"].includes(op) && mustSurvive(oldState));
   expect(kept).toHaveLength(stack.fixture.state.deployment.resources.filter(mustSurvive).length);
   // Only a new cluster starts CoreDNS before its nodes have been updated and removed.
-  const dns = plan.steps.find(({ urn, newState }) => urn.endsWith("-dns-place") && newState);
-  expect(dns.newState.dependencies).toContainEqual(expect.stringMatching(/-roster-settle$/));
+  const order = plan.steps.flatMap(({ urn, newState }) => (newState && urn.match(/roster-settle$|dns-place$/)) ?? []);
+  expect([...new Set(order)]).toEqual(["roster-settle", "dns-place"]);
   return plan;
 }
 

@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { labEnvironment, root } from "../../support/place";
-import { output, poll, Running } from "../../support/process";
+import { output } from "../../support/process";
+import { SshAgent } from "../../support/ssh-agent";
 
 /** A new user's computer: a home directory, a copy of the repository, and a Pulumi CLI that is not logged in. */
 export class Workstation {
@@ -10,7 +11,7 @@ export class Workstation {
   readonly clone = join(this.home, "kubeadm-ha");
   readonly project = join(this.home, "prod");
   private env: NodeJS.ProcessEnv = {};
-  private agent?: Running;
+  private readonly agent = new SshAgent();
 
   async begin(kubectlDirectory: string): Promise<void> {
     const { PULUMI_HOME, PULUMI_BACKEND_URL, PULUMI_STACK, KUBEADM_HA_LAB, ...env } = await labEnvironment("lab");
@@ -38,9 +39,8 @@ export class Workstation {
 
   /** Starts an SSH agent with a key that is in no file. */
   async startAgent(key: string): Promise<void> {
-    this.env.SSH_AUTH_SOCK = join(this.home, "agent");
-    this.agent = new Running(["ssh-agent", "-D", "-a", this.env.SSH_AUTH_SOCK], { deadline: 3600 });
-    await poll("the SSH agent", 10, () => output(["ssh-add", "-"], { env: this.env, input: key }));
+    this.env.SSH_AUTH_SOCK = this.agent.socket;
+    await this.agent.start(key);
   }
 
   /** Runs a command line in a folder. It must succeed. */
@@ -49,6 +49,6 @@ export class Workstation {
   }
 
   end(): void {
-    this.agent?.crash();
+    this.agent.stop();
   }
 }

@@ -9,6 +9,7 @@ import { trafficDuring } from "../../support/cluster/traffic";
 import { textOf } from "../../support/docs";
 import { labEnvironment, root } from "../../support/place";
 import { poll, Running } from "../../support/process";
+import { SshAgent } from "../../support/ssh-agent";
 import { startedDuring } from "../maintenance/processes";
 import { provideMachines } from "../static-up/machines";
 
@@ -64,6 +65,7 @@ export class Site {
   private network = "";
   private env: NodeJS.ProcessEnv;
   private provide: (machine: Any) => Promise<Any>;
+  private readonly agent = new SshAgent();
   private readonly hostKeys = new Map<string, string>();
 
   constructor(name: string) {
@@ -102,6 +104,7 @@ export class Site {
   }
 
   async end(): Promise<void> {
+    this.agent.stop();
     await this.s3.end();
     await this.lab.end();
   }
@@ -177,9 +180,13 @@ export class Site {
     return this.local(block.trim().replace("\n", ` ${flags}\n`)).split(/\n */);
   }
 
-  /** Follows "From running nodes" in a new project, and checks that neither a process nor a client notices. */
+  /**
+   * Follows "From running nodes" in a new project, and checks that neither a process nor a client notices. The project
+   * logs in with an SSH agent, as that section recommends.
+   */
   async takeOver(flags = ""): Promise<{ project: Project; printed: string }> {
-    const project = this.project();
+    await this.agent.start(`${this.lab.config.sshPrivateKey}`);
+    const project = new Project({ ...this.env, SSH_AUTH_SOCK: this.agent.socket });
     const commands = this.commands("From running nodes", flags);
     expect(commands).toHaveLength(3);
     let printed = "";
@@ -191,6 +198,7 @@ export class Site {
     });
     expect(started).toEqual([]);
     expect(printed).not.toContain("differs from");
+    expect(readFileSync(project.file, "utf8")).not.toContain("sshPrivateKey");
     await project.run("pulumi preview --expect-no-changes");
     return { project, printed };
   }

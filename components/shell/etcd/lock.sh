@@ -10,13 +10,14 @@ etcd_hold() {
   local attempt
   ETCD_HELD=$INPUT/etcd-lock
   for attempt in 1 2 3; do
-    : >"$ETCD_HELD"
+    # etcdctl ignores a failed write, and would hold the lock unnoticed. So it overwrites space that is allocated here.
+    echo >"$ETCD_HELD" || fail "cannot write $ETCD_HELD on $(hostname)" "" "check with df whether the file system is full"
     setpriv --pdeathsig TERM etcdctl --endpoints="$(etcd_urls)" --cacert="$ETCD_PKI/ca.crt" \
       --cert="$ETCD_PKI/healthcheck-client.crt" --key="$ETCD_PKI/healthcheck-client.key" --dial-timeout=3s \
-      lock --ttl=30 kubeadm-ha/etcd >"$ETCD_HELD" 2>"$ETCD_HELD.log" </dev/null &
+      lock --ttl=30 kubeadm-ha/etcd 1<>"$ETCD_HELD" 2>"$ETCD_HELD.log" </dev/null &
     ETCD_HOLDER=$!
     CAUSE="tail -n 1 $ETCD_HELD.log" poll "$1" "another machine to release the etcd lock" etcd_hold_settled
-    [ ! -s "$ETCD_HELD" ] || return 0
+    ! grep -q . "$ETCD_HELD" || return 0
   done
   ! grep -q 'database space exceeded' "$ETCD_HELD.log" ||
     fail "cannot acquire the etcd lock, because the etcd database is full" "a database below its quota" \
@@ -50,7 +51,7 @@ etcd_use_external() {
 
 # Succeeds when the lock is acquired, or when etcdctl has exited without it.
 etcd_hold_settled() {
-  [ -s "$ETCD_HELD" ] || ! kill -0 "$ETCD_HOLDER" 2>/dev/null
+  grep -q . "$ETCD_HELD" || ! kill -0 "$ETCD_HOLDER" 2>/dev/null
 }
 
 etcd_release() {

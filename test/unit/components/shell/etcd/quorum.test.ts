@@ -111,7 +111,7 @@ describe("a learner", () => {
 
   test("is removed within 30 s by a joining node that holds the etcd lock, if it is unreachable", () => {
     // The clock starts when the node has the lock.
-    const lines = `sleep() { [ ! -s "$ETCD_HELD" ] || SECONDS=$((SECONDS + 4)); }; etcd_join_lock; echo "$SECONDS"`;
+    const lines = `sleep() { ! grep -q . "$ETCD_HELD" || SECONDS=$((SECONDS + 4)); }; etcd_join_lock; echo "$SECONDS"`;
     const { status, stdout, events } = run(withLearner, lines, { lockable: "" }, ["control-plane/etcd-join-preflight"]);
     expect({ status, events }).toEqual({ status: 0, events: "removed d4\n" });
     expect(Number(stdout)).toBeLessThan(30);

@@ -113,6 +113,21 @@ describe("the etcd lock", () => {
     expect(read("events")).toBe("");
   });
 
+  test("is not requested if /run is full, because the script would not notice that it holds the lock", () => {
+    const { status, stderr, read } = hold("ln -s /dev/full $INPUT/etcd-lock; etcd_hold 1");
+    expect(status).toBe(1);
+    expect(stderr).toMatch(/error: cannot write \S+etcd-lock on .*to do: check with df/s);
+    expect(read("events")).toBe("");
+  });
+
+  test("is reported into space that was allocated before the wait, in which /run may fill up", () => {
+    const { status, stderr, read } = hold("etcd_hold 20; etcd_release", {
+      etcdctl: `stat -L -c %s /proc/$$/fd/1 | cat >$there/size\n${holder}`,
+    });
+    expect(status, stderr).toBe(0);
+    expect(Number(read("size"))).toBeGreaterThan(0);
+  });
+
   test("is requested three times before the step fails with etcd's error", () => {
     const { status, stderr, read } = hold("etcd_hold 20; echo held", {
       etcdctl: 'echo asked >>$there/events; echo "Error: context deadline exceeded" >&2; exit 1',

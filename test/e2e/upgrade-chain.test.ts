@@ -14,7 +14,7 @@ import { isOfVersion, provideVersions } from "./upgrade/versions";
 // traffic, and the second is interrupted repeatedly. upgrade-faults.test.ts covers an external etcd, and
 // upgrade-packages.test.ts covers packages.
 
-const [first, second] = ["1.35.4", "1.36.8"];
+const [first, second] = ["1.35.12", "1.36.8"];
 const lab = new Lab("upgrade");
 const belongings = new Belongings();
 

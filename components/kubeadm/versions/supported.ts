@@ -33,7 +33,7 @@ export interface Release {
 const rows: { [minor: string]: (typeof releases)["1.36"] } = releases;
 
 /** The newest patch version that was tested, for each row. */
-export const testedVersions = ["1.35.4", "1.36.8", "1.37.3"];
+export const testedVersions = ["1.35.12", "1.36.8", "1.37.3"];
 
 /** The tags that select kubeadm's own images. shell/software/containerd.sh resolves the pause tag on each machine. */
 const kubeadmDefaults = { pause: "kubeadm-default", etcd: "" };

@@ -50,8 +50,8 @@ describe("adding, removing and replacing machines", () => {
     await lab.kubectl(["create", "deployment", "pause", "--image=registry.k8s.io/pause:3.10.2", "--replicas=4"]);
     await lab.kubectl(["wait", "--for=condition=Available", "--timeout=60s", "deployment/pause"], { deadline: 70 });
     const output = await lab.up("--replace", await lab.urn("machines-worker-2"));
-    // The lookbehind excludes the message "continuing without evicting the pods on worker-2".
-    expect(output).toMatch(/(?<!without )evicting the pods on worker-2/);
+    expect(output).toContain("draining worker-2");
+    expect(output).not.toMatch(/without evicting|skipping the drain|stopping the drain/);
     await lab.kubectl(["wait", "--for=condition=Available", "--timeout=60s", "deployment/pause"], { deadline: 70 });
     await lab.kubectl(["delete", "deployment", "pause"]);
     await consistsOf([1, 4, 5], [2, 3]);

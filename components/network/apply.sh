@@ -28,6 +28,11 @@ local_versions() {
   local_images | { grep -xE "${1%:*}:v[0-9.]+" || true; } | sort -V
 }
 
+# replace_image OLD NEW
+replace_image() {
+  sed -i "s|image: $1\$|image: $2|" "$INPUT/manifest.yaml"
+}
+
 # use_local_image NAME IMAGE: if the nodes have this image, but not in the default version, puts their version into the
 # manifest. Air-gapped nodes could not pull the default version.
 use_local_image() {
@@ -35,7 +40,7 @@ use_local_image() {
   found=$(local_versions "$wanted")
   if [ -z "$found" ] || grep -qxF "$wanted" <<<"$found"; then return; fi
   found=${found##*$'\n'}
-  sed -i "s|image: $wanted\$|image: $found|" "$INPUT/manifest.yaml"
+  replace_image "$wanted" "$found"
   is_older "$found" "$wanted" || return 0
   fix="add that image to the bundle"
   [ "$(cat "$INPUT/software/way")" = bundle ] ||
@@ -52,6 +57,20 @@ prepare_policy() {
   use_local_image kube-router "$1"
 }
 
+# keep_running_images: a takeover must restart nothing. The new stack has the default images of this release, because
+# only the lost state recorded the cluster's images.
+keep_running_images() {
+  local running images wanted found
+  running=$(kube_query get daemonsets --namespace=kube-flannel -o 'jsonpath={..image}' | tr ' ' '\n')
+  images=$(awk '/image: / { print $NF }' "$INPUT/manifest.yaml" | sort -u)
+  for wanted in $images; do
+    found=$(grep -m 1 -xE "${wanted%:*}:[A-Za-z0-9_.-]+" <<<"$running") || continue
+    [ "$found" != "$wanted" ] || continue
+    replace_image "$wanted" "$found"
+    warn "keeping the running image $found. To use $wanted, run 'kubeadm-ha repair --rerun network --yes'"
+  done
+}
+
 main() {
   kube_require_here
   begin "applying the $1 manifest"
@@ -61,6 +80,7 @@ main() {
   [ "$(cat "$INPUT/software/way")" != bundle ] || bundle_use
   use_local_image flannel "$(cat "$INPUT/image")"
   [ ! -f "$INPUT/policy-image" ] || prepare_policy "$(cat "$INPUT/policy-image")"
+  [ ! -f "$STATE/taking-over" ] || keep_running_images
   poll 300 "the API server to accept the $1 manifest" kube_apply -f "$INPUT/manifest.yaml"
   [ -f "$INPUT/policy-image" ] || policy_remove
 }

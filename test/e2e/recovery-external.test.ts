@@ -1,5 +1,8 @@
 import { readFileSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { oldFlannel } from "../support/cluster/old-bundle";
+import { flannelImage } from "../support/place";
+import { poll } from "../support/process";
 import { hasVoters } from "./cluster/members";
 import { type Project, Site } from "./recovery/site";
 
@@ -41,6 +44,24 @@ test("three commands take over the cluster after its project and state are delet
   project = taken.project;
   expect(taken.printed).not.toMatch(/^warning/m);
   expect(readFileSync(project.file, "utf8")).not.toMatch(/frontProxy|serviceAccount|etcdClient/);
+});
+
+test("a takeover keeps the flannel image of an earlier release, until the network step is rerun", async () => {
+  const daemonSet = ["--namespace=kube-flannel", "daemonset/flannel"];
+  const readSpec = async () => (await lab.get(...daemonSet)).spec.template.spec;
+  for (const node of ["cp-1", "cp-2", "cp-3", "worker-1"])
+    await lab.on(node, `ctr -n k8s.io images tag ${flannelImage} ${oldFlannel}`);
+  await lab.kubectl(["set", "image", ...daemonSet, `*=${oldFlannel}`]);
+  await poll("the old flannel image", 180, () => lab.kubectl(["rollout", "status", ...daemonSet, "--timeout=20s"]));
+  const before = await readSpec();
+
+  const taken = await site.takeOver("--backup-key ~/backup.key");
+  project = taken.project;
+  expect(taken.printed).toContain(`keeping the running image ${oldFlannel}`);
+  expect(await readSpec()).toEqual(before);
+
+  await project.run("kubeadm-ha repair --rerun network --yes");
+  expect((await readSpec()).containers[0].image).toBe(flannelImage);
 });
 
 test("the new stack replaces an etcd member and a control-plane node", async () => {

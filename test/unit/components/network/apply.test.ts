@@ -17,12 +17,12 @@ let deleted: string[];
 function apply(
   podCidr: string,
   at: string,
-  { curl = "exit 0", way = "packages", images = "", input = {}, faults = "" } = {},
+  { curl = "exit 0", way = "packages", images = "", input = {}, files = {}, faults = "" } = {},
 ) {
   const { read, ...result } = runStep("network/apply.sh", {
     args: ["flannel", podCidr],
     input: { endpoint: `${at}\n`, image, "manifest.yaml": manifest, "software/way": way, ...input },
-    files: { record, faults },
+    files: { record, faults, ...files },
     programs: {
       curl,
       ctr: `printf "%s\\n" ${images}`,
@@ -85,6 +85,43 @@ describe("the manifest of the pod network", () => {
     const { applied, stdout } = apply("10.244.0.0/16", endpoint, { way, images: names });
     expect(applied).toBe(`image: ghcr.io/flannel-io/flannel:${expected}\n`);
     expect(stdout.includes("warning: ")).toBe(expected === "v0.26.7");
+  });
+});
+
+describe("the first update after a takeover", () => {
+  const images = (flannel: string, plugin: string, engine: string) => [
+    `ghcr.io/flannel-io/flannel-cni-plugin:${plugin}`,
+    `ghcr.io/flannel-io/flannel:${flannel}`,
+    `ghcr.io/flannel-io/flannel:${flannel}`,
+    `docker.io/cloudnativelabs/kube-router:${engine}`,
+  ];
+  const render = (list: string[]) => list.map((each) => `    image: ${each}\n`).join("");
+  const wanted = images("v0.29.0", "v1.10.0-flannel1", "v2.12.1");
+  const older = images("v0.28.11", "v1.9.0-flannel1", "v2.12.0");
+  const run = (running: string[], files: object = { "state/taking-over": "" }) =>
+    apply("10.244.0.0/16", endpoint, {
+      input: { image: wanted[1], "policy-image": wanted[3], "manifest.yaml": render(wanted) },
+      files,
+      faults: `case "$*" in *"get daemonsets"*..image*) printf %s '${running.join(" ")}'; exit ;; esac\n`,
+    });
+
+  test("keeps the running images of an earlier release, and explains how to update each image", () => {
+    const { status, stdout, stderr, applied } = run(older);
+    expect(status, stderr).toBe(0);
+    expect(applied).toBe(render(older));
+    expect(stdout.match(/warning: .*--rerun network/g)).toHaveLength(3);
+  });
+
+  test.each([
+    ["the same images", wanted],
+    ["no pod network", []],
+    ["an image from a different repository", ["example.com/flannel:v0.28.11"]],
+  ])("applies the stack's images without a warning if the cluster has %s", (_, running) => {
+    expect(run(running)).toMatchObject({ status: 0, stdout: "", applied: render(wanted) });
+  });
+
+  test("is the only update that keeps the running images", () => {
+    expect(run(older, {})).toMatchObject({ status: 0, stdout: "", applied: render(wanted) });
   });
 });
 

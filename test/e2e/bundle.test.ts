@@ -77,9 +77,11 @@ test("builds a bundle for a stack whose install settings are not complete yet", 
 
 test("check reports a distribution package that a machine lacks and cannot install", async () => {
   await succeeds(lab, "check");
-  await lab.on("cp-2", "mv /usr/sbin/keepalived /root");
+  // The machine could not install the package again, so hide its binary and dpkg's record instead of removing it.
+  const records = "/var/lib/dpkg/status";
+  await lab.on("cp-2", `mv /usr/sbin/keepalived /root; sed -i.complete '/^Package: keepalived$/,/^$/d' ${records}`);
   const { status, output } = await command(lab, "check");
-  await lab.on("cp-2", "mv /root/keepalived /usr/sbin");
+  await lab.on("cp-2", `mv /root/keepalived /usr/sbin; mv ${records}.complete ${records}`);
   expect(status, output).toBe(1);
   expect(output).toMatch(/not installed on cp-2, and not available.*: keepalived/);
 });

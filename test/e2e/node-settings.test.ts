@@ -135,7 +135,9 @@ test("a rollout changes the CPU manager, keeps eviction defaults, and reports an
     kubeReserved: { cpu: "100m" },
   };
   lab.configure({ cluster: { kubelet } });
-  expect(await lab.up()).toContain("config.toml on cp-3 had manual changes");
+  const updated = await lab.up();
+  expect(updated).toContain("config.toml on cp-3 had manual changes");
+  expect(updated).not.toContain("config.toml on cp-2 had manual changes");
   expect(await lab.on("cp-3", "cat /etc/containerd/config.toml.edited-*")).toContain("NoNewKeyring");
   expect(await lab.on("cp-3", "containerd config dump")).toContain("runtimes.gpu");
   expect(await kubeletOf("cp-1")).toMatchObject({

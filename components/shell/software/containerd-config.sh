@@ -19,7 +19,8 @@ containerd_configure() {
   if [ -n "$(containerd_imported)" ] && ! containerd_accepts "$wanted"; then
     warn "containerd on $(hostname) ignores $CONTAINERD_IMPORTS, because a file there is invalid or turns off \
 SystemdCgroup for runc (docs/hosts.md#customize-containerd)"
-    wanted=$1
+    # Without an imports line, containerd 2.3.9 imports that directory by default.
+    sed '1a imports = []' "$1" >"$wanted"
   fi
   ! containerd_is_edited || containerd_save_edited
   software_put "$wanted" "$CONTAINERD_CONFIG" 0644
@@ -43,7 +44,7 @@ containerd_is_edited() {
 
 # containerd_fixed_lines FILE: prints the lines that do not depend on the stack configuration.
 containerd_fixed_lines() {
-  grep -vE "^ *(sandbox(_image)?|restrict_oom_score_adj) = |^imports = \['$CONTAINERD_IMPORTS/\*\.toml'\]" "$1"
+  grep -vE "^ *(sandbox(_image)?|restrict_oom_score_adj) = |^imports = \[('$CONTAINERD_IMPORTS/\*\.toml')?\]" "$1"
 }
 
 containerd_save_edited() {

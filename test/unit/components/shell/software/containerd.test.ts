@@ -92,3 +92,20 @@ test.each([
   expect(machine.run(libraries, 'containerd_place "$INPUT/software/containerd-3.toml"').status).toBe(status);
   expect(machine.content("/etc/containerd/config.toml").split("\n")[0]).toBe(line);
 });
+
+test("turns off the default import while a drop-in file is invalid, and imports the corrected file", () => {
+  const machine = new Elsewhere({
+    containerd: "[ -f $there/valid ] && printf '[runtimes.runc.options]\\nSystemdCgroup = true\\n'",
+  });
+  machine.input("software/containerd-3.toml", "version = 3\n[runtimes.runc.options]\n");
+  machine.write("/etc/containerd/conf.d/gpu.toml", "text\n");
+  const install = () => machine.run(libraries, 'containerd_place "$INPUT/software/containerd-3.toml"');
+  const readImports = () => machine.content("/etc/containerd/config.toml").split("\n")[1];
+
+  expect(install().stdout).toMatch(/warning: containerd .* ignores .*conf\.d/);
+  expect(readImports()).toBe("imports = []");
+
+  machine.note("valid", "");
+  expect(install()).toMatchObject({ status: 0, stdout: "" });
+  expect(readImports()).toMatch(/^imports = \['.*\/conf\.d\/\*\.toml'\]$/);
+});

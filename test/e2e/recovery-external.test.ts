@@ -2,7 +2,6 @@ import { readFileSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { oldFlannel } from "../support/cluster/old-bundle";
 import { flannelImage } from "../support/place";
-import { poll } from "../support/process";
 import { hasVoters } from "./cluster/members";
 import { type Project, Site } from "./recovery/site";
 
@@ -52,7 +51,7 @@ test("a takeover keeps the flannel image of an earlier release, until the networ
   for (const node of ["cp-1", "cp-2", "cp-3", "worker-1"])
     await lab.on(node, `ctr -n k8s.io images tag ${flannelImage} ${oldFlannel}`);
   await lab.kubectl(["set", "image", ...daemonSet, `*=${oldFlannel}`]);
-  await poll("the old flannel image", 180, () => lab.kubectl(["rollout", "status", ...daemonSet, "--timeout=20s"]));
+  await lab.kubectl(["rollout", "status", ...daemonSet, "--timeout=170s"], { deadline: 180 });
   const before = await readSpec();
 
   const taken = await site.takeOver("--backup-key ~/backup.key");

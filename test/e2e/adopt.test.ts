@@ -78,9 +78,11 @@ describe.each([
       machines: { loadBalancers: [] },
       cluster: { controlPlaneEndpoint: `${byHand.endpoint}:6443` },
     });
-    const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview");
+    // The nodes are checked in parallel. Without --continue-on-error, only the fastest node is certain to be checked.
+    const { status, output } = await lab.pulumi("up", "--yes", "--skip-preview", "--continue-on-error");
     expect(status).not.toBe(0);
-    expect(output).toContain("cp-1 belongs to a cluster that kubeadm-ha did not create");
+    for (const node of lab.controlPlanes)
+      expect(output).toContain(`${node} belongs to a cluster that kubeadm-ha did not create`);
     const destroyed = await lab.pulumi("destroy", "--yes", "--skip-preview");
     expect(destroyed.status, destroyed.output).toBe(0);
     undo();

@@ -112,13 +112,14 @@ function endpointFinding({ api, machines, stackless }: Facts): Finding {
 
 /**
  * Checks that exactly one load balancer holds the virtual IP. A missing holder is not reported while a load balancer is
- * unreachable, because that load balancer may hold the IP.
+ * unreachable or its inspection is incomplete, because that load balancer may hold the IP.
  */
 function virtualIpFindings(facts: Facts): Finding[] {
   const foreign = foreignHolders(facts);
   if (foreign.length > 0) return foreign.map((found) => finding("degraded", "load balancers", found));
   const shared = virtualAddress(facts);
-  const all = facts.listed.every((each) => !runsBalancer(facts, each) || isReachable(facts.machines[each.name]));
+  const balancers = facts.listed.filter((each) => runsBalancer(facts, each)).map(({ name }) => facts.machines[name]);
+  const all = balancers.every((machine) => isReachable(machine) && machine.whole);
   if (shared === undefined || shared.holders.length === 1 || (shared.holders.length === 0 && !all)) return [];
   const { address, holders } = shared;
   const fix = "check that keepalived is running, and that VRRP (IP protocol 112) is allowed between the load balancers";

@@ -21,6 +21,19 @@ test("a load balancer is not reported as missing if systemd was too slow to list
   expect(found((c) => Object.assign(c.machines["lb-1"], { units: [] })).findings).toEqual([]);
 });
 
+test.each([
+  [true, "virtual-ip-unassigned"],
+  [false, "inspection-incomplete"],
+])("a virtual IP without a holder is reported only if every inspection is complete (%s)", (whole, kind) => {
+  const { facts } = found((c) => {
+    const elsewhere = { address: "10.0.0.10", here: false };
+    c.listed.push({ ...c.listed.find(({ name }) => name === "lb-1"), name: "lb-2" });
+    c.machines["lb-2"] = { ...c.machines["lb-1"], virtualAddress: elsewhere };
+    Object.assign(c.machines["lb-1"], { whole, virtualAddress: whole ? elsewhere : undefined });
+  });
+  expect(findProblems(facts)).toMatchObject([{ kind }]);
+});
+
 describe("findings and the resulting state", () => {
   const cases: [string, string, (cluster: Whole) => void, Expected[]][] = [
     [

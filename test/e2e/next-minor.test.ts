@@ -68,7 +68,9 @@ describe.each([
     writeTable({ ...releases, [newestMinor]: { ...newest, pause: "0.0" } });
     lab.configure({ cluster: { kubernetesVersion: next, allowUntestedKubernetesVersion: true } });
     expect(await lab.up(...inCopy)).toContain(`not been tested with Kubernetes ${next}`);
-    await isOfVersion(lab, next);
+    // An upgrade keeps the running etcd if it is newer than kubeadm's default.
+    const isAhead = before !== undefined && newest.etcd.localeCompare(defaults.etcd, "en", { numeric: true }) > 0;
+    await isOfVersion(lab, next, isAhead ? newest.etcd : defaults.etcd);
     expect(await lab.on("cp-1", "cat /etc/containerd/config.toml")).toContain(`/pause:${defaults.pause}'`);
   });
 

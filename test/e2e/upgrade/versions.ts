@@ -13,8 +13,11 @@ export async function provideVersions(...versions: string[]): Promise<void> {
     await output([join(root, "lab/setup")], { env: { ...process.env, KUBERNETES }, deadline: 3_600 });
 }
 
-/** Checks that the kubelets, static pods, kube-proxy, CoreDNS and etcd all match this Kubernetes version. */
-export async function isOfVersion(lab: Lab, version: string): Promise<void> {
+/**
+ * Checks that the kubelets, static pods, kube-proxy, CoreDNS and etcd all match this Kubernetes version. `etcdTag`
+ * replaces the version's own etcd image.
+ */
+export async function isOfVersion(lab: Lab, version: string, etcdTag?: string): Promise<void> {
   const { etcd, coredns } = { ...releases, ...nextRelease }[minorOf(version)];
   const { items: nodes } = await lab.get("nodes");
   const workers = (lab.configured.workerPools ?? []).flatMap(({ machines }: Any) => machines);
@@ -29,7 +32,7 @@ export async function isOfVersion(lab: Lab, version: string): Promise<void> {
   expect(own.filter((image) => !image.endsWith(`:v${version}`))).toEqual([]);
   for (const name of lab.members) {
     const [{ Status }] = await lab.etcd(name, "endpoint", "status");
-    expect(Status.version, name).toBe(etcd.replace(/-.*/, ""));
+    expect(Status.version, name).toBe((etcdTag ?? etcd).replace(/-.*/, ""));
   }
   const dns = images.filter((image) => image.includes("coredns"));
   expect(dns).toEqual(Array(count).fill(`registry.k8s.io/coredns/coredns:v${coredns}`));

@@ -186,15 +186,24 @@ const optionsFor = (name?: string): Rule =>
 // Without separateMinorPatch, Renovate would find only the newest minor release, and then drop that update.
 const patchesOnly = { separateMinorPatch: true, major: { enabled: false }, minor: { enabled: false } };
 
-test.each(["components/kubeadm/versions/releases.json", "lab/next-release.json"])(
-  "in %s, etcd gets only patch releases, and pause and CoreDNS follow kubeadm",
-  (file) => {
-    const managerFor = (key: string) => extractAll(file).find(({ text }) => text.startsWith(`"${key}"`))?.manager;
-    expect(optionsFor(managerFor("etcd")?.depNameTemplate)).toMatchObject(patchesOnly);
-    expect(managerFor("pause")?.depTypeTemplate).toBe("held");
-    expect(managerFor("coredns")?.depTypeTemplate).toBe("held");
-  },
-);
+const managersFor = (file: string, key: string) =>
+  extractAll(file).flatMap(({ text, manager }) => (text.startsWith(`"${key}"`) ? [manager] : []));
+
+test("in the version table, etcd gets only patch releases", () => {
+  const [manager] = managersFor("components/kubeadm/versions/releases.json", "etcd");
+  expect(manager.depTypeTemplate).toBeUndefined();
+  expect(optionsFor(manager.depNameTemplate)).toMatchObject(patchesOnly);
+});
+
+test.each([
+  ["components/kubeadm/versions/releases.json", ["pause", "coredns"]],
+  ["lab/next-release.json", ["pause", "coredns", "etcd"]],
+])("in %s, the images that kubeadm chooses are held", (file, keys) => {
+  for (const key of keys)
+    expect(new Set(managersFor(file, key).map(({ depTypeTemplate }) => depTypeTemplate)), key).toEqual(
+      new Set(["held"]),
+    );
+});
 
 test("the tested Kubernetes versions get only patch releases", () => {
   const [{ manager }] = extractAll("components/kubeadm/versions/supported.ts");

@@ -127,6 +127,6 @@ export class VirtualMachine {
 }
 
 /** Some virtual hosts have /dev/kvm, but their CPU lacks the virtualization extensions that KVM needs. */
-function hasKvm(): boolean {
+export function hasKvm(): boolean {
   return existsSync("/dev/kvm") && /\b(vmx|svm)\b/.test(readFileSync("/proc/cpuinfo", "utf8"));
 }

@@ -112,11 +112,12 @@ function daemonSet(values: KubeRouterValues): object {
               { name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } },
               ...apiEnvironment(values.endpoint),
             ],
-            // Upstream's delay is 10 s, but kube-router allows itself a minute to list the pods of a large cluster.
-            livenessProbe: { httpGet: healthCheck, initialDelaySeconds: 70, periodSeconds: 10 },
+            // Upstream allows 1 s per answer, and 9 s in total. On a busy node, a pod without a CPU request needs
+            // longer, and each restart leaves new pods unprotected.
+            livenessProbe: { httpGet: healthCheck, periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 12 },
             // Not in the upstream manifest. Without it, an update would replace all pods even if no new pod works.
             readinessProbe: { httpGet: healthCheck, periodSeconds: 2, timeoutSeconds: 2 },
-            // As upstream, request no resources. With a request, this pod would preempt workloads on a full node.
+            // Unlike upstream, request no resources. With a request, this pod would preempt workloads on a full node.
             securityContext: { privileged: true },
             volumeMounts: [
               { name: "lib-modules", mountPath: "/lib/modules", readOnly: true },

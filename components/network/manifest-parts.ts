@@ -4,8 +4,11 @@ import { stringify } from "yaml";
 
 export const namespace = "kube-flannel";
 
-/** kube-router's health endpoint. It reports success once kube-router has read the policies and pods. */
+/** kube-router's health endpoint. It reports success even before kube-router has read the policies and pods. */
 export const healthCheck = { host: "127.0.0.1", port: 20244, path: "/healthz" };
+
+/** Matches the rule that accepts allowed traffic. kube-router adds it in the same transaction as the policies' rules. */
+export const appliedRule = "^-A KUBE-ROUTER-FORWARD .*--mark 0x20000/";
 
 /** A key of flannel's ConfigMap. It exists if the cluster enforces NetworkPolicy. */
 export const policyKey = "network-policy";

@@ -37,6 +37,9 @@ function setNetworkPolicy(networkPolicy: boolean): Promise<string> {
   return lab.up();
 }
 
+const setEngineAffinity = (affinity: object | null) =>
+  lab.kubectl(["patch", ...engine, "--patch", JSON.stringify({ spec: { template: { spec: { affinity } } } })]);
+
 async function expectEnforced(isEnforced: boolean): Promise<void> {
   await poll(`policies ${isEnforced ? "to" : "not to"} apply`, 30, async () => {
     for (const [path, outcome] of Object.entries(await tryConnections(lab)))
@@ -172,7 +175,7 @@ test("without kube-router, a node keeps its rules, and status names it", async (
   const affinity = {
     nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [elsewhere] } },
   };
-  await lab.kubectl(["patch", ...engine, "--patch", JSON.stringify({ spec: { template: { spec: { affinity } } } })]);
+  await setEngineAffinity(affinity);
   await poll("status to name cp-1", 120, async () =>
     expect((await status()).findings).toMatchObject([{ on: "cp-1", kind: "policy-engine-down" }]),
   );
@@ -182,7 +185,7 @@ test("without kube-router, a node keeps its rules, and status names it", async (
   await lab.kubectl([inShop, "exec", "late", "--", "bash", "-c", ": </dev/tcp/$KUBERNETES_SERVICE_HOST/443"]);
 });
 
-test("after a power loss, that node starts no pod until kube-router is back", async () => {
+test("after a power loss, that node starts no pod until kube-router has applied the policies", async () => {
   await lab.kill("cp-1");
   await restart(lab, "cp-1");
   const flannel = "cat $(ls -t /var/log/pods/kube-flannel_flannel-*/flannel/*.log | head -n 1) | tail -n 1";
@@ -190,7 +193,17 @@ test("after a power loss, that node starts no pod until kube-router is back", as
     expect(await lab.on("cp-1", flannel)).toContain("waiting for kube-router"),
   );
   await poll("a pod to fail to start", 90, () => lab.on("cp-1", "journalctl -b -u kubelet | grep 'subnet.env'"));
-  expect(await lab.on("cp-1", "pgrep -f 'socat TCP6-LISTEN:808[0]' || true; ls /run/flannel")).toBe("");
+  const started = () => lab.on("cp-1", "pgrep -f 'socat TCP6-LISTEN:808[0]' || true; ls /run/flannel");
+  expect(await started()).toBe("");
+
+  // Without permissions, kube-router reports that it is healthy for a minute, while it tries to list the policies.
+  await lab.kubectl(["delete", "clusterrolebinding/kubeadm-ha:kube-router"]);
+  await setEngineAffinity(null);
+  await poll("kube-router to give up", 180, () =>
+    lab.on("cp-1", "grep -r 'failed to synchronize cache' /var/log/pods/kube-flannel_kube-router-*"),
+  );
+  expect(await started()).toBe("");
+
   expect(await rerun()).toContain("NetworkPolicy is enforced");
   await awaitPods(lab, "db", "web", "other");
   await expectEnforced(true);

@@ -1,7 +1,15 @@
 import { familiesOf, parseRanges } from "../../kubeadm/ranges";
 import { type Family, rangeFamily } from "../../util/addresses";
 import { fingerprint } from "../../util/fingerprint";
-import { apiEnvironment, healthCheck, namespace, onLinux, policyKey, renderObjects } from "../manifest-parts";
+import {
+  apiEnvironment,
+  appliedRule,
+  healthCheck,
+  namespace,
+  onLinux,
+  policyKey,
+  renderObjects,
+} from "../manifest-parts";
 
 export interface FlannelValues {
   /** The pod CIDR. A dual-stack cluster has two, separated by a comma, in either order. */
@@ -50,17 +58,24 @@ const configurePlugin = `{ until test -f /run/flannel/subnet.env &&
 do sleep 0.2; done; } &`;
 
 /**
- * Shell code that delays flanneld on a new or rebooted node until kube-router works. No pod gets a network before
- * flanneld has written its subnet file, so no pod starts on a node without a policy engine. The wait also ends if the
- * key leaves the ConfigMap, because a failed node can keep this version of the pod on other nodes after kube-router's
- * removal.
+ * Returns shell code that delays flanneld on a new or rebooted node until kube-router has applied the policies. No pod
+ * gets a network before flanneld has written its subnet file, so no pod starts on a node without a policy engine. The
+ * wait also ends if the key leaves the ConfigMap, because a failed node can keep this version of the pod on other nodes
+ * after kube-router's removal.
  */
-const awaitPolicyEngine = `test -f /run/flannel/subnet.env || {
+function awaitPolicyEngine(podCidr: string): string {
+  const save = { IPv4: "iptables-save", IPv6: "ip6tables-save" };
+  const works = [
+    `wget -qO /dev/null http://${healthCheck.host}:${healthCheck.port}${healthCheck.path} 2>/dev/null`,
+    ...familiesOf(podCidr).map((family) => `${save[family]} -t filter | grep -q '${appliedRule}'`),
+  ];
+  return `test -f /run/flannel/subnet.env || {
   echo "waiting for kube-router on this node"
-  while test -f /etc/kube-flannel/${policyKey} &&
-    ! wget -qO /dev/null http://${healthCheck.host}:${healthCheck.port}${healthCheck.path} 2>/dev/null
-  do sleep 0.2; done
+  while test -f /etc/kube-flannel/${policyKey} && ! {
+    ${works.join(" &&\n    ")}
+  }; do sleep 0.2; done
 }`;
+}
 
 /**
  * Renders the manifest of flannel with the VXLAN backend. It follows Documentation/kube-flannel.yml of
@@ -143,7 +158,7 @@ function flanneld(podCidr: string): { line: string; name: string; fieldPath: str
 
 function daemonSet({ podCidr, image, endpoint, pluginImage, networkPolicy }: FlannelValues, config: string): object {
   const { line, ...addresses } = flanneld(podCidr);
-  const script = [...(networkPolicy ? [awaitPolicyEngine] : []), configurePlugin, line].join("\n");
+  const script = [...(networkPolicy ? [awaitPolicyEngine(podCidr)] : []), configurePlugin, line].join("\n");
   const env = (name: string, fieldPath: string) => ({ name, valueFrom: { fieldRef: { fieldPath } } });
   const mounts = {
     run: { name: "run", mountPath: "/run/flannel" },

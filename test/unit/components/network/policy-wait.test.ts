@@ -1,11 +1,8 @@
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { flannelManifest } from "../../../../components/network/flannel/flannel";
 import { policyKey } from "../../../../components/network/manifest-parts";
+import { Sandbox } from "../../../support/shell/sandbox";
 
 /** kube-router creates its chains before it applies any policy. */
 const chains = ":KUBE-ROUTER-FORWARD - [0:0]\n-A FORWARD -j KUBE-ROUTER-FORWARD";
@@ -14,24 +11,22 @@ const synchronized = `${chains}
 
 /** Runs the start of flannel's command on a node that has just booted, and returns whether it waits. */
 function flannelWaits(podCidr: string, node: { healthy: boolean; ipv4?: string; ipv6?: string }): boolean {
-  const folder = mkdtempSync(join(tmpdir(), "policy-wait-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const programs = {
+  const sandbox = new Sandbox({
     wget: `exit ${node.healthy ? 0 : 1}`,
     "iptables-save": `echo '${node.ipv4 ?? ""}'`,
     "ip6tables-save": `echo '${node.ipv6 ?? ""}'`,
     // Removing the key ends the wait.
-    sleep: `echo slept; rm ${policyKey}`,
-  };
-  for (const [name, code] of Object.entries(programs))
-    writeFileSync(join(folder, name), `#!/bin/sh\n${code}\n`, { mode: 0o755 });
-  writeFileSync(join(folder, policyKey), "kube-router");
+    sleep: `echo slept; rm $there/${policyKey}`,
+  });
+  sandbox.write(policyKey, "kube-router");
 
   const manifest = flannelManifest({ podCidr, image: "flannel:v1", endpoint: "10.0.0.10:6443", networkPolicy: true });
   const [shell, flags, script] = parseAllDocuments(manifest).at(-1).toJS().spec.template.spec.containers[0].command;
-  const wait = script.split("{ until")[0].replace(/\/(run\/|etc\/kube-)flannel/g, folder);
-  const env = { PATH: `${folder}:${process.env.PATH}` };
-  return execFileSync(shell, [flags, wait], { cwd: folder, env, encoding: "utf8", timeout: 20_000 }).includes("slept");
+  const wait = script.split("{ until")[0].replace(/\/(run\/|etc\/kube-)flannel/g, sandbox.there);
+  // The sandbox starts bash, but the script must work in the container's shell.
+  const { status, stdout, stderr } = sandbox.run(["-c", 'exec "$@"', "-", shell, flags, wait], { timeout: 20_000 });
+  expect(status, stderr).toBe(0);
+  return stdout.includes("slept");
 }
 
 test.each([

@@ -3,6 +3,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { initialKeySet, keySetNames } from "../kubeadm/key-sets";
 import type { KeySet } from "../pki/key-set";
+import { listStoredNames } from "../remote/renames";
 import { type Edit, edited, isComplete, listText, orderProblem, unedited } from "../rotation/phases";
 import { KeyRotation } from "../rotation/rotation";
 import { refuseProblems } from "../util/errors";
@@ -25,16 +26,20 @@ export async function checkRotation(
   parent: pulumi.Resource,
 ): Promise<Rotation | undefined> {
   await guard.passed;
-  if (!(await guard.usesKeySets())) return undefined;
-  const previous = await guard.previous;
   const { name, controlPlanes, workers, options, stack } = spec;
+  const usesKeySets = await guard.usesKeySets();
+  // A first phase that stops early leaves protected records. Pulumi cannot delete them if the edit is then reverted.
+  if (!usesKeySets && !(await listStoredNames("KeyRotation")).includes(`${name}-rotation`)) return undefined;
+  const previous = await guard.previous;
   const { kubernetesVersion, upgrade } = options;
   const rotation = new KeyRotation(
     `${name}-rotation`,
     { controlPlanes, workers, kubernetesVersion, ...upgrade, protect: spec.protect },
     { parent },
   );
-  const last = (await rotation.begun.previous) ?? unedited(initialKeySet);
+  const begun = await rotation.begun.previous;
+  if (!usesKeySets && begun === undefined) return undefined;
+  const last = begun ?? unedited(initialKeySet);
   const isFinished = isComplete(last, await rotation.finished.previous);
   const sets = keySetNames(options.certificates);
   const isNew = previous?.generation !== spec.generation;

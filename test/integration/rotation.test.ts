@@ -77,6 +77,14 @@ test("the preview refuses a skipped phase and an upgrade, and the plan names the
   expect(machines.logins.size).toBe(0);
 });
 
+test("a first phase that fails its check can be reverted, and changes nothing", async () => {
+  await failsAt("rotation/check.sh", ["initial", "next"]);
+  machines.forget();
+  await plans.up(config());
+  expect(machines.scripts).toEqual([]);
+  await plans.up(config(), "--expect-no-changes");
+});
+
 test("an unfinished phase blocks the next one, and removing the setting reverts it", async () => {
   await failsAt("rollout/credentials.sh", ["initial", "next"]);
   await expect(plans.of(config(["next", "initial"]))).rejects.toThrow("has not reached every machine");

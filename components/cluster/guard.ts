@@ -48,6 +48,7 @@ const recordSchema = membersSchema.extend({
   colocated: z.boolean().optional(),
   addons: z.boolean().optional(),
   keySets: z.boolean().optional(),
+  kubeadmRecords: z.boolean().optional(),
   machines: z.string().optional(),
   encryption: keyHistorySchema.optional(),
 });
@@ -97,6 +98,8 @@ export interface GuardArgs {
   overlaps?: { problems: Problem[]; mayExist: boolean };
   hasAddons?: boolean;
   hasKeySets?: boolean;
+  /** Whether this update protects the records of the certificate mode `kubeadm`. */
+  protectsKubeadmRecords?: boolean;
   encryption?: EncryptionGuardArgs;
   /** A hash of all machines of a cluster. */
   machines?: Promise<string>;
@@ -155,6 +158,11 @@ export class Guard {
   /** Whether this update or any earlier update has a key set other than the initial set. */
   async usesKeySets(): Promise<boolean> {
     return this.args.hasKeySets || ((await this.record.previous)?.keySets ?? false);
+  }
+
+  /** Whether this update or any earlier update has protected the records of the certificate mode `kubeadm`. */
+  async keepsKubeadmRecords(): Promise<boolean> {
+    return this.args.protectsKubeadmRecords || ((await this.record.previous)?.kubeadmRecords ?? false);
   }
 
   /** Changes with every edit of the encryption keys, even if the edit repeats an earlier list. */
@@ -250,6 +258,7 @@ export class Guard {
       ...(this.args.colocated?.value && { colocated: true }),
       ...((this.args.hasAddons || (await this.hadAddons())) && { addons: true }),
       ...((await this.usesKeySets()) && { keySets: true }),
+      ...((await this.keepsKubeadmRecords()) && { kubeadmRecords: true }),
       endpoint: endpoint && address ? { address, secret: await pulumi.isSecret(endpoint.value) } : undefined,
     };
   }
@@ -267,6 +276,7 @@ export interface GuardedSpec extends ClusterSpec {
 export function createClusterGuard(spec: GuardedSpec, parent: pulumi.Resource): Guard {
   const { name, options: args, controlPlanes, etcdMachines, generation, validated, endpoint, protect, stack } = spec;
   const paths = stack?.paths ?? argumentPaths;
+  const isKubeadmMode = args.certificates?.mode === CertificateMode.Kubeadm;
   const guardArgs: GuardArgs = {
     title: stack ? undefined : `KubeadmCluster "${name}"`,
     generation,
@@ -285,6 +295,7 @@ export function createClusterGuard(spec: GuardedSpec, parent: pulumi.Resource): 
     colocated: { path: `${paths.machines}loadBalancers`, value: spec.colocated },
     etcdKeyIsLost: spec.etcdKeyIsLost,
     hasKeySets: `${keySetNames(args.certificates)}` !== initialKeySet,
+    protectsKubeadmRecords: protect && isKubeadmMode,
     encryption: {
       path: `${paths.options}security.encryption.keys`,
       keys: spec.encryptionKeys,
@@ -292,7 +303,7 @@ export function createClusterGuard(spec: GuardedSpec, parent: pulumi.Resource): 
     },
     overlaps: {
       problems: siteHostProblems(args, paths),
-      mayExist: args.importedKeys !== undefined || args.certificates?.mode === CertificateMode.Kubeadm,
+      mayExist: args.importedKeys !== undefined || isKubeadmMode,
     },
     hasAddons: (args.addons ?? []).length > 0,
     machines: machinesRevision([...spec.nodes, ...spec.loadBalancers, ...etcdMachines]),

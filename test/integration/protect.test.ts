@@ -65,3 +65,23 @@ test.each(Object.entries(components))(
     await library.destroy();
   },
 );
+
+test("a protected cluster can move from the certificate mode kubeadm to pulumi, and can then be renamed", async () => {
+  const library = await Library.begin();
+  onTestFinished(() => library.end());
+  const cluster = await newAuthority();
+  machines.outputs["control-plane/kubeadm-certificates/make-ca.sh"] = cluster.certificate;
+  const args = {
+    kubernetesVersion: "1.36.3",
+    controlPlanes: all.slice(0, 3),
+    controlPlaneEndpoint: "api.invalid:6443",
+  };
+  await library.up({ args: { ...args, certificates: { mode: "kubeadm" } } });
+
+  const moved = { ...args, authorities: { cluster } };
+  await library.up({ args: moved });
+  await library.preview({ args: moved }, "--expect-no-changes");
+
+  await library.up({ name: "live", alias: "prod", args: { ...moved, protect: false } });
+  await library.destroy();
+});

@@ -5,6 +5,7 @@ import { ControlPlane, type ControlPlaneArgs, Init } from "../../control-plane/c
 import {
   discoveryFor,
   KubeadmCertificates,
+  keepKubeadmRecords,
   RevokeCredentials,
 } from "../../control-plane/kubeadm-certificates/kubeadm-certificates";
 import { renderPoolPatch } from "../../kubeadm/pool-kubelet";
@@ -167,12 +168,14 @@ interface Credentials {
 }
 
 function joinCredentials(
-  { name, options, controlPlanes: machines, workers, endpoint, generation, protect, opts }: Cluster,
+  { name, options, controlPlanes: machines, workers, endpoint, generation, guard, protect, opts }: Cluster,
   hosts: pulumi.Resource[],
   { pki: { signer, caCertificate }, controlPlane }: Earlier<"pki" | "controlPlane">,
 ): Credentials {
-  if (signer)
+  if (signer) {
+    void guard.keepsKubeadmRecords().then((keeps) => keeps && keepKubeadmRecords(`${name}-sharing`, protect, opts));
     return { kubeconfig: signer.kubeconfig, createDiscovery: discovery(signer, { clusterName: name, endpoint }) };
+  }
   const args = {
     ...{ machines, workers, endpoint, options, generation, caCertificate, protect, clusterName: name },
     hosts,

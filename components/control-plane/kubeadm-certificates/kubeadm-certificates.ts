@@ -12,7 +12,9 @@ import type { ManagedMachine } from "../../remote/takeovers";
 import { withOldType } from "../../util/aliases";
 import { resolvedOptions } from "../resolve-options";
 import { type ClusterCaArgs, configuration } from "./cluster-ca";
-import { KubeconfigRenewal, UploadAttempt } from "./reruns";
+import { declareRecords, KubeconfigRenewal, UploadAttempt } from "./reruns";
+
+const componentType = "kubeadm-ha:index:KubeadmCertificates";
 
 export interface KubeadmCertificatesArgs extends ClusterCaArgs {
   /** The resource that prepares each control-plane machine, in the order of `machines`. */
@@ -48,12 +50,7 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
 
   constructor(name: string, args: KubeadmCertificatesArgs, opts: pulumi.ComponentResourceOptions) {
     const { machines, workers, hosts, generation, caCertificate, endpoint, options } = args;
-    super(
-      "kubeadm-ha:index:KubeadmCertificates",
-      name,
-      { generation },
-      withOldType(opts, "kubeadm-ha:control-plane:Sharing"),
-    );
+    super(componentType, name, { generation }, withOldType(opts, "kubeadm-ha:control-plane:Sharing"));
     this.caCertificate = pulumi.output(caCertificate);
     const ids = [...machines, ...workers].map(instanceOf);
     const batch = pulumi.all(ids).apply(identifyBatch);
@@ -122,6 +119,14 @@ export class KubeadmCertificates extends pulumi.ComponentResource {
     renewal.store(this.kubeconfig);
     this.registerOutputs();
   }
+}
+
+/**
+ * Declares only the records of a KubeadmCertificates, for a cluster that has moved to the mode `pulumi`. Otherwise the
+ * move would fail, because Pulumi cannot delete a protected resource.
+ */
+export function keepKubeadmRecords(name: string, protect: boolean, opts: pulumi.ComponentResourceOptions): void {
+  declareRecords(name, new pulumi.ComponentResource(componentType, name, {}, opts), protect);
 }
 
 /** A kubeconfig with the bootstrap token, which a kubelet uses to request its certificate. A secret. */

@@ -8,6 +8,12 @@ import { readCertificates } from "../../util/certificates";
 
 const hour = 3_600_000;
 
+/** Declares the records of the classes below, and leaves their values unchanged. */
+export function declareRecords(name: string, parent: pulumi.Resource, protect: boolean): void {
+  for (const record of ["begun", "finished", "renewal"])
+    new StateRecord(`${name}-${record}`, z.unknown(), parent, protect);
+}
+
 /** Creates new join credentials if an update resumes the joins, because the credentials expire after two hours. */
 export class UploadAttempt {
   /** The trigger of the upload and of the revocation. It is the batch, unless the joins were resumed. */

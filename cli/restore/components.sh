@@ -19,7 +19,12 @@ components_require() {
     missing+=("$file") fixes+=$(components_copy_advice "$file")
   done
   [ "${#missing[@]}" != 0 ] || return 0
-  [ "$1" != etcd ] || fixes+=", then run 'systemctl daemon-reload'"
+  if [ "$1" = etcd ]; then
+    fixes+=", then run 'systemctl daemon-reload'"
+  else
+    # The kubelet can overlook the manifest for minutes, because it waits for an API server whose etcd is stopped.
+    fixes+=", then run 'systemctl restart kubelet'"
+  fi
   echo incomplete
   fail "$(hostname) lacks ${missing[*]}" "every etcd member and control-plane pod is defined, even if it cannot start" \
     "move each file back$fixes; nothing was changed"

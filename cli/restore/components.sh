@@ -19,12 +19,9 @@ components_require() {
     missing+=("$file") fixes+=$(components_copy_advice "$file")
   done
   [ "${#missing[@]}" != 0 ] || return 0
-  if [ "$1" = etcd ]; then
-    fixes+=", then run 'systemctl daemon-reload'"
-  else
-    # The kubelet can overlook the manifest for minutes, because it waits for an API server whose etcd is stopped.
-    fixes+=", then run 'systemctl restart kubelet'"
-  fi
+  [ "$1" != etcd ] || fixes+=", then run 'systemctl daemon-reload'"
+  # Without its etcd, the API server leaves requests hanging. They block the kubelet for minutes, even after a restart.
+  [[ ${missing[*]} != *"$MANIFESTS/etcd.yaml"* ]] || fixes+=", then run 'pkill -KILL -x kube-apiserver'"
   echo incomplete
   fail "$(hostname) lacks ${missing[*]}" "every etcd member and control-plane pod is defined, even if it cannot start" \
     "move each file back$fixes; nothing was changed"

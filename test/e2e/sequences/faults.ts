@@ -54,8 +54,9 @@ export async function endFault(world: World, machine: string): Promise<void> {
   const scripts = {
     "link-down": `ip link set eth0 up; ip route replace default via ${world.site.local("192.0.2.1")}`,
     partitioned: "ip route flush type blackhole",
-    // This follows the advice of `restore`. A removed machine may have been reset.
-    "manifest-moved": `[ ! -f /etc/kubernetes/kubelet.conf ] || { mv /root/etcd.yaml ${manifest}; systemctl restart kubelet; }`,
+    // This follows the advice of `restore`. A removed machine may have been reset, and the API server may have crashed.
+    "manifest-moved": `[ ! -f /etc/kubernetes/kubelet.conf ] || mv /root/etcd.yaml ${manifest}
+      pkill -KILL -x kube-apiserver || ! pgrep -x kube-apiserver`,
     "rolled-back": "true",
   };
   if (fault === "off") await powerOn(world, machine);

@@ -18,7 +18,7 @@ test.each([
     const { status, output } = await cluster.restore(cluster.backup(), ...flags);
     expect(status, output).toBe(2);
     expect(output).toMatch(new RegExp(`${name}: .* lacks \\S*${file}\n.*\n.*move each file back`));
-    expect(output).toContain(`then run 'systemctl ${file === unit ? "daemon-reload" : "restart kubelet"}'`);
+    expect(output.includes("then run 'pkill -KILL -x kube-apiserver'"), output).toBe(file.endsWith("/etcd.yaml"));
   }
   expect(filesOf(cluster)).toEqual(before);
 });

@@ -63,6 +63,8 @@ async function measure(size: number): Promise<Record<string, number>> {
     "baseline",
     await timed(() => Promise.all(lab.members.map((node) => lab.on(node, baseline, { deadline: 900 })))),
   );
+  // The baseline's load can leave an etcd member behind the others, and backup correctly fails on such a member.
+  await isHealthy(lab, 600);
   record("backup", await timed(() => succeeds(lab, "backup")));
   await downloadBackup(lab, await succeeds(lab, "backup", "--list"), archive);
   record("restore", await timed(() => succeeds(lab, "restore", archive, "--yes")));
